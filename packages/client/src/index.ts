@@ -54,7 +54,7 @@ export { findUser } from './drivers/process-user.js';
 export type { ProcessUser } from './drivers/process-user.js';
 export type { DeniedIds } from './drivers/denied-ids.js';
 export type { ProcessDriverDeps, RawExecOptions } from './drivers/raw-exec-driver.js';
-export { OWN_FOLDER } from './drivers/supervisor/run-notes.js';
+export { OWN_FOLDER } from './alloc-fs/records.js';
 export { RotatingFile } from './drivers/supervisor/rotating-file.js';
 export type { FilePosition, RotatingFileOptions } from './drivers/supervisor/rotating-file.js';
 export { NodeDriver } from './drivers/node-driver.js';

@@ -94,7 +94,8 @@ export interface ClientRuntimeOptions {
   readonly cgroupParent?: string;
   /**
    * `client.options`: `driver.allowlist`, `driver.denylist`, `fingerprint.allowlist` and `fingerprint.denylist` select the
-   * drivers and fingerprinters of the node.
+   * drivers and fingerprinters of the node. `user.denylist`, `user.checked_drivers` and `env.denylist` restrict tasks, and
+   * `alloc_dir.mounts = "false"` keeps the agent from creating mounts for them.
    */
   readonly lists?: Readonly<Record<string, string>>;
   /** Upper limit for kill timeouts, milliseconds; default 30 000, like `client.max_kill_timeout`. */

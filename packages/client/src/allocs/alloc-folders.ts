@@ -1,11 +1,18 @@
 import { isUuid } from '@steppe/domain';
-import { chmodSync, existsSync, mkdirSync } from 'node:fs';
-import { chmod, chown, lstat, mkdir, readdir, realpath, rename, rm, stat, writeFile } from 'node:fs/promises';
-import { dirname, isAbsolute, join, relative, sep } from 'node:path';
-import { OWN_FOLDER } from '../drivers/supervisor/run-notes.js';
+import { basename, dirname, join } from 'node:path';
+import { chownTree } from '../alloc-fs/chown-tree.js';
+import type { FileOwner } from '../alloc-fs/directory.js';
+import { Directory, hasCode, ifPresent, openBelow, using } from '../alloc-fs/directory.js';
+import { PinnedMounts } from '../alloc-fs/pinned-mounts.js';
+import { OWN_FOLDER, privateDirectory, recordsRoot } from '../alloc-fs/records.js';
+import { replaceFile } from '../alloc-fs/regular-file.js';
+import { removeTree } from '../alloc-fs/remove-tree.js';
+import { namesBelow } from '../alloc-fs/resolve-path.js';
+import type { SecretsMounts } from '../alloc-fs/secrets-mounts.js';
+import { SECRETS_FOLDER } from '../alloc-fs/secrets-mounts.js';
+import { taskOwner } from '../alloc-fs/task-owner.js';
 import { clientError } from '../errors.js';
 import { isOnlyUser } from './folder-users.js';
-import { removeFolder } from './remove-folder.js';
 
 /** Folders that a task uses. */
 export interface TaskFolders {
@@ -20,12 +27,17 @@ export interface TaskFolders {
 
 /** Manages the allocation folders on disk. */
 export interface AllocFolders {
+  /** Whether the agent may create mounts in them. */
+  readonly canMount?: boolean;
   /** Path of the allocation's folder. @throws CLIENT_ALLOC_NAME_INVALID */
   root(allocId: string): string;
   /** @throws CLIENT_ALLOC_NAME_INVALID for names that cannot be used as folder names */
   task(allocId: string, task: string): TaskFolders;
-  /** Creates all missing folders. @throws CLIENT_ALLOC_NAME_INVALID, and file system errors */
-  make(allocId: string, tasks: readonly string[]): Promise<void>;
+  /**
+   * Creates all missing folders. @param secretsMb - size of each task's `secrets`, in the order of the tasks; default 1
+   * @throws CLIENT_ALLOC_NAME_INVALID, and file system errors
+   */
+  make(allocId: string, tasks: readonly string[], secretsMb?: readonly number[]): Promise<void>;
   /** Lets tasks that run as other users reach their own folders and write to the allocation's shared folder. */
   share(allocId: string): Promise<void>;
   /**
@@ -33,6 +45,8 @@ export interface AllocFolders {
    * other users of the machine out of the allocation's folder
    */
   open(allocId: string, tasks: readonly string[], options: { readonly isPrivate: boolean }): Promise<void>;
+  /** Gives the files of an isolated task to the user that it runs as. */
+  handOver?(allocId: string, task: string, owner: FileOwner): Promise<void>;
   /** Moves the data of an allocation that has ended to its replacement. */
   adopt(from: string, to: string, tasks: readonly string[]): Promise<void>;
   /**
@@ -41,6 +55,8 @@ export interface AllocFolders {
    * @throws CLIENT_FILE_REFUSED when the path leads out of that folder, and file system errors
    */
   writeToken(allocId: string, task: string, path: string, token: string): Promise<void>;
+  /** Frees the memory that holds the secrets of an allocation that has ended. */
+  discardSecrets?(allocId: string): Promise<void>;
   remove(allocId: string): Promise<void>;
   /**
    * Lists all allocation folders, whichever agent created them; empty if another running agent also uses this folder.
@@ -60,7 +76,14 @@ const PASS = 0o111;
 const OTHERS_READ = 0o004;
 
 export const SHARED_FOLDER = 'alloc';
-export const SECRETS_FOLDER = 'secrets';
+const DEFAULT_SECRETS_MB = 1;
+
+export interface DiskAllocFoldersOptions {
+  /** Directories of the agent that may contain this one, and that other users may have to traverse. */
+  readonly above?: readonly string[];
+  /** Without it, secrets are stored on disk. */
+  readonly secrets?: SecretsMounts;
+}
 
 /**
  * `<folder>/<allocation>/alloc/{logs,data,tmp}` and `<folder>/<allocation>/<task>/{local,secrets,tmp}`, the same layout
@@ -69,11 +92,16 @@ export const SECRETS_FOLDER = 'secrets';
 export class DiskAllocFolders implements AllocFolders {
   readonly #folder: string;
   readonly #above: readonly string[];
+  readonly #secrets: SecretsMounts | undefined;
 
-  /** @param options - `above`: agent folders that may contain this one, and that other users may have to traverse */
-  constructor(folder: string, { above = [] }: { readonly above?: readonly string[] } = {}) {
+  constructor(folder: string, { above = [], secrets }: DiskAllocFoldersOptions = {}) {
     this.#folder = folder;
-    this.#above = above.filter((each) => isInside(relative(each, folder)));
+    this.#above = above.filter((each) => namesBelow(each, folder) !== undefined);
+    this.#secrets = secrets;
+  }
+
+  get canMount(): boolean {
+    return this.#secrets?.canMount === true;
   }
 
   root(allocId: string): string {
@@ -96,135 +124,157 @@ export class DiskAllocFolders implements AllocFolders {
     };
   }
 
-  async make(allocId: string, tasks: readonly string[]): Promise<void> {
-    const own = tasks.map((task) => this.task(allocId, task));
-    const shared = join(this.root(allocId), SHARED_FOLDER);
-    const open = [
-      ...['logs', 'data', 'tmp'].map((name) => join(shared, name)),
-      ...own.flatMap(({ root, local }) => [local, join(root, 'tmp')]),
-    ];
-    // Handing each step to a thread would take longer than the steps.
-    for (const folder of open) mkdirSync(folder, { recursive: true });
-    for (const { secrets } of own) {
-      // An existing folder may be in use by a running task.
-      if (mkdirSync(secrets, { recursive: true }) !== undefined) chmodSync(secrets, 0o700);
-    }
+  async make(allocId: string, tasks: readonly string[], secretsMb: readonly number[] = []): Promise<void> {
+    for (const task of tasks) this.task(allocId, task);
+    await using(Directory.open(this.root(allocId), { createWithMode: 0o777 }), async (allocation) => {
+      using(allocation.descend([SHARED_FOLDER], { create: true }), (shared) => {
+        for (const name of ['logs', 'data', 'tmp']) shared.mkdir(name);
+      });
+      const made = tasks.map(async (name, i) =>
+        using(allocation.descend([name], { create: true }), async (task) => {
+          for (const inner of ['local', 'tmp']) task.mkdir(inner);
+          if (this.#secrets === undefined) task.mkdir(SECRETS_FOLDER, 0o700);
+          else await this.#secrets.create(task, secretsMb[i] || DEFAULT_SECRETS_MB);
+        }),
+      );
+      await Promise.all(made);
+    });
   }
 
   async share(allocId: string): Promise<void> {
     // Only an agent running as root starts tasks as other users; any other may not even own all these folders.
     if (process.getuid?.() !== 0) return;
-    const root = this.root(allocId);
-    const shared = join(root, SHARED_FOLDER);
     for (const folder of [...this.#above, this.#folder]) {
-      const { mode } = await stat(folder);
-      // Adds only the right to traverse; who can list the folder stays the same.
-      if ((mode & PASS) !== PASS) await chmod(folder, mode | PASS);
+      using(Directory.open(folder), (directory) => {
+        const { mode } = directory.stats;
+        // Adds only the right to traverse; who can list the folder stays the same.
+        if ((mode & PASS) !== PASS) directory.chmod(mode | PASS);
+      });
     }
-    await chmod(root, 0o755);
-    await chmod(shared, (await stat(shared)).mode | 0o755);
-    await chmod(join(shared, 'data'), 0o777);
-    // The sticky bit lets each task remove only its own files.
-    for (const name of ['logs', 'tmp']) await chmod(join(shared, name), 0o1777);
+    this.#chmod(allocId, [], 0o755);
+    using(openBelow(this.root(allocId), [SHARED_FOLDER]), (shared) => shared.chmod(shared.stats.mode | 0o755));
+    this.#shareData(allocId);
   }
 
   async open(allocId: string, tasks: readonly string[], { isPrivate }: { readonly isPrivate: boolean }): Promise<void> {
-    const root = this.root(allocId);
-    const shared = join(root, SHARED_FOLDER);
     // The engine mounts the folders below these, so only the agent has to pass.
-    for (const folder of [...(isPrivate ? [root] : []), ...tasks.map((task) => join(root, task))]) {
-      await chmod(folder, 0o700);
+    if (isPrivate) this.#chmod(allocId, [], 0o700);
+    for (const task of tasks) {
+      this.#chmod(allocId, [task], 0o700);
+      for (const name of ['local', SECRETS_FOLDER]) this.#chmod(allocId, [task, name], 0o777);
+      this.#chmod(allocId, [task, 'tmp'], 0o1777);
     }
-    const own = tasks.flatMap((task) => [this.task(allocId, task).local, this.task(allocId, task).secrets]);
-    for (const folder of [shared, join(shared, 'data'), ...own]) await chmod(folder, 0o777);
-    const temporary = [join(shared, 'tmp'), ...tasks.map((task) => join(root, task, 'tmp'))];
-    for (const folder of temporary) await chmod(folder, 0o1777);
+    this.#chmod(allocId, [SHARED_FOLDER], 0o777);
+    this.#shareData(allocId);
+  }
+
+  async handOver(allocId: string, task: string, owner: FileOwner): Promise<void> {
+    await using(openBelow(this.root(allocId), [task]), async (directory) => {
+      for (const name of ['local', SECRETS_FOLDER]) await chownTree(directory, name, owner);
+    });
   }
 
   async adopt(from: string, to: string, tasks: readonly string[]): Promise<void> {
-    const pairs = [
-      [join(this.root(from), SHARED_FOLDER, 'data'), join(this.root(to), SHARED_FOLDER, 'data')],
-      ...tasks.map((task) => [this.task(from, task).local, this.task(to, task).local]),
-    ] as [string, string][];
-    for (const [source, target] of pairs) {
-      // Already moved by an agent that stopped before it could record that.
-      if (!existsSync(source) && existsSync(target)) continue;
-      try {
-        await rm(target, { recursive: true, force: true });
-        await rename(source, target);
-      } catch (error) {
-        if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-        // The previous allocation had no such folder or is gone, so the new one starts empty.
-        await mkdir(target, { recursive: true });
-      }
+    for (const [parent, name] of [[SHARED_FOLDER, 'data'] as const, ...tasks.map((task) => [task, 'local'] as const)]) {
+      const source = ifPresent(() => openBelow(this.root(from), [parent]));
+      if (source === undefined) continue;
+      await using(source, async () => {
+        // Missing if an agent has moved it before it stopped. A link in its place is not data.
+        if (source.lstat(name)?.isDirectory() !== true) return;
+        await using(openBelow(this.root(to), [parent]), async (target) => {
+          await removeTree(target, name);
+          source.rename(name, target, name);
+        });
+      });
     }
   }
 
   async writeToken(allocId: string, task: string, path: string, token: string): Promise<void> {
     const { root } = this.task(allocId, task);
-    const file = join(root, path);
-    await demandInside(root, dirname(file), path);
-    await mkdir(dirname(file), { recursive: true });
-    const draft = `${file}.new`;
-    // The task may have put a symbolic link there, which the write would follow.
-    await rm(draft, { force: true });
-    // The task may run as another user, who has owned the secrets folder since the first start.
-    const { mode, uid, gid } = await lstat(join(root, SECRETS_FOLDER));
+    const names = namesBelow(root, join(root, path)) ?? [];
+    const name = names.at(-1);
+    if (name === undefined || names[0] === OWN_FOLDER) throw tokenRefused(path);
+    const owner = taskOwner(root);
+    const secrets = using(openBelow(this.root(allocId), [task]), (directory) => directory.lstat(SECRETS_FOLDER));
     // Containers may run as any user, and nobody else can reach their folders.
-    const isOpen = (mode & OTHERS_READ) !== 0;
-    await writeFile(draft, token, { mode: 0o600, flag: 'wx' });
-    if (isOpen) await chmod(draft, 0o644);
-    if (uid !== process.getuid?.()) await chown(draft, uid, gid);
-    await rename(draft, file);
+    const mode = secrets?.isDirectory() === true && (secrets.mode & OTHERS_READ) !== 0 ? 0o644 : 0o600;
+    try {
+      const parent = openBelow(this.root(allocId), [task, ...names.slice(0, -1)], { create: true, owner });
+      await using(parent, () => replaceFile(parent, name, Buffer.from(token), { mode, ...owner }));
+    } catch (error) {
+      throw hasCode(error, 'ENOTDIR') ? tokenRefused(path) : error;
+    }
+  }
+
+  async discardSecrets(allocId: string): Promise<void> {
+    const root = this.root(allocId);
+    const discarded = directoriesIn(root).map(async (name) =>
+      using(openBelow(root, [name]), async (task) => this.#secrets?.discard(task)),
+    );
+    await Promise.all(discarded);
   }
 
   async remove(allocId: string): Promise<void> {
-    await removeFolder(this.root(allocId));
+    const root = this.root(allocId);
+    const records = join(recordsRoot(this.#folder), allocId);
+    const discarded = this.discardSecrets(allocId);
+    this.#secrets?.flush();
+    await discarded;
+    for (const task of directoriesIn(records)) await new PinnedMounts(join(root, task)).release();
+    for (const path of [root, records]) await removePath(path);
   }
 
   async list(): Promise<readonly LeftFolder[]> {
-    if (!(await isOnlyUser(join(this.#folder, OWN_FOLDER, 'agents')))) return [];
-    const found = (await foldersIn(this.#folder)).filter(isUuid);
-    return Promise.all(
-      found.map(async (allocId) => {
-        const root = this.root(allocId);
-        const names = (await foldersIn(root)).filter((name) => name !== SHARED_FOLDER);
-        return { allocId, tasks: names.map((name) => join(root, name)) };
-      }),
-    );
+    if (!(await isOnlyUser(join(privateDirectory(this.#folder), 'agents')))) return [];
+    return this.#ids().map((allocId) => {
+      const root = this.root(allocId);
+      const names = new Set([root, join(recordsRoot(this.#folder), allocId)].flatMap(directoriesIn));
+      names.delete(SHARED_FOLDER);
+      return { allocId, tasks: [...names].map((name) => join(root, name)) };
+    });
   }
 
   /** Removes the folders of all allocations. */
   async removeAll(): Promise<void> {
-    // Programs that are just ending may still write there.
-    await rm(this.#folder, { recursive: true, force: true, maxRetries: 5 });
+    await Promise.all(this.#ids().map((allocId) => this.remove(allocId)));
+    await removePath(this.#folder);
+  }
+
+  /** Allocations that have a directory or records. */
+  #ids(): readonly string[] {
+    return [...new Set([this.#folder, recordsRoot(this.#folder)].flatMap(directoriesIn))].filter(isUuid);
+  }
+
+  #shareData(allocId: string): void {
+    this.#chmod(allocId, [SHARED_FOLDER, 'data'], 0o777);
+    // The sticky bit lets each task remove only its own files.
+    for (const name of ['logs', 'tmp']) this.#chmod(allocId, [SHARED_FOLDER, name], 0o1777);
+  }
+
+  /** Skips a directory that a task has removed or replaced, which concerns only that task. */
+  #chmod(allocId: string, names: readonly string[], mode: number): void {
+    ifPresent(() => using(openBelow(this.root(allocId), names), (directory) => directory.chmod(mode)));
   }
 }
 
-async function foldersIn(folder: string): Promise<readonly string[]> {
-  try {
-    const entries = await readdir(folder, { withFileTypes: true });
-    return entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
-    throw error;
-  }
+/** @param path - a directory that no task can write to */
+const directoriesIn = (path: string): readonly string[] =>
+  ifPresent(() =>
+    using(Directory.open(path), (directory) =>
+      [...directory.names()].map(String).filter((name) => directory.lstat(name)?.isDirectory() === true),
+    ),
+  ) ?? [];
+
+async function removePath(path: string): Promise<void> {
+  const parent = ifPresent(() => Directory.open(dirname(path)));
+  if (parent !== undefined) await using(parent, () => removeTree(parent, basename(path)));
 }
 
-/** Checks that the existing part of the path is inside the task's own folder and not behind a symbolic link. */
-async function demandInside(root: string, folder: string, path: string): Promise<void> {
-  for (let part = folder; ; part = dirname(part)) {
-    const way = relative(root, part);
-    const real = isInside(way) ? await realpath(part).catch(() => undefined) : '';
-    if (real === undefined) continue;
-    if (real === join(await realpath(root), way)) return;
-    const message = `the file of a token would be outside of the folder of its task: ${JSON.stringify(path)}`;
-    throw clientError({ code: 'CLIENT_FILE_REFUSED', path }, message);
-  }
-}
-
-/** Whether a relative path stays inside its starting folder. */
-const isInside = (way: string): boolean => way !== '..' && !way.startsWith(`..${sep}`) && !isAbsolute(way);
+const tokenRefused = (path: string): Error =>
+  clientError(
+    { code: 'CLIENT_FILE_REFUSED', path },
+    `the file of a token would be outside of the folder of its task: ${JSON.stringify(path)}`,
+  );
 
 const nameInvalid = (what: string, value: string) =>
   clientError(

@@ -20,11 +20,13 @@ import { hookFailure } from '../hooks/hook-failure.js';
 import { HookedViews } from '../hooks/hooked-views.js';
 import type { TaskHooks } from '../hooks/task-hooks.js';
 import type { TextReader } from '../host/text-reader.js';
+import { admitUsers } from './admit-users.js';
 import type { AllocFolders } from './alloc-folders.js';
 import type { NodeNetworks } from './alloc-network.js';
 import { AllocNetwork, networkProblem } from './alloc-network.js';
 import type { AllocRecord } from './alloc-record.js';
 import { clientStatusOf } from './client-status.js';
+import type { DeniedUsers } from './denied-users.js';
 import { TASK_EVENTS } from './task-events.js';
 import type { UntimedEvent } from './task-events.js';
 import type { HostedTask } from './hosted-task.js';
@@ -41,6 +43,8 @@ export interface AllocRunnerDeps {
   readonly drivers: ReadonlyMap<string, TaskDriver>;
   /** Work around the tasks, in its order; default: none. */
   readonly hooks?: readonly AllocationHook[];
+  /** Users that tasks must not run as; default: none. */
+  readonly deniedUsers?: DeniedUsers;
   readonly folders: AllocFolders;
   readonly networks: NodeNetworks;
   /** Reads files of the node. */
@@ -436,11 +440,12 @@ export class AllocRunner {
       }
       if (this.#isDetached || this.#stopping !== undefined || this.isTerminal) return;
       if (isNew) for (const task of this.#tasks) task.note(TASK_EVENTS.setup());
-      await folders.make(this.id, names);
+      await folders.make(this.id, names, this.#tasks.map(({ task }) => task.resources?.secretsMb ?? 0));
       if (isNew && after !== undefined && this.group?.ephemeralDisk?.sticky === true) {
         await folders.adopt(after.id, this.id, names);
       }
-      await this.#admitUsers();
+      const tasks = this.#tasks.map(({ task }) => ({ task, abilities: this.#starts.abilities(task) }));
+      await admitUsers(folders, this.id, tasks);
       this.#isReady = (await this.#connect()) && (await this.#runHooks());
     } catch (error) {
       this.#failSetUp(`failed to build task directory: ${errorMessage(error)}`);
@@ -493,7 +498,7 @@ export class AllocRunner {
     for (const task of this.#tasks) task.fail(TASK_EVENTS.setupFailure(reason));
   }
 
-  /** Ends the hooks and removes the network, after the last task. */
+  /** Ends the hooks, and removes the network and the secrets, after the last task. */
   async #finish(): Promise<void> {
     this.#isFinishing = true;
     if (!this.#hooks.isEmpty) await this.#hooks.ended();
@@ -501,20 +506,9 @@ export class AllocRunner {
       await this.#network.remove();
       void this.#deps.onChange(this);
     }
+    // Removing the allocation tries again.
+    this.#deps.folders.discardSecrets?.(this.id).catch(() => undefined);
     this.#ended.resolve();
-  }
-
-  /** Gives tasks that run as other users access to their folders. */
-  async #admitUsers(): Promise<void> {
-    const { folders } = this.#deps;
-    const isContained = ({ task }: TaskRunner): boolean => this.#starts.abilities(task).fileSystem === 'own';
-    const contained = this.#tasks.filter(isContained);
-    const isShared = this.#tasks.some((runner) => runner.task.user !== '' && !isContained(runner));
-    if (isShared) await folders.share(this.id);
-    if (contained.length > 0) {
-      const names = contained.map(({ name }) => name);
-      await folders.open(this.id, names, { isPrivate: !isShared });
-    }
   }
 
   /** Decides the next step after a task has started or ended. */
@@ -557,10 +551,13 @@ export class AllocRunner {
 
   /** Prepares the next start of a task. Rejects with CLIENT_HOOK_FAILED, or with any error to end the task. */
   async #prepare(name: string, { signal }: { readonly signal: AbortSignal }): Promise<TaskStart> {
-    const { drivers, node } = this.#deps;
+    const { deniedUsers, drivers, node } = this.#deps;
     const { allocation } = this.#assigned;
-    const start = await this.#starts.build(name);
     const { group, task } = taskOf(this.#assigned, name);
+    if (deniedUsers !== undefined && (await deniedUsers.includes(task))) {
+      throw hookFailure(TASK_EVENTS.hookFailed('validate', `running as user ${JSON.stringify(task.user)} is disallowed`), 'stop');
+    }
+    const start = await this.#starts.build(name);
     const problem = volumeProblem({ allocation, group, task, node: node() }, drivers.get(task.driver));
     if (problem !== undefined) throw hookFailure(TASK_EVENTS.hookFailed('volumes', problem), 'stop');
     const hooks = this.#hooksOf(name);

@@ -14,6 +14,7 @@ import { AllocRunner } from './alloc-runner.js';
 import type { WatchedAllocations } from './alloc-watch.js';
 import type { AllocationUsage } from './allocation-usage.js';
 import { UsageMeter } from './allocation-usage.js';
+import type { DeniedUsers } from './denied-users.js';
 import { DisconnectStop } from './disconnect-stop.js';
 import { LatestOnly } from './latest-only.js';
 import { hasReservedCores, SharedCores } from './reserved-cores.js';
@@ -30,6 +31,8 @@ export interface AllocationsDeps {
   readonly drivers: ReadonlyMap<string, TaskDriver>;
   /** Work around the tasks, in its order; default: none. */
   readonly hooks?: readonly AllocationHook[];
+  /** Users that tasks must not run as; default: none. */
+  readonly deniedUsers?: DeniedUsers;
   readonly folders: AllocFolders;
   readonly networks: NodeNetworks;
   /** Reads files of the node. */
@@ -320,7 +323,7 @@ export class Allocations implements WatchedAllocations {
       await store.save({ ...runner.record, acknowledged: this.#reporter.digest(id) });
       if (this.#unsaved.delete(id)) logger.info('allocation record saved after retry', { alloc_id: id });
     } catch (error) {
-      // The allocation runs anyway, and can be recovered from the notes that its driver keeps in the task folder.
+      // The allocation runs anyway, and can be recovered from the records that its driver keeps.
       if (retry === undefined)
         logger.error('failed to save allocation record', { alloc_id: id, error: errorMessage(error) });
       this.#unsaved.set(

@@ -149,16 +149,21 @@ export function nodeReferences(node: NodeRegistration, { region }: Job): Readonl
 const valueOf = (values: Readonly<Record<string, string>>, name: string): string | undefined =>
   Object.hasOwn(values, name) ? values[name] : undefined;
 
-const ALWAYS_HIDDEN: ReadonlySet<string> = new Set(['NOMAD_LICENSE', 'GOOGLE_APPLICATION_CREDENTIALS', 'NODE_OPTIONS']);
+/** Settings of the agent's own process. */
+const isOfAgent = (name: string): boolean => name === 'NODE_OPTIONS' || /^(NOMAD|STEPPE)_/.test(name);
 
-/** Returns the part of the agent's environment that tasks may see: no secrets and no settings of the agent itself. */
-export function visibleHostEnvironment(env: Readonly<Record<string, string | undefined>>): Record<string, string> {
+/**
+ * Returns the part of the agent's environment that tasks may see: no secrets and no settings of the agent itself.
+ * @param denied - the names of the secrets; default: every name that looks like that of a secret
+ */
+export function visibleHostEnvironment(
+  env: Readonly<Record<string, string | undefined>>,
+  denied?: ReadonlySet<string>,
+): Record<string, string> {
+  const isDenied = (name: string): boolean =>
+    denied?.has(name) ?? (name === 'GOOGLE_APPLICATION_CREDENTIALS' || isSecretName(name));
   const visible = Object.entries(env).filter(
-    (entry): entry is [string, string] =>
-      entry[1] !== undefined &&
-      !ALWAYS_HIDDEN.has(entry[0]) &&
-      !isSecretName(entry[0]) &&
-      !/^(NOMAD|STEPPE)_/.test(entry[0]),
+    (entry): entry is [string, string] => entry[1] !== undefined && !isOfAgent(entry[0]) && !isDenied(entry[0]),
   );
   return Object.fromEntries(visible);
 }

@@ -90,6 +90,7 @@ export class TaskStarts {
           local: folders.local,
           secrets: folders.secrets,
         },
+        canMount: disk.canMount === true,
         origin: {
           namespace: allocation.namespace,
           jobId: job.id,

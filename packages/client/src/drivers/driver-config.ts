@@ -40,6 +40,13 @@ export class DriverConfig {
     throw this.#invalid(name, 'must be a list of texts', value);
   }
 
+  /** A nested block, which in JSON may be a list of objects. @throws DRIVER_CONFIG_INVALID like the constructor */
+  block(name: string, known: readonly string[]): DriverConfig {
+    const parts: readonly unknown[] = [this.#values[name] ?? {}].flat();
+    if (parts.some((part) => typeof part !== 'object')) throw this.invalid(name, 'must be a block');
+    return new DriverConfig(this.#driver, Object.assign({}, ...parts) as Record<string, unknown>, known);
+  }
+
   /** A non-negative integer; `undefined` if it is not set. */
   count(name: string, { max }: { readonly max: number }): number | undefined {
     if (!this.has(name)) return undefined;

@@ -18,4 +18,11 @@ export function findCommand(
   return folders.map((folder) => join(folder, command)).find(isFile) ?? command;
 }
 
-const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+/** Follows symlinks, so it only suits programs that run without isolation. */
+export function isFile(path: string): boolean {
+  try {
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
+}

@@ -1,36 +1,24 @@
-import type { Stats } from 'node:fs';
-import { chmod, chown, lchown, lstat, readdir } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, dirname } from 'node:path';
+import { chownTree } from '../alloc-fs/chown-tree.js';
+import { openBelow, using } from '../alloc-fs/directory.js';
+import { OWN_FOLDER } from '../alloc-fs/records.js';
+import { SECRETS_FOLDER } from '../alloc-fs/secrets-mounts.js';
 import type { ProcessUser } from './process-user.js';
 
-/** Group members may create files but remove only their own, so the agent's files stay. */
+/** Group members may create files but remove only their own. */
 const STICKY = 0o1775;
 
 /**
- * Gives the contents of a task's folder to the user that the task runs as. Only done before the first start, because
- * the task creates all later files itself.
- * @param options - `but`: entry that stays with the agent
+ * Gives the contents of a task's folder to the user that the task runs as. After the first start, the task creates all
+ * files itself, and only `secrets` can be new: it is in memory, and empty after a reboot.
  */
-export async function handOver(
-  taskFolder: string,
-  user: ProcessUser,
-  { but }: { readonly but: string },
-): Promise<void> {
-  const { uid, mode } = await lstat(taskFolder);
-  if ((mode & 0o7777) === STICKY) return;
-  for (const name of await readdir(taskFolder)) {
-    if (name !== but) await giveAway(join(taskFolder, name), user);
-  }
-  // Changed last, because the mode marks the rest as done.
-  await chown(taskFolder, uid, user.gid);
-  await chmod(taskFolder, STICKY);
+export async function handOver(taskFolder: string, user: ProcessUser): Promise<void> {
+  await using(openBelow(dirname(taskFolder), [basename(taskFolder)]), async (task) => {
+    const { uid, mode } = task.stats;
+    if ((mode & 0o7777) === STICKY) return chownTree(task, SECRETS_FOLDER, user);
+    for (const name of task.names()) if (name.toString() !== OWN_FOLDER) await chownTree(task, name, user);
+    // Changed last, because the mode marks the rest as done.
+    task.chown({ uid, gid: user.gid });
+    task.chmod(STICKY);
+  });
 }
-
-async function giveAway(path: string, user: ProcessUser): Promise<void> {
-  const found = await lstat(path);
-  if (found.isDirectory()) for (const name of await readdir(path)) await giveAway(join(path, name), user);
-  if (!isElsewhere(found)) await lchown(path, user.uid, user.gid);
-}
-
-/** A file with several hard links may be a system file that an earlier task linked here. */
-const isElsewhere = (found: Stats): boolean => !found.isDirectory() && found.nlink > 1;

@@ -138,7 +138,7 @@ export interface TaskDriver extends Contribution {
   /** Finds a task by its handle; `undefined` if it no longer runs and its exit status is unknown. */
   recover(handle: Readonly<Record<string, unknown>>, task: TaskStart): Promise<RunningTask | undefined>;
   /**
-   * For drivers that keep their own record in the task's folder: finds a running or ended task that the agent has no
+   * For drivers that keep their own record in `recordsDirectory`: finds a running or ended task that the agent has no
    * record of. `undefined` if there is none, or only the run that `task.before` names.
    */
   find?(task: TaskStart): Promise<RunningTask | undefined>;

@@ -10,6 +10,8 @@ export interface TaskSurroundings {
     readonly local: string;
     readonly secrets: string;
   };
+  /** Whether the agent may create mounts in these folders; default false. */
+  readonly canMount?: boolean;
   readonly origin: TaskOrigin;
   /** Ports of the group, with the address of the node on which each was reserved. */
   readonly ports: readonly AllocatedPort[];
@@ -90,6 +92,11 @@ export interface DriverAbilities {
    * Nomad's, because they bring their programs along.
    */
   readonly environment?: 'node' | 'own';
+  /**
+   * For drivers with a file system of their own whose tasks run as users of the node: the user of a task that names none.
+   * The agent gives the files of such tasks to their users.
+   */
+  readonly defaultUser?: string;
 }
 
 /** Abilities of drivers that do not state any. */

@@ -1,12 +1,17 @@
 import { isSteppeError } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import type { Stats } from 'node:fs';
-import { constants } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
-import { lstat, open, readdir, realpath, stat } from 'node:fs/promises';
-import { join, relative, sep } from 'node:path';
-import { SECRETS_FOLDER, SHARED_FOLDER } from '../allocs/alloc-folders.js';
-import { OWN_FOLDER } from '../drivers/supervisor/run-notes.js';
+import { join } from 'node:path';
+import type { Entry } from '../alloc-fs/directory.js';
+import { Directory, hasCode, systemError, using } from '../alloc-fs/directory.js';
+import { listNames, Slices } from '../alloc-fs/listing.js';
+import { OWN_FOLDER } from '../alloc-fs/records.js';
+import { openRegular } from '../alloc-fs/regular-file.js';
+import type { ResolvedPath } from '../alloc-fs/resolve-path.js';
+import { namesBelow, resolvePath } from '../alloc-fs/resolve-path.js';
+import { SECRETS_FOLDER } from '../alloc-fs/secrets-mounts.js';
+import { SHARED_FOLDER } from '../allocs/alloc-folders.js';
 import type { ClientError } from '../errors.js';
 import { clientError, taskUnknown } from '../errors.js';
 import { BINARY, contentTypeOf, SNIFFED_BYTES } from './content-type.js';
@@ -46,6 +51,8 @@ export interface StreamQuery {
 }
 
 const CHUNK_BYTES = 64 * 1024;
+/** Entries of one directory that are listed or searched for logs. */
+const MAX_ENTRIES = 100_000;
 
 /**
  * Reads the files of an allocation. Paths are relative to its folder. Files outside of it, even behind symbolic links,
@@ -65,30 +72,29 @@ export class AllocFiles {
 
   /** Lists a folder, sorted by name. @throws CLIENT_FILE_REFUSED, CLIENT_FILE_NOT_FOUND */
   async list(path: string): Promise<readonly AllocFile[]> {
-    const folder = await this.#inside(path);
-    const names = await found(path, readdir(folder));
-    const files = await Promise.all(
-      names
-        .filter((name) => name !== OWN_FOLDER)
-        .map(async (name) => {
-          try {
-            return describeFile(name, await lstat(join(folder, name)));
-          } catch {
-            // Deleted since the folder was read.
-            return undefined;
-          }
-        }),
-    );
-    return files.filter((file) => file !== undefined).toSorted((a, b) => (a.name < b.name ? -1 : 1));
+    return this.#inDirectory(path, async (directory) => {
+      const names = await listNames(directory, MAX_ENTRIES + 1);
+      if (names.length > MAX_ENTRIES) {
+        throw refused(path, `the directory has more than ${MAX_ENTRIES} entries: ${JSON.stringify(path)}`);
+      }
+      const slices = new Slices();
+      const files: AllocFile[] = [];
+      for (const name of names.toSorted()) {
+        await slices.step();
+        const stats = name === OWN_FOLDER ? undefined : directory.lstat(name);
+        if (stats !== undefined) files.push(describeFile(name, stats));
+      }
+      return files;
+    });
   }
 
   /** @throws CLIENT_FILE_REFUSED, CLIENT_FILE_NOT_FOUND */
   async stat(path: string): Promise<AllocFile> {
-    const file = await this.#inside(path);
-    const name = file === (await realpath(this.#root)) ? '' : (file.split(sep).at(-1) ?? '');
-    const stats = await found(path, stat(file));
-    const contentType = stats.isFile() ? await contentTypeOf(name, () => this.#start(path)) : BINARY;
-    return { ...describeFile(name, stats), contentType };
+    const { entry, names } = this.#resolve(path);
+    entry.close();
+    const name = names.at(-1) ?? '';
+    const contentType = entry.stats.isFile() ? await contentTypeOf(name, () => this.#start(path)) : BINARY;
+    return { ...describeFile(name, entry.stats), contentType };
   }
 
   /** The first bytes of a file. */
@@ -167,7 +173,7 @@ export class AllocFiles {
       {
         names: async () => {
           try {
-            return await readdir(await this.#inside(folder));
+            return await this.#inDirectory(folder, (directory) => listNames(directory, MAX_ENTRIES));
           } catch (error) {
             // The allocation has not been set up yet.
             if ((error as ClientError).code === 'CLIENT_FILE_NOT_FOUND') return [];
@@ -181,56 +187,54 @@ export class AllocFiles {
     return reader.frames(query, { signal });
   }
 
-  /** Resolves a path to its real path inside the allocation. */
-  async #inside(path: string): Promise<string> {
-    // Checked first, so that callers cannot find out which files exist outside.
-    if (leadsOut(relative(this.#root, join(this.#root, path)))) throw escapes(path);
-    return this.#checked(path, await found(path, realpath(join(this.#root, path))));
+  /** Looks up a path, and the targets of symlinks on the way, inside the allocation. */
+  #resolve(path: string): ResolvedPath {
+    const names = namesBelow(this.#root, join(this.#root, path));
+    if (names === undefined) throw escapes(path);
+    const check = ([top, second]: readonly string[]): void => {
+      if (top !== SHARED_FOLDER && second === SECRETS_FOLDER) {
+        throw refused(path, `Reading secret file prohibited: ${JSON.stringify(path)}`);
+      }
+      if (second === OWN_FOLDER) throw refused(path, `not a path: ${JSON.stringify(path)}`);
+    };
+    try {
+      return using(Directory.open(this.#root), (root) => resolvePath(root, names.join('/'), { check }));
+    } catch (error) {
+      throw clientErrorOf(error, path);
+    }
   }
 
-  /**
-   * Opens a file and checks the opened file instead of its path, because a task may change the path's target at any
-   * moment.
-   */
   async #open(path: string): Promise<FileHandle> {
-    const target = await this.#inside(path);
-    // Without O_NONBLOCK, opening a pipe that has no writer would block.
-    const file = await found(path, open(target, constants.O_RDONLY | constants.O_NONBLOCK));
+    return this.#with(path, openRegular);
+  }
+
+  async #inDirectory<T>(path: string, action: (directory: Directory) => Promise<T>): Promise<T> {
+    return this.#with(path, async (entry) => {
+      if (entry instanceof Directory) return action(entry);
+      throw systemError('ENOTDIR', `${entry.shownPath} is not a directory`);
+    });
+  }
+
+  async #with<T>(path: string, action: (entry: Entry) => Promise<T>): Promise<T> {
+    const { entry } = this.#resolve(path);
     try {
-      await this.#checked(path, await realpath(`/proc/self/fd/${file.fd}`).catch(() => target));
-      if (!(await file.stat()).isFile()) throw refused(path, `not a file: ${JSON.stringify(path)}`);
-      return file;
+      return await using(entry, action);
     } catch (error) {
-      await file.close();
-      throw error;
+      throw clientErrorOf(error, path);
     }
   }
 
   /** Whether a path still leads to the opened file. */
   async #isAt(path: string, file: FileHandle): Promise<boolean> {
     try {
-      const opened = await file.stat();
-      const { dev, ino } = await found(path, stat(await this.#inside(path)));
-      return dev === opened.dev && ino === opened.ino;
+      const { dev, ino } = await file.stat();
+      return using(this.#resolve(path).entry, ({ stats }) => dev === stats.dev && ino === stats.ino);
     } catch (error) {
       if (isSteppeError(error)) return false;
       throw error;
     }
   }
-
-  async #checked(path: string, target: string): Promise<string> {
-    const inside = relative(await realpath(this.#root), target);
-    if (leadsOut(inside)) throw escapes(path);
-    const [top, second] = inside.split(sep);
-    if (top !== SHARED_FOLDER && second === SECRETS_FOLDER) {
-      throw refused(path, `Reading secret file prohibited: ${JSON.stringify(path)}`);
-    }
-    if (second === OWN_FOLDER) throw refused(path, `not a path: ${JSON.stringify(path)}`);
-    return target;
-  }
 }
-
-const leadsOut = (path: string): boolean => path === '..' || path.startsWith(`..${sep}`);
 
 const escapes = (path: string): ClientError =>
   refused(path, `Path escapes the alloc directory: ${JSON.stringify(path)}`);
@@ -247,19 +251,13 @@ function demandCount(field: string, value: number): void {
 }
 
 /** Converts file system errors for missing files and invalid paths to errors of this package. */
-async function found<T>(path: string, action: Promise<T>): Promise<T> {
-  try {
-    return await action;
-  } catch (error) {
-    const { code = '' } = error as NodeJS.ErrnoException;
-    // A deleted file that is still open has no real path.
-    if (code === 'ENOENT') throw notFound(path, `no such file or directory: ${JSON.stringify(path)}`, error);
-    if (code === 'ENOTDIR') throw notFound(path, `not a directory: ${JSON.stringify(path)}`, error);
-    if (code === 'ELOOP' || code === 'ENAMETOOLONG' || code === 'ERR_INVALID_ARG_VALUE') {
-      throw refused(path, `not a path: ${JSON.stringify(path)}`);
-    }
-    throw error;
-  }
+function clientErrorOf(error: unknown, path: string): unknown {
+  const shown = JSON.stringify(path);
+  if (hasCode(error, 'ENOENT')) return notFound(path, `no such file or directory: ${shown}`, error);
+  if (hasCode(error, 'ENOTDIR')) return notFound(path, `not a directory: ${shown}`, error);
+  if (hasCode(error, 'EXDEV')) return escapes(path);
+  if (hasCode(error, 'EFTYPE')) return refused(path, `not a file: ${shown}`);
+  return hasCode(error, 'ELOOP', 'ENAMETOOLONG', 'EINVAL') ? refused(path, `not a path: ${shown}`) : error;
 }
 
 const notFound = (path: string, message: string, cause: unknown): ClientError =>

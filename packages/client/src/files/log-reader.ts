@@ -101,7 +101,9 @@ export class LogReader {
   ): Promise<{ readonly number: number; readonly position: number }> {
     const numbers = await this.#numbers(prefix);
     if (origin === 'end' && offset === 0) return { number: numbers.at(-1) ?? 0, position: 0 };
-    const sizes = await Promise.all(numbers.map((number) => this.#size(prefix + number)));
+    const sizes: number[] = [];
+    // One at a time, because a task can create more files than the agent may open.
+    for (const number of numbers) sizes.push(await this.#size(prefix + number));
     const total = sizes.reduce((sum, size) => sum + size, 0);
     let left = origin === 'start' ? offset : Math.max(0, total - offset);
     for (const [i, number] of numbers.entries()) {

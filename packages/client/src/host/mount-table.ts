@@ -14,9 +14,17 @@ export function parseMounts(table: string): readonly Mount[] {
   });
 }
 
+/** @param table - in the format of `/proc/self/mountinfo`. A slave receives mounts from its master, but sends none. */
+export const parseMountInfo = (table: string): readonly { readonly mountpoint: string; readonly isSlave: boolean }[] =>
+  table.split('\n').flatMap((line) => {
+    const fields = line.split(' - ', 1).join('').split(' ');
+    const isSlave = fields.slice(6).some((field) => field.startsWith('master:'));
+    return fields[4] === undefined ? [] : [{ mountpoint: unescapeMount(fields[4]), isSlave }];
+  });
+
 /** Finds the mount that contains a folder: the innermost one, and the latest of several at the same mountpoint. */
-export function mountOf(folder: string, mounts: readonly Mount[]): Mount | undefined {
-  let found: Mount | undefined;
+export function mountOf<T extends Pick<Mount, 'mountpoint'>>(folder: string, mounts: readonly T[]): T | undefined {
+  let found: T | undefined;
   for (const mount of mounts) {
     const { mountpoint } = mount;
     const inside = folder === mountpoint || folder.startsWith(mountpoint.endsWith('/') ? mountpoint : `${mountpoint}/`);

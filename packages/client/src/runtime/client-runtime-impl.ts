@@ -14,12 +14,14 @@ import { collectByKey, Deferred } from '@steppe/runtime';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { SecretsMounts } from '../alloc-fs/secrets-mounts.js';
 import { DiskAllocFolders } from '../allocs/alloc-folders.js';
 import type { TaskRestart, TaskSignal } from '../allocs/alloc-runner.js';
 import { AllocWatch } from '../allocs/alloc-watch.js';
 import type { AllocationState } from '../allocs/allocations.js';
 import { Allocations } from '../allocs/allocations.js';
 import type { AllocationUsage } from '../allocs/allocation-usage.js';
+import { DeniedUsers } from '../allocs/denied-users.js';
 import { FileAllocStore, noAllocStore } from '../allocs/file-alloc-store.js';
 import type { GarbageCollectorOptions } from '../allocs/garbage-collector.js';
 import type { HostedTask } from '../allocs/hosted-task.js';
@@ -61,7 +63,7 @@ import type { VolumeLink } from '../servers/volume-link.js';
 import { MkdirPlugin } from '../volumes/mkdir-plugin.js';
 import { VolumeKeeper } from '../volumes/volume-keeper.js';
 import type { ClientRuntime, OwnNode } from './client-runtime.js';
-import { permittedNames } from './permitted-names.js';
+import { denylist, listOption, permittedNames } from './permitted-names.js';
 
 export interface ClientRuntimeDeps {
   readonly link: ServerLink;
@@ -152,7 +154,8 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     this.#driverWatch = new DriverWatch(this.#drivers.values(), { nodeId: this.nodeId, timeoutMs }, deps);
     const allocFolder = this.#allocFolder();
     const above = [options.dataFolder, stateFolder].filter((folder) => folder !== undefined);
-    this.#folders = new DiskAllocFolders(allocFolder, { above });
+    const secrets = new SecretsMounts({ allocations: allocFolder, isEnabled: lists['alloc_dir.mounts'] !== 'false' }, deps);
+    this.#folders = new DiskAllocFolders(allocFolder, { above, secrets });
     this.#allocations = this.#createAllocations();
     this.#host = new HostMeter({ allocFolder }, deps);
     this.#collector = new GarbageCollector(
@@ -191,6 +194,7 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
       this.#driverWatch.start(),
     ]);
     signal.throwIfAborted();
+    this.#warnAboutNodeDriver();
     await this.#volumes?.restore();
     const registration = this.#describe(found);
     await this.#allocations.restore();
@@ -297,6 +301,16 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     };
   }
 
+  /** Unlike `raw_exec`, this driver is on by default. */
+  #warnAboutNodeDriver(): void {
+    const { devMode = false, lists = {} } = this.#options;
+    const isChosen = listOption(lists, 'driver.allowlist', 'driver.whitelist')?.has('node') === true;
+    if (devMode || isChosen || !this.#drivers.has('node') || process.getuid?.() !== 0) return;
+    this.#deps.logger.warn('the driver "node" runs the code of every job as root', {
+      fix: 'add it to the client option "driver.denylist", or to "driver.allowlist" if all jobs are trusted',
+    });
+  }
+
   /** Offers groups their own network if a driver can create it, even if the agent cannot. */
   #withBridge(found: NodeFingerprint, drivers: Readonly<Record<string, DriverInfo>>): NodeFingerprint {
     const isOffered = found.resources.interfaces?.some(({ mode }) => mode === 'bridge') === true;
@@ -353,7 +367,7 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
 
   #createAllocations(): Allocations {
     const { node, bridge = {}, environment = {}, maxAllocs = DEFAULT_MAX_ALLOCS, stateFolder } = this.#options;
-    const { maxKillTimeoutMs = DEFAULT_MAX_KILL_TIMEOUT_MS } = this.#options;
+    const { maxKillTimeoutMs = DEFAULT_MAX_KILL_TIMEOUT_MS, lists = {} } = this.#options;
     return new Allocations(
       { maxKillTimeoutMs, maxAllocs },
       {
@@ -372,7 +386,8 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
             ? noAllocStore
             : new FileAllocStore(join(stateFolder, 'allocs'), this.#deps),
         node: () => this.#registration as NodeRegistration,
-        host: visibleHostEnvironment(environment),
+        host: visibleHostEnvironment(environment, denylist('env', lists)),
+        deniedUsers: new DeniedUsers({ users: denylist('user', lists), drivers: listOption(lists, 'user.checked_drivers') }),
         parentCgroup: parentCgroup(this.#options.cgroupParent),
         send: (reports) => this.#report(reports),
         signIdentities: (allocation, names) => this.#signIdentities(allocation, names),

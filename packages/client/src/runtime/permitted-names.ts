@@ -10,11 +10,20 @@ export function permittedNames(
   kind: 'driver' | 'fingerprint',
   options: Readonly<Record<string, string>>,
 ): (name: string) => boolean {
-  const read = (lists: readonly string[]): ReadonlySet<string> => {
-    const text = lists.map((list) => options[`${kind}.${list}`]).find((value) => value !== undefined) ?? '';
-    return new Set(text.split(',').flatMap((name) => (name.trim() === '' ? [] : [name.trim()])));
-  };
-  const allowed = read(ALLOWED);
-  const denied = read(DENIED);
+  const allowed = listOption(options, ...ALLOWED.map((list) => `${kind}.${list}`)) ?? new Set();
+  const denied = denylist(kind, options) ?? new Set();
   return (name) => (allowed.size === 0 || allowed.has(name)) && !denied.has(name);
+}
+
+/** Reads `<kind>.denylist`; `undefined` if it is not set. */
+export const denylist = (kind: string, options: Readonly<Record<string, string>>): ReadonlySet<string> | undefined =>
+  listOption(options, ...DENIED.map((list) => `${kind}.${list}`));
+
+/** Reads a list with commas from the first of the keys that is set. */
+export function listOption(
+  options: Readonly<Record<string, string>>,
+  ...keys: readonly string[]
+): ReadonlySet<string> | undefined {
+  const text = keys.map((key) => options[key]).find((value) => value !== undefined);
+  return text === undefined ? undefined : new Set(text.split(',').flatMap((name) => name.trim() || []));
 }

@@ -2,16 +2,19 @@ import { errorMessage } from '@steppe/domain';
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { joinFiles } from '../../cgroups/task-cgroup.js';
 import { clientError } from '../../errors.js';
+import { launchOf } from '../supervisor/launch.js';
 import { childOf, killGroup } from '../supervisor/process-group.js';
 import { shellWord } from '../supervisor/shell-word.js';
-import { TOOL_PATH } from '../supervisor/system-tools.js';
+import type { SystemTools } from '../supervisor/system-tools.js';
+import { findSystemTools, TOOL_PATH } from '../supervisor/system-tools.js';
 import type { RunningCommand, TaskCommand } from '../task-driver.js';
 import type { CommandPlace } from './command-place.js';
 import { resizeTerminal } from './terminal.js';
+
+let tools: SystemTools | undefined;
 
 /** Runs a command beside a task whose processes belong to this node. Rejects with DRIVER_START_FAILED. */
 export async function runBeside(
@@ -19,12 +22,15 @@ export async function runBeside(
   { command, hasTerminal }: TaskCommand,
   place: CommandPlace,
 ): Promise<RunningCommand> {
-  const line = [...place.launcher, ...command];
-  const [program = '', ...args] = hasTerminal ? inTerminal(line) : line;
-  const child = spawn(program, args, {
-    cwd: place.folder,
-    // The programs in front of the command need a search path, even if the task has none.
-    env: { PATH: TOOL_PATH, ...place.env },
+  tools ??= findSystemTools();
+  const { env, words, cwd } = launchOf(
+    // The command needs a search path, even if the task has none.
+    { ...place, command: [...(place.prefix ?? []), ...command], env: { PATH: TOOL_PATH, ...place.env } },
+    tools,
+  );
+  const child = spawn('/bin/sh', ['-c', joining(place), 'steppe-command', ...(hasTerminal ? inTerminal(words) : words)], {
+    cwd,
+    env,
     stdio: 'pipe',
     // Signals then reach everything that the command starts.
     detached: true,
@@ -37,7 +43,6 @@ export async function runBeside(
     const message = `failed to start command: ${errorMessage(error)}`;
     throw clientError({ code: 'DRIVER_START_FAILED', task }, message, error);
   }
-  join(child, place);
   return {
     stdin: child.stdin,
     stdout: child.stdout,
@@ -60,17 +65,9 @@ const inTerminal = (line: readonly string[]): readonly string[] => [
   '/dev/null',
 ];
 
-/** Lets the command share the limits of its task. A task that has just ended has none any more. */
-function join({ pid }: ChildProcessWithoutNullStreams, { cgroup }: CommandPlace): void {
-  if (cgroup === undefined || pid === undefined) return;
-  for (const file of joinFiles(cgroup)) {
-    try {
-      writeFileSync(file, `${pid}`);
-    } catch {
-      return;
-    }
-  }
-}
+/** A script that joins the task's cgroups before anything forks. A task that has just ended has none any more. */
+const joining = ({ cgroup }: CommandPlace): string =>
+  [...(cgroup === undefined ? [] : joinFiles(cgroup)).map((file) => `echo 0 2>/dev/null >${shellWord(file)}`), 'exec "$@"'].join('\n');
 
 /** As in shells, a signal counts as 128 plus its number. */
 async function exitCodeOf(child: ChildProcessWithoutNullStreams): Promise<number> {

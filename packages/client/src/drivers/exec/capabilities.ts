@@ -1,6 +1,6 @@
 import { clientError } from '../../errors.js';
 
-/** Capabilities that tasks have unless the node or the job says otherwise. */
+/** Capabilities of containers, and of `exec` tasks that run as root, unless the node or the job says otherwise. */
 export const DEFAULT_CAPABILITIES: readonly string[] = [
   'audit_write',
   'chown',
@@ -17,11 +17,22 @@ export const DEFAULT_CAPABILITIES: readonly string[] = [
   'sys_chroot',
 ];
 
+/**
+ * The default capabilities that do not lift a task above its user. With each of the others it could become root, or
+ * reach files or processes that its user cannot.
+ */
+export const UNPRIVILEGED_CAPABILITIES: readonly string[] = ['audit_write', 'net_bind_service', 'setpcap', 'sys_chroot'];
+
 const ALL = 'all';
+
+export const hasCapability = (capabilities: readonly string[], name: string): boolean =>
+  capabilities.includes(name) || capabilities.includes(ALL);
 
 export interface CapabilityRequest {
   readonly add: readonly string[];
   readonly drop: readonly string[];
+  /** Those that the task has unless it drops them. */
+  readonly defaults: readonly string[];
   /** Those that the node allows. */
   readonly allowed: readonly string[];
 }
@@ -35,11 +46,11 @@ export function capabilitiesOf(request: CapabilityRequest): readonly string[] {
   const isAllowed = (name: string): boolean => allowed?.has(ALL) === true || allowed?.has(name) === true;
   const refused = [...(add ?? [])].filter((name) => !isAllowed(name)).toSorted();
   if (refused.length > 0) {
-    const message = `driver does not allow the following capabilities: ${refused.join(', ')}`;
+    const message = `driver does not allow the following capabilities: ${refused.join(', ')} (see allow_caps of the plugin)`;
     throw clientError({ code: 'DRIVER_START_REFUSED' }, message);
   }
   if (add?.has(ALL) === true) return [ALL];
-  const kept = DEFAULT_CAPABILITIES.filter((name) => isAllowed(name) && drop?.has(ALL) !== true && !drop?.has(name));
+  const kept = request.defaults.filter((name) => isAllowed(name) && drop?.has(ALL) !== true && !drop?.has(name));
   return [...new Set([...kept, ...(add ?? [])])].toSorted();
 }
 

@@ -2,29 +2,34 @@ import type { DriverInfo } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { execFile } from 'node:child_process';
-import { mkdir, writeFile } from 'node:fs/promises';
-import { isAbsolute, join } from 'node:path';
+import { dirname, isAbsolute, join } from 'node:path';
 import { promisify } from 'node:util';
+import { Directory, openBelow, using } from '../../alloc-fs/directory.js';
+import { recordsDirectory } from '../../alloc-fs/records.js';
+import { replaceFile } from '../../alloc-fs/regular-file.js';
+import { namesBelow } from '../../alloc-fs/resolve-path.js';
 import type { TaskCgroups } from '../../cgroups/task-cgroups.js';
 import { clientError } from '../../errors.js';
+import { resolverText } from '../../networks/resolver-settings.js';
 import type { CommandPlace } from '../commands/command-place.js';
 import { DriverConfig } from '../driver-config.js';
 import { ProcessDriver } from '../process-driver.js';
 import { processUser } from '../process-user.js';
 import { driverProgram } from '../program.js';
-import { OWN_FOLDER } from '../supervisor/run-notes.js';
-import { childOf } from '../supervisor/process-group.js';
 import { SupervisedTasks } from '../supervisor/supervised-task.js';
 import { TOOL_PATH } from '../supervisor/system-tools.js';
 import type { RunningTask, TaskCommand, TaskDriver, TaskStart } from '../task-driver.js';
 import type { TaskSurroundings } from '../task-surroundings.js';
-import { capabilitiesOf } from './capabilities.js';
+import { capabilitiesOf, DEFAULT_CAPABILITIES, hasCapability, UNPRIVILEGED_CAPABILITIES } from './capabilities.js';
 import type { ExecOptions } from './exec-options.js';
-import { namespaceMode } from './exec-options.js';
+import { taskNamespaceMode } from './exec-options.js';
 import { findInRoot } from './find-in-root.js';
-import { become, ISOLATION_TOOLS, isolatedLauncher } from './isolated-command.js';
-import { resolverText } from '../../networks/resolver-settings.js';
-import { rootFolderScript, taskPlaces, unsafeTarget } from './root-folder.js';
+import type { Confinement } from './isolated-command.js';
+import { createNamespaces, dropPrivileges, enterNamespaces, enterRoot, ISOLATION_TOOLS } from './isolated-command.js';
+import type { TaskBind } from './root-folder.js';
+import { ownBinds, rootFolderScript, unsafeTarget, volumeBinds } from './root-folder.js';
+import { SystemView } from './system-view.js';
+import { firstInside, isolatedShell } from './waiting-shell.js';
 
 export interface ExecDriverDeps {
   readonly clock: Clock;
@@ -35,12 +40,13 @@ export interface ExecDriverDeps {
 
 const SETTINGS = ['command', 'args', 'work_dir', 'pid_mode', 'ipc_mode', 'cap_add', 'cap_drop'];
 const DEFAULT_USER = 'nobody';
-/** Fails with the reason if a tool or a right is missing. BusyBox has an `env` without `-S`. */
+const SETPRIV_PATHS = ['/usr/bin/setpriv', '/bin/setpriv'];
+/** Fails with the reason if a tool or a right is missing. BusyBox lacks `env -S`, and util-linux before 2.34 `--root`. */
 const CHECK = `
 for tool in ${ISOLATION_TOOLS.join(' ')}; do
   command -v "$tool" >/dev/null || { echo "there is no program $tool" >&2; exit 1; }
 done
-env -S true && exec unshare --mount --pid --ipc --fork true`;
+env -S true && exec unshare --mount --pid --ipc --fork --root=/ true`;
 
 /**
  * Runs a command in a root folder of its own, with the system's programs but without the node's other files, processes
@@ -48,9 +54,10 @@ env -S true && exec unshare --mount --pid --ipc --fork true`;
  */
 export class ExecDriver extends ProcessDriver implements TaskDriver {
   readonly name = 'exec';
-  readonly abilities = { fileSystem: 'own', groupNetwork: true, hostname: false } as const;
+  readonly abilities = { fileSystem: 'own', groupNetwork: true, hostname: false, defaultUser: DEFAULT_USER } as const;
   readonly #options: ExecOptions;
   readonly #cgroups: TaskCgroups;
+  readonly #clock: Clock;
   #canIsolate = false;
 
   constructor(options: ExecOptions, { cgroups, clock, program }: ExecDriverDeps) {
@@ -63,6 +70,7 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
     );
     this.#options = options;
     this.#cgroups = cgroups;
+    this.#clock = clock;
   }
 
   async fingerprint(): Promise<Omit<DriverInfo, 'updateTimeMs'>> {
@@ -75,83 +83,83 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
   async start(task: TaskStart): Promise<RunningTask> {
     const config = new DriverConfig(this.name, task.config, SETTINGS);
     const command = config.text('command');
-    const workFolder = config.text('work_dir', '/');
-    if (!isAbsolute(workFolder)) {
-      throw refused(`work_dir must be absolute but got relative path ${JSON.stringify(workFolder)}`);
-    }
-    const pidMode = namespaceMode(config, 'pid_mode', this.#options.pidMode);
-    const ipcMode = namespaceMode(config, 'ipc_mode', this.#options.ipcMode);
-    const capabilities = this.#capabilitiesOf(config);
-    const problem = await this.#problem();
-    if (problem !== undefined) throw refused(`tasks cannot be isolated: ${problem}`);
+    const pidMode = taskNamespaceMode(config, 'pid', this.#options);
+    const ipcMode = taskNamespaceMode(config, 'ipc', this.#options);
+    const system = SystemView.ofTask(this.#options.chrootEnv);
+    const confinement = await this.#confinement(task, config, system);
     const { surroundings, taskFolder } = task;
     if (surroundings === undefined) throw refused('the folders of the allocation are unknown');
-    if (surroundings.mounts.some(({ propagation }) => propagation === 'bidirectional')) {
-      throw refused('the propagation mode "bidirectional" needs a container');
-    }
-    const unsafe = unsafeTarget(surroundings.mounts);
-    if (unsafe !== undefined) throw refused(`a volume cannot be mounted at ${unsafe}, below a folder of the task`);
-    await mkdir(join(taskFolder, 'tmp'), { recursive: true });
-    const places = taskPlaces({ taskFolder, surroundings });
-    const user = await this.#userOf(task, config);
-    const launcher = isolatedLauncher({
-      rootScript: rootFolderScript({
-        mountPoint: join(taskFolder, OWN_FOLDER, 'root'),
-        taskFolder,
-        surroundings,
-        resolverFile: await resolverFile(taskFolder, surroundings),
-      }),
-      workFolder,
-      pidMode,
-      ipcMode,
-      user,
-      capabilities,
-      network: surroundings.network?.namespace,
+    const binds = bindsOf(taskFolder, surroundings, system);
+    const rootScript = rootFolderScript({
+      mountPoint: join(recordsDirectory(taskFolder), 'root'),
+      system,
+      binds,
+      hiddenPaths: [dirname(surroundings.folders.allocation), ...(this.#options.hiddenPaths ?? [])],
+      resolverFile: await resolverFile(taskFolder, surroundings),
     });
+    const namespaces = createNamespaces({ rootScript, pidMode, ipcMode, network: surroundings.network?.namespace });
+    const { launcher, prefix } = this.#confine(confinement);
+    const [program = '', ...args] = [
+      ...prefix,
+      findInRoot(command, { system, binds }, task.taskName),
+      ...config.texts('args'),
+    ];
+    const keepsChroot = confinement.innerSetpriv === undefined && !hasCapability(confinement.capabilities, 'sys_chroot');
     const running = await this.tasks.start(task, {
-      command: findInRoot(command, places, task.taskName),
-      args: config.texts('args'),
+      command: program,
+      args,
       env: task.env,
-      launcher,
-      owner: user,
+      launcher: [...namespaces, ...launcher],
+      owner: confinement.user,
       cgroup: this.#cgroups.planFor(task),
       heartbeatMs: 0,
+      notes: keepsChroot ? ['Started with the capability sys_chroot: dropping it needs setpriv in chroot_env'] : [],
     });
     return this.withCommands(running, task);
   }
 
   protected async commandPlace(task: TaskStart, pid: number, { hasTerminal }: TaskCommand): Promise<CommandPlace> {
     const config = new DriverConfig(this.name, task.config, SETTINGS);
-    const inside = firstInside(pid);
-    if (inside === undefined) throw refused('the task has just ended');
+    const confinement = await this.#confinement(task, config, SystemView.ofTask(this.#options.chrootEnv));
+    const shell = await isolatedShell(pid, this.#clock);
+    if (shell === undefined) throw refused('the task has just ended');
+    const { launcher, prefix } = this.#confine(confinement);
     return {
-      launcher: [
-        'nsenter',
-        `--target=${inside}`,
-        '--mount',
-        '--pid',
-        '--ipc',
-        '--net',
-        '--root',
-        '--wd',
-        '--',
-        // Shells control their jobs only in a session that they can see.
-        ...(hasTerminal ? ['setsid', '--ctty', '--wait'] : []),
-        ...become({ user: await this.#userOf(task, config), capabilities: this.#capabilitiesOf(config) }),
-      ],
+      launcher: [...enterNamespaces(shell, { hasTerminal, user: confinement.user }), ...launcher],
+      prefix,
       env: task.env,
-      folder: '/',
+      folder: undefined,
       cgroup: this.#cgroups.planFor(task),
     };
   }
 
-  #userOf(task: TaskStart, config: DriverConfig): ReturnType<typeof processUser> {
-    return processUser({ user: task.user || DEFAULT_USER }, config, this.#options.deniedIds);
+  /**
+   * The programs before and after `env` applies the task's environment. A root from `chroot_env` need not contain `env`,
+   * so that one is entered afterwards, with the task's user.
+   */
+  #confine(confinement: Confinement): { readonly launcher: readonly string[]; readonly prefix: readonly string[] } {
+    const [drop, enter] = [dropPrivileges(confinement), enterRoot(confinement)];
+    return this.#options.chrootEnv === undefined
+      ? { launcher: [...drop, ...enter], prefix: [] }
+      : { launcher: drop, prefix: enter };
   }
 
-  #capabilitiesOf(config: DriverConfig): readonly string[] {
-    const allowed = this.#options.allowedCapabilities;
-    return capabilitiesOf({ add: config.texts('cap_add'), drop: config.texts('cap_drop'), allowed });
+  async #confinement(task: TaskStart, config: DriverConfig, system: SystemView): Promise<Confinement> {
+    const { allowedCapabilities, allowedUserCapabilities = allowedCapabilities, deniedIds } = this.#options;
+    const workFolder = config.text('work_dir', '/');
+    if (!isAbsolute(workFolder)) {
+      throw refused(`work_dir must be absolute but got relative path ${JSON.stringify(workFolder)}`);
+    }
+    const asked = { add: config.texts('cap_add'), drop: config.texts('cap_drop') };
+    const ofRoot = capabilitiesOf({ ...asked, defaults: DEFAULT_CAPABILITIES, allowed: allowedCapabilities });
+    const problem = await this.#problem();
+    if (problem !== undefined) throw refused(`tasks cannot be isolated: ${problem}`);
+    const user = await processUser({ user: task.user || DEFAULT_USER }, config, deniedIds);
+    const capabilities =
+      user === undefined || user.uid === 0
+        ? ofRoot
+        : capabilitiesOf({ ...asked, defaults: UNPRIVILEGED_CAPABILITIES, allowed: allowedUserCapabilities });
+    return { user, capabilities, workFolder, innerSetpriv: SETPRIV_PATHS.find((path) => system.hasFile(path)) };
   }
 
   shareCores(cores: readonly number[]): void {
@@ -177,18 +185,31 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
 
 const refused = (message: string): Error => clientError({ code: 'DRIVER_START_REFUSED' }, message);
 
+/** The task's directories and volumes. @throws DRIVER_START_REFUSED for one that cannot be mounted safely */
+function bindsOf(taskFolder: string, surroundings: TaskSurroundings, system: SystemView): readonly TaskBind[] {
+  const { folders, mounts } = surroundings;
+  if (mounts.some(({ propagation }) => propagation === 'bidirectional')) {
+    throw refused('the propagation mode "bidirectional" needs a container');
+  }
+  const volumes = volumeBinds(mounts, system);
+  const unsafe = unsafeTarget(volumes);
+  if (unsafe !== undefined) {
+    throw refused(`a volume cannot be mounted at ${unsafe}, below a folder of the task, /proc or /dev`);
+  }
+  const own = ownBinds(taskFolder, surroundings);
+  // Only the agent can write to their parents, so they are still directories when `mount` follows their paths.
+  for (const { source } of own) {
+    openBelow(folders.allocation, namesBelow(folders.allocation, source) ?? [], { create: true }).close();
+  }
+  return [...own, ...volumes];
+}
+
 /** Writes the name servers of the group to a file. @returns its path; empty if the group uses those of the node */
 async function resolverFile(taskFolder: string, { dns }: TaskSurroundings): Promise<string> {
   if (dns === undefined) return '';
-  const folder = join(taskFolder, OWN_FOLDER);
-  const file = join(folder, 'resolv.conf');
-  await mkdir(folder, { recursive: true });
-  await writeFile(file, resolverText(dns));
-  return file;
-}
-
-/** The first process that a task sees. A shell waits in front of it. @param pid - of the process that keeps the task */
-function firstInside(pid: number): number | undefined {
-  const waiting = childOf(pid);
-  return waiting === undefined ? undefined : childOf(waiting);
+  const path = recordsDirectory(taskFolder);
+  await using(Directory.open(path, { createWithMode: 0o700 }), (records) =>
+    replaceFile(records, 'resolv.conf', Buffer.from(resolverText(dns)), { mode: 0o644 }),
+  );
+  return join(path, 'resolv.conf');
 }

@@ -1,13 +1,9 @@
-import { statSync } from 'node:fs';
 import { isAbsolute, posix } from 'node:path';
+import { Directory, hasCode, using } from '../../alloc-fs/directory.js';
+import { namesBelow, resolvePath } from '../../alloc-fs/resolve-path.js';
 import { clientError } from '../../errors.js';
-import { SYSTEM_FOLDERS } from './root-folder.js';
-
-/** A folder of the node, and where the task sees it. */
-interface Place {
-  readonly source: string;
-  readonly target: string;
-}
+import type { Bind, SystemView } from './system-view.js';
+import { isLeaf } from './system-view.js';
 
 const PROGRAM_FOLDERS = ['/usr/local/bin', '/usr/bin', '/bin'];
 
@@ -15,24 +11,31 @@ const PROGRAM_FOLDERS = ['/usr/local/bin', '/usr/bin', '/bin'];
  * Finds the file of a command in the root folder of a task. @returns its path there
  * @throws DRIVER_START_FAILED if there is none
  */
-export function findInRoot(command: string, places: readonly Place[], task: string): string {
-  const ofTask = ['/local', '/', ...places.map(({ target }) => target)];
+export function findInRoot(
+  command: string,
+  { system, binds }: { readonly system: SystemView; readonly binds: readonly Bind[] },
+  task: string,
+): string {
+  const ofTask = ['/local', '/', ...binds.map(({ target }) => target)];
   const candidates = isAbsolute(command)
     ? [posix.resolve(command)]
     : [...ofTask, ...(command.includes('/') ? [] : PROGRAM_FOLDERS)].map((folder) => posix.join(folder, command));
-  const found = candidates.find((path) => isFile(onNode(path, places)));
+  const found = candidates.find((candidate) => {
+    const path = system.resolve(candidate);
+    const bind = binds.findLast(({ target }) => namesBelow(target, path) !== undefined);
+    return bind === undefined ? system.hasFile(path) : mayBeFile(bind.source, posix.relative(bind.target, path));
+  });
   if (found !== undefined) return found;
   throw clientError({ code: 'DRIVER_START_FAILED', task }, `file ${command} not found under path`);
 }
 
-/** The path on the node of a path that the task sees; `undefined` if the task sees no such folder. */
-function onNode(path: string, places: readonly Place[]): string | undefined {
-  const [place] = places
-    .filter(({ target }) => path.startsWith(`${target}/`))
-    .toSorted((a, b) => b.target.length - a.target.length);
-  if (place !== undefined) return posix.join(place.source, path.slice(place.target.length));
-  return SYSTEM_FOLDERS.some((folder) => path.startsWith(`${folder}/`)) ? path : undefined;
+/** A symlink that leads elsewhere, such as a virtual environment's `python`, can only be followed inside the task. */
+function mayBeFile(source: string, path: string): boolean {
+  if (path === '') return isLeaf(source);
+  try {
+    const { entry } = using(Directory.open(source), (root) => resolvePath(root, path));
+    return using(entry, ({ stats }) => stats.isFile());
+  } catch (error) {
+    return hasCode(error, 'EXDEV');
+  }
 }
-
-const isFile = (path: string | undefined): boolean =>
-  path !== undefined && statSync(path, { throwIfNoEntry: false })?.isFile() === true;

@@ -1,20 +1,28 @@
 import { constants } from 'node:os';
 import type { ProcessUser } from '../process-user.js';
 import { shellWord } from '../supervisor/shell-word.js';
+import { SYSTEM_PATH, toolPath } from '../supervisor/system-tools.js';
+import { hasCapability } from './capabilities.js';
 import type { NamespaceMode } from './exec-options.js';
 
 export interface Isolation {
   /** Builds the root folder of the task, see {@link rootFolderScript}. */
   readonly rootScript: string;
-  readonly workFolder: string;
   readonly pidMode: NamespaceMode;
   readonly ipcMode: NamespaceMode;
+  /** Path of the network namespace of the group; `undefined` for the node's. */
+  readonly network: string | undefined;
+}
+
+/** The rights of a task, and where its commands start. */
+export interface Confinement {
   /** Default: root. */
   readonly user: ProcessUser | undefined;
   /** See {@link capabilitiesOf}. */
   readonly capabilities: readonly string[];
-  /** Path of the network namespace of the group; `undefined` for the node's. */
-  readonly network: string | undefined;
+  readonly workFolder: string;
+  /** Path of `setpriv` in the task's root; `undefined` if it has none. */
+  readonly innerSetpriv: string | undefined;
 }
 
 /** Programs that isolation needs, all of util-linux. */
@@ -25,14 +33,12 @@ const CATCHABLE = Object.entries(constants.signals)
   .map(([, number]) => number);
 
 /**
- * Programs to put in front of a command, which then runs with its own root folder, processes and rights. Three shells
- * take part: the first creates the namespaces, the second waits in front of them so that signals to the process group
- * do not end it, and the third is the first process inside. It becomes the command.
+ * Programs that create the namespaces of a task, and run their arguments there. Two shells take part: the first waits in
+ * front of the PID namespace, so that signals to the process group do not end it, and the second is the first process
+ * inside. It becomes the command.
  */
-export function isolatedLauncher(isolation: Isolation): readonly string[] {
-  const { rootScript, workFolder, pidMode, ipcMode, network } = isolation;
-  const inside = `${rootScript}\ncd ${shellWord(workFolder)}\nexec ${become(isolation).join(' ')} "$@"`;
-  const waiting = `trap : ${[...new Set(CATCHABLE)].join(' ')}; (exec /bin/sh -c ${shellWord(inside)} steppe-exec "$@"); exit $?`;
+export function createNamespaces({ rootScript, pidMode, ipcMode, network }: Isolation): readonly string[] {
+  const waiting = `trap : ${[...new Set(CATCHABLE)].join(' ')}; (exec /bin/sh -c "$0" steppe-exec "$@"); exit $?`;
   return [
     ...(network === undefined ? [] : ['nsenter', `--net=${network}`, '--']),
     'unshare',
@@ -45,15 +51,64 @@ export function isolatedLauncher(isolation: Isolation): readonly string[] {
     '/bin/sh',
     '-c',
     waiting,
-    'steppe-exec',
+    `${rootScript}\nexec "$@"`,
   ];
 }
 
-/** `setpriv` with the user and exactly these capabilities, which also an ordinary user keeps. */
-export function become({ user, capabilities }: Pick<Isolation, 'user' | 'capabilities'>): readonly string[] {
-  const exactly = ['-all', ...capabilities.map((name) => `+${name}`)].join(',');
+/**
+ * Programs that enter the namespaces of a running task. They are taken from the waiting shell, because the task can
+ * move itself into namespaces that it controls.
+ */
+export function enterNamespaces(
+  waitingShell: number,
+  { hasTerminal, user }: { readonly hasTerminal: boolean; readonly user: ProcessUser | undefined },
+): readonly string[] {
+  // Programs open their terminal again as `/dev/stderr`.
+  const giveTerminal = `chown ${shellWord(`+${user?.uid ?? 0}`)} /proc/self/fd/0; exec "$@"`;
+  return [
+    ...(hasTerminal ? ['/bin/sh', '-c', giveTerminal, 'steppe-command'] : []),
+    'nsenter',
+    `--target=${waitingShell}`,
+    '--mount',
+    `--pid=/proc/${waitingShell}/ns/pid_for_children`,
+    '--ipc',
+    '--net',
+    '--root',
+    `--wd=/proc/${waitingShell}/root`,
+    '--',
+    // Shells control their jobs only in a session that they can see.
+    ...(hasTerminal ? ['setsid', '--ctty', '--wait'] : []),
+  ];
+}
+
+/** `setpriv` with the task's user and capabilities, and with those that {@link enterRoot} needs. */
+export function dropPrivileges(confinement: Confinement): readonly string[] {
+  const { user, capabilities } = confinement;
   const ids =
     user === undefined ? [] : [`--reuid=${user.uid}`, `--regid=${user.gid}`, `--groups=${user.groups.join(',')}`];
-  const rights = ['bounding-set', 'inh-caps', 'ambient-caps'].map((set) => `--${set}=${exactly}`);
-  return ['setpriv', ...ids, ...rights, '--'];
+  // A task can change its root, and a setuid program would trust what it finds there.
+  const mayBecomeRoot = user === undefined || user.uid === 0 || hasCapability(capabilities, 'setuid');
+  const needed = [...capabilities, 'sys_chroot', ...(dropsChrootInside(confinement) ? ['setpcap'] : [])];
+  return ['setpriv', ...ids, ...(mayBecomeRoot ? [] : ['--no-new-privs']), ...exactly(needed), '--'];
+}
+
+/** Programs that enter the task's root. They run as its user, so it does not matter that the job controls the last. */
+export function enterRoot(confinement: Confinement): readonly string[] {
+  const { workFolder, capabilities, innerSetpriv = '' } = confinement;
+  return [
+    toolPath('unshare', SYSTEM_PATH),
+    '--root=/..',
+    `--wd=${workFolder}`,
+    '--',
+    ...(dropsChrootInside(confinement) ? [innerSetpriv, ...exactly(capabilities), '--'] : []),
+  ];
+}
+
+const dropsChrootInside = ({ capabilities, innerSetpriv }: Confinement): boolean =>
+  innerSetpriv !== undefined && !hasCapability(capabilities, 'sys_chroot');
+
+/** Arguments of `setpriv` for exactly these capabilities, which also an ordinary user keeps. */
+function exactly(capabilities: readonly string[]): readonly string[] {
+  const list = ['-all', ...new Set(capabilities.map((name) => `+${name}`))].join(',');
+  return ['bounding-set', 'inh-caps', 'ambient-caps'].map((set) => `--${set}=${list}`);
 }

@@ -1,91 +1,102 @@
-import { lstatSync, readlinkSync, statSync } from 'node:fs';
 import { posix } from 'node:path';
 import { shellWord } from '../supervisor/shell-word.js';
-import type { TaskSurroundings } from '../task-surroundings.js';
+import type { TaskMount, TaskSurroundings } from '../task-surroundings.js';
+import type { Bind } from './system-view.js';
+import { isLeaf, SystemView } from './system-view.js';
 
-/** Folders of the node that a task can read, so that it finds programs and libraries. */
-export const SYSTEM_FOLDERS = [
-  '/usr',
-  '/etc',
-  '/bin',
-  '/sbin',
-  '/lib',
-  '/lib32',
-  '/lib64',
-  '/run/resolvconf',
-  '/run/systemd/resolve',
-];
 const DEVICES = ['null', 'zero', 'full', 'random', 'urandom', 'tty'];
 /** Files that container engines mount into `/etc` one by one, so that a mount of `/etc` alone would not have them. */
 const NAME_FILES = ['/etc/resolv.conf', '/etc/hosts', '/etc/hostname'];
+/** Paths that exist after `pivot_root` until the roots are complete, in the order in which they disappear. */
+export const SCAFFOLDING: readonly string[] = ['old/proc', 'task/proc'];
 
-/** A folder or file of the node, and where the task sees it. */
-interface Place {
-  readonly source: string;
-  readonly target: string;
+/** A directory that the task can write to, or a volume. */
+export interface TaskBind extends Bind {
   readonly readOnly?: boolean;
   readonly isShared?: boolean;
 }
 
 export interface RootFolderOptions {
-  /** An empty folder of the node on which the task's root is built. */
+  /** A directory of the node on which the root is built. */
   readonly mountPoint: string;
-  readonly taskFolder: string;
-  readonly surroundings: TaskSurroundings;
+  readonly system: SystemView;
+  readonly binds: readonly TaskBind[];
+  /** Paths of the node that must not appear in the root. */
+  readonly hiddenPaths: readonly string[];
   /** File with the resolver settings of the group; empty for the node's. */
   readonly resolverFile: string;
 }
 
-/** The folders that a task sees besides those of the system. */
-export function taskPlaces({ taskFolder, surroundings }: Pick<RootFolderOptions, 'taskFolder' | 'surroundings'>) {
-  const { folders, mounts } = surroundings;
-  return [
-    { source: folders.shared, target: '/alloc' },
-    { source: folders.local, target: '/local' },
-    { source: folders.secrets, target: '/secrets' },
-    { source: posix.join(taskFolder, 'tmp'), target: '/tmp' },
-    ...mounts.map(({ source, target, readOnly, propagation }) => ({
-      source,
-      target: posix.resolve('/', target),
-      readOnly,
-      isShared: propagation === 'host-to-task',
-    })),
-  ] satisfies readonly Place[];
+/** The task's own directories. */
+export const ownBinds = (taskFolder: string, { folders }: TaskSurroundings): readonly TaskBind[] => [
+  { source: folders.shared, target: '/alloc' },
+  { source: folders.local, target: '/local' },
+  { source: folders.secrets, target: '/secrets' },
+  { source: posix.join(taskFolder, 'tmp'), target: '/tmp' },
+];
+
+export const volumeBinds = (mounts: readonly TaskMount[], system: SystemView): readonly TaskBind[] =>
+  mounts.map(({ source, target, readOnly, propagation }) => ({
+    source,
+    target: system.resolve(posix.resolve('/', target)),
+    readOnly,
+    isShared: propagation === 'host-to-task',
+  }));
+
+/**
+ * The target of a volume that cannot be mounted safely; `undefined` if there is none. The mount is done as root, and a
+ * symlink could lead it to any path of the node: one that a task has made, or one of those in `/proc` and `/dev`.
+ */
+export function unsafeTarget(volumes: readonly Pick<Bind, 'target'>[]): string | undefined {
+  const targets = volumes.map(({ target }) => posix.resolve('/', target));
+  const untrusted = ['/alloc', '/local', '/secrets', '/tmp', '/proc', '/dev', ...targets];
+  const isBelow = (target: string, folder: string): boolean =>
+    target.startsWith(`${folder}/`) && !(target === '/dev/shm' && !targets.includes(folder));
+  return targets.find((target) => target === '/' || untrusted.some((folder) => isBelow(target, folder)));
 }
 
 /**
- * The target of a volume that cannot be mounted safely; `undefined` if there is none. Below a folder that tasks can write
- * to, a link made by a task could lead the mount, which is done as root, to any folder of the node.
+ * A shell script that builds two roots, as root and in a mount namespace that disappears with the task.
+ *
+ * The job controls the task's root, so no privileged program may come from there. The script therefore ends in a
+ * read-only root with nothing but the node's programs. The task's root is mounted on top of that one: it is the root of
+ * the namespace, and processes in the lower one reach it as `/..`.
+ *
+ * Nothing can be a device except the files in `/dev`, so that a task with `mknod` cannot reach the node's disks.
  */
-export function unsafeTarget(mounts: TaskSurroundings['mounts']): string | undefined {
-  const targets = mounts.map(({ target }) => posix.resolve('/', target));
-  const writable = ['/alloc', '/local', '/secrets', '/tmp', ...targets];
-  return targets.find((target) => writable.some((folder) => target.startsWith(`${folder}/`)));
-}
-
-/**
- * A shell script that builds the root folder of a task and makes it the root of this process. It runs as root in a
- * mount namespace of its own, which disappears with the task. Nothing in it can be a device except those in `/dev`, so
- * that a task with the capability `mknod` cannot reach the node's disks.
- */
-export function rootFolderScript(options: RootFolderOptions): string {
-  const root = shellWord(options.mountPoint);
-  const places = taskPlaces(options);
+export function rootFolderScript({ mountPoint, system, binds, hiddenPaths, resolverFile }: RootFolderOptions): string {
+  const root = shellWord(mountPoint);
   return `
 set -e
 umask 022
 mkdir -p ${root}
-mount -t tmpfs -o mode=0777,nodev tmpfs ${root}
+mount -t tmpfs -o mode=0755,nodev,size=64k tmpfs ${root}
 cd ${root}
-${SYSTEM_FOLDERS.map(systemFolder).join('\n')}
-mkdir proc sys dev old
+${systemFiles(SystemView.ofPrograms(), hiddenPaths)}
+mkdir -p task old proc/sys/kernel
+# umount and setpriv read these two.
+ln -s ../task/proc/self proc/self
+cat /proc/sys/kernel/cap_last_cap >proc/sys/kernel/cap_last_cap
+mount -t tmpfs -o mode=0777,nodev tmpfs task
+cd task
+${systemFiles(system, hiddenPaths)}
+${NAME_FILES.map((file) => nameFile(file, system, file === '/etc/resolv.conf' ? resolverFile : '')).join('\n')}
+${KERNEL_FILES}
+${binds.map(bind).join('\n')}
+cd ..
+mount -o remount,bind,nodev,ro ${root}
+pivot_root . old
+cd /
+umount -n -c -l /old
+mount -n -c --move /task /`;
+}
+
+const KERNEL_FILES = `
+mkdir -p proc sys dev
 mount -t proc -o nosuid,nodev,noexec proc proc
 if [ -e proc/kcore ]; then mount --bind /dev/null proc/kcore; fi
 for name in sys sysrq-trigger irq bus; do
-  if [ -e "proc/$name" ]; then
-    mount --bind "proc/$name" "proc/$name"
-    mount -o remount,bind,ro "proc/$name"
-  fi
+  if [ -e "proc/$name" ]; then mount --bind -o ro "proc/$name" "proc/$name"; fi
 done
 mount -t sysfs -o ro,nosuid,nodev,noexec sysfs sys
 if [ -d sys/firmware ]; then mount -t tmpfs -o ro,size=4k tmpfs sys/firmware; fi
@@ -101,41 +112,42 @@ mount -t mqueue -o nosuid,nodev,noexec mqueue dev/mqueue
 ln -s pts/ptmx dev/ptmx
 ln -s /proc/self/fd dev/fd
 for number in 0:stdin 1:stdout 2:stderr; do ln -s "/proc/self/fd/\${number%%:*}" "dev/\${number#*:}"; done
-mount -o remount,ro,nosuid,nodev,mode=0755,size=64k dev
-${places.map(bind).join('\n')}
-pivot_root . old
-cd /
-${NAME_FILES.map((file) => nameFile(file, file === '/etc/resolv.conf' ? options.resolverFile : '')).join('\n')}
-umount -l /old
-rmdir /old`;
-}
+mount -o remount,ro,nosuid,nodev,mode=0755,size=64k dev`;
 
-/** Links such as \`/bin\` stay links. */
-function systemFolder(path: string): string {
-  const found = lstatSync(path, { throwIfNoEntry: false });
-  if (found === undefined) return '';
-  const own = shellWord(`.${path}`);
-  if (found.isSymbolicLink()) return `ln -s ${shellWord(readlinkSync(path))} ${own}`;
-  return bind({ source: path, target: path, readOnly: true });
-}
+/** Puts the node's files below the working directory. */
+const systemFiles = (system: SystemView, hiddenPaths: readonly string[]): string =>
+  [
+    ...system.binds.map((each) => bind({ ...each, readOnly: true })),
+    ...[...system.links].map(([path, link]) => `${makeParent(path)}ln -s ${shellWord(link)} ${inRoot(path)}`),
+    ...system.appearancesOf(hiddenPaths).map(hide),
+  ].join('\n');
 
-function bind({ source, target, readOnly = false, isShared = false }: Place): string {
-  const [from, to] = [shellWord(source), shellWord(`.${target}`)];
-  const isFile = statSync(source, { throwIfNoEntry: false })?.isFile() === true;
-  const make = isFile ? `mkdir -p ${shellWord(`.${posix.dirname(target)}`)}\n: >${to}` : `mkdir -p ${to}`;
+function bind({ source, target, readOnly = false, isShared = false }: TaskBind): string {
+  const [from, to] = [shellWord(source), inRoot(target)];
+  const flags = `nodev${readOnly ? ',ro' : ''}${isShared ? '' : ',rprivate'}`;
   return [
-    make,
+    isLeaf(source) ? `${makeParent(target)}[ -e ${to} ] || : >${to}` : `mkdir -p ${to}`,
     // `--rbind` would also bind the mounts below, which would stay writable.
-    `mount ${readOnly && !isShared ? '--bind' : '--rbind'} ${from} ${to}`,
-    ...(isShared ? [] : [`mount --make-rprivate ${to}`]),
-    `mount -o remount,bind,nodev${readOnly ? ',ro' : ''} ${to}`,
+    `mount ${readOnly && !isShared ? '--bind' : '--rbind'} -o ${flags} ${from} ${to}`,
   ].join('\n');
 }
 
-/** @param source - on the node; empty for the node's own file */
-function nameFile(path: string, source: string): string {
-  const from = shellWord(`/old${source === '' ? path : source}`);
-  const mount = `mount --bind ${from} ${path}\nmount -o remount,bind,ro ${path}`;
-  // Without the group's name servers, the task must not run.
-  return source === '' ? `if [ -f ${from} ] && [ -f ${path} ]; then ${mount.replace('\n', '; ')}; fi` : mount;
+/** The path is missing if its parent is hidden, or if it is on a file system that is mounted below a bind. */
+function hide({ source, target }: Bind): string {
+  const cover = isLeaf(source) ? '--bind -o ro,nodev /dev/null' : '-t tmpfs -o ro,size=4k,mode=0 tmpfs';
+  return `if [ -e ${inRoot(target)} ]; then mount ${cover} ${inRoot(target)}; fi`;
 }
+
+/** @param source - on the node; empty for the node's own file, if the task sees that */
+function nameFile(path: string, system: SystemView, source: string): string {
+  const target = system.resolve(path);
+  // Without the group's name servers, the task must not run.
+  if (source !== '') return bind({ source, target, readOnly: true });
+  const isShown = system.onNode(path) === path && isLeaf(path);
+  return isShown ? `if [ -f ${inRoot(target)} ]; then mount --bind -o ro ${path} ${inRoot(target)}; fi` : '';
+}
+
+const inRoot = (path: string): string => shellWord(`.${path}`);
+
+const makeParent = (path: string): string =>
+  posix.dirname(path) === '/' ? '' : `mkdir -p ${inRoot(posix.dirname(path))}\n`;

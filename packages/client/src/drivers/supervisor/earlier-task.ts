@@ -1,11 +1,11 @@
 import type { Clock, ProcessId } from '@steppe/runtime';
 import { isSameProcess, PROCESSES, processId, sleep, statOf } from '@steppe/runtime';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { constants } from 'node:os';
-import { join } from 'node:path';
 import type { TaskExit, TaskStart } from '../task-driver.js';
 import { killGroup } from './process-group.js';
-import { OWN_FOLDER, RunNotes } from './run-notes.js';
+import { legacyExit } from './legacy-notes.js';
+import { supervisorFolderOf } from './own-processes.js';
 
 /** A task started by an earlier version of the agent, with its own supervisor. */
 export interface EarlierTask extends ProcessId {
@@ -15,7 +15,6 @@ export interface EarlierTask extends ProcessId {
 export const isEarlierTask = (handle: object): handle is EarlierTask => 'supervisor' in handle;
 
 const POLL_MS = 250;
-const PROGRAM = /task-supervisor\.m?js$/;
 // Field position after the process name, see proc(5).
 const PARENT = 1;
 
@@ -26,7 +25,7 @@ export async function exitOfEarlierTask(
   { clock }: { readonly clock: Clock },
 ): Promise<TaskExit> {
   while (isSameProcess(supervisor)) await sleep(clock, POLL_MS);
-  const exit = new RunNotes(join(taskFolder, OWN_FOLDER)).exit();
+  const exit = legacyExit(taskFolder);
   if (exit !== undefined) return exit;
   // The supervisor was killed, so the task's exit status and output would be lost.
   if (isSameProcess(task)) killGroup(task.pid, 'SIGKILL');
@@ -46,10 +45,8 @@ export function findEarlierTasks(): ReadonlyMap<string, EarlierTask> {
   const pids = processes();
   const supervisors = new Map<number, string>();
   for (const pid of pids) {
-    const [, ...args] = argumentsOf(pid);
-    const program = args.findIndex((argument) => PROGRAM.test(argument));
-    const folder = args[program + 1];
-    if (program >= 0 && folder !== undefined) supervisors.set(pid, folder);
+    const folder = supervisorFolderOf(pid);
+    if (folder !== undefined) supervisors.set(pid, folder);
   }
   const found = new Map<string, EarlierTask>();
   for (const pid of pids) {
@@ -65,14 +62,6 @@ function processes(): readonly number[] {
     return readdirSync(PROCESSES)
       .filter((name) => /^\d+$/.test(name))
       .map(Number);
-  } catch {
-    return [];
-  }
-}
-
-function argumentsOf(pid: number): readonly string[] {
-  try {
-    return readFileSync(join(PROCESSES, `${pid}`, 'cmdline'), 'utf8').split('\0');
   } catch {
     return [];
   }

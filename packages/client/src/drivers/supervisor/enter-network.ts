@@ -1,37 +1,25 @@
-import { statSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
+import { isFile } from '../find-command.js';
 import type { ProcessUser } from '../process-user.js';
 import type { GroupNetwork } from '../task-surroundings.js';
-import { TOOL_PATH, userSwitch } from './system-tools.js';
+import { toolPath, userSwitch } from './system-tools.js';
 
-/** The part of a command that changes if it runs in the network of a group. */
-export interface EnteringCommand {
+interface EnteringCommand {
   readonly command: string;
-  readonly args: readonly string[];
   readonly folder: string;
   readonly user?: ProcessUser | undefined;
 }
 
 /**
- * Puts the programs in front of a command that make it run in the network of its group. Only root may enter a network,
+ * The programs in front of a command that make it run in the network of its group. Only root may enter a network,
  * so the user is switched afterwards. @throws an `Error` with the reason why the command cannot be started
  */
 export function enterNetwork(
-  { command, args, folder, user }: EnteringCommand,
+  { command, folder, user }: EnteringCommand,
   { namespace }: Pick<GroupNetwork, 'namespace'>,
-): Pick<EnteringCommand, 'command' | 'args'> {
-  // The supervisor only checks the first program.
+): readonly string[] {
+  // The supervisor does not check a command behind a launcher.
   if (!command.includes('/') || !isFile(resolve(folder, command))) throw new Error(`spawn ${command} ENOENT`);
-  const become = user === undefined ? [] : [tool('chroot'), ...userSwitch(user)];
-  return { command: tool('nsenter'), args: [`--net=${namespace}`, '--', ...become, command, ...args] };
+  const become = user === undefined ? [] : [toolPath('chroot'), ...userSwitch(user)];
+  return [toolPath('nsenter'), `--net=${namespace}`, '--', ...become];
 }
-
-function tool(name: string): string {
-  const path = TOOL_PATH.split(':')
-    .map((folder) => join(folder, name))
-    .find(isFile);
-  if (path === undefined) throw new Error(`this node has no program "${name}"`);
-  return path;
-}
-
-const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;

@@ -6,6 +6,7 @@ import { resolve } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { joinFiles } from '../../cgroups/task-cgroup.js';
 import type { TaskExit } from '../task-driver.js';
+import { launchOf } from './launch.js';
 import { exitOfShell, exitOfSignal } from './run-notes.js';
 import { shellWord } from './shell-word.js';
 import type { SupervisedCommand } from './supervised-command.js';
@@ -25,6 +26,9 @@ export const KEEPER_STDOUT = 1;
 export const KEEPER_HEART = 3;
 export const KEEPER_STDERR = 5;
 const KEEPER_CONTROL = 4;
+export const KEEPER_EXIT = 6;
+/** `$0` of a keeper's shell. */
+const KEEPER_NAME = 'steppe-task';
 
 /** Status reported by a keeper. */
 export interface KeeperNews {
@@ -59,18 +63,19 @@ export function runKeeper(keeper: ChildProcess): KeeperNews {
  * task does not depend on a supervisor. If `go` never comes, the keeper exits, so that nothing runs without a record.
  * It leads the command's process group and survives every signal to that group except SIGKILL. After the command has
  * ended, it stays to preserve the last output, until its supervisor or a later one kills the rest of the group.
- *
- * The command's environment and arguments are passed in the keeper's environment, which only its owner can read, and
- * not as arguments. `env` turns them into the command line.
  */
 export function startKeeper(command: SupervisedCommand, files: KeeperFiles, tools: SystemTools): ChildProcess {
-  const { user, folder } = command;
-  const { env, args, launch } = tools.hasEnvTemplates ? templated(command) : plain(command);
+  const { user, folder, isolated } = command;
   const isSwitched = user !== undefined && tools.hasUserSwitch;
-  const before = [...(isSwitched ? ['chroot', ...userSwitch(user)] : []), ...(command.isolated?.launcher ?? [])];
-  const become = before.map((word) => `${shellWord(word)} `).join('');
-  return spawn('/bin/sh', ['-c', script(command, `${become}${launch}`), 'steppe-task', ...args], {
-    cwd: folder,
+  const launcher = [...(isSwitched ? ['chroot', ...userSwitch(user)] : []), ...(isolated?.launcher ?? [])];
+  const { command: program, args } = isolated ?? command;
+  const entersFolder = isolated === undefined || isolated.entersFolder === true;
+  const { env, words, cwd } = launchOf(
+    { launcher, command: [program, ...args], env: command.env, folder: entersFolder ? folder : undefined },
+    tools,
+  );
+  return spawn('/bin/sh', ['-c', script(command), KEEPER_NAME, ...words], {
+    cwd,
     env: { ...env },
     detached: true,
     // Without `chroot`, Node.js switches the user, but without supplementary groups.
@@ -90,53 +95,20 @@ const TRAPPED = [
 /** 0 stands for the process that writes it. */
 const join = (file: string): string => `echo 0 >${shellWord(file)} 2>&5 || exit 126`;
 
-const script = ({ oomScoreAdj, cgroup }: SupervisedCommand, launch: string): string => `
+const script = ({ oomScoreAdj, cgroup }: SupervisedCommand): string => `
 read -r go <&4 || exit 0
 trap : ${[...new Set(TRAPPED)].join(' ')}
 (
   ${oomScoreAdj === undefined || process.platform !== 'linux' ? '' : `echo ${oomScoreAdj} >/proc/self/oom_score_adj`}
   ${cgroup === undefined ? '' : joinFiles(cgroup).map(join).join('\n  ')}
   echo started >&4
-  exec ${launch} 2>&5 6>&- 5>&- 4>&-
+  exec "$@" 2>&5 6>&- 5>&- 4>&-
 )
 code=$?
 echo "ended $code" >&6
 echo "ended $code" >&4
 read -r never <&4
 while :; do sleep 60; done`;
-
-interface Launch {
-  readonly env: Readonly<Record<string, string>>;
-  readonly args: readonly string[];
-  readonly launch: string;
-}
-
-function templated(command: SupervisedCommand): Launch {
-  const env: Record<string, string> = { PATH: TOOL_PATH };
-  const words: string[] = [];
-  for (const [i, [name, value]] of Object.entries(command.env).entries()) {
-    env[`V${i}`] = value;
-    words.push(`'${name.replace(/[\\']/g, '\\$&')}'=\${V${i}}`);
-  }
-  for (const [i, word] of wordsOf(command).entries()) {
-    env[`W${i}`] = word;
-    words.push(`"\${W${i}}"`);
-  }
-  return { env, args: [words.join(' ')], launch: 'env -i -S "$1"' };
-}
-
-/** Shells pass on only variables with valid shell names, so `env` adds the others. */
-function plain(command: SupervisedCommand): Launch {
-  const odd = Object.entries(command.env).filter(([name]) => !/^[A-Za-z_][A-Za-z0-9_]*$/.test(name));
-  const args = [...odd.map(([name, value]) => `${name}=${value}`), ...wordsOf(command)];
-  return { env: command.env, args, launch: 'env "$@"' };
-}
-
-/** `env` would treat a path that contains `=` as a variable. */
-const wordsOf = ({ isolated, ...given }: SupervisedCommand): readonly string[] => {
-  const { command, args } = isolated ?? given;
-  return command.includes('=') ? ['/bin/sh', '-c', 'exec "$0" "$@"', command, ...args] : [command, ...args];
-};
 
 /** Checks that the command can be started. @throws an `Error` with the text that the system would report */
 export function demandStartable({ command, isolated, folder, user }: SupervisedCommand, tools: SystemTools): void {

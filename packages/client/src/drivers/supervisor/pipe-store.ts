@@ -1,6 +1,6 @@
 import { PROCESSES } from '@steppe/runtime';
 import { spawnSync } from 'node:child_process';
-import { closeSync, constants, fchownSync, openSync, unlinkSync } from 'node:fs';
+import { closeSync, constants, fchownSync, fstatSync, openSync, unlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { TOOL_PATH } from './system-tools.js';
 
@@ -66,7 +66,11 @@ export class PipeStore {
 }
 
 /** Opens the pipe behind a process's file descriptor, to continue where another reader stopped. */
-export const pipeOf = (pid: number, descriptor: number): number =>
-  openForReading(join(PROCESSES, `${pid}`, 'fd', `${descriptor}`));
+export function pipeOf(pid: number, descriptor: number): number {
+  const opened = openForReading(join(PROCESSES, `${pid}`, 'fd', `${descriptor}`));
+  if (fstatSync(opened).isFIFO()) return opened;
+  closeSync(opened);
+  throw new Error(`file descriptor ${descriptor} of process ${pid} is not a pipe`);
+}
 
 const openForReading = (path: string): number => openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);

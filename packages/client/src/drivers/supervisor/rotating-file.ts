@@ -1,17 +1,8 @@
-import {
-  closeSync,
-  constants,
-  existsSync,
-  fchownSync,
-  fstatSync,
-  lstatSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  rmSync,
-  writeSync,
-} from 'node:fs';
-import { join } from 'node:path';
+import { closeSync, writeSync } from 'node:fs';
+import { basename, dirname, resolve } from 'node:path';
+import { Directory, using } from '../../alloc-fs/directory.js';
+import { listNamesSync } from '../../alloc-fs/listing.js';
+import { openForAppend } from '../../alloc-fs/regular-file.js';
 
 export interface RotatingFileOptions {
   readonly folder: string;
@@ -37,6 +28,11 @@ interface OpenFile {
   size: number;
 }
 
+/** Tasks may fill the directory with other files. Beyond this number of entries, they confuse their own logs. */
+const MAX_ENTRIES = 20_000;
+/** Names that are skipped in search of a free one. */
+const MAX_SKIPPED = 100;
+
 /**
  * Writes task output to files of limited size and deletes the oldest ones. Writes are synchronous, so nothing is lost
  * when the process is killed. While the disk accepts no data, that output is lost, but every write tries again.
@@ -54,7 +50,7 @@ export class RotatingFile {
   /** Never throws. */
   write(data: Uint8Array): void {
     try {
-      this.#file ??= this.#openNewest();
+      this.#file ??= using(this.#directory({ create: true }), (directory) => this.#openNewest(directory));
       for (let rest = data; rest.length > 0; ) {
         const file = this.#withSpace(this.#file);
         this.#file = file;
@@ -71,14 +67,14 @@ export class RotatingFile {
 
   /** End of the output. */
   get position(): FilePosition {
-    const number = Math.max(0, ...numbersOf(this.#options));
-    return { number, size: this.#sizeOf(number) };
+    return this.#files().at(-1) ?? { number: 0, size: 0 };
   }
 
   /** Number of bytes written since a position, as far as they have not been deleted. */
   writtenSince({ number, size }: FilePosition): number {
-    const later = numbersOf(this.#options).filter((each) => each > number);
-    return later.reduce((bytes, each) => bytes + this.#sizeOf(each), Math.max(0, this.#sizeOf(number) - size));
+    return this.#files()
+      .filter((file) => file.number >= number)
+      .reduce((bytes, file) => bytes + (file.number === number ? Math.max(0, file.size - size) : file.size), 0);
   }
 
   close(): void {
@@ -87,72 +83,85 @@ export class RotatingFile {
     if (file !== undefined) closeQuietly(file.descriptor);
   }
 
+  /** Tasks can replace the log directory, and with a mount of their allocation also its parent `alloc`. */
+  #directory({ create = false } = {}): Directory {
+    const folder = resolve(this.#options.folder);
+    const parent = dirname(folder);
+    const [trusted, ...names] =
+      basename(parent) === 'alloc' ? [dirname(parent), 'alloc', basename(folder)] : [parent, basename(folder)];
+    const root = Directory.open(trusted, create ? { createWithMode: 0o777 } : {});
+    return using(root, () => root.descend(names, { create }));
+  }
+
   /** Appends to the newest existing file. */
-  #openNewest(): OpenFile {
-    mkdirSync(this.#options.folder, { recursive: true });
-    const newest = Math.max(0, ...numbersOf(this.#options));
-    return this.#open(newest) ?? this.#openAfter(newest);
+  #openNewest(directory: Directory): OpenFile {
+    const newest = this.#numbers(directory).at(-1) ?? 0;
+    return this.#open(directory, newest) ?? this.#openAfter(directory, newest);
   }
 
   #withSpace(file: OpenFile): OpenFile {
     if (file.size < this.#options.maxBytes) return file;
-    let next: OpenFile;
     try {
-      next = this.#openAfter(file.number);
+      return using(this.#directory(), (directory) => {
+        const next = this.#openAfter(directory, file.number);
+        this.#removeOld(directory, next.number);
+        closeQuietly(file.descriptor);
+        return next;
+      });
     } catch {
       return file;
     }
-    closeQuietly(file.descriptor);
-    this.#removeOld(next.number);
-    return next;
   }
 
   /** Opens a file with the next free number, skipping anything that a task has put there. */
-  #openAfter(number: number): OpenFile {
-    let next = number + 1;
-    while (lstatSync(this.#path(next), { throwIfNoEntry: false }) !== undefined) next += 1;
-    const file = this.#open(next);
-    if (file === undefined) throw new Error(`${this.#path(next)} is not a regular file`);
-    return file;
-  }
-
-  /**
-   * `undefined` if the path is not a regular file or has several hard links, because then it may be someone else's
-   * file.
-   */
-  #open(number: number): OpenFile | undefined {
-    const { O_APPEND, O_CREAT, O_NOFOLLOW, O_NONBLOCK, O_WRONLY } = constants;
-    const path = this.#path(number);
-    const found = lstatSync(path, { throwIfNoEntry: false });
-    if (found !== undefined && !(found.isFile() && found.nlink === 1)) return undefined;
-    const descriptor = openSync(path, O_APPEND | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_WRONLY, 0o644);
-    const { nlink, size } = fstatSync(descriptor);
-    if (nlink > 1) {
-      closeQuietly(descriptor);
-      return undefined;
+  #openAfter(directory: Directory, number: number): OpenFile {
+    for (let next = number + 1; next <= number + MAX_SKIPPED; next += 1) {
+      const file = directory.lstat(this.#name(next)) === undefined ? this.#open(directory, next) : undefined;
+      if (file !== undefined) return file;
     }
-    const { owner } = this.#options;
-    if (owner !== undefined) fchownSync(descriptor, owner.uid, owner.gid);
-    return { descriptor, number, size };
+    throw new Error(`the names after ${this.#name(number)} are taken`);
   }
 
-  #removeOld(newest: number): void {
-    for (const number of numbersOf(this.#options)) {
-      if (number > newest - this.#options.maxFiles) return;
-      try {
-        rmSync(this.#path(number), { force: true });
-      } catch {
-        // Retried at the next rotation.
+  #open(directory: Directory, number: number): OpenFile | undefined {
+    const file = openForAppend(directory, this.#name(number), this.#options.owner);
+    return file === undefined ? undefined : { ...file, number };
+  }
+
+  #removeOld(directory: Directory, newest: number): void {
+    try {
+      for (const number of this.#numbers(directory)) {
+        const name = this.#name(number);
+        const isOld = number <= newest - this.#options.maxFiles;
+        if (isOld && directory.lstat(name)?.isDirectory() === false) directory.unlinkSync(name);
       }
+    } catch {
+      // Retried at the next rotation.
     }
   }
 
-  #sizeOf(number: number): number {
-    return lstatSync(this.#path(number), { throwIfNoEntry: false })?.size ?? 0;
+  /** The existing files, oldest first. */
+  #files(): readonly FilePosition[] {
+    try {
+      return using(this.#directory(), (directory) =>
+        this.#numbers(directory).map((number) => ({ number, size: directory.lstat(this.#name(number))?.size ?? 0 })),
+      );
+    } catch {
+      // The directory has been removed or replaced.
+      return [];
+    }
   }
 
-  #path(number: number): string {
-    return join(this.#options.folder, `${this.#options.name}.${number}`);
+  /** Numbers of the existing files, ascending. */
+  #numbers(directory: Directory): readonly number[] {
+    const prefix = `${this.#options.name}.`;
+    return listNamesSync(directory, MAX_ENTRIES)
+      .filter((file) => file.startsWith(prefix) && /^\d{1,9}$/.test(file.slice(prefix.length)))
+      .map((file) => Number(file.slice(prefix.length)))
+      .sort((a, b) => a - b);
+  }
+
+  #name(number: number): string {
+    return `${this.#options.name}.${number}`;
   }
 }
 
@@ -162,14 +171,4 @@ function closeQuietly(descriptor: number): void {
   } catch {
     // Unwritten data is lost, but the descriptor is released anyway.
   }
-}
-
-/** Numbers of the existing files, ascending. */
-function numbersOf({ folder, name }: Pick<RotatingFileOptions, 'folder' | 'name'>): readonly number[] {
-  const prefix = `${name}.`;
-  // The folder may have been removed.
-  return (existsSync(folder) ? readdirSync(folder) : [])
-    .filter((file) => file.startsWith(prefix) && /^\d+$/.test(file.slice(prefix.length)))
-    .map((file) => Number(file.slice(prefix.length)))
-    .sort((a, b) => a - b);
 }

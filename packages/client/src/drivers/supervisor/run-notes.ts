@@ -1,14 +1,14 @@
-import { existsSync, mkdirSync, openSync, readFileSync, renameSync, rmSync, writeFileSync, writeSync } from 'node:fs';
+import { existsSync, mkdirSync, openSync, renameSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
+import { Directory, using } from '../../alloc-fs/directory.js';
+import { readRegularSync } from '../../alloc-fs/regular-file.js';
 import type { TaskExit } from '../task-driver.js';
 import type { RunRecord } from './supervised-command.js';
 
-/** Folder for the agent's notes in a task's folder; hidden from file listings. */
-export const OWN_FOLDER = '.steppe';
-
-const RECORD = 'run.json';
-const EXIT = 'exit.json';
-const KEPT_EXIT = 'exit';
+export const RECORD = 'run.json';
+export const EXIT = 'exit.json';
+export const KEPT_EXIT = 'exit';
+const MAX_NOTE_BYTES = 64 * 1_024;
 /** Enough for everything the keeper writes. */
 const RESERVED_BYTES = 32;
 const MAX_SIGNAL = 64;
@@ -16,14 +16,14 @@ const MAX_SIGNAL = 64;
 const SIGNAL_BASE = 128;
 
 /**
- * Notes about the latest run of a task, kept in the task's folder so that they exist exactly as long as it does. The
+ * Notes about the latest run of a task, kept among the agent's records for as long as its allocation exists. The
  * exit status comes from the supervisor (`exit.json`), or otherwise from the keeper, which has disk space reserved for
  * it and works without a supervisor.
  */
 export class RunNotes {
   readonly folder: string;
 
-  /** @param folder - folder of the notes, see {@link OWN_FOLDER} */
+  /** @param folder - see `recordsDirectory` */
   constructor(folder: string) {
     this.folder = folder;
   }
@@ -45,9 +45,9 @@ export class RunNotes {
 
   /** Deletes the exit status of the previous run. @returns the open file in which the next keeper records its own */
   reserveExit(): number {
-    mkdirSync(this.folder, { recursive: true });
-    rmSync(join(this.folder, EXIT), { force: true });
-    const file = openSync(join(this.folder, KEPT_EXIT), 'w', 0o600);
+    mkdirSync(this.folder, { recursive: true, mode: 0o700 });
+    for (const name of [EXIT, KEPT_EXIT]) rmSync(join(this.folder, name), { force: true });
+    const file = openSync(join(this.folder, KEPT_EXIT), 'wx', 0o600);
     // The keeper overwrites this from the beginning.
     writeSync(file, ' '.repeat(RESERVED_BYTES), 0);
     return file;
@@ -83,7 +83,9 @@ export class RunNotes {
 
   #text(name: string): string {
     try {
-      return readFileSync(join(this.folder, name), 'utf8');
+      // The keeper's file may have come from the task's directory, where an earlier release kept it.
+      const file = using(Directory.open(this.folder), (directory) => directory.entry(name));
+      return using(file, () => readRegularSync(file, MAX_NOTE_BYTES)).toString();
     } catch {
       return '';
     }

@@ -15,10 +15,12 @@ interface SupervisedLogs {
 
 /** Its paths are those that the isolated command sees. */
 interface IsolatedCommand {
-  /** Programs and arguments to put in front of the command. */
+  /** Privileged programs and their arguments, to put in front of the command. They get nothing of its environment. */
   readonly launcher: readonly string[];
   readonly command: string;
   readonly args: readonly string[];
+  /** Whether the command runs in `folder`; by default, the launcher chooses its working directory. */
+  readonly entersFolder?: boolean;
 }
 
 /**
@@ -35,10 +37,7 @@ export interface SupervisedCommand {
   readonly after?: string | undefined;
   readonly command: string;
   readonly args: readonly string[];
-  /**
-   * A command that runs behind others, which isolate it. `command` is then empty, so that a supervisor of an earlier
-   * version does not start it without isolation.
-   */
+  /** A command that runs behind others, which isolate it. `command` is then empty. */
   readonly isolated?: IsolatedCommand | undefined;
   /** Working directory. */
   readonly folder: string;
@@ -58,7 +57,7 @@ export interface SupervisedCommand {
   readonly heartbeatMs: number;
 }
 
-/** Record kept in a task's folder, so that any agent and supervisor can find the task again. */
+/** Record of a run, so that any agent and supervisor can find the task again. */
 export interface RunRecord extends ProcessId {
   readonly run: string;
   /** Supervisor that reads the task's output. */

@@ -1,9 +1,9 @@
 import type { Clock } from '@steppe/runtime';
 import { isSameProcess, sleep } from '@steppe/runtime';
 import { randomUUID } from 'node:crypto';
-import { mkdirSync } from 'node:fs';
 import { constants } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
+import { privateDirectory, recordsDirectory } from '../../alloc-fs/records.js';
 import { clientError } from '../../errors.js';
 import { handOver } from '../hand-over.js';
 import { usageOfGroup } from '../process-usage.js';
@@ -12,8 +12,9 @@ import type { GroupNetwork } from '../task-surroundings.js';
 import type { EarlierTask } from './earlier-task.js';
 import { exitOfEarlierTask, findEarlierTasks, isEarlierTask } from './earlier-task.js';
 import { enterNetwork } from './enter-network.js';
+import { importLegacyNotes, legacyExit } from './legacy-notes.js';
 import { childOf, killGroup, signalProcess } from './process-group.js';
-import { OWN_FOLDER, RunNotes } from './run-notes.js';
+import { RunNotes } from './run-notes.js';
 import type { RunRecord, SupervisedCommand } from './supervised-command.js';
 import type { SupervisorClient, SupervisorDeps } from './supervisor-client.js';
 import { Supervisors } from './supervisor-client.js';
@@ -43,7 +44,7 @@ export interface TaskCommand {
 type Handle = Pick<RunRecord, 'run' | 'pid' | 'start'>;
 
 /** Values that identify a task on disk. */
-type Place = Pick<TaskStart, 'taskFolder' | 'before'>;
+type Place = Pick<TaskStart, 'taskFolder' | 'before'> & Partial<Pick<TaskStart, 'logFolder'>>;
 
 const MIB = 1_024 * 1_024;
 /** Kill timeout for tasks without a configured one. */
@@ -78,10 +79,7 @@ export class SupervisedTasks {
     const earlier = this.#findEarlier(task);
     if (earlier !== undefined) return earlier;
     const notes = notesOf(task);
-    mkdirSync(notes.folder, { recursive: true });
-    // Must follow the creation of the notes folder: once the task's user owns the folder, that user could put something
-    // else in its place.
-    if (command.user !== undefined) await handOver(task.taskFolder, command.user, { but: OWN_FOLDER });
+    if (command.user !== undefined) await handOver(task.taskFolder, command.user);
     try {
       const record = await this.#supervisorOf(task).start(supervised(task, command, notes));
       return this.#taskOf(task, record, command.notes);
@@ -98,16 +96,18 @@ export class SupervisedTasks {
     if (!isEarlierTask(handle)) {
       const known = handle as unknown as Handle;
       // Without its notes the task cannot be taken over, and it must not run alongside its next run.
-      if (notesOf(task).read() === undefined && isSameProcess(known)) killGroup(known.pid, 'SIGKILL');
+      if (notesOf(task).read()?.pid !== known.pid && isSameProcess(known)) killGroup(known.pid, 'SIGKILL');
       return this.find(task, known);
     }
     const isThere = isSameProcess(handle.supervisor) || isSameProcess(handle);
-    if (!isThere && (notesOf(task).read() !== undefined || notesOf(task).exit() === undefined)) return undefined;
+    if (!isThere && (notesOf(task).read() !== undefined || legacyExit(task.taskFolder) === undefined)) {
+      return undefined;
+    }
     return this.#earlierTask(handle, task);
   }
 
   /**
-   * Finds a running or ended task by the notes in its folder. `undefined` if there is none, or only the run that
+   * Finds a running or ended task by its notes. `undefined` if there is none, or only the run that
    * `task.before` names.
    * @param handle - limits the search to this run
    */
@@ -127,7 +127,7 @@ export class SupervisedTasks {
   }
 
   #taskOf(task: Place, { run, pid, start }: RunRecord, notes?: readonly string[]): RunningTask {
-    const exit = this.#supervisorOf(task).exit(notesOf(task).folder, run);
+    const exit = this.#supervisorOf(task).exit(recordsDirectory(task.taskFolder), run);
     return new SupervisedTask(
       { run, pid, start },
       {
@@ -154,11 +154,15 @@ export class SupervisedTasks {
 
   /** All allocations in the same allocation folder share one supervisor. */
   #supervisorOf({ taskFolder }: Place): SupervisorClient {
-    return this.#supervisors.at(join(dirname(dirname(taskFolder)), OWN_FOLDER));
+    return this.#supervisors.at(privateDirectory(dirname(dirname(taskFolder))));
   }
 }
 
-const notesOf = ({ taskFolder }: Place): RunNotes => new RunNotes(join(taskFolder, OWN_FOLDER));
+function notesOf(task: Place): RunNotes {
+  const notes = new RunNotes(recordsDirectory(task.taskFolder));
+  importLegacyNotes(task, notes);
+  return notes;
+}
 
 function runBefore({ before }: Place): string | undefined {
   if (before === undefined) return undefined;
@@ -190,7 +194,9 @@ function commandLine(
 ): Pick<SupervisedCommand, 'command' | 'args' | 'isolated'> {
   const { command, args } = given;
   if (launcher !== undefined) return { command: '', args: [], isolated: { launcher, command, args } };
-  return network === undefined ? { command, args } : enterNetwork({ ...given, folder }, network);
+  if (network === undefined) return { command, args };
+  const isolated = { launcher: enterNetwork({ ...given, folder }, network), command, args, entersFolder: true };
+  return { command: '', args: [], isolated };
 }
 
 interface SupervisedTaskDeps {

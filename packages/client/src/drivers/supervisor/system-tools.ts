@@ -1,4 +1,6 @@
 import { spawnSync } from 'node:child_process';
+import { isAbsolute, join } from 'node:path';
+import { isFile } from '../find-command.js';
 
 /** Features of the installed system tools. */
 export interface SystemTools {
@@ -11,10 +13,21 @@ export interface SystemTools {
   readonly hasUserSwitch: boolean;
 }
 
-/** Search path that includes the folders for administration tools. */
-export const TOOL_PATH = [process.env['PATH'], '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin']
-  .filter((path) => path !== undefined && path !== '')
-  .join(':');
+/** The system's own directories for programs. */
+export const SYSTEM_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+
+/** Search path for the agent's tools. It has no relative entries, which could mean the directory of a task. */
+export const TOOL_PATH = [...(process.env['PATH'] ?? '').split(':').filter(isAbsolute), SYSTEM_PATH].join(':');
+
+/** @throws an `Error` if the node does not have the program */
+export function toolPath(name: string, searchPath = TOOL_PATH): string {
+  const path = searchPath
+    .split(':')
+    .map((folder) => join(folder, name))
+    .find(isFile);
+  if (path === undefined) throw new Error(`this node has no program "${name}"`);
+  return path;
+}
 
 /** Detects the features by running the tools. */
 export function findSystemTools(): SystemTools {

@@ -1,0 +1,49 @@
+export interface BatchesDeps<Item> {
+  /** Waits for more items; should end early when the signal aborts. */
+  readonly collect: (signal: AbortSignal) => Promise<void>;
+  readonly run: (batch: readonly Item[]) => Promise<unknown>;
+}
+
+interface Batch<Item> {
+  readonly items: Item[];
+  readonly hurry: AbortController;
+  readonly failure: Promise<unknown>;
+}
+
+/** Runs one action for many items, one batch at a time. Items that arrive meanwhile form the next batch. */
+export class Batches<Item> {
+  readonly #deps: BatchesDeps<Item>;
+  #open: Batch<Item> | undefined;
+  #latest: Promise<unknown> = Promise.resolve();
+
+  constructor(deps: BatchesDeps<Item>) {
+    this.#deps = deps;
+  }
+
+  /** Resolves when the item's batch is done: with its error, which may concern another item, or with `undefined`. */
+  add(item: Item): Promise<unknown> {
+    if (this.#open === undefined) {
+      const [items, hurry] = [[], new AbortController()];
+      this.#latest = this.#runAfter(this.#latest, items, hurry.signal);
+      this.#open = { items, hurry, failure: this.#latest };
+    }
+    this.#open.items.push(item);
+    return this.#open.failure;
+  }
+
+  /** Ends the wait for more items. */
+  flush(): void {
+    this.#open?.hurry.abort();
+  }
+
+  async #runAfter(previous: Promise<unknown>, items: readonly Item[], signal: AbortSignal): Promise<unknown> {
+    await Promise.allSettled([previous, this.#deps.collect(signal)]);
+    this.#open = undefined;
+    try {
+      await this.#deps.run(items);
+      return undefined;
+    } catch (error) {
+      return error;
+    }
+  }
+}

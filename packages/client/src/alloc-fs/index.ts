@@ -1,0 +1,18 @@
+/**
+ * Access to the directories of allocations. A task can change them at any moment, so every operation is relative to an
+ * open directory, follows no symlink, and reads only regular files of bounded size.
+ * @packageDocumentation
+ */
+export { Directory, Entry, ifPresent, openBelow, using } from './directory.js';
+export type { DescendOptions, EntryName, FileOwner } from './directory.js';
+export { readLegacyRecord } from './legacy-records.js';
+export { listNamesSync } from './listing.js';
+export { PinnedMounts } from './pinned-mounts.js';
+export { moveContents, moveEntry } from './move-tree.js';
+export { recordsDirectory } from './records.js';
+export { openRegular, readRegular, readRegularSync, updateFile } from './regular-file.js';
+export type { FileAttributes } from './regular-file.js';
+export { removeTree } from './remove-tree.js';
+export { namesBelow, resolvePath } from './resolve-path.js';
+export type { ResolvedPath, ResolveOptions } from './resolve-path.js';
+export { taskOwner } from './task-owner.js';

@@ -1,0 +1,70 @@
+import { symlinkSync } from 'node:fs';
+import type { Directory, EntryName } from './directory.js';
+import { hasCode, systemError, using } from './directory.js';
+import { Slices } from './listing.js';
+import { openRegular, replaceFile } from './regular-file.js';
+
+/** Bounds the open directories while two trees are merged. */
+const MAX_DEPTH = 128;
+
+interface Walk {
+  readonly slices: Slices;
+  readonly depth: number;
+}
+
+/**
+ * Moves the contents of one directory into another. Directories are merged, and anything else is replaced.
+ * @throws EISDIR if a file would replace a directory
+ */
+export const moveContents = (source: Directory, target: Directory): Promise<void> =>
+  merge(source, target, { slices: new Slices(), depth: 0 });
+
+/** Moves one entry, like {@link moveContents}. */
+export const moveEntry = (source: Directory, name: EntryName, target: Directory, newName: EntryName): Promise<void> =>
+  move([source, name], [target, newName], { slices: new Slices(), depth: 0 });
+
+type Location = readonly [directory: Directory, name: EntryName];
+
+async function merge(source: Directory, target: Directory, { slices, depth }: Walk): Promise<void> {
+  if (depth > MAX_DEPTH) throw systemError('ELOOP', `${target.shownPath} has more than ${MAX_DEPTH} levels`);
+  for (const name of source.names()) await move([source, name], [target, name], { slices, depth: depth + 1 });
+}
+
+async function move(from: Location, to: Location, walk: Walk): Promise<void> {
+  const [[source, name], [target, newName]] = [from, to];
+  await walk.slices.step();
+  if (target.lstat(newName)?.isDirectory() === true) {
+    if (source.lstat(name)?.isDirectory() === true) return mergeInto(from, to, walk);
+    throw systemError('EISDIR', `${newName.toString()} is a directory`);
+  }
+  await target.unlink(newName);
+  try {
+    source.rename(name, target, newName);
+  } catch (error) {
+    if (!hasCode(error, 'EXDEV')) throw error;
+    await copy(from, to, walk);
+  }
+}
+
+const mergeInto = ([source, name]: Location, [target, newName]: Location, walk: Walk): Promise<void> =>
+  using(source.directory(name), (from) => using(target.directory(newName), (to) => merge(from, to, walk)));
+
+/** For a target on another file system, such as the tmpfs of `secrets`. The source stays. */
+function copy(from: Location, to: Location, walk: Walk): Promise<void> {
+  const [[source, name], [target, newName]] = [from, to];
+  return using(source.entry(name), async (entry) => {
+    const { stats } = entry;
+    if (stats.isSymbolicLink()) return target.call(() => symlinkSync(source.readLink(name), target.pathOf(newName)));
+    if (stats.isDirectory()) {
+      target.mkdir(newName, stats.mode);
+      using(target.directory(newName), (made) => made.chown(stats));
+      return mergeInto(from, to, walk);
+    }
+    const file = await openRegular(entry);
+    try {
+      await replaceFile(target, newName.toString(), file.createReadStream({ autoClose: false }), stats);
+    } finally {
+      await file.close();
+    }
+  });
+}

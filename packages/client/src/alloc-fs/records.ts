@@ -1,0 +1,22 @@
+import { basename, dirname, join } from 'node:path';
+
+/**
+ * Name of the agent's private directory beside the allocations. Earlier releases also kept one in each task's
+ * directory, so the name stays reserved there.
+ */
+export const OWN_FOLDER = '.steppe';
+
+/** The agent's private directory. @param allocations - the directory that contains all allocations */
+export const privateDirectory = (allocations: string): string => join(allocations, OWN_FOLDER);
+
+/** Contains the records of all allocations, by id. */
+export const recordsRoot = (allocations: string): string => join(privateDirectory(allocations), 'tasks');
+
+/**
+ * Where the agent and its drivers keep their records about a task. No task can reach it, and it is removed together
+ * with the allocation. Create it with mode 0700, including its parents.
+ */
+export function recordsDirectory(taskFolder: string): string {
+  const allocation = dirname(taskFolder);
+  return join(recordsRoot(dirname(allocation)), basename(allocation), basename(taskFolder));
+}

@@ -1,0 +1,146 @@
+import { randomBytes } from 'node:crypto';
+import { closeSync, constants, fchownSync, fstatSync, openSync, readSync } from 'node:fs';
+import type { FileHandle } from 'node:fs/promises';
+import { open } from 'node:fs/promises';
+import type { Directory, Entry, FileOwner } from './directory.js';
+import { hasCode, ifPresent, systemError, using } from './directory.js';
+
+const { O_APPEND, O_CREAT, O_EXCL, O_NONBLOCK, O_RDONLY, O_WRONLY } = constants;
+const OTHERS_READ = 0o004;
+/** Without setuid and setgid: a job chooses the content, the mode and the owner of its templates. */
+const PERMISSION_BITS = 0o777;
+
+export interface FileAttributes {
+  /** Permission bits. */
+  readonly mode: number;
+  /** Missing ids stay those of the agent. */
+  readonly uid?: number | undefined;
+  readonly gid?: number | undefined;
+}
+
+/** Opens a regular file for reading. @throws EFTYPE for anything else */
+export async function openRegular(entry: Entry): Promise<FileHandle> {
+  requireReadable(entry);
+  try {
+    return await open(entry.pinnedPath, O_RDONLY | O_NONBLOCK);
+  } catch (error) {
+    throw entry.explain(error);
+  }
+}
+
+/** Reads a regular file, as large as it was when it was pinned. @throws EFTYPE; EFBIG above `maxBytes` */
+export async function readRegular(entry: Entry, maxBytes: number): Promise<Buffer> {
+  const buffer = bufferFor(entry, maxBytes);
+  const file = await openRegular(entry);
+  try {
+    const { bytesRead } = await file.read(buffer, 0, buffer.length, 0);
+    return buffer.subarray(0, bytesRead);
+  } finally {
+    await file.close();
+  }
+}
+
+/** Like {@link readRegular}, for small files. */
+export function readRegularSync(entry: Entry, maxBytes: number): Buffer {
+  const buffer = bufferFor(entry, maxBytes);
+  const descriptor = entry.call(() => openSync(entry.pinnedPath, O_RDONLY | O_NONBLOCK));
+  try {
+    return buffer.subarray(0, readSync(descriptor, buffer, 0, buffer.length, 0));
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+/** Replaces a file atomically. A link in its place is replaced too, not followed. */
+export async function replaceFile(
+  directory: Directory,
+  name: string,
+  content: Uint8Array | AsyncIterable<Uint8Array>,
+  { mode, uid = -1, gid = -1 }: FileAttributes,
+): Promise<void> {
+  // Unpredictable, so that a task cannot take the name first.
+  const draft = `.${randomBytes(8).toString('hex')}.new`;
+  try {
+    const file = await open(directory.pathOf(draft), O_WRONLY | O_CREAT | O_EXCL, 0o600);
+    try {
+      for await (const chunk of ArrayBuffer.isView(content) ? [content] : content) await file.writeFile(chunk);
+      if (uid !== -1 || gid !== -1) await file.chown(uid, gid);
+      await file.chmod(mode & PERMISSION_BITS);
+    } finally {
+      await file.close();
+    }
+    directory.rename(draft, directory, name);
+  } catch (error) {
+    await directory.unlink(draft).catch(() => undefined);
+    throw directory.explain(error);
+  }
+}
+
+/** Like {@link replaceFile}, but a file with the same content only gets the mode. @returns whether the content is new */
+export async function updateFile(
+  directory: Directory,
+  name: string,
+  content: Uint8Array,
+  attributes: FileAttributes,
+): Promise<boolean> {
+  const present = ifPresent(() => directory.entry(name));
+  const isSame = present !== undefined && (await using(present, (file) => keepIfSame(file, content, attributes)));
+  if (!isSame) await replaceFile(directory, name, content, attributes);
+  return !isSame;
+}
+
+async function keepIfSame(file: Entry, content: Uint8Array, { mode }: FileAttributes): Promise<boolean> {
+  if (!file.stats.isFile() || file.isLink || file.stats.size !== content.length) return false;
+  // An agent without root may be unable to read a file that it has written.
+  const present = await readRegular(file, content.length).catch(() => undefined);
+  if (present?.equals(content) !== true) return false;
+  if ((file.stats.mode & 0o7777) !== (mode & PERMISSION_BITS)) file.chmod(mode & PERMISSION_BITS);
+  return true;
+}
+
+/**
+ * Opens a file for appending, and creates it if it is missing.
+ * @returns `undefined` if the name is taken by a link or by anything but a regular file
+ */
+export function openForAppend(
+  directory: Directory,
+  name: string,
+  owner: FileOwner | undefined,
+): { readonly descriptor: number; readonly size: number } | undefined {
+  const descriptor = createFile(directory, name) ?? using(directory.entry(name), reopenForAppend);
+  if (descriptor === undefined) return undefined;
+  try {
+    if (owner !== undefined) fchownSync(descriptor, owner.uid, owner.gid);
+    return { descriptor, size: fstatSync(descriptor).size };
+  } catch (error) {
+    closeSync(descriptor);
+    throw error;
+  }
+}
+
+function createFile(directory: Directory, name: string): number | undefined {
+  try {
+    return openSync(directory.pathOf(name), O_WRONLY | O_APPEND | O_CREAT | O_EXCL, 0o644);
+  } catch (error) {
+    if (hasCode(error, 'EEXIST')) return undefined;
+    throw directory.explain(error);
+  }
+}
+
+/** With `O_NONBLOCK`, the call fails instead of waiting for a lease that the task holds on the file. */
+const reopenForAppend = (file: Entry): number | undefined =>
+  file.stats.isFile() && !file.isLink ? openSync(file.pinnedPath, O_WRONLY | O_APPEND | O_NONBLOCK) : undefined;
+
+function bufferFor(entry: Entry, maxBytes: number): Buffer {
+  requireReadable(entry);
+  if (entry.stats.size > maxBytes) throw systemError('EFBIG', `${entry.shownPath} is larger than ${maxBytes} bytes`);
+  return Buffer.allocUnsafe(entry.stats.size);
+}
+
+function requireReadable({ stats, shownPath }: Entry): void {
+  if (!stats.isFile()) throw systemError('EFTYPE', `${shownPath} is not a regular file`);
+  // Without `fs.protected_hardlinks`, a task can link any file of the node into its directory.
+  if (stats.nlink > 1 && stats.uid === 0 && (stats.mode & OTHERS_READ) === 0) {
+    throw systemError('EFTYPE', `${shownPath} is a hard link to a private file of root`);
+  }
+}

@@ -1,0 +1,108 @@
+import { errorMessage } from '@steppe/domain';
+import type { Clock, Logger } from '@steppe/runtime';
+import { sleep } from '@steppe/runtime';
+import { randomUUID } from 'node:crypto';
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
+import { Batches } from './batches.js';
+import { Directory, ifPresent, using } from './directory.js';
+import { mount, mountProblem, unmount } from './mount-programs.js';
+import { privateDirectory } from './records.js';
+
+export const SECRETS_FOLDER = 'secrets';
+
+export interface SecretsMountsOptions {
+  /** The directory that contains all allocations. */
+  readonly allocations: string;
+  /** Whether the configuration permits mounts there. */
+  readonly isEnabled: boolean;
+}
+
+interface Tmpfs {
+  readonly mountPoint: Directory;
+  readonly sizeMb: number;
+}
+
+/**
+ * Mode of a directory that only serves as a mount point. After a reboot it tells such a directory from one on disk,
+ * which a running task may be using.
+ */
+const MOUNT_POINT = 0o500;
+const ON_DISK = 0o700;
+/** Each file takes a page of 4 KiB, so this leaves room for directories and links. */
+const INODES_PER_MB = 1_024;
+/** How long mounts of ended allocations are collected for one `umount`, milliseconds. */
+const UNMOUNT_DELAY_MS = 500;
+
+/** Keeps the `secrets` directories of tasks in memory, each in a tmpfs of its own. */
+export class SecretsMounts {
+  readonly #options: SecretsMountsOptions;
+  readonly #logger: Logger;
+  // A program for each task would take longer than starting the task.
+  readonly #mounts: Batches<Tmpfs>;
+  readonly #unmounts: Batches<Directory>;
+  #problem: { readonly text: string | undefined } | undefined;
+  #hasWarned = false;
+
+  constructor(options: SecretsMountsOptions, { clock, logger }: { readonly clock: Clock; readonly logger: Logger }) {
+    this.#options = options;
+    this.#logger = logger;
+    this.#mounts = new Batches({ collect: () => setImmediate(), run: (batch) => this.#mountAll(batch) });
+    this.#unmounts = new Batches({
+      collect: (signal) => sleep(clock, UNMOUNT_DELAY_MS, { signal }),
+      run: (batch) => unmount(batch.map(({ pinnedPath }) => pinnedPath)),
+    });
+  }
+
+  /** Whether the agent may create mounts in the directories of allocations. */
+  get canMount(): boolean {
+    const { allocations, isEnabled } = this.#options;
+    this.#problem ??= { text: isEnabled ? mountProblem(allocations) : 'the option "alloc_dir.mounts" is "false"' };
+    return this.#problem.text === undefined;
+  }
+
+  /** Creates the `secrets` directory of a task, or mounts it again after a reboot. Falls back to the disk. */
+  async create(task: Directory, sizeMb: number): Promise<void> {
+    task.mkdir(SECRETS_FOLDER, MOUNT_POINT);
+    const mountPoint = ifPresent(() => task.directory(SECRETS_FOLDER));
+    if (mountPoint === undefined) return;
+    await using(mountPoint, async () => {
+      if (isMounted(task) || (mountPoint.stats.mode & 0o777) !== MOUNT_POINT) return;
+      const problem = this.canMount ? await this.#mounts.add({ mountPoint, sizeMb }) : this.#problem?.text;
+      if (isMounted(task)) return;
+      mountPoint.chmod(ON_DISK);
+      if (!this.#hasWarned) this.#logger.warn('secrets of tasks are stored on disk', { error: errorMessage(problem) });
+      this.#hasWarned = true;
+    });
+  }
+
+  /** Discards the secrets of a task if they are in memory. Call {@link flush} to have that done at once. */
+  async discard(task: Directory): Promise<void> {
+    if (isMounted(task)) await using(task.directory(SECRETS_FOLDER), (mounted) => this.#unmounts.add(mounted));
+  }
+
+  flush(): void {
+    this.#unmounts.flush();
+  }
+
+  async #mountAll(batch: readonly Tmpfs[]): Promise<void> {
+    const directory = privateDirectory(this.#options.allocations);
+    Directory.open(directory, { createWithMode: 0o700 }).close();
+    const table = join(directory, `fstab-${randomUUID()}`);
+    try {
+      writeFileSync(table, batch.map(fstabLine).join(''));
+      await mount('--all', '--fstab', table);
+    } finally {
+      rmSync(table, { force: true });
+    }
+  }
+}
+
+const fstabLine = ({ mountPoint, sizeMb }: Tmpfs): string =>
+  `tmpfs ${mountPoint.pinnedPath} tmpfs nosuid,nodev,mode=700,size=${sizeMb}m,nr_inodes=${sizeMb * INODES_PER_MB} 0 0\n`;
+
+function isMounted(task: Directory): boolean {
+  const secrets = task.lstat(SECRETS_FOLDER);
+  return secrets?.isDirectory() === true && secrets.dev !== task.stats.dev;
+}

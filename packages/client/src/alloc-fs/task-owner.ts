@@ -1,0 +1,14 @@
+import { basename, dirname } from 'node:path';
+import type { FileOwner } from './directory.js';
+import { openBelow, using } from './directory.js';
+import { SECRETS_FOLDER } from './secrets-mounts.js';
+
+/**
+ * The user who gets the files that the agent creates for a task: the one who has been given its `secrets` directory.
+ * `undefined` if the files stay the agent's.
+ */
+export function taskOwner(taskFolder: string): FileOwner | undefined {
+  if (process.getuid?.() !== 0) return undefined;
+  const secrets = using(openBelow(dirname(taskFolder), [basename(taskFolder)]), (task) => task.lstat(SECRETS_FOLDER));
+  return secrets === undefined || secrets.uid === 0 ? undefined : { uid: secrets.uid, gid: secrets.gid };
+}

@@ -1,0 +1,113 @@
+import { lstatSync, readlinkSync, realpathSync } from 'node:fs';
+import { posix } from 'node:path';
+import { namesBelow } from '../../alloc-fs/resolve-path.js';
+
+/** Directories of the node with programs and libraries. */
+const PROGRAM_FOLDERS = ['/usr', '/bin', '/sbin', '/lib', '/lib32', '/lib64'];
+const DEFAULT_FOLDERS = [...PROGRAM_FOLDERS, '/etc', '/run/resolvconf', '/run/systemd/resolve'];
+const MAX_LINKS = 40;
+
+/** A directory or file of the node, and where a task sees it. */
+export interface Bind {
+  readonly source: string;
+  readonly target: string;
+}
+
+/** The part of the node's own files that appears in a root directory. No task can change them. */
+export class SystemView {
+  /** Parents first. */
+  readonly binds: readonly Bind[];
+  /** Symlinks such as `/bin`, with their targets. */
+  readonly links: ReadonlyMap<string, string>;
+
+  private constructor(binds: readonly Bind[], links: ReadonlyMap<string, string> = new Map()) {
+    this.binds = binds.toSorted((a, b) => a.target.length - b.target.length);
+    this.links = links;
+  }
+
+  /** Only the programs and libraries. */
+  static ofPrograms(): SystemView {
+    return SystemView.#of(PROGRAM_FOLDERS);
+  }
+
+  /** @param chrootEnv - paths in the task by path of the node, of which missing ones are skipped; default: the system's */
+  static ofTask(chrootEnv: Readonly<Record<string, string>> | undefined): SystemView {
+    if (chrootEnv === undefined) return SystemView.#of(DEFAULT_FOLDERS);
+    const binds = Object.entries(chrootEnv).flatMap(([path, target]) =>
+      realPaths([path]).map((source) => ({ source, target: posix.resolve('/', target) })),
+    );
+    return new SystemView(binds);
+  }
+
+  static #of(paths: readonly string[]): SystemView {
+    const links = new Map<string, string>();
+    const binds: Bind[] = [];
+    for (const path of paths) {
+      const link = linkAt(path);
+      if (link !== undefined) links.set(path, link);
+      else binds.push(...realPaths([path]).map((source) => ({ source, target: path })));
+    }
+    return new SystemView(binds, links);
+  }
+
+  /** Follows the symlinks in a path as the task would. From outside, an absolute one would lead to the node's files. */
+  resolve(path: string): string {
+    const left = path.split('/');
+    let reached = '/';
+    for (let name = left.shift(), links = 0; name !== undefined; name = left.shift()) {
+      const next = posix.join(reached, name);
+      const link = this.links.get(next) ?? linkAt(this.onNode(next));
+      if (link === undefined) {
+        reached = next;
+        continue;
+      }
+      links += 1;
+      if (links > MAX_LINKS) throw new Error(`${path} has too many links`);
+      if (posix.isAbsolute(link)) reached = '/';
+      left.unshift(...link.split('/'));
+    }
+    return reached;
+  }
+
+  /** The node's path for a resolved path of the task; `undefined` if it is not part of this view. */
+  onNode(path: string): string | undefined {
+    const bind = this.binds.findLast(({ target }) => namesBelow(target, path) !== undefined);
+    return bind === undefined ? undefined : posix.join(bind.source, posix.relative(bind.target, path));
+  }
+
+  /** Whether the task finds a regular file at a path. */
+  hasFile(path: string): boolean {
+    return statOf(this.onNode(this.resolve(path)))?.isFile() === true;
+  }
+
+  /** Where paths of the node appear as part of a larger directory, parents first. */
+  appearancesOf(paths: readonly string[]): readonly Bind[] {
+    const found = realPaths(paths).flatMap((source) =>
+      this.binds.flatMap((bind) => {
+        const names = namesBelow(bind.source, source) ?? [];
+        return names.length === 0 ? [] : [{ source, target: posix.join(bind.target, ...names) }];
+      }),
+    );
+    return found.toSorted((a, b) => a.target.length - b.target.length);
+  }
+}
+
+/** Whether a path of the node leads to something other than a directory, such as a file or a socket. */
+export const isLeaf = (path: string): boolean => statOf(realPaths([path])[0])?.isDirectory() === false;
+
+const linkAt = (path: string | undefined): string | undefined =>
+  path !== undefined && statOf(path)?.isSymbolicLink() === true ? readlinkSync(path) : undefined;
+
+const statOf = (path: string | undefined) => (path === undefined ? undefined : attempt(() => lstatSync(path)));
+
+/** Leaves out the paths that do not exist. */
+const realPaths = (paths: readonly string[]): readonly string[] =>
+  paths.flatMap((path) => attempt(() => realpathSync(path)) ?? []);
+
+function attempt<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}

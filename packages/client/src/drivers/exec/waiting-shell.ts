@@ -1,0 +1,39 @@
+import type { Clock } from '@steppe/runtime';
+import { PROCESSES, sleep } from '@steppe/runtime';
+import { existsSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { childOf } from '../supervisor/process-group.js';
+import { SCAFFOLDING } from './root-folder.js';
+
+const POLL_MS = 20;
+const ATTEMPTS = 1_500;
+
+/** The first process that a task sees. A shell waits in front of it. @param keeper - its pid */
+export function firstInside(keeper: number): number | undefined {
+  const waiting = childOf(keeper);
+  return waiting === undefined ? undefined : childOf(waiting);
+}
+
+/**
+ * Finds the shell that waits in front of a task, once the task's root is complete. Until then, a command that entered its
+ * namespaces would see the node's files. @returns `undefined` if the task has ended
+ */
+export async function isolatedShell(keeper: number, clock: Clock): Promise<number | undefined> {
+  for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
+    const waiting = childOf(keeper);
+    if (waiting === undefined) return undefined;
+    if (isIsolated(waiting)) return waiting;
+    await sleep(clock, POLL_MS);
+  }
+  return undefined;
+}
+
+function isIsolated(pid: number): boolean {
+  const root = join(PROCESSES, `${pid}`, 'root');
+  try {
+    // In the order of the steps that build the root.
+    return statSync(root).dev !== statSync('/').dev && !SCAFFOLDING.some((path) => existsSync(join(root, path)));
+  } catch {
+    return false;
+  }
+}
