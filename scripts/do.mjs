@@ -7,6 +7,7 @@ import { delimiter, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { AFTER_BUILD, DURING_BUILD, runChecks } from './checks.mjs';
 import { runQuietly } from './quiet-run.mjs';
+import { suiteCommand } from './suites.mjs';
 import { clearResults, summarize } from './test-summary.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -114,9 +115,10 @@ async function test() {
   if (built) {
     // More suites than cores run at the same time, because those that start processes spend much of their time waiting. With a
     // sixth one, tests exceed their time.
-    const how = ['--only', '--continue', '--output-logs=new-only', ...force];
-    const suites = (name, concurrency) =>
-      ended(join(bin, 'turbo'), ['run', name, `--concurrency=${concurrency}`, ...how]);
+    const suites = (name, concurrency) => {
+      const command = suiteCommand([name, `--concurrency=${concurrency}`, ...force]);
+      return ended(join(bin, 'turbo'), command.args, command.env);
+    };
     const waiting = [...IN_ORDER];
     const lane = async () => {
       for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) await suites(next, 1);
@@ -205,9 +207,14 @@ function spawnTask(file, fileArgs) {
 }
 
 /** Runs a program beside others. Resolves with its exit code, or with an error if it cannot start. */
-function ended(file, fileArgs) {
+function ended(file, fileArgs, moreEnv = {}) {
   mkdirSync(join(root, '.cache'), { recursive: true });
-  const child = spawn(file, fileArgs, { cwd: root, env, stdio: ['ignore', 'inherit', 'inherit'], shell: windows });
+  const child = spawn(file, fileArgs, {
+    cwd: root,
+    env: { ...env, ...moreEnv },
+    stdio: ['ignore', 'inherit', 'inherit'],
+    shell: windows,
+  });
   return new Promise((resolve) => {
     for (const event of ['error', 'close']) child.once(event, resolve);
   });
