@@ -10,6 +10,7 @@ export { Turns } from './clock/turns.js';
 export { Backoff } from './waiting/backoff.js';
 export type { BackoffOptions } from './waiting/backoff.js';
 export { Deferred } from './waiting/deferred.js';
+export { FairSemaphore } from './waiting/fair-semaphore.js';
 export { Gate } from './waiting/gate.js';
 export { Pause } from './waiting/pause.js';
 

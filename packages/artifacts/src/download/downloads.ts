@@ -6,10 +6,8 @@ import { findDestination } from './find-destination.js';
 import type { Artifact } from './artifact.js';
 import type { DownloadProgram } from './download-program.js';
 import type { DownloadRequest, FileOwner } from './download-request.js';
-import { Places } from './places.js';
-
-/** How many downloads of a node run at the same time. */
-const PARALLEL = 3;
+import type { DownloadOwner } from './download-slots.js';
+import { DownloadSlots } from './download-slots.js';
 
 interface DownloadsDeps {
   readonly program: Pick<DownloadProgram, 'run'>;
@@ -20,15 +18,23 @@ interface DownloadsDeps {
 export class Downloads {
   readonly #program: Pick<DownloadProgram, 'run'>;
   readonly #settings: DownloadsDeps['settings'];
-  readonly #places = new Places(PARALLEL);
+  readonly #slots = new DownloadSlots();
 
   constructor({ program, settings }: DownloadsDeps) {
     this.#program = program;
     this.#settings = settings;
   }
 
-  /** Rejects with the reason if the download fails, or when the signal is aborted. */
-  async run(artifact: Artifact, task: HookedTask, signal: AbortSignal): Promise<void> {
+  /**
+   * Rejects with the reason if the download fails, or when the signal is aborted.
+   * @param job - the job whose share of the node's downloads is used; by default, each allocation counts as a job
+   */
+  async run(artifact: Artifact, task: HookedTask, signal: AbortSignal, job?: DownloadOwner['job']): Promise<void> {
+    const owner = { job, allocation: task.folders().shared, task: task.name };
+    await this.#slots.run(owner, () => this.#download(artifact, task, signal), signal);
+  }
+
+  async #download(artifact: Artifact, task: HookedTask, signal: AbortSignal): Promise<void> {
     const { root, shared } = task.folders();
     const interpolated = (texts: Readonly<Record<string, string>>) =>
       Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, task.interpolate(text)]));
@@ -44,7 +50,7 @@ export class Downloads {
       allowsOutsideLinks: this.#settings.allowsOutsideLinks,
       limits: this.#settings.limits,
     };
-    await this.#places.run(() => this.#program.run(request, { folder: dirname(shared), signal }), signal);
+    await this.#program.run(request, { folder: dirname(shared), signal });
   }
 }
 

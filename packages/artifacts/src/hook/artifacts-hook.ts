@@ -2,6 +2,7 @@ import type { AllocationHook, AttachedHook, HookedAllocation, HookedStart, Hooke
 import { HOOK_ORDER, hookFailure } from '@steppe/client';
 import { errorMessage } from '@steppe/domain';
 import { createHash } from 'node:crypto';
+import { setMaxListeners } from 'node:events';
 import type { Artifact } from '../download/artifact.js';
 import type { Downloads } from '../download/downloads.js';
 import { ARTIFACT_EVENTS } from './artifact-events.js';
@@ -43,6 +44,8 @@ class AllocationArtifacts implements AttachedHook {
         const missing = task.task().artifacts.filter((artifact) => !this.#present.has(keyOf(task, artifact)));
         if (missing.length === 0) return;
         task.note(ARTIFACT_EVENTS.downloading());
+        // Each waiting download listens to the signal.
+        setMaxListeners(0, start.signal);
         // The others go on after a failure, so that the next attempt only needs what is still missing.
         const downloads = missing.map((artifact) => this.#download(artifact, task, start));
         await Promise.allSettled(downloads);
@@ -53,7 +56,7 @@ class AllocationArtifacts implements AttachedHook {
 
   async #download(artifact: Artifact, task: HookedTask, { signal }: HookedStart): Promise<void> {
     try {
-      await this.#downloads.run(artifact, task, signal);
+      await this.#downloads.run(artifact, task, signal, this.#allocation.current().job);
     } catch (error) {
       const problem = withoutSecrets(errorMessage(error));
       // The error itself may contain secrets.
