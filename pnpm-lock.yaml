@@ -342,6 +342,9 @@ importers:
         specifier: 8.2.3
         version: 8.2.3(reflect-metadata@0.2.2)
     devDependencies:
+      '@steppe/task-files':
+        specifier: workspace:*
+        version: link:../../packages/task-files
       '@steppe/testing':
         specifier: workspace:*
         version: link:../../packages/testing

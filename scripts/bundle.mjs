@@ -19,6 +19,7 @@ const PROGRAMS = {
   'node-task': '@steppe/client/programs/node-task',
   'thread-task': '@steppe/client/programs/thread-task',
   'artifact-download': '@steppe/artifacts/programs/artifact-download',
+  'template-renderer': '@steppe/task-files/programs/template-renderer',
 };
 /** Libraries that CommonJS modules load on first use, with the modules that require them. Not loaded at startup. */
 const later = new Map();

@@ -12,6 +12,7 @@ export async function bundleProgram(main: string, folder: string): Promise<void>
       'node-task': '@steppe/client/programs/node-task',
       'thread-task': '@steppe/client/programs/thread-task',
       'artifact-download': '@steppe/artifacts/programs/artifact-download',
+      'template-renderer': '@steppe/task-files/programs/template-renderer',
     },
     outdir: folder,
     outExtension: { '.js': '.mjs' },

@@ -23,6 +23,7 @@ export class CollectedChanges<T> {
   readonly #onQuiet: (items: readonly T[]) => void;
   readonly #items = new Map<T, Collected>();
   #timer: Timer | undefined;
+  #timerMs = Number.POSITIVE_INFINITY;
 
   constructor({ clock, onQuiet }: { readonly clock: Clock; readonly onQuiet: (items: readonly T[]) => void }) {
     this.#clock = clock;
@@ -32,29 +33,41 @@ export class CollectedChanges<T> {
   note(item: T, { minMs, maxMs }: Wait): void {
     const nowMs = this.#clock.monotonic();
     const { firstMs } = this.#items.get(item) ?? { firstMs: nowMs };
-    this.#items.set(item, { firstMs, dueMs: Math.min(nowMs + minMs, firstMs + maxMs) });
-    this.#schedule();
+    const dueMs = Math.min(nowMs + minMs, firstMs + maxMs);
+    this.#items.set(item, { firstMs, dueMs });
+    // A timer that is too early sets the next one, so that a change costs the same however many items wait.
+    if (dueMs < this.#timerMs) this.#schedule(dueMs);
   }
 
   /** Forgets all changes. */
   clear(): void {
     this.#items.clear();
-    this.#timer?.cancel();
+    this.#schedule(Number.POSITIVE_INFINITY);
   }
 
-  #schedule(): void {
+  #schedule(dueMs: number): void {
     this.#timer?.cancel();
-    if (this.#items.size === 0) return;
-    const nextMs = Math.min(...[...this.#items.values()].map(({ dueMs }) => dueMs));
-    this.#timer = this.#clock.setTimer(Math.max(0, nextMs - this.#clock.monotonic()), () => this.#report());
+    this.#timerMs = dueMs;
+    if (dueMs === Number.POSITIVE_INFINITY) return;
+    this.#timer = this.#clock.setTimer(Math.max(0, dueMs - this.#clock.monotonic()), () => this.#report());
   }
 
   #report(): void {
-    const untilMs = this.#clock.monotonic() + TOGETHER_MS;
-    const quiet = [...this.#items].filter(([, { dueMs }]) => dueMs <= untilMs).map(([item]) => item);
+    const nowMs = Math.max(this.#clock.monotonic(), this.#timerMs);
+    const isDue = this.#earliestMs() <= nowMs;
+    const quiet = [...this.#items]
+      .filter(([, { dueMs }]) => isDue && dueMs <= nowMs + TOGETHER_MS)
+      .map(([item]) => item);
     for (const item of quiet) this.#items.delete(item);
-    this.#schedule();
-    this.#onQuiet(quiet);
+    this.#schedule(this.#earliestMs());
+    if (isDue) this.#onQuiet(quiet);
+  }
+
+  #earliestMs(): number {
+    return [...this.#items.values()].reduce(
+      (earliest, { dueMs }) => Math.min(earliest, dueMs),
+      Number.POSITIVE_INFINITY,
+    );
   }
 }
 

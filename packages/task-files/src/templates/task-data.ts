@@ -2,18 +2,22 @@ import type { HookedTask } from '@steppe/client';
 import { errorMessage } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { Deferred, sleep } from '@steppe/runtime';
-import type { DataAnswer, DataReplies, DataRequest, TemplateData, VariablePlace } from '@steppe/template';
-import { requestName, textFromBytes } from '@steppe/template';
+import type { DataAnswer, DataReplies, DataRequest, VariablePlace } from '@steppe/template';
+import { requestName } from '@steppe/template';
 import { readTaskFile } from '../files/task-file.js';
 import { taskPlace } from '../files/task-place.js';
 import type { ApiSource } from './api-source.js';
 import { apiSource } from './api-source.js';
 import { consulSource } from './consul-source.js';
+import type { EncodedData, RenderRequest } from './render/render-messages.js';
+import { requestKey } from './render/render-messages.js';
+import type { AllocationShare } from './shares/template-shares.js';
 import type { WatchedSourceDeps } from './watched-source.js';
 import { watchSource } from './watched-source.js';
 
 export interface TaskDataDeps<Reader> extends WatchedSourceDeps {
   readonly task: HookedTask;
+  readonly share: AllocationShare;
   readonly namespace: string;
   /** The API of Consul with the token for the task; `undefined` if the node has no Consul. */
   readonly consul: Pick<WatchedSourceDeps, 'api' | 'token'> | undefined;
@@ -33,57 +37,78 @@ export interface DataFailure {
 }
 
 interface Followed<Reader> {
-  readonly request: DataRequest;
+  readonly key: string;
+  readonly kind: DataRequest['kind'];
   readonly readers: Set<Reader>;
   readonly end: AbortController;
-  answer: DataAnswer<keyof DataReplies>;
-  /** The answer as text, to notice changes. */
-  shown: string;
-  failure: DataFailure | undefined;
+  /** `undefined` while it has not arrived, or does not exist yet. */
+  data: EncodedData | undefined;
+  /** Whether the first attempt to read it is still under way. */
+  isLoading: boolean;
 }
-
-/** The same for equal requests. */
-const requestKey = (request: DataRequest): string => JSON.stringify(request);
 
 /** How often a file is read again, milliseconds. */
 const FILE_POLL_MS = 2_000;
+/** From this many first reads on, a template waits for them instead of being rendered after each one. */
+const MANY_LOADING = 32;
 
 /**
  * The data that the templates of one task use. It is read in the background, and read again whenever it changes. Changes
  * cost the same however much data is followed.
  */
-export class TaskData<Reader> implements TemplateData {
+export class TaskData<Reader> {
   readonly #deps: TaskDataDeps<Reader>;
   readonly #followed = new Map<string, Followed<Reader>>();
   /** What each reader uses. */
-  readonly #used = new Map<Reader, ReadonlySet<string>>();
+  readonly #used = new Map<Reader, Set<Followed<Reader>>>();
+  readonly #failures = new Map<Followed<Reader>, DataFailure>();
   #news = new Deferred<void>();
 
   constructor(deps: TaskDataDeps<Reader>) {
     this.#deps = deps;
   }
 
-  read<R extends DataRequest>(request: R): DataAnswer<R['kind']> {
-    const hasConsul = this.#deps.consul !== undefined;
-    const problem = problemOf(request, { hasConsul });
-    if (problem !== undefined) throw new Error(problem);
-    if (request.kind === 'key' && !hasConsul) return { state: 'known', value: undefined } as DataAnswer<R['kind']>;
-    const answer = this.#followed.get(requestKey(request))?.answer ?? { state: 'pending' as const };
-    // Each request is answered with the type that belongs to its kind.
-    return answer as DataAnswer<R['kind']>;
+  /** The data for rendering the template of a reader. */
+  snapshot(reader: Reader): Pick<RenderRequest, 'data' | 'otherData'> {
+    const used = [...(this.#used.get(reader) ?? [])];
+    // A file may contain the secrets that another template has written.
+    const readsFiles = used.some(({ kind }) => kind === 'file');
+    const others = readsFiles ? [...this.#followed.values()].filter(({ kind }) => kind !== 'file') : [];
+    return { data: dataByKey(used), otherData: dataByKey(others) };
   }
 
-  /** Follows what a reader uses now, and ends what only this reader has used before. */
+  /** Adds a reader to requested data that has already arrived for others. @returns whether there is any */
+  join(reader: Reader, requests: readonly DataRequest[]): boolean {
+    const arrived = requests
+      .flatMap((request) => this.#followed.get(requestKey(request)) ?? [])
+      .filter(({ data, readers }) => data !== undefined && !readers.has(reader));
+    for (const followed of arrived) this.#use(followed, reader);
+    return arrived.length > 0;
+  }
+
+  /**
+   * Follows what a reader uses now, and ends what only this reader has used before.
+   * @throws an `Error` that names the exceeded limit
+   */
   follow(reader: Reader, requests: readonly DataRequest[]): void {
-    const keys = new Set<string>();
-    for (const request of requests) {
-      const key = requestKey(request);
-      keys.add(key);
-      (this.#followed.get(key) ?? this.#start(key, request)).readers.add(reader);
+    const wanted = new Map(requests.map((request) => [requestKey(request), request]));
+    for (const followed of this.#used.get(reader) ?? []) if (!wanted.has(followed.key)) this.#leave(followed, reader);
+    for (const [key, request] of wanted) this.#use(this.#followed.get(key) ?? this.#start(key, request), reader);
+    if (wanted.size === 0) this.#used.delete(reader);
+  }
+
+  /** Whether so much of a reader's data is still on its way that rendering it now would be wasted. */
+  isLoading(reader: Reader): boolean {
+    let count = 0;
+    for (const { isLoading } of this.#used.get(reader) ?? []) {
+      if (isLoading) count += 1;
+      if (count === MANY_LOADING) return true;
     }
-    for (const key of this.#used.get(reader) ?? []) if (!keys.has(key)) this.#leave(key, reader);
-    if (keys.size === 0) this.#used.delete(reader);
-    else this.#used.set(reader, keys);
+    return false;
+  }
+
+  has(request: DataRequest): boolean {
+    return this.#followed.get(requestKey(request))?.data !== undefined;
   }
 
   /** Resolves when something has been answered or has failed since the last call. */
@@ -96,41 +121,43 @@ export class TaskData<Reader> implements TemplateData {
 
   /** The worst failure of the data that is followed; `undefined` if everything can be read. */
   get failure(): DataFailure | undefined {
-    return [...this.#followed.values()]
-      .map(({ failure }) => failure)
-      .filter((failure) => failure !== undefined)
-      .toSorted((a, b) => b.attempts - a.attempts)[0];
+    let worst: DataFailure | undefined;
+    for (const failure of this.#failures.values()) if (failure.attempts > (worst?.attempts ?? 0)) worst = failure;
+    return worst;
   }
 
-  /** Texts that must not appear in messages. */
-  get secrets(): readonly string[] {
-    return [...this.#followed.values()].flatMap(({ answer, request }) =>
-      answer.state === 'known' ? secretsIn(request, answer.value) : [],
-    );
+  /** Stops following data for all other readers. */
+  retain(readers: readonly Reader[]): void {
+    const retained = new Set(readers);
+    for (const reader of this.#used.keys()) if (!retained.has(reader)) this.follow(reader, []);
   }
 
-  stop(): void {
-    for (const reader of this.#used.keys()) this.follow(reader, []);
+  #use(followed: Followed<Reader>, reader: Reader): void {
+    followed.readers.add(reader);
+    this.#used.set(reader, (this.#used.get(reader) ?? new Set()).add(followed));
   }
 
-  #leave(key: string, reader: Reader): void {
-    const followed = this.#followed.get(key);
-    followed?.readers.delete(reader);
-    if (followed === undefined || followed.readers.size > 0) return;
-    followed.end.abort(new Error('the data is no longer used'));
-    this.#followed.delete(key);
+  #leave(followed: Followed<Reader>, reader: Reader): void {
+    this.#used.get(reader)?.delete(followed);
+    followed.readers.delete(reader);
+    if (followed.readers.size > 0) return;
+    followed.end.abort(UNUSED);
+    this.#followed.delete(followed.key);
+    this.#failures.delete(followed);
+    const { bytes, dependencies } = this.#deps.share.quotas;
+    for (const quota of [bytes, dependencies]) quota.set(followed, 0);
   }
 
   #start(key: string, request: DataRequest): Followed<Reader> {
-    const end = new AbortController();
     const followed: Followed<Reader> = {
-      request,
+      key,
+      kind: request.kind,
       readers: new Set(),
-      end,
-      answer: { state: 'pending' },
-      shown: '',
-      failure: undefined,
+      end: new AbortController(),
+      data: undefined,
+      isLoading: true,
     };
+    this.#deps.share.quotas.dependencies.set(followed, 1);
     this.#followed.set(key, followed);
     const { consul, namespace } = this.#deps;
     const ofConsul = consul === undefined ? undefined : consulSource(request);
@@ -143,50 +170,65 @@ export class TaskData<Reader> implements TemplateData {
 
   #followApi(source: ApiSource, followed: Followed<Reader>, from?: TaskDataDeps<Reader>['consul']): Promise<void> {
     const listener = {
-      answered: (body: unknown) => this.#take(followed, source.convert(body)),
+      answered: (body: unknown) => this.#take(followed, encoded(source.convert(body))),
       failed: (reason: string, attempts: number) => {
-        followed.failure = { reason, attempts };
-        this.#news.resolve();
-        this.#deps.onFailure(followed.failure);
+        this.#fail(followed, { reason, attempts });
+        this.#deps.onFailure({ reason, attempts });
       },
     };
     return watchSource(source.url, listener, { ...this.#deps, ...from, signal: followed.end.signal });
   }
 
   async #followFile(path: string, followed: Followed<Reader>): Promise<void> {
-    const { clock, sandbox, task } = this.#deps;
+    const { clock, sandbox, share, task } = this.#deps;
     const { signal } = followed.end;
     while (!signal.aborted) {
-      const place = taskPlace(path, task, sandbox === 'off' ? 'allowed' : 'refused');
-      const bytes = place === undefined ? undefined : await readTaskFile(place);
-      if (signal.aborted) return;
-      if (bytes !== undefined) this.#take(followed, { state: 'known', value: textFromBytes(bytes) });
-      else followed.failure = { reason: fileProblem(path, place === undefined), attempts: Number.POSITIVE_INFINITY };
-      this.#news.resolve();
+      try {
+        const read = async (): Promise<Buffer | undefined> => {
+          const place = taskPlace(path, task, sandbox === 'off' ? 'allowed' : 'refused');
+          if (place === undefined) throw new Error(`'${path}' is outside of sandbox`);
+          return readTaskFile(place);
+        };
+        const bytes = await share.readFile(read, signal);
+        if (signal.aborted) return;
+        if (bytes === undefined) throw new Error(`open ${path}: no such file`);
+        this.#take(followed, bytes);
+      } catch (error) {
+        if (signal.aborted) return;
+        this.#fail(followed, { reason: errorMessage(error), attempts: Number.POSITIVE_INFINITY });
+      }
       await sleep(clock, FILE_POLL_MS, { signal }).catch(() => undefined);
     }
   }
 
-  #take(followed: Followed<Reader>, answer: DataAnswer<keyof DataReplies>): void {
-    const shown = JSON.stringify(answer);
-    const isChanged = followed.shown !== shown;
-    followed.failure = undefined;
-    followed.answer = answer;
-    followed.shown = shown;
+  /** @throws an `Error` that names the exceeded limit */
+  #take(followed: Followed<Reader>, data: EncodedData | undefined): void {
+    this.#deps.share.quotas.bytes.set(followed, followed.key.length + (data?.length ?? 0));
+    const isChanged = followed.isLoading || !isSame(followed.data, data);
+    followed.data = data;
+    followed.isLoading = false;
+    this.#failures.delete(followed);
     this.#news.resolve();
     if (isChanged) this.#deps.onChange(followed.readers);
   }
+
+  #fail(followed: Followed<Reader>, failure: DataFailure): void {
+    followed.isLoading = false;
+    this.#failures.set(followed, failure);
+    this.#news.resolve();
+  }
 }
 
-/** The values of variables and keys. */
-function secretsIn({ kind }: DataRequest, value: unknown): readonly string[] {
-  if (kind === 'variable') return Object.values((value as DataReplies['variable'])?.items ?? {});
-  if (kind === 'keys') return (value as DataReplies['keys']).map((each) => each.value);
-  return kind === 'key' && typeof value === 'string' ? [value] : [];
-}
+const UNUSED = new Error('the data is no longer used');
 
-const fileProblem = (path: string, isOutside: boolean): string =>
-  isOutside ? `'${path}' is outside of sandbox` : `open ${path}: no such file`;
+const encoded = (answer: DataAnswer<keyof DataReplies>): string | undefined =>
+  answer.state === 'known' ? JSON.stringify(answer.value ?? null) : undefined;
+
+const isSame = (a: EncodedData | undefined, b: EncodedData | undefined): boolean =>
+  typeof a === 'object' && typeof b === 'object' ? Buffer.compare(a, b) === 0 : a === b;
+
+const dataByKey = (followed: readonly Followed<unknown>[]): ReadonlyMap<string, EncodedData> =>
+  new Map(followed.flatMap(({ key, data }) => (data === undefined ? [] : [[key, data] as const])));
 
 /** How often a token is looked for, milliseconds. */
 const TOKEN_POLL_MS = 250;
@@ -219,35 +261,3 @@ export function missingText(missing: readonly DataRequest[], home: VariablePlace
   const reason = failure === undefined ? '' : ` (${failure.reason})`;
   return `Missing: ${names.slice(0, SHOWN_MISSING).join(', ')}${more > 0 ? `, and ${more} more` : ''}${reason}`;
 }
-
-/** Why data can never be read on this node; `undefined` if it can. */
-function problemOf(request: DataRequest, { hasConsul }: { readonly hasConsul: boolean }): string | undefined {
-  switch (request.kind) {
-    case 'key':
-      return hasConsul || !request.waits ? undefined : withoutConsul(request.key);
-    case 'keys':
-      return hasConsul ? undefined : withoutConsul(request.prefix);
-    case 'secret':
-    case 'secrets':
-      return `secret ${JSON.stringify(request.path)} needs Vault, which this node has not configured`;
-    default:
-      return undefined;
-  }
-}
-
-const withoutConsul = (key: string): string =>
-  `key ${JSON.stringify(key)} needs Consul, which this node has not configured`;
-
-/** Removes secret texts, which errors may quote, from a message. */
-function withoutSecrets(message: string, secrets: readonly string[]): string {
-  let clean = message;
-  for (const secret of secrets.filter(({ length }) => length >= 4).toSorted((a, b) => b.length - a.length)) {
-    for (const form of new Set([secret, JSON.stringify(secret).slice(1, -1)])) {
-      clean = clean.replaceAll(form, '[redacted]');
-    }
-  }
-  return clean;
-}
-
-export const reasonOf = (error: unknown, data: Pick<TaskData<unknown>, 'secrets'>): string =>
-  withoutSecrets(errorMessage(error), data.secrets);

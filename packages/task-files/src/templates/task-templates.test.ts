@@ -1,7 +1,6 @@
-import { afterEach, describe, expect, jest, test } from '@jest/globals';
+import { afterEach, describe, expect, test } from '@jest/globals';
 import { ExampleApi } from '../testing/example-api.js';
 import { TemplatedTask } from '../testing/templated-task.js';
-import { TemplateFile } from './template-file.js';
 
 const PASSWORD = {
   EmbeddedTmpl: '{{ with nomadVar "nomad/jobs/shop" }}{{ .password }}{{ end }}',
@@ -45,7 +44,6 @@ describe('the templates of a task', () => {
   });
 
   test('are rendered again only when data has arrived that they use', async () => {
-    const render = jest.spyOn(TemplateFile.prototype, 'render');
     const numbers = Array.from({ length: 50 }, (_, i) => i);
     task = new TemplatedTask(
       numbers.map((i) => ({
@@ -56,13 +54,12 @@ describe('the templates of a task', () => {
     );
     for (const i of numbers) task.api.setVariable(`v${i}`, { x: 'first' });
     await task.prepare();
-    expect(render).toHaveBeenCalledTimes(2 * numbers.length);
+    expect(task.renderings).toBe(2 * numbers.length);
 
     task.api.setVariable('v7', { x: 'second' });
     await task.clock.advance(5_000);
     await task.until(() => expect(task.read('local/7')).toBe('second'));
-    expect(render).toHaveBeenCalledTimes(2 * numbers.length + 1);
-    render.mockRestore();
+    expect(task.renderings).toBe(2 * numbers.length + 1);
   });
 
   test('do not wait for quiet data forever', async () => {

@@ -10,16 +10,18 @@ import type {
 import { hookFailure, TASK_EVENTS } from '@steppe/client';
 import type { Interfaces, TemplateSettings } from '@steppe/config';
 import { errorMessage } from '@steppe/domain';
-import type { Clock, Random } from '@steppe/runtime';
+import type { Clock, Logger, Random } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
-import type { DataRequest, GoFunctions, TemplateData, VariablePlace } from '@steppe/template';
-import { parseEnvFile, taskFunctions } from '@steppe/template';
+import type { DataRequest, VariablePlace } from '@steppe/template';
+import { parseEnvFile, textFromBytes } from '@steppe/template';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { runChangeScript } from './change-modes.js';
 import { ChangeNotices } from './change-notices.js';
 import { CollectedChanges, waitOf } from './collected-changes.js';
+import type { AllocationShare } from './shares/template-shares.js';
 import type { DataFailure } from './task-data.js';
-import { missingText, reasonOf, TaskData, tokenOf } from './task-data.js';
-import type { TemplateFileDeps } from './template-file.js';
+import { missingText, TaskData, tokenOf } from './task-data.js';
+import { TaskRenderer } from './task-renderer.js';
 import { TemplateFile, TemplatePlaceError } from './template-file.js';
 import type { WatchedSourceDeps } from './watched-source.js';
 
@@ -31,6 +33,8 @@ export interface TaskTemplatesDeps extends Pick<WatchedSourceDeps, 'api'> {
   readonly interfaces: Interfaces;
   readonly clock: Clock;
   readonly random: Random;
+  /** Default: none. */
+  readonly logger?: Logger;
 }
 
 /** What templates need to know about the allocation. */
@@ -47,7 +51,7 @@ export class TaskTemplates implements TaskHook {
   readonly #deps: TaskTemplatesDeps;
   readonly #data: TaskData<TemplateFile>;
   readonly #sandbox: 'on' | 'off';
-  readonly #references: Variables;
+  readonly #renderer: TaskRenderer;
   readonly #isRestored: boolean;
   readonly #home: VariablePlace;
   readonly #changes: CollectedChanges<TemplateFile>;
@@ -61,18 +65,26 @@ export class TaskTemplates implements TaskHook {
   #hasStarted = false;
   /** Whether the agent has restarted and does not know yet if the task still runs. If not, it starts from scratch. */
   #isUnseen = false;
-  #lastWrite: Promise<unknown> = Promise.resolve();
+  /** Files that wait for the next update. */
+  readonly #outdated = new Set<TemplateFile>();
+  #lastUpdate: Promise<unknown> = Promise.resolve();
+  /** Aborted when the files are replaced or released, which ends their updates. */
+  #generation = new AbortController();
   #isOutageTold = false;
   #end = new AbortController();
 
-  constructor(allocation: TemplatedAllocation, task: HookedTask, deps: TaskTemplatesDeps) {
+  constructor(
+    allocation: TemplatedAllocation,
+    task: HookedTask,
+    deps: TaskTemplatesDeps & { readonly share: AllocationShare },
+  ) {
     this.#task = task;
     this.#deps = deps;
     const { job } = allocation.current();
     const { namespace, region } = job;
     this.#home = { namespace, region };
     this.#sandbox = deps.settings.disableFileSandbox ? 'off' : 'on';
-    this.#references = allocation.references();
+    const references = allocation.references();
     this.#isRestored = allocation.isRestored;
     const { consul } = deps;
     this.#data = new TaskData({
@@ -91,6 +103,13 @@ export class TaskTemplates implements TaskHook {
       onChange: (readers) => this.#noteChange(readers),
       onFailure: (failure) => this.#noteFailure(failure),
     });
+    this.#renderer = new TaskRenderer({
+      ...deps,
+      task,
+      data: this.#data,
+      hasConsul: consul !== undefined,
+      env: () => ({ ...references, ...this.#env }),
+    });
     this.#notices = new ChangeNotices({ ...deps, task, memory: allocation });
     this.#changes = new CollectedChanges({ clock: deps.clock, onQuiet: (files) => void this.#update(files) });
   }
@@ -101,15 +120,20 @@ export class TaskTemplates implements TaskHook {
     if (this.#end.signal.aborted) this.#end = new AbortController();
     const { restartPolicy } = this.#task.task();
     if (!this.#isRendered || restartPolicy?.renderTemplates === true) {
-      this.#isRendered = false;
-      this.#changes.clear();
+      this.#dropFiles();
+      // An update that is writing must not overwrite the new files.
+      await this.#lastUpdate;
       if (this.#isRestored) await tokenOf(this.#task, { clock: this.#deps.clock, signal });
-      const earlier = this.#files;
       await this.#open();
-      await this.#renderAll(signal);
-      await this.#writeAll(this.#files);
+      const either = AbortSignal.any([signal, this.#generation.signal]);
+      await this.#renderAll(either);
+      await this.#writeAll(this.#files, either);
       // The data of earlier templates and of those with `once` is no longer needed.
-      for (const file of [...earlier, ...this.#files.filter(({ block }) => block.once)]) this.#data.follow(file, []);
+      this.#data.retain(this.#watched());
+      this.#isRendered = true;
+      // Data may have changed since the files were rendered.
+      this.#noteChange(this.#files.filter((file) => this.#fresh.has(file)));
+      this.#fresh.clear();
     }
     await this.#notices.drop();
     return this.#variables();
@@ -118,7 +142,9 @@ export class TaskTemplates implements TaskHook {
   async resume({ env }: HookedStart): Promise<Variables> {
     this.#env = env;
     await this.#open();
-    for (const file of this.#files) file.text = await file.written();
+    for (const file of this.#files.filter(({ block }) => block.env)) {
+      await this.#blaming(file, async () => this.#renderer.hold(file, await file.written()));
+    }
     this.#isRendered = true;
     this.#hasStarted = true;
     this.#isUnseen = true;
@@ -142,47 +168,45 @@ export class TaskTemplates implements TaskHook {
 
   release(): void {
     this.#end.abort(new Error('the task has ended'));
-    this.#changes.clear();
-    this.#data.stop();
-    this.#isRendered = false;
+    this.#dropFiles();
+    this.#data.retain([]);
     this.#hasStarted = false;
     this.#isUnseen = false;
   }
 
-  /** Reads and parses the templates. Rejects with CLIENT_HOOK_FAILED. */
+  /** Forgets the templates and ends all work on them. Their data stays, so that a task can restart while servers fail. */
+  #dropFiles(): void {
+    this.#generation.abort(new Error('the templates are no longer used'));
+    this.#generation = new AbortController();
+    this.#changes.clear();
+    this.#fresh.clear();
+    this.#outdated.clear();
+    this.#renderer.clear();
+    this.#files = [];
+    this.#isRendered = false;
+  }
+
+  /** Reads the templates. Rejects with CLIENT_HOOK_FAILED. */
   async #open(): Promise<void> {
+    const { signal } = this.#generation;
     const files: TemplateFile[] = [];
-    const how: TemplateFileDeps = {
-      task: this.#task,
-      sandbox: this.#sandbox,
-      functions: (data, env) => this.#functions(data, env),
-    };
     for (const block of this.#task.task().templates) {
       try {
-        files.push(await TemplateFile.open(block, how));
+        const file = await TemplateFile.open(block, { task: this.#task, sandbox: this.#sandbox });
+        signal.throwIfAborted();
+        this.#renderer.hold(file, undefined);
+        files.push(file);
       } catch (error) {
+        signal.throwIfAborted();
         if (error instanceof TemplatePlaceError) {
           throw hookFailure(TASK_EVENTS.hookFailed('template', error.message), 'stop', error);
         }
         throw this.#failure(block.source || '(dynamic)', errorMessage(error));
       }
+      if (block.source !== '') await nextTurn();
     }
+    signal.throwIfAborted();
     this.#files = files;
-  }
-
-  #functions(data: TemplateData, env: Variables): GoFunctions {
-    const { clock, interfaces, settings } = this.#deps;
-    const { local, root, secrets, shared } = this.#task.folders();
-    const names = this.#task.folderNames();
-    const { functionBlacklist, functionDenylist } = settings;
-    return taskFunctions({
-      data,
-      interfaces,
-      env: { ...this.#references, ...env },
-      now: () => clock.now(),
-      files: { folder: root, mounts: { [names.local]: local, [names.secrets]: secrets, [names.shared]: shared } },
-      deniedFunctions: functionBlacklist.length > 0 ? functionBlacklist : functionDenylist,
-    });
   }
 
   /** Renders until no data is missing. Rejects with CLIENT_HOOK_FAILED, or when the signal is aborted. */
@@ -194,26 +218,26 @@ export class TaskTemplates implements TaskHook {
     let tellMs = clock.monotonic() + MISSING_AFTER_MS;
     for (;;) {
       signal.throwIfAborted();
-      for (const file of files) missing.set(file, this.#render(file));
-      for (const file of files) if (missing.get(file)?.length === 0) missing.delete(file);
-      if (missing.size === 0) {
-        this.#isRendered = true;
-        return;
+      for (const file of files) {
+        const requests = await this.#render(file, signal);
+        if (requests.length === 0) missing.delete(file);
+        else missing.set(file, requests);
       }
+      if (missing.size === 0) return;
       const { failure } = this.#data;
       if (failure !== undefined && this.#isLast(failure.attempts)) {
         throw this.#failure('(dynamic)', failure.reason);
       }
       if (clock.monotonic() >= tellMs) {
-        const text = missingText([...missing.values()].flat(), this.#home, failure);
-        if (text !== told) this.#task.note(TASK_EVENTS.template(text));
+        const awaited = [...missing.values()].flat().filter((request) => !this.#data.has(request));
+        const text = missingText(awaited, this.#home, failure);
+        if (awaited.length > 0 && text !== told) this.#task.note(TASK_EVENTS.template(text));
         told = text;
         tellMs = clock.monotonic() + MISSING_AFTER_MS;
       }
       await this.#nextNews(tellMs - clock.monotonic(), signal);
       // Templates from before a restart may still have data of their own.
-      files = this.#files.filter((file) => this.#fresh.has(file));
-      this.#fresh.clear();
+      files = this.#files.filter((file) => this.#fresh.has(file) && !this.#data.isLoading(file));
     }
   }
 
@@ -233,13 +257,17 @@ export class TaskTemplates implements TaskHook {
   }
 
   /** Renders a template with the data that is there. @returns the data that is missing */
-  #render(file: TemplateFile): readonly DataRequest[] {
+  #render(file: TemplateFile, signal: AbortSignal): Promise<readonly DataRequest[]> {
+    return this.#blaming(file, () => this.#renderer.render(file, signal, () => this.#fresh.delete(file)), signal);
+  }
+
+  /** Turns an error into a failure of the task that names the template, unless the signal has been aborted. */
+  async #blaming<T>(file: TemplateFile, work: () => Promise<T>, signal?: AbortSignal): Promise<T> {
     try {
-      const { missing, requests } = file.render(this.#data, this.#env);
-      this.#data.follow(file, requests);
-      return missing;
+      return await work();
     } catch (error) {
-      throw this.#failure(file.name, reasonOf(error, this.#data));
+      signal?.throwIfAborted();
+      throw this.#failure(file.name, errorMessage(error));
     }
   }
 
@@ -247,24 +275,19 @@ export class TaskTemplates implements TaskHook {
     return this.#files.filter(({ block }) => !block.once);
   }
 
-  /** Writes files after those that are being written. @returns the files that are new or different */
-  #writeAll(files: readonly TemplateFile[]): Promise<readonly TemplateFile[]> {
-    const written = this.#lastWrite.then(async () => {
-      const changed: TemplateFile[] = [];
-      for (const file of files) {
-        try {
-          if (await file.write()) changed.push(file);
-        } catch (error) {
-          throw this.#failure(file.name, errorMessage(error));
-        }
-      }
-      return changed;
-    });
-    this.#lastWrite = written.catch(() => undefined);
-    return written;
+  /** @returns the files that are new or different */
+  async #writeAll(files: readonly TemplateFile[], signal: AbortSignal): Promise<readonly TemplateFile[]> {
+    const changed: TemplateFile[] = [];
+    for (const file of files) {
+      if (await this.#blaming(file, () => file.write())) changed.push(file);
+      await nextTurn();
+      signal.throwIfAborted();
+      if (!file.block.env) this.#renderer.hold(file, undefined);
+    }
+    return changed;
   }
 
-  #noteChange(readers: ReadonlySet<TemplateFile>): void {
+  #noteChange(readers: Iterable<TemplateFile>): void {
     if (this.#end.signal.aborted) return;
     for (const file of readers) {
       if (!this.#isRendered) this.#fresh.add(file);
@@ -274,7 +297,7 @@ export class TaskTemplates implements TaskHook {
 
   /** Tells the user once about each outage that lasts. */
   #noteFailure({ attempts, reason }: DataFailure): void {
-    if (this.#data.failure?.attempts === 1) this.#isOutageTold = false;
+    if (this.#isOutageTold && attempts === 1 && this.#data.failure?.attempts === 1) this.#isOutageTold = false;
     if (!this.#hasStarted || this.#isOutageTold || !this.#isLast(attempts)) return;
     this.#isOutageTold = true;
     this.#task.note(TASK_EVENTS.template(`Template data cannot be read, files stay as they are: ${reason}`));
@@ -285,24 +308,36 @@ export class TaskTemplates implements TaskHook {
    * @param untold - files that have changed before
    */
   async #update(files: readonly TemplateFile[], untold: readonly TemplateFile[] = []): Promise<void> {
-    const { signal } = this.#end;
+    const { signal } = this.#generation;
+    for (const file of files) this.#outdated.add(file);
+    // One update runs at a time, and the next takes all changes since, so that a storm of changes builds no backlog.
+    const written = this.#lastUpdate.then(() => this.#rewriteOutdated(signal));
+    this.#lastUpdate = written.catch(() => undefined);
     try {
-      // The old file stays as long as data is missing.
-      const complete = files.filter((file) => this.#render(file).length === 0);
-      const changed = await this.#writeAll(complete);
-      await this.#notices.tell([...untold, ...changed], signal);
+      await this.#notices.tell([...untold, ...(await written)], this.#end.signal);
     } catch (error) {
       if (!signal.aborted) this.#task.fail(TASK_EVENTS.killingBecause(errorMessage(error)));
     }
   }
 
+  /** @returns the files that have changed */
+  async #rewriteOutdated(signal: AbortSignal): Promise<readonly TemplateFile[]> {
+    signal.throwIfAborted();
+    const files = [...this.#outdated];
+    this.#outdated.clear();
+    const complete: TemplateFile[] = [];
+    // The old file stays as long as data is missing.
+    for (const file of files) if ((await this.#render(file, signal)).length === 0) complete.push(file);
+    return this.#writeAll(complete, signal);
+  }
+
   /** The variables in the files with `env`. Rejects with CLIENT_HOOK_FAILED. */
   #variables(): Variables {
     const variables: Record<string, string> = {};
-    for (const { block, text = '' } of this.#files) {
-      if (!block.env) continue;
+    for (const { block, content } of this.#files) {
+      if (!block.env || content === undefined) continue;
       try {
-        Object.assign(variables, parseEnvFile(text));
+        Object.assign(variables, parseEnvFile(textFromBytes(content)));
       } catch (error) {
         const reason = `error parsing env template "${block.destination}": ${errorMessage(error)}`;
         const event = TASK_EVENTS.killingBecause(`Template failed to read environment variables: ${reason}`);

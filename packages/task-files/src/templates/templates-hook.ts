@@ -1,5 +1,9 @@
 import type { AllocationHook, AttachedHook, HookedAllocation } from '@steppe/client';
 import { HOOK_ORDER } from '@steppe/client';
+import { silentLogger } from '@steppe/runtime';
+import { RenderPool } from './render/render-pool.js';
+import { TemplateShares } from './shares/template-shares.js';
+import { isStatic } from './task-renderer.js';
 import type { TaskTemplatesDeps } from './task-templates.js';
 import { TaskTemplates } from './task-templates.js';
 
@@ -8,16 +12,30 @@ export class TemplatesHook implements AllocationHook {
   readonly name = 'template';
   readonly order = HOOK_ORDER.templates;
   readonly #deps: TaskTemplatesDeps;
+  readonly #pool: RenderPool;
+  readonly #shares: TemplateShares;
 
   constructor(deps: TaskTemplatesDeps) {
+    const { clock, logger = silentLogger } = deps;
     this.#deps = deps;
+    this.#pool = new RenderPool({ clock, logger });
+    this.#shares = new TemplateShares({ renderer: this.#pool, clock });
   }
 
   attach(allocation: HookedAllocation): AttachedHook | undefined {
-    if (allocation.current().group.tasks.every(({ templates }) => templates.length === 0)) return undefined;
+    const { group, job } = allocation.current();
+    const blocks = group.tasks.flatMap(({ templates }) => templates);
+    if (blocks.length === 0) return undefined;
+    if (!allocation.isRestored && !blocks.every((block) => isStatic({ block }))) this.#pool.warmUp();
+    const share = this.#shares.forAllocation(allocation.id, job);
     return {
       forTask: (task) =>
-        task.task().templates.length === 0 ? undefined : new TaskTemplates(allocation, task, this.#deps),
+        task.task().templates.length === 0 ? undefined : new TaskTemplates(allocation, task, { ...this.#deps, share }),
     };
+  }
+
+  /** Ends the processes that render templates, which otherwise end when they have been idle for ten seconds. */
+  stop(): void {
+    this.#pool.stop();
   }
 }

@@ -24,6 +24,7 @@ function watch(api: Reader): void {
   };
   void watchSource('/v1/x?namespace=default', listener, {
     api,
+    share: { query: (send) => send(), blockingQuery: (send) => send() },
     clock,
     random: new SeededRandom(1),
     retry: { backoffMs: 250, maxBackoffMs: 1_000 },

@@ -1,11 +1,13 @@
-import type { TaskApi } from '@steppe/client';
+import type { TaskApi, TaskApiReply } from '@steppe/client';
 import type { TemplateSettings } from '@steppe/config';
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Random } from '@steppe/runtime';
 import { Backoff, sleep } from '@steppe/runtime';
+import type { AllocationShare } from './shares/template-shares.js';
 
 export interface WatchedSourceDeps {
   readonly api: Pick<TaskApi, 'get'>;
+  readonly share: Pick<AllocationShare, 'query' | 'blockingQuery'>;
   /** The latest token of the task; `undefined` without one. */
   readonly token: () => string | undefined;
   /** Pauses after failures. */
@@ -24,20 +26,30 @@ interface Listener {
 }
 
 const NO_INDEX_MS = 2_000;
+/** How often data is read for which the job has no blocking query left. */
+const POLL_MS = 30_000;
 
 /** Reads one URL of the API, and reads it again whenever it changes, until the signal is aborted. Never rejects. */
 export async function watchSource(
   url: string,
   { answered, failed }: Listener,
-  { api, clock, random, retry, signal, token, waitMs }: WatchedSourceDeps & { readonly signal: AbortSignal },
+  { api, clock, random, retry, share, signal, token, waitMs }: WatchedSourceDeps & { readonly signal: AbortSignal },
 ): Promise<void> {
   const backoff = new Backoff({ baseMs: retry.backoffMs, maxMs: retry.maxBackoffMs, spread: [1, 1.25] }, random);
   let index = 0;
   let attempts = 0;
+  const get = (query: string): Promise<TaskApiReply> => api.get(`${url}&stale${query}`, { token: token(), signal });
+  const read = async (): Promise<TaskApiReply> => {
+    if (index !== 0) {
+      const changed = await share.blockingQuery(() => get(`&index=${index}&wait=${waitMs}ms`), signal);
+      if (changed !== undefined) return changed;
+      await sleep(clock, POLL_MS, { signal });
+    }
+    return share.query(() => get(''), signal);
+  };
   while (!signal.aborted) {
     try {
-      const query = index === 0 ? '' : `&index=${index}&wait=${waitMs}ms`;
-      const reply = await api.get(`${url}&stale${query}`, { token: token(), signal });
+      const reply = await read();
       if (signal.aborted) return;
       if (reply.status !== 200 && reply.status !== 404) throw new Error(reply.body || `status ${reply.status}`);
       attempts = 0;

@@ -7,6 +7,9 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
+import type { RenderReply, RenderRequest } from '../templates/render/render-messages.js';
+import { renderTemplate } from '../templates/render/render-template.js';
+import { TemplateShares } from '../templates/shares/template-shares.js';
 import { TaskTemplates } from '../templates/task-templates.js';
 import { ExampleApi } from './example-api.js';
 
@@ -19,6 +22,9 @@ export class TemplatedTask {
   token: string | undefined = 'token of the task';
   /** Texts of all events, and what else happens to the task. */
   readonly events: string[] = [];
+  renderings = 0;
+  /** Runs after a rendering has taken its data, and delays its result. */
+  duringRendering: (() => Promise<void>) | undefined;
   readonly #root = mkdtempSync(join(tmpdir(), 'steppe-templates-'));
   readonly #job: Job;
   readonly #settings: ReturnType<typeof templateSettings>;
@@ -108,7 +114,13 @@ export class TemplatedTask {
       recall: () => this.#memory,
       remember: async (value: unknown) => void (this.#memory = value),
     };
+    const render = async (request: RenderRequest): Promise<RenderReply> => {
+      this.renderings += 1;
+      await this.duringRendering?.();
+      return renderTemplate(request);
+    };
     return new TaskTemplates(allocation, this.#hooked(), {
+      share: new TemplateShares({ renderer: { render }, clock }).forAllocation('alloc', this.#job),
       settings: this.#settings,
       interfaces: () => [],
       api,

@@ -1,0 +1,35 @@
+import type { Clock } from '@steppe/runtime';
+import { sleep } from '@steppe/runtime';
+
+export interface Rate {
+  readonly burst: number;
+  readonly perSecond: number;
+}
+
+/** Limits the rate of work whose cost is only known afterwards: the balance may become negative. */
+export class TokenBucket {
+  readonly #clock: Clock;
+  readonly #rate: Rate;
+  #balance: number;
+  #updatedMs: number;
+
+  constructor(rate: Rate, clock: Clock) {
+    this.#clock = clock;
+    this.#rate = rate;
+    this.#balance = rate.burst;
+    this.#updatedMs = clock.monotonic();
+  }
+
+  charge(cost: number): void {
+    const nowMs = this.#clock.monotonic();
+    const earned = ((nowMs - this.#updatedMs) / 1_000) * this.#rate.perSecond;
+    this.#balance = Math.min(this.#rate.burst, this.#balance + earned) - cost;
+    this.#updatedMs = nowMs;
+  }
+
+  /** Waits until the current debt is paid off. Rejects with the signal's reason. */
+  async wait(signal: AbortSignal): Promise<void> {
+    this.charge(0);
+    if (this.#balance < 0) await sleep(this.#clock, (-this.#balance / this.#rate.perSecond) * 1_000, { signal });
+  }
+}
