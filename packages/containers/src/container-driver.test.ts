@@ -1,12 +1,14 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { TaskStart } from '@steppe/client';
+import { recordsDirectory } from '@steppe/client/files';
 import { SystemClock } from '@steppe/runtime';
 import { eventually, RecordingLogger, SimClock } from '@steppe/testing';
-import { mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ContainerDriver } from './container-driver.js';
 import { dockerDriver } from './docker-driver.js';
+import { podmanDriver } from './podman/podman-driver.js';
 import { exampleTask } from './testing/example-task.js';
 import { FakeEngine } from './testing/fake-engine.js';
 
@@ -122,7 +124,8 @@ describe('a container after a restart of the agent', () => {
 test('a container stays until its end has been recorded or can no longer be', async () => {
   const driver = newDriver();
   const started = await driver.start(task());
-  rmSync(task().taskFolder, { recursive: true });
+  const { taskFolder } = task();
+  for (const path of [taskFolder, recordsDirectory(taskFolder)]) rmSync(path, { recursive: true });
   engine.end('container1', 4);
   await expect(started.exit).resolves.toMatchObject({ exitCode: 4 });
   expect(engine.containers.size).toBe(1);
@@ -245,6 +248,51 @@ test('a latest image that only exists here is not used, and the error says how t
       'Failed to pull `r.example/app`: Error response from daemon: no such host; ' +
       'a local image exists, use a tag other than latest',
   });
+});
+
+test.each([
+  [{ devices: [{ host_path: '/dev/vda' }] }, 'not in allow_devices', { allow_devices: ['/dev/vd*'] }],
+  [{ devices: [{ host_path: '/dev/dri/../mem' }] }, 'not in allow_devices', { allow_privileged: true }],
+  [{ security_opt: ['unmask=ALL'] }, 'needs allow_privileged', { allow_privileged: true }],
+  [{ logging: [{ config: [{ path: '/etc/passwd' }] }] }, 'volumes are not enabled', { volumes: { enabled: true } }],
+  [{ volumes: ['local:/x:O,upperdir=/etc'] }, 'volumes are not enabled', { volumes: { enabled: true } }],
+  [{ volumes: ['.:/task'] }, 'volumes are not enabled', { volumes: { enabled: true } }],
+])('%j reaches the node, and needs its permission', async (config, problem, plugin) => {
+  await expect(newDriver().start(task(config))).rejects.toThrow(problem);
+  expect(count('POST /containers/create')).toBe(0);
+  await (await newDriver(plugin).start(task(config))).detach();
+  expect(count('POST /containers/create')).toBe(1);
+});
+
+test.each([{ privileged: true }, { cap_add: ['sys_admin'] }, { volumes: ['/:/host'] }, { ipc_mode: 'host' }])(
+  'the podman driver needs permission for %j as well',
+  async (config) => {
+    const driver = (plugin: object) =>
+      podmanDriver(
+        { config: { socket_path: engine.endpoint, ...plugin }, environment: {} },
+        { clock: new SystemClock(), logger: new RecordingLogger() },
+      );
+    await expect(driver({}).start(task(config))).rejects.toMatchObject({ code: 'DRIVER_START_REFUSED' });
+    await (await driver({ allow_privileged: true, volumes: { enabled: true } }).start(task(config))).detach();
+  },
+);
+
+test("notes of an earlier release find the task's container, and never another one", async () => {
+  const [own, other] = [task(), task({}, { taskName: 'other' })];
+  for (const each of [own, other]) await (await newDriver().start(each)).detach();
+  const downgrade = (): void => {
+    rmSync(recordsDirectory(own.taskFolder), { recursive: true });
+    mkdirSync(join(own.taskFolder, '.steppe'), { recursive: true });
+    const forged = { containerId: 'container2', name: `other-${other.allocId}`, imageId: '' };
+    writeFileSync(join(own.taskFolder, '.steppe', 'docker-container.json'), JSON.stringify(forged));
+  };
+  downgrade();
+  const found = await newDriver().find({ ...own, before: {} });
+  expect(found?.handle['containerId']).toBe('container1');
+  await found?.detach();
+  downgrade();
+  await newDriver().clear(own.taskFolder);
+  expect([...engine.containers.keys()]).toEqual(['container2']);
 });
 
 test('a task cannot mount a path of the node through a link that it made', async () => {

@@ -10,7 +10,6 @@ import type {
 import type { DriverInfo } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
-import { writeFileSync } from 'node:fs';
 import type { Container, Engine } from './engine/engine.js';
 import type { Fields } from './engine/fields.js';
 import { textAt, valueAt } from './engine/fields.js';
@@ -23,6 +22,7 @@ import { ContainerLogs } from './logs/container-logs.js';
 import { EngineGroupNetworks } from './networks/engine-group-networks.js';
 import type { ContainerRequest } from './request/container-request.js';
 import { containerName, containerRequest } from './request/container-request.js';
+import { MountSources } from './request/mount-sources.js';
 import { containerNetwork } from './request/network.js';
 import type { PluginSettings } from './settings/plugin-settings.js';
 import type { TaskSettings } from './settings/task-settings.js';
@@ -108,7 +108,7 @@ export class ContainerDriver implements TaskDriver {
 
   async start(task: TaskStart): Promise<RunningTask> {
     const asked = this.#options.readSettings(task.config, task);
-    const notes = this.#notes(task);
+    const notes = this.#notes(task).importLegacy([task.before?.['containerId']]);
     const found = task.before === undefined ? undefined : await this.#find(task, notes);
     if (found !== undefined) return found;
     const report = task.report ?? (() => undefined);
@@ -121,11 +121,13 @@ export class ContainerDriver implements TaskDriver {
     // An image from an archive has no name that the job knows.
     const settings = asked.archive === '' ? asked : { ...asked, image: imageId };
     const name = containerName(task);
+    const sources = new MountSources({ taskFolder: task.taskFolder, canMount: task.surroundings?.canMount === true });
     this.#collector.use(imageId, name);
     try {
       const sharedCores = this.#cores.shared;
-      const request = this.#request(task, settings, { imageId, sharedCores });
-      for (const [path, content] of Object.entries(request.files)) writeFileSync(path, content, { mode: 0o644 });
+      const request = this.#request(task, settings, { imageId, sharedCores, sources });
+      notes.writeFiles(request.files);
+      await sources.pin();
       notes.write({ containerId: '', name, imageId });
       const attempts = settings.containerExistsAttempts || this.#options.plugin.containerExistsAttempts;
       const containerId = await this.#starter.create({ name, body: request.body, attempts });
@@ -144,12 +146,16 @@ export class ContainerDriver implements TaskDriver {
     } catch (error) {
       this.#collector.release(imageId, name);
       throw error;
+    } finally {
+      // Removing the allocation tries again.
+      await sources.release().catch(() => undefined);
     }
   }
 
   async recover(handle: Readonly<Record<string, unknown>>, task: TaskStart): Promise<RunningTask | undefined> {
     const containerId = textAt(handle, 'containerId');
     const network = valueAt(handle, 'network');
+    this.#notes(task).importLegacy([containerId, task.before?.['containerId']]);
     return this.#resume(task, {
       containerId,
       name: containerName(task),
@@ -159,11 +165,11 @@ export class ContainerDriver implements TaskDriver {
   }
 
   async find(task: TaskStart): Promise<RunningTask | undefined> {
-    return this.#find(task, this.#notes(task));
+    return this.#find(task, this.#notes(task).importLegacy([task.before?.['containerId']]));
   }
 
   async clear(taskFolder: string): Promise<void> {
-    const note = new ContainerNotes(taskFolder, this.name).read();
+    const note = new ContainerNotes(taskFolder, this.name).importLegacy([]).read();
     if (note !== undefined && note.exit === undefined) await this.#deps.engine.remove(note.containerId || note.name);
   }
 
@@ -280,7 +286,7 @@ export class ContainerDriver implements TaskDriver {
   #request(
     task: TaskStart,
     settings: TaskSettings,
-    { imageId, sharedCores }: { readonly imageId: string; readonly sharedCores: string },
+    { imageId, sharedCores, sources }: { readonly imageId: string; readonly sharedCores: string; readonly sources: MountSources },
   ): ContainerRequest {
     const { health, logger } = this.#deps;
     const { surroundings } = task;
@@ -288,7 +294,7 @@ export class ContainerDriver implements TaskDriver {
     const processors = surroundings.processors ?? { cpuShares: 0, totalCores: 0 };
     const machine = { ...processors, sharedCores, hasSwappiness: health.hasSwappiness };
     try {
-      const request = containerRequest({ task, surroundings, settings, plugin: this.#options.plugin, machine });
+      const request = containerRequest({ task, surroundings, settings, plugin: this.#options.plugin, machine, sources });
       for (const problem of request.warnings) logger.warn(problem, { alloc_id: task.allocId, task: task.taskName });
       return request;
     } catch (error) {

@@ -239,9 +239,13 @@ function surroundingsOf(
 }
 
 /** A request without values that mean the same as missing ones, and without differences that Steppe intends. */
-function comparable(body: unknown, { Name, Resources }: RecordedTask): unknown {
-  // Each task has a hosts file of its own.
-  const text = JSON.stringify(body).replaceAll(`${ALLOC}/hosts`, `${ALLOC}/${Name}/hosts`);
+function comparable(body: unknown, { Name, Resources }: RecordedTask, isAlone: boolean): unknown {
+  // Each task has a hosts file of its own. That and its resolver file are out of its reach.
+  const text = JSON.stringify(body)
+    .replaceAll(`${ALLOC}/hosts`, `${ALLOC}/${Name}/hosts`)
+    .replaceAll(`.steppe/tasks/${ALLOC}`, ALLOC)
+    // Beside other tasks, the log directory is mounted only if the agent can pin it.
+    .replace(/,"[^"]*:\/alloc\/logs:ro[^"]*"/, (bind) => (isAlone ? bind : ''));
   const { Env, Labels, HostConfig, ...rest } = JSON.parse(text) as RecordedBody;
   const { ConsoleSize: _size, CpusetCpus, ...others } = HostConfig;
   return pruned({
@@ -297,8 +301,8 @@ describe('jobs recorded with Nomad', () => {
       const started = await driver.start(taskOf(job, task, reports)).catch((error: unknown) => error as Error);
       const expected = job.create.filter(({ call }) => call.includes(`${task.Name}-`)).slice(0, 1);
       const created = engine.calls.filter(({ call }) => call === `POST ${expected[0]?.call}`);
-      expect(created.slice(0, 1).map(({ body }) => comparable(body, task))).toEqual(
-        expected.map(({ body }) => comparable(body, task)),
+      expect(created.slice(0, 1).map(({ body }) => comparable(body, task, job.tasks.length === 1))).toEqual(
+        expected.map(({ body }) => comparable(body, task, job.tasks.length === 1)),
       );
       expect(reports).toEqual(textsOf(job, task.Name, 'Driver').slice(0, 1));
       if (started instanceof Error) {

@@ -1,5 +1,6 @@
 import type { Program } from '@steppe/testing';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { removeDirectory } from '@steppe/testing';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { steppe, steppeWorker } from './built-agent.js';
@@ -85,7 +86,7 @@ export class ClusterAgents {
 
   /** Removes all files after the last test. */
   removeFiles(): void {
-    rmSync(this.folder, { recursive: true, force: true });
+    removeDirectory(this.folder);
   }
 
   #file(name: string, host: string, text: string): string {

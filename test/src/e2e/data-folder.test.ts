@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { ownLoopbackHost } from '@steppe/testing';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { ownLoopbackHost, removeDirectory } from '@steppe/testing';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { finished, steppe } from './built-agent.js';
@@ -12,7 +12,7 @@ beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'steppe-data-'));
 });
 
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => removeDirectory(folder));
 
 function startServer() {
   const config = join(folder, 'server.hcl');

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { eventually, ownLoopbackHost, Program } from '@steppe/testing';
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { eventually, ownLoopbackHost, Program, removeDirectory } from '@steppe/testing';
+import { mkdtempSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -38,7 +38,7 @@ afterAll(async () => {
   shop.kill('SIGTERM');
   await shop.exit;
   killTasksIn(folder);
-  rmSync(folder, { recursive: true, force: true });
+  removeDirectory(folder);
 });
 
 const instances = (service: string): Promise<readonly Instance[]> => getJson(`${api}/v1/service/${service}`);

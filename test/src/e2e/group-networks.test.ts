@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { eventually, Program } from '@steppe/testing';
+import { eventually, Program, removeDirectory } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { finished, steppePath } from './built-agent.js';
@@ -100,7 +100,7 @@ job "web" {
     await steppe('job', 'stop', '-purge', 'web');
     for (const agent of agents) agent.kill('SIGKILL');
     run('ip', 'netns', 'delete', MACHINE);
-    rmSync(folder, { recursive: true, force: true });
+    removeDirectory(folder);
   });
 
   test('connects the tasks of a group, forwards its ports, survives the agent and goes with the job', async () => {

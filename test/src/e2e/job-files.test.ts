@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { programOnPath } from '@steppe/testing';
+import { programOnPath, removeDirectory } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { BuiltAgent } from './built-agent.js';
@@ -43,7 +43,7 @@ beforeAll(async () => {
 afterAll(async () => {
   agent.program.kill('SIGINT');
   await agent.program.exit;
-  rmSync(folder, { recursive: true });
+  removeDirectory(folder);
 });
 
 /** Runs a line in a shell that can find `steppe`, in the folder of the job files. */

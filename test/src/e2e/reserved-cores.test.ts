@@ -1,8 +1,8 @@
 import { afterAll, expect, jest, test } from '@jest/globals';
 import { TaskCgroups } from '@steppe/client';
 import { coresText } from '@steppe/domain';
-import { eventually, RecordingLogger } from '@steppe/testing';
-import { existsSync, mkdtempSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
+import { eventually, RecordingLogger, removeDirectory } from '@steppe/testing';
+import { existsSync, mkdtempSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { BuiltAgent } from './built-agent.js';
@@ -20,7 +20,7 @@ let agent: BuiltAgent | undefined;
 afterAll(async () => {
   agent?.program.kill('SIGTERM');
   await agent?.program.exit;
-  rmSync(folder, { recursive: true });
+  removeDirectory(folder);
   const groups = ['cpuset', 'cpu', 'memory', 'freezer'].flatMap((controller) =>
     ['share', 'reserve', ''].map((group) => join(controller, PARENT, group)),
   );

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { eventually } from '@steppe/testing';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { eventually, removeDirectory } from '@steppe/testing';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { BuiltAgent } from './built-agent.js';
@@ -14,7 +14,7 @@ beforeAll(async () => {
 afterAll(async () => {
   agent.program.kill('SIGINT');
   await agent.program.exit;
-  rmSync(folder, { recursive: true, force: true });
+  removeDirectory(folder);
 });
 
 /** Runs a command against the agent; the flags follow the words of the command. */

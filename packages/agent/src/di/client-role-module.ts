@@ -23,6 +23,7 @@ import { RpcAllocLink } from '../cluster/rpc-alloc-link.js';
 import { RpcVolumeLink } from '../cluster/rpc-volume-link.js';
 import { RpcServerLink } from '../cluster/rpc-server-link.js';
 import { KnownServersCheck } from '../health/built-in-checks.js';
+import { privatePaths } from '../host/private-paths.js';
 import { MountedRoutes } from '../http/mounted-routes.js';
 import { BUILD } from '../identity/build.js';
 import { TaskApiCalls } from '../relay/task-api-calls.js';
@@ -111,7 +112,11 @@ export const clientRoleModule = new ContainerModule(({ bind }) => {
     [AgentConfig],
   );
   bind(ExecOptions).toResolvedValue(
-    ({ plugin }: AgentConfig) => execOptions(blockOf(plugin.find(({ name }) => name === 'exec')?.config)),
+    (config: AgentConfig) => ({
+      ...execOptions(blockOf(config.plugin.find(({ name }) => name === 'exec')?.config)),
+      chrootEnv: Object.keys(config.client.chrootEnv).length === 0 ? undefined : config.client.chrootEnv,
+      hiddenPaths: privatePaths(config),
+    }),
     [AgentConfig],
   );
   bind(VolumeLink).toResolvedValue((rpc: RpcClient) => new RpcVolumeLink(rpc), [RpcClient]);

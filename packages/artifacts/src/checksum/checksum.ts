@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { createReadStream, lstatSync } from 'node:fs';
+import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 
 export interface Checksum {
@@ -52,9 +52,8 @@ export function demandSame({ type, value }: Checksum, actual: string, fileName: 
 }
 
 /** Whether a regular file has this checksum. */
-export async function hasChecksum(path: string, { type, value }: Checksum): Promise<boolean> {
-  if (lstatSync(path, { throwIfNoEntry: false })?.isFile() !== true) return false;
+export async function hasChecksum(content: Readable, { type, value }: Checksum): Promise<boolean> {
   const sum = createHash(type);
-  await pipeline(createReadStream(path), sum);
+  await pipeline(content, sum);
   return sum.digest('hex') === value;
 }

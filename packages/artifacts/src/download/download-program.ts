@@ -2,6 +2,7 @@ import type { Clock, Logger } from '@steppe/runtime';
 import { programFile } from '@steppe/runtime';
 import { existsSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
+import { placeDownload } from '../files/place-files.js';
 import type { DownloadReply, DownloadRequest } from './download-request.js';
 import type { DownloadSettings } from './download-settings.js';
 import { isolatedCommand } from './isolation.js';
@@ -19,15 +20,17 @@ export interface DownloadProgramDeps {
 }
 
 interface Surroundings {
-  /** The folder of the allocation, the only one that the program can write to. */
+  /** The only folder that the program can write to. It contains the request's temporary folder. */
   readonly folder: string;
+  /** The folder that contains all allocations, whose secrets the program does not need to see. */
+  readonly allocations?: string;
   readonly signal: AbortSignal;
 }
 
 const MINUTE_MS = 60_000;
 const SHORTEST_LIMIT_MS = 30 * MINUTE_MS;
 
-/** Runs the program `artifact-download`, which sees nothing of the agent's environment. */
+/** Runs the program `artifact-download`, which sees nothing of the agent's environment, and moves its files to the task. */
 export class DownloadProgram {
   readonly #deps: DownloadProgramDeps;
   #canIsolate: Promise<boolean> | undefined;
@@ -38,13 +41,14 @@ export class DownloadProgram {
   }
 
   /** Rejects with the reason if the download fails, takes too long or is aborted. */
-  async run(request: DownloadRequest, { folder, signal }: Surroundings): Promise<void> {
+  async run(request: DownloadRequest, { folder, allocations, signal }: Surroundings): Promise<void> {
     const location = { packageName: '@steppe/artifacts', name: 'artifact-download', from: import.meta.url };
     const { clock, program = programFile(location) } = this.#deps;
     const plain = [process.execPath, program] as const;
     const isolated = (command: readonly string[]) =>
       isolatedCommand(command, {
         mountPoint: request.temporaryFolder,
+        withoutMounts: allocations === undefined ? '' : realpathSync(allocations),
         writable: [folder, ...this.#deps.settings.writable].filter(existsSync).map((path) => realpathSync(path)),
       });
     this.#canIsolate ??= this.#tryIsolation(isolated(['true']));
@@ -58,8 +62,9 @@ export class DownloadProgram {
       signal,
       clock,
     });
-    const { problem } = parseReply(result);
+    const { problem, staged } = parseReply(result);
     if (problem !== undefined) throw new Error(problem);
+    if (staged !== undefined) await placeDownload(staged, request);
   }
 
   /** Whether this node lets the agent create mount namespaces, which some containers and systems forbid. */

@@ -24,7 +24,7 @@ export interface DownloadRequest {
   /** Whether certificates are not checked. */
   readonly insecure: boolean;
   readonly destination: Destination;
-  /** An existing folder on the same file system as the destination. */
+  /** An existing folder that no task can reach, preferably on the same file system as the destination. */
   readonly temporaryFolder: string;
   /** Owner of the downloaded files; default: the agent's user. */
   readonly owner?: FileOwner | undefined;
@@ -50,4 +50,6 @@ export interface FileOwner {
 export interface DownloadReply {
   /** Why the download failed; missing if it succeeded. */
   readonly problem?: string;
+  /** The folder with the files, below the temporary one; missing if there is nothing to move to the destination. */
+  readonly staged?: readonly string[] | undefined;
 }

@@ -1,5 +1,6 @@
 import type { HookedTask } from '@steppe/client';
 import { findUser } from '@steppe/client';
+import { Directory, recordsDirectory, taskOwner } from '@steppe/client/files';
 import { dirname, join } from 'node:path';
 import type { DownloadSettings } from './download-settings.js';
 import { findDestination } from './find-destination.js';
@@ -35,7 +36,9 @@ export class Downloads {
   }
 
   async #download(artifact: Artifact, task: HookedTask, signal: AbortSignal): Promise<void> {
-    const { root, shared } = task.folders();
+    const { root } = task.folders();
+    const temporaryFolder = join(recordsDirectory(root), 'downloads');
+    Directory.open(temporaryFolder, { createWithMode: 0o700 }).close();
     const interpolated = (texts: Readonly<Record<string, string>>) =>
       Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, task.interpolate(text)]));
     const request: DownloadRequest = {
@@ -45,12 +48,12 @@ export class Downloads {
       isFile: artifact.mode === 'file',
       insecure: artifact.insecure,
       destination: findDestination(task.interpolate(artifact.destination), task),
-      temporaryFolder: join(root, 'tmp'),
-      owner: artifact.chown ? await ownerOf(task.task().user) : undefined,
+      temporaryFolder,
+      owner: (artifact.chown ? await ownerOf(task.task().user) : undefined) ?? taskOwner(root),
       allowsOutsideLinks: this.#settings.allowsOutsideLinks,
       limits: this.#settings.limits,
     };
-    await this.#program.run(request, { folder: dirname(shared), signal });
+    await this.#program.run(request, { folder: temporaryFolder, allocations: dirname(dirname(root)), signal });
   }
 }
 

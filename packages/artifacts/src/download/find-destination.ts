@@ -1,5 +1,7 @@
 import type { HookedTask } from '@steppe/client';
+import { OWN_FOLDER } from '@steppe/client';
 import { isAbsolute, join, normalize, relative, resolve, sep } from 'node:path';
+import { reservedName } from '../files/place-files.js';
 import type { Destination } from './download-request.js';
 
 /**
@@ -20,6 +22,7 @@ export function findDestination(path: string, task: Pick<HookedTask, 'folders' |
   const target = isAbsolute(path) ? onNode(normalize(path), places) : resolve(root, path);
   for (const folder of [root, shared]) {
     const [first, ...more] = relative(folder, target).split(sep);
+    if (first === OWN_FOLDER && folder === root) throw reservedName();
     if (first === '') return { root: folder, path: [] };
     if (first !== undefined && first !== '..') return { root: folder, path: [first, ...more] };
   }

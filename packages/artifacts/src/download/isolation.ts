@@ -5,13 +5,16 @@
 const SCRIPT = `
 set -e
 devices=$1
-shift
+hidden=$2
+shift 2
 mount -n -t tmpfs -o mode=0755,size=64k tmpfs "$devices"
 for name in null zero full random urandom; do
   : >"$devices/$name"
   mount -n --bind "/dev/$name" "$devices/$name"
 done
 mount -n --move "$devices" /dev
+# Each task has a mount there. One bind hides them all, except in a user namespace.
+if [ -z "$hidden" ] || ! mount -n --bind "$hidden" "$hidden" 2>/dev/null; then hidden=/dev; fi
 writable='
 '
 while [ "$1" != -- ]; do
@@ -23,8 +26,8 @@ done
 shift
 mounts=$(cat /proc/self/mountinfo)
 printf '%s\\n' "$mounts" | while read -r _ _ _ _ target flags _; do
-  target=$(printf %b "$target")
-  case $target in /dev/*) continue ;; esac
+  case $target in *\\\\*) target=$(printf %b "$target") ;; esac
+  case $target in /dev/* | "$hidden"/*) continue ;; esac
   case $writable in *"
 $target
 "*) continue ;; esac
@@ -35,6 +38,8 @@ exec setpriv --bounding-set=-all,+chown,+dac_override,+fowner --inh-caps=-all --
 export interface Isolation {
   /** Any folder. It is used for a moment, and the command sees it unchanged. */
   readonly mountPoint: string;
+  /** A folder whose mounts the command does not see; may be empty. */
+  readonly withoutMounts: string;
   /** Existing folders and files without links in their paths. */
   readonly writable: readonly string[];
 }
@@ -42,7 +47,7 @@ export interface Isolation {
 /** Programs to put in front of a command, on Linux. Ordinary users need a user namespace to have mounts of their own. */
 export const isolatedCommand = (
   command: readonly string[],
-  { mountPoint, writable }: Isolation,
+  { mountPoint, withoutMounts, writable }: Isolation,
 ): readonly [string, ...string[]] => [
   'unshare',
   ...(process.getuid?.() === 0 ? [] : ['--user', '--map-root-user']),
@@ -55,6 +60,7 @@ export const isolatedCommand = (
   SCRIPT,
   'steppe-download',
   mountPoint,
+  withoutMounts,
   ...writable,
   '--',
   ...command,

@@ -1,34 +1,37 @@
-import { lstatSync, readdirSync, renameSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
-import type { Destination } from '../download/download-request.js';
-import { enterFolder } from './enter-folder.js';
+import { OWN_FOLDER } from '@steppe/client';
+import type { DescendOptions, Directory } from '@steppe/client/files';
+import { listNamesSync, moveContents, moveEntry, openBelow, removeTree, using } from '@steppe/client/files';
+import type { DownloadRequest } from '../download/download-request.js';
+import { openDestination } from './open-destination.js';
 
-/** Moves everything in a folder to the destination. Replaces files there, and adds to folders. */
-export function placeFolder(source: string, destination: Destination): void {
-  enterFolder(destination);
-  const common: string[] = [];
-  for (const entry of readdirSync(source, { withFileTypes: true })) {
-    if (entry.isDirectory() && isFolder(entry.name)) common.push(entry.name);
-    else move(join(source, entry.name), entry.name);
-  }
-  for (const name of common) {
-    placeFolder(join(source, name), { root: destination.root, path: [...destination.path, name] });
+/**
+ * Moves a download to its destination, where it replaces files and adds to folders, and removes the rest of it.
+ * @param staged - the folder with its files, below the request's temporary folder
+ */
+export async function placeDownload(staged: readonly string[], request: DownloadRequest): Promise<void> {
+  try {
+    await using(openBelow(request.temporaryFolder, staged), (files) => place(files, request));
+  } finally {
+    await using(openBelow(request.temporaryFolder, []), (temporary) => removeTree(temporary, staged[0] ?? ''));
   }
 }
 
-/** Moves a file to the destination, whose last part is its new name. */
-export function placeFile(source: string, { root, path }: Destination): void {
+async function place(files: Directory, { destination, isFile, owner }: DownloadRequest): Promise<void> {
+  const options: DescendOptions = { create: true, owner };
+  const { root, path } = destination;
+  if (!isFile) {
+    if (path.length === 0 && files.lstat(OWN_FOLDER) !== undefined) throw reservedName();
+    return using(openDestination(destination, options), (target) => moveContents(files, target));
+  }
+  const names = listNamesSync(files, 3);
+  const [only] = names;
+  if (only === undefined || names.length > 1 || files.lstat(only)?.isFile() !== true) {
+    throw new Error(`expected a single file: ${names.toSorted().join(', ')}`);
+  }
   const name = path.at(-1);
   if (name === undefined) throw new Error('the destination is a folder');
-  enterFolder({ root, path: path.slice(0, -1) });
-  move(source, name);
+  const parent = openDestination({ root, path: path.slice(0, -1) }, options);
+  await using(parent, () => moveEntry(files, only, parent, name));
 }
 
-function move(source: string, name: string): void {
-  if (isFolder(name)) throw new Error(`${name} is a folder`);
-  // A folder cannot replace a file.
-  rmSync(name, { force: true });
-  renameSync(source, name);
-}
-
-const isFolder = (name: string): boolean => lstatSync(name, { throwIfNoEntry: false })?.isDirectory() === true;
+export const reservedName = (): Error => new Error(`the name ${OWN_FOLDER} is reserved for the agent`);

@@ -3,14 +3,12 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { chdir, cwd } from 'node:process';
 import type { DownloadRequest } from '../download/download-request.js';
-import { download } from '../program/download.js';
+import { downloadAndPlace } from '../testing/download-and-place.js';
 import { exampleRequest } from '../testing/example-request.js';
 import type { ExampleServer } from '../testing/example-server.js';
 import { startServer } from '../testing/example-server.js';
 
-const start = cwd();
 const folder = mkdtempSync(join(tmpdir(), 'steppe-git-'));
 const repository = join(folder, 'repository');
 let server: ExampleServer;
@@ -40,7 +38,6 @@ beforeAll(async () => {
   });
 });
 afterAll(async () => {
-  chdir(start);
   rmSync(folder, { recursive: true });
   await server.stop();
 });
@@ -51,7 +48,7 @@ beforeEach(() => {
   mkdirSync(join(task, 'tmp'));
 });
 const get = (path: string, changes: Partial<DownloadRequest> = {}): Promise<void> =>
-  download(exampleRequest(task, { source: `git::${server.url}/r.git${path}`, ...changes }));
+  downloadAndPlace(exampleRequest(task, { source: `git::${server.url}/r.git${path}`, ...changes }));
 const read = (path: string): string => readFileSync(join(task, path), 'utf8');
 
 test('a repository is cloned at a branch, tag or commit, whole or in part', async () => {

@@ -1,7 +1,7 @@
 // Program that downloads one artifact, apart from the agent. Reads a line with a `DownloadRequest` from its standard input,
 // and ends with the programs that it has started when the agent closes that input.
 import { mkdtempSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { DownloadReply, DownloadRequest } from '../download/download-request.js';
 import { download } from './download.js';
@@ -10,9 +10,13 @@ async function reply(line: string): Promise<DownloadReply> {
   try {
     const request = JSON.parse(line) as DownloadRequest;
     const folder = mkdtempSync(join(request.temporaryFolder, 'download-'));
-    process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
-    await download({ ...request, temporaryFolder: folder });
-    return {};
+    const cleanUp = (): void => rmSync(folder, { recursive: true, force: true });
+    process.once('exit', cleanUp);
+    const staged = await download({ ...request, temporaryFolder: folder });
+    if (staged === undefined) return {};
+    // The agent takes the files, and removes the rest.
+    process.off('exit', cleanUp);
+    return { staged: [basename(folder), ...staged] };
   } catch (error) {
     return { problem: (error as Error).message };
   }

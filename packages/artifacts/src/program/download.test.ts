@@ -15,7 +15,6 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { chdir, cwd } from 'node:process';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { DownloadRequest } from '../download/download-request.js';
 import type { ExampleEntry } from '../testing/example-archives.js';
@@ -23,11 +22,10 @@ import { exampleTarGz, exampleZip } from '../testing/example-archives.js';
 import { EXAMPLE_LIMITS, exampleRequest } from '../testing/example-request.js';
 import type { ExampleServer } from '../testing/example-server.js';
 import { startServer } from '../testing/example-server.js';
-import { download } from './download.js';
+import { downloadAndPlace } from '../testing/download-and-place.js';
 
 const files = new Map<string, Buffer | string>();
 const seen: string[] = [];
-const start = cwd();
 let server: ExampleServer;
 let folder: string;
 /** Where `/elsewhere` leads to. */
@@ -54,12 +52,11 @@ beforeEach(() => {
   seen.length = 0;
 });
 afterEach(() => {
-  chdir(start);
   rmSync(folder, { recursive: true });
 });
 
 const get = (path: string, changes: Partial<DownloadRequest> = {}): Promise<void> =>
-  download(exampleRequest(folder, { source: `${server.url}${path}`, ...changes }));
+  downloadAndPlace(exampleRequest(folder, { source: `${server.url}${path}`, ...changes }));
 const read = (...path: string[]): string => readFileSync(join(folder, ...path), 'utf8');
 const sha256 = (content: string | Buffer): string => createHash('sha256').update(content).digest('hex');
 
@@ -100,7 +97,7 @@ describe('a file', () => {
     const wrong = sha256('x');
     const refused = get('/app', { options: { checksum: wrong }, destination: { root: folder, path: ['new'] } });
     await expect(refused).rejects.toThrow(`Checksums did not match for app.\nExpected: ${wrong}\nGot: ${sum}`);
-    expect(readdirSync(join(folder, 'new'))).toEqual([]);
+    expect(existsSync(join(folder, 'new'))).toBe(false);
   });
 
   test.each([
@@ -159,6 +156,7 @@ describe('an archive', () => {
     ['a link that leads out', { x: { type: 'symlink', linkname: '../..' } }, 'points outside'],
     ['a file below a link', { x: { type: 'symlink', linkname: '..' }, 'x/y': 'y' }, 'points outside'],
     ['a hard link that leads out', { x: { type: 'link', linkname: '../tmp' } }, 'points outside'],
+    ['a link that another archive could turn outwards', { x: { type: 'symlink', linkname: 'a/b/../../y' } }, 'resolves outside'],
     ['a device', { x: { type: 'character-device' } }, 'entry is a device or a pipe: x'],
     ['nothing', {}, 'empty archive: '],
     ['too many files', Object.fromEntries([...Array(11).keys()].map((n) => [`f${n}`, ''])), 'too many files: 11 > 10'],
@@ -214,12 +212,18 @@ test('links that a task has made do not lead a download out of its folder', asyn
   files.set('/app', 'hello');
   const outside = mkdtempSync(join(tmpdir(), 'steppe-outside-'));
   symlinkSync(outside, join(folder, 'local'));
-  await expect(get('/app')).rejects.toThrow('local is not a folder');
+  await expect(get('/app')).rejects.toThrow('local is not a directory');
   symlinkSync(join(outside, 'x'), join(folder, 'link'));
   await get('/app', { isFile: true, destination: { root: folder, path: ['link'] } });
   expect(read('link')).toBe('hello');
   expect(existsSync(join(outside, 'x'))).toBe(false);
   rmSync(outside, { recursive: true });
+});
+
+test('the name of the agent is reserved in the folder of a task', async () => {
+  files.set('/app.tar.gz', await exampleTarGz({ '.steppe/run.json': '{}' }));
+  await expect(get('/app.tar.gz', { destination: { root: folder, path: [] } })).rejects.toThrow('reserved');
+  expect(readdirSync(folder)).toEqual(['tmp']);
 });
 
 test('an object in S3 is requested with the signature of the job', async () => {

@@ -1,7 +1,6 @@
-import { lchownSync, lstatSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { lchownSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { join, relative, sep } from 'node:path';
 import type { DownloadRequest, FileOwner } from '../download/download-request.js';
-import { placeFile, placeFolder } from '../files/place-files.js';
 import { refuseOutsideLinks } from '../files/refuse-outside-links.js';
 import { selectPart } from '../files/select-part.js';
 import { cloneRepository } from '../git/clone-repository.js';
@@ -12,30 +11,37 @@ import { fetchFile } from './fetch-file.js';
 import { fetchObjects } from './fetch-objects.js';
 
 /**
- * Downloads an artifact, checks and unpacks it in a folder of its own, and moves the result to the destination. Changes
- * the working directory of this process.
+ * Downloads an artifact, and checks and unpacks it in a folder of its own.
+ * @returns the folder with the result, below the temporary one; `undefined` if the destination already has it
  */
-export async function download(request: DownloadRequest): Promise<void> {
+export async function download(request: DownloadRequest): Promise<readonly string[] | undefined> {
   const source = parseSource(request);
   const work = mkdtempSync(join(request.temporaryFolder, 'artifact-'));
-  const files = join(work, 'files');
-  mkdirSync(files);
+  let wanted: string | undefined;
   try {
-    let { folder } = source;
-    if (source.kind === 'git') folder = await fetchRepository(source, request, { work, files });
-    else if (!(await (source.kind === 's3' ? fetchObjects : fetchFile)(source, request, { work, files }))) return;
-    const wanted = selectPart(files, folder);
-    if (request.owner !== undefined) giveAway(wanted, request.owner);
-    place(wanted, request);
+    wanted = await stage(source, request, { work, files: join(work, 'files') });
+    return wanted === undefined ? undefined : relative(request.temporaryFolder, wanted).split(sep);
   } finally {
-    rmSync(work, { recursive: true, force: true });
+    if (wanted === undefined) rmSync(work, { recursive: true, force: true });
   }
+}
+
+async function stage(source: ArtifactSource, request: DownloadRequest, folders: WorkFolders): Promise<string | undefined> {
+  const { files } = folders;
+  mkdirSync(files);
+  let { folder } = source;
+  if (source.kind === 'git') folder = await fetchRepository(source, request, folders);
+  else if (!(await (source.kind === 's3' ? fetchObjects : fetchFile)(source, request, folders))) return undefined;
+  if (source.kind !== 'git' || !request.allowsOutsideLinks) refuseOutsideLinks(files);
+  const wanted = selectPart(files, folder);
+  if (request.owner !== undefined) giveAway(wanted, request.owner);
+  return wanted;
 }
 
 /** @returns the wanted part of the repository */
 async function fetchRepository(
   source: ArtifactSource,
-  { isFile, insecure, limits, allowsOutsideLinks }: DownloadRequest,
+  { isFile, insecure, limits }: DownloadRequest,
   { work, files }: WorkFolders,
 ): Promise<string> {
   if (source.options['checksum'] !== undefined) throw new Error('checksum cannot be specified for directory download');
@@ -49,17 +55,7 @@ async function fetchRepository(
   }
   const options = { folder: files, keyFile: join(work, 'key'), insecure, timeoutMs: limits.gitTimeoutMs };
   await cloneRepository({ ...source, url }, options);
-  if (!allowsOutsideLinks) refuseOutsideLinks(files);
   return folder;
-}
-
-function place(folder: string, { isFile, destination }: DownloadRequest): void {
-  if (!isFile) return placeFolder(folder, destination);
-  const [only, ...more] = readdirSync(folder);
-  if (only === undefined || more.length > 0 || !lstatSync(join(folder, only)).isFile()) {
-    throw new Error(`expected a single file: ${[only, ...more].slice(0, 3).join(', ')}`);
-  }
-  placeFile(join(folder, only), destination);
 }
 
 /** Gives the contents of a folder to a user. */

@@ -1,3 +1,4 @@
+import { openRegular, using } from '@steppe/client/files';
 import { renameSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ArchiveKind } from '../archive/archive-kind.js';
@@ -6,7 +7,7 @@ import { unpackArchive, unpackFile } from '../archive/unpack.js';
 import type { Checksum } from '../checksum/checksum.js';
 import { demandSame, findChecksum, hasChecksum, parseChecksum } from '../checksum/checksum.js';
 import type { DownloadLimits, DownloadRequest } from '../download/download-request.js';
-import { enterFolder } from '../files/enter-folder.js';
+import { openDestination } from '../files/open-destination.js';
 import { downloadFile, downloadText } from '../http/http-download.js';
 import type { HttpRequest } from '../http/http-get.js';
 import { netrcCredentials } from '../http/netrc.js';
@@ -16,7 +17,7 @@ import { fileNameOf } from '../source/artifact-source.js';
 
 const LARGEST_LIST = 10 * 1024 * 1024;
 
-/** Folders for one download, on the file system of the destination. */
+/** Folders for one download. */
 export interface WorkFolders {
   /** For everything that is not part of the result. */
   readonly work: string;
@@ -66,10 +67,20 @@ async function wantedChecksum(option: string | undefined, name: string, http: Ht
 }
 
 /** Whether the destination already has the file. */
-async function isPresent(name: string, { destination, isFile }: DownloadRequest, checksum: Checksum): Promise<boolean> {
+async function isPresent(name: string, { destination, isFile, limits }: DownloadRequest, checksum: Checksum): Promise<boolean> {
   const path = isFile ? destination.path : [...destination.path, name];
-  enterFolder({ root: destination.root, path: path.slice(0, -1) });
-  return hasChecksum(path.at(-1) ?? '', checksum);
+  try {
+    const parent = openDestination({ root: destination.root, path: path.slice(0, -1) });
+    const file = using(parent, () => parent.entry(path.at(-1) ?? ''));
+    return await using(file, async () => {
+      const { size } = file.stats;
+      if (size === 0 || size > limits.httpMaxBytes) return false;
+      return hasChecksum((await openRegular(file)).createReadStream({ end: size - 1 }), checksum);
+    });
+  } catch {
+    // Placing the download replaces the entry, or reports why it cannot.
+    return false;
+  }
 }
 
 interface DownloadedFile {

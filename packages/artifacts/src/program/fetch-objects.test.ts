@@ -2,14 +2,12 @@ import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from '@jest/
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { chdir, cwd } from 'node:process';
 import { exampleRequest } from '../testing/example-request.js';
 import type { ExampleServer } from '../testing/example-server.js';
 import { startServer } from '../testing/example-server.js';
-import { download } from './download.js';
+import { downloadAndPlace } from '../testing/download-and-place.js';
 
 const OBJECTS = ['app/', 'app/a b+c.txt', 'app/sub/d', 'apple', 'bad/../../x'];
-const start = cwd();
 let folder: string;
 let server: ExampleServer;
 
@@ -37,13 +35,12 @@ beforeEach(() => {
   mkdirSync(join(folder, 'tmp'));
 });
 afterEach(() => {
-  chdir(start);
   rmSync(folder, { recursive: true });
 });
 
 const options = { aws_access_key_id: 'me', aws_access_key_secret: 'hidden' };
 const get = (key: string): Promise<void> =>
-  download(exampleRequest(folder, { source: `s3::${server.url}/bucket/${key}`, options }));
+  downloadAndPlace(exampleRequest(folder, { source: `s3::${server.url}/bucket/${key}`, options }));
 const read = (path: string): string => readFileSync(join(folder, 'local', path), 'utf8');
 
 test('all objects below a key are downloaded if there is no such object', async () => {

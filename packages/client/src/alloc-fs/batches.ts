@@ -31,9 +31,10 @@ export class Batches<Item> {
     return this.#open.failure;
   }
 
-  /** Ends the wait for more items. */
-  flush(): void {
+  /** Ends the wait for more items. Resolves when all batches are done. */
+  async flush(): Promise<void> {
     this.#open?.hurry.abort();
+    await this.#latest;
   }
 
   async #runAfter(previous: Promise<unknown>, items: readonly Item[], signal: AbortSignal): Promise<unknown> {

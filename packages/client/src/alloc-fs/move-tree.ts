@@ -6,6 +6,7 @@ import { openRegular, replaceFile } from './regular-file.js';
 
 /** Bounds the open directories while two trees are merged. */
 const MAX_DEPTH = 128;
+const OWNER_ALL = 0o700;
 
 interface Walk {
   readonly slices: Slices;
@@ -31,8 +32,20 @@ async function merge(source: Directory, target: Directory, { slices, depth }: Wa
 }
 
 async function move(from: Location, to: Location, walk: Walk): Promise<void> {
-  const [[source, name], [target, newName]] = [from, to];
+  const [source, name] = from;
   await walk.slices.step();
+  const stats = source.lstat(name);
+  if (stats?.isDirectory() !== true || (stats.mode & OWNER_ALL) === OWNER_ALL) return moveWritable(from, to, walk);
+  // Only root can move or empty a read-only directory.
+  await using(source.directory(name), async (directory) => {
+    directory.chmod(stats.mode | OWNER_ALL);
+    await moveWritable(from, to, walk);
+    directory.chmod(stats.mode);
+  });
+}
+
+async function moveWritable(from: Location, to: Location, walk: Walk): Promise<void> {
+  const [[source, name], [target, newName]] = [from, to];
   if (target.lstat(newName)?.isDirectory() === true) {
     if (source.lstat(name)?.isDirectory() === true) return mergeInto(from, to, walk);
     throw systemError('EISDIR', `${newName.toString()} is a directory`);

@@ -82,8 +82,8 @@ export class SecretsMounts {
     if (isMounted(task)) await using(task.directory(SECRETS_FOLDER), (mounted) => this.#unmounts.add(mounted));
   }
 
-  flush(): void {
-    this.#unmounts.flush();
+  flush(): Promise<void> {
+    return this.#unmounts.flush();
   }
 
   async #mountAll(batch: readonly Tmpfs[]): Promise<void> {

@@ -217,9 +217,7 @@ export class DiskAllocFolders implements AllocFolders {
   async remove(allocId: string): Promise<void> {
     const root = this.root(allocId);
     const records = join(recordsRoot(this.#folder), allocId);
-    const discarded = this.discardSecrets(allocId);
-    this.#secrets?.flush();
-    await discarded;
+    await Promise.all([this.discardSecrets(allocId), this.#secrets?.flush()]);
     for (const task of directoriesIn(records)) await new PinnedMounts(join(root, task)).release();
     for (const path of [root, records]) await removePath(path);
   }

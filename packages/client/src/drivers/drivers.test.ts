@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { recordsDirectory } from '../alloc-fs/records.js';
 import { DRIVER_CONFORMANCE } from '../testing/driver-conformance.js';
 import { NodeDriver } from './node-driver.js';
 import { RawExecDriver } from './raw-exec-driver.js';
@@ -63,7 +64,7 @@ const pause = (): Promise<void> =>
     setTimeout(resolve, 5);
   });
 const supervisorPid = (): number => {
-  const { supervisor } = JSON.parse(readFileSync(join(folder, 'task', '.steppe', 'run.json'), 'utf8')) as RunRecord;
+  const { supervisor } = JSON.parse(readFileSync(join(recordsDirectory(join(folder, 'task')), 'run.json'), 'utf8')) as RunRecord;
   return supervisor.pid;
 };
 /** Waits for a file that a task writes when it is ready. */
@@ -149,7 +150,7 @@ describe('raw_exec', () => {
     const later = await rawExec.recover(handle, startOf({}));
     expect(await later?.exit).toMatchObject({ exitCode: 4 });
     expect(log('stdout')).toBe('done\n');
-    rmSync(join(folder, 'task', '.steppe'), { recursive: true });
+    rmSync(recordsDirectory(join(folder, 'task')), { recursive: true });
     expect(await rawExec.recover(handle, startOf({}))).toBeUndefined();
   });
 
@@ -172,7 +173,7 @@ describe('raw_exec', () => {
     const supervisor = supervisorPid();
     process.kill(supervisor, 'SIGSTOP');
     writeFileSync(join(folder, 'task', 'go'), 'go');
-    while (!readFileSync(join(folder, 'task', '.steppe', 'exit'), 'utf8').includes('ended')) await pause();
+    while (!readFileSync(join(recordsDirectory(join(folder, 'task')), 'exit'), 'utf8').includes('ended')) await pause();
     process.kill(supervisor, 'SIGKILL');
     const again = await rawExec.recover(task.handle, startOf({}));
     expect(await again?.exit).toMatchObject({ exitCode: 6 });

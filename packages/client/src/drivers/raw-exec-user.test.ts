@@ -7,6 +7,7 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writ
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { recordsDirectory } from '../alloc-fs/records.js';
 import { RawExecDriver, rawExecOptions } from './raw-exec-driver.js';
 import { SupervisedTasks } from './supervisor/supervised-task.js';
 import type { TaskStart } from './task-driver.js';
@@ -46,8 +47,8 @@ const startOf = (user: string, script: string): TaskStart => ({
 const output = (): string => readFileSync(join(folder, 'logs/main.stdout.0'), 'utf8');
 
 testAsRoot.each(['nobody', `${NOBODY}`])('runs as the user %s, who owns the task files', async (user) => {
-  const script =
-    'id -u; id -G; cat secrets/token; touch made local/made; rm -rf .steppe 2>/dev/null || echo " kept"; exit 3';
+  const records = recordsDirectory(join(folder, 'task'));
+  const script = `id -u; id -G; cat secrets/token; touch made local/made; ls ${records} 2>/dev/null || echo " kept"; exit 3`;
   for (let run = 1; run <= 2; run += 1) {
     const task = await driver.start(startOf(user, script));
     expect(await task.exit).toMatchObject({ exitCode: 3 });
@@ -87,7 +88,7 @@ testAsRoot('runs with all groups of the user and none of the agent', async () =>
   expect(output()).toBe(`${NOBODY} 4242\n`);
 });
 
-testInNamespace('runs in the network of its group, as another user who owns the output', async () => {
+testInNamespace('runs in the network of its group, as another user who owns the output and alone gets the environment', async () => {
   const holder = spawn('unshare', ['--net', '--', 'sh', '-c', 'echo; exec sleep 60']);
   await once(holder.stdout, 'data');
   const network = { namespace: `/proc/${holder.pid}/ns/net`, address: '', hostname: '' };
@@ -98,12 +99,19 @@ testInNamespace('runs in the network of its group, as another user who owns the 
   });
   await task.exit;
   expect(output()).toBe(`${NOBODY}\n1\nreopened\n`);
+  // The dynamic loader names each program that gets this variable.
+  const traced = { ...start, env: { ...start.env, LD_DEBUG: 'libs' }, config: { command: '/bin/true' } };
+  const surroundings = { network, cores: [] as readonly number[] } as TaskSurroundings;
+  const second = await driver.start({ ...traced, surroundings });
+  await second.exit;
+  const loaded = readFileSync(join(folder, 'logs/main.stderr.0'), 'utf8').match(/(?<=initialize program: ).*/g);
+  expect(loaded ?? ['/bin/true']).toEqual(['/bin/true']);
   const missing = {
     ...start,
     config: { command: '/no/such' },
     surroundings: { network, cores: [] as readonly number[] } as TaskSurroundings,
   };
-  await expect(driver.start({ ...missing, before: task.handle })).rejects.toThrow(
+  await expect(driver.start({ ...missing, before: second.handle })).rejects.toThrow(
     'failed to start /no/such: spawn /no/such ENOENT',
   );
   holder.kill('SIGKILL');

@@ -109,6 +109,7 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
   readonly #heartbeats: HeartbeatLoop;
   readonly #caller: ServerCaller;
   readonly #drivers: ReadonlyMap<string, TaskDriver>;
+  readonly #secrets: SecretsMounts;
   readonly #folders: DiskAllocFolders;
   readonly #allocations: Allocations;
   readonly #host: HostMeter;
@@ -154,8 +155,8 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     this.#driverWatch = new DriverWatch(this.#drivers.values(), { nodeId: this.nodeId, timeoutMs }, deps);
     const allocFolder = this.#allocFolder();
     const above = [options.dataFolder, stateFolder].filter((folder) => folder !== undefined);
-    const secrets = new SecretsMounts({ allocations: allocFolder, isEnabled: lists['alloc_dir.mounts'] !== 'false' }, deps);
-    this.#folders = new DiskAllocFolders(allocFolder, { above, secrets });
+    this.#secrets = new SecretsMounts({ allocations: allocFolder, isEnabled: lists['alloc_dir.mounts'] !== 'false' }, deps);
+    this.#folders = new DiskAllocFolders(allocFolder, { above, secrets: this.#secrets });
     this.#allocations = this.#createAllocations();
     this.#host = new HostMeter({ allocFolder }, deps);
     this.#collector = new GarbageCollector(
@@ -225,6 +226,7 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     this.#registered.resolve();
     await this.#running;
     await this.#allocations.stop({ killTasks: this.#isTransient });
+    await this.#secrets.flush();
     if (this.#isTransient && this.#options.allocFolder === undefined) await this.#folders.removeAll();
     if (this.#isTransient && this.#options.volumesFolder === undefined) {
       await rm(this.#volumesFolder, { recursive: true, force: true });

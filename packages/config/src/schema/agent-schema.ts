@@ -184,7 +184,7 @@ const client = {
   node_pool: string('default'),
   meta: stringMap(),
   options: stringMap(),
-  chroot_env: noEffect(stringMap()),
+  chroot_env: stringMap(),
   network_interface: string(),
   network_speed: int(),
   preferred_address_family: noEffect(string()),

@@ -1,16 +1,14 @@
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
-import { createReadStream } from 'node:fs';
-import { access } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Engine } from '../engine/engine.js';
 import { containersError, startRefused } from '../errors.js';
-import { leadsOut } from '../request/host-paths.js';
 import type { PluginSettings } from '../settings/plugin-settings.js';
 import type { TaskSettings } from '../settings/task-settings.js';
 import { durationMs } from '../settings/task-settings.js';
 import type { CredentialSources } from './credentials.js';
 import { authHeader, findCredentials } from './credentials.js';
+import { openArchive } from './image-archive.js';
 import type { ImageName } from './image-name.js';
 import { imageName } from './image-name.js';
 import { PullProgress } from './pull-progress.js';
@@ -95,14 +93,7 @@ export class Images {
   }
 
   async #load(file: string, { taskFolder }: ImageUser): Promise<string> {
-    const path = join(taskFolder, file);
-    if (leadsOut(taskFolder, path)) throw startRefused(`cannot load an image from outside of the task: ${file}`);
-    try {
-      await access(path);
-    } catch (error) {
-      throw startRefused(`cannot load the image: the task has no file ${JSON.stringify(file)}`, error);
-    }
-    return this.#deps.engine.load(createReadStream(path));
+    return this.#deps.engine.load(await openArchive(taskFolder, file));
   }
 
   async #pull(name: ImageName, user: ImageUser): Promise<void> {

@@ -43,24 +43,28 @@ export function podmanDriver(
   );
 }
 
-/** Translates the plugin's settings into those of the `docker` driver, which checks less for `podman`. */
+/** Translates the plugin's settings into those of the `docker` driver. */
 function readPodmanPlugin(config: unknown) {
   const reader = new SettingsReader(blockOf(config));
   const socket = reader.text('socket_path');
   const timeout = reader.text('client_http_timeout');
   // Accepted without effect: a container that ended without the agent counts as ended.
   reader.flag('recover_stopped');
+  // Differs from Nomad: its driver lets every job have privileges and the node's files.
+  const isPrivileged = reader.flag('allow_privileged');
+  const lists = ['allow_caps', 'allow_devices'].filter((name) => reader.has(name));
   const plugin = {
     ...readPluginSettings({
-      allow_privileged: true,
-      allow_caps: ['all'],
-      allowed_modes: ANY_MODE,
+      allow_privileged: isPrivileged,
+      ...(isPrivileged ? { allow_caps: ['all'] } : {}),
+      ...Object.fromEntries(lists.map((name) => [name, reader.texts(name)])),
+      allowed_modes: { ipc: PRIVATE_IPC, userns: PRIVATE_USERS },
       gc: { image: false },
       infra_image: reader.text('infra_image'),
     }),
     endpoint: socket.startsWith('/') ? `unix://${socket}` : socket,
     volumes: reader.block('volumes', (block) => ({
-      enabled: block.flag('enabled', true),
+      enabled: block.flag('enabled'),
       selinuxLabel: block.text('selinuxlabel'),
     })),
     auth: reader.block('auth', (block) => ({ config: block.text('config'), helper: block.text('helper') })),
@@ -79,7 +83,9 @@ function readPodmanPlugin(config: unknown) {
   return { plugin: { ...plugin, gc: { ...plugin.gc, container: !keepsContainers } }, dnsServers, timeoutMs };
 }
 
-const ANY_MODE = { pid: ['*'], ipc: ['*'], userns: ['*'], uts: ['*'] };
+/** Modes that share nothing with the node or with other containers. */
+const PRIVATE_IPC = ['private', 'shareable', 'none'];
+const PRIVATE_USERS = ['auto*', 'keep-id*', 'nomap'];
 
 function defaultSocket(): string {
   const uid = process.getuid?.() ?? 0;

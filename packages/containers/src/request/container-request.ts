@@ -1,5 +1,6 @@
 import type { TaskStart, TaskSurroundings } from '@steppe/client';
 import { resolverText } from '@steppe/client';
+import { recordsDirectory } from '@steppe/client/files';
 import { compareBytes } from '@steppe/domain';
 import { join } from 'node:path';
 import { startRefused } from '../errors.js';
@@ -8,6 +9,7 @@ import type { TaskSettings } from '../settings/task-settings.js';
 import { capabilities } from './capabilities.js';
 import type { FileContext } from './files.js';
 import { bindMount, binds, devices, mounts, volumeMounts } from './files.js';
+import { requireHostAccess } from './host-access.js';
 import { taskLabels } from './labels.js';
 import type { Machine } from './limits.js';
 import { cpuLimits, memoryLimits, pidsLimit, ulimits } from './limits.js';
@@ -22,13 +24,14 @@ export interface ContainerRequestInput {
   readonly settings: TaskSettings;
   readonly plugin: PluginSettings;
   readonly machine: Machine;
+  readonly sources: FileContext['sources'];
 }
 
 /** A request to create a container, and the files that it mounts. */
 export interface ContainerRequest {
   /** Body of the engine's `create` call. */
   readonly body: object;
-  /** Content of files to write first, by path. */
+  /** Content of files to write to the task's records first, by name. */
   readonly files: Readonly<Record<string, string>>;
   readonly network: ContainerNetwork;
   /** Problems that do not prevent the start. */
@@ -40,10 +43,11 @@ export const containerName = ({ taskName, allocId }: Pick<TaskStart, 'taskName' 
 
 /** Translates a task into a request to the engine. @throws DRIVER_START_REFUSED if the task may not run like this */
 export function containerRequest(input: ContainerRequestInput): ContainerRequest {
-  const { task, surroundings, settings, plugin, machine } = input;
+  const { task, surroundings, settings, plugin, machine, sources } = input;
   const { taskFolder, resources } = task;
-  const files: FileContext = { taskFolder, folders: surroundings.folders, volumes: plugin.volumes };
+  const files: FileContext = { taskFolder, folders: surroundings.folders, volumes: plugin.volumes, sources };
   demandAllowed(settings, plugin);
+  requireHostAccess(settings, plugin);
   const network = containerNetwork(settings, surroundings);
   const names = nameSettings(input, network);
   const { add, drop } = capabilities({ add: settings.capAdd, drop: settings.capDrop }, plugin.allowCaps);
@@ -148,15 +152,14 @@ function nameSettings({ task, surroundings, settings }: ContainerRequestInput, {
   const { dns, network } = surroundings;
   const files: Record<string, string> = {};
   const mounted: object[] = [];
+  const records = recordsDirectory(task.taskFolder);
   if (isOfGroup && network !== undefined) {
-    const path = join(task.taskFolder, 'hosts');
-    files[path] = hostsFile(network, settings.extraHosts);
-    mounted.push(bindMount(path, '/etc/hosts', { readOnly: false }));
+    files['hosts'] = hostsFile(network, settings.extraHosts);
+    mounted.push(bindMount(join(records, 'hosts'), '/etc/hosts', { readOnly: false }));
   }
   if (dns !== undefined) {
-    const path = join(task.taskFolder, 'resolv.conf');
-    files[path] = resolverText(dns);
-    mounted.push(bindMount(path, '/etc/resolv.conf', { readOnly: true }));
+    files['resolv.conf'] = resolverText(dns);
+    mounted.push(bindMount(join(records, 'resolv.conf'), '/etc/resolv.conf', { readOnly: true }));
   }
   const { valid, invalid } = checkedServers(settings.dnsServers);
   const usesEngine = dns === undefined && !isOfGroup;

@@ -1,14 +1,15 @@
 import type { TaskMount, TaskSurroundings } from '@steppe/client';
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { startRefused } from '../errors.js';
 import type { MountSettings, TaskSettings } from '../settings/task-settings.js';
-import { leadsOut } from './host-paths.js';
+import type { MountSource, MountSources } from './mount-sources.js';
 
 /** Where a task's folders are, and what it may mount from the node. */
 export interface FileContext {
   readonly taskFolder: string;
   readonly folders: TaskSurroundings['folders'];
   readonly volumes: { readonly enabled: boolean; readonly selinuxLabel: string };
+  readonly sources: Pick<MountSources, 'resolve' | 'canMountShared'>;
 }
 
 /** A bind mount in the long form. */
@@ -25,23 +26,26 @@ export function binds(
   { volumes, volumeDriver }: Pick<TaskSettings, 'volumes' | 'volumeDriver'>,
   context: FileContext,
 ): readonly string[] {
-  const { folders, volumes: allowed } = context;
+  const { folders, sources, volumes: allowed } = context;
   if (volumeDriver !== '' && !allowed.enabled) {
     throw startRefused(`volumes are not enabled; cannot use volume driver ${JSON.stringify(volumeDriver)}`);
   }
+  const ownPath = (path: string): string => sources.resolve({ path, shown: path, isWritable: true, create: true });
   const own = [
-    `${folders.shared}:/alloc`,
-    `${folders.local}:/local`,
-    `${folders.secrets}:/secrets`,
+    `${ownPath(folders.shared)}:/alloc`,
+    `${ownPath(folders.local)}:/local`,
+    `${ownPath(folders.secrets)}:/secrets`,
     // Otherwise, tasks could change their log files.
-    `${folders.shared}/logs:/alloc/logs:ro`,
+    ...(sources.canMountShared ? [`${ownPath(join(folders.shared, 'logs'))}:/alloc/logs:ro`] : []),
   ];
   const asked = volumes.map((volume) => {
     const [source = '', target, mode] = volume.split(':');
     if (target === undefined) {
       throw startRefused(`invalid docker volume ${JSON.stringify(volume)}: not <src>:<destination> format`);
     }
-    const path = volumeDriver === '' ? hostPath(source, context, volume) : source;
+    const isWritable = mode?.split(',').includes('ro') !== true;
+    const path =
+      volumeDriver === '' ? hostPath({ path: source, shown: volume, isWritable, create: true }, context) : source;
     return [path, target, ...(mode === undefined ? [] : [mode])].join(':');
   });
   return [...own, ...asked].map((bind) => withLabel(bind, allowed.selinuxLabel));
@@ -54,7 +58,8 @@ export const mounts = (blocks: readonly MountSettings[], context: FileContext): 
     const common = { Type: type, Target: target, ReadOnly: isReadOnly };
     switch (type) {
       case 'bind': {
-        const path = hostPath(source, context, resolve(context.taskFolder, source));
+        const shown = resolve(context.taskFolder, source);
+        const path = hostPath({ path: source, shown, isWritable: !isReadOnly }, context);
         const options = block.propagation === '' ? {} : { BindOptions: { Propagation: block.propagation } };
         return { ...common, Source: path, ...options };
       }
@@ -101,13 +106,10 @@ export const devices = (blocks: TaskSettings['devices']): readonly object[] =>
     };
   });
 
-/** Resolves a path relative to the task's folder. @param shown - how an error names it */
-function hostPath(source: string, { taskFolder, folders, volumes }: FileContext, shown: string): string {
-  const path = resolve(taskFolder, source);
-  if (!volumes.enabled && leadsOut(folders.allocation, path)) {
-    throw startRefused(`volumes are not enabled; cannot mount host path: ${JSON.stringify(shown)}`);
-  }
-  return path;
+/** Resolves a path relative to the task's folder. */
+function hostPath(source: MountSource, { taskFolder, sources, volumes }: FileContext): string {
+  const path = resolve(taskFolder, source.path);
+  return volumes.enabled ? path : sources.resolve({ ...source, path });
 }
 
 /** Adds an SELinux label to the mode of a bind. */

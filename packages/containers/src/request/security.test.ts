@@ -1,5 +1,6 @@
 import { afterAll, expect, test } from '@jest/globals';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { securityOptions } from './security.js';
@@ -20,4 +21,20 @@ test('does not quote a file that is no profile, because the author of the job ma
   expect(() => securityOptions(['seccomp=secret'], folder)).toThrow(
     /^opening seccomp profile \(secret\) failed: it is not valid JSON$/,
   );
+});
+
+test('reads no pipe, no huge file, and no file of another allocation', () => {
+  const [own, other] = [join(folder, 'allocs/a/web'), join(folder, 'allocs/b/web')];
+  for (const path of [own, other]) mkdirSync(path, { recursive: true });
+  for (const path of [join(other, 'profile'), join(folder, 'of-node')]) writeFileSync(path, '{}');
+  writeFileSync(join(own, 'huge'), ' '.repeat(2_000_000));
+  spawnSync('mkfifo', [join(own, 'pipe')]);
+  symlinkSync(join(folder, 'of-node'), join(own, 'link'));
+  const read = (file: string) => () => securityOptions([`seccomp=${file}`], own);
+  expect(read('pipe')).toThrow('is not a regular file');
+  expect(read('/dev/zero')).toThrow('is not a regular file');
+  expect(read('huge')).toThrow('is larger than');
+  expect(read('link')).toThrow('leads out');
+  expect(read('../../b/web/profile')).toThrow('outside of the allocation');
+  expect(read(join(folder, 'of-node'))()).toEqual(['seccomp={}']);
 });

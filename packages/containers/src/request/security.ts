@@ -1,10 +1,8 @@
-import { errorMessage } from '@steppe/domain';
-import { readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
 import { startRefused } from '../errors.js';
 import { matchesAny } from '../glob.js';
 import type { PluginSettings } from '../settings/plugin-settings.js';
 import type { TaskSettings } from '../settings/task-settings.js';
+import { seccompProfile } from './seccomp-profile.js';
 
 const OWN_SECCOMP = /^seccomp[=:](?!unconfined$)(.+)$/;
 
@@ -17,24 +15,8 @@ export const securityOptions = (options: readonly string[], taskFolder: string):
     const file = OWN_SECCOMP.exec(option)?.[1];
     if (file === undefined) return option;
     // Engines expect the profile itself.
-    return `seccomp=${JSON.stringify(profileIn(resolve(taskFolder, file), file))}`;
+    return `seccomp=${JSON.stringify(seccompProfile(file, taskFolder))}`;
   });
-
-function profileIn(path: string, shown: string): unknown {
-  const failed = (reason: string) => startRefused(`opening seccomp profile (${shown}) failed: ${reason}`);
-  let text: string;
-  try {
-    text = readFileSync(path, 'utf8');
-  } catch (error) {
-    throw failed(errorMessage(error));
-  }
-  try {
-    return JSON.parse(text);
-  } catch {
-    // The parser's own message quotes the file, which may be secret.
-    throw failed('it is not valid JSON');
-  }
-}
 
 /**
  * Namespaces that the container shares with the node or with other containers.

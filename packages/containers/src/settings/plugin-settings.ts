@@ -10,6 +10,11 @@ export type PluginSettings = ReturnType<typeof settingsFrom>;
 
 const MINUTE_MS = 60_000;
 const PAUSE_IMAGE = 'registry.k8s.io/pause';
+/** Devices that give access to neither the node's disks nor its memory. */
+const DEFAULT_DEVICES: readonly string[] = [
+  ...['null', 'zero', 'full', 'random', 'urandom', 'fuse', 'kvm', 'kfd', 'net/tun', 'dri', 'snd', 'dvb'],
+  ...['dri/*', 'snd/*', 'dvb/*', 'accel/*', 'apex_*', 'nvidia*', 'video*', 'serial/*', 'ttyUSB*', 'ttyACM*', 'ttyAMA*'],
+].map((name) => `/dev/${name}`);
 const ARCHITECTURES: Readonly<Record<string, string>> = { x64: 'amd64' };
 
 /**
@@ -54,6 +59,7 @@ function settingsFrom(reader: SettingsReader, problem: (text: string) => void) {
       selinuxLabel: block.text('selinuxlabel'),
     })),
     allowCaps: reader.has('allow_caps') ? reader.texts('allow_caps') : DEFAULT_CAPABILITIES,
+    allowDevices: reader.has('allow_devices') ? reader.texts('allow_devices') : DEFAULT_DEVICES,
     allowRuntimes: reader.has('allow_runtimes') ? reader.texts('allow_runtimes') : ['runc', 'nvidia'],
     gc: reader.block('gc', (block) => ({
       image: block.flag('image', true),

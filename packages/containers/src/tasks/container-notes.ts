@@ -1,10 +1,11 @@
 import type { TaskExit } from '@steppe/client';
-import { OWN_FOLDER } from '@steppe/client';
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readLegacyRecord, recordsDirectory } from '@steppe/client/files';
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { fieldsAt, flagAt, isFields, numberAt, parsedJson, textAt, valueAt } from '../engine/fields.js';
 import type { LogPositions } from '../logs/container-logs.js';
 import type { LogPosition } from '../logs/task-log.js';
+import { containerName } from '../request/container-request.js';
 
 /** The latest container of a task. */
 export interface ContainerNote {
@@ -17,29 +18,48 @@ export interface ContainerNote {
 }
 
 /**
- * Notes about the latest container of a task, in the task's folder. They are written before anything happens that an
+ * Notes about the latest container of a task, among the agent's records. They are written before anything happens that an
  * agent must know after it was killed.
  */
 export class ContainerNotes {
+  readonly #taskFolder: string;
   readonly #folder: string;
   readonly #driver: string;
 
   constructor(taskFolder: string, driver: string) {
-    this.#folder = join(taskFolder, OWN_FOLDER);
+    this.#taskFolder = taskFolder;
+    this.#folder = recordsDirectory(taskFolder);
     this.#driver = driver;
   }
 
   /** `undefined` if this driver never started the task. */
   read(): ContainerNote | undefined {
-    const note = this.#read('container');
-    if (!isFields(note)) return undefined;
-    const exit = valueAt(note, 'exit');
-    return {
-      containerId: textAt(note, 'containerId'),
-      name: textAt(note, 'name'),
-      imageId: textAt(note, 'imageId'),
-      exit: exit === undefined ? undefined : exitOf(exit),
-    };
+    return noteOf(this.#read('container'));
+  }
+
+  /**
+   * Takes over the notes that an earlier release kept in the task's directory. The job could have written them, so the
+   * container is found by its name, unless the agent's own records confirm its id.
+   */
+  importLegacy(knownIds: readonly unknown[]): this {
+    const legacy = (name: string): unknown => readLegacyRecord(this.#taskFolder, basename(this.#path(name)));
+    const claimed = noteOf(legacy('container'));
+    if (claimed === undefined || this.read() !== undefined) return this;
+    const name = containerName({ taskName: basename(this.#taskFolder), allocId: basename(dirname(this.#taskFolder)) });
+    const byName = claimed.exit === undefined ? '' : name;
+    const logs = legacy('logs');
+    if (isFields(logs)) this.#write('logs', logs);
+    this.write({ ...claimed, name, containerId: knownIds.includes(claimed.containerId) ? claimed.containerId : byName });
+    return this;
+  }
+
+  /** Writes files that the container mounts, such as its `/etc/hosts`. @param files - content by name */
+  writeFiles(files: Readonly<Record<string, string>>): void {
+    for (const [name, content] of Object.entries(files)) {
+      const path = join(this.#create(), name);
+      rmSync(path, { force: true });
+      writeFileSync(path, content, { mode: 0o644 });
+    }
   }
 
   write(note: ContainerNote): void {
@@ -68,15 +88,31 @@ export class ContainerNotes {
   /** Replaces a note atomically. */
   #write(name: string, value: object): void {
     const path = this.#path(name);
-    // The task's folder may have been removed, and must not come back.
-    if (!existsSync(this.#folder)) mkdirSync(this.#folder);
+    this.#create();
     writeFileSync(`${path}.new`, JSON.stringify(value), { mode: 0o600 });
     renameSync(`${path}.new`, path);
+  }
+
+  #create(): string {
+    // The records of an allocation that has been removed must not come back.
+    if (existsSync(this.#taskFolder)) mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
+    return this.#folder;
   }
 
   #path(name: string): string {
     return join(this.#folder, `${this.#driver}-${name}.json`);
   }
+}
+
+function noteOf(note: unknown): ContainerNote | undefined {
+  if (!isFields(note)) return undefined;
+  const exit = valueAt(note, 'exit');
+  return {
+    containerId: textAt(note, 'containerId'),
+    name: textAt(note, 'name'),
+    imageId: textAt(note, 'imageId'),
+    exit: exit === undefined ? undefined : exitOf(exit),
+  };
 }
 
 const exitOf = (value: unknown): TaskExit => ({

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readTaskFile, writeTaskFile } from './task-file.js';
@@ -36,7 +36,7 @@ describe('a path in a job', () => {
     expect(taskPlace(`${folders.shared}/a`, plain, 'refused')).toEqual({ root: folders.shared, path: 'a' });
   });
 
-  test.each(['../../x', '../other/local/a', 'local/../../../x', '..'])('%s leads out', (path) => {
+  test.each(['../../x', '../other/local/a', 'local/../../../x', '..', '.steppe/run.json'])('%s leads out', (path) => {
     expect(taskPlace(path, isolated, 'below')).toBeUndefined();
   });
 
@@ -64,6 +64,13 @@ describe('a file of a task', () => {
     expect((await readTaskFile(place))?.toString()).toBe('two');
   });
 
+  test('is not read above a limit', async () => {
+    writeFileSync(join(root, 'huge'), '');
+    truncateSync(join(root, 'huge'), 2 ** 36);
+    await expect(readTaskFile({ root, path: 'huge' })).rejects.toThrow('huge is larger than 32 MiB');
+    expect(await writeTaskFile({ root, path: 'huge' }, Buffer.from('small'), { mode: 0o644 })).toBe(true);
+  });
+
   test('never leads out of its folder, whatever links the task makes', async () => {
     const outside = mkdtempSync(join(tmpdir(), 'steppe-outside-'));
     mkdirSync(join(root, 'local'));
@@ -71,7 +78,7 @@ describe('a file of a task', () => {
     symlinkSync(outside, join(root, 'local/way'));
     symlinkSync(join(outside, 'secret'), join(root, 'local/link'));
     await expect(writeTaskFile({ root, path: 'local/way/a' }, Buffer.from('x'), { mode: 0o644 })).rejects.toThrow(
-      `${root}/local/way is not a folder`,
+      `${root}/local/way is not a directory`,
     );
     expect(await readTaskFile({ root, path: 'local/way/secret' })).toBeUndefined();
     expect(await readTaskFile({ root, path: 'local/link' })).toBeUndefined();

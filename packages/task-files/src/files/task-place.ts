@@ -1,4 +1,5 @@
 import type { HookedTask } from '@steppe/client';
+import { OWN_FOLDER } from '@steppe/client';
 import { dirname, isAbsolute, join, normalize, relative, sep } from 'node:path';
 
 /** A file or folder that belongs to a task. */
@@ -14,7 +15,7 @@ export interface TaskPlace {
  * `/alloc` are those that an isolated task sees.
  * @param elsewhere - what a path to another place of the node means: a place below the folder of the task, that place, or
  * none
- * @returns `undefined` for a path that leads out of the allocation
+ * @returns `undefined` for a path that leads out of the allocation, or to the name that the agent reserves there
  */
 export function taskPlace(
   path: string,
@@ -38,6 +39,7 @@ export function taskPlace(
     // `..` at the beginning of an absolute path leads nowhere.
     real = place === undefined ? join(folders.root, normalize(path)) : join(place[1], relative(place[0], path));
   }
+  if (isWithin(join(folders.root, OWN_FOLDER), real)) return undefined;
   const root = [folders.root, folders.shared].find((folder) => isWithin(folder, real));
   if (root !== undefined) return { root, path: relative(root, real) };
   return elsewhere === 'allowed' ? { root: '/', path: relative('/', real) } : undefined;

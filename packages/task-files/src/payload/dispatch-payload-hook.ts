@@ -1,5 +1,6 @@
 import type { AllocationHook, AttachedHook, HookedAllocation, HookedTask } from '@steppe/client';
 import { HOOK_ORDER } from '@steppe/client';
+import { taskOwner } from '@steppe/client/files';
 import { errorMessage } from '@steppe/domain';
 import { writeTaskFile } from '../files/task-file.js';
 import { taskPlace } from '../files/task-place.js';
@@ -26,7 +27,8 @@ async function writePayload(task: HookedTask, file: string, payload: string): Pr
   const place = taskPlace(`local/${file}`, task, 'below');
   if (place === undefined) throw new Error('destination escapes allocation directory');
   try {
-    await writeTaskFile(place, Buffer.from(payload, 'base64'), { mode: 0o777 & ~process.umask() });
+    const owner = taskOwner(task.folders().root);
+    await writeTaskFile(place, Buffer.from(payload, 'base64'), { mode: 0o777 & ~process.umask() }, owner);
   } catch (error) {
     throw new Error(`invalid destination path: ${errorMessage(error)}`, { cause: error });
   }

@@ -1,47 +1,50 @@
 import type { TaskApi } from '@steppe/client';
+import type { Directory } from '@steppe/client/files';
+import { openBelow, using } from '@steppe/client/files';
 import { once } from 'node:events';
-import { rm } from 'node:fs/promises';
 import type { Server } from 'node:http';
 import { createServer } from 'node:http';
-import { join } from 'node:path';
-import type { SafeFolder } from '../files/safe-folder.js';
-import { openFolder } from '../files/safe-folder.js';
+import { basename, dirname } from 'node:path';
 
 const SOCKET = 'api.sock';
+/** As many as the HTTP port allows one client. Further ones are closed at once. */
+const MAX_CONNECTIONS = 100;
 
 /** A unix socket in a folder of a task, on which the task reaches the HTTP API. */
 export class ApiSocket {
   readonly #server: Server;
   /** Stays open, because the path of the socket begins with it. */
-  readonly #folder: SafeFolder;
+  readonly #directory: Directory;
 
-  private constructor(server: Server, folder: SafeFolder) {
+  private constructor(server: Server, directory: Directory) {
     this.#server = server;
-    this.#folder = folder;
+    this.#directory = directory;
   }
 
   /** @param secrets - the folder for the socket @throws system errors */
   static async open(secrets: string, api: TaskApi): Promise<ApiSocket> {
-    // Through the open folder, the path is short enough for a socket, wherever the data of the agent is.
-    const folder = await openFolder(secrets, []);
+    // Through the open directory, the path is short enough for a socket, wherever the data of the agent is.
+    const directory = openBelow(dirname(secrets), [basename(secrets)]);
     const server = createServer((request, response) => api.handle(request, response));
+    server.maxConnections = MAX_CONNECTIONS;
+    const socket = new ApiSocket(server, directory);
     try {
-      const path = join(folder.path, SOCKET);
       // An agent that was killed has left its socket behind.
-      await rm(path, { force: true });
-      // The task may run as any user.
-      server.listen({ path, readableAll: true, writableAll: true });
-      await once(server, 'listening');
+      await directory.unlink(SOCKET);
+      await once(server.listen({ path: directory.pathOf(SOCKET) }), 'listening');
+      // The task may run as any user. The option `writableAll` would follow a symlink that it has put there meanwhile.
+      using(directory.entry(SOCKET), (entry) => entry.chmod(0o777));
     } catch (error) {
-      await folder.close();
+      directory.explain(error);
+      socket.close();
       throw error;
     }
-    return new ApiSocket(server, folder);
+    return socket;
   }
 
   /** Ends all connections and removes the socket. */
   close(): void {
-    this.#server.close(() => void this.#folder.close());
+    this.#server.close(() => this.#directory.close());
     this.#server.closeAllConnections();
   }
 }

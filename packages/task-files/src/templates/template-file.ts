@@ -1,6 +1,8 @@
 import type { HookedTask } from '@steppe/client';
+import type { FileOwner } from '@steppe/client/files';
+import { taskOwner } from '@steppe/client/files';
 import type { Template as TemplateBlock } from '@steppe/domain';
-import { readTaskFile, writeTaskFile } from '../files/task-file.js';
+import { FileTooLarge, readTaskFile, writeTaskFile } from '../files/task-file.js';
 import type { TaskPlace } from '../files/task-place.js';
 import { taskPlace } from '../files/task-place.js';
 
@@ -21,11 +23,13 @@ export class TemplateFile {
   readonly source: string | Buffer;
   /** The newest complete output, while it is needed. */
   content: Uint8Array | undefined;
+  readonly #owner: FileOwner | undefined;
 
-  private constructor(block: TemplateBlock, destination: TaskPlace, source: string | Buffer) {
+  private constructor(block: TemplateBlock, destination: TaskPlace, source: string | Buffer, owner: FileOwner | undefined) {
     this.block = block;
     this.destination = destination;
     this.source = source;
+    this.#owner = owner;
   }
 
   /** Reads the template. @throws TemplatePlaceError */
@@ -33,7 +37,9 @@ export class TemplateFile {
     const { sandbox, task } = deps;
     const destination = taskPlace(task.interpolate(block.destination), task, sandbox === 'off' ? 'allowed' : 'below');
     if (destination === undefined) throw new TemplatePlaceError('template destination path escapes alloc directory');
-    return new TemplateFile(block, destination, await sourceOf(block, deps));
+    // Files outside of the allocation stay the agent's.
+    const owner = destination.root === '/' ? undefined : taskOwner(task.folders().root);
+    return new TemplateFile(block, destination, await sourceOf(block, deps), owner);
   }
 
   /** How errors name the template. */
@@ -45,14 +51,15 @@ export class TemplateFile {
   write(): Promise<boolean> {
     const { gid, perms, uid } = this.block;
     const given = (id: number | undefined): number | undefined => (id !== undefined && id >= 0 ? id : undefined);
-    const owner = { mode: Number.parseInt(perms || '0644', 8), uid: given(uid), gid: given(gid) };
+    const attributes = { mode: Number.parseInt(perms || '0644', 8), uid: given(uid), gid: given(gid) };
     const { buffer, byteOffset, length } = this.content ?? new Uint8Array();
-    return writeTaskFile(this.destination, Buffer.from(buffer, byteOffset, length), owner);
+    return writeTaskFile(this.destination, Buffer.from(buffer, byteOffset, length), attributes, this.#owner);
   }
 
   /** The content of the file from before the agent restarted. */
   async written(): Promise<Buffer | undefined> {
-    return readTaskFile(this.destination);
+    // The task may have replaced it with a huge file, which must not keep the agent from recovering the task.
+    return readTaskFile(this.destination).catch(() => undefined);
   }
 }
 
@@ -64,7 +71,9 @@ async function sourceOf(
   if (data !== '') throw new TemplatePlaceError("template: cannot specify both 'source' and 'contents'");
   const place = taskPlace(task.interpolate(source), task, sandbox === 'off' ? 'allowed' : 'refused');
   if (place === undefined) throw new TemplatePlaceError('template: template source path escapes alloc directory');
-  const bytes = await readTaskFile(place);
+  const bytes = await readTaskFile(place).catch((error: unknown) => {
+    throw error instanceof FileTooLarge ? new TemplatePlaceError(`template: ${error.message}`) : error;
+  });
   if (bytes === undefined)
     throw new TemplatePlaceError(`template: failed to read template: open ${source}: no such file`);
   return bytes;

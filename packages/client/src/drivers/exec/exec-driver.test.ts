@@ -1,22 +1,29 @@
 import { afterAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { SystemClock } from '@steppe/runtime';
-import { RecordingLogger } from '@steppe/testing';
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { eventually, RecordingLogger } from '@steppe/testing';
+import { chmodSync, copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { TaskCgroups } from '../../cgroups/task-cgroups.js';
 import { DRIVER_CONFORMANCE } from '../../testing/driver-conformance.js';
-import type { TaskStart } from '../task-driver.js';
+import type { RunningTask, TaskStart } from '../task-driver.js';
 import type { TaskSurroundings } from '../task-surroundings.js';
 import { ExecDriver } from './exec-driver.js';
+import type { ExecOptions } from './exec-options.js';
 import { execOptions } from './exec-options.js';
 
-const driver = new ExecDriver(execOptions(), {
-  clock: new SystemClock(),
-  cgroups: new TaskCgroups({}, { logger: new RecordingLogger() }),
-  program: fileURLToPath(new URL('../../../dist/drivers/supervisor/task-supervisor.js', import.meta.url)),
-});
+const driverWith = (config = {}, options: Partial<ExecOptions> = {}) =>
+  new ExecDriver(
+    { ...execOptions(config), ...options },
+    {
+      clock: new SystemClock(),
+      cgroups: new TaskCgroups({}, { logger: new RecordingLogger() }),
+      program: fileURLToPath(new URL('../../../dist/drivers/supervisor/task-supervisor.js', import.meta.url)),
+    },
+  );
+const driver = driverWith();
 const { detected, healthDescription } = await driver.fingerprint();
 
 const root = mkdtempSync(join(tmpdir(), 'steppe-exec-'));
@@ -60,18 +67,32 @@ interface StartChanges extends Partial<Omit<TaskStart, 'surroundings' | 'config'
 }
 
 /** Runs a script to its end. @returns its output and exit status */
-async function run(...start: Parameters<typeof startOf>) {
-  const task = await driver.start(startOf(...start));
+async function run(script: string, changes: StartChanges = {}, by = driver) {
+  const task = await by.start(startOf(script, changes));
   const exit = await task.exit;
   const log = (name: string): string => readFileSync(join(allocation, 'alloc', 'logs', `main.${name}.0`), 'utf8');
   return { exit, stdout: log('stdout'), stderr: log('stderr') };
 }
+
+/** Runs a script beside a task. @returns its output */
+async function beside(task: RunningTask, script: string): Promise<string> {
+  const command = await task.execute?.({ command: ['sh', '-c', script], hasTerminal: false });
+  if (command === undefined) throw new Error('the task runs no commands');
+  command.stdin.end();
+  return (await Promise.all([text(command.stdout), text(command.stderr)])).join('');
+}
+
+const volumeAt = (target: string, source = join(allocation, 'volume')) => ({
+  surroundings: { mounts: [{ source, target, readOnly: false, propagation: 'private' } as const] },
+});
 
 describe('settings', () => {
   test.each([
     [{ work_dir: 'local' }, 'work_dir must be absolute but got relative path "local"'],
     [{ pid_mode: 'none' }, 'pid_mode'],
     [{ cap_add: ['CAP_SYS_ADMIN', 'net_admin'] }, 'the following capabilities: net_admin, sys_admin'],
+    [{ pid_mode: 'host' }, 'needs allowed_modes { pid = ["host"] }'],
+    [{ ipc_mode: 'host' }, 'needs allowed_modes { ipc = ["host"] }'],
     [{ shell: true }, 'config.shell is not known'],
   ])('refuses %j', async (config, message) => {
     await expect(driver.start(startOf('true', { config }))).rejects.toThrow(message);
@@ -121,13 +142,82 @@ if (detected) {
       expect(readFileSync(join(allocation, 'main', 'local', 'file'), 'utf8')).toBe('x\n');
     });
 
-    test('has the usual capabilities of containers, but can change neither the system nor reach a disk', async () => {
+    test('as root has the usual capabilities of containers, but can change neither the system nor reach a disk', async () => {
       const script = `grep CapEff /proc/self/status; touch /usr/x /etc/x /sys/x || echo read-only
         mknod /tmp/disk b 7 0 && head -c1 /tmp/disk || echo no disk`;
-      const { stdout } = await run(script);
+      const { stdout } = await run(script, { user: 'root' });
       expect(stdout).toBe('CapEff:\t00000000a80405fb\nread-only\nno disk\n');
       const none = await run('grep CapEff /proc/self/status', { config: { cap_drop: ['all'] } });
       expect(none.stdout.slice(stdout.length)).toBe('CapEff:\t0000000000000000\n');
+    });
+
+    test('reads only what its user may read, and cannot become root', async () => {
+      const volume = join(allocation, 'volume');
+      writeFileSync(join(volume, 'private'), 'private', { mode: 0o600 });
+      copyFileSync('/bin/cat', join(volume, 'cat'));
+      chmodSync(join(volume, 'cat'), 0o4755);
+      const script = `cd /data; cat private || ./cat private || setpriv --reuid=0 cat private || chmod 644 private || echo no`;
+      expect((await run(script, volumeAt('/data'))).stdout).toBe('no\n');
+      const config = { cap_add: ['dac_override'] };
+      await expect(run(script, { config })).rejects.toThrow('the following capabilities: dac_override');
+      const permissive = driverWith({ allow_caps: ['all'] });
+      expect((await run(script, volumeAt('/data'), permissive)).stdout).toBe('no\nno\n');
+      expect((await run(script, { ...volumeAt('/data'), config }, permissive)).stdout).toBe('no\nno\nprivate');
+    });
+
+    test("does not see the agent's files, even as root", async () => {
+      const hiding = driverWith({}, { hiddenPaths: ['/etc/group', '/usr/share', '/usr/share/misc', '/etc/missing'] });
+      const { stdout } = await run('cat /etc/group; ls /usr/share; test -s /etc/passwd && echo rest', { user: 'root' }, hiding);
+      expect(stdout).toBe('rest\n');
+    });
+
+    test("sees the node's processes only if the node allows it", async () => {
+      const allowing = driverWith({ allowed_modes: [{ pid: ['host'] }] });
+      const { stdout } = await run(`ls -d /proc/${process.pid}`, { config: { pid_mode: 'host' } }, allowing);
+      expect(stdout).toBe(`/proc/${process.pid}\n`);
+    });
+
+    test('has only the files of chroot_env, which need not contain any tool', async () => {
+      const libraries = Object.fromEntries(['/lib', '/lib64', '/usr/lib'].map((path) => [path, path]));
+      const chrootEnv = { ...libraries, '/bin/sh': '/bin/sh', '/etc/passwd': '/opt/users', '/missing': '/missing' };
+      const task = await driverWith({}, { chrootEnv }).start(startOf('exec 3<>/dev/ptmx; read -r never <&3'));
+      const script = 'echo /bin/* /opt/* /etc/* /miss*; echo "$PATH"';
+      expect(await beside(task, script)).toBe('/bin/sh /opt/users /etc/* /miss*\n/usr/bin:/bin\n');
+      await task.stop({ signal: 'SIGKILL', timeoutMs: 0 });
+    });
+
+    test('gets a volume behind a symlink of the system, and nothing is created on the node', async () => {
+      const system = join(allocation, 'system');
+      mkdirSync(system);
+      writeFileSync(join(allocation, 'volume', 'file'), 'volume');
+      const chrootEnv = Object.fromEntries(['/bin', '/lib', '/lib64', '/usr'].map((path) => [path, path]));
+      const linked = driverWith({}, { chrootEnv: { ...chrootEnv, [system]: '/system' } });
+      symlinkSync('/var/file', join(system, 'link'));
+      const { stdout } = await run('cat /system/link', volumeAt('/system/link', join(allocation, 'volume', 'file')), linked);
+      expect([stdout, existsSync('/var/file')]).toEqual(['volume', false]);
+    });
+
+    test('cannot supply the programs that run before its user is set', async () => {
+      const planted = `#!/usr/bin/sh\necho "$0 $(/usr/bin/id -u)" >>/local/ran\n`;
+      for (const name of ['setpriv', 'mount', 'umount', 'rmdir', 'unshare', 'setsid']) {
+        writeFileSync(join(allocation, 'volume', name), planted, { mode: 0o755 });
+      }
+      const env = { PATH: `${join(allocation, 'volume')}:/usr/bin:/bin`, GREETING: 'hello' };
+      const task = await driver.start(startOf('exec sleep 100', { ...volumeAt('/usr/local/bin'), env }));
+      // Asked at once, while the root is still being built.
+      const script = 'id -un; echo $GREETING; ls -d /local /root 2>/dev/null';
+      expect(await beside(task, script)).toBe('nobody\nhello\n/local\n');
+      expect(existsSync(join(allocation, 'main', 'local', 'ran'))).toBe(false);
+      await task.stop({ signal: 'SIGKILL', timeoutMs: 0 });
+    });
+
+    test('shares its files, limits and capabilities with commands beside it', async () => {
+      const show = 'grep Cap /proc/self/status; cat /proc/self/cgroup; pwd';
+      const config = { cap_drop: ['all'], work_dir: '/local' };
+      const task = await driver.start(startOf(`(${show}) >/new; mv /new /seen; exec sleep 100`, { config }));
+      await eventually(20_000, async () => expect(await beside(task, show)).toBe(await beside(task, 'cat /seen')));
+      expect(await beside(task, show)).toContain('CapBnd:\t0000000000000000');
+      await task.stop({ signal: 'SIGKILL', timeoutMs: 0 });
     });
 
     test('gets all variables, also those that shells do not know', async () => {

@@ -1,0 +1,24 @@
+import type { AgentConfig } from '@steppe/config';
+import { basename, dirname, resolve } from 'node:path';
+
+/** Another agent on the same machine may have its files there. */
+const USUAL_DIRECTORIES = ['/etc/steppe', '/etc/steppe.d', '/etc/nomad', '/etc/nomad.d'];
+/** Settings that name a file with a key or with credentials, by their path in the configuration. */
+const SECRET_FILE = /(?:key|secret|token)_?file$|\.tls\.key$|\.auth\.config$/i;
+
+/** The agent's configuration, keys and data, which tasks must not see even if their modes would allow it. */
+export function privatePaths(config: AgentConfig): readonly string[] {
+  const { client, dataDir } = config;
+  const files = [...config.files, ...secretFiles(config, '')].map((path) => resolve(path));
+  // Hiding the directory also covers backups of a file, and a new file that replaces it while a task runs.
+  const ownDirectories = files.map(dirname).filter((path) => /steppe|nomad/i.test(basename(path)));
+  const data = [dataDir, client.stateDir, client.hostVolumesDir].filter((path) => path !== '');
+  return [...new Set([...USUAL_DIRECTORIES, ...data, ...ownDirectories, ...files])];
+}
+
+function secretFiles(value: unknown, path: string): readonly string[] {
+  if (typeof value === 'string') return value !== '' && SECRET_FILE.test(path) ? [value] : [];
+  if (Array.isArray(value)) return value.flatMap((item) => secretFiles(item, path));
+  if (typeof value !== 'object' || value === null) return [];
+  return Object.entries(value).flatMap(([key, item]) => secretFiles(item, `${path}.${key}`));
+}
