@@ -9,6 +9,7 @@ export interface UserTerminal {
 
 /** Streams, environment and signals of the command line's process. */
 export interface CliIo {
+  /** Commands get a version that escapes control characters in strings, and passes bytes on unchanged. */
   readonly writeOut: (text: string | Uint8Array) => void;
   /** Whether standard output is a terminal. */
   readonly isTerminal: boolean;

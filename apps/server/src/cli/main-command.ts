@@ -4,6 +4,7 @@ import type { CliIo } from './cli-io.js';
 import { invoke } from './command.js';
 import { AGENT } from './commands.js';
 import { findCommand, wordsAfter } from './find-command.js';
+import { withPrintableText } from './format/control-characters.js';
 import { overview } from './overview.js';
 import { unknownCommand } from './unknown-command.js';
 
@@ -11,9 +12,10 @@ import { unknownCommand } from './unknown-command.js';
 const NOT_FOUND = 127;
 
 /** Runs `steppe <argv>`. @returns the exit code */
-export async function runCli(argv: readonly string[], io: CliIo): Promise<number> {
+export async function runCli(argv: readonly string[], streams: CliIo): Promise<number> {
   const [first = ''] = argv;
-  if (/^(-v|--?version)$/.test(first)) return runCli(['version', ...argv.slice(1)], io);
+  if (/^(-v|--?version)$/.test(first)) return runCli(['version', ...argv.slice(1)], streams);
+  const io = withPrintableText(streams);
   const found = findCommand(argv);
   if (found?.entry === AGENT) return runAgent(found.rest, io);
   if (found !== undefined) return invoke(found.entry.name, await found.entry.load(), found.rest, io);

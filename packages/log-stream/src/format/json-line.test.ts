@@ -31,6 +31,10 @@ describe('JSON line', () => {
     );
   });
 
+  test('escapes the characters that terminals interpret', () => {
+    expect(rendered('\u001b\u007f\u009b\u202e')).toBe(String.raw`"\u001b\u007f\u009b\u202e"`);
+  });
+
   test('sorts keys by bytes: digits before @, and @ before letters', () => {
     const fields: LogFields = { b: 1, A: 2, '0': 3, '\u{1f600}': 4, '\uffee': 5 };
     const keys = [...format({ name: '', fields }).matchAll(/"([^"]+)":/g)].map((match) => match[1]);

@@ -60,7 +60,8 @@ function encodeObject(value: object, ancestors: readonly object[]): string {
     .join(',')}}`;
 }
 
-const TO_ESCAPE = /[<>&\u2028\u2029]/g;
+/** Unlike Go, includes the controls beyond C0, because JSON logs are read in terminals too. */
+const TO_ESCAPE = /[<>&\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu;
 const LONE_SURROGATE = /\p{Cs}/u;
 /** Printable ASCII without characters that need escaping, which covers nearly all logged text. */
 const AS_IT_IS = /^[ !#-%'-;=?-[\]-~]*$/;

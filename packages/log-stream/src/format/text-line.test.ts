@@ -47,6 +47,11 @@ describe('text line', () => {
       { name: 'a', message: 'say "x"\n\tback\\slash' },
       '[INFO]  a: say "x"\n\tback\\slash',
     ],
+    [
+      'control characters are escaped everywhere',
+      { name: 'a\u009b', message: '\u001b[2J\r', fields: { 'k\u202e': [{ toJSON: () => '\u0007' }] } },
+      String.raw`[INFO]  a\u009b: \x1b[2J\r: k\u202e=[\a]`,
+    ],
     ['trace', { level: 'trace', message: 'm' }, '[TRACE] m'],
     ['debug', { level: 'debug', message: 'm' }, '[DEBUG] m'],
     ['error', { level: 'error', message: 'm' }, '[ERROR] m'],

@@ -6,6 +6,7 @@ import { encodeJsonValue, isError, nonFiniteText, representative } from './json-
 // `-` to `~`. All other characters, including space, comma and plus, need quotes.
 const BARE = /^[\x2d-\x7e]+$/;
 const PRINTABLE = /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]$/u;
+const CONTROL = /(?![\n\t])[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu;
 const PLAIN = /^[\x20-\x7e]*$/;
 
 const NAMED: Readonly<Record<string, string>> = {
@@ -19,9 +20,10 @@ const NAMED: Readonly<Record<string, string>> = {
 };
 
 /** Formats one field of a text line, including its leading space, or line feed for a multi-line value. */
-export function textField(key: string, value: unknown): string {
+export function textField(name: string, value: unknown): string {
+  const key = escapeText(name);
   // Only lists have their own text form; bytes are printed as a list of numbers.
-  if (isList(value)) return ` ${key}=${textValue(value)}`;
+  if (isList(value)) return ` ${key}=${escapeControls(textValue(value))}`;
   const text = textValue(value);
   if (BARE.test(text)) return ` ${key}=${text}`;
   if (text.includes('\n')) return `\n  ${key}=\n${textBlock(text)}  `;
@@ -99,6 +101,10 @@ function escapeText(text: string): string {
   for (const char of text) out += NAMED[char] ?? (PRINTABLE.test(char) ? char : escapeChar(char));
   return out;
 }
+
+/** Escapes the characters that a terminal would interpret, except for line feeds and tabs. */
+export const escapeControls = (text: string): string =>
+  text.replace(CONTROL, (char) => NAMED[char] ?? escapeChar(char));
 
 function escapeChar(char: string): string {
   const point = char.codePointAt(0) ?? 0;

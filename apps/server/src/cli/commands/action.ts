@@ -1,5 +1,6 @@
 import { goQuote } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../command.js';
+import { oneLine } from '../format/control-characters.js';
 import { explained } from './acl-input.js';
 import { allocOfJob, findAlloc } from './alloc-lookup.js';
 import { findJob } from './job-lookup.js';
@@ -58,7 +59,7 @@ function choose(all: readonly ActionWire[], { group, job, name, task }: Choice):
   const [only] = found;
   if (only !== undefined && found.length === 1) return { group: only.TaskGroupName, task: only.TaskName };
   const list = (found.length === 0 ? all : found)
-    .map((each) => `\n  ${each.Name} of group ${each.TaskGroupName}, task ${each.TaskName}`)
+    .map((each) => `\n  ${each.Name} of group ${oneLine(each.TaskGroupName)}, task ${oneLine(each.TaskName)}`)
     .join('');
   if (found.length > 1) throw new Error(`Several tasks have the action ${goQuote(name)}; use -group or -task:${list}`);
   throw new Error(`Job ${goQuote(job)} has no such action ${goQuote(name)}${list === '' ? '' : `. It has:${list}`}`);

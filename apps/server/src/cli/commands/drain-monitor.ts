@@ -1,6 +1,7 @@
 import type { ApiClient } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import type { CliIo } from '../cli-io.js';
+import { oneLine } from '../format/control-characters.js';
 import type { AllocWire } from './alloc-wire.js';
 import { isEnded } from './alloc-wire.js';
 import { shownId } from './node-table.js';
@@ -86,7 +87,7 @@ export class DrainMonitor {
   }
 
   #line({ ID, Name }: AllocWire, what: string): void {
-    this.#io.writeOut(`Alloc ${goQuote(shownId(ID, this.#drained.isVerbose))} (${Name}) ${what}\n`);
+    this.#io.writeOut(`Alloc ${goQuote(shownId(ID, this.#drained.isVerbose))} (${oneLine(Name)}) ${what}\n`);
   }
 }
 

@@ -2,6 +2,7 @@ import type { ApiClient } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { CliIo } from '../cli-io.js';
+import { oneLine } from '../format/control-characters.js';
 import { formatMoment, formatSpan, momentMs } from '../format/time.js';
 import type { AllocStubWire } from './alloc-wire.js';
 import { DeploymentMonitor } from './deployment-monitor.js';
@@ -147,11 +148,11 @@ export class EvalMonitor {
   }
 
   #headline(text: string): void {
-    this.#io.writeOut(`==> ${now()}: ${text}\n`);
+    this.#io.writeOut(`==> ${now()}: ${oneLine(text)}\n`);
   }
 
   #line(text: string): void {
-    this.#io.writeOut(`    ${now()}: ${text}\n`);
+    this.#io.writeOut(`    ${now()}: ${oneLine(text)}\n`);
   }
 }
 

@@ -5,6 +5,7 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CliIo } from '../cli-io.js';
 import { defineCommand, UsageError } from '../command.js';
+import { writeValue } from '../format/control-characters.js';
 import { encodedAs } from '../format/same-encoding.js';
 import { readBytes } from './acl-input.js';
 import { fileProblem } from './named-file.js';
@@ -45,7 +46,7 @@ async function formatInput({ check }: Flags, io: CliIo): Promise<number> {
   const text = decodeText(await readBytes('-', io), { keepsLineEnds: true });
   const formatted = formattedOr(text, 'stdin', io);
   if (formatted === undefined) return 1;
-  io.writeOut(formatted);
+  writeValue(io, formatted);
   return check === true && formatted !== text ? 1 : 0;
 }
 

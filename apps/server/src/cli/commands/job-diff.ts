@@ -1,5 +1,6 @@
 import type { FieldDiff, JobDiff, ObjectDiff, TaskDiff, TaskGroupDiff } from '@steppe/domain';
 import { goQuote } from '@steppe/domain';
+import { oneLine } from '../format/control-characters.js';
 
 const MARKS: Readonly<Record<string, string>> = { Added: '+ ', Deleted: '- ', Edited: '+/- ' };
 
@@ -91,6 +92,6 @@ const within = ({ indent, width }: Level, owner: Marked, parts: readonly Marked[
 });
 
 const marked = ({ indent, width }: Level, part: Marked, text: string): string =>
-  `${' '.repeat(indent)}${markOf(part).padEnd(width)}${text}`;
+  `${' '.repeat(indent)}${markOf(part).padEnd(width)}${oneLine(text)}`;
 
 const inBrackets = (words: readonly string[]): string => (words.length === 0 ? '' : ` (${words.join(', ')})`);

@@ -66,14 +66,15 @@ function referenceOf(
 
 function versionText({ Version, Stable, SubmitTime, VersionTag = null }: JobWire, changes: string | undefined): string {
   const { Name: tag = '', Description: description = '' } = VersionTag ?? {};
-  return formatKeyValues([
+  const summary = formatKeyValues([
     ['Version', `${Version}`],
     ['Stable', `${Stable}`],
     ['Submit Date', formatMoment(SubmitTime)],
     ...(tag === '' ? [] : ([['Tag Name', tag]] as const)),
     ...(description === '' ? [] : ([['Tag Description', description]] as const)),
-    ...(changes === undefined ? [] : ([['Diff', `\n${changes}`]] as const)),
+    ...(changes === undefined ? [] : ([['Diff', '']] as const)),
   ]);
+  return changes === undefined ? summary : `${summary} \n${changes}`;
 }
 
 /** The difference of two versions, if there is any. It is computed here, where versions with unknown fields cannot be compared. */

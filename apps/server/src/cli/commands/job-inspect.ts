@@ -4,6 +4,7 @@ import { shellWord } from '@steppe/command-line';
 import { encodeJson, goQuote } from '@steppe/domain';
 import type { FlagTable, FlagValues } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../command.js';
+import { writeValue } from '../format/control-characters.js';
 import { explained } from './acl-input.js';
 import type { FoundJob } from './job-lookup.js';
 import { demandJobId, findJob } from './job-lookup.js';
@@ -37,7 +38,7 @@ export const jobInspect = defineCommand({
       return 0;
     }
     const submission = await explained('Error inspecting job: ', () => submissionOf(client, found, flags.version));
-    io.writeOut(submission.Source.endsWith('\n') ? submission.Source : `${submission.Source}\n`);
+    writeValue(io, submission.Source.endsWith('\n') ? submission.Source : `${submission.Source}\n`);
     if (flags['with-vars'] === true) io.writeError(`\n${howToRegister(submission, found, flags.version)}\n`);
     return 0;
   },

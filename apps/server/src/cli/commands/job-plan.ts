@@ -2,6 +2,7 @@ import type { JobDiff } from '@steppe/domain';
 import type { FlagTable, FlagValues } from '@steppe/config';
 import type { CliIo } from '../cli-io.js';
 import { CLIENT_FLAGS, defineCommand } from '../command.js';
+import { oneLine } from '../format/control-characters.js';
 import { formatUpcoming, momentMs } from '../format/time.js';
 import { explained } from './acl-input.js';
 import type { AllocStubWire } from './alloc-wire.js';
@@ -121,6 +122,6 @@ const updateLines = (updates: Readonly<Record<string, UpdatesWire>>): string =>
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .map(([group, kinds]) => {
       const counted = Object.entries(kinds).filter(([, count]) => count > 0);
-      return `- ${group}: ${counted.length === 0 ? 'nothing' : counted.map(([kind, count]) => `${count} ${kind}`).join(', ')}\n`;
+      return `- ${oneLine(group)}: ${counted.length === 0 ? 'nothing' : counted.map(([kind, count]) => `${count} ${kind}`).join(', ')}\n`;
     })
     .join('');

@@ -1,4 +1,5 @@
 import type { CliIo } from '../cli-io.js';
+import { printable } from '../format/control-characters.js';
 
 const FRAMES = Array.from('⠋⠙⠹⠸⠼⠴⠦⠧⠇⠏');
 const FRAME_MS = 100;
@@ -47,13 +48,18 @@ export class LiveText {
   #replace(lines: readonly string[]): void {
     const start = this.#rows === 0 ? '' : up(this.#rows);
     // Each line takes one row, so that the next text starts at the same place.
-    this.#io.writeOut(`${start}${CLEAR_BELOW}${CUT_LINES}${lines.join('\n')}\n${WRAP_LINES}`);
+    this.#draw(`${start}${CLEAR_BELOW}${CUT_LINES}${printable(lines.join('\n'))}\n${WRAP_LINES}`);
     this.#rows = lines.length;
+  }
+
+  /** Writes bytes, because terminal codes in a string would be escaped. */
+  #draw(text: string): void {
+    this.#io.writeOut(Buffer.from(text));
   }
 
   #spin(): void {
     this.#frame = (this.#frame + 1) % FRAMES.length;
-    this.#io.writeOut(`${up(this.#rows)}  ${FRAMES[this.#frame]}${down(this.#rows)}`);
+    this.#draw(`${up(this.#rows)}  ${FRAMES[this.#frame]}${down(this.#rows)}`);
   }
 }
 

@@ -1,5 +1,6 @@
 import type { ApiClient } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
+import { oneLine } from '../format/control-characters.js';
 import type { ShownKind } from './object-kinds.js';
 import { namesOf, SHOWN_KINDS } from './object-kinds.js';
 
@@ -18,6 +19,6 @@ export async function meantObject(
   const [match] = matches;
   if (match === undefined) throw new Error(`nothing has the id or prefix ${goQuote(id)}`);
   if (matches.length === 1) return match;
-  const list = matches.map(({ kind, name }) => `${kind.name} ${name}`).join(', ');
+  const list = matches.map(({ kind, name }) => `${kind.name} ${oneLine(name)}`).join(', ');
   throw new Error(`prefix ${goQuote(id)} matched ${list}`);
 }

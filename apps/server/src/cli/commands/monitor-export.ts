@@ -1,5 +1,6 @@
 import { errorMessage } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../command.js';
+import { printableChunks } from '../format/control-characters.js';
 import { copyPayloads } from './frame-payloads.js';
 import { nodeIdOf } from './node-lookup.js';
 
@@ -34,8 +35,9 @@ export const monitorExport = defineCommand({
       const log = await client.download('/v1/agent/monitor/export', query, { signal }).catch((error: unknown) => {
         throw new Error(`Error starting monitor: ${errorMessage(error)}`, { cause: error });
       });
+      const decode = printableChunks();
       const bytes = await copyPayloads(log, async (payload) => {
-        io.writeOut(payload);
+        io.writeOut(decode(payload));
         await io.written();
       });
       if (bytes > 0) return 0;

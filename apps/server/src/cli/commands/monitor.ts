@@ -2,6 +2,7 @@ import type { ApiClient, RequestParameters } from '@steppe/api';
 import { errorMessage } from '@steppe/domain';
 import type { CliIo } from '../cli-io.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../command.js';
+import { printable, printableChunks } from '../format/control-characters.js';
 import { wantsColour, withLevelColours } from '../format/level-colours.js';
 import { LogFollower } from './log-follower.js';
 import { SHOWN_LEVELS } from './log-levels.js';
@@ -116,9 +117,11 @@ function outputOf(
   }: { readonly isTagged: boolean; readonly isJson: boolean; readonly isColoured: boolean },
 ) {
   const tags = isTagged ? new OriginTags(name, { isJson }) : undefined;
+  // Agents escape their logs, but a node is not trusted to.
+  const decode = printableChunks();
   return {
     onLines: async (lines: Uint8Array): Promise<void> => {
-      const shown = tags === undefined ? lines : Buffer.from(tags.tag(lines));
+      const shown = Buffer.from(tags === undefined ? decode(lines) : printable(tags.tag(lines)));
       io.writeOut(isColoured ? withLevelColours(shown) : shown);
       // Waits for a slow terminal, so that the agent slows down and memory stays bounded.
       await io.written();

@@ -3,6 +3,7 @@ import type { ConnectionOptions } from '@steppe/api/node';
 import type { FlagTable } from '@steppe/config';
 import type { CliIo } from '../cli-io.js';
 import { CLIENT_FLAGS, connectionOf, defineCommand, UsageError } from '../command.js';
+import { printableChunks } from '../format/control-characters.js';
 import { explained, readBytes } from './acl-input.js';
 import { curlCommand } from './curl-command.js';
 
@@ -59,7 +60,9 @@ export const operatorApi = defineCommand({
       const value = response.header(name);
       if (value !== null) tell(`< ${name}: ${value}`);
     }
-    for await (const chunk of response.body) io.writeOut(chunk);
+    // Files and pipes get the exact response, which may be binary.
+    const decode = printableChunks();
+    for await (const chunk of response.body) io.writeOut(io.isTerminal ? decode(chunk) : chunk);
     return 0;
   },
 });

@@ -1,5 +1,6 @@
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../command.js';
+import { printableChunks } from '../format/control-characters.js';
 import { explained } from './acl-input.js';
 import { formatted, OUTPUT_FLAGS } from './output-formats.js';
 
@@ -26,7 +27,9 @@ export const operatorMetrics = defineCommand({
         return;
       }
       const { body } = await client.download('/v1/metrics', { format });
-      for await (const chunk of body) io.writeOut(chunk);
+      // Labels contain the names of jobs and tasks.
+      const decode = printableChunks();
+      for await (const chunk of body) io.writeOut(io.isTerminal ? decode(chunk) : chunk);
     });
     return 0;
   },

@@ -1,4 +1,5 @@
 import type { Page, RequestParameters } from '@steppe/api';
+import { shellWord } from '@steppe/command-line';
 import type { FlagTable, FlagValues } from '@steppe/config';
 
 /** Flags of commands that list objects page by page. */
@@ -16,4 +17,6 @@ export function pageOf(flags: FlagValues<typeof PAGE_FLAGS>): RequestParameters 
 
 /** Says how to get the next page; empty on the last one. @param what - such as `jobs` */
 export const nextPage = ({ nextToken }: Pick<Page, 'nextToken'>, what: string): string =>
-  nextToken === undefined ? '' : `\n\nMore ${what} are available. Show the next page with -page-token=${nextToken}`;
+  nextToken === undefined
+    ? ''
+    : `\n\nMore ${what} are available. Show the next page with -page-token=${shellWord(nextToken)}`;

@@ -2,6 +2,7 @@ import type { ApiClient } from '@steppe/api';
 import { errorMessage, formatGoDuration, goQuote, nanosecondsToMs, parseGoDuration } from '@steppe/domain';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { CliIo } from '../cli-io.js';
+import { oneLine } from '../format/control-characters.js';
 import { formatMoment } from '../format/time.js';
 import type { AllocRestarter } from './alloc-restart.js';
 import { NotReplaced } from './alloc-restart.js';
@@ -144,7 +145,7 @@ export class RestartRun {
   }
 
   #headline(text: string): void {
-    this.#run.io.writeOut(`==> ${formatMoment(Date.now() * 1e6)}: ${text}\n`);
+    this.#run.io.writeOut(`==> ${formatMoment(Date.now() * 1e6)}: ${oneLine(text)}\n`);
   }
 }
 

@@ -1,3 +1,4 @@
+import { shellWord } from '@steppe/command-line';
 import { goQuote } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../command.js';
 import { formatColumns } from '../format/columns.js';
@@ -90,7 +91,7 @@ export const serviceInfo = defineCommand({
     ]);
     io.writeOut(`${formatColumns([['Job ID', 'Address', 'Tags', 'Node ID', 'Alloc ID'], ...rows])}\n`);
     if (nextToken !== undefined) {
-      io.writeOut(`\n\nMore instances are available. Show the next page with -page-token=${nextToken}\n`);
+      io.writeOut(`\n\nMore instances are available. Show the next page with -page-token=${shellWord(nextToken)}\n`);
     }
     return 0;
   },

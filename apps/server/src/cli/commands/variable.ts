@@ -3,6 +3,7 @@ import { UnexpectedResponse } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
 import { encodeJson, errorMessage, goQuote, parseGoInt } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../command.js';
+import { writeValue } from '../format/control-characters.js';
 import { formatColumns } from '../format/columns.js';
 import { renderGoTemplate } from '../format/go-template.js';
 import { explained } from './acl-input.js';
@@ -44,12 +45,14 @@ export const varGet = defineCommand({
     const variable = await readVariable(clientOf({ flags, io }), path);
     await openIfWanted({ flags, io }, 'variables', 'var', ...variablePage(variable));
     if (flags.item === undefined) {
-      io.writeOut(variableText(variable, format, flags.template));
+      const text = variableText(variable, format, flags.template);
+      if (format === 'go-template') writeValue(io, text);
+      else io.writeOut(text);
       return 0;
     }
     const value = Object.entries(variable.Items ?? {}).find(([key]) => key === flags.item)?.[1];
     if (value === undefined) throw new Error(`Variable does not contain ${goQuote(flags.item)} item`);
-    io.writeOut(value);
+    writeValue(io, value);
     return 0;
   },
 });

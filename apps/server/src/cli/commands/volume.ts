@@ -2,6 +2,7 @@ import type { ApiClient } from '@steppe/api';
 import { DYNAMIC_VOLUME_WIRE, goQuote, parseVolumeHcl } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../command.js';
 import type { Command } from '../command.js';
+import { oneLine } from '../format/control-characters.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { explained } from './acl-input.js';
@@ -52,7 +53,7 @@ const writeCommand = (what: 'create' | 'register', help: string): Command =>
         },
       )) as { readonly Volume: VolumeWire };
       const done = what === 'create' ? 'Created' : 'Registered';
-      io.writeOut(`${done} host volume ${volume.Name} with ID ${volume.ID}\n`);
+      io.writeOut(`${done} host volume ${oneLine(volume.Name)} with ID ${volume.ID}\n`);
       if (flags.detach !== true) await untilReady(client, volume);
       return 0;
     },

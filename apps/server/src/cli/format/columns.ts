@@ -1,11 +1,15 @@
+import { oneLine } from './control-characters.js';
+
 // Counts code points, as Go does: terminals show nearly all of them in one column.
 const codePoints = (text: string): number => Array.from(text).length;
 
 /**
  * Formats rows as columns that are as wide as their widest cell, separated by two spaces by default. The last cell of a row is
- * not padded.
+ * not padded. Control characters are escaped, so that each row is one line.
  */
-export function formatColumns(rows: readonly (readonly string[])[], { separator = '  ' } = {}): string {
+export function formatColumns(cells: readonly (readonly string[])[], { separator = '  ' } = {}): string {
+  // A field may be missing in the reply of an agent.
+  const rows = cells.map((row) => row.map((cell: string | undefined) => oneLine(cell ?? '')));
   const count = Math.max(0, ...rows.map((row) => row.length));
   const widths = Array.from({ length: count }, (_, column) =>
     Math.max(0, ...rows.map((row) => codePoints(row[column] ?? ''))),
