@@ -194,6 +194,7 @@ export { jobProblems } from './job/checks/job-problems.js';
 export type { JobLimits } from './job/checks/job-problems.js';
 export { changeProblem } from './job/checks/changes.js';
 export { problemText } from './job/checks/problem-text.js';
+export { surroundingsProblems } from './job/checks/surroundings.js';
 export type { JobSurroundings } from './job/checks/surroundings.js';
 export { jobWarnings, warningText } from './job/checks/warnings.js';
 export type { JobWarningOptions } from './job/checks/warnings.js';

@@ -112,5 +112,7 @@ export { readVariable, variableMetadata } from './variables/change-variable.js';
 export type { VariableObstacle } from './variables/change-variable.js';
 export { VariableLocks } from './variables/variable-locks.js';
 export { Variables } from './variables/variables.js';
+export { PublishedKeys } from './workload/published-keys.js';
+export type { JobAuthor } from './jobs/store-job.js';
 export { SigningKeys } from './workload/signing-keys.js';
 export { WorkloadTokens } from './workload/workload-tokens.js';

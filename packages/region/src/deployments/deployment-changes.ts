@@ -3,12 +3,14 @@ import { isClientTerminal, isSteppeError, newEvaluation } from '@steppe/domain';
 import type { DeploymentChange, DeploymentView } from '@steppe/scheduler';
 import type { Indexed, StateStore, StateTransaction } from '@steppe/state';
 import { registerAgain } from '../jobs/put-job.js';
+import type { JobAuthor } from '../jobs/store-job.js';
+import { SERVER_AUTHOR } from '../jobs/store-job.js';
 import { inParts } from '../scheduling/in-parts.js';
 import { putDesiredAllocations, putEvaluations } from '../scheduling/region-writes.js';
 import { putDeployments, readDeployment } from './deployment-rows.js';
 
 /** Details of a write that must not differ if its transaction runs again. */
-export interface ChangeStamp {
+export interface ChangeStamp extends Pick<JobAuthor, 'authorize'> {
   /** Id of the evaluation of the job; empty for none. */
   readonly evalId: string;
   readonly nowMs: number;
@@ -37,7 +39,9 @@ export function putDeploymentChange(
     tx,
     allocations.map((each) => changedAt(each, nowMs)),
   );
-  const job: Job | undefined = revertTo === undefined ? view.job : registerAgain(tx, revertTo, stamp);
+  // A rollback must be possible while registration is disabled.
+  const author = { ...SERVER_AUTHOR, authorize: stamp.authorize };
+  const job: Job | undefined = revertTo === undefined ? view.job : registerAgain(tx, revertTo, { ...stamp, author });
   if (job === undefined || evalId === '') return;
   const { id: deploymentId, evalPriority } = view.deployment;
   const evaluated = { ...job, priority: evalPriority || job.priority };

@@ -2,11 +2,11 @@ import type { Deployment, Job, JobKey } from '@steppe/domain';
 import type { DeploymentView } from '@steppe/scheduler';
 import type { StateReader, StateTransaction } from '@steppe/state';
 import { DEPLOYMENTS, jobKey } from '@steppe/state';
+import { revertibleVersions } from '../jobs/stable-versions.js';
 import {
   allocationsOfJob,
   deploymentsOfJob,
   evaluationsOfJob,
-  jobVersions,
   readJob,
   refreshJobStatus,
 } from '../scheduling/job-rows.js';
@@ -20,7 +20,7 @@ export function readDeployment(reader: StateReader, id: string): DeploymentView 
   return {
     deployment,
     job: readJob(reader, key),
-    versions: jobVersions(reader, key),
+    versions: revertibleVersions(reader, key),
     allocations: [...allocationsOfJob(reader, key)].filter(({ deploymentId }) => deploymentId === id),
     evaluations: [...evaluationsOfJob(reader, key)],
   };

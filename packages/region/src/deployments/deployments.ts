@@ -7,6 +7,7 @@ import type { StateStore, StateTransaction } from '@steppe/state';
 import { ALLOCATIONS } from '@steppe/state';
 import { regionError } from '../errors.js';
 import type { JobSettings } from '../jobs/job-settings.js';
+import type { JobAuthor } from '../jobs/store-job.js';
 import { changeDeployment, changeDeploymentInParts } from './deployment-changes.js';
 
 export interface DeploymentsDeps {
@@ -78,12 +79,17 @@ export class Deployments {
   }
 
   /** Fails a deployment, which may revert its job. @throws as {@link pause} */
-  fail(id: string): Promise<DeploymentWrite> {
-    return this.#write(id, 'fail', (view) => failedDeployment(view, { text: DEPLOYMENT_TEXTS.failedByRequest }));
+  fail(id: string, { authorize }: Pick<JobAuthor, 'authorize'> = {}): Promise<DeploymentWrite> {
+    const decide: Decide = (view) => failedDeployment(view, { text: DEPLOYMENT_TEXTS.failedByRequest });
+    return this.#write(id, 'fail', decide, { authorize });
   }
 
   /** Notes the health of allocations. An unhealthy one fails the deployment. @throws as {@link pause} */
-  async setHealth(id: string, health: ReportedHealth): Promise<DeploymentWrite> {
+  async setHealth(
+    id: string,
+    health: ReportedHealth,
+    { authorize }: Pick<JobAuthor, 'authorize'> = {},
+  ): Promise<DeploymentWrite> {
     const { healthy, unhealthy } = health;
     const both = healthy.find((each) => unhealthy.includes(each));
     if (healthy.length + unhealthy.length === 0) {
@@ -91,18 +97,15 @@ export class Deployments {
     }
     if (both !== undefined) throw refused(`alloc ${goQuote(both)} cannot be healthy and unhealthy`);
     const decide: Decide = (view, nowMs, tx) => withReportedHealth(view, health, { nowMs, tx });
-    return this.#write(id, 'set health of allocations for a', decide, { isDivisible: false });
+    return this.#write(id, 'set health of allocations for a', decide, { isDivisible: false, authorize });
   }
 
-  /**
-   * @param action - for the error if the deployment has ended
-   * @param options - `isDivisible`: whether changed allocations may be written before the rest
-   */
+  /** @param action - for the error if the deployment has ended */
   async #write(
     id: string,
     action: keyof typeof EVENT_TYPES,
     decide: Decide,
-    { isEvaluated = true, isDivisible = true } = {},
+    { isEvaluated = true, isDivisible = true, authorize }: WriteOptions = {},
   ): Promise<DeploymentWrite> {
     const { state, clock, random } = this.#deps;
     const nowMs = clock.now();
@@ -111,6 +114,7 @@ export class Deployments {
       nowMs,
       trackedVersions: this.#settings.trackedVersions,
       changeName: EVENT_TYPES[action],
+      authorize,
     };
     const decideIfActive = (view: DeploymentView, tx: StateTransaction): DeploymentChange => {
       if (!isActiveDeployment(view.deployment)) throw refused(`can't ${action} terminal deployment`);
@@ -127,6 +131,12 @@ export class Deployments {
       index,
     };
   }
+}
+
+interface WriteOptions extends Pick<JobAuthor, 'authorize'> {
+  readonly isEvaluated?: boolean;
+  /** Whether changed allocations may be written before the rest. */
+  readonly isDivisible?: boolean;
 }
 
 type Decide = (view: DeploymentView, nowMs: number, tx: StateTransaction) => DeploymentChange;

@@ -1,4 +1,4 @@
-import type { Job, Namespace } from '@steppe/domain';
+import type { Job } from '@steppe/domain';
 import {
   canonicalJob,
   canonicalReadJob,
@@ -10,18 +10,18 @@ import {
   ignoredKeys,
   jobProblems,
   jobWarnings,
-  NAMESPACE_WIRE,
   problemText,
   sameSpecification,
   unsupportedParts,
 } from '@steppe/domain';
 import type { StateReader } from '@steppe/state';
-import { NAMESPACES, NODES } from '@steppe/state';
+import { NODES } from '@steppe/state';
 import { regionError } from '../errors.js';
 import { readJob } from '../scheduling/job-rows.js';
 import { schedulerConfiguration } from '../scheduling/scheduling-state-view.js';
 import type { JobSettings } from './job-settings.js';
 import { hasNodePool } from './node-pools.js';
+import { readNamespace } from './store-job.js';
 
 /** A job as it would be stored, with its validation problems. */
 export interface ExaminedJob {
@@ -40,7 +40,7 @@ export function examineJob(reader: StateReader, given: Job, settings: JobSetting
 
 /** Fills in defaults and validates a job, including its references to the region's namespaces and node pools. */
 function checkJob(reader: StateReader, given: Job, settings: JobSettings): ExaminedJob {
-  const namespace = namespaceOf(reader, given.namespace || DEFAULT_NAMESPACE);
+  const namespace = readNamespace(reader, given.namespace || DEFAULT_NAMESPACE);
   // Nomad: `global` stands for the agent's own region.
   const region = given.region === 'global' ? '' : given.region;
   const job = canonicalReadJob(
@@ -104,10 +104,6 @@ export const isUnchanged = (existing: Job, job: Job): boolean =>
 
 /** Normalizes a job that an earlier version of Steppe may have stored. */
 export const asKeptToday = (job: Job): Job => canonicalJob(job, job);
-
-/** The default namespace exists without a row. */
-const namespaceOf = (reader: StateReader, name: string): Namespace | undefined =>
-  reader.get(NAMESPACES, name) ?? (name === DEFAULT_NAMESPACE ? { ...NAMESPACE_WIRE.empty, name } : undefined);
 
 const regionProblems = ({ id, region }: Job, settings: JobSettings): readonly string[] =>
   region === settings.region

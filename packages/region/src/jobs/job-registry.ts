@@ -20,13 +20,7 @@ import {
 } from '@steppe/domain';
 import type { Clock, Random } from '@steppe/runtime';
 import type { StateReader, StateStore, StateTransaction } from '@steppe/state';
-import {
-  ALLOCATIONS,
-  DEPLOYMENTS,
-  EVALUATIONS,
-  SCHEDULER_CONFIGURATION,
-  SCHEDULER_CONFIGURATION_KEY,
-} from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS } from '@steppe/state';
 import { regionError } from '../errors.js';
 import { inParts } from '../scheduling/in-parts.js';
 import {
@@ -40,13 +34,16 @@ import {
 import { deleteAllocations } from '../scheduling/allocation-deletes.js';
 import { putDesiredAllocations, putEvaluations } from '../scheduling/region-writes.js';
 import { putScalingEvent } from '../scheduling/scaling-events.js';
-import { markVersion } from '../scheduling/version-marks.js';
 import { admitJob, scalingProblem } from './admit-job.js';
 import type { JobSettings } from './job-settings.js';
 import type { PreservedParts } from './preserved-parts.js';
 import { withPreserved } from './preserved-parts.js';
-import { putJob, putSubmission, sourceOf } from './put-job.js';
+import type { PutJobOptions } from './put-job.js';
+import { putJob, putSubmission, sourceOf, stopJob } from './put-job.js';
 import { scaleProblem } from './scale-problem.js';
+import { markStable } from './stable-versions.js';
+import type { JobAuthor } from './store-job.js';
+import { requireRegistration } from './store-job.js';
 import type { TagOptions } from './version-tags.js';
 import { putTag, removeTag } from './version-tags.js';
 
@@ -56,15 +53,13 @@ export interface JobRegistryDeps {
   readonly random: Random;
 }
 
-export interface RegisterOptions extends PreservedParts {
+export interface RegisterOptions extends PreservedParts, JobAuthor {
   /** Writes only if the job has this index; 0 requires that the job does not exist. */
   readonly enforceIndex: number | undefined;
   /** Evaluation priority; 0 uses the job's. */
   readonly evalPriority: number;
   /** The source that the job was submitted as. */
   readonly submission?: JobSubmission | undefined;
-  /** Whether the caller may register jobs while registration is disabled. */
-  readonly isManagement: boolean;
 }
 
 export interface DeregisterOptions {
@@ -76,7 +71,7 @@ export interface DeregisterOptions {
   readonly noShutdownDelay: boolean;
 }
 
-export interface ScaleOptions {
+export interface ScaleOptions extends JobAuthor {
   readonly group: string;
   /** `undefined` leaves the count unchanged. */
   readonly count: number | undefined;
@@ -84,14 +79,12 @@ export interface ScaleOptions {
   readonly told: Pick<ScalingEvent, 'error' | 'message' | 'meta'>;
   /** Writes only if the job has this index; `undefined` accepts any. */
   readonly enforceIndex: number | undefined;
-  readonly isManagement: boolean;
 }
 
-export interface RevertOptions {
+export interface RevertOptions extends JobAuthor {
   readonly version: number;
   /** The current version that the job must have. */
   readonly enforcePriorVersion?: number | undefined;
-  readonly isManagement: boolean;
 }
 
 /** Result of a write: the evaluation, if there is one, and the job's index. */
@@ -130,13 +123,13 @@ export class JobRegistry {
     demandScalable(given);
     const sourceWarnings = this.#sourceWarnings(submission);
     return this.#write((tx, stamp) => {
-      demandRegistration(tx, options);
+      requireRegistration(tx, options);
       const { job: admitted, warnings } = admitJob(tx, given, this.#settings);
       const existing = readJob(tx, admitted);
       demandIndex(existing, enforceIndex);
       const job = withPreserved(admitted, existing, options);
       const source = submission === undefined ? sourceOf(tx, existing) : undefined;
-      const jobModifyIndex = this.#put(tx, job, existing, { nowMs: stamp.nowMs, source });
+      const jobModifyIndex = this.#put(tx, job, existing, { author: options, nowMs: stamp.nowMs, source });
       if (submission !== undefined && sourceWarnings.length === 0) putSubmission(tx, job, submission);
       const priority = evalPriority || job.priority;
       return {
@@ -170,10 +163,8 @@ export class JobRegistry {
     return this.#write((tx, stamp) => {
       const job = readJob(tx, key);
       if (job === undefined) return { jobModifyIndex: 0, evaluation: undefined };
-      const stopped = { ...job, stop: true };
-      const jobModifyIndex = purge
-        ? tx.index
-        : this.#put(tx, stopped, job, { nowMs: stamp.nowMs, source: sourceOf(tx, job) });
+      const { trackedVersions } = this.#settings;
+      const jobModifyIndex = purge ? tx.index : stopJob(tx, job, { nowMs: stamp.nowMs, trackedVersions });
       if (purge) {
         deleteJob(tx, job);
         endEvaluations(tx, job, stamp.nowMs);
@@ -210,7 +201,7 @@ export class JobRegistry {
   scale(key: JobKey, options: ScaleOptions): Promise<JobWrite> {
     const { group: name, count, told } = options;
     return this.#write((tx, stamp) => {
-      demandRegistration(tx, options);
+      requireRegistration(tx, options);
       const existing = demandJob(tx, key);
       demandIndex(existing, options.enforceIndex);
       const scaled = existing.taskGroups.find((group) => group.name === name);
@@ -230,7 +221,9 @@ export class JobRegistry {
       const taskGroups = existing.taskGroups.map((group) => (group === scaled ? { ...group, count } : group));
       const { job } = admitJob(tx, { ...existing, taskGroups }, this.#settings);
       const source = sourceOf(tx, existing);
-      const jobModifyIndex = this.#put(tx, job, existing, { nowMs: stamp.nowMs, source });
+      // Like stopping, scaling in starts nothing, so it needs no rights to what the job uses.
+      const author = count > event.previousCount ? options : { isManagement: options.isManagement };
+      const jobModifyIndex = this.#put(tx, job, existing, { author, nowMs: stamp.nowMs, source });
       const evaluation = evaluationOf({ ...job, jobModifyIndex }, stamp.of('job-scaling'));
       putScalingEvent(tx, existing, name, { ...event, evalId: evaluation?.id });
       return { jobModifyIndex, evaluation };
@@ -244,7 +237,7 @@ export class JobRegistry {
   revert(key: JobKey, options: RevertOptions): Promise<JobWrite> {
     const { version, enforcePriorVersion } = options;
     return this.#write((tx, stamp) => {
-      demandRegistration(tx, options);
+      requireRegistration(tx, options);
       const existing = demandJob(tx, key);
       if (enforcePriorVersion !== undefined && enforcePriorVersion !== existing.version) {
         throw regionError(
@@ -257,7 +250,7 @@ export class JobRegistry {
       if (earlier === undefined) throw regionError('JOB_VERSION_UNKNOWN', key, version);
       const { job } = admitJob(tx, { ...earlier, stop: false }, this.#settings);
       const source = sourceOf(tx, earlier);
-      const jobModifyIndex = this.#put(tx, job, existing, { nowMs: stamp.nowMs, source });
+      const jobModifyIndex = this.#put(tx, job, existing, { author: options, nowMs: stamp.nowMs, source });
       return { jobModifyIndex, evaluation: evaluationOf({ ...job, jobModifyIndex }, stamp.of('job-register')) };
     });
   }
@@ -268,13 +261,9 @@ export class JobRegistry {
    */
   async setStable(
     key: JobKey,
-    { version, isStable }: { readonly version: number; readonly isStable: boolean },
+    mark: { readonly version: number; readonly isStable: boolean } & Pick<JobAuthor, 'authorize'>,
   ): Promise<{ readonly index: number }> {
-    const { index } = await this.#deps.state.transact((tx) => {
-      const isKnown = jobVersions(tx, key).some((each) => each.version === version);
-      if (!isKnown) throw regionError('JOB_VERSION_UNKNOWN', key, version);
-      markVersion(tx, key, version, { stable: isStable });
-    });
+    const { index } = await this.#deps.state.transact((tx) => markStable(tx, key, mark));
     return { index };
   }
 
@@ -355,7 +344,7 @@ export class JobRegistry {
     tx: StateTransaction,
     job: Job,
     existing: Job | undefined,
-    options: { readonly nowMs: number; readonly source: JobSubmission | undefined },
+    options: Omit<PutJobOptions, 'trackedVersions'>,
   ): number {
     return putJob(tx, job, existing, { ...options, trackedVersions: this.#settings.trackedVersions });
   }
@@ -415,13 +404,6 @@ interface Stamp {
   /** Unix milliseconds. */
   readonly nowMs: number;
   of(triggeredBy: NewEvaluation['triggeredBy']): NewEvaluation;
-}
-
-/** @throws JOB_REGISTRATION_REJECTED */
-export function demandRegistration(reader: StateReader, { isManagement }: { readonly isManagement: boolean }): void {
-  if (isManagement) return;
-  const settings = reader.get(SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY);
-  if (settings?.rejectJobRegistration === true) throw regionError('JOB_REGISTRATION_REJECTED');
 }
 
 function demandJob(reader: StateReader, key: JobKey): Job {

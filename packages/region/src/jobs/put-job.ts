@@ -1,10 +1,12 @@
 import type { Job, JobKey, JobSubmission } from '@steppe/domain';
 import type { StateReader, StateTransaction } from '@steppe/state';
 import { JOB_SUBMISSIONS, jobKey, JOBS, jobVersionKey } from '@steppe/state';
-import { putJobVersion } from '../scheduling/job-rows.js';
 import { isUnchanged } from './admit-job.js';
+import type { JobAuthor } from './store-job.js';
+import { checkJobWrite, storeJob, storeStoppedJob } from './store-job.js';
 
 export interface PutJobOptions {
+  readonly author: JobAuthor;
   readonly nowMs: number;
   /** `server.job_tracked_versions`. */
   readonly trackedVersions: number;
@@ -23,13 +25,30 @@ export function putJob(
   tx: StateTransaction,
   job: Job,
   existing: Job | undefined,
-  { nowMs, trackedVersions, source }: PutJobOptions,
+  { author, nowMs, trackedVersions, source }: PutJobOptions,
 ): number {
-  if (existing !== undefined && isUnchanged(existing, job)) return existing.jobModifyIndex;
+  if (existing !== undefined && isUnchanged(existing, job)) {
+    // The job is evaluated again, and may get a new source.
+    checkJobWrite(tx, job, author);
+    return existing.jobModifyIndex;
+  }
   // A launched job keeps its parent.
   const { parentId = '', dispatchIdempotencyToken = '' } = existing ?? {};
   const noted = { ...NOTED_BY_SERVERS, parentId, dispatchIdempotencyToken, submitTimeMs: nowMs };
-  putJobVersion(tx, { ...job, ...noted }, { keep: trackedVersions });
+  storeJob(tx, { ...job, ...noted }, author, { keep: trackedVersions });
+  if (source !== undefined) putSubmission(tx, job, source);
+  return tx.index;
+}
+
+/** Writes the stopped version of a job, unless it is stopped already. @returns the index of the current version */
+export function stopJob(
+  tx: StateTransaction,
+  job: Job,
+  { nowMs, trackedVersions }: Pick<PutJobOptions, 'nowMs' | 'trackedVersions'>,
+): number {
+  if (job.stop) return job.jobModifyIndex;
+  const source = sourceOf(tx, job);
+  storeStoppedJob(tx, { ...job, ...NOTED_BY_SERVERS, submitTimeMs: nowMs }, { keep: trackedVersions });
   if (source !== undefined) putSubmission(tx, job, source);
   return tx.index;
 }
@@ -38,10 +57,10 @@ export function putJob(
 export function registerAgain(
   tx: StateTransaction,
   earlier: Job,
-  { nowMs, trackedVersions }: Omit<PutJobOptions, 'source'>,
+  { author, nowMs, trackedVersions }: Omit<PutJobOptions, 'source'>,
 ): Job {
   const source = sourceOf(tx, earlier);
-  putJobVersion(tx, { ...earlier, submitTimeMs: nowMs }, { keep: trackedVersions, isStable: true });
+  storeJob(tx, { ...earlier, submitTimeMs: nowMs }, author, { keep: trackedVersions, isStable: true });
   if (source !== undefined) putSubmission(tx, earlier, source);
   return { ...earlier, jobModifyIndex: tx.index };
 }

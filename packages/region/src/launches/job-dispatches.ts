@@ -3,8 +3,9 @@ import type { Clock, Random } from '@steppe/runtime';
 import type { JobRow, StateReader, StateStore } from '@steppe/state';
 import { dispatchKey, JOB_VERSIONS, jobKey, JOBS } from '@steppe/state';
 import { regionError } from '../errors.js';
-import { demandRegistration } from '../jobs/job-registry.js';
 import type { JobSettings } from '../jobs/job-settings.js';
+import type { JobAuthor } from '../jobs/store-job.js';
+import { requireRegistration } from '../jobs/store-job.js';
 import { readJob } from '../scheduling/job-rows.js';
 import type { DispatchRequest } from './dispatch-request.js';
 import { dispatchProblem } from './dispatch-request.js';
@@ -37,20 +38,15 @@ export class JobDispatches {
   /**
    * Registers a copy of a parameterized job. A request with the token of an earlier one launches nothing, and gets the
    * job that the earlier one launched, as long as it is stored.
-   * @param options - `isManagement`: whether the caller may register jobs while registration is disabled
-   * @throws JOB_REGISTRATION_REJECTED, PARAMETERIZED_JOB_NOT_FOUND, JOB_REQUEST_INVALID, and what a transaction throws
+   * @throws JOB_REGISTRATION_REJECTED, PARAMETERIZED_JOB_NOT_FOUND, JOB_REQUEST_INVALID, JOB_INVALID, and what a transaction throws
    */
-  async dispatch(
-    key: JobKey,
-    request: DispatchRequest,
-    options: { readonly isManagement: boolean },
-  ): Promise<DispatchWrite> {
+  async dispatch(key: JobKey, request: DispatchRequest, author: JobAuthor): Promise<DispatchWrite> {
     const { state, clock, random } = this.#deps;
     const evalId = random.uuid();
     const suffix = Number.parseInt(random.uuid().slice(0, 8), 16);
     const nowMs = clock.now();
     const { index, value } = await state.transact((tx) => {
-      demandRegistration(tx, options);
+      requireRegistration(tx, author);
       const job = readJob(tx, key);
       if (job === undefined) throw regionError('PARAMETERIZED_JOB_NOT_FOUND');
       const problem = dispatchProblem(job, request, this.#settings);
@@ -68,6 +64,7 @@ export class JobDispatches {
       });
       const evaluation = launchChild(tx, job, {
         id: jobId,
+        author,
         changes: changesBy(request, job),
         evaluation: { id: evalId, triggeredBy: 'job-register', nowMs },
         trackedVersions: this.#settings.trackedVersions,

@@ -2,11 +2,13 @@ import type { Evaluation, Job, JobKey, NewEvaluation } from '@steppe/domain';
 import { isLaunchedOnly, newEvaluation } from '@steppe/domain';
 import type { StateReader, StateTransaction } from '@steppe/state';
 import { jobKey, JOBS } from '@steppe/state';
-import { putJobVersion } from '../scheduling/job-rows.js';
+import type { JobAuthor } from '../jobs/store-job.js';
+import { storeJob } from '../jobs/store-job.js';
 import { putEvaluations } from '../scheduling/region-writes.js';
 
 export interface ChildDetails {
   readonly id: string;
+  readonly author: JobAuthor;
   /** What distinguishes the child from its parent. */
   readonly changes: Partial<Job>;
   readonly evaluation: NewEvaluation;
@@ -21,7 +23,7 @@ export interface ChildDetails {
 export function launchChild(
   tx: StateTransaction,
   parent: Job,
-  { id, changes, evaluation, trackedVersions }: ChildDetails,
+  { id, author, changes, evaluation, trackedVersions }: ChildDetails,
 ): Evaluation | undefined {
   const child: Job = {
     ...parent,
@@ -35,7 +37,7 @@ export function launchChild(
     jobModifyIndex: tx.index,
     ...changes,
   };
-  putJobVersion(tx, child, { keep: trackedVersions, first: parent.version });
+  storeJob(tx, child, author, { keep: trackedVersions, first: parent.version });
   if (isLaunchedOnly(child)) return undefined;
   const created = newEvaluation(child, evaluation);
   putEvaluations(tx, [created]);

@@ -5,6 +5,8 @@ import type { StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { jobKey, PERIODIC_LAUNCHES } from '@steppe/state';
 import { regionError } from '../errors.js';
 import type { JobSettings } from '../jobs/job-settings.js';
+import type { JobAuthor } from '../jobs/store-job.js';
+import { refusalOf, SERVER_AUTHOR } from '../jobs/store-job.js';
 import { readJob } from '../scheduling/job-rows.js';
 import { childPrefix, hasOpenChild } from './job-children.js';
 import { dueTime, isTimed } from './launch-times.js';
@@ -26,8 +28,17 @@ export interface LaunchWrite {
 
 /** What became of a job that was due. */
 export interface DueLaunch {
-  /** The launched job; `undefined` if the launch was skipped because an earlier one still runs. */
+  /** The launched job; `undefined` if the launch was refused, or skipped because an earlier one still runs. */
   readonly childId: string | undefined;
+  /** Why the namespace or the node pool of the job no longer allows it. */
+  readonly refusal?: string;
+}
+
+interface Launch {
+  readonly author: JobAuthor;
+  readonly launchMs: number;
+  readonly nowMs: number;
+  readonly evalId: string;
 }
 
 /** A launch that is later than this, in milliseconds, also makes up for those that were due since. */
@@ -45,14 +56,14 @@ export class PeriodicJobs {
 
   /**
    * Launches a job now, even if an earlier launch still runs.
-   * @throws JOB_NOT_FOUND, JOB_REQUEST_INVALID, and what a transaction throws
+   * @throws JOB_NOT_FOUND, JOB_REQUEST_INVALID, JOB_INVALID, JOB_REGISTRATION_REJECTED, and what a transaction throws
    */
-  async force(key: JobKey): Promise<LaunchWrite> {
+  async force(key: JobKey, author: JobAuthor = SERVER_AUTHOR): Promise<LaunchWrite> {
     const { state, clock, random } = this.#deps;
     const evalId = random.uuid();
     const nowMs = clock.now();
     const { index } = await state.transact((tx) => {
-      this.#launch(tx, demandLaunchable(tx, key), { launchMs: nowMs, nowMs, evalId });
+      this.#launch(tx, demandLaunchable(tx, key), { author, launchMs: nowMs, nowMs, evalId });
     });
     return { evalId, evalCreateIndex: index, index };
   }
@@ -76,21 +87,20 @@ export class PeriodicJobs {
       const launchMs = isMissed ? nowMs : dueMs;
       tx.put(PERIODIC_LAUNCHES, { namespace, id, launchMs });
       if (job.periodic?.prohibitOverlap === true && hasOpenChild(tx, job)) return { childId: undefined };
-      return { childId: this.#launch(tx, job, { launchMs, nowMs, evalId }) };
+      const refusal = refusalOf(tx, job);
+      if (refusal !== undefined) return { childId: undefined, refusal };
+      return { childId: this.#launch(tx, job, { author: SERVER_AUTHOR, launchMs, nowMs, evalId }) };
     });
     return value;
   }
 
   /** @returns the id of the child. It contains the time of the launch, or the next second that is free. */
-  #launch(
-    tx: StateTransaction,
-    job: Job,
-    { launchMs, nowMs, evalId }: { readonly launchMs: number; readonly nowMs: number; readonly evalId: string },
-  ): string {
+  #launch(tx: StateTransaction, job: Job, { author, launchMs, nowMs, evalId }: Launch): string {
     const seconds = Math.floor(launchMs / 1_000);
     const id = freeId(tx, job, (attempt) => `${childPrefix(job.id, 'periodic')}${seconds + attempt}`);
     launchChild(tx, job, {
       id,
+      author,
       changes: { periodic: undefined },
       evaluation: { id: evalId, triggeredBy: 'periodic-job', nowMs },
       trackedVersions: this.#settings.trackedVersions,

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { Job } from '@steppe/domain';
-import { JOB_CHILDREN, PERIODIC_LAUNCHES } from '@steppe/state';
+import { NAMESPACE_WIRE } from '@steppe/domain';
+import { JOB_CHILDREN, NAMESPACES, PERIODIC_LAUNCHES } from '@steppe/state';
 import { Launches } from '../testing/launches.js';
 import { childLabels } from './child-labels.js';
 
@@ -55,6 +56,22 @@ describe('a periodic job', () => {
     await region.submit({ Periodic: EVERY_TEN });
     await region.settle(10_000);
     expect(launched()).toEqual(['periodic-1010', 'periodic-1080']);
+  });
+
+  test('is not launched while its namespace rules it out', async () => {
+    const enable = (EnabledTaskDrivers: readonly string[]) =>
+      region.state.transact((tx) => {
+        tx.put(
+          NAMESPACES,
+          NAMESPACE_WIRE.decode({ Name: 'default', Capabilities: { EnabledTaskDrivers } }, 'Namespace'),
+        );
+      });
+    await region.submit({ Periodic: EVERY_TEN });
+    await enable(['other']);
+    await region.settle(25_000);
+    await enable([]);
+    await region.settle(10_000);
+    expect(launched()).toEqual(['periodic-1030']);
   });
 
   test('is not launched if it is disabled or has no further time', async () => {

@@ -108,8 +108,10 @@ export class PeriodicLauncher implements Startable {
     try {
       const launch = await jobs.launchDue({ namespace, id }, leaderSinceMs);
       if (launch === undefined) return false;
-      const { childId } = launch;
-      if (childId === undefined) logger.debug('launch skipped, because the job still runs', { namespace, job: id });
+      const { childId, refusal } = launch;
+      if (refusal !== undefined) this.#warn('periodic job may not be launched', refusal, { namespace, job: id });
+      else if (childId === undefined)
+        logger.debug('launch skipped, because the job still runs', { namespace, job: id });
       else logger.debug('launched periodic job', { namespace, job: id, child: childId });
       return true;
     } catch (error) {

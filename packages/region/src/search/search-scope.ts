@@ -51,9 +51,9 @@ export class SearchScope {
     return this.#acl.allowNamespace(this.namespace);
   }
 
-  /** Whether the caller may search variables; it finds only those that it may list. */
+  /** Whether the caller may search variables; it finds only those that it may list. Nomad: tasks need a policy too. */
   get hasVariables(): boolean {
-    return this.#claim !== undefined || this.#acl.allowVariableSearch(this.namespace);
+    return this.#acl.allowVariableSearch(this.namespace);
   }
 
   /** Whether the search covers a namespace. */

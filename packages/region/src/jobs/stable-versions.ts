@@ -1,0 +1,31 @@
+import type { Job, JobKey } from '@steppe/domain';
+import type { StateReader, StateTransaction } from '@steppe/state';
+import { regionError } from '../errors.js';
+import { jobVersions } from '../scheduling/job-rows.js';
+import { markVersion } from '../scheduling/version-marks.js';
+import type { JobAuthor } from './store-job.js';
+import { refusalOf } from './store-job.js';
+
+interface StableMark extends Pick<JobAuthor, 'authorize'> {
+  readonly version: number;
+  readonly isStable: boolean;
+}
+
+/** The versions of a job, the newest first, without stable ones that their namespace or node pool no longer allows. */
+export const revertibleVersions = (reader: StateReader, key: JobKey): readonly Job[] =>
+  jobVersions(reader, key).filter((version) => !version.stable || refusalOf(reader, version) === undefined);
+
+/**
+ * Marks a version as stable or not. Marks choose what an automatic revert registers, so the caller must be allowed to run
+ * the version that it marks, and the one that takes the place of an unmarked one.
+ * @throws JOB_VERSION_UNKNOWN, and what `authorize` throws
+ */
+export function markStable(tx: StateTransaction, key: JobKey, { version, isStable, authorize }: StableMark): void {
+  const marked = jobVersions(tx, key).find((each) => each.version === version);
+  if (marked === undefined) throw regionError('JOB_VERSION_UNKNOWN', key, version);
+  const [newest, next] = revertibleVersions(tx, key).filter(({ stable, stop }) => stable && !stop);
+  const successor = newest?.version === version ? next : undefined;
+  const chosen = isStable ? marked : successor;
+  if (chosen !== undefined) authorize?.(chosen);
+  markVersion(tx, key, version, { stable: isStable });
+}
