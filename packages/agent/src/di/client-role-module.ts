@@ -1,3 +1,4 @@
+import { TokenResolver } from '@steppe/acl/di';
 import { ClientMetrics, execOptions, rawExecOptions } from '@steppe/client';
 import {
   AllocLink,
@@ -12,9 +13,9 @@ import {
 } from '@steppe/client/di';
 import { AgentConfig } from '@steppe/config/di';
 import type { ReservedResources } from '@steppe/domain';
-import { parseCores } from '@steppe/domain';
+import { isClientTerminal, parseCores } from '@steppe/domain';
 import { ReverseLinkOptions, ReverseRpcContribution, ReverseSelf, ReverseServers, RpcClient } from '@steppe/rpc/di';
-import { MetricSource, Random } from '@steppe/runtime/di';
+import { Clock, MetricSource, Random } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -132,11 +133,22 @@ export const clientRoleModule = new ContainerModule(({ bind }) => {
     [AgentConfig],
   );
   bind(ReverseRpcContribution).toService(RelayedRequestHandler);
-  bind(TaskApi).toResolvedValue(
-    (entrance: RelayedRequestHandler, mounted: MountedRoutes, random: Random) =>
-      new TaskApiCalls({ entrance, mounted, random }),
-    [RelayedRequestHandler, MountedRoutes, Random],
-  );
+  bind(TaskApi).toDynamicValue((context) => {
+    const { acl } = context.get(AgentConfig);
+    return new TaskApiCalls({
+      entrance: context.get(RelayedRequestHandler),
+      mounted: context.get(MountedRoutes),
+      // Resolved on use, because the client runtime depends on this service.
+      resolver: () => (acl.enabled ? context.get(TokenResolver) : undefined),
+      isLive: (id) =>
+        context
+          .get(ClientRuntime)
+          .allocations()
+          .some((state) => state.allocation.id === id && !isClientTerminal(state)),
+      clock: context.get(Clock),
+      random: context.get(Random),
+    });
+  });
 
   bind(KnownServersCheck).toResolvedValue((client: ClientRuntime) => new KnownServersCheck(client), [ClientRuntime]);
   bind(HealthCheck).toService(KnownServersCheck);

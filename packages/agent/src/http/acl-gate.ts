@@ -81,13 +81,14 @@ export class AclGate {
 
   /**
    * Checks periodically whether the caller still meets the rule.
+   * @param rule - returns the rule, which grows with the checks of the handler
    * @param onEnded - called at most once, with the error that a new request would get.
    * @returns a function that stops the checks
    */
-  watch(rule: AclRule, call: ApiCall, target: RequestTarget, onEnded: (reason: unknown) => void): () => void {
-    const isAllowed = (acl: Acl): boolean => this.#missing(rule.requires, acl, target) === undefined;
+  watch(rule: () => AclRule, call: ApiCall, target: RequestTarget, onEnded: (reason: unknown) => void): () => void {
+    const isAllowed = (acl: Acl): boolean => this.#missing(rule().requires, acl, target) === undefined;
     return this.#deps.watch.watch(call.token, isAllowed, (error) =>
-      onEnded(this.#refusal(error, rule.tokenErrors, call)),
+      onEnded(this.#refusal(error, rule().tokenErrors, call)),
     );
   }
 
@@ -99,7 +100,7 @@ export class AclGate {
   ): ResolvedCaller {
     const missing = this.#missing(requires, caller.acl, target);
     if (missing === undefined) return caller;
-    this.#logDenial(call, callerLabel(caller), `lacks ${checkLabel(missing)}`);
+    this.logDenial(call, callerLabel(caller), `lacks ${checkLabel(missing)}`);
     throw apiError('PERMISSION_DENIED');
   }
 
@@ -129,7 +130,7 @@ export class AclGate {
   #refusal(error: unknown, style: TokenErrorStyle, call: ApiCall): unknown {
     if (!isTokenError(error)) return error;
     const reason = errorMessage(error);
-    this.#logDenial(call, '', reason);
+    this.logDenial(call, '', reason);
     if (style === 'denied' || isUnknown(error)) return apiError('PERMISSION_DENIED');
     return apiError(
       'TOKEN_REFUSED',
@@ -137,7 +138,8 @@ export class AclGate {
     );
   }
 
-  #logDenial({ id, method, url }: ApiCall, caller: string, reason: string): void {
+  /** @param caller - empty if it is not known */
+  logDenial({ id, method, url }: ApiCall, caller: string, reason: string): void {
     // The query may contain secrets, and the log entry does not need it.
     const path = url.replace(/\?.*/s, '');
     this.#deps.logger.info('request denied', { request_id: id, method, path, caller, reason });
@@ -158,5 +160,6 @@ function checkLabel(requirement: Requirement): string {
 const isUnknown = (error: unknown): boolean =>
   isSteppeError(error, 'ACL_TOKEN_NOT_FOUND') || isSteppeError(error, 'ACL_PERMISSION_DENIED');
 
-const isTokenError = (error: unknown): boolean =>
+/** Whether an error says that a credential is not valid. */
+export const isTokenError = (error: unknown): boolean =>
   isUnknown(error) || isSteppeError(error, 'ACL_TOKEN_EXPIRED') || isSteppeError(error, 'ACL_TOKEN_MALFORMED');

@@ -41,8 +41,16 @@ export interface AclRule {
   readonly requires: readonly RuleRequirement[];
   /** Checks that only the answering agent runs, not one that forwards the request; none by default. */
   readonly askedWhereAnswered?: readonly RuleRequirement[];
-  /** Checks that the handler runs later, once it knows the object of the request; for documentation. */
+  /**
+   * Describes the checks that the handler runs later, once it knows the object of the request. If `requires` is empty, a
+   * successful reply without such a check becomes the error PERMISSION_UNCHECKED.
+   */
   readonly later?: string;
+  /**
+   * Whether only `demand`, `allows` and `permissions` of a request count as the `later` check. By default, reading a field
+   * of its caller or its token counts too.
+   */
+  readonly strict?: boolean;
   readonly tokenErrors: TokenErrorStyle;
 }
 
@@ -54,8 +62,8 @@ export const MANAGEMENT: AclRule = { requires: ['Mgmt'], tokenErrors: 'plain' };
 /** Requires permission to read or change client nodes. */
 export const NODE_READ: AclRule = { requires: ['NodeRead'], tokenErrors: 'plain' };
 export const NODE_WRITE: AclRule = { requires: ['NodeWrite'], tokenErrors: 'plain' };
-/** Accepts every valid credential; the handler checks permissions later. @param later - see {@link AclRule} */
-export const decidedLater = (later: string): AclRule => ({ requires: [], later, tokenErrors: 'plain' });
+/** Accepts every valid credential; the handler must check permissions. @param later - see {@link AclRule} */
+export const decidedLater = (later: string): AclRule => ({ requires: [], later, strict: true, tokenErrors: 'plain' });
 
 /** The namespace of a request; `*` stands for all that the caller may read. */
 export const namespaceOf = (query: Query): string => query.get('namespace') || DEFAULT_NAMESPACE;

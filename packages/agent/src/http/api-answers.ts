@@ -9,9 +9,11 @@ import type { AclGate } from './acl-gate.js';
 import type { AclRule, RequestTarget } from './acl-rule.js';
 import type { AnsweredBy, AnsweredByRole } from './answered-by.js';
 import { THIS_AGENT } from './answered-by.js';
-import type { ApiErrorCode } from './api-error.js';
+import type { ApiError, ApiErrorCode } from './api-error.js';
 import { apiError } from './api-error.js';
+import { isBlockingQuery } from './blocking-query.js';
 import type { HttpErrorMapper } from './error-mapper.js';
+import { confinedReply } from './reply/node-reply.js';
 import type { Reply } from './reply/reply.js';
 import { plainText } from './reply/reply.js';
 import type { ApiCall } from './request/api-call.js';
@@ -22,6 +24,7 @@ import { Query } from './request/query.js';
 import { RouteAccess } from './route-access.js';
 import type { AnyHttpRoute } from './route.js';
 import type { PathMatch, RouteTable } from './route-table.js';
+import { routeFor } from './route-table.js';
 import { whenReady } from './when-ready.js';
 
 export interface ApiAnswersOptions {
@@ -45,6 +48,7 @@ interface Exchange {
   readonly route: AnyHttpRoute;
   readonly request: ApiRequest<never>;
   readonly call: ApiCall;
+  readonly access: RouteAccess;
 }
 
 /** Tells programs what went wrong, such as `JOB_NOT_FOUND`; the text is for people. */
@@ -66,7 +70,7 @@ export class ApiAnswers {
 
   /** Returns the reply of a route; errors become replies as well. Never rejects. */
   answer(call: ApiCall, match: PathMatch, query: Query): Reply | Promise<Reply> {
-    const audited = this.#deps.audit.begin(call, { mutates: routeOf(match, call)?.mutates === true });
+    const audited = this.#deps.audit.begin(call, { mutates: routeFor(match, call.method)?.mutates === true });
     const reply = this.#replyOrError(() => this.#process(call, match, query, audited), call);
     return audited === undefined ? reply : whenReady(reply, (settled) => ended(audited, settled));
   }
@@ -78,6 +82,14 @@ export class ApiAnswers {
     } catch (error) {
       return this.fail(error, call);
     }
+  }
+
+  /** The reply to a request that is refused before its caller is known. */
+  refuse(call: ApiCall, match: PathMatch, error: ApiError): Reply {
+    const audited = this.#deps.audit.begin(call, { mutates: routeFor(match, call.method)?.mutates === true });
+    this.#deps.gate.logDenial(call, '', error.message);
+    const reply = this.fail(error);
+    return audited === undefined ? reply : ended(audited, reply);
   }
 
   /** The reply to a request with a method that the path does not support. */
@@ -98,7 +110,19 @@ export class ApiAnswers {
   /** Finds the route, authorizes the caller, chooses the answering agent, and has the request handled there. */
   #process(call: ApiCall, match: PathMatch, query: Query, audited: AuditedRequest | undefined): Reply | Promise<Reply> {
     const route = this.#supportedRoute(match, call);
-    const target: RequestTarget = { path: match.parameters, query };
+    return whenReady(this.#admit(route, call, { path: match.parameters, query }, audited), (exchange) =>
+      whenReady(this.#destination(route, exchange.request, call), (to) => this.#deliver(exchange, to)),
+    );
+  }
+
+  /** Parses the parameters and authorizes the caller. */
+  #admit(
+    route: AnyHttpRoute,
+    call: ApiCall,
+    target: RequestTarget,
+    audited?: AuditedRequest,
+  ): Exchange | Promise<Exchange> {
+    const { query } = target;
     const early = route.validateFirst === true ? route.parameters?.(query, target.path) : undefined;
     const common =
       route.commonParameters !== true || query === Query.EMPTY ? DEFAULT_COMMON : parseCommonParameters(query);
@@ -107,13 +131,13 @@ export class ApiAnswers {
       const { path } = target;
       const access = new RouteAccess(this.#deps.gate, { rule: route.acl, call, target, caller });
       const request = new ApiRequest<never>(call, { path, query, common, parameters, agentId: '' }, access);
-      return whenReady(this.#destination(route, request, call), (to) => this.#deliver({ route, request, call }, to));
+      return { route, request, call, access };
     });
   }
 
   /** @throws INVALID_METHOD, or the error of a route whose role this agent lacks */
   #supportedRoute(match: PathMatch, call: ApiCall): AnyHttpRoute {
-    const route = routeOf(match, call);
+    const route = routeFor(match, call.method);
     if (route === undefined) throw this.#methodError(match);
     const { role } = route;
     if (role !== undefined && !this.#options.roles[role.needs]) throw apiError(role.otherwise);
@@ -125,28 +149,54 @@ export class ApiAnswers {
     { acl }: AnyHttpRoute,
     call: ApiCall,
     target: RequestTarget,
-    audited: AuditedRequest | undefined,
+    audited?: AuditedRequest,
   ): ResolvedCaller | undefined | Promise<ResolvedCaller | undefined> {
     return acl && this.#deps.gate.check(askedAnywhere(acl), call, target, audited?.by);
   }
 
   /** Handles the request here, or forwards it; if a server cannot be reached, the next one gets it. */
   #deliver(exchange: Exchange, to: Destination): Reply | Promise<Reply> {
-    if (to.kind === 'here') return this.#handle(exchange, to.agentId);
-    const { call } = exchange;
-    const reply = this.#deps.relay.pass(call, to);
+    const { route, call, request } = exchange;
+    const blocks = isBlockingQuery(route, call, request.query);
+    if (to.kind === 'here')
+      return blocks ? this.#handleBlocking(exchange, to.agentId) : this.#handle(exchange, to.agentId);
+    const relayed = this.#deps.relay.pass(call, to);
+    const passed = to.kind === 'node' ? relayed.then(confinedReply) : relayed;
+    // A server may know of a revoked token before the region that answers does. Client agents only have caches.
+    const reply = blocks && this.#options.roles.server ? this.#authorizedAgain(exchange, passed) : passed;
     if (to.kind !== 'server' || to.instead === undefined) return reply;
     const { instead } = to;
     return reply.catch(async (error: unknown) => this.#deliver(exchange, await instead(error, call.signal)));
   }
 
+  async #authorizedAgain({ route, call, request }: Exchange, passed: Promise<Reply>): Promise<Reply> {
+    const reply = await passed;
+    await this.#authorize(route, call, request);
+    return reply;
+  }
+
+  /**
+   * Handles a blocking query. If the caller's rights have changed meanwhile, its reply or error is discarded and the
+   * request is handled again without waiting, so that every check and filter applies the rights of this moment.
+   */
+  async #handleBlocking(exchange: Exchange, agentId: string): Promise<Reply> {
+    const { route, call, request, access } = exchange;
+    const handled = (async (): Promise<Reply> => this.#handle(exchange, agentId))();
+    const reply = await handled.catch(() => undefined);
+    // Streams have not waited yet, and stay under observation.
+    if (reply?.kind === 'stream' || !(await access.isOutdated())) return handled;
+    const target = { path: request.path, query: request.query.without('index') };
+    return this.#handle(await this.#admit(route, call, target), agentId);
+  }
+
   /** Runs the checks that only the answering agent can run, then the handler. */
-  #handle({ route, request, call }: Exchange, agentId: string): Reply | Promise<Reply> {
+  #handle(exchange: Exchange, agentId: string): Reply | Promise<Reply> {
+    const { route, request, call } = exchange;
     const named = agentId === '' ? request : request.as(agentId);
     const { acl } = route;
     if (acl === undefined) return route.handle(named);
     const handle = (): Reply | Promise<Reply> =>
-      whenReady(route.handle(named), (reply) => whileAllowed(reply, named, call));
+      whenReady(route.handle(named), (reply) => whileAllowed(checked(reply, exchange), named, call));
     const requires = acl.askedWhereAnswered;
     return requires === undefined
       ? handle()
@@ -212,11 +262,15 @@ function askedAnywhere(rule: AclRule): AclRule {
 const HERE: Destination = Object.freeze({ kind: 'here', agentId: '' });
 const SERVER_ERRORS: readonly ApiErrorCode[] = ['SERVER_UNKNOWN', 'NO_LEADER', 'REGION_UNKNOWN'];
 
-const routeOf = ({ entry }: PathMatch, { method }: ApiCall): AnyHttpRoute | undefined =>
-  entry.any ?? entry.byMethod.get(method);
-
 function ended(audited: AuditedRequest, reply: Reply): Reply {
   audited.end('status' in reply ? reply.status : 200);
+  return reply;
+}
+
+/** @throws PERMISSION_UNCHECKED for a successful reply of a handler that owes its check */
+function checked(reply: Reply, { route, access }: Exchange): Reply {
+  const isError = 'status' in reply && reply.status >= 400;
+  if (access.owesCheck && !isError) throw apiError('PERMISSION_UNCHECKED', route.path);
   return reply;
 }
 

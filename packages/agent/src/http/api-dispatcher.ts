@@ -1,22 +1,29 @@
+import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { AGENT_METRICS } from '../metrics/agent-metrics.js';
 import type { ApiAnswers } from './api-answers.js';
+import { apiError } from './api-error.js';
 import { corsHeaders, isPreflight } from './cors.js';
+import { OriginGuard } from './origin-guard.js';
 import { isCanonical, redirectTarget, redirectTo } from './redirect.js';
 import { mountPath } from './request-handler.js';
 import { chooseEncoding } from './reply/content-encoding.js';
 import type { Reply, ReplyHeaders } from './reply/reply.js';
 import { empty } from './reply/reply.js';
-import { setHeaders, writeReply } from './reply/reply-writer.js';
+import type { WriteOptions } from './reply/reply-writer.js';
+import { discardHeaders, setHeaders, writeReply } from './reply/reply-writer.js';
 import { HttpCall } from './request/api-call.js';
 import { Query } from './request/query.js';
 import { RequestSignals } from './request/request-signals.js';
 import type { PathMatch, RouteTable } from './route-table.js';
+import { routeFor } from './route-table.js';
 
 export interface ApiDispatcherOptions {
   /** `http_api_response_headers`: added to every reply of a route, including errors. */
   readonly responseHeaders: ReplyHeaders;
+  /** `acl.enabled`. */
+  readonly aclEnabled: boolean;
 }
 
 export interface ApiDispatcherDeps {
@@ -35,11 +42,13 @@ export class ApiDispatcher {
   readonly #options: ApiDispatcherOptions;
   readonly #deps: ApiDispatcherDeps;
   readonly #hasResponseHeaders: boolean;
+  readonly #origins: OriginGuard;
   readonly #signals = new RequestSignals();
 
   constructor(options: ApiDispatcherOptions, deps: ApiDispatcherDeps) {
     this.#options = options;
     this.#hasResponseHeaders = Object.keys(options.responseHeaders).length > 0;
+    this.#origins = new OriginGuard(options);
     this.#deps = deps;
   }
 
@@ -65,16 +74,21 @@ export class ApiDispatcher {
       return true;
     }
     const started = this.#deps.clock.monotonic();
-    const { cors } = match.entry;
+    const call = new HttpCall(incoming, { signal: () => this.#signals.of(res) });
+    const route = routeFor(match, call.method);
+    const isCorsPreflight = match.entry.cors && isPreflight(incoming);
+    const refusal = route === undefined || isCorsPreflight ? undefined : this.#origins.refusal(incoming, route, call);
+    const cors = match.entry.cors && refusal === undefined;
     const headers = this.#commonHeaders(incoming, res, cors);
     res.on('close', () => this.#complete(incoming, path, search, match, started));
-    if (cors && isPreflight(incoming)) {
+    if (isCorsPreflight) {
       this.#write(incoming, res, { query: Query.EMPTY, headers }, empty(204));
       return true;
     }
     const query = search === '' ? Query.EMPTY : new Query(search);
-    const call = new HttpCall(incoming, { signal: () => this.#signals.of(res) });
-    this.#write(incoming, res, { query, headers }, this.#deps.answers.answer(call, match, query));
+    const { answers } = this.#deps;
+    const reply = refusal === undefined ? answers.answer(call, match, query) : answers.refuse(call, match, refusal);
+    this.#write(incoming, res, { query, headers }, reply);
     return true;
   }
 
@@ -109,8 +123,23 @@ export class ApiDispatcher {
       encoding: chooseEncoding(incoming.headers),
       signal: () => this.#signals.of(res),
     };
-    if (!('then' in reply)) void writeReply(res, reply, options);
-    else void reply.then((settled) => writeReply(res, settled, options));
+    if (!('then' in reply)) this.#send(res, reply, options);
+    else void reply.then((settled) => this.#send(res, settled, options));
+  }
+
+  /** Sends a reply, or an error in its place, for example if a header is invalid: the caller must not be left waiting. */
+  #send(res: ServerResponse, reply: Reply, options: WriteOptions): void {
+    const onFailure = (error: unknown): void => {
+      const failure = this.#deps.answers.fail(apiError('REPLY_UNWRITABLE', errorMessage(error)));
+      if (res.headersSent) return void res.destroy();
+      discardHeaders(res, reply);
+      void writeReply(res, failure, { ...options, encoding: undefined });
+    };
+    try {
+      void writeReply(res, reply, options)?.catch(onFailure);
+    } catch (error) {
+      onFailure(error);
+    }
   }
 
   #complete(incoming: IncomingMessage, path: string, search: string, match: PathMatch, started: number): void {

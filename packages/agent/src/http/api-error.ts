@@ -16,6 +16,19 @@ export const API_ERRORS = {
   SERVER_ONLY: { status: 400, text: 'Server only endpoint' },
   PERMISSION_DENIED: { status: 403, text: REGION_ERRORS.PERMISSION_DENIED },
   TOKEN_REFUSED: { status: 403, text: (reason: string) => reason },
+  PERMISSION_UNCHECKED: {
+    status: 500,
+    text: (path: string) => `the handler of ${path} replied without checking the caller's permissions`,
+  },
+  ORIGIN_REFUSED: {
+    status: 403,
+    text: 'Permission denied: a page of another origin needs an ACL token for this request, unless Access-Control-Allow-Origin in http_api_response_headers names it',
+  },
+  HOST_REFUSED: {
+    status: 403,
+    text: 'Permission denied: a browser has reached a loopback address under a public host name; use localhost, or name this origin as Access-Control-Allow-Origin in http_api_response_headers',
+  },
+  REPLY_UNWRITABLE: { status: 500, text: (reason: string) => `the reply cannot be sent: ${reason}` },
   AGENT_NOT_RUNNING: { status: 503, text: (obstacle: string) => `the agent ${obstacle}` },
   BODY_READ_BEFORE: {
     status: 500,

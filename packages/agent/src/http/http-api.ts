@@ -1,5 +1,7 @@
 import type { AgentConfig } from '@steppe/config';
+import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Metrics, Phase, Startable } from '@steppe/runtime';
+import { validateHeaderName, validateHeaderValue } from 'node:http';
 import { OperationMeter } from '../metrics/operation-meter.js';
 import type { AgentIdentity } from '../identity/agent-identity.js';
 import type { Reloadable } from '../reload/reloader.js';
@@ -19,6 +21,8 @@ import type { MountedRoutes } from './mounted-routes.js';
 import { ParseErrors } from './listener/parse-errors.js';
 import type { TlsSettings } from './listener/tls-settings.js';
 import { loadTlsOptions } from './listener/tls-settings.js';
+import { OriginGuard } from './origin-guard.js';
+import type { ReplyHeaders } from './reply/reply.js';
 import type { HttpRouteContribution } from './route.js';
 import { RouteTable } from './route-table.js';
 import type { UpgradeHandler } from './socket/upgrade-handler.js';
@@ -63,7 +67,8 @@ export class HttpApi implements Startable, Reloadable {
 
   constructor({ config, identity, listens }: HttpApiOptions, deps: HttpApiDeps) {
     const { clock, logger, metrics, gate, errors, targets, relay, entrance, audit } = deps;
-    const responseHeaders = config.httpApiResponseHeaders;
+    const responseHeaders = validHeaders(config.httpApiResponseHeaders);
+    const options = { responseHeaders, aclEnabled: config.acl.enabled };
     const meter = new OperationMeter({ metrics, clock });
     this.table = new RouteTable(deps.routes.map((routes) => meter.measuredRoutes(routes)));
     const { table } = this;
@@ -73,9 +78,9 @@ export class HttpApi implements Startable, Reloadable {
     );
     entrance.attach({ table, answers });
     deps.mounted.attach(table);
-    const dispatcher = new ApiDispatcher({ responseHeaders }, { table, answers, clock, logger, metrics });
+    const dispatcher = new ApiDispatcher(options, { table, answers, clock, logger, metrics });
     const handler = createExpressHost(dispatcher, deps.express);
-    const sockets = new WebSocketCalls({ table, answers, clock });
+    const sockets = new WebSocketCalls({ table, answers, origins: new OriginGuard(options), clock });
     this.upgradeHandlerAt = (path) => sockets.handlerAt(path);
     const onStop = (): void => {
       dispatcher.stop();
@@ -128,6 +133,19 @@ export class HttpApi implements Startable, Reloadable {
   /** Applies new TLS settings to new connections; the ports stay open. */
   async reload(config: AgentConfig): Promise<void> {
     await this.#listener?.reloadTls(tlsSettings(config));
+  }
+}
+
+/** @throws if a configured header is invalid, which would otherwise fail every request */
+function validHeaders(headers: ReplyHeaders): ReplyHeaders {
+  try {
+    for (const [name, value] of Object.entries(headers)) {
+      validateHeaderName(name);
+      validateHeaderValue(name, value);
+    }
+    return headers;
+  } catch (error) {
+    throw new Error(`http_api_response_headers: ${errorMessage(error)}`, { cause: error });
   }
 }
 

@@ -278,7 +278,10 @@ async function startFrame(options: FrameOptions = {}) {
       logger,
     },
   );
-  const dispatcher = new ApiDispatcher({ responseHeaders }, { table, answers, clock, logger, metrics: noMetrics });
+  const dispatcher = new ApiDispatcher(
+    { responseHeaders, aclEnabled: true },
+    { table, answers, clock, logger, metrics: noMetrics },
+  );
   const parseErrors = new ParseErrors({ responseHeaders }, { refuseMethod: (path) => dispatcher.refuseMethod(path) });
   const listener = new HttpListener(
     {
@@ -485,7 +488,7 @@ describe('a route with CORS', () => {
 
   test('sets Vary even without an origin and for mutating methods', async () => {
     const { port } = await startFrame();
-    for (const options of [{}, { method: 'PUT', headers: { origin } }]) {
+    for (const options of [{}, { method: 'PUT', headers: { origin, 'x-nomad-token': 'any' } }]) {
       const answer = await send(port, '/v1/open/value', options);
       expect([answer.status, corsOf(answer)]).toEqual([200, {}]);
       expect(answer.headers.vary).toBe('Accept-Encoding, Origin');

@@ -109,6 +109,10 @@ const emptyEntry = (path: string): MutableEntry => ({
   cors: false,
 });
 
+/** The route of a path for a method; `undefined` if the path does not support it. */
+export const routeFor = ({ entry }: PathMatch, method: string): AnyHttpRoute | undefined =>
+  entry.any ?? entry.byMethod.get(method);
+
 function addToEntry(entry: MutableEntry, route: AnyHttpRoute): void {
   for (const [method, taken] of takenMethods(route)) {
     if (entry.any !== undefined || entry.byMethod.has(method) || (method === 'any' && entry.byMethod.size > 0)) {

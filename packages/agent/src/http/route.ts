@@ -30,13 +30,15 @@ export interface HttpRoute<Parameters = unknown> {
   readonly path: string;
   /** `any` accepts every method. */
   readonly methods: readonly HttpMethod[] | 'any';
-  /** Whether the route makes changes although its method is `GET`, so that its requests are audited. */
+  /** Whether the route makes changes although its method is `GET`, so that its requests are audited and guarded like writes. */
   readonly mutates?: boolean;
   /**
    * Whether browsers let pages of any origin read the replies to `GET` (`cors.ts`). The route then accepts `HEAD` as
    * well, unless it `mutates`. Applies to all routes of the path. Default false.
    */
   readonly cors?: boolean;
+  /** Whether replies may contain secrets, so that pages of other origins need an ACL token to read them. Default false. */
+  readonly confidential?: boolean;
   /**
    * Whether the route exchanges messages over a WebSocket: the messages of the client are the lines of its body, and each
    * line of the reply is a message. Default false.

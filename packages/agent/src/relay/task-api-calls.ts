@@ -1,6 +1,12 @@
+import type { TokenResolver } from '@steppe/acl';
+import { signedTokenInvalid } from '@steppe/acl';
 import type { TaskApi, TaskApiReply } from '@steppe/client';
-import type { Random } from '@steppe/runtime';
+import type { Secret } from '@steppe/domain';
+import { errorMessage } from '@steppe/domain';
+import { PublishedKeys } from '@steppe/region';
+import type { Clock, Random } from '@steppe/runtime';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { isTokenError } from '../http/acl-gate.js';
 import type { MountedRoutes } from '../http/mounted-routes.js';
 import { presentedToken } from '../http/request/presented-token.js';
 import type { RelayedRequestHandler } from './relayed-request-handler.js';
@@ -8,22 +14,38 @@ import type { RelayedRequestHandler } from './relayed-request-handler.js';
 interface TaskApiCallsDeps {
   readonly entrance: RelayedRequestHandler;
   readonly mounted: MountedRoutes;
+  /** `undefined` without ACLs, because the resolver then accepts any text. */
+  readonly resolver: () => TokenResolver | undefined;
+  /** Whether an allocation is on this node and has not ended. */
+  readonly isLive: (allocationId: string) => boolean;
+  readonly clock: Clock;
   readonly random: Random;
 }
+
+const KEYS_TIMEOUT_MS = 5_000;
 
 /** Answers requests on behalf of tasks inside this agent, which forwards them like those of any client. */
 export class TaskApiCalls implements TaskApi {
   readonly #deps: TaskApiCallsDeps;
+  readonly #keys: PublishedKeys;
 
   constructor(deps: TaskApiCallsDeps) {
     this.#deps = deps;
+    this.#keys = new PublishedKeys({ fetchKeys: () => this.#fetchKeys(), clock: deps.clock });
   }
 
   handle(request: IncomingMessage, response: ServerResponse): void {
     const { handler } = this.#deps.mounted;
-    if (handler !== undefined && presentedToken(request.headers) !== undefined) return handler(request, response);
-    const [status, text] = handler === undefined ? [503, 'the agent is starting'] : [401, 'Unauthorized'];
-    response.writeHead(status, { 'Content-Type': 'text/plain; charset=utf-8' }).end(text);
+    const token = presentedToken(request.headers);
+    if (handler === undefined) return refuse(response, 503, 'the agent is starting');
+    if (token === undefined) return refuse(response, 401, 'Unauthorized');
+    void this.#authenticate(token).then(
+      () => handler(request, response),
+      (error: unknown) => {
+        if (isTokenError(error)) refuse(response, 403, 'Permission denied');
+        else refuse(response, 503, `the token cannot be verified: ${errorMessage(error)}`);
+      },
+    );
   }
 
   async get(
@@ -37,4 +59,27 @@ export class TaskApiCalls implements TaskApi {
     const index = Number(headers['X-Nomad-Index'] ?? 0);
     return { status, index, body: Buffer.concat(chunks).toString('utf8') };
   }
+
+  /** Requires a valid token, also for routes that are open to everyone. Without ACLs, only tasks have tokens. */
+  async #authenticate(token: Secret): Promise<void> {
+    const resolver = this.#deps.resolver();
+    if (resolver !== undefined) await resolver.resolve(token);
+    else if (!this.#deps.isLive(await this.#keys.verify(token))) throw signedTokenInvalid('allocation is terminal');
+  }
+
+  async #fetchKeys(): Promise<string> {
+    const over = new AbortController();
+    const timer = this.#deps.clock.setTimer(KEYS_TIMEOUT_MS, () => over.abort(new Error('no server answered in time')));
+    try {
+      const { status, body } = await this.get('/.well-known/jwks.json', { token: undefined, signal: over.signal });
+      if (status !== 200) throw new Error(body);
+      return body;
+    } finally {
+      timer.cancel();
+    }
+  }
+}
+
+function refuse(response: ServerResponse, status: number, text: string): void {
+  response.writeHead(status, { 'Content-Type': 'text/plain; charset=utf-8' }).end(text);
 }

@@ -99,7 +99,7 @@ function newApi(): ApiDispatcher {
     },
   );
   return new ApiDispatcher(
-    { responseHeaders: {} },
+    { responseHeaders: {}, aclEnabled: true },
     { table, answers, clock, logger: silentLogger, metrics: noMetrics },
   );
 }

@@ -1,5 +1,6 @@
 import type { StateRead } from '../cluster/cluster-view.js';
 import type { ReplyHeaders } from '../http/reply/reply.js';
+import { encodePageToken } from '../http/request/page-token.js';
 
 /** Headers that every read of the state returns. */
 export function readHeaders(
@@ -11,6 +12,6 @@ export function readHeaders(
     'X-Nomad-KnownLeader': `${knownLeader}`,
     'X-Nomad-LastContact': `${Math.trunc(lastContactMs)}`,
   };
-  if (nextToken !== undefined) headers['X-Nomad-NextToken'] = nextToken;
+  if (nextToken !== undefined) headers['X-Nomad-NextToken'] = encodePageToken(nextToken);
   return headers;
 }

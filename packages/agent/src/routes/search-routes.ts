@@ -91,7 +91,8 @@ export class SearchRoutes implements HttpRouteContribution {
     { context, namespace }: { readonly context: string; readonly namespace: string },
     find: (snapshot: StateSnapshot, contexts: readonly SearchContext[], scope: SearchScope) => Found<unknown>,
   ): Promise<Reply> {
-    const { acl, workload: claim } = await request.caller();
+    const { workload: claim } = await request.caller();
+    const acl = await request.permissions();
     // Nomad: the namespace in the query takes precedence over the one in the body.
     const named = request.query.get('namespace') || namespace || DEFAULT_NAMESPACE;
     const scope = new SearchScope({ acl, claim, namespace: named });

@@ -17,7 +17,7 @@ import { defineRoute } from '../http/route.js';
 import { listOf } from '../openapi/json-schema.js';
 import { SERVICE, SERVICE_NAMES } from '../openapi/objects/service.js';
 import { NAMESPACE } from '../openapi/parameters.js';
-import { readAround, readTables } from './jobs/scheduling-reads.js';
+import { readAround, readTables, visibleNamespaces } from './jobs/scheduling-reads.js';
 import { readHeaders } from './read-headers.js';
 import { listQuery } from './read-options.js';
 
@@ -26,8 +26,10 @@ export interface ServiceRoutesDeps {
   readonly state: () => StateStore;
 }
 
-/** Every task may read the services of its namespace. */
-const READ = decidedLater('Svc(namespace, whether the caller is a task)');
+/** Every task may read the services of a namespace that it names. */
+const READ = decidedLater(
+  'Svc(namespace, whether the caller is a task), with * of each namespace NsOp(name, read-job)',
+);
 
 const CHOOSE = {
   choose: {
@@ -169,10 +171,10 @@ const encodeInstance = (row: StoredService) => ({
 
 /** Returns in which namespaces the caller may see services. @throws PERMISSION_DENIED for a single one */
 async function visibleServices(request: ApiRequest): Promise<(namespace: string) => boolean> {
-  const { acl, workload } = await request.caller();
-  const isWorkload = workload !== undefined;
   const named = namespaceOf(request.query);
-  if (named === '*') return (namespace) => acl.allowServiceRead(namespace, isWorkload);
+  // Nomad: a task sees the services of a namespace that it names, but needs a policy to discover namespaces.
+  if (named === '*') return visibleNamespaces(request, 'read-job');
+  const isWorkload = (await request.caller()).workload !== undefined;
   await request.demand({ check: 'Svc', namespace: named, isWorkload } satisfies AclCheck);
   return (namespace) => namespace === named;
 }

@@ -52,7 +52,7 @@ export class VariableRoutes implements HttpRouteContribution {
 
   constructor(deps: VariableRoutesDeps) {
     this.#deps = deps;
-    const common = { commonParameters: true, answeredBy: LEADER_OF_REGION, cors: true } as const;
+    const common = { commonParameters: true, answeredBy: LEADER_OF_REGION, cors: true, confidential: true } as const;
     const one = { ...common, path: '/v1/var/:path+' } as const;
     this.routes = [
       defineRoute({
@@ -117,7 +117,8 @@ export class VariableRoutes implements HttpRouteContribution {
 
   async #list(request: ApiRequest): Promise<Reply> {
     const { common, query } = request;
-    const { acl, workload } = await request.caller();
+    const { workload } = await request.caller();
+    const acl = await request.permissions();
     const namespace = namespaceOf(query);
     const prefix = namespace === '*' ? '' : variableKey({ namespace, path: common.prefix });
     const read = await this.#deps

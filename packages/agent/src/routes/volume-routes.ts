@@ -141,6 +141,8 @@ export class VolumeRoutes implements HttpRouteContribution {
     const { query, common } = request;
     switch (query.get('type')) {
       case '':
+        // Nomad: without a type, the list is empty whatever the permissions are.
+        await request.permissions();
         return json([]);
       case 'csi': {
         await request.demand(anyOf(namespaceOf(query), CSI_RIGHTS));

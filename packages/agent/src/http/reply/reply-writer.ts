@@ -15,8 +15,8 @@ export interface WriteOptions {
   readonly signal: () => AbortSignal;
 }
 
-/** Sends a reply; resolves (or returns) when the last byte has been passed to the socket. Never rejects. */
-export function writeReply(res: ServerResponse, reply: Reply, options: WriteOptions): void | Promise<void> {
+/** Sends a reply; resolves (or returns) when the last byte has been passed to the socket. @throws for an invalid head */
+export function writeReply(res: ServerResponse, reply: Reply, options: WriteOptions): Promise<void> | undefined {
   switch (reply.kind) {
     case 'json': {
       const body = encodeJson(reply.value, { pretty: options.pretty });
@@ -42,7 +42,7 @@ interface WholeReply {
   readonly isShared?: boolean;
 }
 
-function writeBody(res: ServerResponse, reply: WholeReply, options: WriteOptions): void | Promise<void> {
+function writeBody(res: ServerResponse, reply: WholeReply, options: WriteOptions): Promise<void> | undefined {
   const { status, body, isShared = false } = reply;
   const { encoding } = options;
   const headers = headersOf(reply, options);
@@ -84,7 +84,7 @@ function end(
     headers,
     body,
   }: { readonly status: number; readonly headers: OwnHeaders; readonly body: string | Uint8Array },
-): void {
+): undefined {
   const chunk = typeof body === 'string' && body.length > SHORT_TEXT ? Buffer.from(body) : body;
   if (!hasNoBody(status)) headers['Content-Length'] = Buffer.byteLength(chunk);
   res.writeHead(status, headers);
@@ -172,6 +172,12 @@ const sinkOf = (out: Writable): ByteSink => ({
   write: (chunk) => out.destroyed || out.write(chunk),
   onDrain: (callback) => void out.once('drain', callback),
 });
+
+/** Removes what a failed attempt to send a reply has left on the response. */
+export function discardHeaders(res: ServerResponse, { headers = {} }: Reply): void {
+  for (const name of [...Object.keys(headers), 'Content-Encoding', 'Content-Length']) res.removeHeader(name);
+  res.statusMessage = '';
+}
 
 /** Sets headers, replacing existing ones with the same names. */
 export function setHeaders(res: ServerResponse, headers: ReplyHeaders = {}): void {

@@ -1,4 +1,4 @@
-import type { ResolvedCaller } from '@steppe/acl';
+import type { Acl, ResolvedCaller } from '@steppe/acl';
 import type { Secret } from '@steppe/domain';
 import type { Requirement } from '../acl-rule.js';
 import type { ApiCall, CarriedHeader } from './api-call.js';
@@ -21,6 +21,9 @@ export interface CallerAccess {
   caller(): ResolvedCaller | Promise<ResolvedCaller>;
   allows(requirement: Requirement): Promise<boolean>;
   demand(requirement: Requirement): Promise<void>;
+  permissions?(): Promise<Acl>;
+  /** Records that the handler has looked at the credential. */
+  noteInspection?(): void;
   /** See {@link ApiRequest.signal}. */
   signal(): AbortSignal;
 }
@@ -80,6 +83,7 @@ export class ApiRequest<Parameters = unknown> {
 
   /** The credential as presented, for services that check it again elsewhere. */
   get token(): Secret | undefined {
+    this.#access.noteInspection?.();
     return this.#call.token;
   }
 
@@ -92,6 +96,11 @@ export class ApiRequest<Parameters = unknown> {
   /** Resolves the caller. @throws as `TokenResolver.resolve` */
   caller(): ResolvedCaller | Promise<ResolvedCaller> {
     return this.#access.caller();
+  }
+
+  /** The caller's permissions, for a handler that filters its reply by them. @throws as `TokenResolver.resolve` */
+  async permissions(): Promise<Acl> {
+    return this.#access.permissions?.() ?? (await this.caller()).acl;
   }
 
   /** Whether the caller passes a check; an invalid credential passes none. */

@@ -1,5 +1,6 @@
 import { isSteppeError, nanosecondsToMs, parseGoBool, parseGoDuration, parseGoInt } from '@steppe/domain';
 import { apiError } from '../api-error.js';
+import { decodePageToken } from './page-token.js';
 import type { Query } from './query.js';
 
 /** The parameters that most GET routes share. */
@@ -32,7 +33,7 @@ export function parseCommonParameters(query: Query): CommonParameters {
     stale: parseStale(query),
     prefix: query.get('prefix'),
     filter: query.get('filter'),
-    nextToken: query.get('next_token'),
+    nextToken: decodePageToken(query.get('next_token')),
     perPage: parsePerPage(query.get('per_page')),
     reverse: query.get('reverse') === 'true',
     waitMs: parseWait(query.get('wait')),

@@ -28,6 +28,13 @@ export class Query {
       .map(([name, value]) => [name.slice(prefix.length), value]);
   }
 
+  /** A copy without a parameter. */
+  without(name: string): Query {
+    const parameters = new URLSearchParams(this.#parameters);
+    parameters.delete(name);
+    return new Query(parameters.toString());
+  }
+
   /** Whether to indent JSON: true for any value but `0`, even for `pretty=false`. */
   get pretty(): boolean {
     const value = this.#parameters?.get('pretty') ?? null;

@@ -1,10 +1,10 @@
 import { errorMessage, Secret } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { randomUUID } from 'node:crypto';
-import type { IncomingMessage } from 'node:http';
 import type { RawData, WebSocket } from 'ws';
 import { WebSocketServer } from 'ws';
 import type { ApiAnswers } from '../api-answers.js';
+import type { BrowserRequest, OriginGuard } from '../origin-guard.js';
 import { encodeReply } from '../reply/encode-reply.js';
 import { limitBody } from '../request/body.js';
 import type { ApiCall } from '../request/api-call.js';
@@ -12,16 +12,18 @@ import { CallBody } from '../request/call-body.js';
 import { presentedToken } from '../request/presented-token.js';
 import { Query } from '../request/query.js';
 import type { PathMatch, RouteTable } from '../route-table.js';
+import { routeFor } from '../route-table.js';
 import { MessageQueue } from './message-queue.js';
 import type { UpgradeHandler } from './upgrade-handler.js';
 
 export interface WebSocketCallsDeps {
   readonly table: RouteTable;
   readonly answers: ApiAnswers;
+  readonly origins: OriginGuard;
   readonly clock: Clock;
 }
 
-type Asked = Pick<IncomingMessage, 'headers'> & { readonly url: string };
+type Asked = BrowserRequest & { readonly url: string };
 
 /** Bytes of a message from the client, and of a closing reason. */
 const MAX_MESSAGE = 1024 * 1024;
@@ -62,7 +64,7 @@ export class WebSocketCalls {
       const isWanted = request.headers.upgrade?.toLowerCase() === 'websocket';
       if (url === undefined || match === undefined || !isWanted) return false;
       if (match.entry.routes.every(({ webSocket = false }) => !webSocket)) return false;
-      const asked = { url, headers: request.headers };
+      const asked = { url, method: 'GET', headers: request.headers, socket: request.socket };
       this.#server.handleUpgrade(request, socket, head, (client) => void this.#serve(asked, match, client));
       return true;
     };
@@ -73,7 +75,9 @@ export class WebSocketCalls {
   }
 
   /** Never rejects. */
-  async #serve({ headers, url }: Asked, match: PathMatch, client: WebSocket): Promise<void> {
+  async #serve(asked: Asked, match: PathMatch, client: WebSocket): Promise<void> {
+    const { headers, url } = asked;
+    const { answers, origins } = this.#deps;
     const end = new AbortController();
     this.#open.add(end);
     const messages = new MessageQueue();
@@ -88,10 +92,11 @@ export class WebSocketCalls {
       const query = new Query(url.slice(pathOf(url).length + 1));
       const token = query.get('ws_handshake') === 'true' ? await this.#handshake(messages) : presentedToken(headers);
       const call = callOf(url, { token, messages, signal: end.signal });
-      const { status, body } = encodeReply(await this.#deps.answers.answer(call, match, query), {
-        pretty: false,
-        signal: end.signal,
-      });
+      const route = routeFor(match, call.method);
+      const refusal = route && origins.refusal(asked, route, call);
+      const reply =
+        refusal === undefined ? await answers.answer(call, match, query) : answers.refuse(call, match, refusal);
+      const { status, body } = encodeReply(reply, { pretty: false, signal: end.signal });
       if (status === 200) await sendLines(client, body);
       close(
         client,
@@ -182,7 +187,7 @@ async function textOf(body: AsyncIterable<Uint8Array>): Promise<string> {
 
 /** @param reason - cut to what a closing frame can hold */
 function close(client: WebSocket, code: number, reason: string): void {
-  let text = reason;
+  let text = reason.slice(0, MAX_REASON);
   while (Buffer.byteLength(text) > MAX_REASON) text = text.slice(0, -1);
   if (client.readyState === client.OPEN) client.close(code, text);
 }

@@ -67,6 +67,8 @@ export class ClientAllocationRoutes implements HttpRouteContribution {
         ...common,
         path: '/v1/client/allocation/:id/checks',
         methods: ['GET'],
+        // Results include the output of the checks.
+        confidential: true,
         summary: 'Show the latest results of the health checks of an allocation, by id.',
         describes: { reply: mapOf(writtenSparsely(CHECK_RESULT_WIRE)) },
         acl: READ_JOB,

@@ -49,6 +49,7 @@ export class ClientFilesRoutes implements HttpRouteContribution {
     const common = {
       methods: ['GET'],
       cors: true,
+      confidential: true,
       commonParameters: true,
       answeredBy: ON_ITS_NODE,
       validateFirst: true,

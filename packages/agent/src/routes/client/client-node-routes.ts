@@ -48,6 +48,7 @@ export class ClientNodeRoutes implements HttpRouteContribution {
         path: '/v1/client/metadata',
         methods: ['GET'],
         cors: true,
+        confidential: true,
         summary: 'Read the metadata of a node.',
         describes: { query: NODE_ID, reply: NODE_METADATA },
         commonParameters: true,

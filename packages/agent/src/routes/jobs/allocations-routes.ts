@@ -83,7 +83,7 @@ export class AllocationsRoutes implements HttpRouteContribution {
         handle: async (request) => {
           const read = await readAround(reads(), request, { table: ALLOCATIONS, key: idOf(request) });
           const allocation = read.value.get(ALLOCATIONS, idOf(request));
-          const { acl } = await request.caller();
+          const acl = await request.permissions();
           // Hides allocations in namespaces that the caller may not read.
           if (allocation === undefined || !acl.allowNamespaceOperation(allocation.namespace, 'read-job')) {
             throw apiError('ALLOC_NOT_FOUND');

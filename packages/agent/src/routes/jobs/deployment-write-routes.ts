@@ -1,5 +1,5 @@
 import { isActiveDeployment } from '@steppe/domain';
-import type { Deployments, DeploymentWrite } from '@steppe/region';
+import type { Deployments, DeploymentWrite, JobAuthor } from '@steppe/region';
 import type { StateStore } from '@steppe/state';
 import { DEPLOYMENTS } from '@steppe/state';
 import { anyOf, decidedLater } from '../../http/acl-rule.js';
@@ -21,6 +21,7 @@ import {
   UNBLOCK_REQUEST,
 } from './deployment-requests.js';
 import { deploymentIdOf } from './deployments-routes.js';
+import { asAuthor, VOLUME_RIGHTS } from './job-author.js';
 
 export interface DeploymentWriteRoutesDeps {
   readonly state: () => StateStore;
@@ -34,8 +35,10 @@ interface WriteRoute<Request> {
   readonly body?: Shape;
   /** Allows this write alone; `submit-job` allows all of them. */
   readonly capability: string;
+  /** Whether the write can fail the deployment, which may register an earlier version of its job. */
+  readonly reverts?: boolean;
   readonly decode: (body: Buffer, id: string) => Request;
-  readonly write: (id: string, request: Request) => Promise<DeploymentWrite>;
+  readonly write: (id: string, request: Request, author: JobAuthor) => Promise<DeploymentWrite>;
 }
 
 const NOTHING_WRITTEN: DeploymentWrite = {
@@ -75,16 +78,18 @@ export class DeploymentWriteRoutes implements HttpRouteContribution {
         name: 'fail',
         summary: 'Mark a deployment as failed.',
         capability: 'fail-deployment',
+        reverts: true,
         decode: () => undefined,
-        write: (id) => deployments().fail(id),
+        write: (id, _, author) => deployments().fail(id, author),
       }),
       this.#route({
         name: 'allocation-health',
         summary: 'Set the health of allocations of a deployment.',
         body: HEALTH_REQUEST,
         capability: 'set-alloc-health-deployment',
+        reverts: true,
         decode: decodeHealth,
-        write: (id, options) => deployments().setHealth(id, options),
+        write: (id, options, author) => deployments().setHealth(id, options, author),
       }),
       this.#route({
         name: 'unblock',
@@ -101,7 +106,15 @@ export class DeploymentWriteRoutes implements HttpRouteContribution {
     ];
   }
 
-  #route<Request>({ name, summary, body, capability, decode, write }: WriteRoute<Request>): AnyHttpRoute {
+  #route<Request>({
+    name,
+    summary,
+    body,
+    capability,
+    reverts = false,
+    decode,
+    write,
+  }: WriteRoute<Request>): AnyHttpRoute {
     const rights = ['submit-job', capability];
     return defineRoute({
       path: `/v1/deployment/${name}/:id`,
@@ -110,14 +123,16 @@ export class DeploymentWriteRoutes implements HttpRouteContribution {
       describes: { ...(body === undefined ? {} : { body }), reply: DEPLOYMENT_CHANGED },
       commonParameters: true,
       answeredBy: LEADER_OF_REGION,
-      acl: decidedLater(`NsOpAnyOf(namespace of the deployment, ${rights.join(', ')})`),
+      acl: decidedLater(
+        `NsOpAnyOf(namespace of the deployment, ${rights.join(', ')})${reverts ? `, for a revert ${VOLUME_RIGHTS}` : ''}`,
+      ),
       handle: async (request) => {
         const id = deploymentIdOf(request);
         const decoded = decode(await request.body(), id);
         const deployment = this.#deps.state().snapshot().get(DEPLOYMENTS, id);
         if (deployment === undefined) throw apiError('DEPLOYMENT_NOT_FOUND');
         await request.demand(anyOf(deployment.namespace, rights));
-        const { index, ...written } = await write(id, decoded);
+        const { index, ...written } = await asAuthor(request, (author) => write(id, decoded, author));
         return json(
           {
             EvalID: written.evalId,

@@ -1,3 +1,4 @@
+import type { Acl } from '@steppe/acl';
 import type { Deployment } from '@steppe/domain';
 import { DEPLOYMENT_WIRE } from '@steppe/domain';
 import type { StateReads } from '@steppe/region';
@@ -67,7 +68,8 @@ export class DeploymentsRoutes implements HttpRouteContribution {
         handle: async (request) => {
           const read = await readAround(reads(), request, { table: DEPLOYMENTS, key: deploymentIdOf(request) });
           const deployment = read.value.get(DEPLOYMENTS, deploymentIdOf(request));
-          if (deployment === undefined || !(await mayRead(request, deployment))) {
+          const acl = await request.permissions();
+          if (deployment === undefined || !mayRead(acl, deployment)) {
             throw apiError('DEPLOYMENT_NOT_FOUND');
           }
           return json(DEPLOYMENT_WIRE.encode(deployment), readHeaders(read));
@@ -82,7 +84,8 @@ export class DeploymentsRoutes implements HttpRouteContribution {
         handle: async (request) => {
           const read = await readTables(reads(), request, [ALLOCATIONS]);
           const deployment = read.value.get(DEPLOYMENTS, deploymentIdOf(request));
-          if (deployment === undefined || !(await mayRead(request, deployment))) return json([], readHeaders(read));
+          const acl = await request.permissions();
+          if (deployment === undefined || !mayRead(acl, deployment)) return json([], readHeaders(read));
           const { id, namespace, jobId } = deployment;
           const ofJob = [...read.value.find(ALLOCATIONS, 'job', jobKey({ namespace, id: jobId }))];
           const own = ofJob.filter(({ deploymentId }) => deploymentId === id);
@@ -100,7 +103,4 @@ export class DeploymentsRoutes implements HttpRouteContribution {
 export const deploymentIdOf = ({ path }: Pick<ApiRequest, 'path'>): string => (path['id'] ?? '').toLowerCase();
 
 /** Deployments in namespaces that the caller may not read appear not to exist. */
-async function mayRead(request: ApiRequest, { namespace }: Deployment): Promise<boolean> {
-  const { acl } = await request.caller();
-  return acl.allowNamespaceOperation(namespace, READ_JOB);
-}
+const mayRead = (acl: Acl, { namespace }: Deployment): boolean => acl.allowNamespaceOperation(namespace, READ_JOB);

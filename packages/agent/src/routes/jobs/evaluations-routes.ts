@@ -147,10 +147,11 @@ export class EvaluationsRoutes implements HttpRouteContribution {
         handle: async (request) => {
           const read = await readTables(deps.reads(), request, [ALLOCATIONS]);
           const evaluation = read.value.get(EVALUATIONS, idOf(request));
-          if (evaluation !== undefined) await request.demand(anyOf(evaluation.namespace, ['read-job']));
-          const stubs = [...read.value.find(ALLOCATIONS, 'evaluation', idOf(request))].map((each) =>
-            encodeAllocationStub(each, { taskStates: true, resources: false }),
-          );
+          const allocations = [...read.value.find(ALLOCATIONS, 'evaluation', idOf(request))];
+          // Allocations can outlive their evaluation.
+          const namespaces = new Set([evaluation ?? [], allocations].flat().map(({ namespace }) => namespace));
+          for (const namespace of namespaces) await request.demand(anyOf(namespace, ['read-job']));
+          const stubs = allocations.map((each) => encodeAllocationStub(each, { taskStates: true, resources: false }));
           return json(stubs, readHeaders(read));
         },
       }),

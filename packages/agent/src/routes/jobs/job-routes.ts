@@ -40,6 +40,7 @@ import {
   SCALE_REQUEST,
   submissionVersion,
 } from './job-requests.js';
+import { asAuthor, withVolumeRights } from './job-author.js';
 import { jobDeploymentRoutes } from './job-deployment-routes.js';
 import { jobIn, jobRoute, keyOf } from './job-route.js';
 import { scaleStatus } from './job-scale-status.js';
@@ -53,9 +54,9 @@ export interface JobRoutesDeps {
 }
 
 const READ_JOB = inNamespace('read-job');
-const REVERT = inNamespace('submit-job', 'revert-job');
+const REVERT = withVolumeRights(inNamespace('submit-job', 'revert-job'));
 const EVALUATE = inNamespace('submit-job', 'evaluate-job');
-const SCALE = inNamespace('scale-job', 'submit-job');
+const SCALE = withVolumeRights(inNamespace('scale-job', 'submit-job'));
 const SCALE_STATUS = inNamespace('read-job', 'read-job-scaling');
 /** Purging a job requires stronger permissions than stopping it. */
 const DEREGISTER: AclRule = {
@@ -231,7 +232,7 @@ export class JobRoutes implements HttpRouteContribution {
         handle: async (request) => {
           const key = keyOf(request);
           const options = decodeRevert(await request.body(), key.id);
-          return jobWritten(await deps.jobs().revert(key, { ...options, isManagement: await isManagement(request) }));
+          return jobWritten(await asAuthor(request, (author) => deps.jobs().revert(key, { ...options, ...author })));
         },
       }),
       jobRoute({
@@ -243,7 +244,7 @@ export class JobRoutes implements HttpRouteContribution {
         handle: async (request) => {
           const key = keyOf(request);
           const options = decodeScale(await request.body(), key);
-          return jobWritten(await deps.jobs().scale(key, { ...options, isManagement: await isManagement(request) }));
+          return jobWritten(await asAuthor(request, (author) => deps.jobs().scale(key, { ...options, ...author })));
         },
       }),
       jobRoute({
@@ -266,8 +267,6 @@ export class JobRoutes implements HttpRouteContribution {
     return readAround(this.#deps.reads(), request, { table: JOBS, key: jobKey(keyOf(request)) });
   }
 }
-
-const isManagement = async (request: ApiRequest): Promise<boolean> => (await request.caller()).acl.isManagement();
 
 const inOrder = <T extends Allocation | Evaluation>(rows: Iterable<T>): readonly T[] =>
   [...rows].toSorted((a, b) => a.createIndex - b.createIndex);

@@ -102,7 +102,7 @@ export class JobStatusesRoutes implements HttpRouteContribution {
     const { jobs } = SELECTION_WIRE.decode(jsonBody(await request.body()), 'Request');
     if (jobs.length === 0) throw apiError('JOB_REQUEST_INVALID', 'no jobs in request');
     const read = await readTables(this.#reads(), request, CHANGES);
-    const { acl } = await request.caller();
+    const acl = await request.permissions();
     const found = jobs.flatMap((key) => {
       if (!acl.allowNamespaceOperation(key.namespace, READ_JOB)) return [];
       return readJob(read.value, key) ?? [];

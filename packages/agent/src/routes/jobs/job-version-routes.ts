@@ -13,6 +13,7 @@ import { JOB_VERSIONS } from '../../openapi/objects/job.js';
 import { INDEX, READ_META } from '../../openapi/objects/read-meta.js';
 import { NAMESPACE } from '../../openapi/parameters.js';
 import { readHeaders } from '../read-headers.js';
+import { asAuthor, withVolumeRights } from './job-author.js';
 import { jobRoute, keyOf } from './job-route.js';
 import { decodeStable, decodeTag, STABLE_REQUEST, TAG_REQUEST } from './job-requests.js';
 import { queryMeta, readAround } from './scheduling-reads.js';
@@ -23,7 +24,7 @@ export interface JobVersionRoutesDeps {
   readonly jobs: () => JobRegistry;
 }
 
-const STABLE = inNamespace('submit-job', 'stable-job');
+const STABLE = withVolumeRights(inNamespace('submit-job', 'stable-job'));
 const TAG = inNamespace('submit-job', 'tag-job-version');
 
 const COMPARISON = {
@@ -67,7 +68,8 @@ export const jobVersionRoutes = ({ reads, jobs }: JobVersionRoutesDeps): readonl
     acl: STABLE,
     handle: async (request) => {
       const key = keyOf(request);
-      const { index } = await jobs().setStable(key, decodeStable(await request.body(), key.id));
+      const mark = decodeStable(await request.body(), key.id);
+      const { index } = await asAuthor(request, ({ authorize }) => jobs().setStable(key, { ...mark, authorize }));
       return json({ Index: index }, { 'X-Nomad-Index': `${index}` });
     },
   }),

@@ -14,10 +14,10 @@ import { JOB_COUNT, JOB_STUB, JOB_WRITTEN, REGISTER_REQUEST } from '../../openap
 import { NAMESPACE } from '../../openapi/parameters.js';
 import { listQuery } from '../read-options.js';
 import { allowedJob } from './allowed-job.js';
+import { asAuthor, VOLUME_RIGHTS } from './job-author.js';
 import { demandJobId, flagParameter } from './job-requests.js';
 import { jobStub, jobWritten } from './job-shapes.js';
 import { TableList } from './table-list.js';
-import { volumeChecks } from './volume-rights.js';
 
 export interface JobsRoutesDeps {
   readonly reads: () => StateReads;
@@ -26,9 +26,7 @@ export interface JobsRoutesDeps {
 
 /** A caller needs one of these capabilities to register a job. */
 const REGISTER_RIGHTS = ['submit-job', 'register-job'];
-const REGISTER = decidedLater(
-  'NsOpAnyOf(namespace of the job, submit-job, register-job), HvOp(host volumes of the job)',
-);
+const REGISTER = decidedLater(`NsOpAnyOf(namespace of the job, submit-job, register-job), ${VOLUME_RIGHTS}`);
 
 /** `/v1/jobs`, `/v1/jobs/counts`, and writes to `/v1/job/:id`: lists, counts and registers jobs. */
 export class JobsRoutes implements HttpRouteContribution {
@@ -122,8 +120,6 @@ export class JobsRoutes implements HttpRouteContribution {
   async #register(request: ApiRequest, id: string | undefined): Promise<Reply> {
     const check = (given: Job): void => demandJobId(given, id);
     const { job, ...options } = await allowedJob(request, { rights: REGISTER_RIGHTS, check });
-    const { acl } = await request.caller();
-    for (const check of volumeChecks(job, acl)) await request.demand(check);
-    return jobWritten(await this.#deps.jobs().register(job, { ...options, isManagement: acl.isManagement() }));
+    return jobWritten(await asAuthor(request, (author) => this.#deps.jobs().register(job, { ...options, ...author })));
   }
 }

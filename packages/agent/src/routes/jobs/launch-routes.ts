@@ -9,6 +9,7 @@ import { jsonBody } from '../../http/request/json-body.js';
 import type { HttpRouteContribution } from '../../http/route.js';
 import { accepted, called, INTEGER, named, objectOf, TEXT } from '../../openapi/json-schema.js';
 import { NAMESPACE } from '../../openapi/parameters.js';
+import { asAuthor, withVolumeRights } from './job-author.js';
 import { jobRoute, keyOf } from './job-route.js';
 
 export interface LaunchRoutesDeps {
@@ -56,9 +57,11 @@ export class LaunchRoutes implements HttpRouteContribution {
         path: '/v1/job/:id+/periodic/force',
         summary: 'Launch a periodic job now.',
         describes: { query: NAMESPACE, reply: FORCED },
-        acl: inNamespace('dispatch-job', 'submit-job', 'force-periodic-job'),
+        acl: withVolumeRights(inNamespace('dispatch-job', 'submit-job', 'force-periodic-job')),
         handle: async (request) => {
-          const { evalId, evalCreateIndex, index } = await deps.periodic().force(keyOf(request));
+          const { evalId, evalCreateIndex, index } = await asAuthor(request, (author) =>
+            deps.periodic().force(keyOf(request), author),
+          );
           return written({ EvalID: evalId, EvalCreateIndex: evalCreateIndex }, index);
         },
       }),
@@ -67,7 +70,7 @@ export class LaunchRoutes implements HttpRouteContribution {
         path: '/v1/job/:id+/dispatch',
         summary: 'Run a parameterized job with a payload and metadata.',
         describes: { query: DISPATCH, body: DISPATCH_REQUEST, reply: DISPATCHED },
-        acl: inNamespace('dispatch-job'),
+        acl: withVolumeRights(inNamespace('dispatch-job')),
         handle: async (request) => {
           const { jobId, payload = '', ...rest } = DISPATCH_WIRE.decode(jsonBody(await request.body()), 'Request');
           if (jobId !== '' && jobId !== request.path['id'])
@@ -85,7 +88,7 @@ export class LaunchRoutes implements HttpRouteContribution {
           bodyIsOptional: true,
           reply: DISPATCHED,
         },
-        acl: inNamespace('dispatch-job'),
+        acl: withVolumeRights(inNamespace('dispatch-job')),
         handle: async (request) => {
           const payload = (await request.body()).toString('base64');
           return this.#dispatch(request, { payload, meta: {}, idPrefix: '', priority: 0 });
@@ -95,11 +98,10 @@ export class LaunchRoutes implements HttpRouteContribution {
   }
 
   async #dispatch(request: ApiRequest, given: Omit<DispatchRequest, 'idempotencyToken'>): Promise<Reply> {
-    const { acl } = await request.caller();
     const idempotencyToken = request.query.get('idempotency_token');
-    const { jobId, evalId, evalCreateIndex, jobCreateIndex, index } = await this.#deps
-      .dispatches()
-      .dispatch(keyOf(request), { ...given, idempotencyToken }, { isManagement: acl.isManagement() });
+    const { jobId, evalId, evalCreateIndex, jobCreateIndex, index } = await asAuthor(request, (author) =>
+      this.#deps.dispatches().dispatch(keyOf(request), { ...given, idempotencyToken }, author),
+    );
     return written(
       { DispatchedJobID: jobId, EvalID: evalId, EvalCreateIndex: evalCreateIndex, JobCreateIndex: jobCreateIndex },
       index,

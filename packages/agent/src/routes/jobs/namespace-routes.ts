@@ -48,7 +48,7 @@ export class NamespaceRoutes implements HttpRouteContribution {
         acl: decidedLater('of each namespace Ns(name)'),
         handle: async (request) => {
           const read = await readTables(deps.reads(), request, [NAMESPACES]);
-          const { acl } = await request.caller();
+          const acl = await request.permissions();
           const { prefix, filter } = request.common;
           const matches = filter === '' ? undefined : compileFilter(filter);
           const shown = namespacesOf(read.value)

@@ -55,7 +55,7 @@ export class NodePoolRoutes implements HttpRouteContribution {
         acl: decidedLater('of each pool PoolOp(name, read)'),
         handle: async (request) => {
           const read = await readTables(reads(), request, [NODE_POOLS]);
-          const { acl } = await request.caller();
+          const acl = await request.permissions();
           const { prefix, filter, nextToken, perPage, reverse } = request.common;
           const matches = filter === '' ? undefined : compileFilter(filter);
           const all = reverse ? nodePoolsOf(read.value).toReversed() : nodePoolsOf(read.value);
@@ -126,7 +126,7 @@ export class NodePoolRoutes implements HttpRouteContribution {
         handle: async (request) => {
           const read = await readTables(reads(), request, [JOBS, ALLOCATIONS, EVALUATIONS]);
           const isVisible = await visibleNamespaces(request, 'list-jobs');
-          const { acl } = await request.caller();
+          const acl = await request.permissions();
           const { name } = poolIn(read.value, request);
           const jobs = read.value
             .rows(JOBS)

@@ -35,7 +35,7 @@ export class NodeWorkRoutes implements HttpRouteContribution {
         acl: NODE_READ,
         handle: async (request) => {
           const read = await readTables(reads(), request, [ALLOCATIONS]);
-          const { acl } = await request.caller();
+          const acl = await request.permissions();
           const allocations = [...read.value.find(ALLOCATIONS, 'node', idOf(request))]
             .filter(({ namespace }) => acl.allowNamespaceOperation(namespace, 'read-job'))
             .toSorted((a, b) => a.createIndex - b.createIndex);

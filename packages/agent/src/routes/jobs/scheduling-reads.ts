@@ -59,7 +59,7 @@ export async function visibleNamespaces(
 ): Promise<(namespace: string) => boolean> {
   const named = namespaceOf(request.query);
   if (named !== '*') return (namespace) => namespace === named;
-  const { acl } = await request.caller();
+  const acl = await request.permissions();
   return (namespace) => acl.allowNamespaceOperation(namespace, operation);
 }
 

@@ -1,0 +1,138 @@
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import type { AnyHttpRoute } from '@steppe/agent';
+import { eventually } from '@steppe/testing';
+import { realTasksModule, runJob, shellTask } from './running-job.js';
+import { jobOf, uuidOf } from './scheduling-agent.js';
+import type { TestAgent } from './test-agent.js';
+import { secretOf, startDevAgent } from './test-agent.js';
+
+const everythingIn = (name: string): string => `
+  namespace "${name}" {
+    policy = "write"
+    capabilities = ["alloc-node-exec", "host-volume-write"]
+    variables { path "*" { capabilities = ["read", "write", "destroy", "list"] } }
+  }
+  node_pool "${name}*" { policy = "write" }`;
+const TOKENS = { owner: everythingIn('default'), stranger: everythingIn('team') };
+
+/** A request for something of `owner`. */
+interface Case {
+  readonly url: string;
+  readonly body?: object;
+  /** The status that the owner gets; default 200. Others are errors that follow the check. */
+  readonly status?: number;
+  /** A text that only the owner sees, on routes that filter their reply instead of denying it. */
+  readonly hides?: string;
+}
+
+let agent: TestAgent;
+let alloc: string;
+let deployment: string;
+beforeAll(async () => {
+  agent = await startDevAgent({ modules: [realTasksModule], tokens: TOKENS });
+  const service = { Name: 'shop-front', Provider: 'nomad' };
+  const group = { Services: [service], Update: { HealthCheck: 'manual' } };
+  alloc = (await runJob(agent, 'shop', [shellTask('main', 'exec sleep 600')], group)).ID;
+  const root = { token: 'root' };
+  deployment = (await agent.request('/v1/job/shop/deployment', root)).json()['ID'];
+  await agent.request('/v1/var/shop-key', { ...root, method: 'PUT', body: '{"Items":{"a":"b"}}' });
+  await eventually(10_000, async () => expect((await agent.request('/v1/services', root)).text).toContain('shop'));
+}, 60_000);
+afterAll(() => agent.stop());
+
+/** One case for each route that leaves its checks to the handler. Those that end something come last. */
+function cases(): Readonly<Record<string, Case>> {
+  const job = { Job: jobOf('other', { Datacenters: ['nowhere'] }) };
+  const file = 'path=alloc/logs/main.stdout.0';
+  const change = (name: string, body: object, status = 200): Readonly<Record<string, Case>> => ({
+    [`PUT /v1/deployment/${name}/:id`]: {
+      url: `/v1/deployment/${name}/${deployment}`,
+      body: { DeploymentID: deployment, ...body },
+      status,
+    },
+  });
+  const accessor = secretOf('accessor of owner');
+  return {
+    'PUT /v1/acl/explain': { url: '/v1/acl/explain', body: { Token: accessor, Method: 'GET', Path: '/v1/jobs' } },
+    'PUT /v1/jobs': { url: '/v1/jobs', body: job },
+    'PUT /v1/job/:id+': { url: '/v1/job/other', body: job },
+    'PUT /v1/job/:id+/plan': { url: '/v1/job/other/plan', body: job },
+    'PUT /v1/validate/job': { url: '/v1/validate/job', body: job },
+    'GET /v1/namespaces': { url: '/v1/namespaces', hides: 'default' },
+    'GET /v1/node/pools': { url: '/v1/node/pools', hides: 'default' },
+    'PUT /v1/node/pools': { url: '/v1/node/pools', body: { Name: 'default-2' } },
+    'PUT /v1/search': { url: '/v1/search', body: { Prefix: 'sh', Context: 'all' }, hides: 'shop' },
+    'PUT /v1/search/fuzzy': { url: '/v1/search/fuzzy', body: { Text: 'sho', Context: 'all' }, hides: 'shop' },
+    'GET /v1/services': { url: '/v1/services?namespace=*', hides: 'shop' },
+    'GET /v1/service/:path+': { url: '/v1/service/shop-front' },
+    'GET /v1/vars': { url: '/v1/vars?namespace=*', hides: 'shop' },
+    'GET /v1/var/:path+': { url: '/v1/var/shop-key' },
+    'PUT /v1/var/:path+': { url: '/v1/var/shop-key', body: { Items: { a: 'c' } } },
+    'DELETE /v1/var/:path+': { url: '/v1/var/shop-key', status: 204 },
+    'GET /v1/volumes': { url: '/v1/volumes?type=host' },
+    'GET /v1/volumes/claims': { url: '/v1/volumes/claims' },
+    'DELETE /v1/volumes/claim/:id': { url: `/v1/volumes/claim/${uuidOf(1)}`, status: 500 },
+    'PUT /v1/volume/host/create': { url: '/v1/volume/host/create', body: { Volume: { Name: 'data' } } },
+    'PUT /v1/volume/host/register': { url: '/v1/volume/host/register', body: { Volume: {} }, status: 500 },
+    'GET /v1/allocation/:id': { url: `/v1/allocation/${alloc}`, hides: 'shop' },
+    'GET /v1/deployment/:id': { url: `/v1/deployment/${deployment}`, hides: 'shop' },
+    'GET /v1/deployment/allocations/:id': { url: `/v1/deployment/allocations/${deployment}`, hides: 'shop' },
+    'GET /v1/client/fs/ls/:id': { url: `/v1/client/fs/ls/${alloc}` },
+    'GET /v1/client/fs/stat/:id': { url: `/v1/client/fs/stat/${alloc}?${file}` },
+    'GET /v1/client/fs/cat/:id': { url: `/v1/client/fs/cat/${alloc}?${file}` },
+    'GET /v1/client/fs/readat/:id': { url: `/v1/client/fs/readat/${alloc}?${file}` },
+    'GET /v1/client/fs/stream/:id': { url: `/v1/client/fs/stream/${alloc}?${file}&follow=false` },
+    'GET /v1/client/fs/logs/:id': { url: `/v1/client/fs/logs/${alloc}?task=main&type=stdout` },
+    'GET /v1/client/allocation/:id/stats': { url: `/v1/client/allocation/${alloc}/stats` },
+    'GET /v1/client/allocation/:id/checks': { url: `/v1/client/allocation/${alloc}/checks` },
+    // The owner passes the check, and is then told that these need a WebSocket.
+    'GET /v1/client/allocation/:id/exec': {
+      url: `/v1/client/allocation/${alloc}/exec?task=main&command=["true"]`,
+      status: 400,
+    },
+    'GET /v1/job/:id+/action': { url: `/v1/job/shop/action?allocID=${alloc}&task=main&action=a`, status: 400 },
+    'GET /v1/client/allocation/:id/gc': { url: `/v1/client/allocation/${alloc}/gc`, status: 400 },
+    'PUT /v1/client/allocation/:id/signal': {
+      url: `/v1/client/allocation/${alloc}/signal`,
+      body: { Signal: 'SIGCONT' },
+    },
+    'PUT /v1/client/allocation/:id/restart': { url: `/v1/client/allocation/${alloc}/restart`, body: {} },
+    ...change('unblock', {}),
+    ...change('pause', { Pause: false }),
+    ...change('promote', { All: true }),
+    ...change('allocation-health', { HealthyAllocationIDs: [uuidOf(1)] }, 400),
+    ...change('fail', {}),
+    'PUT /v1/allocation/:id/stop': { url: `/v1/allocation/${alloc}/stop` },
+  };
+}
+
+const nameOf = ({ methods, path }: AnyHttpRoute): string => `${methods === 'any' ? 'GET' : methods[0]} ${path}`;
+
+test('every route whose handler decides has a case', () => {
+  const routes = agent.agent.routes.filter(({ acl }) => acl?.later !== undefined && acl.requires.length === 0);
+  expect(Object.keys(cases()).toSorted()).toEqual(routes.map(nameOf).toSorted());
+});
+
+test('each of them serves the owner, and nobody else', async () => {
+  const wrong: string[] = [];
+  for (const [name, { url, body, status = 200, hides }] of Object.entries(cases())) {
+    const init = { method: name.split(' ')[0] ?? '', body: body === undefined ? null : JSON.stringify(body) };
+    for (const token of ['', 'unknown', 'expired', 'stranger', 'owner']) {
+      const reply = await agent.request(url, { ...init, token });
+      const shows = hides === undefined || reply.text.includes(hides);
+      const isDenied = reply.status === 403 || (!shows && reply.status < 500);
+      const isRight = token === 'owner' ? reply.status === status && shows : isDenied;
+      if (!isRight) wrong.push(`${name} as "${token}": ${reply.status} ${reply.text.slice(0, 100)}`);
+    }
+  }
+  expect(wrong).toEqual([]);
+}, 60_000);
+
+test.each([
+  '/v1/volumes',
+  `/v1/deployment/allocations/${uuidOf(1)}`,
+  '/v1/vars?prefix=none',
+  '/v1/namespaces?prefix=none',
+])('the empty list of %s counts as checked', async (url) => {
+  expect(await agent.request(url, { token: 'stranger' })).toMatchObject({ status: 200, text: '[]' });
+});
