@@ -6,7 +6,7 @@ import { encodeJsonValue, isError, nonFiniteText, representative } from './json-
 // `-` to `~`. All other characters, including space, comma and plus, need quotes.
 const BARE = /^[\x2d-\x7e]+$/;
 const PRINTABLE = /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]$/u;
-const CONTROL = /(?![\n\t])[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu;
+const CONTROL = /(?![\n\t]|\r\n)[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu;
 const PLAIN = /^[\x20-\x7e]*$/;
 
 const NAMED: Readonly<Record<string, string>> = {
@@ -102,7 +102,7 @@ function escapeText(text: string): string {
   return out;
 }
 
-/** Escapes the characters that a terminal would interpret, except for line feeds and tabs. */
+/** Escapes the characters that a terminal would interpret, except for line ends and tabs. */
 export const escapeControls = (text: string): string =>
   text.replace(CONTROL, (char) => NAMED[char] ?? escapeChar(char));
 
