@@ -136,7 +136,7 @@ function operations(folders: DiskAllocFolders): Readonly<Record<string, () => Pr
     await folders.make(ID, ['web']);
 
     const paths = [...DIRECTORIES, ...FILES];
-    const order = Array.from({ length: 1_000 }, () => random.integer(paths.length));
+    const order = Array.from({ length: 1_000 }, () => Math.floor(random.next() * paths.length));
     const state = new Int32Array(new SharedArrayBuffer(8));
     const task = new Worker(TASK, { eval: true, workerData: { root: folders.root(ID), outside, paths, order, state } });
     await once(task, 'message');
@@ -145,7 +145,7 @@ function operations(folders: DiskAllocFolders): Readonly<Record<string, () => Pr
     try {
       // Goes on until every operation has also worked, so that refusing everything does not pass.
       for (let step = 0; step < STEPS || succeeded.size < all.length || Atomics.load(state, 1) < STEPS; step += 1) {
-        const [name, run] = all[random.integer(all.length)] ?? [];
+        const [name, run] = all[Math.floor(random.next() * all.length)] ?? [];
         const found = await run?.().then(
           (result) => [succeeded.add(name ?? ''), result][1],
           () => undefined,

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { isAlive, noMetrics, SystemClock, SystemRandom } from '@steppe/runtime';
-import { RecordingLogger, SimClock, eventually } from '@steppe/testing';
+import { RecordingLogger, SimClock, eventually, removeDirectory } from '@steppe/testing';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -35,7 +35,7 @@ afterEach(async () => {
 
 const temporaryFolder = (): string => {
   const folder = mkdtempSync(join(tmpdir(), 'steppe-client-'));
-  cleanups.push(() => rmSync(folder, { recursive: true, force: true }));
+  cleanups.push(() => removeDirectory(folder));
   return folder;
 };
 
