@@ -17,7 +17,7 @@ export type RpcErrorDetail =
   | { readonly code: 'RPC_DEADLINE_EXCEEDED'; readonly method: string }
   /** A request, reply or item exceeded the size limit. */
   | { readonly code: 'RPC_MESSAGE_TOO_LARGE'; readonly method: string }
-  /** The received data violates the protocol. */
+  /** The received data violates the protocol, or the schema of the method. */
   | { readonly code: 'RPC_MESSAGE_INVALID'; readonly method: string }
   /** The peer does not have this method. */
   | { readonly code: 'RPC_METHOD_UNKNOWN'; readonly method: string }

@@ -4,6 +4,7 @@
  */
 export { defineRpcMethod, defineRpcStream } from './method/rpc-method.js';
 export type { PeerRole, RpcItemKind, RpcMethod, RpcMethodOptions, RpcStream } from './method/rpc-method.js';
+export type { RpcRequestSchema } from './method/request-schema.js';
 export { rpcEndpoint, rpcStreamEndpoint } from './method/rpc-endpoint.js';
 export type {
   RpcCallContext,
@@ -15,6 +16,7 @@ export type {
 
 export type { RpcAuthentication, RpcIdentity, RpcPeerIdentity } from './handshake/peer-identity.js';
 export { checkCertificateNames } from './handshake/peer-certificate.js';
+export { deriveClientKey } from './handshake/client-key.js';
 export { nodeKeyOf } from './handshake/node-proof.js';
 export type { NodeKeys } from './handshake/node-proof.js';
 export type { RpcSecurity, RpcTls } from './handshake/security.js';

@@ -107,8 +107,9 @@ function tunnelTls(
 ): TunnelTls | undefined {
   const { current } = certificates;
   if (current !== undefined) {
-    const { ca, cert, key, verifyServerHostname, ...rest } = current;
-    return { ...rest, ca: String(ca), cert: String(cert), key: String(key), isNameNeeded: verifyServerHostname };
+    const { ca, cert, key, verifyServerHostname: _, ...rest } = current;
+    // The same CA signs the certificates of clients and users.
+    return { ...rest, ca: String(ca), cert: String(cert), key: String(key), isNameNeeded: true };
   }
   const [first, ...others] = membership.localKeys();
   if (first !== undefined) return clusterTls([first, ...others]);

@@ -12,7 +12,10 @@ export interface TunnelTls {
   readonly key: string;
   readonly minVersion?: 'TLSv1.2' | 'TLSv1.3';
   readonly ciphers?: string;
-  /** Whether every certificate must contain `server.<region>.nomad`. */
+  /**
+   * Whether every certificate must contain `server.<region>.nomad`. `false` also accepts certificates without any name,
+   * and is only safe if the authorities sign for nobody but servers.
+   */
   readonly isNameNeeded: boolean;
 }
 

@@ -31,8 +31,10 @@ export function refusedCertificate(
   { subjectaltname = '' }: Pick<PeerCertificate, 'subjectaltname'>,
   { region, tls }: Pick<TunnelSettings, 'region' | 'tls'>,
 ): Error | undefined {
+  // Certificates that are derived from the cluster key have no names, and only servers can derive them.
+  if (!tls.isNameNeeded && subjectaltname === '') return undefined;
   try {
-    checkCertificateNames(subjectaltname, { role: 'server', region, id: '' }, tls.isNameNeeded);
+    checkCertificateNames(subjectaltname, { role: 'server', region, id: '' }, true);
     return undefined;
   } catch (error) {
     return new Error(errorMessage(error));

@@ -2,10 +2,11 @@ import type { Secret } from '@steppe/domain';
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { checkCertificate } from './peer-certificate.js';
-import { prove, provenKey, transcriptOf } from './challenge.js';
+import { transcriptOf } from './challenge.js';
 import { HandshakeChannel } from './handshake-channel.js';
 import type { Direction, Hello } from './hello.js';
 import { decodeHello, encodeHello, fieldsOf } from './hello.js';
+import { answerListener } from './key-exchange.js';
 import { nodeKeyOf, proveNode } from './node-proof.js';
 import type { RpcIdentity, RpcPeerIdentity } from './peer-identity.js';
 import { quote, Refusal } from './refusal.js';
@@ -42,8 +43,8 @@ async function greet(
   socket: Socket,
   { self, direction, security, region, nodeSecret }: DiallerHandshake,
 ): Promise<RpcPeerIdentity> {
-  const { authentication, tls, keys } = security;
-  const ours = encodeHello({ identity: self, direction, authentication });
+  const { authentication, tls, clientKeys } = security;
+  const ours = encodeHello({ identity: self, direction, authentication, hasClientKey: clientKeys.length > 0 });
   channel.writePreface();
   channel.writeBytes(ours);
   const theirs = await channel.read();
@@ -55,12 +56,7 @@ async function greet(
     throw new Refusal('region', `its region is ${quote(identity.region)}, not ${quote(region)}`);
   if (tls !== undefined) checkCertificate(socket as TLSSocket, identity, tls);
   const transcript = transcriptOf(ours, theirs.bytes);
-  if (authentication === 'cluster-key') {
-    const { proofs } = fieldsOf((await channel.read()).value);
-    const key = provenKey(keys, 'listener', transcript, decodeProofs(proofs));
-    if (key === undefined) throw new Refusal('key', 'it does not hold the cluster key');
-    channel.write({ proofs: [prove(key, 'dialler', transcript).toString('base64')] });
-  }
+  if (authentication === 'cluster-key') await answerListener(channel, security, transcript);
   if (direction === 'reverse') {
     const proof = nodeSecret === undefined ? '' : proveNode(nodeKeyOf(nodeSecret), transcript).toString('base64');
     channel.write({ node: proof });
@@ -78,11 +74,4 @@ export function checkAuthentication(hello: Hello, { authentication }: Connection
     'authentication',
     `authentication mismatch: it uses ${hello.authentication}, this agent uses ${authentication}`,
   );
-}
-
-/** @throws Refusal `protocol` */
-export function decodeProofs(value: unknown): readonly Buffer[] {
-  // The list cannot be longer, because the size of handshake messages is limited.
-  if (!Array.isArray(value)) throw new Refusal('protocol', 'it does not speak this protocol');
-  return value.map((proof) => Buffer.from(String(proof), 'base64'));
 }

@@ -14,6 +14,8 @@ export interface Hello {
   readonly identity: RpcIdentity;
   readonly direction: Direction;
   readonly authentication: RpcAuthentication;
+  /** Whether the dialler authenticates with a client key instead of a cluster key. Earlier releases do not send it. */
+  readonly hasClientKey: boolean;
   /** Random bytes in base64, new for each handshake. */
   readonly nonce: string;
 }
@@ -27,7 +29,7 @@ export function encodeHello(hello: Omit<Hello, 'nonce'>): Buffer {
 
 /** @throws Refusal `protocol` */
 export function decodeHello(value: unknown): Hello {
-  const { identity, direction, authentication, nonce } = fieldsOf(value);
+  const { identity, direction, authentication, hasClientKey, nonce } = fieldsOf(value);
   const { role, region, id } = fieldsOf(identity);
   if (
     (role === 'server' || role === 'client') &&
@@ -39,7 +41,7 @@ export function decodeHello(value: unknown): Hello {
     typeof nonce === 'string' &&
     Buffer.from(nonce, 'base64').length === NONCE_BYTES
   ) {
-    return { identity: { role, region, id }, direction, authentication, nonce };
+    return { identity: { role, region, id }, direction, authentication, hasClientKey: hasClientKey === true, nonce };
   }
   throw new Refusal('protocol', 'the first message is not a hello of this protocol');
 }

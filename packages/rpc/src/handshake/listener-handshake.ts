@@ -1,11 +1,12 @@
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { checkCertificate } from './peer-certificate.js';
-import { MAX_KEYS, prove, provenKey, transcriptOf } from './challenge.js';
-import { checkAuthentication, decodeProofs } from './dialler-handshake.js';
+import { transcriptOf } from './challenge.js';
+import { checkAuthentication } from './dialler-handshake.js';
 import { HandshakeChannel } from './handshake-channel.js';
 import type { Direction, Hello } from './hello.js';
 import { decodeHello, encodeHello, fieldsOf } from './hello.js';
+import { challengeDialler } from './key-exchange.js';
 import type { NodeKeys } from './node-proof.js';
 import { checkNode } from './node-proof.js';
 import type { RpcIdentity, RpcPeerIdentity } from './peer-identity.js';
@@ -22,6 +23,7 @@ export interface ListenerHandshake {
 export interface AcceptedPeer {
   readonly peer: RpcPeerIdentity;
   readonly direction: Direction;
+  readonly hasClientKey: boolean;
 }
 
 /**
@@ -50,33 +52,25 @@ async function greet(
   await channel.readPreface();
   const theirs = await channel.read();
   const hello = decodeHello(theirs.value);
-  const { identity, direction } = hello;
+  const { identity, direction, hasClientKey } = hello;
   if (tls !== undefined) checkCertificate(socket as TLSSocket, identity, tls);
   if (authentication === 'none' && !insecure && !isLocal(socket)) {
     throw new Refusal('remote', 'it is on another machine, and this agent has neither TLS nor a cluster key');
   }
-  const ours = encodeHello({ identity: self, direction, authentication });
+  const ours = encodeHello({ identity: self, direction, authentication, hasClientKey: false });
   channel.writeBytes(ours);
   checkAuthentication(hello, security);
   checkIdentity(hello, self);
   const transcript = transcriptOf(theirs.bytes, ours);
-  if (authentication === 'cluster-key') {
-    channel.write({
-      proofs: keys.slice(0, MAX_KEYS).map((key) => prove(key, 'listener', transcript).toString('base64')),
-    });
-    const { proofs } = fieldsOf((await channel.read()).value);
-    if (provenKey(keys, 'dialler', transcript, decodeProofs(proofs)) === undefined) {
-      throw new Refusal('key', 'it does not hold the cluster key');
-    }
-  }
+  if (authentication === 'cluster-key') await challengeDialler(channel, hello, keys, transcript);
   if (direction === 'reverse') {
     const { node } = fieldsOf((await channel.read()).value);
     const gone = new AbortController();
     socket.once('close', () => gone.abort());
-    const proof = Buffer.from(String(node), 'base64');
+    const proof = Buffer.from(typeof node === 'string' ? node : '', 'base64');
     await checkNode(nodeKeys, { nodeId: identity.id, proof, transcript }, gone.signal);
   }
-  return { peer: { ...identity, authentication, remoteAddress: socket.remoteAddress ?? '' }, direction };
+  return { peer: { ...identity, authentication, remoteAddress: socket.remoteAddress ?? '' }, direction, hasClientKey };
 }
 
 /** Servers of all regions may connect, but clients must belong to the region of the server. */

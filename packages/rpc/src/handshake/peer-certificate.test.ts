@@ -48,8 +48,23 @@ describe('certificate names', () => {
     expect(() => checkCertificateNames(text, identity, true)).toThrow(expect.objectContaining({ reason }));
   });
 
-  test('without verify_server_hostname, a certificate without agent names is valid for all identities, others only for their own', () => {
-    expect(() => checkCertificateNames('DNS:localhost', server, false)).not.toThrow();
-    expect(() => checkCertificateNames('DNS:client.global.nomad', server, false)).toThrow('not for a server');
+  test.each(['', 'DNS:localhost', 'DNS:client.global.nomad', 'DNS:cli.global.nomad', 'DNS:*.global.nomad'])(
+    'without verify_server_hostname, %p is still not valid for a server, and the refusal names the fix',
+    (text) => {
+      expect(() => checkCertificateNames(text, server, false)).toThrow(/not for a server; .*"server.global.nomad"/);
+    },
+  );
+
+  test('without verify_server_hostname, a client needs no agent name, but must not be the command line', () => {
+    expect(() => checkCertificateNames('DNS:localhost', client, false)).not.toThrow();
+    for (const text of ['DNS:cli.global.nomad, DNS:localhost', 'DNS:cli.global.example']) {
+      expect(() => checkCertificateNames(text, client, false)).toThrow('for the command line');
+    }
+  });
+
+  test('the name of a region may contain dots', () => {
+    expect(() =>
+      checkCertificateNames('DNS:server.us.east.nomad', { ...server, region: 'us.east' }, true),
+    ).not.toThrow();
   });
 });

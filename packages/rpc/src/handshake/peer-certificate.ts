@@ -11,14 +11,19 @@ interface AgentName {
 }
 
 /**
- * Returns the agent names in a certificate's subject alternative names. As in Go, the common name is ignored.
+ * Returns the DNS names among a certificate's subject alternative names. As in Go, the common name is ignored.
  * @param subjectAltName - as formatted by `node:tls`: `DNS:server.global.nomad, DNS:localhost, IP Address:127.0.0.1`
  */
-export function agentNames(subjectAltName: string): readonly AgentName[] {
+function dnsNames(subjectAltName: string): readonly string[] {
   // Node.js quotes names with special characters. The quoted text must not be parsed as entries.
   const unquoted = subjectAltName.replaceAll(/"(?:[^"\\]|\\.)*"/g, '');
-  return unquoted.split(', ').flatMap((entry) => {
-    const [, role, region] = /^DNS:(server|client)\.([^.]+)\.nomad$/.exec(entry) ?? [];
+  return unquoted.split(', ').flatMap((entry) => (entry.startsWith('DNS:') ? [entry.slice('DNS:'.length)] : []));
+}
+
+/** Returns the agent names in a certificate's subject alternative names. */
+export function agentNames(subjectAltName: string): readonly AgentName[] {
+  return dnsNames(subjectAltName).flatMap((name) => {
+    const [, role, region] = /^(server|client)\.([^.]+)\.nomad$/.exec(name) ?? [];
     return region === undefined ? [] : [{ role: role as PeerRole, region }];
   });
 }
@@ -38,9 +43,9 @@ export function checkCertificate(socket: TLSSocket, identity: RpcIdentity, tls: 
 }
 
 /**
- * Checks that the certificate permits the announced identity. A server certificate is also valid for the client role,
- * because one agent can have both.
- * @param isNameNeeded - `verify_server_hostname`
+ * Checks that the certificate permits the announced identity. Only a certificate with `server.<region>.nomad` is valid for
+ * a server. It is also valid for the client role, because one agent can have both.
+ * @param isNameNeeded - `verify_server_hostname`: whether a client needs an agent name, too
  * @throws Refusal `role`, `region`
  */
 export function checkCertificateNames(
@@ -48,14 +53,15 @@ export function checkCertificateNames(
   { role, region }: RpcIdentity,
   isNameNeeded: boolean,
 ): void {
-  const names = agentNames(subjectAltName);
-  if (names.length === 0) {
-    if (!isNameNeeded) return;
-    throw new Refusal('role', `the certificate contains neither server.<region>.nomad nor client.<region>.nomad`);
+  const names = dnsNames(subjectAltName);
+  if (names.includes(`server.${region}.nomad`) || names.includes(`${role}.${region}.nomad`)) return;
+  const fix = `replace it with one that has the name ${quote(`${role}.${region}.nomad`)} (steppe tls cert create -${role})`;
+  const agents = agentNames(subjectAltName);
+  if (agents.some((name) => name.role === 'server' || name.role === role)) {
+    throw new Refusal('region', `the certificate is not for region ${quote(region)}; ${fix}`);
   }
-  const ofRole = names.filter((name) => name.role === 'server' || name.role === role);
-  if (ofRole.length === 0) throw new Refusal('role', `the certificate is not for a ${role}`);
-  if (!ofRole.some((name) => name.region === region)) {
-    throw new Refusal('region', `the certificate is not for region ${quote(region)}`);
+  if (names.some((name) => name.startsWith('cli.'))) {
+    throw new Refusal('role', `the certificate is for the command line, not for a ${role}; ${fix}`);
   }
+  if (role === 'server' || isNameNeeded) throw new Refusal('role', `the certificate is not for a ${role}; ${fix}`);
 }

@@ -12,9 +12,9 @@ export interface RpcTls {
   /** OpenSSL cipher list. Default: that of Node.js. */
   readonly ciphers?: string;
   /**
-   * Nomad's `verify_server_hostname`. `true`: every certificate must contain `server.<region>.nomad` or
-   * `client.<region>.nomad`. `false`: a certificate without such a name is valid for any announced identity, but one
-   * with such a name is still only valid for that identity.
+   * Nomad's `verify_server_hostname`. A server always needs `server.<region>.nomad` in its certificate. `true`: a client
+   * needs that or `client.<region>.nomad`. `false`: a certificate without such a name is also valid for a client, unless
+   * it is for the command line.
    */
   readonly verifyServerHostname: boolean;
 }
@@ -31,6 +31,11 @@ export interface RpcSecurity {
    * installs the new key on all agents before it removes the old one therefore cuts none of them off.
    */
   readonly clusterKeys?: () => readonly Secret[];
+  /**
+   * Keys of a client agent, from `deriveClientKey`, used instead of `clusterKeys` when it dials. A listener accepts the
+   * client keys of all its cluster keys, for the role `client` only.
+   */
+  readonly clientKeys?: () => readonly Secret[];
   /** Without TLS and keys: also accepts peers on other machines, without authentication. */
   readonly insecure?: boolean;
 }
@@ -40,12 +45,18 @@ export interface ConnectionSecurity {
   readonly authentication: RpcAuthentication;
   readonly tls: RpcTls | undefined;
   readonly keys: readonly Secret[];
+  readonly clientKeys: readonly Secret[];
   readonly insecure: boolean;
 }
 
-export function securityNow({ tls, clusterKeys, insecure = false }: RpcSecurity): ConnectionSecurity {
+export function securityNow({ tls, clusterKeys, clientKeys, insecure = false }: RpcSecurity): ConnectionSecurity {
   const certificates = tls?.();
-  const keys = certificates === undefined ? (clusterKeys?.() ?? []).filter((key) => !key.isEmpty) : [];
-  const authentication = certificates !== undefined ? 'certificate' : keys.length > 0 ? 'cluster-key' : 'none';
-  return { authentication, tls: certificates, keys, insecure };
+  if (certificates !== undefined) {
+    return { authentication: 'certificate', tls: certificates, keys: [], clientKeys: [], insecure };
+  }
+  const [keys, ofClient] = [nonEmpty(clusterKeys?.()), nonEmpty(clientKeys?.())];
+  const authentication = keys.length + ofClient.length > 0 ? 'cluster-key' : 'none';
+  return { authentication, tls: undefined, keys, clientKeys: ofClient, insecure };
 }
+
+const nonEmpty = (keys: readonly Secret[] = []): readonly Secret[] => keys.filter((key) => !key.isEmpty);

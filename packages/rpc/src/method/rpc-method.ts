@@ -1,3 +1,5 @@
+import type { RpcRequestSchema } from './request-schema.js';
+
 /** The role of an agent in a session. An agent with both roles acts as a server, except on its reverse session. */
 export type PeerRole = 'server' | 'client';
 
@@ -6,10 +8,20 @@ export interface RpcMethodOptions {
   readonly callers: readonly PeerRole[];
 }
 
-interface RpcStreamOptions extends RpcMethodOptions {
+/** Client agents are untrusted, so a method that they may call needs a schema. */
+type TrustedInput<Request> =
+  | { readonly callers: readonly 'server'[] }
+  | (RpcMethodOptions & { readonly schema: RpcRequestSchema<Request> });
+
+interface StreamOptions<Items extends RpcItemKind> {
+  /** Default: `json`. */
+  readonly items?: Items;
   /** Whether the request is followed by a body of bytes. Default: no. */
   readonly takesBody?: boolean;
 }
+
+type ByteStreamOptions = StreamOptions<'bytes'> & { readonly items: 'bytes' };
+type AnyOptions = RpcMethodOptions & { readonly schema?: RpcRequestSchema<unknown> };
 
 /**
  * A typed call with one reply, as shared by both sides. Requests and replies are plain JSON values. The type parameters
@@ -20,6 +32,8 @@ export interface RpcMethod<Request, Reply> {
   /** `Noun.Verb`, with Nomad's name if Nomad has the method. */
   readonly name: string;
   readonly callers: readonly PeerRole[];
+  /** Decodes each request before the handler gets it. */
+  readonly schema?: RpcRequestSchema<unknown>;
   /** Never set; only carries the types. */
   readonly types?: (request: Request) => Reply;
 }
@@ -32,6 +46,8 @@ export interface RpcStream<Request, Item> {
   readonly kind: 'stream';
   readonly name: string;
   readonly callers: readonly PeerRole[];
+  /** Decodes each request before the handler gets it. */
+  readonly schema?: RpcRequestSchema<unknown>;
   readonly items: RpcItemKind;
   /** Whether the request is followed by a body of any length, sent as fast as the peer accepts it. */
   readonly takesBody: boolean;
@@ -41,23 +57,36 @@ export interface RpcStream<Request, Item> {
 
 export function defineRpcMethod<Request, Reply>(
   name: string,
-  { callers }: RpcMethodOptions,
-): RpcMethod<Request, Reply> {
-  return Object.freeze({ kind: 'unary', name, callers });
+  options: TrustedInput<Request>,
+): RpcMethod<Request, Reply>;
+/** @deprecated Add a `schema`. Without one, the handler gets whatever a client agent sends. */
+export function defineRpcMethod<Request, Reply>(name: string, options: RpcMethodOptions): RpcMethod<Request, Reply>;
+export function defineRpcMethod(name: string, { callers, schema }: AnyOptions): RpcMethod<unknown, unknown> {
+  return Object.freeze({ kind: 'unary', name, callers, ...(schema && { schema }) });
 }
 
 /** @param options - `items: 'bytes'` defines a stream of raw bytes, whose items are `Uint8Array`s */
 export function defineRpcStream<Request>(
   name: string,
-  options: RpcStreamOptions & { readonly items: 'bytes' },
+  options: TrustedInput<Request> & ByteStreamOptions,
 ): RpcStream<Request, Uint8Array>;
 export function defineRpcStream<Request, Item>(
   name: string,
-  options: RpcStreamOptions & { readonly items?: 'json' },
+  options: TrustedInput<Request> & StreamOptions<'json'>,
+): RpcStream<Request, Item>;
+/** @deprecated Add a `schema`. Without one, the handler gets whatever a client agent sends. */
+export function defineRpcStream<Request>(
+  name: string,
+  options: RpcMethodOptions & ByteStreamOptions,
+): RpcStream<Request, Uint8Array>;
+/** @deprecated Add a `schema`. Without one, the handler gets whatever a client agent sends. */
+export function defineRpcStream<Request, Item>(
+  name: string,
+  options: RpcMethodOptions & StreamOptions<'json'>,
 ): RpcStream<Request, Item>;
 export function defineRpcStream(
   name: string,
-  { callers, items = 'json', takesBody = false }: RpcStreamOptions & { readonly items?: RpcItemKind },
+  { callers, schema, items = 'json', takesBody = false }: AnyOptions & StreamOptions<RpcItemKind>,
 ): RpcStream<unknown, unknown> {
-  return Object.freeze({ kind: 'stream', name, callers, items, takesBody });
+  return Object.freeze({ kind: 'stream', name, callers, items, takesBody, ...(schema && { schema }) });
 }

@@ -22,6 +22,7 @@ import { CallMeter } from '../session/call-meter.js';
 import { CallSession } from '../session/call-session.js';
 import { ServeSession } from '../session/serve-session.js';
 import { DEFAULT_TIMEOUT_MS } from '../client/rpc-client.js';
+import { ClusterKeyClients } from './cluster-key-clients.js';
 import type { ReverseSessions } from './reverse-sessions.js';
 import { ReverseSessionTable } from './reverse-sessions.js';
 
@@ -40,6 +41,11 @@ export interface RpcServerOptions extends RpcSessionOptions {
    * `limits.rpc_handshake_timeout`.
    */
   readonly handshakeTimeoutMs?: number;
+  /**
+   * Treatment of endpoints that client agents may call and whose method has no `schema`: `refuse` makes the constructor
+   * throw, `warn` logs their names. Default: they are served.
+   */
+  readonly withoutSchema?: 'refuse' | 'warn';
   /** Called with the port once it is bound. */
   readonly onListening?: (port: number) => void;
 }
@@ -71,6 +77,7 @@ export class RpcServer implements Startable {
   readonly #deps: RpcServerDeps;
   readonly #endpoints: EndpointTable;
   readonly #meter: CallMeter;
+  readonly #clusterKeyClients: ClusterKeyClients;
   readonly #reverse: ReverseSessionTable;
   /** Open connections by address, including those in the handshake. */
   readonly #connections = new Map<string, Set<Socket>>();
@@ -84,6 +91,8 @@ export class RpcServer implements Startable {
     this.#reverse = deps.reverseSessions ?? new ReverseSessionTable();
     this.#endpoints = endpointTable(deps.endpoints);
     this.#meter = new CallMeter('listener', deps);
+    this.#clusterKeyClients = new ClusterKeyClients(deps.logger);
+    this.#checkSchemas();
   }
 
   /** The bound port; the configured one before start. */
@@ -122,6 +131,16 @@ export class RpcServer implements Startable {
     await closed;
   }
 
+  #checkSchemas(): void {
+    const names = this.#deps.endpoints
+      .filter(({ method }) => method.callers.includes('client') && method.schema === undefined)
+      .map(({ method }) => method.name);
+    if (names.length === 0) return;
+    const message = `client agents may call RPC methods without a schema for their requests: ${names.join(', ')}`;
+    if (this.#options.withoutSchema === 'refuse') throw new Error(message);
+    if (this.#options.withoutSchema === 'warn') this.#deps.logger.warn(message);
+  }
+
   async #accept(raw: Socket): Promise<void> {
     const address = raw.remoteAddress ?? '';
     this.#meter.accepted();
@@ -134,6 +153,7 @@ export class RpcServer implements Startable {
       const socket = security.tls === undefined ? raw : await acceptTls(raw, security.tls);
       const { self, nodeKeys } = this.#deps;
       const accepted = await greetDialler(socket, { self: self(), security, nodeKeys });
+      this.#clusterKeyClients.check(accepted);
       if (this.#server === undefined) socket.destroy();
       else if (!socket.destroyed) this.#open(socket, accepted);
     } catch (error) {

@@ -6,6 +6,7 @@ import type { RpcError } from '../errors.js';
 import { rpcError } from '../errors.js';
 import type { RpcPeerIdentity } from '../handshake/peer-identity.js';
 import { isStreamEndpoint } from '../method/endpoint-table.js';
+import { decodeRequest } from '../method/request-schema.js';
 import type { RpcCallContext, RpcEndpoint, RpcStreamEndpoint } from '../method/rpc-endpoint.js';
 import { encodeFailure, parseJson } from '../wire/failure.js';
 import type { FrameProblem } from '../wire/frame.js';
@@ -142,6 +143,12 @@ export class IncomingCall implements RpcCallContext {
     this.#fail(rpcError({ code: 'RPC_DEADLINE_EXCEEDED', method: name }, `rpc: ${name} took longer than its deadline`));
   };
 
+  readonly #onInvalid = (error: RpcError): never => {
+    this.#deps.meter.frameRefused('malformed');
+    this.#deps.onRefused(error);
+    throw error;
+  };
+
   #refuse(problem: FrameProblem): void {
     this.#deps.meter.frameRefused(problem);
     const { name } = this.#endpoint.method;
@@ -184,8 +191,11 @@ export class IncomingCall implements RpcCallContext {
       .finally(() => this.#finished());
   }
 
-  async #run(request: unknown): Promise<void> {
+  async #run(message: unknown): Promise<void> {
     const endpoint = this.#endpoint;
+    const { name, schema } = endpoint.method;
+    const request = schema === undefined ? message : await decodeRequest(name, schema, message).catch(this.#onInvalid);
+    if (this.#isStopped()) return;
     if (isStreamEndpoint(endpoint)) {
       await this.#produce(endpoint, request);
       return;
