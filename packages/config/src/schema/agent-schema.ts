@@ -238,6 +238,8 @@ const client = {
   node_max_allocs: noEffect(int()),
   common_plugin_dir: noEffect(string()),
   intro_token: noEffect(secret()),
+  /** Steppe only: authenticates a client agent without TLS. Several keys are separated by commas. */
+  key: secret({ wire: false, reload: true }),
   /** From older files. */
   stats: noEffect(block({ data_points: int(), collection_interval: duration() }, { wire: false })),
   users: noEffect(

@@ -6,6 +6,7 @@ import type { AgentConfig } from '../schema/agent-schema.js';
 import { artifactSettings } from '../schema/artifact-settings.js';
 import { consulSettings, consulUrl } from '../schema/consul-settings.js';
 import { unknownCipher } from './cipher-suites.js';
+import { clientKeyProblem, clientKeyWarning } from './client-key.js';
 
 export interface ValidationOptions {
   /** Number of logical CPUs of the machine, the maximum number of scheduler workers. */
@@ -45,6 +46,7 @@ const RULES: readonly Rule[] = [
     server.bootstrapExpect > 0 && !server.enabled
       ? ['server.bootstrap_expect', 'Bootstrap requires server mode to be enabled']
       : undefined,
+  clientKeyProblem,
   ({ server }) => encryptKey(server.encrypt.reveal()),
   ({ server }) => joinedTwice(server),
   ({ client }) => {
@@ -126,7 +128,8 @@ export function validateConfig(config: AgentConfig, options: ValidationOptions):
 }
 
 /** Warnings about settings that are valid but probably unintended. */
-export function configWarnings({ tls, server, devMode }: AgentConfig): readonly string[] {
+export function configWarnings(config: AgentConfig): readonly string[] {
+  const { tls, server, devMode } = config;
   const warnings: string[] = [];
   if (!devMode && !(tls.http && tls.rpc))
     warnings.push('WARNING: mTLS is not configured - Nomad is not secure without mTLS!');
@@ -136,7 +139,8 @@ export function configWarnings({ tls, server, devMode }: AgentConfig): readonly 
   if (server.enabled && server.bootstrapExpect > 1 && server.bootstrapExpect % 2 === 0) {
     warnings.push('WARNING: Number of bootstrap servers should ideally be set to an odd number.');
   }
-  return warnings;
+  const ofKeys = clientKeyWarning(config);
+  return ofKeys === undefined ? warnings : [...warnings, ofKeys];
 }
 
 function relativeFolder({ dataDir, pluginDir, client }: AgentConfig): readonly [string, string] | undefined {

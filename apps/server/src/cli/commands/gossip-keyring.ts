@@ -1,5 +1,7 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage, Secret } from '@steppe/domain';
+import { deriveClientKey } from '@steppe/rpc';
 import { randomBytes } from 'node:crypto';
+import { text } from 'node:stream/consumers';
 import type { Command } from '../command.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../command.js';
 
@@ -17,6 +19,21 @@ export const keyringGenerate = defineCommand({
   help: 'Prints a new gossip encryption key.',
   run: async ({ io }) => {
     io.writeOut(`${randomBytes(KEY_BYTES).toString('base64')}\n`);
+    return 0;
+  },
+});
+
+/** A command that Nomad does not have. With an argument, it needs no agent. */
+export const keyringClientKey = defineCommand({
+  flags: CLIENT_FLAGS,
+  takes: '[<key>]',
+  help: 'Prints the value of client.key for client agents. It is derived from the given gossip encryption key ("-" reads it from standard input), or else from all keys installed in the pool.',
+  run: async ({ flags, args: [given], io }) => {
+    const installed = async (): Promise<readonly string[]> =>
+      Object.keys(((await clientOf({ flags, io }).get('/v1/agent/keyring/list')) as KeyringWire).Keys ?? {});
+    const keys = given === undefined ? await told(installed) : [given === '-' ? await text(io.input()) : given];
+    if (keys.length === 0) throw new Error('The pool has no gossip encryption key');
+    io.writeOut(`${keys.map((key) => clientKeyOf(key.trim())).join(',')}\n`);
     return 0;
   },
 });
@@ -51,7 +68,7 @@ export const keyringRemove = change('remove', 'Removes a gossip encryption key t
 export const keyringRotate = defineCommand({
   flags: CLIENT_FLAGS,
   takes: '[<key>]',
-  help: 'Replaces the gossip encryption key of the pool: installs the new key, switches to it and removes all other keys, checking all members in between.',
+  help: 'Replaces the gossip encryption key of the pool: installs the new key, switches to it and removes all other keys, checking all members in between. Client agents without TLS need the client key of the new key first.',
   run: async ({ flags, args, io }) => {
     const key = args[0] ?? randomBytes(KEY_BYTES).toString('base64');
     io.writeOut('Rotating the gossip encryption key...\n');
@@ -76,6 +93,14 @@ function change(operation: string, help: string, { announce }: { readonly announ
       return 0;
     },
   });
+}
+
+function clientKeyOf(key: string): string {
+  const bytes = Buffer.from(key, 'base64');
+  if (bytes.toString('base64').length !== key.length || ![16, 24, 32].includes(bytes.length)) {
+    throw new Error('Invalid gossip encryption key: it must be 16, 24 or 32 bytes in base64');
+  }
+  return deriveClientKey(new Secret(key)).reveal();
 }
 
 async function told<T>(ask: () => Promise<T>): Promise<T> {

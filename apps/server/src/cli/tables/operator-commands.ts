@@ -79,6 +79,7 @@ export const OPERATOR_COMMANDS: readonly CommandEntry[] = [
   },
   ...(
     [
+      ['client-key', 'print the key for client agents', 'keyringClientKey'],
       ['generate', 'print a new gossip encryption key', 'keyringGenerate'],
       ['install', 'install a gossip encryption key in the pool', 'keyringInstall'],
       ['list', 'list the gossip encryption keys installed in the pool', 'keyringList'],
