@@ -29,11 +29,11 @@ import { SteppeError } from '@steppe/domain';
 import { gossipModule } from '@steppe/gossip/di';
 import { logStreamModule } from '@steppe/log-stream/di';
 import { profilingModule } from '@steppe/profiling/di';
-import { reverseLinkModule, rpcClientModule, rpcServerModule } from '@steppe/rpc/di';
+import { reverseLinkModule, rpcClientModule, rpcServerModule, RpcServerOptions } from '@steppe/rpc/di';
 import { runtimeModule } from '@steppe/runtime/di';
 import { schedulerModule } from '@steppe/scheduler/di';
 import { stateModule } from '@steppe/state/di';
-import type { ContainerModule } from 'inversify';
+import { ContainerModule } from 'inversify';
 import { builtConsole } from './built-console.js';
 
 export interface ServerAgentOptions {
@@ -48,6 +48,11 @@ export interface ServerAgentOptions {
    */
   readonly httpListener?: boolean;
 }
+
+/** Keeps a server from starting if client agents may call a built-in RPC method that has no schema. */
+const requireSchemasModule = new ContainerModule(({ onActivation }) => {
+  onActivation(RpcServerOptions, (_, options) => ({ ...options, withoutSchema: 'refuse' as const }));
+});
 
 /**
  * Composes an agent with the roles its configuration enables: server, client, or both.
@@ -101,6 +106,6 @@ export function createServerAgent({ config, modules = [], host, httpListener = t
     roleRoutesModule,
     aclRoutesModule,
     schedulingRoutesModule,
-    ...modules,
+    ...(modules.length === 0 ? [requireSchemasModule] : modules),
   ]);
 }

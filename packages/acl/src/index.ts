@@ -77,3 +77,4 @@ export { newAclId } from './objects/acl-id.js';
 
 export { explain } from './explain/explain.js';
 export type { Explanation, NamedPolicy, RuleReference } from './explain/explain.js';
+export { TokenReference } from './resolution/token-reference.js';

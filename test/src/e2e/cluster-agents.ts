@@ -1,3 +1,5 @@
+import { Secret } from '@steppe/domain';
+import { deriveClientKey } from '@steppe/rpc';
 import type { Program } from '@steppe/testing';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -63,8 +65,10 @@ export class ClusterAgents {
       name,
       host,
       `region = "one"
-       server { encrypt = "${CLUSTER_KEY}" }
-       client { servers = ${JSON.stringify(servers.map((each) => `${each}:4647`))} }
+       client {
+         key     = "${deriveClientKey(new Secret(CLUSTER_KEY)).reveal()}"
+         servers = ${JSON.stringify(servers.map((each) => `${each}:4647`))}
+       }
        ${rest}`,
     );
     return this.#launched(name, host, steppeWorker(`-config=${path}`));

@@ -13,6 +13,8 @@ import { ANONYMOUS_TOKEN, callerOfToken, callerOfWorkload, DISABLED_CALLER } fro
 import { gatherPolicies, PolicySetCompiler } from './policy-set.js';
 import type { WorkloadIdentity } from './workload-identity.js';
 import { isSignedToken } from './workload-identity.js';
+import { notAToken } from './signed-token.js';
+import { TokenReference } from './token-reference.js';
 import type { ResolveOptions, TokenResolver, TokenResolverOptions } from './token-resolver.js';
 
 /** A running task and the policies attached to it, by name. */
@@ -103,6 +105,8 @@ export class ClientTokenResolver implements TokenResolver {
   resolve(secret: Secret | undefined, options: ResolveOptions = {}): ResolvedCaller | Promise<ResolvedCaller> {
     if (!this.#options.aclEnabled) return DISABLED_CALLER;
     const isAnonymous = secret === undefined || secret.isEmpty;
+    if (!isAnonymous && TokenReference.matches(secret.reveal()) && !(secret instanceof TokenReference))
+      throw notAToken();
     // Not cached: a signed token is valid while its allocation is alive, which only the servers know.
     if (!isAnonymous && isSignedToken(secret.reveal())) return this.#ofSigned(secret);
     const digest = isAnonymous ? '' : secretDigest(secret);

@@ -21,6 +21,7 @@ import { gatherPolicies, PolicySetCompiler } from './policy-set.js';
 import { notAToken } from './signed-token.js';
 import type { WorkloadVerifier } from './workload-identity.js';
 import { isSignedToken, policiesOfWorkload } from './workload-identity.js';
+import { TokenReference } from './token-reference.js';
 import type { TokenResolver, TokenResolverOptions } from './token-resolver.js';
 
 /** A node identified by its secret. */
@@ -77,13 +78,15 @@ export class ServerTokenResolver implements TokenResolver {
   resolve(secret: Secret | undefined): ResolvedCaller | Promise<ResolvedCaller> {
     if (!this.#options.aclEnabled) return DISABLED_CALLER;
     if (secret === undefined || secret.isEmpty) return this.#ofToken(ANONYMOUS_TOKEN);
-    if (!isUuid(secret.reveal())) return this.#ofSigned(secret);
-    const digest = secretDigest(secret);
+    const isReference = secret instanceof TokenReference;
+    if (!isReference && !isUuid(secret.reveal())) return this.#ofSigned(secret);
+    const digest = isReference ? secret.digest : secretDigest(secret);
     const token = this.#deps.source.tokenBySecret(digest);
     if (token !== undefined && isSameDigest(this.#digestOf(token), digest)) {
       if (isExpired(token, msToNanoseconds(this.#deps.clock.now()))) throw tokenExpired();
       return this.#ofToken(token);
     }
+    if (isReference) throw permissionDenied();
     if (this.#isLeader(digest)) return callerOfToken(LEADER_TOKEN, MANAGEMENT_ACL);
     return this.#ofNode(digest);
   }

@@ -131,7 +131,10 @@ export const clientRoleModule = new ContainerModule(({ bind }) => {
     }),
     [AgentConfig],
   );
-  bind(ReverseRpcContribution).toService(RelayedRequestHandler);
+  bind(ReverseRpcContribution).toResolvedValue(
+    ({ reverse }: RelayedRequestHandler) => reverse,
+    [RelayedRequestHandler],
+  );
   bind(TaskApi).toResolvedValue(
     (entrance: RelayedRequestHandler, mounted: MountedRoutes, random: Random) =>
       new TaskApiCalls({ entrance, mounted, random }),

@@ -5,7 +5,7 @@ import { ClientRuntime } from '@steppe/client/di';
 import { Membership } from '@steppe/gossip/di';
 import { BoundSinks, LogExporter, LogHub, LogHubOptions, LogSourceOptions } from '@steppe/log-stream/di';
 import { ProcessFacts, Profiler, ProfilerOptions } from '@steppe/profiling/di';
-import { ReverseSessions, RpcClient, RpcClientOptions, RpcSecurity, RpcSelf } from '@steppe/rpc/di';
+import { ReverseSessions, RpcClient } from '@steppe/rpc/di';
 import { Lifecycle, MetricsRegistry, parseLogLevel } from '@steppe/runtime';
 import {
   Clock,
@@ -35,8 +35,8 @@ import { CurrentMetrics } from '../metrics/current-metrics.js';
 import { registryOptions } from '../metrics/registry-options.js';
 import { RuntimeGauges } from '../metrics/runtime-gauges.js';
 import { ApiRelay } from '../relay/api-relay.js';
+import { NodeTokens } from '../relay/node-tokens.js';
 import { RelayedRequestHandler } from '../relay/relayed-request-handler.js';
-import { RpcCertificates } from '../rpc/rpc-certificates.js';
 import { LogLevelReload } from '../reload/log-level-reload.js';
 import { Reloader } from '../reload/reloader.js';
 import { tlsFiles } from '../reload/tls-files.js';
@@ -53,6 +53,7 @@ import { SelfRoutes } from '../routes/self-routes.js';
 import { UiRoutes } from '../routes/ui-routes.js';
 import { RuntimeStats } from '../stats/built-in-sections.js';
 import { many, maybe } from './injection.js';
+import { bindRpcSettings } from './rpc-settings.js';
 import {
   Agent,
   AgentAddresses,
@@ -113,30 +114,7 @@ export const commonModule = new ContainerModule(({ bind, rebind }) => {
     }),
     [AgentConfig, AgentHost],
   );
-  bind(RpcSelf).toResolvedValue(
-    ({ roles, region, serverId = '' }: AgentIdentity) =>
-      () => ({ role: roles.server ? ('server' as const) : ('client' as const), region, id: serverId }),
-    [AgentIdentity],
-  );
-  bind(RpcCertificates).toResolvedValue((config: AgentConfig) => new RpcCertificates(config), [AgentConfig]);
-  bind(Reloadable).toService(RpcCertificates);
-  bind(RpcSecurity).toResolvedValue(
-    ({ insecure, server }: AgentConfig, certificates: RpcCertificates, membership: Membership | undefined) => ({
-      insecure,
-      tls: () => certificates.current,
-      // A server uses the current keys of the gossip pool; a client agent uses the key from its configuration.
-      clusterKeys: () => membership?.localKeys() ?? (server.encrypt.isEmpty ? [] : [server.encrypt]),
-    }),
-    [AgentConfig, RpcCertificates, maybe(Membership)],
-  );
-  bind(RpcClientOptions).toResolvedValue(
-    ({ rpc }: AgentConfig) => ({
-      dialTimeoutMs: rpc.dialTimeoutMs,
-      keepAliveIntervalMs: rpc.keepAliveIntervalMs,
-      keepAliveTimeoutMs: rpc.connectionWriteTimeoutMs,
-    }),
-    [AgentConfig],
-  );
+  bindRpcSettings(bind);
   bind(ProcessFacts).toResolvedValue((host: AgentHost) => host.process, [AgentHost]);
   rebind(DefaultMetrics).toResolvedValue(
     (clock: Clock, config: AgentConfig, host: AgentHost) =>
@@ -182,9 +160,13 @@ export const commonModule = new ContainerModule(({ bind, rebind }) => {
   );
   bind(RelayedRequestHandler).toResolvedValue(() => new RelayedRequestHandler(), []);
   bind(ApiRelay).toResolvedValue(
-    (rpc: RpcClient, nodes: ReverseSessions | undefined, client: ClientRuntime | undefined) =>
-      new ApiRelay({ rpc, nodes, knownServers: () => client?.servers() ?? [] }),
-    [RpcClient, maybe(ReverseSessions), maybe(ClientRuntime)],
+    (
+      rpc: RpcClient,
+      nodes: ReverseSessions | undefined,
+      nodeTokens: NodeTokens | undefined,
+      client: ClientRuntime | undefined,
+    ) => new ApiRelay({ rpc, nodes, nodeTokens, knownServers: () => client?.servers() ?? [] }),
+    [RpcClient, maybe(ReverseSessions), maybe(NodeTokens), maybe(ClientRuntime)],
   );
   bind(MountedRoutes).toResolvedValue(() => new MountedRoutes(), []);
   bind(AuditLog).toResolvedValue(

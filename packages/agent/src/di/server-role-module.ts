@@ -37,6 +37,7 @@ import { BUILD } from '../identity/build.js';
 import { serverFolder } from '../identity/create-identity.js';
 import { FatalErrors } from '../lifecycle/fatal-errors.js';
 import { OperationMeter } from '../metrics/operation-meter.js';
+import { NodeTokens } from '../relay/node-tokens.js';
 import { RelayedRequestHandler } from '../relay/relayed-request-handler.js';
 import { ClusterEndpoints } from '../rpc/cluster-endpoints.js';
 import { RegisteredNodeKeys } from '../rpc/registered-node-keys.js';
@@ -66,6 +67,8 @@ export const serverRoleModule = new ContainerModule(({ bind }) => {
       handshakeTimeoutMs: config.limits.rpcHandshakeTimeoutMs,
       keepAliveIntervalMs: config.rpc.keepAliveIntervalMs,
       keepAliveTimeoutMs: config.rpc.connectionWriteTimeoutMs,
+      // Other programs may contribute methods that they defined before schemas existed.
+      withoutSchema: 'warn' as const,
       onListening: (port: number) => addresses.rpcBound(port),
     }),
     [AgentConfig, AgentAddresses],
@@ -225,8 +228,9 @@ export const serverRoleModule = new ContainerModule(({ bind }) => {
     [StateStore, Clock, WorkloadTokens],
   );
   bind(AllocReports).toResolvedValue(
-    (state: StateStore, clock: Clock, random: Random) => new AllocReports({ state, clock, random }),
-    [StateStore, Clock, Random],
+    (state: StateStore, clock: Clock, random: Random, logger: Logger) =>
+      new AllocReports({ state, clock, random, logger: logger.named('nomad') }),
+    [StateStore, Clock, Random, Logger],
   );
   bind(NodeVolumes).toResolvedValue(
     (state: StateStore, clock: Clock) => new NodeVolumes({ state, clock }),
@@ -275,6 +279,11 @@ export const serverRoleModule = new ContainerModule(({ bind }) => {
     (identity: AgentIdentity, sessions: ReverseSessions, peers: ServerPeers, rpc: RpcClient, logger: Logger) =>
       new NodeConnections({ region: identity.region, sessions, peers, rpc, logger: logger.named('nomad') }),
     [AgentIdentity, ReverseSessions, ServerPeers, RpcClient, Logger],
+  );
+  bind(NodeTokens).toResolvedValue(
+    ({ region }: AgentIdentity, state: StateStore, peers: ServerPeers, rpc: RpcClient, clock: Clock) =>
+      new NodeTokens({ state, rpc, clock, servers: () => peers.alive(region).map(({ peerAddress }) => peerAddress) }),
+    [AgentIdentity, StateStore, ServerPeers, RpcClient, Clock],
   );
   bind(TargetResolver).toResolvedValue(
     (

@@ -6,13 +6,17 @@ import { chunks as chunkedReply, empty } from '../http/reply/reply.js';
 import type { ApiCall } from '../http/request/api-call.js';
 import { carriedHeaders } from '../http/request/api-call.js';
 import type { Destination } from '../targets/destination.js';
-import type { RelayRequest } from './relay-method.js';
+import { restrictNodeHead } from './node-reply.js';
+import type { NodeTokens } from './node-tokens.js';
+import type { RelayHead, RelayRequest } from './relay-method.js';
 import { AgentApi, readRelayReply } from './relay-method.js';
 
 export interface ApiRelayDeps {
   readonly rpc: RpcClient;
   /** Client nodes connected to this server; `undefined` without the server role. */
   readonly nodes: ReverseSessions | undefined;
+  /** `undefined` without the server role. */
+  readonly nodeTokens?: Pick<NodeTokens, 'substitute'> | undefined;
   /** RPC addresses of the servers that this client agent knows, best first; empty without the client role. */
   readonly knownServers: () => readonly string[];
 }
@@ -76,8 +80,10 @@ export class ApiRelay {
     switch (to.kind) {
       case 'server':
         return this.#begin(this.#deps.rpc.stream(to.address, AgentApi, request, { region: to.region, ...options }));
-      case 'node':
-        return this.#askNode(to.nodeId, request, options);
+      case 'node': {
+        const token = call.token && (await this.#deps.nodeTokens?.substitute(call.token));
+        return this.#askNode(to.nodeId, { ...request, authToken: token?.reveal() ?? request.authToken }, options);
+      }
       case 'known-server':
         return this.#askKnownServers(request, options);
     }
@@ -87,7 +93,7 @@ export class ApiRelay {
     const session = this.#deps.nodes?.get(nodeId);
     // The node disconnected after it was selected.
     if (session === undefined) throw apiError('NODE_UNREACHABLE');
-    return this.#begin(session.stream(AgentApi, request, options));
+    return this.#begin(session.stream(AgentApi, request, options), restrictNodeHead);
   }
 
   async #askKnownServers(request: RelayRequest, options: RelayOptions): Promise<Reply> {
@@ -105,8 +111,9 @@ export class ApiRelay {
     throw unreachable === undefined ? apiError('NO_SERVERS') : new Error(`rpc error: ${errorMessage(unreachable)}`);
   }
 
-  async #begin(chunks: AsyncIterable<Uint8Array>): Promise<Reply> {
-    const { head, body } = await readRelayReply(chunks);
+  async #begin(chunks: AsyncIterable<Uint8Array>, restrict = (head: RelayHead): RelayHead => head): Promise<Reply> {
+    const { head: sent, body } = await readRelayReply(chunks);
+    const head = restrict(sent);
     if (head.isEmpty !== true) return chunkedReply(body, head.headers, head.status);
     // Reading to the end detects whether the other agent finished its reply.
     for await (const _ of body);

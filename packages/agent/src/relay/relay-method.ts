@@ -1,4 +1,6 @@
 import { defineRpcStream } from '@steppe/rpc';
+import * as v from 'valibot';
+import { fields, integer, record, request, text } from '../rpc/schema-parts.js';
 
 /** An API request that one agent forwards to another, followed by its body. */
 export interface RelayRequest {
@@ -23,9 +25,31 @@ export interface RelayHead {
   readonly isEmpty?: boolean;
 }
 
+/** Far above what the HTTP listener accepts for the request line and all headers. */
+const MAX_TEXT_LENGTH = 2 * 1_024 * 1_024;
+const HTTP_TOKEN = v.pipe(v.string(), v.regex(/^[\w!#$%&'*+.^`|~-]{1,128}$/, 'Invalid HTTP token'));
+
+const RELAY_REQUEST = fields<RelayRequest>({
+  id: HTTP_TOKEN,
+  method: HTTP_TOKEN,
+  url: text(MAX_TEXT_LENGTH),
+  authToken: v.nullable(text(MAX_TEXT_LENGTH)),
+  headers: v.exactOptional(record(text(MAX_TEXT_LENGTH), HTTP_TOKEN)),
+  // A forwarded request cannot claim to be direct, nor avoid the limit on forwards.
+  hops: integer(1, 255),
+});
+
+/** Node.js throws when it is told to send any other status or header. */
+const RELAY_HEAD = fields<RelayHead>({
+  status: integer(200, 599),
+  headers: record(v.pipe(v.string(), v.regex(/^[\t\u0020-\u007e\u0080-\u00ff]*$/)), HTTP_TOKEN),
+  isEmpty: v.exactOptional(v.boolean()),
+});
+
 /** Forwards an API request to another agent, and returns head and body as bytes. Servers also call it on clients. */
 export const AgentApi = defineRpcStream<RelayRequest>('Agent.Api', {
   callers: ['server', 'client'],
+  schema: request(RELAY_REQUEST),
   items: 'bytes',
   takesBody: true,
 });
@@ -63,7 +87,11 @@ export async function readRelayReply(
     bytes = Buffer.concat([bytes, value]);
   }
   const end = wanted();
-  const head = JSON.parse(bytes.subarray(LENGTH_BYTES, end).toString('utf8')) as RelayHead;
+  const head = decodeHead(bytes.subarray(LENGTH_BYTES, end));
+  if (head === undefined) {
+    await iterator.return?.();
+    throw new Error('the head of a relayed reply is invalid');
+  }
   const rest = bytes.subarray(end);
   async function* body(): AsyncGenerator<Uint8Array> {
     try {
@@ -75,4 +103,9 @@ export async function readRelayReply(
     }
   }
   return { head, body: body() };
+}
+
+function decodeHead(json: Buffer): RelayHead | undefined {
+  const { success, output } = v.safeParse(v.pipe(v.string(), v.parseJson(), RELAY_HEAD), json.toString('utf8'));
+  return success ? output : undefined;
 }

@@ -1,3 +1,4 @@
+import { TokenReference } from '@steppe/acl';
 import { Secret } from '@steppe/domain';
 import type { RpcCallContext, RpcContribution } from '@steppe/rpc';
 import { rpcStreamEndpoint } from '@steppe/rpc';
@@ -19,31 +20,53 @@ interface Api {
   readonly answers: ApiAnswers;
 }
 
+type TokenReader = (text: string) => Secret;
+const asSecret: TokenReader = (text) => new Secret(text);
+const asReferenceOrSecret: TokenReader = (text) => TokenReference.orSecret(text);
+
 /** Receives requests that other agents forward, and processes them like those of direct clients. */
 export class RelayedRequestHandler implements RpcContribution {
   #api: Api | undefined;
 
-  readonly endpoints = [rpcStreamEndpoint(AgentApi, (request, context) => this.#answer(request, context))];
+  readonly endpoints = [rpcStreamEndpoint(AgentApi, (request, context) => this.#answer(request, context, asSecret))];
+  /** For the reverse session of a node, which is the only way that a reference to a token may arrive. */
+  readonly reverse: RpcContribution = {
+    endpoints: [rpcStreamEndpoint(AgentApi, (request, context) => this.#answer(request, context, asReferenceOrSecret))],
+  };
 
   /** Sets the API, which is created after the RPC listener. */
   attach(api: Api): void {
     this.#api = api;
   }
 
-  async *#answer(request: RelayRequest, context: RpcCallContext): AsyncGenerator<Uint8Array> {
+  async *#answer(request: RelayRequest, context: RpcCallContext, readToken: TokenReader): AsyncGenerator<Uint8Array> {
+    if (context.peer.role === 'client') this.#requireForwardable(request);
     const over = new AbortController();
     try {
       const signal = AbortSignal.any([context.signal, over.signal]);
-      yield* this.#answerCall(request, callOf(request, { body: context.body, signal }));
+      yield* this.#answerCall(request, callOf(request, { body: context.body, signal }, readToken));
     } finally {
       // Ends all work on behalf of the caller.
       over.abort(new Error('the request has ended'));
     }
   }
 
+  /**
+   * Client agents only forward requests that another agent must answer. The others concern this server itself, such as
+   * its keyring, and are only served on its HTTP port.
+   * @throws PERMISSION_DENIED
+   */
+  #requireForwardable({ url, method }: RelayRequest): void {
+    const entry = this.#api?.table.match(url.split('?', 1)[0] ?? '')?.entry;
+    const route = entry?.any ?? entry?.byMethod.get(method);
+    if (route === undefined) return;
+    const isLocal = route.role?.needs === 'server' || (route.answeredBy?.kind ?? 'this-agent') === 'this-agent';
+    if (isLocal) throw apiError('PERMISSION_DENIED');
+  }
+
   /** Answers a request from inside this agent. @param request - `body` is empty */
   async ask(request: RelayRequest, { signal }: { readonly signal: AbortSignal }): Promise<EncodedReply> {
-    return (await this.#encoded(request, callOf(request, { body: noBody(), signal }))).encoded;
+    return (await this.#encoded(request, callOf(request, { body: noBody(), signal }, asSecret))).encoded;
   }
 
   async *#answerCall(request: RelayRequest, call: ApiCall): AsyncGenerator<Uint8Array> {
@@ -81,6 +104,7 @@ async function* noBody(): AsyncGenerator<Uint8Array> {
 function callOf(
   { id, method, url, authToken, headers, hops }: RelayRequest,
   { signal, body: chunks }: Pick<RpcCallContext, 'signal' | 'body'>,
+  readToken: TokenReader,
 ): ApiCall {
   const body = new CallBody({
     whole: () => collectBody(chunks),
@@ -90,7 +114,7 @@ function callOf(
     id,
     method,
     url,
-    token: authToken === null ? undefined : new Secret(authToken),
+    token: authToken === null ? undefined : readToken(authToken),
     header: (name) => headers?.[name] ?? '',
     hops,
     signal,

@@ -64,7 +64,7 @@ export class ClusterEndpoints implements RpcContribution {
       allocations.indexes(credentials(request), { ...request, signal }),
     );
     this.endpoints = [
-      rpcEndpoint(StatusPing, async () => ({ pong: true })),
+      rpcEndpoint(StatusPing, async () => ({ pong: true, resolvesTokenReferences: true }) as const),
       rpcEndpoint(StatusHasNodeConnection, async ({ nodeId }) => ({
         establishedMs: connections.establishedMs(nodeId) ?? null,
       })),

@@ -12,11 +12,22 @@ import type {
   VolumesQuery,
 } from '@steppe/domain';
 import { defineRpcMethod } from '@steppe/rpc';
+import * as v from 'valibot';
+import { nodeId, nodeRegistration } from './node-schema.js';
+import { allocReport, volumeReport } from './report-schemas.js';
+import { count, fields, list, name, request } from './schema-parts.js';
 
 /** Servers are included because they may also be clients. */
 const callers = ['server', 'client'] as const;
 
-export const StatusPing = defineRpcMethod<null, { readonly pong: true }>('Status.Ping', { callers });
+/** Far above the number of allocations or volumes of a node. */
+const MAX_ITEMS = 65_536;
+
+/** Earlier releases do not send `resolvesTokenReferences`. */
+export const StatusPing = defineRpcMethod<null, { readonly pong: true; readonly resolvesTokenReferences?: boolean }>(
+  'Status.Ping',
+  { callers, schema: v.null() },
+);
 
 /** When the node connected to that server, Unix milliseconds; `null` if it is not connected. */
 export const StatusHasNodeConnection = defineRpcMethod<
@@ -30,33 +41,67 @@ interface NodeProof {
   readonly secretId: string;
 }
 
+const proof = { nodeId, secretId: name };
+const waitMs = v.pipe(v.number(), v.minValue(0));
+
+type RegisterRequest = { readonly node: NodeRegistration; readonly secretId: string };
+type StatusRequest = NodeProof & { readonly status: string };
+type AllocationsRequest = NodeProof & { readonly ids: readonly string[]; readonly minIndex: number };
+type ReportsRequest<Report> = NodeProof & { readonly reports: readonly Report[] };
+
 /** Calls from client nodes. Servers that are not the leader forward them to the leader. */
-export const NodeRegister = defineRpcMethod<
-  { readonly node: NodeRegistration; readonly secretId: string },
-  HeartbeatReply
->('Node.Register', { callers });
-export const NodeUpdateStatus = defineRpcMethod<
-  { readonly nodeId: string; readonly secretId: string; readonly status: string },
-  HeartbeatReply
->('Node.UpdateStatus', { callers });
+export const NodeRegister = defineRpcMethod<RegisterRequest, HeartbeatReply>('Node.Register', {
+  callers,
+  schema: request(fields<RegisterRequest>({ node: nodeRegistration, secretId: name })),
+});
+export const NodeUpdateStatus = defineRpcMethod<StatusRequest, HeartbeatReply>('Node.UpdateStatus', {
+  callers,
+  schema: request(fields<StatusRequest>({ ...proof, status: name })),
+});
 export const NodeGetClientAllocs = defineRpcMethod<NodeProof & AllocationsQuery, AllocationIndexes>(
   'Node.GetClientAllocs',
-  { callers },
+  {
+    callers,
+    schema: request(
+      fields<NodeProof & AllocationsQuery>({
+        ...proof,
+        minIndex: count,
+        maxWaitMs: waitMs,
+        count: v.exactOptional(count),
+      }),
+    ),
+  },
 );
 export const AllocGetAllocs = defineRpcMethod<
-  NodeProof & { readonly ids: readonly string[]; readonly minIndex: number },
+  AllocationsRequest,
   { readonly allocations: readonly AssignedAllocation[] }
->('Alloc.GetAllocs', { callers });
+>('Alloc.GetAllocs', {
+  callers,
+  schema: request(fields<AllocationsRequest>({ ...proof, ids: list(name, MAX_ITEMS), minIndex: count })),
+});
 export const AllocSignIdentities = defineRpcMethod<
   NodeProof & IdentityQuery,
   { readonly identities: readonly SignedIdentity[] }
->('Alloc.SignIdentities', { callers });
-export const NodeUpdateAlloc = defineRpcMethod<NodeProof & { readonly reports: readonly AllocReport[] }, null>(
-  'Node.UpdateAlloc',
-  { callers },
-);
-export const NodeGetVolumes = defineRpcMethod<NodeProof & VolumesQuery, NodeVolumes>('Node.GetVolumes', { callers });
-export const NodeUpdateVolumes = defineRpcMethod<NodeProof & { readonly reports: readonly VolumeReport[] }, null>(
-  'Node.UpdateVolumes',
-  { callers },
-);
+>('Alloc.SignIdentities', {
+  callers,
+  schema: request(
+    fields<NodeProof & IdentityQuery>({
+      ...proof,
+      allocId: name,
+      names: list(fields<IdentityQuery['names'][number]>({ task: v.string(), identity: name }), MAX_ITEMS),
+      minIndex: count,
+    }),
+  ),
+});
+export const NodeUpdateAlloc = defineRpcMethod<ReportsRequest<AllocReport>, null>('Node.UpdateAlloc', {
+  callers,
+  schema: request(fields<ReportsRequest<AllocReport>>({ ...proof, reports: list(allocReport, MAX_ITEMS) })),
+});
+export const NodeGetVolumes = defineRpcMethod<NodeProof & VolumesQuery, NodeVolumes>('Node.GetVolumes', {
+  callers,
+  schema: request(fields<NodeProof & VolumesQuery>({ ...proof, minIndex: count, maxWaitMs: waitMs })),
+});
+export const NodeUpdateVolumes = defineRpcMethod<ReportsRequest<VolumeReport>, null>('Node.UpdateVolumes', {
+  callers,
+  schema: request(fields<ReportsRequest<VolumeReport>>({ ...proof, reports: list(volumeReport, MAX_ITEMS) })),
+});

@@ -58,11 +58,18 @@ function encodeEvent({ type, timeMs, message, displayMessage, details }: TaskEve
 
 const timeOrNull = (ms: number): string | null => (ms === 0 ? null : encodeTimestamp(ms));
 
-/** 0 if the detail is missing, or is a name: signals that a user sends are not numbers. */
-const numberIn = (details: Details, name: string): number => Number(details[name] ?? 0) || 0;
+/** 0 if the detail is missing or no integer: signals that a user sends are names. */
+function numberIn(details: Details, name: string): number {
+  const value = Number(details[name] ?? 0);
+  return Number.isInteger(value) && Math.abs(value) < 2 ** 63 ? value : 0;
+}
 
-/** Nanoseconds. */
+/** Nanoseconds. 0 if the detail is no duration, because one node's event must not break a list of all allocations. */
 function durationIn(details: Details, name: string): number {
   const text = details[name];
-  return text === undefined ? 0 : Number(parseGoDuration(text));
+  try {
+    return text === undefined ? 0 : Number(parseGoDuration(text));
+  } catch {
+    return 0;
+  }
 }

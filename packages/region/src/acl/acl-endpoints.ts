@@ -1,5 +1,5 @@
 import type { ResolvedCaller, TokenResolver } from '@steppe/acl';
-import { policiesOfWorkload } from '@steppe/acl';
+import { policiesOfWorkload, TokenReference } from '@steppe/acl';
 import { encodeAclPolicy, encodeAclRole, encodeAclToken, Secret } from '@steppe/domain';
 import type { RpcContribution, RpcEndpoint } from '@steppe/rpc';
 import { rpcEndpoint } from '@steppe/rpc';
@@ -9,20 +9,17 @@ import { regionError } from '../errors.js';
 import { AclGetPolicies, AclGetRoles, AclWhoAmI, AclWorkload } from './acl-methods.js';
 import { ownPolicyNames, ownRoleIds } from './own-rights.js';
 
-/** Maximum number of names in one request; far above what a token has. */
-const MAX_NAMES = 1_024;
-
 /** Answers client agents that ask about secrets presented to them. Any server answers, from its copy of the state. */
 export class AclEndpoints implements RpcContribution {
   readonly endpoints: readonly RpcEndpoint[];
 
   constructor({ resolver, state }: { readonly resolver: TokenResolver; readonly state: StateStore }) {
     const callerOf = async (secretId: string): Promise<ResolvedCaller> =>
-      resolver.resolve(secretId === '' ? undefined : new Secret(secretId));
+      resolver.resolve(secretId === '' ? undefined : TokenReference.orSecret(secretId));
     this.endpoints = [
       rpcEndpoint(AclWhoAmI, async ({ secretId }) => {
         const { token } = await callerOf(secretId);
-        // The caller already has the secret.
+        // The caller either has the secret, or must not learn it.
         return { token: token === undefined ? null : encodeAclToken({ ...token, secretId: new Secret('') }) };
       }),
       rpcEndpoint(AclWorkload, async ({ secretId }) => {
@@ -34,13 +31,13 @@ export class AclEndpoints implements RpcContribution {
       rpcEndpoint(AclGetPolicies, async ({ secretId, names }) => {
         const caller = await callerOf(secretId);
         const snapshot = state.snapshot();
-        demandAll(caller, names, ownPolicyNames(caller, snapshot));
+        requireOwn(names, ownPolicyNames(caller, snapshot));
         const policies = names.map((name) => snapshot.get(ACL_POLICIES, name)).filter((policy) => policy !== undefined);
         return { policies: policies.map((policy) => encodeAclPolicy(policy)) };
       }),
       rpcEndpoint(AclGetRoles, async ({ secretId, ids }) => {
         const caller = await callerOf(secretId);
-        demandAll(caller, ids, ownRoleIds(caller));
+        requireOwn(ids, ownRoleIds(caller));
         const snapshot = state.snapshot();
         return {
           roles: ids
@@ -53,8 +50,7 @@ export class AclEndpoints implements RpcContribution {
   }
 }
 
-/** @throws PERMISSION_DENIED unless all names belong to the caller */
-function demandAll({ acl }: ResolvedCaller, asked: readonly string[], own: ReadonlySet<string>): void {
-  const isAllowed = asked.length <= MAX_NAMES && (acl.isManagement() || asked.every((name) => own.has(name)));
-  if (!isAllowed) throw regionError('PERMISSION_DENIED');
+/** Management tokens are no exception: nodes never need their policies. @throws PERMISSION_DENIED */
+function requireOwn(asked: readonly string[], own: ReadonlySet<string>): void {
+  if (!asked.every((name) => own.has(name))) throw regionError('PERMISSION_DENIED');
 }

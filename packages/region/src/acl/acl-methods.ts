@@ -1,5 +1,6 @@
 import type { WorkloadIdentity } from '@steppe/acl';
 import { defineRpcMethod } from '@steppe/rpc';
+import * as v from 'valibot';
 
 /** Servers are included because they may have a client role. */
 const callers = ['server', 'client'] as const;
@@ -9,20 +10,32 @@ interface OfSecret {
   readonly secretId: string;
 }
 
-/** The holder of a secret: a token as the API shows it, without its secret; `null` for a node. */
-export const AclWhoAmI = defineRpcMethod<OfSecret, { readonly token: unknown }>('ACL.WhoAmI', { callers });
+/** Maximum number of names in one request; far above what a token has. */
+const MAX_NAMES = 1_024;
+
+const secretId = v.pipe(v.string(), v.maxLength(64 * 1_024));
+// Stops at the first issue, because a message can contain a million.
+const names = v.config(v.pipe(v.array(v.pipe(v.string(), v.maxLength(1_024))), v.maxLength(MAX_NAMES)), {
+  abortEarly: true,
+});
+
+/** The holder of a secret: a token as the API shows it, without its secret; `null` if it is no token. */
+export const AclWhoAmI = defineRpcMethod<OfSecret, { readonly token: unknown }>('ACL.WhoAmI', {
+  callers,
+  schema: v.object({ secretId }),
+});
 /** The task that holds a signed token, and the policies that apply to it. */
 export const AclWorkload = defineRpcMethod<
   OfSecret,
   { readonly workload: WorkloadIdentity; readonly policies: readonly unknown[] }
->('ACL.Workload', { callers });
+>('ACL.Workload', { callers, schema: v.object({ secretId }) });
 /** Returns the existing policies with these names. The caller must have all of them. */
 export const AclGetPolicies = defineRpcMethod<
   OfSecret & { readonly names: readonly string[] },
   { readonly policies: readonly unknown[] }
->('ACL.GetPolicies', { callers });
+>('ACL.GetPolicies', { callers, schema: v.object({ secretId, names }) });
 /** Returns the existing roles with these ids. The caller must have all of them. */
 export const AclGetRoles = defineRpcMethod<
   OfSecret & { readonly ids: readonly string[] },
   { readonly roles: readonly unknown[] }
->('ACL.GetRolesByID', { callers });
+>('ACL.GetRolesByID', { callers, schema: v.object({ secretId, ids: names }) });

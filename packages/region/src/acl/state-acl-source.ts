@@ -1,7 +1,7 @@
 import type { AclSource, NodeIdentity } from '@steppe/acl';
 import type { AclPolicy, AclRole, AclToken } from '@steppe/domain';
 import type { StateStore } from '@steppe/state';
-import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS, NODE_SECRETS, NODES } from '@steppe/state';
+import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS } from '@steppe/state';
 
 /** Looks up secrets and rights in this server's current copy of the state. */
 export class StateAclSource implements AclSource {
@@ -33,11 +33,12 @@ export class StateAclSource implements AclSource {
     return this.#state.snapshot().get(ACL_ROLES, id);
   }
 
-  nodeBySecret(digest: string): NodeIdentity | undefined {
-    const snapshot = this.#state.snapshot();
-    const [known] = snapshot.find(NODE_SECRETS, 'secret', digest);
-    if (known === undefined) return undefined;
-    return { nodeId: known.nodeId, nodePool: snapshot.get(NODES, known.nodeId)?.nodePool, digest: known.digest };
+  /**
+   * Differs from Nomad: the secret of a node is no token. Every client agent chooses its own, and would otherwise read
+   * all nodes and the logs and settings of all agents.
+   */
+  nodeBySecret(_digest: string): NodeIdentity | undefined {
+    return undefined;
   }
 
   /** Servers authenticate each other in calls between them, so the leader needs no secret. */

@@ -6,14 +6,22 @@ import type {
   EvaluationTrigger,
   NodeCredentials,
 } from '@steppe/domain';
-import { isClientTerminal, isServerTerminal, newEvaluation, SteppeError } from '@steppe/domain';
-import type { Clock, Random, Timer } from '@steppe/runtime';
+import {
+  errorMessage,
+  isClientTerminal,
+  isServerTerminal,
+  isSteppeError,
+  newEvaluation,
+  SteppeError,
+} from '@steppe/domain';
+import type { Clock, Logger, Random, Timer } from '@steppe/runtime';
 import { isReplaceable, withHealth } from '@steppe/scheduler';
 import type { StateStore, StateTransaction } from '@steppe/state';
 import { ALLOCATIONS, DEPLOYMENTS, jobKey, NODES } from '@steppe/state';
 import { inParts } from '../scheduling/in-parts.js';
-import { jobVersion, readJob } from '../scheduling/job-rows.js';
+import { jobOfAllocation, jobVersion, readJob } from '../scheduling/job-rows.js';
 import { putEvaluations, putReportedAllocations } from '../scheduling/region-writes.js';
+import { permittedServices } from '../services/permitted-services.js';
 import { putServices } from '../services/service-writes.js';
 import { demandNodeSecret } from './node-registry.js';
 
@@ -21,6 +29,7 @@ export interface AllocReportsDeps {
   readonly state: StateStore;
   readonly clock: Clock;
   readonly random: Random;
+  readonly logger?: Logger;
 }
 
 interface Reported {
@@ -61,7 +70,11 @@ export class AllocReports {
     for (const { id, clientStatus } of reports) {
       if (!STATUSES.includes(clientStatus)) throw invalid(`allocation ${id} has an invalid status: ${clientStatus}`);
     }
-    this.#waiting.push(...reports.map((report) => ({ nodeId: node.id, report })));
+    // Only the last report of an allocation counts, so that the work is limited by the number of the node's allocations.
+    const snapshot = state.snapshot();
+    for (const report of new Map(reports.map((each) => [each.id, each])).values()) {
+      if (snapshot.get(ALLOCATIONS, report.id)?.nodeId === node.id) this.#waiting.push({ nodeId: node.id, report });
+    }
     if (this.#timer === undefined) {
       this.#written = new Promise((resolve, reject) => {
         this.#timer = clock.setTimer(WINDOW_MS, () => {
@@ -74,8 +87,22 @@ export class AllocReports {
   }
 
   async #write(reported: readonly Reported[]): Promise<void> {
-    const { state } = this.#deps;
-    await inParts(reported, async (part) => (await state.transact((tx) => this.#apply(tx, part))).index);
+    const { state, logger } = this.#deps;
+    const store = async (part: readonly Reported[]): Promise<number> =>
+      (await state.transact((tx) => this.#apply(tx, part))).index;
+    await inParts(reported, async (part) => {
+      try {
+        return await store(part);
+      } catch (error) {
+        const [only] = part;
+        if (part.length > 1 || only === undefined || !isSteppeError(error, 'STATE_TRANSACTION_TOO_LARGE')) throw error;
+        // One oversized report must not fail those of other nodes and jobs that are written with it.
+        const { id, clientStatus, clientDescription, health } = only.report;
+        logger?.warn('storing only the status of an allocation', { alloc_id: id, error: errorMessage(error) });
+        const report = { id, clientStatus, clientDescription, taskStates: {}, ...(health && { health }) };
+        return store([{ nodeId: only.nodeId, report }]);
+      }
+    });
   }
 
   #apply(tx: StateTransaction, reported: readonly Reported[]): void {
@@ -87,11 +114,12 @@ export class AllocReports {
       const before = tx.get(ALLOCATIONS, report.id);
       // The allocation may have been garbage-collected, and nodes may only report their own.
       if (before === undefined || before.nodeId !== nodeId) continue;
-      const { id: _, services, health, ...told } = report;
-      const after = { ...before, ...told, ...newHealth(before, health), modifyTimeMs: nowMs };
+      const after = reportedAllocation(before, report, nowMs);
       putReportedAllocations(tx, [after]);
       countHealth(tx, before, after, nowMs);
-      if (services !== undefined) putServices(tx, after, services);
+      if (report.services !== undefined) {
+        putServices(tx, after, permittedServices(after, jobOfAllocation(tx, after), report.services));
+      }
       nodes.add(nodeId);
       const triggeredBy = triggerOf(tx, before, after);
       const key = { namespace: after.namespace, id: after.jobId };
@@ -109,6 +137,21 @@ export class AllocReports {
     }
     putEvaluations(tx, [...evaluations.values()]);
   }
+}
+
+/** Copies the fields that a node may set into its allocation. */
+function reportedAllocation(before: Allocation, report: AllocReport, nowMs: number): Allocation {
+  const { clientStatus, clientDescription, taskStates, networkStatus, health } = report;
+  // Reviving an allocation would make the tokens of its tasks valid again.
+  const isRevived = ['complete', 'failed'].includes(before.clientStatus) && !isClientTerminal(report);
+  return {
+    ...before,
+    ...(isRevived ? {} : { clientStatus, clientDescription }),
+    taskStates,
+    ...(networkStatus && { networkStatus }),
+    ...newHealth(before, health),
+    modifyTimeMs: nowMs,
+  };
 }
 
 /**

@@ -74,7 +74,7 @@ export class NodeAllocations {
     const options = { timeoutMs: STATE_TIMEOUT_MS, signal, clock: this.#clock };
     await awaitIndex(minIndex, () => this.#state.index, options);
     const snapshot = this.#state.snapshot();
-    const assigned = ids.map(async (id): Promise<AssignedAllocation | undefined> => {
+    const assigned = [...new Set(ids)].map(async (id): Promise<AssignedAllocation | undefined> => {
       const found = ofNode(snapshot, node.id, id);
       if (found === undefined) return undefined;
       const { allocation, job } = found;
@@ -100,9 +100,8 @@ export class NodeAllocations {
     if (found === undefined) throw regionError('SIGNING_REFUSED', allocId, 'this node does not have it');
     const { allocation, job } = found;
     if (isTerminalAllocation(allocation)) throw regionError('SIGNING_REFUSED', allocId, 'it is terminal');
-    return this.#tokens.sign(allocation, job, (task, identity) =>
-      names.some((name) => name.task === task && name.identity === identity),
-    );
+    const wanted = new Set(names.map(({ task, identity }) => JSON.stringify([task, identity])));
+    return this.#tokens.sign(allocation, job, (task, identity) => wanted.has(JSON.stringify([task, identity])));
   }
 
   #read(nodeId: string): NodeRead {

@@ -23,6 +23,7 @@ import type { NodeEvaluationContext } from './node-evaluations.js';
 import { evaluationFor, evaluationsOfNode } from './node-evaluations.js';
 import type { NodeHappening } from './node-events.js';
 import { putNode } from './node-events.js';
+import { registeredNode } from './registered-node.js';
 
 export interface NodeRegistryOptions {
   /** `server.min_heartbeat_ttl`, milliseconds. */
@@ -50,15 +51,6 @@ export interface NodeRegistryDeps {
 const STATUSES: readonly NodeStatus[] = ['initializing', 'ready', 'down', 'disconnected'];
 /** The pool that contains all nodes, which nodes cannot register in. */
 const ALL_POOLS = 'all';
-/** Initial values of a new node. */
-const NEW_NODE = {
-  status: 'initializing',
-  statusDescription: '',
-  schedulingEligibility: 'eligible',
-  events: [],
-  createIndex: 0,
-  modifyIndex: 0,
-} as const satisfies Partial<Node>;
 
 const cluster = (message: string): NodeHappening => ({ message, subsystem: 'Cluster' });
 
@@ -103,8 +95,7 @@ export class NodeRegistry implements Startable {
       isNew = known === undefined;
       const nowMs = clock.now();
       const node = {
-        ...(known ?? NEW_NODE),
-        ...registration,
+        ...registeredNode(tx, registration, known),
         statusUpdatedAt: Math.floor(nowMs / 1_000),
         computedClass: computedClass(registration),
       };

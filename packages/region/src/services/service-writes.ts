@@ -26,8 +26,10 @@ export function putServices(
     const known = tx.get(SERVICE_INSTANCES, service.id);
     // Ids are only unique as long as nodes tell the truth.
     if (known !== undefined && known.allocId !== allocId) continue;
-    tx.put(SERVICE_INSTANCES, { ...service, namespace, nodeId, datacenter, jobId, allocId, isDeleted: false });
-    count(tx, { namespace, serviceName: service.serviceName }, known === undefined || known.isDeleted ? 1 : 0);
+    const { id, serviceName, tags, address, port, consul } = service;
+    const instance = { id, serviceName, tags, address, port, ...(consul && { consul }) };
+    tx.put(SERVICE_INSTANCES, { ...instance, namespace, nodeId, datacenter, jobId, allocId, isDeleted: false });
+    count(tx, { namespace, serviceName }, known === undefined || known.isDeleted ? 1 : 0);
   }
 }
 
@@ -70,9 +72,10 @@ const isSame = (before: StoredService, { consul, ...reported }: ReportedService)
   isDeepStrictEqual(before.consul, consul) &&
   Object.entries(reported).every(([name, value]) => isDeepStrictEqual(before[name as keyof StoredService], value));
 
-/** Keys of the state have up to 1,024 bytes. */
-const MAX_ID = 512;
+/** Keys of the state have up to 1,024 bytes and no NUL. That of a service also contains its namespace. */
+const isKey = (text: string, maxBytes: number): boolean =>
+  text !== '' && !text.includes('\0') && Buffer.byteLength(text) <= maxBytes;
 
 /** An address that stands for every address leads nowhere. */
 const isUsable = ({ id, serviceName, address }: ReportedService): boolean =>
-  id !== '' && id.length <= MAX_ID && serviceName !== '' && !(isIP(address) !== 0 && /^[0:.]+$/.test(address));
+  isKey(id, 512) && isKey(serviceName, 512) && !(isIP(address) !== 0 && /^[0:.]+$/.test(address));

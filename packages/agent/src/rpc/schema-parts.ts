@@ -1,0 +1,58 @@
+import * as v from 'valibot';
+
+/** Names and ids. Above every limit that the configuration or a job has for them. */
+const MAX_NAME_LENGTH = 1_024;
+/** Year 2248. Clients of the API read times as 64-bit nanoseconds. */
+const MAX_TIME_MS = 2 ** 43;
+
+export type Schema<T> = v.GenericSchema<unknown, T>;
+
+/** A schema for each field of a type, so that a new field does not compile until it is decoded. */
+type Fields<T> = { readonly [Key in keyof T]-?: Schema<T[Key]> };
+
+/** An object with the named fields. All others are dropped, which lets newer agents add some. */
+export const fields = <T>(entries: Fields<T>): Schema<T> =>
+  v.object(entries as v.ObjectEntries) as Schema<unknown> as Schema<T>;
+
+/** The schema of a whole request. It stops at the first issue, because a message can contain a million. */
+export const request = <T>(schema: Schema<T>): Schema<T> => v.config(schema, { abortEarly: true });
+
+export const text = (maxLength: number): Schema<string> => v.pipe(v.string(), v.maxLength(maxLength));
+
+export const name = text(MAX_NAME_LENGTH);
+
+/** Free text that is truncated instead of refused, because a job can determine its length. */
+export const truncatedText = (maxLength: number): Schema<string> =>
+  v.pipe(
+    v.string(),
+    v.transform((value) => value.slice(0, maxLength)),
+  );
+
+export const integer = (min: number, max: number): Schema<number> =>
+  v.pipe(v.number(), v.safeInteger(), v.minValue(min), v.maxValue(max));
+
+/** An index or a number of things. */
+export const count = integer(0, Number.MAX_SAFE_INTEGER);
+
+/** A measured or configured amount. Clients of the API cannot decode fractions, so they are dropped. */
+export const amount: Schema<number> = v.pipe(v.number(), v.transform(Math.trunc), v.safeInteger());
+
+/** Unix milliseconds. */
+export const time: Schema<number> = v.pipe(v.number(), v.minValue(0), v.maxValue(MAX_TIME_MS));
+
+export const list = <T>(item: Schema<T>, maxLength: number): Schema<readonly T[]> =>
+  v.pipe(v.array(item), v.maxLength(maxLength));
+
+/** A map with any keys. Valibot's own `record` drops keys such as `constructor`, which is a valid name for a task. */
+export const record = <T>(value: Schema<T>, key: Schema<string> = name): Schema<Readonly<Record<string, T>>> =>
+  v.pipe(
+    v.custom<object>(
+      (input) => typeof input === 'object' && input !== null && !Array.isArray(input),
+      'Invalid type: Expected Object',
+    ),
+    v.transform((input: object): Map<unknown, unknown> => new Map(Object.entries(input))),
+    v.map(key, value),
+    v.transform((entries: Map<string, T>) => Object.fromEntries(entries)),
+  );
+
+export const jsonBytes = (value: unknown): number => Buffer.byteLength(JSON.stringify(value));

@@ -1,0 +1,51 @@
+import type { Node, NodeRegistration } from '@steppe/domain';
+import type { StateReader } from '@steppe/state';
+import { HOST_VOLUMES } from '@steppe/state';
+
+/** Initial values of the fields that only servers set. */
+const NEW_NODE = {
+  status: 'initializing',
+  statusDescription: '',
+  schedulingEligibility: 'eligible',
+  events: [],
+  createIndex: 0,
+  modifyIndex: 0,
+} as const satisfies Partial<Node>;
+
+/** Combines the fields that a node may set with those that the servers have stored for it. */
+export function registeredNode(
+  reader: StateReader,
+  registration: NodeRegistration,
+  known: Node | undefined,
+): Omit<Node, 'statusUpdatedAt' | 'computedClass'> {
+  const { id, datacenter, name, nodeClass, nodePool, httpAddress, tlsEnabled } = registration;
+  const { attributes, meta, drivers, resources, reserved, hostVolumes, hostNetworks } = registration;
+  const { hostVolumes: _volumes, hostNetworks: _networks, ...stored }: Partial<Node> = known ?? {};
+  return {
+    ...NEW_NODE,
+    ...stored,
+    id,
+    datacenter,
+    name,
+    nodeClass,
+    nodePool,
+    httpAddress,
+    tlsEnabled,
+    attributes,
+    meta,
+    drivers,
+    resources,
+    reserved,
+    ...(hostVolumes && { hostVolumes: ownVolumes(reader, id, hostVolumes) }),
+    ...(hostNetworks && { hostNetworks }),
+  };
+}
+
+type HostVolumes = NonNullable<NodeRegistration['hostVolumes']>;
+
+/** Drops volumes that were created on another node, which would attract the jobs that have claimed them. */
+function ownVolumes(reader: StateReader, nodeId: string, volumes: HostVolumes): HostVolumes {
+  const isOwn = ({ created }: HostVolumes[string]): boolean =>
+    created === undefined || (reader.get(HOST_VOLUMES, created.id)?.nodeId ?? nodeId) === nodeId;
+  return Object.fromEntries(Object.entries(volumes).filter(([, volume]) => isOwn(volume)));
+}
