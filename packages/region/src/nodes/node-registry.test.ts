@@ -227,6 +227,17 @@ describe('NodeRegistry', () => {
     await registry.stop();
   });
 
+  test('a node with an unhealthy driver leaves its class, so that schedulers still consider the others', async () => {
+    const { registry, node } = await setUp();
+    const classes = new Set<string | undefined>();
+    for (const healthy of [true, false]) {
+      const exec = { attributes: {}, detected: true, healthy, healthDescription: '', updateTimeMs: 0 };
+      await registry.register(registration({ drivers: { exec } }), secret);
+      classes.add(node(ID)?.computedClass);
+    }
+    expect(classes.size).toBe(2);
+  });
+
   test('similar nodes share a computed class despite unique attributes', async () => {
     const { registry, node } = await setUp();
     const other = '1b7c4c3e-51a8-4a5c-8d0e-3f6f8d4b2a71';

@@ -361,10 +361,11 @@ function computedClass(node: NodeRegistration): string {
     Object.entries(values)
       .filter(([key]) => !key.startsWith('unique.'))
       .toSorted(([a], [b]) => (a < b ? -1 : 1));
-  const networks = networksOf(node);
-  const names = Object.keys(drivers).toSorted();
-  const content: unknown[] = [datacenter, nodeClass, nodePool, shared(attributes), shared(meta), names];
-  // Nodes of earlier versions keep their class.
-  if (networks.length > 0) content.push(networks);
+  // Schedulers apply their verdict on one node to its whole class, so the class must cover every input of that verdict.
+  const usable = Object.entries(drivers).map(([name, { detected, healthy }]) => `${name} ${detected && healthy}`);
+  const { networks, interfaces = [] } = node.resources;
+  const modes = [...new Set(interfaces.map(({ mode }) => mode))];
+  const offered = [usable.toSorted(), modes.toSorted(), networksOf(node), networks.length > 0];
+  const content = [datacenter, nodeClass, nodePool, shared(attributes), shared(meta), offered];
   return `v1:${createHash('sha256').update(JSON.stringify(content)).digest('base64url').slice(0, 20)}`;
 }
