@@ -7,7 +7,9 @@ import type {
   NodeCredentials,
   SignedIdentity,
 } from '@steppe/domain';
+import { isSteppeError } from '@steppe/domain';
 import type { RpcClient } from '@steppe/rpc';
+import type { Logger } from '@steppe/runtime';
 import { AllocGetAllocs, AllocSignIdentities, NodeGetClientAllocs, NodeUpdateAlloc } from '../rpc/cluster-methods.js';
 
 interface CallOptions {
@@ -20,9 +22,11 @@ const ANSWER_MS = 30_000;
 /** Sends a client node's allocation calls to servers by RPC, even if the server runs in the same process. */
 export class RpcAllocLink {
   readonly #rpc: RpcClient;
+  readonly #logger: Logger;
 
-  constructor(rpc: RpcClient) {
+  constructor(rpc: RpcClient, logger: Logger) {
     this.#rpc = rpc;
+    this.#logger = logger;
   }
 
   clientAllocs(
@@ -41,8 +45,15 @@ export class RpcAllocLink {
     query: { readonly ids: readonly string[]; readonly minIndex: number },
     { signal }: CallOptions,
   ): Promise<readonly AssignedAllocation[]> {
-    const { allocations } = await this.#rpc.call(server, AllocGetAllocs, { ...proof(node), ...query }, { signal });
-    return allocations;
+    const fetched: (readonly AssignedAllocation[])[] = [];
+    const fetch = async (ids: readonly string[]): Promise<void> => {
+      const request = { ...proof(node), ids, minIndex: query.minIndex };
+      fetched.push((await this.#rpc.call(server, AllocGetAllocs, request, { signal })).allocations);
+    };
+    await inMessages(query.ids, fetch, async (id) => {
+      this.#logger.warn('allocation cannot run: its job is too large for a message', { alloc_id: id });
+    });
+    return fetched.flat();
   }
 
   async signIdentities(
@@ -61,7 +72,33 @@ export class RpcAllocLink {
     reports: readonly AllocReport[],
     { signal }: CallOptions,
   ): Promise<void> {
-    await this.#rpc.call(server, NodeUpdateAlloc, { ...proof(node), reports }, { signal });
+    const send = (part: readonly AllocReport[]): Promise<unknown> =>
+      this.#rpc.call(server, NodeUpdateAlloc, { ...proof(node), reports: part }, { signal });
+    await inMessages(reports, send, ({ id, clientStatus, clientDescription, health }) => {
+      this.#logger.warn('reporting only the status of an allocation: the rest is too large', { alloc_id: id });
+      return send([{ id, clientStatus, clientDescription, taskStates: {}, ...(health && { health }) }]);
+    });
+  }
+}
+
+/** Splits a call until its parts fit into messages, so that one large job does not block all others on its node. */
+async function inMessages<Item>(
+  items: readonly Item[],
+  call: (part: readonly Item[]) => Promise<unknown>,
+  onOversized: (item: Item) => Promise<unknown>,
+): Promise<void> {
+  try {
+    await call(items);
+  } catch (error) {
+    const [first] = items;
+    if (first === undefined || !isSteppeError(error, 'RPC_MESSAGE_TOO_LARGE')) throw error;
+    if (items.length === 1) {
+      await onOversized(first);
+      return;
+    }
+    const half = Math.ceil(items.length / 2);
+    await inMessages(items.slice(0, half), call, onOversized);
+    await inMessages(items.slice(half), call, onOversized);
   }
 }
 

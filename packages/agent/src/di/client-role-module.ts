@@ -14,7 +14,7 @@ import { AgentConfig } from '@steppe/config/di';
 import type { ReservedResources } from '@steppe/domain';
 import { parseCores } from '@steppe/domain';
 import { ReverseLinkOptions, ReverseRpcContribution, ReverseSelf, ReverseServers, RpcClient } from '@steppe/rpc/di';
-import { MetricSource, Random } from '@steppe/runtime/di';
+import { Logger, MetricSource, Random } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -115,7 +115,10 @@ export const clientRoleModule = new ContainerModule(({ bind }) => {
     [AgentConfig],
   );
   bind(VolumeLink).toResolvedValue((rpc: RpcClient) => new RpcVolumeLink(rpc), [RpcClient]);
-  bind(AllocLink).toResolvedValue((rpc: RpcClient) => new RpcAllocLink(rpc), [RpcClient]);
+  bind(AllocLink).toResolvedValue(
+    (rpc: RpcClient, logger: Logger) => new RpcAllocLink(rpc, logger.named('client')),
+    [RpcClient, Logger],
+  );
   bind(ServerLink).toResolvedValue((rpc: RpcClient) => new RpcServerLink(rpc), [RpcClient]);
   bind(ReverseSelf).toResolvedValue(
     ({ region }: AgentIdentity, client: ClientRuntime) =>

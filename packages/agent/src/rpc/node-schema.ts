@@ -10,7 +10,8 @@ type CreatedVolume = NonNullable<HostVolume['created']>;
 
 /** Half of what etcd accepts, so that servers can still write the row to drain the node or mark it down. */
 const MAX_REGISTRATION_BYTES = 512 * 1_024;
-const MAX_CORES = 4_096;
+/** Highest number of processors that Linux supports. */
+const MAX_CORES = 8_192;
 const MAX_ADDRESSES = 4_096;
 /** Schedulers expand the ranges of reserved ports for each placement. */
 const MAX_RESERVED_PORTS = 2 ** 20;
@@ -38,8 +39,10 @@ const hostVolume = fields<HostVolume>({
     fields<CreatedVolume>({
       id: name,
       namespace: name,
-      requestedCapabilities: v.array(
-        fields<CreatedVolume['requestedCapabilities'][number]>({ accessMode: name, attachmentMode: name }),
+      // Users can repeat a capability any number of times, which must not make the registration too large.
+      requestedCapabilities: v.pipe(
+        v.array(fields<CreatedVolume['requestedCapabilities'][number]>({ accessMode: name, attachmentMode: name })),
+        v.transform((all) => [...new Map(all.map((each) => [JSON.stringify(each), each])).values()]),
       ),
     }),
   ),

@@ -34,8 +34,8 @@ export const integer = (min: number, max: number): Schema<number> =>
 /** An index or a number of things. */
 export const count = integer(0, Number.MAX_SAFE_INTEGER);
 
-/** A measured or configured amount. Clients of the API cannot decode fractions, so they are dropped. */
-export const amount: Schema<number> = v.pipe(v.number(), v.transform(Math.trunc), v.safeInteger());
+/** A measured or configured amount. Clients of the API cannot decode fractions, and JSON turns a failed measurement into `null`. */
+export const amount: Schema<number> = v.pipe(v.nullable(v.number(), 0), v.transform(Math.trunc), v.safeInteger());
 
 /** Unix milliseconds. */
 export const time: Schema<number> = v.pipe(v.number(), v.minValue(0), v.maxValue(MAX_TIME_MS));

@@ -6,7 +6,7 @@ import type { NodeIdentity } from '../identity/node-identity.js';
 import { CLIENT_METRICS } from '../metrics.js';
 import { checkHeartbeatReply } from '../servers/heartbeat-reply.js';
 import type { ServerCaller } from '../servers/server-caller.js';
-import { isNodeNotFound, isNoLeader } from '../servers/server-failure.js';
+import { isNodeNotFound, isNoLeader, isRefusedForGood } from '../servers/server-failure.js';
 import type { ServerLink } from '../servers/server-link.js';
 import type { HeartbeatDelays } from './heartbeat-delays.js';
 
@@ -61,6 +61,8 @@ export class HeartbeatLoop {
   #registration: NodeRegistration | undefined;
   /** The registration that the servers have accepted, unless they have forgotten the node. */
   #accepted: NodeRegistration | undefined;
+  /** A changed registration that the servers will never accept. */
+  #refused: NodeRegistration | undefined;
   #contact: Contact | undefined;
   #isOutOfTouch = false;
   /** The node's state as the servers saw it last. */
@@ -105,8 +107,12 @@ export class HeartbeatLoop {
     try {
       await this.#deps.prepare();
       const registration = this.#registration;
-      if (registration === undefined || registration === this.#accepted) return await this.#beat(signal);
-      return await this.#register(registration, signal);
+      if (registration === undefined || [this.#accepted, this.#refused].includes(registration)) {
+        return await this.#beat(signal);
+      }
+      return await this.#register(registration, signal).catch((error: unknown) =>
+        this.#keepAccepted(registration, error),
+      );
     } catch (error) {
       return signal.aborted ? 0 : this.#failed(error);
     }
@@ -122,6 +128,14 @@ export class HeartbeatLoop {
     const again = this.#standing === 'forgotten';
     this.#standing = 'registered';
     return delays.afterRegistering({ again, withinMs });
+  }
+
+  /** Continues with the previous registration, because retrying instead of sending heartbeats would lose all allocations. */
+  #keepAccepted(refused: NodeRegistration, error: unknown): number {
+    if (this.#accepted === undefined || !isRefusedForGood(error)) throw error;
+    this.#refused = refused;
+    this.#deps.logger.error('servers refused the changed registration of this node', { error: errorMessage(error) });
+    return 0;
   }
 
   async #beat(signal: AbortSignal): Promise<number> {
@@ -161,6 +175,7 @@ export class HeartbeatLoop {
       logger.warn('node is unknown to the servers; registering again');
       this.#standing = 'forgotten';
       this.#accepted = undefined;
+      this.#refused = undefined;
       this.#isOutOfTouch = true;
       return 0;
     }

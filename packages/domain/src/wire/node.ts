@@ -163,10 +163,13 @@ const encodeNodeNetwork = ({ device, ip, mbits }: NodeNetwork) => ({
 });
 
 /** Steppe does not detect where cores are, so it shows them as one NUMA node. */
-const encodeTopology = ({ totalCores, cpuShares, coreMhz, disabledCores = [] }: NodeResources) => ({
+const encodeTopology = (
+  { totalCores, cpuShares, coreMhz, disabledCores }: NodeResources,
+  disabled = new Set(disabledCores),
+) => ({
   Cores: Array.from({ length: totalCores }, (_, id) => ({
     BaseSpeed: coreMhz ?? Math.round(cpuShares / totalCores),
-    Disable: disabledCores.includes(id),
+    Disable: disabled.has(id),
     Grade: true,
     GuessSpeed: 0,
     ID: id,

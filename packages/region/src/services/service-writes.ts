@@ -72,9 +72,9 @@ const isSame = (before: StoredService, { consul, ...reported }: ReportedService)
   isDeepStrictEqual(before.consul, consul) &&
   Object.entries(reported).every(([name, value]) => isDeepStrictEqual(before[name as keyof StoredService], value));
 
-/** Keys of the state have up to 1,024 bytes and no NUL. That of a service also contains its namespace. */
+/** Keys of the state have up to 1,024 bytes of UTF-8 and no NUL. That of a service also contains its namespace. */
 const isKey = (text: string, maxBytes: number): boolean =>
-  text !== '' && !text.includes('\0') && Buffer.byteLength(text) <= maxBytes;
+  text !== '' && !/[\0\p{Surrogate}]/u.test(text) && Buffer.byteLength(text) <= maxBytes;
 
 /** An address that stands for every address leads nowhere. */
 const isUsable = ({ id, serviceName, address }: ReportedService): boolean =>
