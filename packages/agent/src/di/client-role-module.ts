@@ -16,6 +16,7 @@ import type { ReservedResources } from '@steppe/domain';
 import { isClientTerminal, parseCores } from '@steppe/domain';
 import { ReverseLinkOptions, ReverseRpcContribution, ReverseSelf, ReverseServers, RpcClient } from '@steppe/rpc/di';
 import { Clock, MetricSource, Random } from '@steppe/runtime/di';
+import { Logger, MetricSource, Random } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -121,7 +122,10 @@ export const clientRoleModule = new ContainerModule(({ bind }) => {
     [AgentConfig],
   );
   bind(VolumeLink).toResolvedValue((rpc: RpcClient) => new RpcVolumeLink(rpc), [RpcClient]);
-  bind(AllocLink).toResolvedValue((rpc: RpcClient) => new RpcAllocLink(rpc), [RpcClient]);
+  bind(AllocLink).toResolvedValue(
+    (rpc: RpcClient, logger: Logger) => new RpcAllocLink(rpc, logger.named('client')),
+    [RpcClient, Logger],
+  );
   bind(ServerLink).toResolvedValue((rpc: RpcClient) => new RpcServerLink(rpc), [RpcClient]);
   bind(ReverseSelf).toResolvedValue(
     ({ region }: AgentIdentity, client: ClientRuntime) =>
@@ -154,6 +158,15 @@ export const clientRoleModule = new ContainerModule(({ bind }) => {
       random: context.get(Random),
     });
   });
+  bind(ReverseRpcContribution).toResolvedValue(
+    ({ reverse }: RelayedRequestHandler) => reverse,
+    [RelayedRequestHandler],
+  );
+  bind(TaskApi).toResolvedValue(
+    (entrance: RelayedRequestHandler, mounted: MountedRoutes, random: Random) =>
+      new TaskApiCalls({ entrance, mounted, random }),
+    [RelayedRequestHandler, MountedRoutes, Random],
+  );
 
   bind(KnownServersCheck).toResolvedValue((client: ClientRuntime) => new KnownServersCheck(client), [ClientRuntime]);
   bind(HealthCheck).toService(KnownServersCheck);
