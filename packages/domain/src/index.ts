@@ -171,6 +171,7 @@ export { csiWarnings, unsupportedParts } from './job/unsupported-parts.js';
 export { jobStatus } from './job/job-status.js';
 export { fillJob } from './job/document/fill-job.js';
 export type { DocumentBlock, DocumentValue, JobDocument } from './job/document/job-document.js';
+export { jobSizeProblem } from './job/document/job-size.js';
 export { readJobDocument } from './job/document/read-job-document.js';
 export { canonicalJob, canonicalReadJob } from './job/canonical-job.js';
 export type { JobDefaults } from './job/canonical-job.js';

@@ -1,16 +1,37 @@
 const REFERENCE = /\$\{([A-Za-z0-9_.-]+)\}/g;
 
+/** Maximum number of characters that references may insert, which is more than the environment of a process can hold. */
+const MAX_INSERTED = 4 * 1_024 * 1_024;
+
 /** Returns the value of a reference; `undefined` if it is unknown. */
 export type Resolve = (name: string) => string | undefined;
 
-/** Replaces `${name}` with its value. Unknown references stay unchanged, because a shell may resolve them. */
-export const interpolateText = (text: string, resolve: Resolve): string =>
-  text.replace(REFERENCE, (reference, name: string) => resolve(name) ?? reference);
+/** Limits the text that references insert into related settings. Values that refer to each other grow exponentially. */
+export class InterpolationBudget {
+  #left = MAX_INSERTED;
+
+  /** @throws an `Error` that names the limit */
+  spend(name: string, length: number): void {
+    this.#left -= length;
+    if (this.#left < 0) throw new Error(`references such as \${${name}} insert more than ${MAX_INSERTED} characters`);
+  }
+}
+
+/**
+ * Replaces `${name}` with its value. Unknown references stay unchanged, because a shell may resolve them.
+ * @throws an `Error` if the budget is exceeded
+ */
+export const interpolateText = (text: string, resolve: Resolve, budget = new InterpolationBudget()): string =>
+  text.replace(REFERENCE, (reference, name: string) => {
+    const value = resolve(name);
+    budget.spend(name, value?.length ?? 0);
+    return value ?? reference;
+  });
 
 /** Replaces references in all strings of a plain value, recursively; keys stay unchanged. */
-export function interpolate(value: unknown, resolve: Resolve): unknown {
-  if (typeof value === 'string') return interpolateText(value, resolve);
-  if (Array.isArray(value)) return value.map((item) => interpolate(item, resolve));
+export function interpolate(value: unknown, resolve: Resolve, budget = new InterpolationBudget()): unknown {
+  if (typeof value === 'string') return interpolateText(value, resolve, budget);
+  if (Array.isArray(value)) return value.map((item) => interpolate(item, resolve, budget));
   if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, interpolate(item, resolve)]));
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, interpolate(item, resolve, budget)]));
 }

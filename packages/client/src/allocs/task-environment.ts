@@ -1,7 +1,8 @@
 import type { Allocation, Job, NodeRegistration, Task, TaskGroup } from '@steppe/domain';
 import { allocationIndex, coresText, isSecretName } from '@steppe/domain';
 import type { TaskFolders } from './alloc-folders.js';
-import { interpolate, interpolateText } from './interpolate.js';
+import type { Resolve } from './interpolate.js';
+import { interpolate, InterpolationBudget, interpolateText } from './interpolate.js';
 import { portVariables, variableName } from './port-variables.js';
 
 export interface TaskEnvironmentInput {
@@ -46,15 +47,16 @@ export function taskEnvironment(input: TaskEnvironmentInput): TaskEnvironment {
   const ofNode = nodeReferences(node, job);
   const resolveWith = (env: Readonly<Record<string, string>>) => (name: string) =>
     valueOf(ofNode, name) ?? valueOf(env, name) ?? valueOf(env, name.replace(/^env\./, ''));
+  const budget = new InterpolationBudget();
 
   for (const [key, value] of Object.entries({ ...job.meta, ...group.meta, ...task.meta })) {
-    const shown = interpolateText(value, resolveWith(variables));
+    const shown = interpolateText(value, resolveWith(variables), budget);
     const name = variableName(key);
     variables[`NOMAD_META_${name.toUpperCase()}`] = shown;
     variables[`NOMAD_META_${name}`] = shown;
   }
   const known = { ...host, ...variables };
-  const own = interpolate(task.env, resolveWith(known)) as Record<string, string>;
+  const own = interpolate(task.env, resolveWith(known), budget) as Record<string, string>;
   const env = {
     ...known,
     ...own,
@@ -66,7 +68,8 @@ export function taskEnvironment(input: TaskEnvironmentInput): TaskEnvironment {
   };
   // A token in driver settings would show up in logs and process lists.
   const open = Object.entries(env).filter(([name]) => name !== TOKEN_VARIABLE && !Object.hasOwn(tokens, name));
-  return { env, config: interpolate(task.config, resolveWith(Object.fromEntries(open))) as Record<string, unknown> };
+  const config = interpolate(task.config, resolveWith(Object.fromEntries(open)), budget) as Record<string, unknown>;
+  return { env, config };
 }
 
 type GroupInput = Pick<TaskEnvironmentInput, 'allocation' | 'job' | 'group' | 'node'>;
@@ -80,20 +83,29 @@ export function interpolateForGroup(
   input: GroupInput,
   variables: Readonly<Record<string, string>> = {},
 ): string {
-  return interpolateForTask(text, input, { ...groupVariables(input), ...variables });
+  const ofGroup = groupVariables(input);
+  return interpolateWith(text, input, (name) => valueOf(variables, name) ?? valueOf(ofGroup, name));
 }
 
 /** Replaces `${…}` as in the driver settings of a task. @param env - the environment of the task */
 export function interpolateForTask(
   text: string,
-  { node, job }: Pick<GroupInput, 'node' | 'job'>,
+  input: Pick<GroupInput, 'node' | 'job'>,
   env: Readonly<Record<string, string>>,
 ): string {
-  const ofNode = nodeReferences(node, job);
-  return interpolateText(
-    text,
-    (name) => valueOf(ofNode, name) ?? valueOf(env, name) ?? valueOf(env, name.replace(/^env\./, '')),
-  );
+  return interpolateWith(text, input, (name) => valueOf(env, name));
+}
+
+/** Hooks call this for each of many settings, so its cost must not depend on the number of variables. */
+function interpolateWith(text: string, { node, job }: Pick<GroupInput, 'node' | 'job'>, variable: Resolve): string {
+  const ofNode = (name: string): string | undefined => {
+    if (name.startsWith('attr.')) return valueOf(node.attributes, name.slice('attr.'.length));
+    if (name.startsWith('meta.')) return valueOf(node.meta, name.slice('meta.'.length));
+    return name.startsWith('node.')
+      ? valueOf(nodeReferences({ ...node, attributes: {}, meta: {} }, job), name)
+      : undefined;
+  };
+  return interpolateText(text, (name) => ofNode(name) ?? variable(name) ?? variable(name.replace(/^env\./, '')));
 }
 
 function allocVariables(input: TaskEnvironmentInput): Record<string, string> {

@@ -36,6 +36,8 @@ export class HookedViews {
   readonly #deps: HookedViewsDeps;
   readonly #memories: Map<string, unknown>;
   readonly tasks: readonly HookedTask[];
+  /** Cached, because every setting of the group's services is interpolated with them. */
+  #ports: { allocation: object; groupAddress: string; variables: Readonly<Record<string, string>> } | undefined;
 
   constructor(deps: HookedViewsDeps) {
     this.#deps = deps;
@@ -90,7 +92,11 @@ export class HookedViews {
   #interpolate(text: string): string {
     const current = this.#current();
     const groupAddress = this.#deps.network.current?.address ?? '';
-    return interpolateForGroup(text, current, portVariables(current.allocation, { task: '', groupAddress }));
+    const { allocation } = current;
+    if (this.#ports?.allocation !== allocation || this.#ports.groupAddress !== groupAddress) {
+      this.#ports = { allocation, groupAddress, variables: portVariables(allocation, { task: '', groupAddress }) };
+    }
+    return interpolateForGroup(text, current, this.#ports.variables);
   }
 
   #viewTask(runner: TaskRunner): HookedTask {

@@ -4,6 +4,7 @@ import { errorMessage } from '@steppe/domain';
 import type { Clock, Timer } from '@steppe/runtime';
 import type { OfferedService } from '../registration/offered-service.js';
 import { checkId } from './check-id.js';
+import type { CheckLimiter } from './check-limiter.js';
 import type { CheckOutcome, CheckTarget } from './check-outcome.js';
 import { failed } from './check-outcome.js';
 import { checkAddress, scriptTask } from './check-place.js';
@@ -24,6 +25,7 @@ export interface ScheduledCheckOptions {
 interface ScheduledCheckDeps {
   readonly allocation: HookedAllocation;
   readonly clock: Clock;
+  readonly limiter: CheckLimiter;
   /** Called after each run. */
   readonly onResult: () => void;
 }
@@ -94,11 +96,11 @@ export class ScheduledCheck {
   }
 
   async #run(): Promise<void> {
-    const { clock, onResult } = this.#deps;
-    const late = new AbortController();
-    const timer = clock.setTimer(this.check.timeoutMs, () => late.abort(new Error('the check took too long')));
-    const outcome = await this.#ask(AbortSignal.any([late.signal, this.#end.signal]));
-    timer.cancel();
+    const { allocation, limiter, onResult } = this.#deps;
+    const { signal } = this.#end;
+    const outcome = await limiter
+      .run({ allocation, check: this.check, signal }, () => this.#askInTime())
+      .catch((error: unknown) => failed(errorMessage(error)));
     if (this.#end.signal.aborted) return;
     if (outcome !== undefined) {
       const status = statusOf(this.#states.next(outcome));
@@ -107,6 +109,18 @@ export class ScheduledCheck {
       onResult();
     }
     this.#arm(outcome === undefined ? Math.min(TASK_PAUSE_MS, this.check.intervalMs) : this.check.intervalMs);
+  }
+
+  async #askInTime(): Promise<CheckOutcome | undefined> {
+    const late = new AbortController();
+    const timer = this.#deps.clock.setTimer(this.check.timeoutMs, () =>
+      late.abort(new Error('the check took too long')),
+    );
+    try {
+      return await this.#ask(AbortSignal.any([late.signal, this.#end.signal]));
+    } finally {
+      timer.cancel();
+    }
   }
 
   /** @returns `undefined` if the check cannot run now */

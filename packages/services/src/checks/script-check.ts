@@ -7,6 +7,8 @@ import { failed } from './check-outcome.js';
 
 /** Bytes of output that are kept. */
 const MAX_OUTPUT = 4_096;
+/** Bytes of output at which a script is killed, because the agent has to read them all. */
+const MAX_READ = 4 * 1_024 * 1_024;
 
 /** Runs the command of a check beside its task: 0 is a success, 1 a warning, everything else a failure. */
 export async function runScriptCheck(
@@ -20,13 +22,19 @@ export async function runScriptCheck(
     signal.addEventListener('abort', kill, { once: true });
     if (signal.aborted) kill();
     running.stdin.end();
+    let read = 0;
+    const onRead = (bytes: number): void => {
+      if (read <= MAX_READ && read + bytes > MAX_READ) kill();
+      read += bytes;
+    };
     const [stdout, stderr, exitCode] = await Promise.all([
-      beginning(running.stdout),
-      beginning(running.stderr),
+      beginning(running.stdout, onRead),
+      beginning(running.stderr, onRead),
       running.exitCode,
     ]);
     signal.removeEventListener('abort', kill);
     if (signal.aborted) return failed(`nomad: ${check.command} took longer than ${check.timeoutMs / 1_000}s`);
+    if (read > MAX_READ) return failed(`nomad: ${check.command} wrote more than ${MAX_READ} bytes`);
     const status = exitCode === 0 ? 'success' : exitCode === 1 ? 'warning' : 'failure';
     return { status, statusCode: 0, output: stdout + stderr };
   } catch (error) {
@@ -35,12 +43,13 @@ export async function runScriptCheck(
 }
 
 /** Reads everything, and returns the beginning. */
-async function beginning(stream: Readable): Promise<string> {
+async function beginning(stream: Readable, onRead: (bytes: number) => void): Promise<string> {
   const chunks: Buffer[] = [];
   let length = 0;
   for await (const chunk of stream as AsyncIterable<Buffer>) {
     if (length < MAX_OUTPUT) chunks.push(chunk);
     length += chunk.length;
+    onRead(chunk.length);
   }
   return Buffer.concat(chunks).subarray(0, MAX_OUTPUT).toString('utf8');
 }

@@ -3,6 +3,7 @@ import type { CheckResult, ServiceCheck } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import type { OfferedService } from '../registration/offered-service.js';
 import type { FollowedServices, ServiceFollower } from '../registration/service-follower.js';
+import { CheckLimiter } from './check-limiter.js';
 import { CheckRestarts } from './check-restarts.js';
 import type { CheckState } from './check-state.js';
 import { ScheduledCheck } from './scheduled-check.js';
@@ -13,13 +14,15 @@ export interface ServiceChecksDeps {
   readonly holds: (service: OfferedService) => boolean;
 }
 
+type SharedDeps = ServiceChecksDeps & { readonly limiter: CheckLimiter };
+
 /** Runs the health checks of the services on this node. */
 export class ServiceChecks implements ServiceFollower {
-  readonly #deps: ServiceChecksDeps;
+  readonly #deps: SharedDeps;
   readonly #allocations = new Map<string, AllocationChecks>();
 
   constructor(deps: ServiceChecksDeps) {
-    this.#deps = deps;
+    this.#deps = { ...deps, limiter: new CheckLimiter(deps.clock) };
   }
 
   follow(allocation: HookedAllocation): FollowedServices {
@@ -36,13 +39,13 @@ export class ServiceChecks implements ServiceFollower {
 
 class AllocationChecks implements FollowedServices {
   readonly #allocation: HookedAllocation;
-  readonly #deps: ServiceChecksDeps;
+  readonly #deps: SharedDeps;
   readonly #forget: () => void;
   readonly #restarts: CheckRestarts;
   readonly #checks = new Map<string, ScheduledCheck>();
   readonly #states = new Map<string, CheckState>();
 
-  constructor(allocation: HookedAllocation, deps: ServiceChecksDeps, forget: () => void) {
+  constructor(allocation: HookedAllocation, deps: SharedDeps, forget: () => void) {
     this.#allocation = allocation;
     this.#deps = deps;
     this.#forget = forget;
@@ -70,12 +73,13 @@ class AllocationChecks implements FollowedServices {
       if (wanted.has(key)) continue;
       check.stop();
       this.#checks.delete(key);
+      this.#states.delete(key);
     }
     for (const [key, { offered, check, n }] of wanted) {
       if (this.#checks.has(key)) continue;
       const scheduled = new ScheduledCheck(
         { offered, check, source: offered.source.checks[n] ?? check },
-        { allocation: this.#allocation, clock: this.#deps.clock, onResult: () => this.#noteChange() },
+        { ...this.#deps, allocation: this.#allocation, onResult: () => this.#noteResult(key) },
       );
       this.#checks.set(key, scheduled);
       scheduled.start();
@@ -99,13 +103,11 @@ class AllocationChecks implements FollowedServices {
   }
 
   /** Reports to the servers when a check changes its mind. */
-  #noteChange(): void {
-    let hasChanged = false;
-    for (const [key, { state }] of this.#checks) {
-      hasChanged ||= this.#states.get(key) !== state;
-      this.#states.set(key, state);
-    }
-    if (hasChanged) this.#allocation.changed();
+  #noteResult(key: string): void {
+    const state = this.#checks.get(key)?.state;
+    if (state === undefined || this.#states.get(key) === state) return;
+    this.#states.set(key, state);
+    this.#allocation.changed();
   }
 }
 

@@ -2,6 +2,7 @@ import type { HookedAllocation } from '@steppe/client';
 import type { ServiceCheck } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
+import { CheckLimiter } from '../checks/check-limiter.js';
 import { CheckRestarts } from '../checks/check-restarts.js';
 import type { WatchedCheck } from '../checks/watched-check.js';
 import type { OfferedService } from '../registration/offered-service.js';
@@ -20,16 +21,18 @@ export interface ConsulRegistryDeps {
   readonly holds: (service: OfferedService) => boolean;
 }
 
+type SharedDeps = ConsulRegistryDeps & { readonly limiter: CheckLimiter };
+
 /** How long the tasks of an allocation wait for Consul, milliseconds. */
 const WAIT_MS = 5_000;
 
 /** Registers services with Consul, which also runs their checks, except for scripts. */
 export class ConsulRegistry implements ServiceFollower {
-  readonly #deps: ConsulRegistryDeps;
+  readonly #deps: SharedDeps;
   readonly #allocations = new Map<string, ServicesInConsul>();
 
   constructor(deps: ConsulRegistryDeps) {
-    this.#deps = deps;
+    this.#deps = { ...deps, limiter: new CheckLimiter(deps.clock) };
   }
 
   follow(allocation: HookedAllocation): FollowedServices {
@@ -48,14 +51,14 @@ export class ConsulRegistry implements ServiceFollower {
 
 class ServicesInConsul implements FollowedServices {
   readonly #allocation: HookedAllocation;
-  readonly #deps: ConsulRegistryDeps;
+  readonly #deps: SharedDeps;
   readonly #onOffer: (hasAny: boolean) => void;
   readonly #restarts: CheckRestarts;
   readonly #scripts = new Map<string, ScriptReport>();
   #checks: ReadonlyMap<string, CheckInConsul> = new Map();
   #ids: readonly string[] = [];
 
-  constructor(allocation: HookedAllocation, deps: ConsulRegistryDeps, onOffer: (hasAny: boolean) => void) {
+  constructor(allocation: HookedAllocation, deps: SharedDeps, onOffer: (hasAny: boolean) => void) {
     this.#allocation = allocation;
     this.#deps = deps;
     this.#onOffer = onOffer;

@@ -1,7 +1,8 @@
-import type { HookedAllocation } from '@steppe/client';
+import type { HookedAllocation, HookedTask } from '@steppe/client';
 import type { ServiceCheck } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
+import type { CheckLimiter } from '../checks/check-limiter.js';
 import type { CheckOutcome } from '../checks/check-outcome.js';
 import { scriptTask } from '../checks/check-place.js';
 import { runScriptCheck } from '../checks/script-check.js';
@@ -11,6 +12,7 @@ import type { ConsulClient } from './consul-client.js';
 interface ScriptReportDeps {
   readonly allocation: HookedAllocation;
   readonly client: Pick<ConsulClient, 'write'>;
+  readonly limiter: CheckLimiter;
   readonly clock: Clock;
 }
 
@@ -48,20 +50,29 @@ export class ScriptReport {
 
   /** Rejects when the check has ended. */
   async #run(): Promise<never> {
-    const { allocation, clock } = this.#deps;
+    const { allocation, clock, limiter } = this.#deps;
     const { signal } = this.#end;
     for (;;) {
       const task = scriptTask(this.#offered, this.#check, allocation);
       if (task !== undefined) {
-        const late = new AbortController();
-        const timer = clock.setTimer(this.#check.timeoutMs, () => late.abort(new Error('the check took too long')));
-        const outcome = await runScriptCheck(this.#check, task, { signal: AbortSignal.any([signal, late.signal]) });
-        timer.cancel();
+        const outcome = await limiter.run({ allocation, check: this.#check, signal }, () => this.#runInTime(task));
         signal.throwIfAborted();
         await this.#report(outcome);
       }
       await sleep(clock, task === undefined ? RETRY_MS : this.#check.intervalMs, { signal });
     }
+  }
+
+  async #runInTime(task: HookedTask): Promise<CheckOutcome> {
+    const late = new AbortController();
+    const timer = this.#deps.clock.setTimer(this.#check.timeoutMs, () =>
+      late.abort(new Error('the check took too long')),
+    );
+    const outcome = await runScriptCheck(this.#check, task, {
+      signal: AbortSignal.any([this.#end.signal, late.signal]),
+    });
+    timer.cancel();
+    return outcome;
   }
 
   /** Repeats the report until Consul has it, or until the script is due again. */

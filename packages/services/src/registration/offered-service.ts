@@ -21,19 +21,29 @@ export interface OfferedService extends ServiceAddress {
 export function servicesOfGroup(allocation: HookedAllocation): readonly OfferedService[] {
   const { group } = allocation.current();
   const places = placesOf(allocation, undefined);
-  return group.services.map((source) =>
-    offer(source, { allocation, places, interpolate: (text) => allocation.interpolate(text) }),
-  );
+  const interpolate = boundedInterpolation(allocation);
+  return group.services.map((source) => offer(source, { allocation, places, interpolate }));
 }
 
 /** Prepares the services of a task. @throws an `Error` for a service without a usable address */
 export function servicesOfTask(allocation: HookedAllocation, task: HookedTask): readonly OfferedService[] {
   const places = placesOf(allocation, task);
-  return task
-    .task()
-    .services.map((source) =>
-      offer(source, { allocation, task, places, interpolate: (text) => task.interpolate(text) }),
-    );
+  const interpolate = boundedInterpolation(task);
+  return task.task().services.map((source) => offer(source, { allocation, task, places, interpolate }));
+}
+
+/** Maximum number of characters that references add to the services of a group or a task, which servers store. */
+const MAX_GROWTH = 256 * 1_024;
+
+function boundedInterpolation(owner: Pick<HookedTask, 'interpolate'>): (text: string) => string {
+  let growth = 0;
+  return (text) => {
+    if (!text.includes('${')) return text;
+    const result = owner.interpolate(text);
+    growth += result.length - text.length;
+    if (growth > MAX_GROWTH) throw new Error(`references add more than ${MAX_GROWTH} characters to the services`);
+    return result;
+  };
 }
 
 interface Surroundings {

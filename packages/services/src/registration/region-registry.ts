@@ -44,19 +44,21 @@ export class RegionRegistry implements ServiceFollower {
         allocation.changed();
       },
       report: (): Partial<AllocReport> =>
-        services === undefined ? {} : { services: services.map((each) => this.#withStatus(each, allocation.id)) },
+        services === undefined ? {} : { services: this.#withStatus(services, allocation.id) },
     };
   }
 
-  /** Adds the worst state of the service's checks, which Consul would know. */
-  #withStatus(service: ReportedService, allocId: string): ReportedService {
-    if (service.consul === undefined) return service;
-    const states = this.#deps.checks
-      .of(allocId)
-      .filter(({ serviceId }) => serviceId === service.id)
-      .map(({ state }) => STATES.indexOf(state));
-    const worst = STATES[Math.max(0, ...states)] ?? 'pending';
-    return { ...service, consul: { ...service.consul, status: worst === 'pending' ? '' : worst } };
+  /** Adds the worst state of each service's checks, which Consul would know. */
+  #withStatus(services: readonly ReportedService[], allocId: string): readonly ReportedService[] {
+    const ranks = new Map<string, number>();
+    for (const { serviceId, state } of this.#deps.checks.of(allocId)) {
+      ranks.set(serviceId, Math.max(ranks.get(serviceId) ?? 0, STATES.indexOf(state)));
+    }
+    return services.map((service) => {
+      if (service.consul === undefined) return service;
+      const worst = STATES[ranks.get(service.id) ?? 0] ?? 'pending';
+      return { ...service, consul: { ...service.consul, status: worst === 'pending' ? '' : worst } };
+    });
   }
 }
 

@@ -6,6 +6,13 @@ const UNICODE_CLASS = /\\p/gi;
 /** Estimated number of steps for a Unicode class with hundreds of ranges. */
 const UNICODE_CLASS_SIZE = 30;
 
+const IGNORES_CASE = /\(\?[a-zU]*i/;
+/** The upper end of a range, if it is beyond Latin-1. */
+const RANGE_END = /-(?:\\x\{([\da-fA-F]+)\}|([\u{100}-\u{10ffff}]))/gu;
+/** Ignoring case visits each character of a range, up to the last one that has a case. */
+const LAST_WITH_CASE = 0x1e943;
+const CHARACTERS_PER_STEP = 100;
+
 /**
  * Estimates the number of steps in a pattern after its repetitions have been expanded: `(ab){3}` becomes `ababab`.
  * Tends to overestimate. Called before compiling, because a short pattern can result in a huge program.
@@ -35,5 +42,14 @@ export function patternSize(expression: string): number {
     }
   }
   const classes = expression.match(UNICODE_CLASS)?.length ?? 0;
-  return outer.reduce((sum, open) => sum + open, size + classes * UNICODE_CLASS_SIZE);
+  return outer.reduce((sum, open) => sum + open, size + classes * UNICODE_CLASS_SIZE + foldingSize(expression));
+}
+
+function foldingSize(expression: string): number {
+  if (!IGNORES_CASE.test(expression)) return 0;
+  let characters = 0;
+  for (const [, hex, character] of expression.matchAll(RANGE_END)) {
+    characters += Math.min(character?.codePointAt(0) ?? Number.parseInt(hex ?? '0', 16), LAST_WITH_CASE);
+  }
+  return Math.floor(characters / CHARACTERS_PER_STEP);
 }

@@ -4,6 +4,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { apiError } from '../../http/api-error.js';
 import { anyOf } from '../../http/acl-rule.js';
 import type { ApiRequest } from '../../http/request/api-request.js';
+import { turnFor } from './large-job-body.js';
 import type { JobPlacement, RegisterRequest } from './job-requests.js';
 import { decodeRegister } from './job-requests.js';
 
@@ -30,6 +31,7 @@ export async function allowedJob(
   const body = await largeBody(request).catch((error: unknown) => {
     throw isSteppeError(error, 'BODY_TOO_LARGE') ? apiError('JOB_TOO_LARGE', MAX_JOB_BYTES) : error;
   });
+  await turnFor(body);
   const decoded = decodeRegister(body, request.query, placement);
   if (decoded.job.taskGroups.length >= MANY_GROUPS) await nextTurn();
   check?.(decoded.job);

@@ -58,7 +58,11 @@ export class JobCheckRoutes implements HttpRouteContribution {
         acl: inNamespace('parse-job', 'submit-job'),
         handle: async (request) => {
           const parse = decodeParse(await largeBody(request));
-          const answer = await parser.parse({ ...parse, isPretty: request.query.pretty });
+          const answer = await parser.parse(
+            { ...parse, isPretty: request.query.pretty },
+            request.query.get('namespace'),
+            request.signal,
+          );
           if ('problem' in answer) throw apiError('JOB_PARSE_FAILED', answer.problem);
           return bytes(answer.json, JSON_HEADERS);
         },

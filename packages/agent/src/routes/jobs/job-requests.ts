@@ -7,6 +7,7 @@ import {
   integer,
   JOB_SUBMISSION_WIRE,
   JOB_WIRE,
+  jobSizeProblem,
   object,
   optional,
   parseGoBool,
@@ -22,6 +23,7 @@ import { jsonBody } from '../../http/request/json-body.js';
 import type { Query } from '../../http/request/query.js';
 import { accepted, called } from '../../openapi/json-schema.js';
 import type { ParseRequest, ScaleOptions } from '@steppe/region';
+import { boundedJsonBody } from './large-job-body.js';
 
 const REGISTER_WIRE = wireSchema({
   region: text('Region'),
@@ -61,14 +63,14 @@ const MAX_GROUPS = 1_000;
 /**
  * Decodes the body of requests that contain a complete job. The region and namespace of the request take precedence
  * over those of the job.
- * @throws BODY_EMPTY, BODY_INVALID, FIELD_INVALID, JOB_MISSING, JOB_GROUPS_TOO_MANY
+ * @throws BODY_EMPTY, BODY_INVALID, FIELD_INVALID, JOB_MISSING, JOB_GROUPS_TOO_MANY, JOB_REQUEST_INVALID
  */
 export function decodeRegister(
   body: Buffer,
   query: Query,
   { inOwnNamespace = false }: JobPlacement = {},
 ): RegisterRequest {
-  const json = jsonBody(body);
+  const json = boundedJsonBody(body);
   const { region, namespace, submission, enforceIndex, jobModifyIndex, ...rest } = REGISTER_WIRE.decode(
     json,
     'Request',
@@ -79,6 +81,8 @@ export function decodeRegister(
   if (Array.isArray(groups) && groups.length > MAX_GROUPS) {
     throw apiError('JOB_GROUPS_TOO_MANY', groups.length, MAX_GROUPS);
   }
+  const tooLarge = jobSizeProblem(given);
+  if (tooLarge !== undefined) throw apiError('JOB_REQUEST_INVALID', tooLarge);
   const document = readJobDocument(given);
   const own = document['Namespace'];
   const placed = {
@@ -202,7 +206,7 @@ const MAX_SOURCE_BYTES = 2 * 1_024 * 1_024;
 
 /** Decodes the body of `/v1/jobs/parse`. @throws JOB_SOURCE_EMPTY, JOB_SOURCE_TOO_LARGE */
 export function decodeParse(body: Buffer): Omit<ParseRequest, 'isPretty'> {
-  const request = PARSE_WIRE.decode(jsonBody(body), 'Request');
+  const request = PARSE_WIRE.decode(boundedJsonBody(body), 'Request');
   if (request.source === '') throw apiError('JOB_SOURCE_EMPTY');
   const size = Buffer.byteLength(request.source) + Buffer.byteLength(request.variables);
   if (size > MAX_SOURCE_BYTES) throw apiError('JOB_SOURCE_TOO_LARGE', MAX_SOURCE_BYTES);

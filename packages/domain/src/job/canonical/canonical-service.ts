@@ -1,5 +1,8 @@
 import type { Service } from '../service.js';
 
+/** Maximum length of the name of a service or a check, with the names of its job, group and task written out. */
+export const MAX_NAME_LENGTH = 1_024;
+
 /** Names of the objects that a service belongs to. */
 export interface ServiceNames {
   readonly job: string;
@@ -27,9 +30,19 @@ export function canonicalService(service: Service, names: ServiceNames, namespac
   };
 }
 
-const writtenOut = (text: string, { job, group, task }: ServiceNames): string =>
-  text
-    .replaceAll('${BASE}', () => `${job}-${group}-${task}`)
-    .replaceAll('${JOB}', () => job)
-    .replaceAll('${TASKGROUP}', () => group)
-    .replaceAll('${TASK}', () => task);
+function writtenOut(text: string, { job, group, task }: ServiceNames): string {
+  if (!text.includes('${')) return text;
+  const values = { BASE: `${job}-${group}-${task}`, JOB: job, TASKGROUP: group, TASK: task };
+  return Object.entries(values).reduce((name, [key, value]) => replaced(name, `\${${key}}`, value), text);
+}
+
+/** Names can contain references themselves, which multiply. So this stops where the name is too long to be valid. */
+function replaced(text: string, reference: string, value: string): string {
+  const [first = '', ...rest] = text.split(reference);
+  let name = first;
+  for (const part of rest) {
+    name += value + part;
+    if (name.length > MAX_NAME_LENGTH) return name.slice(0, MAX_NAME_LENGTH + 1);
+  }
+  return name;
+}

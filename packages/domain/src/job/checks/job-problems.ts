@@ -3,6 +3,7 @@ import { editionProblems } from './editions.js';
 import { integrationProblems } from './integrations.js';
 import { ownProblems } from './job.js';
 import { meshProblems } from './mesh.js';
+import { abridged } from './problem-text.js';
 import type { JobSurroundings } from './surroundings.js';
 import { surroundingsProblems } from './surroundings.js';
 
@@ -25,7 +26,7 @@ export interface JobLimits {
 export function jobProblems(job: Job, limits: JobLimits): readonly string[] {
   const { maxPriority, maxCount = 0, hasVault = false, surroundings } = limits;
   const count = job.taskGroups.reduce((sum, group) => sum + (group.count ?? 1), 0);
-  return [
+  return abridged([
     ...meshProblems(job),
     ...integrationProblems(job, { hasVault }),
     ...(surroundings === undefined ? [] : surroundingsProblems(job, surroundings)),
@@ -36,5 +37,5 @@ export function jobProblems(job: Job, limits: JobLimits): readonly string[] {
     ...(job.priority < 1 || job.priority > maxPriority ? [`job priority must be between [1, ${maxPriority}]`] : []),
     ...(job.payload === undefined || job.dispatched ? [] : ["job can't be submitted with a payload, only dispatched"]),
     ...editionProblems(job),
-  ];
+  ]);
 }

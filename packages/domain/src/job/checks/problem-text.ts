@@ -1,9 +1,26 @@
 import { formatGoDuration, msToNanoseconds } from '@steppe/values';
 
+/** Characters after which further problems are only counted. A job can have many more of them than it has itself. */
+const MAX_LENGTH = 64 * 1_024;
+
+/** Cuts a list of problems to a length that can be read, sent and logged. */
+export function abridged(problems: readonly string[]): readonly string[] {
+  const shown: string[] = [];
+  let left = MAX_LENGTH;
+  for (const problem of problems) {
+    if (left <= 0) return [...shown, `and ${problems.length - shown.length} more`];
+    shown.push(problem.length > MAX_LENGTH ? `${problem.slice(0, MAX_LENGTH)}...` : problem);
+    left -= problem.length;
+  }
+  return shown;
+}
+
 /** Combines several problems into one text, in the same form as Nomad. */
 export function problemText(problems: readonly string[]): string {
   const count = problems.length === 1 ? '1 error' : `${problems.length} errors`;
-  return `${count} occurred:\n${problems.map((problem) => `\t* ${problem}\n`).join('')}\n`;
+  return `${count} occurred:\n${abridged(problems)
+    .map((problem) => `\t* ${problem}\n`)
+    .join('')}\n`;
 }
 
 /** Combines the problems of one part of a job into one that starts with the part's name; empty if there are none. */

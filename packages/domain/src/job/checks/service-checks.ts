@@ -1,4 +1,5 @@
 import { goQuote } from '@steppe/values';
+import { MAX_NAME_LENGTH } from '../canonical/canonical-service.js';
 import type { CheckRestart, Service, ServiceCheck } from '../service.js';
 import { firstProblem, partProblems, shownDuration } from './problem-text.js';
 
@@ -29,6 +30,7 @@ export function checkProblem(check: ServiceCheck, service: Service): string | un
 
 function commonProblem(check: ServiceCheck, types: readonly string[]): string | undefined {
   const { type, path, command, intervalMs, timeoutMs, initialStatus, addressMode, onUpdate } = check;
+  if (check.name.length > MAX_NAME_LENGTH) return `name must not be longer than ${MAX_NAME_LENGTH} characters`;
   if (!types.includes(type)) return `invalid check type (${goQuote(type)}), must be one of ${types.join(', ')}`;
   if (type === 'http' && path === '') return 'http type must have http path';
   if (type === 'http' && /^[a-z][a-z\d+.-]*:/i.test(path)) return 'http type must have relative http path';

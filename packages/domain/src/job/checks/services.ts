@@ -53,4 +53,4 @@ export function serviceProblems(service: Service): readonly string[] {
 const isOfConsul = ({ provider }: Service): boolean => provider === '' || provider === 'consul';
 
 /** References can only be resolved on the node. */
-const isServiceName = (name: string): boolean => SERVICE_NAME.test(name.replace(/\$\{[^}]*\}/g, 'x'));
+const isServiceName = (name: string): boolean => SERVICE_NAME.test(name.replace(/\$\{[^{}]*\}/g, 'x'));

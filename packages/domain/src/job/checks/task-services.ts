@@ -24,7 +24,9 @@ export function taskServiceProblems({ services, resources }: Task, ofGroup: Read
     const isTwice = names.has(key);
     names.add(key);
     for (const label of labelsOf(service)) {
-      if (!ofGroup.has(label) && !ofTask.has(label)) users.set(label, [...(users.get(label) ?? []), name]);
+      if (ofGroup.has(label) || ofTask.has(label)) continue;
+      if (!users.has(label)) users.set(label, []);
+      users.get(label)?.push(name);
     }
     return [
       ...partProblems(`service[${index}] ${goQuote(name)} validation failed: `, serviceProblems(service)),

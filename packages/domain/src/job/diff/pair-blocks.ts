@@ -16,17 +16,26 @@ export function pairBlocks(
   if (pairing === undefined) return withoutEqual(before, after);
   const { by, canBeRenamed = false } = pairing;
   const nameOf = (block: Block, index: number): unknown => (by === undefined ? index : block[by]);
-  const left = before.map((block, index) => ({ block, name: nameOf(block, index) }));
+  // Reversed, so that the first block with a name is taken from the end.
+  const indexes = new Map<unknown, number[]>();
+  for (const [index, block] of [...before.entries()].reverse()) {
+    const name = nameOf(block, index);
+    if (!indexes.has(name)) indexes.set(name, []);
+    indexes.get(name)?.push(index);
+  }
+  const unpaired = new Map(before.entries());
   const pairs = after.map((block, index): BlockPair => {
-    const found = left.findIndex(({ name }) => name === nameOf(block, index));
-    return [found === -1 ? undefined : left.splice(found, 1)[0]?.block, block];
+    const found = indexes.get(nameOf(block, index))?.pop() ?? -1;
+    unpaired.delete(found);
+    return [before[found], block];
   });
+  const left = [...unpaired.values()];
   const come = pairs.filter(([old]) => old === undefined);
   const [gone, renamed] = [left[0], come[0]];
   if (canBeRenamed && left.length === 1 && come.length === 1 && gone !== undefined && renamed !== undefined) {
-    return pairs.map((pair) => (pair === renamed ? [gone.block, pair[1]] : pair));
+    return pairs.map((pair) => (pair === renamed ? [gone, pair[1]] : pair));
   }
-  return [...pairs, ...left.map(({ block }): BlockPair => [block, undefined])];
+  return [...pairs, ...left.map((block): BlockPair => [block, undefined])];
 }
 
 /** Removes blocks that are in both lists. All others were added or deleted. */

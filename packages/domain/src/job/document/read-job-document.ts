@@ -45,7 +45,7 @@ function readBlock(schema: WireSchema<unknown>, json: unknown, path: string): Do
 }
 
 /** The fields of a schema by lower-case name, computed once. */
-function namesOf(schema: WireSchema<unknown>): ReadonlyMap<string, WireField<unknown>> {
+export function namesOf(schema: WireSchema<unknown>): ReadonlyMap<string, WireField<unknown>> {
   let names = NAMES.get(schema);
   if (names === undefined) {
     names = new Map(Object.values(schema.fields).map((field) => [field.name.toLowerCase(), field]));

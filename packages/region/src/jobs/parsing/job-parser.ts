@@ -1,4 +1,5 @@
 import type { Clock, Phase, Startable } from '@steppe/runtime';
+import { FairSemaphore } from '@steppe/runtime';
 import { parseJobSource } from './parse-job-source.js';
 import type { ParseAnswer, ParserThreadPort, ParseRequest } from './parser-messages.js';
 import { ParserThread } from './parser-thread.js';
@@ -20,8 +21,7 @@ export class JobParser implements Startable {
   readonly phase: Phase = 'listen';
   readonly #deps: JobParserDeps;
   #thread: ParserThread | undefined;
-  /** Settles when all earlier requests are answered. */
-  #queue: Promise<unknown> = Promise.resolve();
+  readonly #turns = new FairSemaphore([1]);
 
   constructor(deps: JobParserDeps) {
     this.#deps = deps;
@@ -33,13 +33,14 @@ export class JobParser implements Startable {
     await this.#thread?.end('the agent is stopping');
   }
 
-  /** @throws JOB_PARSE_FAILED for a file that takes too much time or memory */
-  async parse(request: ParseRequest): Promise<ParseAnswer> {
+  /**
+   * @param caller - callers take turns, so that the files of one do not hold up all others
+   * @throws JOB_PARSE_FAILED for a file that takes too much time or memory
+   */
+  async parse(request: ParseRequest, caller = '', signal?: AbortSignal): Promise<ParseAnswer> {
     const { spawn } = this.#deps;
     if (spawn === undefined) return parseJobSource(request);
-    const turn = this.#queue.then(() => this.#parseInThread(request, spawn));
-    this.#queue = turn.catch(() => undefined);
-    return turn;
+    return this.#turns.run([caller], () => this.#parseInThread(request, spawn), signal);
   }
 
   async #parseInThread(request: ParseRequest, spawn: () => ParserThreadPort): Promise<ParseAnswer> {

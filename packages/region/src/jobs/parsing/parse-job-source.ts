@@ -1,5 +1,5 @@
 import type { JobDocument } from '@steppe/domain';
-import { encodeJson, fillJob, parseJobFile } from '@steppe/domain';
+import { encodeJson, fillJob, jobSizeProblem, parseJobFile } from '@steppe/domain';
 import type { ParseAnswer, ParseRequest } from './parser-messages.js';
 
 /**
@@ -10,5 +10,7 @@ export function parseJobSource({ source, variables, isFilled, isPretty }: ParseR
   const files = variables === '' ? [] : [{ name: 'input.hcl', text: variables }];
   const { job, error } = parseJobFile(source, { variables: { files, isStrict: false } });
   if (job === undefined) return { problem: error };
+  const problem = jobSizeProblem(job);
+  if (problem !== undefined) return { problem };
   return { json: encodeJson(isFilled ? fillJob(job as JobDocument) : job, { pretty: isPretty }) };
 }

@@ -1,0 +1,44 @@
+import { FairSemaphore } from '@steppe/runtime';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { apiError } from '../../http/api-error.js';
+import { bodyText } from '../../http/request/body.js';
+import { jsonBody } from '../../http/request/json-body.js';
+
+/** Maximum number of values. A job with all defaults written out stays below it within the size limit of a body. */
+const MAX_VALUES = 500_000;
+
+/** Smaller bodies do not wait for a turn, bytes. */
+const SMALL_BODY = 4_096;
+/** Shared by all agents of a process, like the event loop. */
+const TURNS = new FairSemaphore([1]);
+
+/** Admits one large body per turn of the event loop, so that heartbeats are answered between concurrent ones. */
+export async function turnFor(body: Buffer): Promise<void> {
+  if (body.length > SMALL_BODY) await TURNS.run([], () => nextTurn());
+}
+
+/**
+ * Parses a large body, unless it consists of so many tiny values that parsing alone would block the agent.
+ * @throws BODY_EMPTY, BODY_INVALID, JOB_REQUEST_INVALID
+ */
+export function boundedJsonBody(body: Buffer): unknown {
+  if (body.length > MAX_VALUES && hasTooManyValues(bodyText(body))) {
+    throw apiError('JOB_REQUEST_INVALID', `the job is too large: its JSON has more than ${MAX_VALUES} values`);
+  }
+  return jsonBody(body);
+}
+
+function hasTooManyValues(text: string): boolean {
+  let commas = 0;
+  let containers = 0;
+  let isInString = false;
+  for (let index = 0; index < text.length; index += 1) {
+    const character = text[index];
+    if (character === '"') isInString = !isInString;
+    else if (character === '\\') index += 1;
+    else if (isInString) continue;
+    else if (character === ',') commas += 1;
+    else if (character === '{' || character === '[') containers += 1;
+  }
+  return Math.max(commas, containers) > MAX_VALUES;
+}
