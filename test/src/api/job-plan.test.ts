@@ -186,3 +186,26 @@ test('answers for a job with as many groups as allowed, and refuses more', async
     ]);
   }
 });
+
+test.each([
+  [257, 'Job.TaskGroups[0] has more than 256 tasks'],
+  [260_000, 'its JSON has more than 500000 values'],
+])('refuses a group of %i tasks on every path', async (length, problem) => {
+  const Tasks = Array.from({ length }, () => ({ Name: 't', Driver: 'x' }));
+  const Job = jobOf('tall', { TaskGroups: [{ Name: 'g', Tasks }] });
+  for (const path of ['/v1/job/tall/plan', '/v1/job/tall', '/v1/jobs', '/v1/validate/job']) {
+    expect(await agent.put(path, { Job })).toMatchObject({ status: 400, text: `the job is too large: ${problem}` });
+  }
+});
+
+test('refuses a job file that generates too many tasks', async () => {
+  const tasks = 'dynamic "task" {\n for_each = range(257)\n labels = ["t${task.key}"]\n content {}\n}';
+  const { status, text } = await agent.put('/v1/jobs/parse', { JobHCL: `job "j" {\n group "g" {\n ${tasks}\n}\n}` });
+  expect([status, text]).toEqual([400, expect.stringContaining('has more than 256 tasks')]);
+});
+
+test('refuses a job that no node could receive', async () => {
+  const Templates = [{ DestPath: 'a', EmbeddedTmpl: 'a'.repeat(4 * 1_024 * 1_024) }];
+  const Job = jobOf('bulky', { TaskGroups: [{ Name: 'g', Tasks: [{ ...TASK, Templates }] }] });
+  expect((await agent.put('/v1/jobs', { Job })).text).toContain('more than 4194304 bytes, which nodes cannot receive');
+});

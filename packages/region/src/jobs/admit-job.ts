@@ -20,6 +20,7 @@ import { NAMESPACES, NODES } from '@steppe/state';
 import { regionError } from '../errors.js';
 import { readJob } from '../scheduling/job-rows.js';
 import { schedulerConfiguration } from '../scheduling/scheduling-state-view.js';
+import { deliveryProblems } from './job-delivery.js';
 import type { JobSettings } from './job-settings.js';
 import { hasNodePool } from './node-pools.js';
 
@@ -58,6 +59,7 @@ function checkJob(reader: StateReader, given: Job, settings: JobSettings): Exami
     problems: [
       ...jobProblems(job, { ...settings, surroundings: { namespace, hasNodePool: hasNodePool(reader, job.nodePool) } }),
       ...regionProblems(job, settings),
+      ...deliveryProblems(job),
     ],
     warnings: [
       ...jobWarnings(job, { memoryOversubscription }),

@@ -12,6 +12,7 @@ import { awaitIndex } from '@steppe/scheduler';
 import type { StateReader, StateStore } from '@steppe/state';
 import { ALLOCATIONS } from '@steppe/state';
 import { regionError } from '../errors.js';
+import { requireOneMessage } from '../jobs/job-delivery.js';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
 import type { WorkloadTokens } from '../workload/workload-tokens.js';
 import { demandNodeSecret } from './node-registry.js';
@@ -73,6 +74,7 @@ export class NodeAllocations {
     demandNodeSecret(this.#state.snapshot(), node.id, node.secret);
     const options = { timeoutMs: STATE_TIMEOUT_MS, signal, clock: this.#clock };
     await awaitIndex(minIndex, () => this.#state.index, options);
+    requireOneMessage(ids.flatMap((id) => ofNode(this.#state.snapshot(), node.id, id)?.job ?? []));
     const snapshot = this.#state.snapshot();
     const assigned = ids.map(async (id): Promise<AssignedAllocation | undefined> => {
       const found = ofNode(snapshot, node.id, id);

@@ -107,7 +107,7 @@ export class TaskRenderer {
 }
 
 /** Whether a template is its own output. */
-export const isStatic = ({ block }: Pick<TemplateFile, 'block'>): boolean =>
+const isStatic = ({ block }: TemplateFile): boolean =>
   block.source === '' && block.data.length <= MAX_STATIC_LENGTH && !block.data.includes(block.leftDelimiter || '{{');
 
 /** Lets a task stop without waiting for a rendering that has begun. */

@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
+import { Deferred } from '@steppe/runtime';
 import { ExampleApi } from '../testing/example-api.js';
 import { TemplatedTask } from '../testing/templated-task.js';
 
@@ -60,6 +61,57 @@ describe('the templates of a task', () => {
     await task.clock.advance(5_000);
     await task.until(() => expect(task.read('local/7')).toBe('second'));
     expect(task.renderings).toBe(2 * numbers.length + 1);
+  });
+
+  test('notice data that changes while they are rendered for the start', async () => {
+    task = new TemplatedTask([PASSWORD]);
+    setPassword('first');
+    task.duringRendering = async () => {
+      if (task.renderings !== 2) return;
+      setPassword('second');
+      await task.clock.advance(0);
+    };
+    await task.prepare();
+    expect(task.read('local/password')).toBe('first');
+    await task.clock.advance(5_000);
+    await task.until(() => expect(task.read('local/password')).toBe('second'));
+  });
+
+  test('are rendered once for all changes during a slow rendering', async () => {
+    await start([{ ...PASSWORD, ChangeMode: 'noop' }]);
+    const slow = new Deferred<void>();
+    task.duringRendering = () => slow.promise;
+    task.renderings = 0;
+    for (let n = 1; n <= 20; n += 1) {
+      setPassword(`change ${n}`);
+      await task.clock.advance(5_000);
+    }
+    slow.resolve();
+    await task.until(() => expect(task.read('local/password')).toBe('change 20'));
+    expect(task.renderings).toBe(2);
+  });
+
+  test('are not rendered again for each of many dependencies', async () => {
+    const EmbeddedTmpl = '{{ range $n := loop 1000 }}{{ if nomadVarExists (print $n) }}{{ $n }}{{ end }}{{ end }}';
+    task = new TemplatedTask([{ EmbeddedTmpl, DestPath: 'local/a' }]);
+    task.api.setVariable('999', {});
+    await task.prepare();
+    expect(task.read('local/a')).toBe('999');
+    expect(task.renderings).toBeLessThan(35);
+  });
+
+  test('fail if they read too much data together', async () => {
+    const reading = (DestPath: string) => ({
+      EmbeddedTmpl: `{{ range $n := loop 2501 }}{{ nomadVarExists (print "${DestPath}" $n) }}{{ end }}`,
+      DestPath,
+    });
+    task = new TemplatedTask([reading('a'), reading('b')]);
+    await expect(task.prepare()).rejects.toThrow('the templates of the allocation read more than 5000 variables');
+  });
+
+  test('fail if they write too many environment variables', async () => {
+    task = new TemplatedTask([{ EmbeddedTmpl: '{{ sprig_repeat 300000 "A=1\\n" }}', DestPath: 'a', Envvars: true }]);
+    await expect(task.prepare()).rejects.toThrow('with env of the task write more than 1048576 bytes');
   });
 
   test('do not wait for quiet data forever', async () => {
@@ -244,6 +296,14 @@ describe('when the agent restarts, the templates of a running task', () => {
 });
 
 describe('while servers fail', () => {
+  test('a task with `render_templates` restarts with the data that it has', async () => {
+    await start([PASSWORD], { RestartPolicy: { RenderTemplates: true } });
+    task.api.fail('no servers');
+    task.write('local/password', Buffer.from('overwritten'));
+    await task.prepare();
+    expect(task.read('local/password')).toBe('first');
+  });
+
   test('a task waits for its start, says why, and is given up in the end', async () => {
     task = new TemplatedTask([PASSWORD]);
     task.api.fail('no servers');

@@ -3,7 +3,6 @@ import { HOOK_ORDER } from '@steppe/client';
 import { silentLogger } from '@steppe/runtime';
 import { RenderPool } from './render/render-pool.js';
 import { TemplateShares } from './shares/template-shares.js';
-import { isStatic } from './task-renderer.js';
 import type { TaskTemplatesDeps } from './task-templates.js';
 import { TaskTemplates } from './task-templates.js';
 
@@ -24,9 +23,7 @@ export class TemplatesHook implements AllocationHook {
 
   attach(allocation: HookedAllocation): AttachedHook | undefined {
     const { group, job } = allocation.current();
-    const blocks = group.tasks.flatMap(({ templates }) => templates);
-    if (blocks.length === 0) return undefined;
-    if (!allocation.isRestored && !blocks.every((block) => isStatic({ block }))) this.#pool.warmUp();
+    if (group.tasks.every(({ templates }) => templates.length === 0)) return undefined;
     const share = this.#shares.forAllocation(allocation.id, job);
     return {
       forTask: (task) =>

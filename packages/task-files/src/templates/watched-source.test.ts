@@ -17,14 +17,14 @@ beforeEach(() => {
 afterEach(() => end.abort());
 
 /** Follows `/v1/x`, and writes down what it learns. */
-function watch(api: Reader): void {
+function watch(api: Reader, { mayBlock = true } = {}): void {
   const listener = {
     answered: (body: unknown) => heard.push(body),
     failed: (reason: string, attempts: number) => heard.push(`${reason}, ${attempts}`),
   };
   void watchSource('/v1/x?namespace=default', listener, {
     api,
-    share: { query: (send) => send(), blockingQuery: (send) => send() },
+    share: { query: (send) => send(), blockingQuery: async (send) => (mayBlock ? send() : undefined) },
     clock,
     random: new SeededRandom(1),
     retry: { backoffMs: 250, maxBackoffMs: 1_000 },
@@ -127,4 +127,15 @@ describe('a watched source', () => {
     expect(heard).toEqual([undefined]);
     expect(clock.pending).toBe(0);
   });
+});
+
+test('a source is polled while its job has no blocking query left', async () => {
+  const api = new ExampleApi();
+  api.set('/v1/x', 'first');
+  watch(api, { mayBlock: false });
+  await clock.advance(45_000);
+  api.set('/v1/x', 'second');
+  await clock.advance(15_000);
+  expect(heard).toEqual(['first', 'second']);
+  expect(api.requests).toEqual(Array(3).fill('/v1/x?namespace=default&stale'));
 });

@@ -319,11 +319,13 @@ export class Evaluator {
     if (name === 'and' || name === 'or') return this.#decide(name, given, dot, piped);
     const values = given.map((operand, n) => this.#argument(operand, dot, typeAt(n)));
     if (piped !== undefined) values.push(checkedArgument(piped.value, typeAt(values.length)));
+    // Functions take time for large values. Counted before the call, so that the limit prevents it.
+    const size = values.reduce<number>((sum, value) => sum + sizeOf(value), 0);
+    this.#step(Math.floor(size / SIZE_OF_STEP));
     try {
       const result = called.call(values.map((value, n) => passedArgument(value, typeAt(n))) as readonly GoValue[]);
       if (typeof result === 'string' && result.length > this.#maxOutput) throw this.#tooLong();
-      // Functions take time for large values.
-      this.#step(Math.floor([result, ...values].reduce<number>((sum, value) => sum + sizeOf(value), 0) / SIZE_OF_STEP));
+      this.#step(Math.floor(((size % SIZE_OF_STEP) + sizeOf(result)) / SIZE_OF_STEP));
       return result;
     } catch (error) {
       if (isTemplateError(error)) throw error;

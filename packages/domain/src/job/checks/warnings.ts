@@ -5,7 +5,7 @@ import type { Service } from '../service.js';
 import type { Task } from '../task.js';
 import type { TaskGroup } from '../task-group.js';
 import { VAULT_IDENTITY } from './integrations.js';
-import { partProblems } from './problem-text.js';
+import { abridged, partProblems } from './problem-text.js';
 
 export interface JobWarningOptions {
   /** Whether the scheduler configuration lets tasks use more memory than they reserve. */
@@ -30,7 +30,9 @@ export const jobWarnings = (job: Job, options: JobWarningOptions): readonly stri
 export function warningText(warnings: readonly string[]): string {
   if (warnings.length === 0) return '';
   const count = warnings.length === 1 ? '1 warning' : `${warnings.length} warnings`;
-  return `${count}:\n\n${warnings.map((warning) => `* ${warning.trimEnd()}`).join('\n')}`;
+  return `${count}:\n\n${abridged(warnings)
+    .map((warning) => `* ${warning.trimEnd()}`)
+    .join('\n')}`;
 }
 
 /** A task should leave the service registry before it is told to stop. */

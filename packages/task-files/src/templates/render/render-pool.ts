@@ -1,8 +1,10 @@
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
-import { programFile } from '@steppe/runtime';
+import { FairSemaphore, programFile } from '@steppe/runtime';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Renderer, RenderReply, RenderRequest } from './render-messages.js';
 import { RenderProcess } from './render-process.js';
+import { renderSimple } from './render-simple.js';
 import { renderTemplate } from './render-template.js';
 
 export interface RenderPoolDeps {
@@ -17,11 +19,12 @@ const RETRY_MS = 1_000;
 const IDLE_MS = 10_000;
 
 /**
- * Renders templates in processes, which start on demand and end when they are idle. Callers limit their number by the
+ * Renders all but simple templates in processes, which start on demand and end when they are idle. Callers limit their number by the
  * number of concurrent calls.
  */
 export class RenderPool implements Renderer {
   readonly #deps: RenderPoolDeps;
+  readonly #turns = new FairSemaphore([1]);
   readonly #processes = new Set<RenderProcess>();
   /** The most recently used process is last, so that the others expire. */
   #idle: { readonly renderer: RenderProcess; readonly expiry: Timer }[] = [];
@@ -35,12 +38,11 @@ export class RenderPool implements Renderer {
     this.#deps = deps;
   }
 
-  /** Starts a process ahead of the first template, while the rest of its allocation is prepared. */
-  warmUp(): void {
-    if (this.#processes.size === 0 && this.#growth === undefined) void this.#start();
-  }
-
   async render(request: RenderRequest, signal: AbortSignal): Promise<RenderReply> {
+    // Callers take turns, so that each rendering in this thread has a turn of the event loop to itself.
+    await this.#turns.run([], () => nextTurn(), signal);
+    const simple = renderSimple(request);
+    if (simple !== undefined) return simple;
     if (this.#findProgram() === null) return renderTemplate(request);
     // The first process may have been killed from outside, through no fault of the template.
     for (let attempt = 1; ; attempt += 1) {

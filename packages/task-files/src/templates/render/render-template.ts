@@ -19,7 +19,8 @@ const MAX_ERROR_LENGTH = 2_000;
 /** Parses and renders a template. A template decides how long that takes, so agents call it in a separate process. */
 export function renderTemplate(request: RenderRequest): RenderReply {
   try {
-    return render(request);
+    const { delimiters, source } = request;
+    return renderParsed(new Template(textOf(source), { delimiters, hasFunction: isTaskFunction }), request);
   } catch (error) {
     const secrets = [...request.data, ...request.otherData].flatMap(([key, data]) => secretsIn(key, data));
     const message = withoutSecrets(errorMessage(error), secrets);
@@ -27,9 +28,9 @@ export function renderTemplate(request: RenderRequest): RenderReply {
   }
 }
 
-function render(request: RenderRequest): Rendered {
-  const { delimiters, deniedFunctions, env, files, interfaces, missingKey, nowMs, source } = request;
-  const template = new Template(textOf(source), { delimiters, hasFunction: isTaskFunction });
+/** @throws the error of the template, which may quote secrets */
+export function renderParsed(template: Template, request: RenderRequest): Rendered {
+  const { deniedFunctions, env, files, interfaces, missingKey, nowMs } = request;
   const received = new ReceivedData(request);
   const { text, requests, missing } = renderWithData(template, {
     data: received,
