@@ -148,3 +148,13 @@ test('a task reaches the API through a socket in its folder, with its token', as
   await eventually(10_000, async () => expect(await read(alloc, 'main/local/anonymous')).toBe('Unauthorized 401'));
   expect(await read(alloc, 'main/local/own')).toMatch(/"key":"value".* 200$/s);
 });
+
+test('a template that reads too much data fails its task, and names the limit', async () => {
+  const many = '{{ range $n := loop 20000 }}{{ nomadVarExists (print $n) }}{{ end }}';
+  const failure = eventOf(
+    'greedy',
+    [{ ...shellTask('t', WAITING), Templates: [template(many, 'a')] }],
+    'Template failed',
+  );
+  expect(await failure).toContain('template reads more than 5000 variables, services, keys and files');
+});

@@ -78,13 +78,13 @@ describe('the templates of a task', () => {
   });
 
   test('are rendered once for all changes during a slow rendering', async () => {
-    await start([{ ...PASSWORD, ChangeMode: 'noop' }]);
+    await start([{ ...PASSWORD, ChangeMode: 'noop', Wait: { Min: 1e9 } }]);
     const slow = new Deferred<void>();
     task.duringRendering = () => slow.promise;
     task.renderings = 0;
     for (let n = 1; n <= 20; n += 1) {
       setPassword(`change ${n}`);
-      await task.clock.advance(5_000);
+      await task.clock.advance(1_000);
     }
     slow.resolve();
     await task.until(() => expect(task.read('local/password')).toBe('change 20'));

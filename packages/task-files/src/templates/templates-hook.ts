@@ -2,6 +2,7 @@ import type { AllocationHook, AttachedHook, HookedAllocation } from '@steppe/cli
 import { HOOK_ORDER } from '@steppe/client';
 import { silentLogger } from '@steppe/runtime';
 import { RenderPool } from './render/render-pool.js';
+import { renderSimple } from './render/render-simple.js';
 import { TemplateShares } from './shares/template-shares.js';
 import type { TaskTemplatesDeps } from './task-templates.js';
 import { TaskTemplates } from './task-templates.js';
@@ -18,7 +19,7 @@ export class TemplatesHook implements AllocationHook {
     const { clock, logger = silentLogger } = deps;
     this.#deps = deps;
     this.#pool = new RenderPool({ clock, logger });
-    this.#shares = new TemplateShares({ renderer: this.#pool, clock });
+    this.#shares = new TemplateShares({ renderer: this.#pool, renderSimple, clock });
   }
 
   attach(allocation: HookedAllocation): AttachedHook | undefined {

@@ -1,15 +1,15 @@
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
-import { FairSemaphore, programFile } from '@steppe/runtime';
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { programFile } from '@steppe/runtime';
 import type { Renderer, RenderReply, RenderRequest } from './render-messages.js';
 import { RenderProcess } from './render-process.js';
-import { renderSimple } from './render-simple.js';
 import { renderTemplate } from './render-template.js';
 
 export interface RenderPoolDeps {
   readonly clock: Clock;
   readonly logger: Logger;
+  /** Default: the program of this package. */
+  readonly program?: string;
 }
 
 /** How long a rendering waits for a busy process before another one starts. Most templates take a millisecond. */
@@ -19,34 +19,31 @@ const RETRY_MS = 1_000;
 const IDLE_MS = 10_000;
 
 /**
- * Renders all but simple templates in processes, which start on demand and end when they are idle. Callers limit their number by the
+ * Renders templates in processes, which start on demand and end when they are idle. Callers limit their number by the
  * number of concurrent calls.
  */
 export class RenderPool implements Renderer {
   readonly #deps: RenderPoolDeps;
-  readonly #turns = new FairSemaphore([1]);
   readonly #processes = new Set<RenderProcess>();
   /** The most recently used process is last, so that the others expire. */
   #idle: { readonly renderer: RenderProcess; readonly expiry: Timer }[] = [];
-  readonly #waiting = new Set<(renderer: RenderProcess) => void>();
-  /** `null` if a bundled app lacks the program. */
+  readonly #waiting = new Set<(renderer: RenderProcess | undefined) => void>();
+  /** `null` if a bundled app lacks the program, or it cannot be loaded. */
   #program: string | null | undefined;
   #isStarting = false;
+  #hasEverStarted = false;
   #growth: Timer | undefined;
 
   constructor(deps: RenderPoolDeps) {
     this.#deps = deps;
+    this.#program = deps.program;
   }
 
   async render(request: RenderRequest, signal: AbortSignal): Promise<RenderReply> {
-    // Callers take turns, so that each rendering in this thread has a turn of the event loop to itself.
-    await this.#turns.run([], () => nextTurn(), signal);
-    const simple = renderSimple(request);
-    if (simple !== undefined) return simple;
-    if (this.#findProgram() === null) return renderTemplate(request);
     // The first process may have been killed from outside, through no fault of the template.
     for (let attempt = 1; ; attempt += 1) {
       const renderer = await this.#acquire(signal);
+      if (renderer === undefined) return renderTemplate(request);
       try {
         return await renderer.render(request);
       } catch (error) {
@@ -74,23 +71,31 @@ export class RenderPool implements Renderer {
         from: import.meta.url,
       });
     } catch (error) {
-      this.#program = null;
-      this.#deps.logger.warn('templates are rendered in the main thread, where a job can stall the agent', {
-        error: errorMessage(error),
-      });
+      this.#fallBack(error);
     }
-    return this.#program;
+    return this.#program ?? null;
   }
 
-  async #acquire(signal: AbortSignal): Promise<RenderProcess> {
+  #fallBack(error: unknown): void {
+    this.#program = null;
+    this.#deps.logger.warn('templates are rendered in the main thread, where a job can stall the agent', {
+      error: errorMessage(error),
+    });
+    for (const take of this.#waiting) take(undefined);
+    this.#waiting.clear();
+  }
+
+  /** @returns `undefined` if there is no usable program */
+  async #acquire(signal: AbortSignal): Promise<RenderProcess | undefined> {
     signal.throwIfAborted();
+    if (this.#findProgram() === null) return undefined;
     for (let idle = this.#idle.pop(); idle !== undefined; idle = this.#idle.pop()) {
       idle.expiry.cancel();
       if (!idle.renderer.hasEnded) return idle.renderer;
       this.#processes.delete(idle.renderer);
     }
     return new Promise((resolve, reject) => {
-      const take = (renderer: RenderProcess): void => {
+      const take = (renderer: RenderProcess | undefined): void => {
         signal.removeEventListener('abort', abort);
         resolve(renderer);
       };
@@ -147,11 +152,13 @@ export class RenderPool implements Renderer {
       renderer = new RenderProcess(program, this.#deps.clock);
       this.#processes.add(renderer);
       await renderer.ready;
+      this.#hasEverStarted = true;
       this.#isStarting = false;
       this.#release(renderer);
     } catch (error) {
       this.#isStarting = false;
       if (renderer !== undefined) this.#processes.delete(renderer);
+      if (renderer?.hasThrown === true && !this.#hasEverStarted) this.#fallBack(error);
       if (this.#waiting.size === 0) return;
       // A node that is short of memory or processes may recover, so templates wait instead of failing their tasks.
       this.#deps.logger.warn('failed to start a template renderer', { error: errorMessage(error) });

@@ -6,6 +6,7 @@ import type { RenderReply, RenderRequest } from './render-messages.js';
 
 const MAX_HEAP_MB = 512;
 const MAX_SECONDS = 10;
+const MAX_STDERR = 8_192;
 
 /**
  * A process that renders one template at a time. Unlike a thread, it can be killed inside a native call, and cannot take
@@ -18,7 +19,7 @@ export class RenderProcess {
   readonly #child: ChildProcess;
   #message = new Deferred<unknown>();
   #hasEnded = false;
-  #isOutOfMemory = false;
+  #stderr = '';
 
   constructor(program: string, clock: Clock) {
     this.#clock = clock;
@@ -31,15 +32,23 @@ export class RenderProcess {
     });
     this.ready = this.#nextMessage();
     this.#child.stderr?.on('data', (chunk: Buffer) => {
-      this.#isOutOfMemory ||= /out of memory|invalid size/.test(chunk.toString());
+      if (this.#stderr.length < MAX_STDERR) this.#stderr += chunk.toString();
     });
     this.#child.on('message', (message) => this.#message.resolve(message));
     this.#child.on('error', (error) => this.#end(error));
     this.#child.on('close', (code, signal) => {
-      if (this.#isOutOfMemory)
+      if (/out of memory|invalid size/.test(this.#stderr)) {
         this.#message.resolve({ error: `template needs more than ${MAX_HEAP_MB} MiB of memory` });
-      this.#end(new Error(`the template renderer ended with ${signal ?? `exit code ${code}`}`));
+      }
+      const cause = /^\w*Error\b.*/m.exec(this.#stderr)?.[0];
+      const ending = `the template renderer ended with ${signal ?? `exit code ${code}`}`;
+      this.#end(new Error(cause === undefined ? ending : `${ending}: ${cause}`));
     });
+  }
+
+  /** Whether Node.js gave up on the program, as opposed to a process that was killed or could not be created. */
+  get hasThrown(): boolean {
+    return this.#child.exitCode === 1;
   }
 
   get hasEnded(): boolean {

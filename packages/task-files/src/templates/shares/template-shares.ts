@@ -30,6 +30,8 @@ const MAX_BLOCKING_QUERIES = { node: 6_000, job: 2_000 } as const;
 
 export interface TemplateSharesDeps {
   readonly renderer: Renderer;
+  /** Tried first, in the main thread; returns `undefined` for templates that need the renderer. Default: none. */
+  readonly renderSimple?: (request: RenderRequest) => RenderReply | undefined;
   readonly clock: Clock;
 }
 
@@ -43,6 +45,7 @@ export class TemplateShares {
     this.#node = {
       ...deps,
       quotas: templateQuotas('node'),
+      turns: new FairSemaphore([1]),
       renderings: new FairSemaphore([MAX_RENDERINGS]),
       slowRenderings: new FairSemaphore([MAX_SLOW_RENDERINGS]),
       queries: new FairSemaphore([MAX_QUERIES.node]),
@@ -68,6 +71,8 @@ interface NodeShare extends TemplateSharesDeps {
   readonly quotas: TemplateQuotas;
   readonly renderings: FairSemaphore;
   readonly slowRenderings: FairSemaphore;
+  /** Gives each rendering in the main thread a turn of the event loop to itself. */
+  readonly turns: FairSemaphore;
   readonly queries: FairSemaphore;
   blockingQueries: number;
 }
@@ -116,10 +121,13 @@ export class AllocationShare {
   /** @param request - called when it is the task's turn, so that it has the latest data */
   render(task: string, request: () => RenderRequest, signal: AbortSignal): Promise<RenderReply> {
     const job = this.#job;
-    const { clock, renderings, slowRenderings } = this.#node;
-    const onNode = (): Promise<RenderReply> => renderings.run(job.path, () => this.#timed(request, signal), signal);
+    const { clock, renderer, renderings, slowRenderings } = this.#node;
+    const onNode = (): Promise<RenderReply> =>
+      renderings.run(job.path, () => this.#timed(() => renderer.render(request(), signal)), signal);
     const inJob = async (): Promise<RenderReply> => {
       await job.time.wait(signal);
+      const simple = await this.#renderSimple(request, signal);
+      if (simple !== undefined) return simple;
       return clock.monotonic() < job.slowUntilMs ? slowRenderings.run(job.path, onNode, signal) : onNode();
     };
     const inAllocation = async (): Promise<RenderReply> => {
@@ -165,10 +173,17 @@ export class AllocationShare {
     return this.#paced(this.#job.fileReads, charged, signal);
   }
 
-  async #timed(request: () => RenderRequest, signal: AbortSignal): Promise<RenderReply> {
-    const { clock, renderer } = this.#node;
+  async #renderSimple(request: () => RenderRequest, signal: AbortSignal): Promise<RenderReply | undefined> {
+    const { renderSimple, turns } = this.#node;
+    if (renderSimple === undefined) return undefined;
+    await turns.run(this.#job.path, () => nextTurn(), signal);
+    return this.#timed(async () => renderSimple(request()));
+  }
+
+  async #timed<T>(render: () => Promise<T>): Promise<T> {
+    const { clock } = this.#node;
     const startMs = clock.monotonic();
-    const reply = await renderer.render(request(), signal);
+    const reply = await render();
     const tookMs = clock.monotonic() - startMs;
     this.#time.charge(tookMs);
     this.#job.time.charge(tookMs);
