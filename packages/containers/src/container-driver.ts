@@ -286,7 +286,11 @@ export class ContainerDriver implements TaskDriver {
   #request(
     task: TaskStart,
     settings: TaskSettings,
-    { imageId, sharedCores, sources }: { readonly imageId: string; readonly sharedCores: string; readonly sources: MountSources },
+    {
+      imageId,
+      sharedCores,
+      sources,
+    }: { readonly imageId: string; readonly sharedCores: string; readonly sources: MountSources },
   ): ContainerRequest {
     const { health, logger } = this.#deps;
     const { surroundings } = task;
@@ -294,7 +298,14 @@ export class ContainerDriver implements TaskDriver {
     const processors = surroundings.processors ?? { cpuShares: 0, totalCores: 0 };
     const machine = { ...processors, sharedCores, hasSwappiness: health.hasSwappiness };
     try {
-      const request = containerRequest({ task, surroundings, settings, plugin: this.#options.plugin, machine, sources });
+      const request = containerRequest({
+        task,
+        surroundings,
+        settings,
+        plugin: this.#options.plugin,
+        machine,
+        sources,
+      });
       for (const problem of request.warnings) logger.warn(problem, { alloc_id: task.allocId, task: task.taskName });
       return request;
     } catch (error) {

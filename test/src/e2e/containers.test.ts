@@ -156,6 +156,31 @@ function suite(engine: ContainerEngine): void {
     expect(await logs(alloc.ID)).toBe('1000\nwritten\nrefused\n');
   });
 
+  test('a container mounts shared files beside another task, but nothing behind a link that this task makes', async () => {
+    const beside = (name: string, script: string, Config: object, status: string) => {
+      const task = (Name: string, config: object) => ({
+        Name,
+        Driver: 'docker',
+        Config: { image, command: 'sh', ...config },
+        Resources: { CPU: 20, MemoryMB: 32 },
+      });
+      const first = { ...task('first', { args: ['-c', script] }), Lifecycle: { Hook: 'prestart' } };
+      return run(name, {}, { status, group: { Tasks: [first, task('main', Config)] } });
+    };
+    const script =
+      'cat /mounted/file; grep -c "/secrets tmpfs" /proc/mounts; touch /alloc/logs/x 2>/dev/null || echo kept';
+    const reading = { args: ['-c', script], volumes: ['../alloc/data/site:/mounted'] };
+    const shared = await beside(
+      'shared',
+      'mkdir /alloc/data/site; echo hello >/alloc/data/site/file',
+      reading,
+      'complete',
+    );
+    expect(await logs(shared.ID)).toBe('hello\n1\nkept\n');
+    const linked = await beside('linked', 'ln -s /etc /alloc/data/site', reading, 'failed');
+    expect(events(linked)).toContainEqual(expect.stringContaining('volumes are not enabled'));
+  });
+
   test('the driver podman runs on the same engine', async () => {
     const config = { command: 'sh', args: ['-c', 'echo $NOMAD_TASK_DIR; df /scratch | tail -1'], tmpfs: ['/scratch'] };
     const alloc = await run('pod', config, { status: 'complete', driver: 'podman' });

@@ -15,8 +15,7 @@ import { AgentConfig } from '@steppe/config/di';
 import type { ReservedResources } from '@steppe/domain';
 import { isClientTerminal, parseCores } from '@steppe/domain';
 import { ReverseLinkOptions, ReverseRpcContribution, ReverseSelf, ReverseServers, RpcClient } from '@steppe/rpc/di';
-import { Clock, MetricSource, Random } from '@steppe/runtime/di';
-import { Logger, MetricSource, Random } from '@steppe/runtime/di';
+import { Clock, Logger, MetricSource, Random } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -141,7 +140,6 @@ export const clientRoleModule = new ContainerModule(({ bind }) => {
     }),
     [AgentConfig],
   );
-  bind(ReverseRpcContribution).toService(RelayedRequestHandler);
   bind(TaskApi).toDynamicValue((context) => {
     const { acl } = context.get(AgentConfig);
     return new TaskApiCalls({
@@ -161,11 +159,6 @@ export const clientRoleModule = new ContainerModule(({ bind }) => {
   bind(ReverseRpcContribution).toResolvedValue(
     ({ reverse }: RelayedRequestHandler) => reverse,
     [RelayedRequestHandler],
-  );
-  bind(TaskApi).toResolvedValue(
-    (entrance: RelayedRequestHandler, mounted: MountedRoutes, random: Random) =>
-      new TaskApiCalls({ entrance, mounted, random }),
-    [RelayedRequestHandler, MountedRoutes, Random],
   );
 
   bind(KnownServersCheck).toResolvedValue((client: ClientRuntime) => new KnownServersCheck(client), [ClientRuntime]);

@@ -156,7 +156,11 @@ describe('an archive', () => {
     ['a link that leads out', { x: { type: 'symlink', linkname: '../..' } }, 'points outside'],
     ['a file below a link', { x: { type: 'symlink', linkname: '..' }, 'x/y': 'y' }, 'points outside'],
     ['a hard link that leads out', { x: { type: 'link', linkname: '../tmp' } }, 'points outside'],
-    ['a link that another archive could turn outwards', { x: { type: 'symlink', linkname: 'a/b/../../y' } }, 'resolves outside'],
+    [
+      'a link that another archive could turn outwards',
+      { x: { type: 'symlink', linkname: 'a/b/../../y' } },
+      'resolves outside',
+    ],
     ['a device', { x: { type: 'character-device' } }, 'entry is a device or a pipe: x'],
     ['nothing', {}, 'empty archive: '],
     ['too many files', Object.fromEntries([...Array(11).keys()].map((n) => [`f${n}`, ''])), 'too many files: 11 > 10'],

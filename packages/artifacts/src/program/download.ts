@@ -26,7 +26,11 @@ export async function download(request: DownloadRequest): Promise<readonly strin
   }
 }
 
-async function stage(source: ArtifactSource, request: DownloadRequest, folders: WorkFolders): Promise<string | undefined> {
+async function stage(
+  source: ArtifactSource,
+  request: DownloadRequest,
+  folders: WorkFolders,
+): Promise<string | undefined> {
   const { files } = folders;
   mkdirSync(files);
   let { folder } = source;

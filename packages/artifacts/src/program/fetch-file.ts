@@ -67,7 +67,11 @@ async function wantedChecksum(option: string | undefined, name: string, http: Ht
 }
 
 /** Whether the destination already has the file. */
-async function isPresent(name: string, { destination, isFile, limits }: DownloadRequest, checksum: Checksum): Promise<boolean> {
+async function isPresent(
+  name: string,
+  { destination, isFile, limits }: DownloadRequest,
+  checksum: Checksum,
+): Promise<boolean> {
   const path = isFile ? destination.path : [...destination.path, name];
   try {
     const parent = openDestination({ root: destination.root, path: path.slice(0, -1) });

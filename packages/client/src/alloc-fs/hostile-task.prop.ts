@@ -8,6 +8,7 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  readlinkSync,
   realpathSync,
   rmSync,
   writeFileSync,
@@ -91,8 +92,15 @@ function operations(folders: DiskAllocFolders): Readonly<Record<string, () => Pr
     chown: () => folders.handOver(ID, 'web', USER),
     'chown for raw_exec': () => handOver(taskFolder, { ...USER, groups: [] }),
     token: () => folders.writeToken(ID, 'web', 'secrets/token', 'jwt'),
-    template: async () => using(sub(), (parent) => updateFile(parent, 'file', Buffer.from(SECRET.toUpperCase()), { mode: 0o777 })),
-    source: async () => String(await using(using(sub(), (parent) => parent.entry('file')), (file) => readRegular(file, 100))),
+    template: async () =>
+      using(sub(), (parent) => updateFile(parent, 'file', Buffer.from(SECRET.toUpperCase()), { mode: 0o777 })),
+    source: async () =>
+      String(
+        await using(
+          using(sub(), (parent) => parent.entry('file')),
+          (file) => readRegular(file, 100),
+        ),
+      ),
     artifact: async () => {
       const staged = mkdtempSync(join(folder, 'staged-'));
       mkdirSync(join(staged, 'local/sub'), { recursive: true });
@@ -108,7 +116,7 @@ function operations(folders: DiskAllocFolders): Readonly<Record<string, () => Pr
     ls: async () => JSON.stringify(await files.list('web/local/sub')),
     'mount source': async () =>
       using(using(Directory.open(root), (top) => resolvePath(top, 'web/local/sub', { create: true })).entry, (entry) =>
-        realpathSync(entry.pinnedPath),
+        readlinkSync(entry.pinnedPath),
       ),
     remove: async () => using(openBelow(root, ['web', 'local']), (local) => removeTree(local, 'sub')),
     'sticky data': async () => {
@@ -129,7 +137,8 @@ function operations(folders: DiskAllocFolders): Readonly<Record<string, () => Pr
     const outside = join(folder, 'outside');
     for (const path of DIRECTORIES) mkdirSync(join(outside, path), { recursive: true, mode: 0o700 });
     for (const path of FILES) {
-      for (const file of [path, join(dirname(path), SECRET)]) writeFileSync(join(outside, file), SECRET, { mode: 0o600 });
+      for (const file of [path, join(dirname(path), SECRET)])
+        writeFileSync(join(outside, file), SECRET, { mode: 0o600 });
     }
     const before = snapshot(outside);
     const folders = new DiskAllocFolders(join(folder, 'allocs'));

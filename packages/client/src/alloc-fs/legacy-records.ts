@@ -15,7 +15,9 @@ export function readLegacyRecord(taskFolder: string, name: string): unknown {
   try {
     const directory = openLegacyRecords(taskFolder);
     if (directory === undefined) return undefined;
-    const bytes = using(directory, () => using(directory.entry(name), (file) => readRegularSync(file, MAX_RECORD_BYTES)));
+    const bytes = using(directory, () =>
+      using(directory.entry(name), (file) => readRegularSync(file, MAX_RECORD_BYTES)),
+    );
     return JSON.parse(bytes.toString());
   } catch {
     return undefined;

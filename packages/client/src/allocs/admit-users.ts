@@ -9,7 +9,11 @@ interface AdmittedTask {
 }
 
 /** Gives tasks that run as other users access to their folders. */
-export async function admitUsers(folders: AllocFolders, allocId: string, tasks: readonly AdmittedTask[]): Promise<void> {
+export async function admitUsers(
+  folders: AllocFolders,
+  allocId: string,
+  tasks: readonly AdmittedTask[],
+): Promise<void> {
   const isContained = ({ abilities }: AdmittedTask): boolean => abilities.fileSystem === 'own';
   const contained = tasks.filter(isContained);
   const isShared = tasks.some((each) => each.task.user !== '' && !isContained(each));

@@ -440,7 +440,11 @@ export class AllocRunner {
       }
       if (this.#isDetached || this.#stopping !== undefined || this.isTerminal) return;
       if (isNew) for (const task of this.#tasks) task.note(TASK_EVENTS.setup());
-      await folders.make(this.id, names, this.#tasks.map(({ task }) => task.resources?.secretsMb ?? 0));
+      await folders.make(
+        this.id,
+        names,
+        this.#tasks.map(({ task }) => task.resources?.secretsMb ?? 0),
+      );
       if (isNew && after !== undefined && this.group?.ephemeralDisk?.sticky === true) {
         await folders.adopt(after.id, this.id, names);
       }
@@ -555,7 +559,10 @@ export class AllocRunner {
     const { allocation } = this.#assigned;
     const { group, task } = taskOf(this.#assigned, name);
     if (deniedUsers !== undefined && (await deniedUsers.includes(task))) {
-      throw hookFailure(TASK_EVENTS.hookFailed('validate', `running as user ${JSON.stringify(task.user)} is disallowed`), 'stop');
+      throw hookFailure(
+        TASK_EVENTS.hookFailed('validate', `running as user ${JSON.stringify(task.user)} is disallowed`),
+        'stop',
+      );
     }
     const start = await this.#starts.build(name);
     const problem = volumeProblem({ allocation, group, task, node: node() }, drivers.get(task.driver));

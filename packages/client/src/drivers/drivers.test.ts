@@ -64,7 +64,9 @@ const pause = (): Promise<void> =>
     setTimeout(resolve, 5);
   });
 const supervisorPid = (): number => {
-  const { supervisor } = JSON.parse(readFileSync(join(recordsDirectory(join(folder, 'task')), 'run.json'), 'utf8')) as RunRecord;
+  const { supervisor } = JSON.parse(
+    readFileSync(join(recordsDirectory(join(folder, 'task')), 'run.json'), 'utf8'),
+  ) as RunRecord;
   return supervisor.pid;
 };
 /** Waits for a file that a task writes when it is ready. */

@@ -88,34 +88,37 @@ testAsRoot('runs with all groups of the user and none of the agent', async () =>
   expect(output()).toBe(`${NOBODY} 4242\n`);
 });
 
-testInNamespace('runs in the network of its group, as another user who owns the output and alone gets the environment', async () => {
-  const holder = spawn('unshare', ['--net', '--', 'sh', '-c', 'echo; exec sleep 60']);
-  await once(holder.stdout, 'data');
-  const network = { namespace: `/proc/${holder.pid}/ns/net`, address: '', hostname: '' };
-  const start = startOf('nobody', 'id -u; grep -c : /proc/net/dev; echo reopened >/dev/stdout');
-  const task = await driver.start({
-    ...start,
-    surroundings: { network, cores: [] as readonly number[] } as TaskSurroundings,
-  });
-  await task.exit;
-  expect(output()).toBe(`${NOBODY}\n1\nreopened\n`);
-  // The dynamic loader names each program that gets this variable.
-  const traced = { ...start, env: { ...start.env, LD_DEBUG: 'libs' }, config: { command: '/bin/true' } };
-  const surroundings = { network, cores: [] as readonly number[] } as TaskSurroundings;
-  const second = await driver.start({ ...traced, surroundings });
-  await second.exit;
-  const loaded = readFileSync(join(folder, 'logs/main.stderr.0'), 'utf8').match(/(?<=initialize program: ).*/g);
-  expect(loaded ?? ['/bin/true']).toEqual(['/bin/true']);
-  const missing = {
-    ...start,
-    config: { command: '/no/such' },
-    surroundings: { network, cores: [] as readonly number[] } as TaskSurroundings,
-  };
-  await expect(driver.start({ ...missing, before: second.handle })).rejects.toThrow(
-    'failed to start /no/such: spawn /no/such ENOENT',
-  );
-  holder.kill('SIGKILL');
-});
+testInNamespace(
+  'runs in the network of its group, as another user who owns the output and alone gets the environment',
+  async () => {
+    const holder = spawn('unshare', ['--net', '--', 'sh', '-c', 'echo; exec sleep 60']);
+    await once(holder.stdout, 'data');
+    const network = { namespace: `/proc/${holder.pid}/ns/net`, address: '', hostname: '' };
+    const start = startOf('nobody', 'id -u; grep -c : /proc/net/dev; echo reopened >/dev/stdout');
+    const task = await driver.start({
+      ...start,
+      surroundings: { network, cores: [] as readonly number[] } as TaskSurroundings,
+    });
+    await task.exit;
+    expect(output()).toBe(`${NOBODY}\n1\nreopened\n`);
+    // The dynamic loader names each program that gets this variable.
+    const traced = { ...start, env: { ...start.env, LD_DEBUG: 'libs' }, config: { command: '/bin/true' } };
+    const surroundings = { network, cores: [] as readonly number[] } as TaskSurroundings;
+    const second = await driver.start({ ...traced, surroundings });
+    await second.exit;
+    const loaded = readFileSync(join(folder, 'logs/main.stderr.0'), 'utf8').match(/(?<=initialize program: ).*/g);
+    expect(loaded ?? ['/bin/true']).toEqual(['/bin/true']);
+    const missing = {
+      ...start,
+      config: { command: '/no/such' },
+      surroundings: { network, cores: [] as readonly number[] } as TaskSurroundings,
+    };
+    await expect(driver.start({ ...missing, before: second.handle })).rejects.toThrow(
+      'failed to start /no/such: spawn /no/such ENOENT',
+    );
+    holder.kill('SIGKILL');
+  },
+);
 
 testAsRoot('names the folder that the user cannot access', async () => {
   chmodSync(folder, 0o700);

@@ -155,7 +155,10 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     this.#driverWatch = new DriverWatch(this.#drivers.values(), { nodeId: this.nodeId, timeoutMs }, deps);
     const allocFolder = this.#allocFolder();
     const above = [options.dataFolder, stateFolder].filter((folder) => folder !== undefined);
-    this.#secrets = new SecretsMounts({ allocations: allocFolder, isEnabled: lists['alloc_dir.mounts'] !== 'false' }, deps);
+    this.#secrets = new SecretsMounts(
+      { allocations: allocFolder, isEnabled: lists['alloc_dir.mounts'] !== 'false' },
+      deps,
+    );
     this.#folders = new DiskAllocFolders(allocFolder, { above, secrets: this.#secrets });
     this.#allocations = this.#createAllocations();
     this.#host = new HostMeter({ allocFolder }, deps);
@@ -389,7 +392,10 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
             : new FileAllocStore(join(stateFolder, 'allocs'), this.#deps),
         node: () => this.#registration as NodeRegistration,
         host: visibleHostEnvironment(environment, denylist('env', lists)),
-        deniedUsers: new DeniedUsers({ users: denylist('user', lists), drivers: listOption(lists, 'user.checked_drivers') }),
+        deniedUsers: new DeniedUsers({
+          users: denylist('user', lists),
+          drivers: listOption(lists, 'user.checked_drivers'),
+        }),
         parentCgroup: parentCgroup(this.#options.cgroupParent),
         send: (reports) => this.#report(reports),
         signIdentities: (allocation, names) => this.#signIdentities(allocation, names),

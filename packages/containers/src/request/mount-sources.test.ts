@@ -1,7 +1,16 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { removeDirectory } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { exampleTask } from '../testing/example-task.js';
@@ -53,7 +62,9 @@ describe('beside another task', () => {
     mkdirSync(at('../alloc/data'));
     writeFileSync(at('../alloc/data/file'), 'inside');
     const sources = new MountSources({ taskFolder, canMount: true });
-    const [directory = '', file = ''] = ['../alloc/data', '../alloc/data/file'].map((path) => sources.resolve(sourceOf(path)));
+    const [directory = '', file = ''] = ['../alloc/data', '../alloc/data/file'].map((path) =>
+      sources.resolve(sourceOf(path)),
+    );
     renameSync(at('../alloc/data'), at('../alloc/moved'));
     symlinkSync('/etc', at('../alloc/data'));
     await sources.pin();

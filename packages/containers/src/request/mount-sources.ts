@@ -96,7 +96,8 @@ export class MountSources {
     const [top, second] = names;
     const { stats } = entry;
     if (top !== SHARED && second === undefined) return 'it is the directory of a task or of the allocation';
-    if (top !== SHARED && top !== this.#task && isWritable) return 'the files of another task must be mounted read-only';
+    if (top !== SHARED && top !== this.#task && isWritable)
+      return 'the files of another task must be mounted read-only';
     if (stats.isBlockDevice() || stats.isCharacterDevice()) return 'it is a device';
     // Engines split `Binds` at colons.
     if (names.some((name) => name.includes(':'))) return 'its real path contains a colon';

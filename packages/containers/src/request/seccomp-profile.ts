@@ -29,7 +29,8 @@ function read(path: string, allocation: string): Buffer {
   if (own !== undefined) return readBelow(allocation, own.join('/'));
   const allocations = realpathSync(dirname(allocation));
   const check = (names: readonly string[]): void => {
-    if (namesBelow(allocations, resolve('/', ...names)) !== undefined) throw new Error('it is outside of the allocation');
+    if (namesBelow(allocations, resolve('/', ...names)) !== undefined)
+      throw new Error('it is outside of the allocation');
   };
   return readBelow('/', path, check);
 }

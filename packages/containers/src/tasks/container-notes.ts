@@ -49,7 +49,11 @@ export class ContainerNotes {
     const byName = claimed.exit === undefined ? '' : name;
     const logs = legacy('logs');
     if (isFields(logs)) this.#write('logs', logs);
-    this.write({ ...claimed, name, containerId: knownIds.includes(claimed.containerId) ? claimed.containerId : byName });
+    this.write({
+      ...claimed,
+      name,
+      containerId: knownIds.includes(claimed.containerId) ? claimed.containerId : byName,
+    });
     return this;
   }
 

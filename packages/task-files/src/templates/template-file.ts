@@ -25,7 +25,12 @@ export class TemplateFile {
   content: Uint8Array | undefined;
   readonly #owner: FileOwner | undefined;
 
-  private constructor(block: TemplateBlock, destination: TaskPlace, source: string | Buffer, owner: FileOwner | undefined) {
+  private constructor(
+    block: TemplateBlock,
+    destination: TaskPlace,
+    source: string | Buffer,
+    owner: FileOwner | undefined,
+  ) {
     this.block = block;
     this.destination = destination;
     this.source = source;

@@ -28,13 +28,17 @@ export async function runBeside(
     { ...place, command: [...(place.prefix ?? []), ...command], env: { PATH: TOOL_PATH, ...place.env } },
     tools,
   );
-  const child = spawn('/bin/sh', ['-c', joining(place), 'steppe-command', ...(hasTerminal ? inTerminal(words) : words)], {
-    cwd,
-    env,
-    stdio: 'pipe',
-    // Signals then reach everything that the command starts.
-    detached: true,
-  });
+  const child = spawn(
+    '/bin/sh',
+    ['-c', joining(place), 'steppe-command', ...(hasTerminal ? inTerminal(words) : words)],
+    {
+      cwd,
+      env,
+      stdio: 'pipe',
+      // Signals then reach everything that the command starts.
+      detached: true,
+    },
+  );
   // The command may end before it has read everything.
   child.stdin.on('error', () => undefined);
   try {
@@ -67,7 +71,10 @@ const inTerminal = (line: readonly string[]): readonly string[] => [
 
 /** A script that joins the task's cgroups before anything forks. A task that has just ended has none any more. */
 const joining = ({ cgroup }: CommandPlace): string =>
-  [...(cgroup === undefined ? [] : joinFiles(cgroup)).map((file) => `echo 0 2>/dev/null >${shellWord(file)}`), 'exec "$@"'].join('\n');
+  [
+    ...(cgroup === undefined ? [] : joinFiles(cgroup)).map((file) => `echo 0 2>/dev/null >${shellWord(file)}`),
+    'exec "$@"',
+  ].join('\n');
 
 /** As in shells, a signal counts as 128 plus its number. */
 async function exitCodeOf(child: ChildProcessWithoutNullStreams): Promise<number> {

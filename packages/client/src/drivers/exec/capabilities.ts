@@ -21,7 +21,12 @@ export const DEFAULT_CAPABILITIES: readonly string[] = [
  * The default capabilities that do not lift a task above its user. With each of the others it could become root, or
  * reach files or processes that its user cannot.
  */
-export const UNPRIVILEGED_CAPABILITIES: readonly string[] = ['audit_write', 'net_bind_service', 'setpcap', 'sys_chroot'];
+export const UNPRIVILEGED_CAPABILITIES: readonly string[] = [
+  'audit_write',
+  'net_bind_service',
+  'setpcap',
+  'sys_chroot',
+];
 
 const ALL = 'all';
 

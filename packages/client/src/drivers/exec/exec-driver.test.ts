@@ -1,7 +1,17 @@
 import { afterAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { SystemClock } from '@steppe/runtime';
 import { eventually, RecordingLogger } from '@steppe/testing';
-import { chmodSync, copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -167,7 +177,11 @@ if (detected) {
 
     test("does not see the agent's files, even as root", async () => {
       const hiding = driverWith({}, { hiddenPaths: ['/etc/group', '/usr/share', '/usr/share/misc', '/etc/missing'] });
-      const { stdout } = await run('cat /etc/group; ls /usr/share; test -s /etc/passwd && echo rest', { user: 'root' }, hiding);
+      const { stdout } = await run(
+        'cat /etc/group; ls /usr/share; test -s /etc/passwd && echo rest',
+        { user: 'root' },
+        hiding,
+      );
       expect(stdout).toBe('rest\n');
     });
 
@@ -193,7 +207,11 @@ if (detected) {
       const chrootEnv = Object.fromEntries(['/bin', '/lib', '/lib64', '/usr'].map((path) => [path, path]));
       const linked = driverWith({}, { chrootEnv: { ...chrootEnv, [system]: '/system' } });
       symlinkSync('/var/file', join(system, 'link'));
-      const { stdout } = await run('cat /system/link', volumeAt('/system/link', join(allocation, 'volume', 'file')), linked);
+      const { stdout } = await run(
+        'cat /system/link',
+        volumeAt('/system/link', join(allocation, 'volume', 'file')),
+        linked,
+      );
       expect([stdout, existsSync('/var/file')]).toEqual(['volume', false]);
     });
 

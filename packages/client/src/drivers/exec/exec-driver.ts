@@ -104,7 +104,8 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
       findInRoot(command, { system, binds }, task.taskName),
       ...config.texts('args'),
     ];
-    const keepsChroot = confinement.innerSetpriv === undefined && !hasCapability(confinement.capabilities, 'sys_chroot');
+    const keepsChroot =
+      confinement.innerSetpriv === undefined && !hasCapability(confinement.capabilities, 'sys_chroot');
     const running = await this.tasks.start(task, {
       command: program,
       args,

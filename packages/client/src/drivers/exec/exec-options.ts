@@ -24,7 +24,14 @@ export interface ExecOptions {
 }
 
 /** `no_pivot_root` has no effect: a task always has a root folder of its own. */
-const SETTINGS = ['allow_caps', 'default_pid_mode', 'default_ipc_mode', 'allowed_modes', 'no_pivot_root', ...DENIED_ID_SETTINGS];
+const SETTINGS = [
+  'allow_caps',
+  'default_pid_mode',
+  'default_ipc_mode',
+  'allowed_modes',
+  'no_pivot_root',
+  ...DENIED_ID_SETTINGS,
+];
 
 /** Reads the `config` block of `plugin "exec"`. @throws DRIVER_CONFIG_INVALID */
 export function execOptions(config: Readonly<Record<string, unknown>> = {}): ExecOptions {

@@ -5,7 +5,14 @@ import { findSystemTools } from './system-tools.js';
 
 /** Stands for a privileged program, and reports what it was given. */
 const SPY = ['/bin/sh', '-c', 'echo "$PWD $PATH [$LD_PRELOAD]" >&2; exec "$@"', 'spy'];
-const env = { PATH: '/job:/usr/bin:/bin', LD_PRELOAD: '', V0: 'a "carrier"', V1: "$V0's", 'odd.name': 'kept', '-u': 'x' };
+const env = {
+  PATH: '/job:/usr/bin:/bin',
+  LD_PRELOAD: '',
+  V0: 'a "carrier"',
+  V1: "$V0's",
+  'odd.name': 'kept',
+  '-u': 'x',
+};
 
 describe.each([...new Set([false, findSystemTools().hasEnvTemplates])])('with env templates: %s', (hasEnvTemplates) => {
   function run(command: readonly string[], variables = {}) {

@@ -44,7 +44,12 @@ function imported(record: object): RunNotes {
 testOnLinux('a keeper is adopted if it holds the exit file of the task', () => {
   const keeper = holding(join(legacy, 'exit'));
   const notes = imported({ ...keeper, logs: { maxFiles: 3 }, cgroup: { version: 1, folders: [OWN_CGROUP] } });
-  expect(notes.read()).toMatchObject({ run: 'r1', ...keeper, logs: { maxFiles: 3 }, cgroup: { folders: [OWN_CGROUP] } });
+  expect(notes.read()).toMatchObject({
+    run: 'r1',
+    ...keeper,
+    logs: { maxFiles: 3 },
+    cgroup: { folders: [OWN_CGROUP] },
+  });
   writeFileSync(`/proc/${keeper.pid}/fd/6`, 'ended 3\n');
   expect(notes.exit()).toMatchObject({ exitCode: 3 });
   // Later changes in the task's directory do not count.

@@ -83,7 +83,10 @@ function processOf({ pid, start }: Fields): ProcessId {
   return number > 1 && typeof start === 'string' ? { pid: number, start } : NO_PROCESS;
 }
 
-const logsOf = ({ maxFiles, maxBytes, disabled }: Fields, { taskFolder, logFolder }: LegacyTask): RunRecord['logs'] => ({
+const logsOf = (
+  { maxFiles, maxBytes, disabled }: Fields,
+  { taskFolder, logFolder }: LegacyTask,
+): RunRecord['logs'] => ({
   folder: logFolder ?? join(dirname(taskFolder), 'alloc', 'logs'),
   task: basename(taskFolder),
   maxFiles: countOf(maxFiles) || DEFAULT_LOG_FILES,
