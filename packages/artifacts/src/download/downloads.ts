@@ -9,6 +9,9 @@ import type { DownloadRequest, FileOwner } from './download-request.js';
 import type { DownloadOwner } from './download-slots.js';
 import { DownloadSlots } from './download-slots.js';
 
+/** Characters in the options and headers of an artifact, with their references replaced. */
+const MAX_OPTIONS = 1_024 * 1_024;
+
 interface DownloadsDeps {
   readonly program: Pick<DownloadProgram, 'run'>;
   readonly settings: Pick<DownloadSettings, 'limits' | 'allowsOutsideLinks'>;
@@ -36,8 +39,14 @@ export class Downloads {
 
   async #download(artifact: Artifact, task: HookedTask, signal: AbortSignal): Promise<void> {
     const { root, shared } = task.folders();
+    let length = 0;
+    const bounded = (text: string): string => {
+      length += text.length;
+      if (length > MAX_OPTIONS) throw new Error(`options and headers have more than ${MAX_OPTIONS} characters`);
+      return text;
+    };
     const interpolated = (texts: Readonly<Record<string, string>>) =>
-      Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, task.interpolate(text)]));
+      Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, bounded(task.interpolate(text))]));
     const request: DownloadRequest = {
       source: task.interpolate(artifact.source),
       options: interpolated(artifact.options),

@@ -8,12 +8,19 @@ export type Resolve = (name: string) => string | undefined;
 
 /** Limits the text that references insert into related settings. Values that refer to each other grow exponentially. */
 export class InterpolationBudget {
-  #left = MAX_INSERTED;
+  readonly #limit: number;
+  #spent = 0;
+
+  constructor(limit = MAX_INSERTED) {
+    this.#limit = limit;
+  }
 
   /** @throws an `Error` that names the limit */
   spend(name: string, length: number): void {
-    this.#left -= length;
-    if (this.#left < 0) throw new Error(`references such as \${${name}} insert more than ${MAX_INSERTED} characters`);
+    this.#spent += length;
+    if (this.#spent > this.#limit) {
+      throw new Error(`references such as \${${name}} insert more than ${this.#limit} characters`);
+    }
   }
 }
 

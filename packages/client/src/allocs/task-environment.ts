@@ -96,6 +96,9 @@ export function interpolateForTask(
   return interpolateWith(text, input, (name) => valueOf(env, name));
 }
 
+/** Characters that references may insert into one path, tag or header, of which a task can have thousands. */
+const MAX_INSERTED_IN_SETTING = 32 * 1_024;
+
 /** Hooks call this for each of many settings, so its cost must not depend on the number of variables. */
 function interpolateWith(text: string, { node, job }: Pick<GroupInput, 'node' | 'job'>, variable: Resolve): string {
   const ofNode = (name: string): string | undefined => {
@@ -105,7 +108,8 @@ function interpolateWith(text: string, { node, job }: Pick<GroupInput, 'node' | 
       ? valueOf(nodeReferences({ ...node, attributes: {}, meta: {} }, job), name)
       : undefined;
   };
-  return interpolateText(text, (name) => ofNode(name) ?? variable(name) ?? variable(name.replace(/^env\./, '')));
+  const resolve: Resolve = (name) => ofNode(name) ?? variable(name) ?? variable(name.replace(/^env\./, ''));
+  return interpolateText(text, resolve, new InterpolationBudget(MAX_INSERTED_IN_SETTING));
 }
 
 function allocVariables(input: TaskEnvironmentInput): Record<string, string> {

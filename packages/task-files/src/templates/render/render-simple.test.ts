@@ -18,3 +18,8 @@ test.each([
 ])('%s is not rendered in the calling thread', (source) => {
   expect(renderSimple(exampleRenderRequest(source))).toBeUndefined();
 });
+
+test('a delimiter cannot hide the format of printf', () => {
+  const delimiters = { left: '{{', right: '"%s"' };
+  expect(renderSimple(exampleRenderRequest('{{ "%9999s" | printf "%s"', { delimiters }))).toBeUndefined();
+});

@@ -23,6 +23,8 @@ const UNBOUNDED_PRINTF = /printf(?! "(?:[^"%\\]|%[sdvq]|\\n)*")/;
 export function renderSimple(request: RenderRequest): Rendered | undefined {
   const { data, delimiters, source } = request;
   if (typeof source !== 'string' || source.length > MAX_SOURCE || UNBOUNDED_PRINTF.test(source)) return undefined;
+  // Such a delimiter could pass for the format of a `printf` that gets its real one from a pipe.
+  if (/[\s"]/.test(delimiters.right)) return undefined;
   let size = 0;
   for (const [key, { length }] of data) size += key.length + length;
   if (size > MAX_DATA) return undefined;
