@@ -18,7 +18,7 @@ export function pairBlocks(
   const nameOf = (block: Block, index: number): unknown => (by === undefined ? index : block[by]);
   // Reversed, so that the first block with a name is taken from the end.
   const indexes = new Map<unknown, number[]>();
-  for (const [index, block] of [...before.entries()].reverse()) {
+  for (const [index, block] of [...before.entries()].toReversed()) {
     const name = nameOf(block, index);
     if (!indexes.has(name)) indexes.set(name, []);
     indexes.get(name)?.push(index);

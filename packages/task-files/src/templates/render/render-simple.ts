@@ -9,9 +9,26 @@ const LIMITS = { maxSteps: 1_000, maxOutput: 65_536 } as const;
 
 /** Functions whose time and result are linear in their arguments and data, like the built-in ones except `printf`. */
 const LINEAR_FUNCTIONS: ReadonlySet<string> = new Set([
-  ...['env', 'envOrDefault', 'mustEnv', 'key', 'keyExists', 'keyOrDefault', 'service', 'services'],
-  ...['nomadVar', 'nomadVarExists', 'nomadVarList', 'nomadService', 'nomadServices'],
-  ...['toJSON', 'toLower', 'toUpper', 'base64Encode', 'base64Decode', 'add', 'subtract'],
+  'env',
+  'envOrDefault',
+  'mustEnv',
+  'key',
+  'keyExists',
+  'keyOrDefault',
+  'service',
+  'services',
+  'nomadVar',
+  'nomadVarExists',
+  'nomadVarList',
+  'nomadService',
+  'nomadServices',
+  'toJSON',
+  'toLower',
+  'toUpper',
+  'base64Encode',
+  'base64Decode',
+  'add',
+  'subtract',
 ]);
 /** A `printf` whose format is not a literal without widths and argument indexes. */
 const UNBOUNDED_PRINTF = /printf(?! "(?:[^"%\\]|%[sdvq]|\\n)*")/;
