@@ -12,6 +12,8 @@ export type Product = 'Steppe' | 'Nomad';
 export interface ComparedAgent {
   readonly url: string;
   readonly pid: number;
+  /** Its only task driver. */
+  readonly driver: string;
   /** CPU time of the agent and its helper processes so far, in milliseconds. */
   cpuMs(): number;
   stop(): Promise<void>;
@@ -24,6 +26,8 @@ export interface ComparedAgentOptions {
   readonly driver: string;
   /** The `config` block of its plugin. */
   readonly driverConfig: string;
+  /** `main.mjs` of another build of Steppe; default: this one. */
+  readonly main?: string;
 }
 
 export const hasNomad = programOnPath('nomad') !== undefined;
@@ -38,7 +42,9 @@ export async function startComparedAgent(product: Product, options: ComparedAgen
   writeFileSync(file, configuration(host, { ...options, folder }));
   const args = ['agent', `-config=${file}`];
   const program =
-    product === 'Steppe' ? new Program(MAIN, args) : new Program(programOnPath('nomad') ?? '', args, { runner: [] });
+    product === 'Steppe'
+      ? new Program(options.main ?? MAIN, args)
+      : new Program(programOnPath('nomad') ?? '', args, { runner: [] });
   const url = `http://${host}:4646`;
   const stop = async (): Promise<void> => {
     program.kill('SIGTERM');
@@ -55,7 +61,7 @@ export async function startComparedAgent(product: Product, options: ComparedAgen
     await stop();
     throw error;
   }
-  return { url, pid: program.pid, cpuMs: () => cpuMsOf(program.pid), stop };
+  return { url, pid: program.pid, driver: options.driver, cpuMs: () => cpuMsOf(program.pid), stop };
 }
 
 interface NodeStub {

@@ -1,7 +1,6 @@
 // Measures how fast agents register jobs, and start and finish their tasks: Steppe, and Nomad if it is installed, in turn.
-import { eventually } from '@steppe/testing';
-import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { eventually, removeDirectory } from '@steppe/testing';
+import { existsSync, mkdtempSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -11,27 +10,19 @@ import type { ComparedValue } from './comparison-table.js';
 import { comparisonTable } from './comparison-table.js';
 import { memoryOf, processTree } from './process-tree.js';
 import { median } from './statistics.js';
+import type { Batch } from './task-jobs.js';
+import { ask, CALM_MS, reached, register, runBatch, WITHIN_MS } from './task-jobs.js';
 
 const SINGLE_ROUNDS = 7;
 const BATCH_ROUNDS = 2;
 const JOBS = 100;
 const TASKS = 200;
-const WITHIN_MS = 120_000;
-/** Time for an agent to finish what it does after a job, so that it does not slow down the other one. */
-const CALM_MS = 500;
-const CHECK_MS = 100;
 const MIB = 1_048_576;
 
 interface Single {
   readonly answerMs: number;
   /** From the registration of the job until its task runs. */
   readonly runMs: number;
-}
-
-interface Batch {
-  readonly registeredPerSecond: number;
-  readonly finishedPerSecond: number;
-  readonly cpuMsPerTask: number;
 }
 
 interface Timings {
@@ -41,42 +32,6 @@ interface Timings {
   /** Memory for each running task, without the task. */
   readonly bytes: number[];
 }
-
-interface JobOptions {
-  readonly id: string;
-  readonly type: 'batch' | 'service';
-  readonly count?: number;
-  readonly command: string;
-  readonly args?: readonly string[];
-}
-
-async function ask<T>(agent: ComparedAgent, path: string, options?: RequestInit): Promise<T> {
-  const reply = await fetch(`${agent.url}${path}`, options);
-  if (reply.status !== 200) throw new Error(await reply.text());
-  return (await reply.json()) as T;
-}
-
-async function register(agent: ComparedAgent, { id, type, count = 1, command, args = [] }: JobOptions): Promise<void> {
-  const task = {
-    Name: 'main',
-    Driver: 'raw_exec',
-    Config: { command, args },
-    Resources: { CPU: 1, MemoryMB: 10 },
-    LogConfig: { MaxFiles: 1, MaxFileSizeMB: 1 },
-  };
-  const group = { Name: 'main', Count: count, Tasks: [task], EphemeralDisk: { SizeMB: 10 } };
-  const job = { ID: id, Name: id, Type: type, Datacenters: ['*'], TaskGroups: [group] };
-  await ask(agent, '/v1/jobs', { method: 'PUT', body: JSON.stringify({ Job: job }) });
-}
-
-/** Resolves when this many tasks of a job have a status. */
-const reached = (agent: ComparedAgent, id: string, status: 'Running' | 'Complete', count: number): Promise<void> =>
-  eventually(WITHIN_MS, async () => {
-    const { Summary } = await ask<{ Summary: Record<string, Record<string, number>> }>(agent, `/v1/job/${id}/summary`);
-    if ((Summary['main']?.[status] ?? 0) >= count) return;
-    await pause(CHECK_MS);
-    throw new Error(`${id}: not all tasks are ${status.toLowerCase()}`);
-  });
 
 async function runSingle(agent: ComparedAgent, folder: string, id: string): Promise<Single> {
   const mark = join(folder, `${id}-${agent.pid}`);
@@ -91,24 +46,6 @@ async function runSingle(agent: ComparedAgent, folder: string, id: string): Prom
   await ask(agent, `/v1/job/${id}?purge=true`, { method: 'DELETE' });
   await pause(CALM_MS);
   return { answerMs, runMs };
-}
-
-/** Registers batch jobs one after the other, and waits until the servers know that all their tasks have ended. */
-async function runBatch(agent: ComparedAgent, name: string, jobs: number, count: number): Promise<Batch> {
-  const ids = Array.from({ length: jobs }, (_, i) => `${name}-${i}`);
-  const cpuMs = agent.cpuMs();
-  const begunMs = Date.now();
-  for (const id of ids) await register(agent, { id, type: 'batch', count, command: '/bin/true' });
-  const registeredMs = Date.now() - begunMs;
-  for (const id of ids) await reached(agent, id, 'Complete', count);
-  const all = await ask<readonly { JobID: string; ModifyTime: number }[]>(agent, '/v1/allocations');
-  const ends = all.filter(({ JobID }) => ids.includes(JobID)).map(({ ModifyTime }) => ModifyTime / 1e6);
-  await pause(CALM_MS);
-  return {
-    registeredPerSecond: (1_000 * jobs) / registeredMs,
-    finishedPerSecond: (1_000 * jobs * count) / (Math.max(...ends) - begunMs),
-    cpuMsPerTask: (agent.cpuMs() - cpuMs) / (jobs * count),
-  };
 }
 
 /** Measures what the agent and its helper processes need for each running task. */
@@ -234,12 +171,6 @@ export async function run(): Promise<string> {
     const text = comparisonTable(VALUES, ours, timings.get('Nomad'));
     return `${text}\n\n${hasNomad ? COLD : NO_NOMAD}`;
   } finally {
-    // Nomad leaves the file systems of its tasks.
-    const mounts = readFileSync('/proc/mounts', 'utf8')
-      .split('\n')
-      .flatMap((line) => line.split(' ').slice(1, 2));
-    const left = mounts.filter((mount) => mount.startsWith(folder));
-    if (left.length > 0) spawnSync('umount', ['-l', ...left]);
-    rmSync(folder, { recursive: true, force: true });
+    removeDirectory(folder);
   }
 }

@@ -1,6 +1,6 @@
 // Measures what one change of a service or a variable costs when a node has many templates and services, and compares it with few.
-import { ownLoopbackHost, Program } from '@steppe/testing';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { ownLoopbackHost, Program, removeDirectory } from '@steppe/testing';
+import { mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -159,7 +159,7 @@ async function measure(count: number): Promise<Costs> {
       program.kill('SIGTERM');
       await program.exit;
     }
-    rmSync(folder, { recursive: true, force: true });
+    removeDirectory(folder);
   }
 }
 

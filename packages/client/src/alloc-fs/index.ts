@@ -3,7 +3,7 @@
  * open directory, follows no symlink, and reads only regular files of bounded size.
  * @packageDocumentation
  */
-export { Directory, Entry, ifPresent, openBelow, using } from './directory.js';
+export { Directory, Entry, openBelow, using } from './directory.js';
 export type { DescendOptions, EntryName, FileOwner } from './directory.js';
 export { readLegacyRecord } from './legacy-records.js';
 export { listNamesSync } from './listing.js';

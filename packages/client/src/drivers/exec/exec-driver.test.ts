@@ -185,7 +185,7 @@ if (detected) {
       expect(stdout).toBe('rest\n');
     });
 
-    test("sees the node's processes only if the node allows it", async () => {
+    test('sees the processes of the node only if the node allows it', async () => {
       const allowing = driverWith({ allowed_modes: [{ pid: ['host'] }] });
       const { stdout } = await run(`ls -d /proc/${process.pid}`, { config: { pid_mode: 'host' } }, allowing);
       expect(stdout).toBe(`/proc/${process.pid}\n`);

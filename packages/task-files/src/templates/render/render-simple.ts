@@ -9,9 +9,26 @@ const LIMITS = { maxSteps: 1_000, maxOutput: 65_536 } as const;
 
 /** Functions whose time and result are linear in their arguments and data, like the built-in ones except `printf`. */
 const LINEAR_FUNCTIONS: ReadonlySet<string> = new Set([
-  ...['env', 'envOrDefault', 'mustEnv', 'key', 'keyExists', 'keyOrDefault', 'service', 'services'],
-  ...['nomadVar', 'nomadVarExists', 'nomadVarList', 'nomadService', 'nomadServices'],
-  ...['toJSON', 'toLower', 'toUpper', 'base64Encode', 'base64Decode', 'add', 'subtract'],
+  'env',
+  'envOrDefault',
+  'mustEnv',
+  'key',
+  'keyExists',
+  'keyOrDefault',
+  'service',
+  'services',
+  'nomadVar',
+  'nomadVarExists',
+  'nomadVarList',
+  'nomadService',
+  'nomadServices',
+  'toJSON',
+  'toLower',
+  'toUpper',
+  'base64Encode',
+  'base64Decode',
+  'add',
+  'subtract',
 ]);
 /** A `printf` whose format is not a literal without widths and argument indexes. */
 const UNBOUNDED_PRINTF = /printf(?! "(?:[^"%\\]|%[sdvq]|\\n)*")/;
@@ -23,6 +40,8 @@ const UNBOUNDED_PRINTF = /printf(?! "(?:[^"%\\]|%[sdvq]|\\n)*")/;
 export function renderSimple(request: RenderRequest): Rendered | undefined {
   const { data, delimiters, source } = request;
   if (typeof source !== 'string' || source.length > MAX_SOURCE || UNBOUNDED_PRINTF.test(source)) return undefined;
+  // Such a delimiter could pass for the format of a `printf` that gets its real one from a pipe.
+  if (/[\s"]/.test(delimiters.right)) return undefined;
   let size = 0;
   for (const [key, { length }] of data) size += key.length + length;
   if (size > MAX_DATA) return undefined;

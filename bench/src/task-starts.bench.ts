@@ -1,0 +1,70 @@
+// Measures what the isolation of tasks costs: the time for many short tasks, beside another build of Steppe.
+import { removeDirectory } from '@steppe/testing';
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { MAIN } from './agent-process.js';
+import type { ComparedAgent } from './compared-agents.js';
+import { startComparedAgent } from './compared-agents.js';
+import { budgetCell, median, table } from './statistics.js';
+import { runBatch } from './task-jobs.js';
+
+interface Case {
+  readonly driver: string;
+  readonly tasks: number;
+  readonly rounds: number;
+}
+
+const CASES: readonly Case[] = [
+  { driver: 'raw_exec', tasks: 200, rounds: 9 },
+  { driver: 'raw_exec', tasks: 2_000, rounds: 3 },
+  { driver: 'exec', tasks: 200, rounds: 3 },
+];
+const MAX_RATIO = 1.15;
+const WARM_UP_TASKS = 20;
+const baseline = process.env['STEPPE_BENCH_BASELINE'];
+
+/** @returns the median time of each build, in seconds */
+async function measure({ driver, tasks, rounds }: Case, builds: readonly string[]): Promise<readonly number[]> {
+  const root = mkdtempSync(join(tmpdir(), 'steppe-starts-'));
+  const runs: { readonly agent: ComparedAgent; readonly seconds: number[] }[] = [];
+  try {
+    for (const main of builds) {
+      const options = { folder: mkdtempSync(join(root, 'agent-')), driver, main };
+      const driverConfig = driver === 'raw_exec' ? 'enabled = true' : '';
+      const agent = await startComparedAgent('Steppe', { ...options, driverConfig });
+      runs.push({ agent, seconds: [] });
+      await runBatch(agent, 'warm-up', 1, WARM_UP_TASKS);
+    }
+    for (let round = 0; round < rounds; round += 1) {
+      // Each build goes first in every other round.
+      for (const { agent, seconds } of round % 2 === 0 ? runs : runs.toReversed()) {
+        seconds.push(tasks / (await runBatch(agent, `round-${round}`, 1, tasks)).finishedPerSecond);
+      }
+    }
+    return runs.map(({ seconds }) => median(seconds));
+  } finally {
+    await Promise.all(runs.map(({ agent }) => agent.stop()));
+    removeDirectory(root);
+  }
+}
+
+export async function run(): Promise<string> {
+  const builds = [MAIN, ...(baseline === undefined ? [] : [join(baseline, 'apps/server/dist/bundle/main.mjs')])];
+  const rows: string[][] = [];
+  for (const each of CASES.filter(({ driver }) => driver !== 'exec' || process.getuid?.() === 0)) {
+    const [ours = 0, theirs] = await measure(each, builds);
+    const ratio = ours / (theirs ?? ours);
+    const compared = [`${theirs?.toFixed(2)} s`, ratio.toFixed(2), budgetCell(`≤ ${MAX_RATIO}`, ratio <= MAX_RATIO)];
+    const name = `${each.tasks} short tasks with \`${each.driver}\`, median of ${each.rounds}`;
+    rows.push([name, `${ours.toFixed(2)} s`, ...(theirs === undefined ? ['', '', ''] : compared)]);
+  }
+  return `${table(['from registering until all have ended', 'Steppe', 'baseline', 'ratio', 'budget'], rows)}\n\n${method()}`;
+}
+
+function method(): string {
+  if (baseline === undefined) return 'Without a baseline: `STEPPE_BENCH_BASELINE` names no built checkout.';
+  const { stdout } = spawnSync('git', ['rev-parse', '--short', 'HEAD'], { cwd: baseline, encoding: 'utf8' });
+  return `The baseline is the build of commit \`${stdout.trim()}\`. Both agents have a data directory, and take turns.`;
+}
