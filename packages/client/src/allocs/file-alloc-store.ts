@@ -1,4 +1,4 @@
-import { encodeJson, errorMessage, isUuid, JsonSnapshot } from '@steppe/domain';
+import { encodeJson, errorMessage, isUuid, JOB_WIRE, JsonSnapshot } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import { closeSync, fsync, openSync, renameSync, writeFileSync } from 'node:fs';
 import { mkdir, readFile, readdir, rm } from 'node:fs/promises';
@@ -66,7 +66,8 @@ export class FileAllocStore implements AllocStore {
       if (`${record.allocation.id}${SUFFIX}` !== name || record.job.id !== record.allocation.jobId) {
         throw new Error('it does not belong to this allocation');
       }
-      return record;
+      // Jobs that an earlier release has stored lack the newer fields, which decoding fills in.
+      return { ...record, job: JOB_WIRE.decode(JOB_WIRE.encode(record.job), 'Job') };
     } catch (error) {
       this.#logger.warn('failed to read allocation record; fetching the allocation from the servers again', {
         file: name,

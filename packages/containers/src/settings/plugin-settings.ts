@@ -12,9 +12,10 @@ const MINUTE_MS = 60_000;
 const PAUSE_IMAGE = 'registry.k8s.io/pause';
 /** Devices that give access to neither the node's disks nor its memory. */
 const DEFAULT_DEVICES: readonly string[] = [
-  ...['null', 'zero', 'full', 'random', 'urandom', 'fuse', 'kvm', 'kfd', 'net/tun', 'dri', 'snd', 'dvb'],
-  ...['dri/*', 'snd/*', 'dvb/*', 'accel/*', 'apex_*', 'nvidia*', 'video*', 'serial/*', 'ttyUSB*', 'ttyACM*', 'ttyAMA*'],
-].map((name) => `/dev/${name}`);
+  'null zero full random urandom tty fuse kvm net/tun',
+  'dri dri/* kfd nvidia* accel/* apex_*',
+  'snd snd/* dvb dvb/* video* serial/* ttyUSB* ttyACM* ttyAMA*',
+].flatMap((names) => names.split(' ').map((name) => `/dev/${name}`));
 const ARCHITECTURES: Readonly<Record<string, string>> = { x64: 'amd64' };
 
 /**
