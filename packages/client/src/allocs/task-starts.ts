@@ -6,6 +6,7 @@ import { PLAIN_DRIVER } from '../drivers/task-surroundings.js';
 import type { Variables } from '../hooks/allocation-hook.js';
 import type { AllocFolders, TaskFolders } from './alloc-folders.js';
 import type { AllocNetwork } from './alloc-network.js';
+import { turnForEnvironment } from './environment-turns.js';
 import { reservedCores, withCores } from './reserved-cores.js';
 import { taskEnvironment } from './task-environment.js';
 import { taskMounts } from './volume-mounts.js';
@@ -59,6 +60,7 @@ export class TaskStarts {
     const { group, task } = taskOf(assigned(), name);
     const folders = disk.task(allocation.id, name);
     const abilities = this.abilities(task);
+    await turnForEnvironment({ job, group, task });
     const { env, config } = taskEnvironment({
       allocation,
       job,
