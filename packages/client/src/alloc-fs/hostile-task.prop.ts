@@ -166,7 +166,7 @@ function operations(folders: DiskAllocFolders): Readonly<Record<string, () => Pr
       Atomics.store(state, 0, 1);
       await once(task, 'exit');
     }
-    await folders.remove(ID);
+    for (const id of [ID, NEXT]) await folders.remove(id);
     expect(snapshot(outside)).toEqual(before);
     expect(readdirSync(join(folder, 'allocs'))).toEqual([]);
   },

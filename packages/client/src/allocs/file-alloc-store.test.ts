@@ -45,6 +45,15 @@ test('loads saved records, and lets only the owner read the files', async () => 
   expect(readdirSync(join(folder, 'allocs'))).toHaveLength(1);
 });
 
+test('adds the fields that the job of an earlier release lacks', async () => {
+  const { store } = await create();
+  await store.save(record(1));
+  const older = readFileSync(file(1), 'utf8').replaceAll(/"(artifacts|templates|services)":\[\],/g, '');
+  expect(older).not.toContain('artifacts');
+  writeFileSync(file(1), older);
+  expect(await store.load()).toEqual([record(1)]);
+});
+
 test('skips and logs truncated files, unknown formats and records of other allocations', async () => {
   const { store } = await create();
   for (const n of [1, 2, 3, 4]) await store.save(record(n));

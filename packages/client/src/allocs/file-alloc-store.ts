@@ -1,10 +1,11 @@
-import { encodeJson, errorMessage, isUuid, JOB_WIRE, JsonSnapshot } from '@steppe/domain';
+import { encodeJson, errorMessage, isUuid, JsonSnapshot } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import { closeSync, fsync, openSync, renameSync, writeFileSync } from 'node:fs';
 import { mkdir, readFile, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { AllocRecord, AllocStore } from './alloc-record.js';
+import { withNewerFields } from './stored-job.js';
 
 /** Version of the file format; changes with the layout. */
 const FORMAT = 1;
@@ -66,8 +67,7 @@ export class FileAllocStore implements AllocStore {
       if (`${record.allocation.id}${SUFFIX}` !== name || record.job.id !== record.allocation.jobId) {
         throw new Error('it does not belong to this allocation');
       }
-      // Jobs that an earlier release has stored lack the newer fields, which decoding fills in.
-      return { ...record, job: JOB_WIRE.decode(JOB_WIRE.encode(record.job), 'Job') };
+      return { ...record, job: withNewerFields(record.job) };
     } catch (error) {
       this.#logger.warn('failed to read allocation record; fetching the allocation from the servers again', {
         file: name,
