@@ -253,6 +253,7 @@ test('a latest image that only exists here is not used, and the error says how t
 test.each([
   [{ devices: [{ host_path: '/dev/vda' }] }, 'not in allow_devices', { allow_devices: ['/dev/vd*'] }],
   [{ devices: [{ host_path: '/dev/dri/../mem' }] }, 'not in allow_devices', { allow_privileged: true }],
+  [{ devices: [{ host_path: '/tmp/link/../../dev/null' }] }, 'not in allow_devices', { allow_privileged: true }],
   [{ security_opt: ['unmask=ALL'] }, 'needs allow_privileged', { allow_privileged: true }],
   [{ logging: [{ config: [{ path: '/etc/passwd' }] }] }, 'volumes are not enabled', { volumes: { enabled: true } }],
   [{ volumes: ['local:/x:O,upperdir=/etc'] }, 'volumes are not enabled', { volumes: { enabled: true } }],
@@ -276,6 +277,16 @@ test.each([{ privileged: true }, { cap_add: ['sys_admin'] }, { volumes: ['/:/hos
     await (await driver({ allow_privileged: true, volumes: { enabled: true } }).start(task(config))).detach();
   },
 );
+
+test.each([
+  [{ mount: [{ type: 'bind', source: 'local', target: '/x,source=/' }] }, 'cannot contain commas'],
+  [{ mount: [{ type: 'tmpfs', target: '/x,type=bind,source=/' }] }, 'cannot contain commas'],
+  [{ mount: [{ type: 'bind', source: 'local', target: '/x', bind_options: [{ propagation: 'a,src=/' }] }] }, 'commas'],
+  [{ volumes: Array(129).fill('local:/x') }, 'may have 128 volumes and mounts'],
+  [{ volumes: [`local${'/deep'.repeat(40)}:/x`] }, 'too many links or levels'],
+])('mounts that could mislead or stall are refused (%#)', async (config, problem) => {
+  await expect(newDriver().start(task(config))).rejects.toThrow(problem);
+});
 
 test("notes of an earlier release find the task's container, and never another one", async () => {
   const [own, other] = [task(), task({}, { taskName: 'other' })];

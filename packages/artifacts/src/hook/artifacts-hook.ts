@@ -3,8 +3,10 @@ import { HOOK_ORDER, hookFailure } from '@steppe/client';
 import { errorMessage } from '@steppe/domain';
 import { createHash } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
+import { join } from 'node:path';
 import type { Artifact } from '../download/artifact.js';
 import type { Downloads } from '../download/downloads.js';
+import { findDestination } from '../download/find-destination.js';
 import { ARTIFACT_EVENTS } from './artifact-events.js';
 import { withoutSecrets } from './without-secrets.js';
 
@@ -30,6 +32,8 @@ class AllocationArtifacts implements AttachedHook {
   readonly #allocation: HookedAllocation;
   readonly #downloads: Pick<Downloads, 'run'>;
   readonly #present: Set<string>;
+  /** Those in `secrets`, which are not stored because a reboot empties that directory. */
+  readonly #volatile = new Set<string>();
 
   constructor(allocation: HookedAllocation, downloads: Pick<Downloads, 'run'>) {
     this.#allocation = allocation;
@@ -63,8 +67,14 @@ class AllocationArtifacts implements AttachedHook {
       throw hookFailure(ARTIFACT_EVENTS.failed(withoutSecrets(artifact.source), problem), 'retry');
     }
     this.#present.add(keyOf(task, artifact));
-    await this.#allocation.remember([...this.#present]);
+    if (isInSecrets(artifact, task)) this.#volatile.add(keyOf(task, artifact));
+    await this.#allocation.remember([...this.#present].filter((key) => !this.#volatile.has(key)));
   }
+}
+
+function isInSecrets({ destination }: Artifact, task: HookedTask): boolean {
+  const { root, path } = findDestination(task.interpolate(destination), task);
+  return join(root, path[0] ?? '') === task.folders().secrets;
 }
 
 /** A hash, because sources may contain secrets. */

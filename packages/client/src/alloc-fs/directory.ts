@@ -12,6 +12,7 @@ import {
   readlinkSync,
   renameSync,
   rmdirSync,
+  statSync,
   unlinkSync,
 } from 'node:fs';
 import { unlink } from 'node:fs/promises';
@@ -25,12 +26,32 @@ export interface FileOwner {
   readonly gid: number;
 }
 
-const { O_DIRECTORY, O_NOFOLLOW, O_NONBLOCK, O_RDONLY } = constants;
-/** Node.js has no `openat`, but on Linux `/proc/self/fd/N/name` resolves relative to the open directory N. */
+const { O_DIRECTORY, O_NOFOLLOW } = constants;
+/**
+ * Node.js has no `openat`, but on Linux `/proc/self/fd/N/name` resolves relative to the open directory N. Other systems
+ * have no driver that isolates processes, and get plain paths that are checked once.
+ */
 const HAS_DESCRIPTOR_PATHS = process.platform === 'linux';
 /** Linux's flag, which Node.js does not name. It pins an inode without opening it, so pipes and devices see nothing. */
 const O_PATH = 0o10_000_000;
-const PIN = HAS_DESCRIPTOR_PATHS ? O_PATH : O_RDONLY | O_NONBLOCK;
+/** Bounds the work for one path of a job. */
+export const MAX_LEVELS = 256;
+
+interface Pinned {
+  /** `undefined` where paths are used instead. */
+  readonly descriptor: number | undefined;
+  readonly stats: Stats;
+}
+
+function pin(path: EntryName, flags: number): Pinned {
+  if (HAS_DESCRIPTOR_PATHS) {
+    const descriptor = openSync(path, O_PATH | flags);
+    return { descriptor, stats: fstatSync(descriptor) };
+  }
+  const stats = (flags & O_NOFOLLOW) === 0 ? statSync(path) : lstatSync(path);
+  if ((flags & O_DIRECTORY) === 0 || stats.isDirectory()) return { descriptor: undefined, stats };
+  throw systemError('ENOTDIR', `${path.toString()} is not a directory`);
+}
 
 /** A handle on one inode. Operations on it reach that inode, whatever a task has done to its path in the meantime. */
 export class Entry {
@@ -40,16 +61,17 @@ export class Entry {
   readonly stats: Stats;
   #descriptor: number | undefined;
 
-  constructor(descriptor: number, shownPath: string) {
+  constructor({ descriptor, stats }: Pinned, shownPath: string) {
     this.#descriptor = descriptor;
     this.shownPath = shownPath;
-    this.stats = fstatSync(descriptor);
+    this.stats = stats;
   }
 
   /** A path to this inode, valid until the handle is closed. Child processes can use it too. */
   get pinnedPath(): string {
+    if (!HAS_DESCRIPTOR_PATHS) return this.shownPath;
     if (this.#descriptor === undefined) throw new Error(`${this.shownPath} is closed`);
-    return HAS_DESCRIPTOR_PATHS ? `/proc/${ownPid()}/fd/${this.#descriptor}` : this.shownPath;
+    return `/proc/${ownPid()}/fd/${this.#descriptor}`;
   }
 
   /** Whether changing it could change a file elsewhere: a symlink, or a file with several hard links. */
@@ -102,14 +124,14 @@ export class Directory extends Entry {
    */
   static open(path: string, { createWithMode }: { readonly createWithMode?: number } = {}): Directory {
     if (createWithMode !== undefined) mkdirSync(path, { recursive: true, mode: createWithMode });
-    return new Directory(openSync(path, PIN | O_DIRECTORY), path);
+    return new Directory(pin(path, O_DIRECTORY), path);
   }
 
   /** @throws ENOENT; ENOTDIR for anything but a directory, such as a symlink to one */
   directory(name: EntryName): Directory {
     const shown = join(this.shownPath, name.toString());
     try {
-      return new Directory(openSync(this.pathOf(name), PIN | O_DIRECTORY | O_NOFOLLOW), shown);
+      return new Directory(pin(this.pathOf(name), O_DIRECTORY | O_NOFOLLOW), shown);
     } catch (error) {
       if (hasCode(error, 'ENOTDIR', 'ELOOP')) throw systemError('ENOTDIR', `${shown} is not a directory`);
       throw this.explain(error);
@@ -121,7 +143,8 @@ export class Directory extends Entry {
    * @param options - `create`: creates missing directories; `owner`: of those
    */
   descend(names: readonly string[], { create = false, owner }: DescendOptions = {}): Directory {
-    let current = new Directory(openSync(this.pinnedPath, PIN | O_DIRECTORY), this.shownPath);
+    if (names.length > MAX_LEVELS) throw systemError('ELOOP', `the path has more than ${MAX_LEVELS} levels`);
+    let current = new Directory(pin(this.pinnedPath, O_DIRECTORY), this.shownPath);
     try {
       for (const name of names) {
         const isNew = create && current.mkdir(name);
@@ -139,8 +162,8 @@ export class Directory extends Entry {
 
   /** Pins an entry of any type. @throws ENOENT */
   entry(name: EntryName): Entry {
-    const descriptor = this.call(() => openSync(this.pathOf(name), PIN | O_NOFOLLOW));
-    return new Entry(descriptor, join(this.shownPath, name.toString()));
+    const pinned = this.call(() => pin(this.pathOf(name), O_NOFOLLOW));
+    return new Entry(pinned, join(this.shownPath, name.toString()));
   }
 
   lstat(name: EntryName): Stats | undefined {

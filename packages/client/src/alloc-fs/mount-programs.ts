@@ -19,10 +19,23 @@ export function mountProblem(directory: string): string | undefined {
   if (process.getuid?.() !== 0 || (BigInt(`0x${effective}`) & CAP_SYS_ADMIN) === 0n) {
     return 'the agent does not run as root with CAP_SYS_ADMIN';
   }
-  const mounts = parseMountInfo(readFileSync('/proc/self/mountinfo', 'utf8'));
-  const isSlave = mountOf(realpathSync(directory), mounts)?.isSlave === true;
-  return isSlave && !sharesMountsWithInit()
-    ? 'the agent has a mount namespace of its own, such as that of a systemd unit with PrivateTmp'
+  return propagationProblem(
+    realpathSync(directory),
+    readFileSync('/proc/self/mountinfo', 'utf8'),
+    sharesMountsWithInit(),
+  );
+}
+
+/** Why new mounts below a directory would stay in the agent's mount namespace. @param table - its `mountinfo` */
+export function propagationProblem(directory: string, table: string, isNamespaceOfInit: boolean): string | undefined {
+  const mounts = parseMountInfo(table);
+  const { isShared = false, isSlave = false } = mountOf(directory, mounts) ?? {};
+  if (isSlave && !isNamespaceOfInit) {
+    return 'the agent has a mount namespace of its own, such as that of a systemd unit with PrivateTmp';
+  }
+  const hasOutsideEngine = mounts.some(({ mountpoint }) => /\/(?:docker|podman)\.sock$/.test(mountpoint));
+  return hasOutsideEngine && !isShared
+    ? 'the agent runs in a container, and its data directory is not mounted with rshared'
     : undefined;
 }
 

@@ -32,16 +32,15 @@ async function merge(source: Directory, target: Directory, { slices, depth }: Wa
 }
 
 async function move(from: Location, to: Location, walk: Walk): Promise<void> {
-  const [source, name] = from;
+  const [[source, name], [target, newName]] = [from, to];
   await walk.slices.step();
   const stats = source.lstat(name);
   if (stats?.isDirectory() !== true || (stats.mode & OWNER_ALL) === OWNER_ALL) return moveWritable(from, to, walk);
   // Only root can move or empty a read-only directory.
-  await using(source.directory(name), async (directory) => {
-    directory.chmod(stats.mode | OWNER_ALL);
-    await moveWritable(from, to, walk);
-    directory.chmod(stats.mode);
-  });
+  using(source.directory(name), (directory) => directory.chmod(stats.mode | OWNER_ALL));
+  const isNew = target.lstat(newName)?.isDirectory() !== true;
+  await moveWritable(from, to, walk);
+  if (isNew) using(target.directory(newName), (directory) => directory.chmod(stats.mode));
 }
 
 async function moveWritable(from: Location, to: Location, walk: Walk): Promise<void> {

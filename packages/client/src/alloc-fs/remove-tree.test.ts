@@ -33,7 +33,8 @@ test('removes everything in a directory, but not what its links lead to', async 
 });
 
 (process.platform === 'linux' ? test : test.skip)('removes a tree that is deeper than any path can be', async () => {
-  const deep = using(Directory.open(tree), (top) => top.descend(Array(5_000).fill('d'), { create: true }));
+  let deep = Directory.open(tree);
+  for (let n = 0; n < 10; n += 1) deep = using(deep, (top) => top.descend(Array(250).fill('dir'), { create: true }));
   using(deep, () => writeFileSync(deep.pathOf('file'), ''));
   await remove();
   expect(left()).toEqual([['other'], ['kept']]);

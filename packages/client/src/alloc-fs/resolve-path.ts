@@ -1,12 +1,10 @@
 import { isAbsolute, relative, sep } from 'node:path';
 import type { Directory, Entry } from './directory.js';
-import { systemError } from './directory.js';
+import { MAX_LEVELS, systemError } from './directory.js';
 
 /** The limits of Linux. */
 const MAX_LINKS = 40;
 const MAX_PATH_BYTES = 4_096;
-/** Bounds the work of one lookup, and the handles that it holds. */
-const MAX_STEPS = 256;
 
 export interface ResolvedPath {
   /** Never a symlink. The caller closes it. */
@@ -18,6 +16,8 @@ export interface ResolvedPath {
 export interface ResolveOptions {
   /** Creates missing directories, the last component included. */
   readonly create?: boolean;
+  /** Bounds the work of the lookup, in path components; default 256. */
+  readonly maxSteps?: number;
   /** Called with each path that the lookup is about to enter; may throw to refuse it. */
   readonly check?: (names: readonly string[]) => void;
 }
@@ -27,7 +27,8 @@ export interface ResolveOptions {
  * the same way, so the result is below the root even if a task changes the tree meanwhile.
  * @throws EXDEV if the path or a symlink leads out of the root; ENOENT, ENOTDIR, ELOOP, ENAMETOOLONG, EINVAL
  */
-export function resolvePath(root: Directory, path: string, { create, check }: ResolveOptions = {}): ResolvedPath {
+export function resolvePath(root: Directory, path: string, options: ResolveOptions = {}): ResolvedPath {
+  const { create, check, maxSteps = MAX_LEVELS } = options;
   if (Buffer.byteLength(path) >= MAX_PATH_BYTES) throw systemError('ENAMETOOLONG', 'the path is too long');
   const names: string[] = [];
   const opened: Directory[] = [];
@@ -38,7 +39,7 @@ export function resolvePath(root: Directory, path: string, { create, check }: Re
   try {
     const left = componentsOf(path);
     for (let steps = 0, links = 0; ; steps += 1) {
-      if (steps > MAX_STEPS || links > MAX_LINKS) throw systemError('ELOOP', `${path} has too many links or levels`);
+      if (steps > maxSteps || links > MAX_LINKS) throw systemError('ELOOP', `${path} has too many links or levels`);
       const here = opened.at(-1) ?? root;
       const name = left.shift();
       if (name === undefined) return { entry: here.descend([]), names };

@@ -191,7 +191,9 @@ export class AllocFiles {
   #resolve(path: string): ResolvedPath {
     const names = namesBelow(this.#root, join(this.#root, path));
     if (names === undefined) throw escapes(path);
-    const check = ([top, second]: readonly string[]): void => {
+    const check = ([top, name]: readonly string[]): void => {
+      // The file systems of macOS and Windows ignore case.
+      const second = process.platform === 'linux' ? name : name?.normalize('NFKC').toLowerCase();
       if (top !== SHARED_FOLDER && second === SECRETS_FOLDER) {
         throw refused(path, `Reading secret file prohibited: ${JSON.stringify(path)}`);
       }

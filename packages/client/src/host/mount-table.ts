@@ -14,12 +14,21 @@ export function parseMounts(table: string): readonly Mount[] {
   });
 }
 
-/** @param table - in the format of `/proc/self/mountinfo`. A slave receives mounts from its master, but sends none. */
-export const parseMountInfo = (table: string): readonly { readonly mountpoint: string; readonly isSlave: boolean }[] =>
+export interface MountInfo {
+  readonly mountpoint: string;
+  /** Whether it receives mounts from a master, to which it sends none. */
+  readonly isSlave: boolean;
+  /** Whether mounts below it appear at its peers. */
+  readonly isShared: boolean;
+}
+
+/** @param table - in the format of `/proc/self/mountinfo` */
+export const parseMountInfo = (table: string): readonly MountInfo[] =>
   table.split('\n').flatMap((line) => {
-    const fields = line.split(' - ', 1).join('').split(' ');
-    const isSlave = fields.slice(6).some((field) => field.startsWith('master:'));
-    return fields[4] === undefined ? [] : [{ mountpoint: unescapeMount(fields[4]), isSlave }];
+    const [, , , , mountpoint, , ...tags] = line.split(' - ', 1).join('').split(' ');
+    const has = (tag: string): boolean => tags.some((each) => each.startsWith(`${tag}:`));
+    if (mountpoint === undefined) return [];
+    return [{ mountpoint: unescapeMount(mountpoint), isSlave: has('master'), isShared: has('shared') }];
   });
 
 /** Finds the mount that contains a folder: the innermost one, and the latest of several at the same mountpoint. */

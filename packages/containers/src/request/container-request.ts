@@ -8,7 +8,7 @@ import type { PluginSettings } from '../settings/plugin-settings.js';
 import type { TaskSettings } from '../settings/task-settings.js';
 import { capabilities } from './capabilities.js';
 import type { FileContext } from './files.js';
-import { bindMount, binds, devices, mounts, volumeMounts } from './files.js';
+import { bindMount, binds, devices, mounts, requireFewMounts, volumeMounts, withoutSeparators } from './files.js';
 import { requireHostAccess } from './host-access.js';
 import { taskLabels } from './labels.js';
 import type { Machine } from './limits.js';
@@ -48,6 +48,7 @@ export function containerRequest(input: ContainerRequestInput): ContainerRequest
   const files: FileContext = { taskFolder, folders: surroundings.folders, volumes: plugin.volumes, sources };
   demandAllowed(settings, plugin);
   requireHostAccess(settings, plugin);
+  requireFewMounts(settings.volumes.length + settings.mounts.length + surroundings.mounts.length);
   const network = containerNetwork(settings, surroundings);
   const names = nameSettings(input, network);
   const { add, drop } = capabilities({ add: settings.capAdd, drop: settings.capDrop }, plugin.allowCaps);
@@ -55,7 +56,10 @@ export function containerRequest(input: ContainerRequestInput): ContainerRequest
   const { type, config } = usesDefaultLogs ? plugin.logging : settings.logging;
   const hostConfig = {
     Binds: binds(settings, files),
-    Mounts: [...mounts(settings.mounts, files), ...volumeMounts(surroundings.mounts), ...names.mounts],
+    Mounts: withoutSeparators(
+      [...mounts(settings.mounts, files), ...volumeMounts(surroundings.mounts), ...names.mounts],
+      files,
+    ),
     Tmpfs: settings.tmpfs,
     VolumeDriver: settings.volumeDriver,
     ReadonlyRootfs: settings.readonlyRootfs,

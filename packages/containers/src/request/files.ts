@@ -1,5 +1,6 @@
 import type { TaskMount, TaskSurroundings } from '@steppe/client';
-import { join, resolve } from 'node:path';
+import { namesBelow } from '@steppe/client/files';
+import { dirname, join, resolve } from 'node:path';
 import { startRefused } from '../errors.js';
 import type { MountSettings, TaskSettings } from '../settings/task-settings.js';
 import type { MountSource, MountSources } from './mount-sources.js';
@@ -10,6 +11,30 @@ export interface FileContext {
   readonly folders: TaskSurroundings['folders'];
   readonly volumes: { readonly enabled: boolean; readonly selinuxLabel: string };
   readonly sources: Pick<MountSources, 'resolve' | 'canMountShared'>;
+}
+
+/** Each one is looked up, and may need a mount of the agent's. */
+const MAX_MOUNTS = 128;
+
+/** @throws DRIVER_START_REFUSED */
+export function requireFewMounts(count: number): void {
+  if (count > MAX_MOUNTS) throw startRefused(`a task may have ${MAX_MOUNTS} volumes and mounts, got ${count}`);
+}
+
+/**
+ * Podman joins the fields of a mount with commas, so a job could add another `source=` to them.
+ * @throws DRIVER_START_REFUSED for such a character in the parts that the job has chosen
+ */
+export function withoutSeparators(list: readonly object[], { folders }: FileContext): readonly object[] {
+  const chosen = (value: unknown): readonly string[] =>
+    typeof value === 'object' && value !== null ? Object.values(value).flatMap(chosen) : [String(value)];
+  for (const { Source = '', Target, BindOptions } of list as readonly Readonly<Record<string, unknown>>[]) {
+    const source = namesBelow(dirname(folders.allocation), String(Source));
+    const text = chosen([source, Target, BindOptions]).find((each) => /[,"\r\n]/.test(each));
+    if (text !== undefined)
+      throw startRefused(`a mount cannot contain commas, quotes or line ends: ${JSON.stringify(text)}`);
+  }
+  return list;
 }
 
 /** A bind mount in the long form. */

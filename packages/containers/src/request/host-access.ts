@@ -1,4 +1,3 @@
-import { posix } from 'node:path';
 import { startRefused } from '../errors.js';
 import { matchesAny } from '../glob.js';
 import type { PluginSettings } from '../settings/plugin-settings.js';
@@ -13,9 +12,10 @@ const UNMASKING = /^(?:unmask|systempaths|proc-opts)[=:]/;
  */
 export function requireHostAccess(settings: TaskSettings, plugin: PluginSettings): void {
   if (!plugin.allowPrivileged) {
-    const device = settings.devices.find(
-      ({ hostPath }) => hostPath !== '' && !matchesAny(plugin.allowDevices, posix.normalize(hostPath)),
-    );
+    // After a symlink, `..` does not lead where it seems to.
+    const isAllowed = (path: string): boolean =>
+      !path.split('/').includes('..') && matchesAny(plugin.allowDevices, path);
+    const device = settings.devices.find(({ hostPath }) => hostPath !== '' && !isAllowed(hostPath));
     if (device !== undefined) {
       throw startRefused(`device ${JSON.stringify(device.hostPath)} is not in allow_devices of the plugin`);
     }

@@ -6,6 +6,8 @@ import { basename, dirname, join } from 'node:path';
 import { startRefused } from '../errors.js';
 
 const SHARED = 'alloc';
+/** Levels and symlinks in one source. All sources of a task are looked up in one turn of the event loop. */
+const MAX_STEPS = 32;
 
 /** A path that a container is to mount. */
 export interface MountSource {
@@ -82,7 +84,7 @@ export class MountSources {
           if (second === OWN_FOLDER || root.lstat(top) === undefined) throw volumesNotEnabled(source);
         };
         const create = source.create === true && [SHARED, this.#task].includes(names[0] ?? '');
-        return resolvePath(root, names.join('/'), { create, check });
+        return resolvePath(root, names.join('/'), { create, check, maxSteps: MAX_STEPS });
       });
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;

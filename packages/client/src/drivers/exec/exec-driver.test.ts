@@ -1,6 +1,7 @@
 import { afterAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { SystemClock } from '@steppe/runtime';
 import { eventually, RecordingLogger } from '@steppe/testing';
+import { execFileSync } from 'node:child_process';
 import {
   chmodSync,
   copyFileSync,
@@ -213,6 +214,22 @@ if (detected) {
         linked,
       );
       expect([stdout, existsSync('/var/file')]).toEqual(['volume', false]);
+    });
+
+    test('cannot write to a volume that the node has mounted read-only', async () => {
+      const volume = join(allocation, 'volume');
+      execFileSync('mount', ['--bind', '-o', 'ro', volume, volume]);
+      try {
+        expect((await run('touch /data/new', volumeAt('/data'))).stderr).toContain('Read-only file system');
+      } finally {
+        execFileSync('umount', [volume]);
+      }
+    });
+
+    test('has limits for the paths that the agent looks up', async () => {
+      await expect(run('', { config: { command: '/a'.repeat(2_000) } })).rejects.toThrow('too many links or levels');
+      const mounts = Array(129).fill(volumeAt('/data').surroundings.mounts[0]);
+      await expect(run('', { surroundings: { mounts } })).rejects.toThrow('may have 128 volume mounts');
     });
 
     test('cannot supply the programs that run before its user is set', async () => {

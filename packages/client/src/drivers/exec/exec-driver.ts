@@ -25,7 +25,14 @@ import type { ExecOptions } from './exec-options.js';
 import { taskNamespaceMode } from './exec-options.js';
 import { findInRoot } from './find-in-root.js';
 import type { Confinement } from './isolated-command.js';
-import { createNamespaces, dropPrivileges, enterNamespaces, enterRoot, ISOLATION_TOOLS } from './isolated-command.js';
+import {
+  createNamespaces,
+  dropPrivileges,
+  enterLegacyTask,
+  enterNamespaces,
+  enterRoot,
+  ISOLATION_TOOLS,
+} from './isolated-command.js';
 import type { TaskBind } from './root-folder.js';
 import { ownBinds, rootFolderScript, unsafeTarget, volumeBinds } from './root-folder.js';
 import { SystemView } from './system-view.js';
@@ -39,6 +46,7 @@ export interface ExecDriverDeps {
 }
 
 const SETTINGS = ['command', 'args', 'work_dir', 'pid_mode', 'ipc_mode', 'cap_add', 'cap_drop'];
+const MAX_MOUNTS = 128;
 const DEFAULT_USER = 'nobody';
 const SETPRIV_PATHS = ['/usr/bin/setpriv', '/bin/setpriv'];
 /** Fails with the reason if a tool or a right is missing. BusyBox lacks `env -S`, and util-linux before 2.34 `--root`. */
@@ -124,13 +132,20 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
     const confinement = await this.#confinement(task, config, SystemView.ofTask(this.#options.chrootEnv));
     const shell = await isolatedShell(pid, this.#clock);
     if (shell === undefined) throw refused('the task has just ended');
+    const common = { env: task.env, cgroup: this.#cgroups.planFor(task) };
+    if (this.tasks.isImported(task)) {
+      const { user, workFolder } = confinement;
+      if (user === undefined || user.uid === 0) {
+        throw refused('commands cannot run safely beside a root task of an earlier release; restart the task');
+      }
+      return { ...common, launcher: enterLegacyTask(shell, user), folder: workFolder };
+    }
     const { launcher, prefix } = this.#confine(confinement);
     return {
+      ...common,
       launcher: [...enterNamespaces(shell, { hasTerminal, user: confinement.user }), ...launcher],
       prefix,
-      env: task.env,
       folder: undefined,
-      cgroup: this.#cgroups.planFor(task),
     };
   }
 
@@ -192,6 +207,7 @@ function bindsOf(taskFolder: string, surroundings: TaskSurroundings, system: Sys
   if (mounts.some(({ propagation }) => propagation === 'bidirectional')) {
     throw refused('the propagation mode "bidirectional" needs a container');
   }
+  if (mounts.length > MAX_MOUNTS) throw refused(`a task may have ${MAX_MOUNTS} volume mounts, got ${mounts.length}`);
   const volumes = volumeBinds(mounts, system);
   const unsafe = unsafeTarget(volumes);
   if (unsafe !== undefined) {

@@ -1,11 +1,13 @@
 import { isAbsolute, posix } from 'node:path';
 import { Directory, hasCode, using } from '../../alloc-fs/directory.js';
-import { namesBelow, resolvePath } from '../../alloc-fs/resolve-path.js';
+import { resolvePath } from '../../alloc-fs/resolve-path.js';
 import { clientError } from '../../errors.js';
 import type { Bind, SystemView } from './system-view.js';
-import { isLeaf } from './system-view.js';
+import { isAtOrBelow, isLeaf } from './system-view.js';
 
 const PROGRAM_FOLDERS = ['/usr/local/bin', '/usr/bin', '/bin'];
+/** The command is looked for in every volume. */
+const MAX_STEPS = 64;
 
 /**
  * Finds the file of a command in the root folder of a task. @returns its path there
@@ -22,7 +24,7 @@ export function findInRoot(
     : [...ofTask, ...(command.includes('/') ? [] : PROGRAM_FOLDERS)].map((folder) => posix.join(folder, command));
   const found = candidates.find((candidate) => {
     const path = system.resolve(candidate);
-    const bind = binds.findLast(({ target }) => namesBelow(target, path) !== undefined);
+    const bind = binds.findLast(({ target }) => isAtOrBelow(target, path));
     return bind === undefined ? system.hasFile(path) : mayBeFile(bind.source, posix.relative(bind.target, path));
   });
   if (found !== undefined) return found;
@@ -33,9 +35,9 @@ export function findInRoot(
 function mayBeFile(source: string, path: string): boolean {
   if (path === '') return isLeaf(source);
   try {
-    const { entry } = using(Directory.open(source), (root) => resolvePath(root, path));
+    const { entry } = using(Directory.open(source), (root) => resolvePath(root, path, { maxSteps: MAX_STEPS }));
     return using(entry, ({ stats }) => stats.isFile());
   } catch (error) {
-    return hasCode(error, 'EXDEV');
+    return hasCode(error, 'EXDEV', 'ELOOP');
   }
 }

@@ -67,19 +67,38 @@ export function enterNamespaces(
   const giveTerminal = `chown ${shellWord(`+${user?.uid ?? 0}`)} /proc/self/fd/0; exec "$@"`;
   return [
     ...(hasTerminal ? ['/bin/sh', '-c', giveTerminal, 'steppe-command'] : []),
-    'nsenter',
-    `--target=${waitingShell}`,
-    '--mount',
-    `--pid=/proc/${waitingShell}/ns/pid_for_children`,
-    '--ipc',
-    '--net',
-    '--root',
-    `--wd=/proc/${waitingShell}/root`,
+    ...nsenter(waitingShell),
     '--',
     // Shells control their jobs only in a session that they can see.
     ...(hasTerminal ? ['setsid', '--ctty', '--wait'] : []),
   ];
 }
+
+/**
+ * Programs that enter a task of an earlier release, which has no second root. `nsenter` itself changes the user, so no
+ * privileged program comes from the task's root. The command has no capabilities, and its shell no job control.
+ */
+export const enterLegacyTask = (waitingShell: number, { uid, gid, groups }: ProcessUser): readonly string[] => [
+  'setpriv',
+  '--no-new-privs',
+  `--regid=${gid}`,
+  `--groups=${groups.join(',')}`,
+  '--',
+  ...nsenter(waitingShell),
+  `--setuid=${uid}`,
+  '--',
+];
+
+const nsenter = (pid: number): readonly string[] => [
+  'nsenter',
+  `--target=${pid}`,
+  '--mount',
+  `--pid=/proc/${pid}/ns/pid_for_children`,
+  '--ipc',
+  '--net',
+  '--root',
+  `--wd=/proc/${pid}/root`,
+];
 
 /** `setpriv` with the task's user and capabilities, and with those that {@link enterRoot} needs. */
 export function dropPrivileges(confinement: Confinement): readonly string[] {

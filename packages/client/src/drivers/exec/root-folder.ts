@@ -96,7 +96,7 @@ mkdir -p proc sys dev
 mount -t proc -o nosuid,nodev,noexec proc proc
 if [ -e proc/kcore ]; then mount --bind /dev/null proc/kcore; fi
 for name in sys sysrq-trigger irq bus; do
-  if [ -e "proc/$name" ]; then mount --bind -o ro "proc/$name" "proc/$name"; fi
+  if [ -e "proc/$name" ]; then mount --bind -o ro,nosuid,nodev,noexec "proc/$name" "proc/$name"; fi
 done
 mount -t sysfs -o ro,nosuid,nodev,noexec sysfs sys
 if [ -d sys/firmware ]; then mount -t tmpfs -o ro,size=4k tmpfs sys/firmware; fi
@@ -124,11 +124,12 @@ const systemFiles = (system: SystemView, hiddenPaths: readonly string[]): string
 
 function bind({ source, target, readOnly = false, isShared = false }: TaskBind): string {
   const [from, to] = [shellWord(source), inRoot(target)];
-  const flags = `nodev${readOnly ? ',ro' : ''}${isShared ? '' : ',rprivate'}`;
   return [
     isLeaf(source) ? `${makeParent(target)}[ -e ${to} ] || : >${to}` : `mkdir -p ${to}`,
     // `--rbind` would also bind the mounts below, which would stay writable.
-    `mount ${readOnly && !isShared ? '--bind' : '--rbind'} -o ${flags} ${from} ${to}`,
+    `mount ${readOnly && !isShared ? '--bind' : '--rbind'} ${isShared ? '' : '--make-rprivate '}${from} ${to}`,
+    // A separate remount adds to the flags of the source, such as `ro`; options of the bind would replace them.
+    `mount -o remount,bind,nodev${readOnly ? ',ro' : ''} ${to}`,
   ].join('\n');
 }
 
@@ -144,7 +145,7 @@ function nameFile(path: string, system: SystemView, source: string): string {
   // Without the group's name servers, the task must not run.
   if (source !== '') return bind({ source, target, readOnly: true });
   const isShown = system.onNode(path) === path && isLeaf(path);
-  return isShown ? `if [ -f ${inRoot(target)} ]; then mount --bind -o ro ${path} ${inRoot(target)}; fi` : '';
+  return isShown ? `if [ -f ${inRoot(target)} ]; then\n${bind({ source: path, target, readOnly: true })}\nfi` : '';
 }
 
 const inRoot = (path: string): string => shellWord(`.${path}`);

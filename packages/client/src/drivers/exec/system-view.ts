@@ -1,11 +1,14 @@
 import { lstatSync, readlinkSync, realpathSync } from 'node:fs';
 import { posix } from 'node:path';
 import { namesBelow } from '../../alloc-fs/resolve-path.js';
+import { clientError } from '../../errors.js';
 
 /** Directories of the node with programs and libraries. */
 const PROGRAM_FOLDERS = ['/usr', '/bin', '/sbin', '/lib', '/lib32', '/lib64'];
 const DEFAULT_FOLDERS = [...PROGRAM_FOLDERS, '/etc', '/run/resolvconf', '/run/systemd/resolve'];
-const MAX_LINKS = 40;
+/** Levels and symlinks in one path. All paths of a task are looked up in one turn of the event loop. */
+const MAX_STEPS = 64;
+const MAX_PATH_LENGTH = 4_096;
 
 /** A directory or file of the node, and where a task sees it. */
 export interface Bind {
@@ -50,19 +53,19 @@ export class SystemView {
     return new SystemView(binds, links);
   }
 
-  /** Follows the symlinks in a path as the task would. From outside, an absolute one would lead to the node's files. */
+  /** Follows the symlinks in a path as the task would. From outside, an absolute one would lead to the node's files. @throws DRIVER_START_REFUSED */
   resolve(path: string): string {
+    if (path.length > MAX_PATH_LENGTH) throw refused(`a path has more than ${MAX_PATH_LENGTH} characters`);
     const left = path.split('/');
     let reached = '/';
-    for (let name = left.shift(), links = 0; name !== undefined; name = left.shift()) {
+    for (let name = left.shift(), steps = 0; name !== undefined; name = left.shift(), steps += 1) {
+      if (steps > MAX_STEPS) throw refused(`${path} has too many links or levels`);
       const next = posix.join(reached, name);
       const link = this.links.get(next) ?? linkAt(this.onNode(next));
       if (link === undefined) {
         reached = next;
         continue;
       }
-      links += 1;
-      if (links > MAX_LINKS) throw new Error(`${path} has too many links`);
       if (posix.isAbsolute(link)) reached = '/';
       left.unshift(...link.split('/'));
     }
@@ -71,7 +74,7 @@ export class SystemView {
 
   /** The node's path for a resolved path of the task; `undefined` if it is not part of this view. */
   onNode(path: string): string | undefined {
-    const bind = this.binds.findLast(({ target }) => namesBelow(target, path) !== undefined);
+    const bind = this.binds.findLast(({ target }) => isAtOrBelow(target, path));
     return bind === undefined ? undefined : posix.join(bind.source, posix.relative(bind.target, path));
   }
 
@@ -91,6 +94,12 @@ export class SystemView {
     return found.toSorted((a, b) => a.target.length - b.target.length);
   }
 }
+
+/** For absolute, normalized paths. */
+export const isAtOrBelow = (folder: string, path: string): boolean =>
+  folder === '/' || path === folder || path.startsWith(`${folder}/`);
+
+const refused = (message: string): Error => clientError({ code: 'DRIVER_START_REFUSED' }, message);
 
 /** Whether a path of the node leads to something other than a directory, such as a file or a socket. */
 export const isLeaf = (path: string): boolean => statOf(realPaths([path])[0])?.isDirectory() === false;

@@ -52,6 +52,7 @@ export function importLegacyNotes(task: LegacyTask, notes: RunNotes): void {
   if (exit !== undefined) notes.writeExit(exit);
   notes.write({
     run,
+    isImported: true,
     ...(isKeeper && isSameProcess(keeper) ? keeper : NO_PROCESS),
     supervisor: isSupervisor && isSameProcess(supervisor) ? supervisor : NO_PROCESS,
     logs: logsOf(fieldsOf(claimed['logs']), task),

@@ -129,8 +129,12 @@ export class NodeSupervisor {
   /** Takes over a run from another supervisor. */
   async #takeOver(record: RunRecord, notes: RunNotes): Promise<TaskExit> {
     const { clock } = this.#deps;
+    // Other systems cannot open the pipes again, so the supervisor of an earlier release has to go on reading them.
+    while (process.platform !== 'linux' && isSameProcess(record) && isSameProcess(record.supervisor)) {
+      await sleep(clock, POLL_MS);
+    }
     // An unreachable supervisor would still read part of the output.
-    while (record.supervisor.pid !== this.#self.pid && isSameProcess(record.supervisor)) {
+    while (isSameProcess(record) && record.supervisor.pid !== this.#self.pid && isSameProcess(record.supervisor)) {
       process.kill(record.supervisor.pid, 'SIGKILL');
       await sleep(clock, SHORT_MS);
     }

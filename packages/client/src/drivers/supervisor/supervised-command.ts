@@ -66,6 +66,8 @@ export interface RunRecord extends ProcessId {
   readonly user?: ProcessUser | undefined;
   readonly cgroup?: CgroupPlan | undefined;
   readonly heartbeatMs: number;
+  /** Whether an earlier release has started the run. */
+  readonly isImported?: boolean;
 }
 
 /** Request from an agent to its supervisor, one JSON value per line. */

@@ -121,6 +121,11 @@ export class SupervisedTasks {
     return isKnown ? this.#taskOf(task, record) : undefined;
   }
 
+  /** Whether an earlier release has started the latest run of a task. */
+  isImported(task: Place): boolean {
+    return notesOf(task).read()?.isImported === true;
+  }
+
   /** Ends the task in a folder whose allocation no longer exists. */
   async clear(taskFolder: string): Promise<void> {
     await this.find({ taskFolder })?.stop({ signal: '', timeoutMs: KILL_TIMEOUT_MS });
