@@ -85,6 +85,8 @@ export class Allocations implements WatchedAllocations {
   readonly #awaited = new Map<() => void, () => boolean>();
   /** Whether the servers know how an allocation has ended. Kept until it changes, because comparing reports is slow. */
   readonly #settled = new WeakMap<AllocRunner, boolean>();
+  /** A report has the states of all tasks, so it is built once for changes that happen to them together. */
+  readonly #unreported = new Set<AllocRunner>();
   #isFirstBeat = true;
   /** Whether allocations without a record have been cleaned up. */
   #isSwept = false;
@@ -306,8 +308,14 @@ export class Allocations implements WatchedAllocations {
     const held = this.#held.get(runner.id);
     if (held?.runner !== runner) return Promise.resolve();
     this.#settled.delete(runner);
-    this.#reporter.update(runner.report);
+    if (!this.#unreported.has(runner)) queueMicrotask(() => this.#report(runner));
+    this.#unreported.add(runner);
     return held.saves.request();
+  }
+
+  #report(runner: AllocRunner): void {
+    this.#unreported.delete(runner);
+    if (this.#held.get(runner.id)?.runner === runner) this.#reporter.update(runner.report);
   }
 
   async #save(runner: AllocRunner): Promise<void> {

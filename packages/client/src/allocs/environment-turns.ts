@@ -4,13 +4,14 @@ import type { TaskEnvironmentInput } from './task-environment.js';
 
 /** Variables up to which building an environment takes less than a millisecond. */
 const FEW_VARIABLES = 200;
+const FEW_TASKS = 16;
 const VARIABLES_PER_PORT = 10;
 /** Shared by all agents of a process, like the event loop. */
 const TURNS = new FairSemaphore([1]);
 
 /**
- * Gives a large environment a turn of the event loop to itself. Each task repeats the ports and the meta of its group, so
- * the tasks of one job could otherwise block the agent for many seconds.
+ * Gives an environment that is large, or one of many, a turn of the event loop to itself. Each task repeats the ports and
+ * the meta of its group, so the tasks of one job could otherwise block the agent for many seconds.
  * @returns `undefined` if the environment is small, and need not wait
  */
 export function turnForEnvironment({
@@ -21,6 +22,6 @@ export function turnForEnvironment({
   const networks = [...group.networks, ...group.tasks.flatMap(({ resources }) => resources?.networks ?? [])];
   const ports = networks.reduce((sum, each) => sum + each.dynamicPorts.length + each.reservedPorts.length, 0);
   const entries = [job.meta, group.meta, task.meta, task.env].reduce((sum, map) => sum + Object.keys(map).length, 0);
-  if (ports * VARIABLES_PER_PORT + entries <= FEW_VARIABLES) return undefined;
+  if (group.tasks.length <= FEW_TASKS && ports * VARIABLES_PER_PORT + entries <= FEW_VARIABLES) return undefined;
   return TURNS.run([job.namespace, job.parentId || job.id], () => nextTurn());
 }
