@@ -3,8 +3,8 @@ export interface RpcSessionOptions {
   /** Maximum number of concurrent calls from the peer in one session. Further ones are refused. Default: 8192. */
   readonly maxConcurrentCalls?: number;
   /**
-   * Maximum number of outgoing calls waiting for the peer's limit. Further ones fail with RPC_TOO_MANY_CALLS. Default:
-   * 4096.
+   * Maximum number of open outgoing calls, including those that wait for the peer's limit. Further ones fail with
+   * RPC_TOO_MANY_CALLS, and streams already at 15/16 of it. Default: 8192.
    */
   readonly maxQueuedCalls?: number;
   /** Interval between pings in milliseconds. 0 disables them. Default: 30,000. Nomad's `rpc.keep_alive_interval`. */
@@ -22,7 +22,7 @@ export type ResolvedSessionOptions = Required<RpcSessionOptions>;
 export const DEFAULT_SESSION_OPTIONS: ResolvedSessionOptions = {
   // The templates of a node keep a call open for each service and variable that they read.
   maxConcurrentCalls: 8_192,
-  maxQueuedCalls: 4_096,
+  maxQueuedCalls: 8_192,
   keepAliveIntervalMs: 30_000,
   keepAliveTimeoutMs: 10_000,
   stopGraceMs: 5_000,

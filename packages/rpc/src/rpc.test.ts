@@ -1,10 +1,11 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { isSteppeError, SteppeError } from '@steppe/domain';
+import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import type { Http2RpcClient } from './client/rpc-client.js';
-import { rpcEndpoint } from './method/rpc-endpoint.js';
-import { defineRpcMethod } from './method/rpc-method.js';
+import { rpcEndpoint, rpcStreamEndpoint } from './method/rpc-endpoint.js';
+import { defineRpcMethod, defineRpcStream } from './method/rpc-method.js';
 import { RPC_METRICS } from './metrics.js';
 import type { RpcServer } from './server/rpc-server.js';
 import { addressOf, TestAgents, until } from './testing/test-agents.js';
@@ -177,6 +178,22 @@ describe('calls between agents', () => {
     abort.abort(new Error('enough'));
     await settled;
     await expect(impatient.call(addressOf(narrow), Echo, { text: 'free' })).resolves.toEqual({ text: 'free' });
+  });
+
+  test('streams cannot take the part of a session that heartbeats need', async () => {
+    const Follow = defineRpcStream<null, null>('Test.Follow', anyone);
+    const abort = new AbortController();
+    const follow = rpcStreamEndpoint(Follow, async function* (_request, { signal }) {
+      yield null;
+      await once(signal, 'abort');
+    });
+    const listener = addressOf(await agents.server([...endpoints, follow]));
+    const narrow = agents.client({ maxQueuedCalls: 16 });
+    const open = () => narrow.stream(listener, Follow, null, { signal: abort.signal }).next();
+    for (let n = 0; n < 15; n += 1) await open();
+    await expect(open()).rejects.toMatchObject({ code: 'RPC_TOO_MANY_CALLS' });
+    await expect(narrow.call(listener, Echo, { text: 'alive' })).resolves.toEqual({ text: 'alive' });
+    abort.abort(new Error('enough'));
   });
 
   test('answers calls while the same client keeps hundreds of others open', async () => {

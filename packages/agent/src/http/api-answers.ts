@@ -13,7 +13,6 @@ import type { ApiError, ApiErrorCode } from './api-error.js';
 import { apiError } from './api-error.js';
 import { isBlockingQuery } from './blocking-query.js';
 import type { HttpErrorMapper } from './error-mapper.js';
-import { confinedReply } from './reply/node-reply.js';
 import type { Reply } from './reply/reply.js';
 import { plainText } from './reply/reply.js';
 import type { ApiCall } from './request/api-call.js';
@@ -160,8 +159,7 @@ export class ApiAnswers {
     const blocks = isBlockingQuery(route, call, request.query);
     if (to.kind === 'here')
       return blocks ? this.#handleBlocking(exchange, to.agentId) : this.#handle(exchange, to.agentId);
-    const relayed = this.#deps.relay.pass(call, to);
-    const passed = to.kind === 'node' ? relayed.then(confinedReply) : relayed;
+    const passed = this.#deps.relay.pass(call, to);
     // A server may know of a revoked token before the region that answers does. Client agents only have caches.
     const reply = blocks && this.#options.roles.server ? this.#authorizedAgain(exchange, passed) : passed;
     if (to.kind !== 'server' || to.instead === undefined) return reply;

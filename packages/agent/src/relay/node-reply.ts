@@ -5,6 +5,8 @@ const NODE_HEADERS = /^(?:content-type|content-disposition|cache-control|retry-a
 /** Types that browsers never run scripts in. */
 const INERT_TYPES =
   /^(?:application\/(?:json|x-ndjson|octet-stream)|text\/(?:plain|event-stream))(?:; ?charset=utf-8)?$/;
+/** Gives a page an origin of its own. Flame graphs need scripts. */
+const SANDBOX = 'sandbox allow-scripts';
 
 /**
  * Restricts the head of a node's reply. The server sends the reply from its own origin, where the web console keeps the
@@ -14,6 +16,6 @@ export function restrictNodeHead(head: RelayHead): RelayHead {
   const entries = Object.entries(head.headers).filter(([name]) => NODE_HEADERS.test(name));
   const types = entries.filter(([name]) => name.toLowerCase() === 'content-type');
   const isInert = head.isEmpty === true || (types.length > 0 && types.every(([, type]) => INERT_TYPES.test(type)));
-  const guards = { 'X-Content-Type-Options': 'nosniff', ...(isInert ? {} : { 'Content-Security-Policy': 'sandbox' }) };
+  const guards = { 'X-Content-Type-Options': 'nosniff', ...(isInert ? {} : { 'Content-Security-Policy': SANDBOX }) };
   return { ...head, headers: { ...Object.fromEntries(entries), ...guards } };
 }

@@ -12,6 +12,7 @@ import { CallBody } from '../http/request/call-body.js';
 import { collectBody, limitBody } from '../http/request/body.js';
 import { Query } from '../http/request/query.js';
 import type { RouteTable } from '../http/route-table.js';
+import { routeFor } from '../http/route-table.js';
 import type { RelayRequest } from './relay-method.js';
 import { AgentApi, encodeRelayHead } from './relay-method.js';
 
@@ -57,8 +58,8 @@ export class RelayedRequestHandler implements RpcContribution {
    * @throws PERMISSION_DENIED
    */
   #requireForwardable({ url, method }: RelayRequest): void {
-    const entry = this.#api?.table.match(url.split('?', 1)[0] ?? '')?.entry;
-    const route = entry?.any ?? entry?.byMethod.get(method);
+    const match = this.#api?.table.match(url.split('?', 1)[0] ?? '');
+    const route = match && routeFor(match, method);
     if (route === undefined) return;
     const isLocal = route.role?.needs === 'server' || (route.answeredBy?.kind ?? 'this-agent') === 'this-agent';
     if (isLocal) throw apiError('PERMISSION_DENIED');

@@ -18,6 +18,9 @@ import { openCallingSession } from './session-settings.js';
 /** Header with the remaining time until the deadline, in milliseconds. Relative, because clocks differ. */
 export const TIMEOUT_HEADER = 'steppe-timeout-ms';
 
+/** Jobs and users can open any number of streams. The rest of a session is reserved for calls such as heartbeats. */
+const STREAM_SHARE = 15 / 16;
+
 export interface RpcCallOptions {
   /** Timeout of the call in milliseconds, which is also sent to the peer. Default: 10,000; none for streams. */
   readonly timeoutMs?: number;
@@ -119,7 +122,7 @@ export class CallSession implements RpcCaller {
   ): Promise<Reply> {
     signal?.throwIfAborted();
     const frame = encodeRequest(method.name, request);
-    const stream = this.#request(method.name, timeoutMs);
+    const stream = this.#request(method.name, timeoutMs, this.#options.maxQueuedCalls);
     const { target, stopGraceMs } = this.#options;
     const { name } = method;
     let reply: Buffer | undefined;
@@ -146,7 +149,7 @@ export class CallSession implements RpcCaller {
   ): AsyncIterableIterator<Item> {
     signal?.throwIfAborted();
     const frame = encodeRequest(method.name, request);
-    const stream = this.#request(method.name, timeoutMs);
+    const stream = this.#request(method.name, timeoutMs, Math.ceil(this.#options.maxQueuedCalls * STREAM_SHARE));
     const { target, stopGraceMs } = this.#options;
     const { name, items, takesBody } = method;
     const answer = items === 'bytes' ? FrameKind.bytes : FrameKind.message;
@@ -171,17 +174,14 @@ export class CallSession implements RpcCaller {
   }
 
   /** @throws RPC_UNREACHABLE, RPC_TOO_MANY_CALLS */
-  #request(method: string, timeoutMs: number | undefined): ClientHttp2Stream {
-    const { target, maxQueuedCalls } = this.#options;
+  #request(method: string, timeoutMs: number | undefined, maxOpen: number): ClientHttp2Stream {
+    const { target } = this.#options;
     if (!this.isOpen) {
       const detail = { code: 'RPC_UNREACHABLE', address: target, wasSent: false } as const;
       throw rpcError(detail, `rpc: the connection to ${target} is closed`);
     }
-    if (this.#open >= maxQueuedCalls) {
-      throw rpcError(
-        { code: 'RPC_TOO_MANY_CALLS', method },
-        `rpc: more than ${maxQueuedCalls} calls to ${target} are open`,
-      );
+    if (this.#open >= maxOpen) {
+      throw rpcError({ code: 'RPC_TOO_MANY_CALLS', method }, `rpc: more than ${maxOpen} calls to ${target} are open`);
     }
     const stream = this.#session.request({
       ':method': 'POST',

@@ -1,36 +1,56 @@
-import type { AllocationHook, AttachedHook, HookedTask, TaskApi, TaskHook, Variables } from '@steppe/client';
+import type {
+  AllocationHook,
+  AttachedHook,
+  HookedAllocation,
+  HookedTask,
+  TaskApi,
+  TaskHook,
+  Variables,
+} from '@steppe/client';
 import { HOOK_ORDER, TASK_EVENTS } from '@steppe/client';
 import { errorMessage } from '@steppe/domain';
+import type { ApiSocketDeps } from './api-socket.js';
 import { ApiSocket } from './api-socket.js';
+import { CONNECTION_LIMITS, REQUEST_LIMITS, SocketShares } from './socket-shares.js';
 
 /** Lets tasks reach the HTTP API at `secrets/api.sock`, wherever the agent listens. */
 export class ApiSocketHook implements AllocationHook {
   readonly name = 'api';
   readonly order = HOOK_ORDER.taskApi;
   readonly #api: TaskApi;
+  readonly #connections = new SocketShares(CONNECTION_LIMITS);
+  readonly #requests = new SocketShares(REQUEST_LIMITS);
 
   constructor(api: TaskApi) {
     this.#api = api;
   }
 
-  attach(): AttachedHook {
-    return { forTask: (task) => new TaskSocket(task, this.#api) };
+  attach(allocation: HookedAllocation): AttachedHook {
+    const { namespace, id, parentId } = allocation.current().job;
+    // Dispatching or launching a job many times must not multiply its share.
+    const job = `${namespace}/${parentId || id}`;
+    const deps: ApiSocketDeps = {
+      api: this.#api,
+      takeConnection: () => this.#connections.take(job),
+      takeRequest: () => this.#requests.take(job),
+    };
+    return { forTask: (task) => new TaskSocket(task, deps) };
   }
 }
 
 class TaskSocket implements TaskHook {
   readonly #task: HookedTask;
-  readonly #api: TaskApi;
+  readonly #deps: ApiSocketDeps;
   #socket: ApiSocket | undefined;
 
-  constructor(task: HookedTask, api: TaskApi) {
+  constructor(task: HookedTask, deps: ApiSocketDeps) {
     this.#task = task;
-    this.#api = api;
+    this.#deps = deps;
   }
 
   async prepare(): Promise<Variables | undefined> {
     try {
-      this.#socket ??= await ApiSocket.open(this.#task.folders().secrets, this.#api);
+      this.#socket ??= await ApiSocket.open(this.#task.folders().secrets, this.#deps);
     } catch (error) {
       // Few tasks need the socket, so the others should run without it.
       this.#task.note(TASK_EVENTS.hookFailed('api', errorMessage(error)));

@@ -3,12 +3,20 @@ import type { Directory } from '@steppe/client/files';
 import { openBelow, using } from '@steppe/client/files';
 import { once } from 'node:events';
 import type { Server } from 'node:http';
+import type { Socket } from 'node:net';
 import { createServer } from 'node:http';
 import { basename, dirname } from 'node:path';
 
 const SOCKET = 'api.sock';
 /** As many as the HTTP port allows one client. Further ones are closed at once. */
 const MAX_CONNECTIONS = 100;
+
+export interface ApiSocketDeps {
+  readonly api: Pick<TaskApi, 'handle'>;
+  /** Each returns the function that ends the use, or `undefined` if the job has had its share. */
+  readonly takeConnection: () => (() => void) | undefined;
+  readonly takeRequest: () => (() => void) | undefined;
+}
 
 /** A unix socket in a folder of a task, on which the task reaches the HTTP API. */
 export class ApiSocket {
@@ -22,11 +30,10 @@ export class ApiSocket {
   }
 
   /** @param secrets - the folder for the socket @throws system errors */
-  static async open(secrets: string, api: TaskApi): Promise<ApiSocket> {
+  static async open(secrets: string, deps: ApiSocketDeps): Promise<ApiSocket> {
     // Through the open directory, the path is short enough for a socket, wherever the data of the agent is.
     const directory = openBelow(dirname(secrets), [basename(secrets)]);
-    const server = createServer((request, response) => api.handle(request, response));
-    server.maxConnections = MAX_CONNECTIONS;
+    const server = limitedServer(deps);
     const socket = new ApiSocket(server, directory);
     try {
       // An agent that was killed has left its socket behind.
@@ -47,4 +54,33 @@ export class ApiSocket {
     this.#server.close(() => this.#directory.close());
     this.#server.closeAllConnections();
   }
+}
+
+function limitedServer({ api, takeConnection, takeRequest }: ApiSocketDeps): Server {
+  // With pipelining, one connection can have many requests. Those that are queued get no event when it closes.
+  const requests = new WeakMap<Socket, Set<() => void>>();
+  const server = createServer((request, response) => {
+    const open = requests.get(request.socket);
+    const release = takeRequest();
+    if (release === undefined) {
+      response.writeHead(429, { 'Content-Type': 'text/plain; charset=utf-8', Connection: 'close' });
+      return void response.end('the job has too many open requests on this node');
+    }
+    open?.add(release);
+    response.once('finish', () => {
+      if (open?.delete(release) === true) release();
+    });
+    api.handle(request, response);
+  });
+  server.maxConnections = MAX_CONNECTIONS;
+  return server.on('connection', (connection: Socket) => {
+    const release = takeConnection();
+    if (release === undefined) return void connection.destroy();
+    const open = new Set([release]);
+    requests.set(connection, open);
+    connection.once('close', () => {
+      for (const each of open) each();
+      open.clear();
+    });
+  });
 }

@@ -1,0 +1,52 @@
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { eventually } from '@steppe/testing';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { connect } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { ApiSocket } from './api-socket.js';
+import { SocketShares } from './socket-shares.js';
+
+const GET = 'GET / HTTP/1.1\r\nHost: api\r\n\r\n';
+const limited = (perJob: number) => new SocketShares({ perJob, busy: 100, guaranteed: 0, perNode: 100 });
+
+let folder = '';
+let socket: ApiSocket | undefined;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'steppe-socket-'));
+});
+afterEach(() => {
+  socket?.close();
+  rmSync(folder, { recursive: true });
+});
+
+test('pipelined requests count towards the share of their job, until their connection closes', async () => {
+  const [connections, requests] = [limited(2), limited(3)];
+  let blocked = 0;
+  socket = await ApiSocket.open(folder, {
+    api: { handle: () => void (blocked += 1) },
+    takeConnection: () => connections.take('job'),
+    takeRequest: () => requests.take('job'),
+  });
+  const open = () => connect(join(folder, 'api.sock')).on('error', () => undefined);
+  const greedy = open();
+  greedy.write(GET.repeat(10));
+  await eventually(10_000, () => expect(blocked).toBe(3));
+  const second = open();
+  await once(second, 'connect');
+  expect(await text(open())).toBe('');
+  second.write(GET);
+  expect(await text(second)).toMatch(/^HTTP\/1.1 429 .*too many open requests/s);
+
+  greedy.destroy();
+  await eventually(10_000, () => expect(requests.take('job')).toBeDefined());
+  expect([1, 2, 3].map(() => requests.take('job') !== undefined)).toEqual([true, true, false]);
+});
+
+test('on a busy node, only jobs that hold little get more', () => {
+  const shares = new SocketShares({ perJob: 4, busy: 5, guaranteed: 1, perNode: 7 });
+  const taken = [...'aaaaabbccde'].filter((job) => shares.take(job) !== undefined);
+  expect(taken.join('')).toBe('aaaabcd');
+});

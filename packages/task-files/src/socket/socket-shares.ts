@@ -1,0 +1,39 @@
+interface ShareLimits {
+  readonly perJob: number;
+  /** From this number on, only jobs that hold less than `guaranteed` get more. */
+  readonly busy: number;
+  readonly guaranteed: number;
+  readonly perNode: number;
+}
+
+/** Far below the agent's limit of open files. */
+export const CONNECTION_LIMITS: ShareLimits = { perJob: 2_000, busy: 6_000, guaranteed: 20, perNode: 8_000 };
+/** Blocking queries share the node's connection to its server with the templates of all jobs. */
+export const REQUEST_LIMITS: ShareLimits = { perJob: 256, busy: 768, guaranteed: 8, perNode: 1_024 };
+
+/** Counts what the jobs of a node hold through their sockets, so that no job can take it all. */
+export class SocketShares {
+  readonly #limits: ShareLimits;
+  readonly #byJob = new Map<string, number>();
+  #total = 0;
+
+  constructor(limits: ShareLimits) {
+    this.#limits = limits;
+  }
+
+  /** @returns the function that gives it back; `undefined` if the job has had its share */
+  take(job: string): (() => void) | undefined {
+    const { perJob, busy, guaranteed, perNode } = this.#limits;
+    const held = this.#byJob.get(job) ?? 0;
+    if (held >= perJob || this.#total >= (held < guaranteed ? perNode : busy)) return undefined;
+    this.#count(job, 1);
+    return () => this.#count(job, -1);
+  }
+
+  #count(job: string, change: number): void {
+    const held = (this.#byJob.get(job) ?? 0) + change;
+    if (held === 0) this.#byJob.delete(job);
+    else this.#byJob.set(job, held);
+    this.#total += change;
+  }
+}
