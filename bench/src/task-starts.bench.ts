@@ -8,7 +8,7 @@ import { MAIN } from './agent-process.js';
 import type { ComparedAgent } from './compared-agents.js';
 import { startComparedAgent } from './compared-agents.js';
 import { budgetCell, median, table } from './statistics.js';
-import { runBatch } from './task-jobs.js';
+import { runBatch, WITHIN_MS } from './task-jobs.js';
 
 interface Case {
   readonly driver: string;
@@ -25,6 +25,19 @@ const MAX_RATIO = 1.15;
 const WARM_UP_TASKS = 20;
 const baseline = process.env['STEPPE_BENCH_BASELINE'];
 
+/** @returns seconds, or `Infinity` after a timeout */
+async function timeBatch(agent: ComparedAgent, name: string, tasks: number): Promise<number> {
+  try {
+    return tasks / (await runBatch(agent, name, 1, tasks)).finishedPerSecond;
+  } catch (error) {
+    if (String(error).includes('not all tasks are complete')) return Infinity;
+    throw error;
+  }
+}
+
+const timeCell = (seconds: number): string =>
+  seconds === Infinity ? `not within ${WITHIN_MS / 1_000} s` : `${seconds.toFixed(2)} s`;
+
 /** @returns the median time of each build, in seconds */
 async function measure({ driver, tasks, rounds }: Case, builds: readonly string[]): Promise<readonly number[]> {
   const root = mkdtempSync(join(tmpdir(), 'steppe-starts-'));
@@ -40,10 +53,10 @@ async function measure({ driver, tasks, rounds }: Case, builds: readonly string[
     for (let round = 0; round < rounds; round += 1) {
       // Each build goes first in every other round.
       for (const { agent, seconds } of round % 2 === 0 ? runs : runs.toReversed()) {
-        seconds.push(tasks / (await runBatch(agent, `round-${round}`, 1, tasks)).finishedPerSecond);
+        if (!seconds.includes(Infinity)) seconds.push(await timeBatch(agent, `round-${round}`, tasks));
       }
     }
-    return runs.map(({ seconds }) => median(seconds));
+    return runs.map(({ seconds }) => (seconds.includes(Infinity) ? Infinity : median(seconds)));
   } finally {
     await Promise.all(runs.map(({ agent }) => agent.stop()));
     removeDirectory(root);
@@ -56,9 +69,11 @@ export async function run(): Promise<string> {
   for (const each of CASES.filter(({ driver }) => driver !== 'exec' || process.getuid?.() === 0)) {
     const [ours = 0, theirs] = await measure(each, builds);
     const ratio = ours / (theirs ?? ours);
-    const compared = [`${theirs?.toFixed(2)} s`, ratio.toFixed(2), budgetCell(`≤ ${MAX_RATIO}`, ratio <= MAX_RATIO)];
+    const budget = budgetCell(`≤ ${MAX_RATIO}`, ratio <= MAX_RATIO);
+    const compared =
+      theirs === undefined ? ['', '', ''] : [timeCell(theirs), ratio > 0 ? ratio.toFixed(2) : '', budget];
     const name = `${each.tasks} short tasks with \`${each.driver}\`, median of ${each.rounds}`;
-    rows.push([name, `${ours.toFixed(2)} s`, ...(theirs === undefined ? ['', '', ''] : compared)]);
+    rows.push([name, timeCell(ours), ...compared]);
   }
   return `${table(['from registering until all have ended', 'Steppe', 'baseline', 'ratio', 'budget'], rows)}\n\n${method()}`;
 }
