@@ -178,7 +178,7 @@ test('answers for a job with as many groups as allowed, and refuses more', async
   const { Diff } = await planOf(withGroups(1_000));
   expect(Diff?.TaskGroups).toHaveLength(1_000);
   expect(Diff?.TaskGroups[0]).toMatchObject({ Name: 'g0', Type: 'Added', Tasks: [{ Name: 'main', Type: 'Added' }] });
-  for (const path of ['/v1/job/wide/plan', '/v1/jobs', '/v1/validate/job']) {
+  for (const path of ['/v1/job/wide/plan', '/v1/jobs']) {
     const { status, text } = await agent.put(path, { Job: withGroups(1_001) });
     expect([status, text]).toEqual([
       400,
@@ -193,9 +193,12 @@ test.each([
 ])('refuses a group of %i tasks on every path', async (length, problem) => {
   const Tasks = Array.from({ length }, () => ({ Name: 't', Driver: 'x' }));
   const Job = jobOf('tall', { TaskGroups: [{ Name: 'g', Tasks }] });
-  for (const path of ['/v1/job/tall/plan', '/v1/job/tall', '/v1/jobs', '/v1/validate/job']) {
+  for (const path of ['/v1/job/tall/plan', '/v1/job/tall', '/v1/jobs']) {
     expect(await agent.put(path, { Job })).toMatchObject({ status: 400, text: `the job is too large: ${problem}` });
   }
+  const { status, text } = await agent.put('/v1/validate/job', { Job });
+  expect(status).toBe(200);
+  expect(JSON.parse(text)).toMatchObject({ ValidationErrors: [`the job is too large: ${problem}`] });
 });
 
 test('refuses a job file that generates too many tasks', async () => {

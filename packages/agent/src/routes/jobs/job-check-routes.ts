@@ -1,12 +1,21 @@
 import type { Allocation, Evaluation, Job, JobDiff } from '@steppe/domain';
-import { ALLOC_METRIC_WIRE, EVALUATION_WIRE, JOB_WIRE, JsonSnapshot, problemText, warningText } from '@steppe/domain';
+import {
+  ALLOC_METRIC_WIRE,
+  EVALUATION_WIRE,
+  isSteppeError,
+  JOB_WIRE,
+  JsonSnapshot,
+  problemText,
+  warningText,
+} from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { Turns } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
-import { decidedLater, inNamespace } from '../../http/acl-rule.js';
+import { anyOf, decidedLater, inNamespace, namespaceOf } from '../../http/acl-rule.js';
 import { LEADER_OF_REGION } from '../../http/answered-by.js';
 import type { Reply } from '../../http/reply/reply.js';
 import { bytes, json, JSON_HEADERS } from '../../http/reply/reply.js';
+import type { ApiRequest } from '../../http/request/api-request.js';
 import type { HttpRouteContribution } from '../../http/route.js';
 import { defineRoute } from '../../http/route.js';
 import { apiError } from '../../http/api-error.js';
@@ -28,6 +37,7 @@ export interface JobCheckRoutesDeps {
 }
 
 const PLAN_RIGHTS = ['submit-job', 'plan-job'];
+const SIZE_ERRORS: ReadonlySet<string> = new Set(['JOB_TOO_LARGE', 'JOB_GROUPS_TOO_MANY', 'JOB_REQUEST_INVALID']);
 
 /** `/v1/jobs/parse`, `/v1/validate/job` and `/v1/job/:id/plan`: check a job without registering it. */
 export class JobCheckRoutes implements HttpRouteContribution {
@@ -43,11 +53,7 @@ export class JobCheckRoutes implements HttpRouteContribution {
         commonParameters: true,
         answeredBy: LEADER_OF_REGION,
         acl: decidedLater('NsOpAnyOf(namespace of the job, read-job)'),
-        handle: async (request) => {
-          // Nomad: its command line sends the namespace of its environment, even if the job names another one.
-          const { job } = await allowedJob(request, { rights: ['read-job'], inOwnNamespace: true });
-          return validated(examineJob(state().snapshot(), job, settings));
-        },
+        handle: (request) => validate(request, (job) => examineJob(state().snapshot(), job, settings)),
       }),
       defineRoute({
         path: '/v1/jobs/parse',
@@ -86,7 +92,20 @@ export class JobCheckRoutes implements HttpRouteContribution {
   }
 }
 
-const validated = ({ problems, warnings }: ExaminedJob): Reply =>
+async function validate(request: ApiRequest, examine: (job: Job) => ExaminedJob): Promise<Reply> {
+  try {
+    // Nomad: its command line sends the namespace of its environment, even if the job names another one.
+    const { job } = await allowedJob(request, { rights: ['read-job'], inOwnNamespace: true });
+    return validated(examine(job));
+  } catch (error) {
+    if (!isSteppeError(error) || !SIZE_ERRORS.has(error.code)) throw error;
+    // After an error status, Nomad's command line validates the job itself, and would call it valid.
+    await request.demand(anyOf(namespaceOf(request.query), ['read-job']));
+    return validated({ problems: [error.message], warnings: [] });
+  }
+}
+
+const validated = ({ problems, warnings }: Pick<ExaminedJob, 'problems' | 'warnings'>): Reply =>
   json({
     DriverConfigValidated: true,
     ValidationErrors: problems.length === 0 ? null : problems,
