@@ -1,7 +1,9 @@
 import type { AgentConfig } from '@steppe/config';
 import { opensslCiphers } from '@steppe/config';
-import { decodeAsciiText, SteppeError } from '@steppe/domain';
+import { decodeAsciiText, errorMessage, SteppeError } from '@steppe/domain';
 import type { RpcTls } from '@steppe/rpc';
+import { checkCertificateNames } from '@steppe/rpc';
+import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { demandUsable } from '../http/listener/tls-settings.js';
 import type { Reloadable } from '../reload/reloader.js';
@@ -21,12 +23,32 @@ export class RpcCertificates implements Reloadable {
     return this.#current;
   }
 
+  /** @throws TLS_FILE_UNREADABLE, TLS_FILES_UNUSABLE */
   async check(config: AgentConfig): Promise<void> {
-    read(config);
+    const next = read(config);
+    if (next === undefined || next.cert === this.#current?.cert || !config.server.enabled) return;
+    const problem = certificateProblem(next.cert, 'server', config);
+    if (problem === undefined) return;
+    throw new SteppeError({ code: 'TLS_FILES_UNUSABLE' }, `tls.cert_file ${config.tls.certFile}: ${problem}`);
   }
 
   async reload(config: AgentConfig): Promise<void> {
     this.#current = read(config);
+  }
+}
+
+/** The reason why other agents would refuse a certificate for a role; `undefined` if they accept it. */
+export function certificateProblem(
+  pem: string | Buffer,
+  role: 'server' | 'client',
+  { region, tls }: AgentConfig,
+): string | undefined {
+  try {
+    const names = new X509Certificate(pem).subjectAltName ?? '';
+    checkCertificateNames(names, { role, region, id: '' }, tls.verifyServerHostname);
+    return undefined;
+  } catch (error) {
+    return errorMessage(error);
   }
 }
 

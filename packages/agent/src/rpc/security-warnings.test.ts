@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Layer } from '@steppe/config';
+import type { AgentConfig, Layer } from '@steppe/config';
 import { defaultAgentConfig, withSettings } from '@steppe/config';
 import { Secret } from '@steppe/domain';
 import { RecordingLogger } from '@steppe/testing';
@@ -32,4 +32,13 @@ test.each([
     logger,
   }).start();
   expect([...logger.messages('error'), ...logger.messages('warn')].join('\n')).toMatch(expected);
+});
+
+test('a server refuses to reload into a certificate that would lock it out', async () => {
+  const [right, wrong] = ['server-global', 'client'].map((name) =>
+    withSettings(defaultAgentConfig(), { ...tls(name), server: { enabled: true } }),
+  ) as [AgentConfig, AgentConfig];
+  await expect(new RpcCertificates(right).check(wrong)).rejects.toThrow(/client.pem: .* not for a server/);
+  await expect(new RpcCertificates(wrong).check(wrong)).resolves.toBeUndefined();
+  await expect(new RpcCertificates(wrong).check(right)).resolves.toBeUndefined();
 });

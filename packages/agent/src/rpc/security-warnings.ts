@@ -1,11 +1,9 @@
 import type { AgentConfig } from '@steppe/config';
-import { errorMessage } from '@steppe/domain';
 import type { Membership } from '@steppe/gossip';
-import { checkCertificateNames } from '@steppe/rpc';
 import type { Logger, Phase, Startable } from '@steppe/runtime';
-import { X509Certificate } from 'node:crypto';
 import type { Reloadable } from '../reload/reloader.js';
 import type { RpcCertificates } from './rpc-certificates.js';
+import { certificateProblem } from './rpc-certificates.js';
 
 export interface SecurityWarningsDeps {
   readonly certificates: Pick<RpcCertificates, 'current'>;
@@ -38,24 +36,17 @@ export class SecurityWarnings implements Startable, Reloadable {
   async reload(config: AgentConfig): Promise<void> {
     const { certificates, membership, logger } = this.#deps;
     const { current } = certificates;
-    if (current !== undefined) this.#checkCertificate(new X509Certificate(current.cert).subjectAltName ?? '', config);
+    if (current !== undefined) this.#checkCertificate(current.cert, config);
     if (membership === undefined || config.devMode || membership.localKeys().length > 0) return;
     logger.warn(`${exposure(config)}; set server.encrypt to a key from \`steppe operator gossip keyring generate\``);
   }
 
-  #checkCertificate(names: string, { server, region, tls }: AgentConfig): void {
+  #checkCertificate(pem: string | Buffer, config: AgentConfig): void {
+    const { server, tls } = config;
     const { logger } = this.#deps;
-    const problem = (role: 'server' | 'client'): string | undefined => {
-      try {
-        checkCertificateNames(names, { role, region, id: '' }, tls.verifyServerHostname);
-        return undefined;
-      } catch (error) {
-        return errorMessage(error);
-      }
-    };
-    const refusal = problem(server.enabled ? 'server' : 'client');
+    const refusal = certificateProblem(pem, server.enabled ? 'server' : 'client', config);
     if (refusal !== undefined) logger.error(`other agents will refuse tls.cert_file ${tls.certFile}: ${refusal}`);
-    else if (!server.enabled && problem('server') === undefined) {
+    else if (!server.enabled && certificateProblem(pem, 'server', config) === undefined) {
       logger.warn(
         `tls.cert_file ${tls.certFile} gives this client agent the rights of a server; replace it with one from \`steppe tls cert create -client\``,
       );

@@ -23,7 +23,11 @@ test('each role can have its own key without a warning', () => {
 });
 
 test.each([
-  [`client { key = "${CLUSTER_KEY}" }`, /^Invalid client key: client.key must be the output of `[a-z -]+`$/],
+  [`client { key = "${CLUSTER_KEY}" }`, /^Invalid client key: it looks like the servers' key. Remove it, and use/],
+  [
+    `client { key = "${CLIENT_KEY.slice(0, -1)}" }`,
+    /^Invalid client key: client.key must be the output of `[a-z -]+`$/,
+  ],
   [`client { key = "${CLIENT_KEY}," }`, /^Invalid client key/],
   [`server { encrypt = "${CLIENT_KEY}" }`, /it is a client key, which belongs in client.key$/],
 ])('%s is refused', (text, message) => {

@@ -2,6 +2,8 @@ import type { AgentConfig } from '../schema/agent-schema.js';
 
 /** The format of `deriveClientKey` in `@steppe/rpc`. */
 const CLIENT_KEY = /^steppe-client-1\.[\w-]{86}$/;
+/** 16, 24 or 32 bytes in base64. */
+const CLUSTER_KEY = /^([A-Za-z\d+/]{22}==|[A-Za-z\d+/]{32}|[A-Za-z\d+/]{43}=)$/;
 const COMMAND = '`steppe operator gossip keyring client-key`';
 
 /** Detects malformed and swapped keys. The message never contains a key. */
@@ -11,6 +13,12 @@ export function clientKeyProblem({ server, client }: AgentConfig): readonly [key
   }
   const text = client.key.reveal();
   if (text === '' || areClientKeys(text)) return undefined;
+  if (CLUSTER_KEY.test(text)) {
+    return [
+      'client.key',
+      `Invalid client key: it looks like the servers' key. Remove it, and use the output of ${COMMAND}`,
+    ];
+  }
   return ['client.key', `Invalid client key: client.key must be the output of ${COMMAND}`];
 }
 

@@ -87,7 +87,7 @@ export class GossipPool implements Membership, Startable {
     if (encryptKey !== undefined && this.#localKeyring?.toBase64()[0] !== encryptKey.reveal()) {
       logger.warn('WARNING: keyring exists but -encrypt given, using keyring', {
         file: this.#options.keyringFile,
-        fix: 'delete the file to use the key of the configuration',
+        fix: 'after a key rotation, put the new key into the configuration; otherwise delete the file to use the configured key',
       });
     }
     const transport = new NetTransport({ host, port, streamIdleMs: timing.tcpTimeoutMs }, { clock, logger, metrics });

@@ -7,7 +7,7 @@ import { connect as connectTls } from 'node:tls';
 import type { RefusalReason, RpcError } from '../errors.js';
 import { rpcError } from '../errors.js';
 import { greetListener } from '../handshake/dialler-handshake.js';
-import { PeerRefusedUs } from '../handshake/handshake-channel.js';
+import { ConnectionEnded, PeerRefusedUs } from '../handshake/handshake-channel.js';
 import type { Direction } from '../handshake/hello.js';
 import type { RpcIdentity, RpcPeerIdentity } from '../handshake/peer-identity.js';
 import { Refusal } from '../handshake/refusal.js';
@@ -80,7 +80,7 @@ export class Dialler {
     } catch (error) {
       // A refusal closes the socket itself after it has told the peer.
       if (!(error instanceof Refusal)) socket?.destroy();
-      throw this.#failure(address, error);
+      throw this.#failure(address, error, now);
     } finally {
       timer?.cancel();
       if (socket !== undefined) this.#dialling.delete(socket);
@@ -93,12 +93,15 @@ export class Dialler {
     for (const socket of this.#dialling) socket.destroy(new Error('this agent is stopping'));
   }
 
-  #failure(address: string, error: unknown): RpcError {
+  #failure(address: string, error: unknown, { tls }: ConnectionSecurity): RpcError {
     const { meter, logger } = this.#deps;
     const refused = refusalOf(error);
     if (refused === undefined) {
       const reason = codeOf(error) === 'ECONNREFUSED' ? 'connect: connection refused' : errorMessage(error);
-      return rpcError({ code: 'RPC_UNREACHABLE', address, wasSent: false }, `dial tcp ${address}: ${reason}`, error);
+      // A TLS listener drops a plain connection without an answer.
+      const hint = error instanceof ConnectionEnded && tls === undefined ? ' (does it require tls.rpc?)' : '';
+      const message = `dial tcp ${address}: ${reason}${hint}`;
+      return rpcError({ code: 'RPC_UNREACHABLE', address, wasSent: false }, message, error);
     }
     const { reason, sentence } = refused;
     meter.peerRefused(reason);

@@ -12,6 +12,8 @@ import type { RpcIdentity, RpcPeerIdentity } from './peer-identity.js';
 import { quote, Refusal } from './refusal.js';
 import type { ConnectionSecurity } from './security.js';
 
+const KEY_HINT = '; client agents need client.key, servers server.encrypt';
+
 export interface DiallerHandshake {
   readonly self: RpcIdentity;
   readonly direction: Direction;
@@ -70,8 +72,9 @@ async function greet(
 /** Both sides must use the same type of authentication, so that a peer cannot negotiate a weaker one. */
 export function checkAuthentication(hello: Hello, { authentication }: ConnectionSecurity): void {
   if (hello.authentication === authentication) return;
+  const hint = authentication === 'none' && hello.authentication === 'cluster-key' ? KEY_HINT : '';
   throw new Refusal(
     'authentication',
-    `authentication mismatch: it uses ${hello.authentication}, this agent uses ${authentication}`,
+    `authentication mismatch: it uses ${hello.authentication}, this agent uses ${authentication}${hint}`,
   );
 }

@@ -108,7 +108,7 @@ export class HandshakeChannel {
 }
 
 /** The connection was closed during the handshake. */
-class ConnectionEnded extends Error {
+export class ConnectionEnded extends Error {
   constructor() {
     super('connection closed');
   }

@@ -62,6 +62,11 @@ export const tlsCertCreate = defineCommand({
     io.writeOut(`==> Using CA file ${caFile} and CA key ${caKeyFile}\n`);
     const key = newKey();
     const name = `${role}.${region}.${domain}`;
+    const dnsNames = [...(flags['additional-dnsname'] ?? []), name, 'localhost'];
+    const needed = `server.${region}.nomad`;
+    if (role === 'server' && !dnsNames.includes(needed)) {
+      io.writeError(`==> WARNING: agents will refuse this certificate. Add -additional-dnsname=${needed}\n`);
+    }
     const certificate = signOwner(
       {
         serialNumber: randomBytes(SERIAL_BYTES),
@@ -69,7 +74,7 @@ export const tlsCertCreate = defineCommand({
         subject: encodeName({ commonName: name }),
         ...validity,
         publicKey: createPublicKey(key),
-        dnsNames: [...(flags['additional-dnsname'] ?? []), name, 'localhost'],
+        dnsNames,
         addresses,
       },
       authorityKey,

@@ -47,6 +47,13 @@ describe('certificates of a new authority', () => {
     expect(statSync('eu-server-nomad-key.pem').mode & 0o777).toBe(0o600);
   });
 
+  test('come with a warning if agents would refuse them for a server', async () => {
+    await run('tls ca create');
+    const create = 'tls cert create -server -ca=nomad-agent-ca.pem -key=nomad-agent-ca-key.pem';
+    expect((await run(`${create} -domain=corp`)).error).toContain('Add -additional-dnsname=server.global.nomad');
+    expect((await run(`${create} -domain=team -additional-dnsname=server.global.nomad`)).error).not.toContain('refuse');
+  });
+
   test('let agents connect to each other', async () => {
     for (const line of ['ca create', 'cert create -server', 'cert create -client']) {
       expect((await run(`tls ${line}`)).code).toBe(0);
