@@ -6,6 +6,7 @@ import type { FlagTable, FlagValues } from '@steppe/values';
 import { parseGoFlags } from '@steppe/values';
 import { errorMessage, isSteppeError, shorten } from '@steppe/values';
 import type { CliIo } from './cli-io.js';
+import { withExactValues } from './format/control-characters.js';
 import { shortNameOf } from './short-names.js';
 
 /** A command: its flags, its arguments and its implementation. */
@@ -93,7 +94,8 @@ export async function invoke(name: string, command: Command, words: readonly str
     // Nothing after `--` is a flag.
     if (command.runsAnother !== true && words.at(-args.length - 1) !== '--') refuseLateFlag(args, command);
     refuseStray(args, command);
-    return await command.run({ flags: values, args, io });
+    const isTemplate = command.flags['t']?.kind === 'string' && values['t'] !== undefined;
+    return await command.run({ flags: values, args, io: isTemplate ? withExactValues(io) : io });
   } catch (error) {
     io.writeError(`${errorMessage(error)}\n`);
     if (error instanceof UsageError || isSteppeError(error, 'FLAG_INVALID')) {

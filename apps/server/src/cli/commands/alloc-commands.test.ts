@@ -275,6 +275,18 @@ describe('alloc logs', () => {
     expect(seen().filter((request) => request.includes('follow=true'))).toHaveLength(1);
   });
 
+  test('-f fails if the stream has ended because the token has lost its permission', async () => {
+    const { run } = await start({
+      [LOGS]: ({ query }) =>
+        query['follow'] === 'true' ? { body: frame('1\n') } : { status: 403, body: 'Permission denied' },
+    });
+    expect(await run('alloc logs', ['-f', '-stdout', ALLOC_ID])).toEqual({
+      code: 1,
+      out: '1\n',
+      error: 'Error reading logs: Unexpected response code: 403 (Permission denied)\n',
+    });
+  });
+
   test('-f writes both streams to separate outputs until the allocation has ended and all output has arrived', async () => {
     const late = new PassThrough();
     const { run } = await start({
@@ -387,7 +399,7 @@ describe('alloc fs', () => {
       out: '2\n3\n',
       error: 'file truncated\nfile deleted\n',
     });
-    expect(seen().at(-1)).toContain('follow=true');
+    expect(seen().at(-2)).toContain('follow=true');
   });
 
   test('reports a file that cannot be read', async () => {

@@ -1,6 +1,8 @@
 import type { ApiClient, RequestParameters } from '@steppe/api';
+import { UnexpectedResponse } from '@steppe/api';
 import { FrameReader } from '@steppe/log-stream';
 import type { FlagTable, FlagValues } from '@steppe/config';
+import { buffer } from 'node:stream/consumers';
 import type { CliIo } from '../cli-io.js';
 import { UsageError } from '../command.js';
 import { LineTail } from './line-tail.js';
@@ -97,6 +99,7 @@ export async function copyFrames(client: ApiClient, copy: Copy, io: CliIo): Prom
       if (hasData) awaitSilence();
     }
     reader.end();
+    if (query['follow'] === 'true') await throwIfDenied(client, copy);
   } catch (error) {
     // Errors after an interrupt are its consequence.
     if (!signal.aborted) throw error;
@@ -104,5 +107,15 @@ export async function copyFrames(client: ApiClient, copy: Copy, io: CliIo): Prom
     clearTimeout(last);
     ended?.removeEventListener('abort', awaitSilence);
     open();
+  }
+}
+
+/** A stream ends without a reason when its token loses the permission. Asking again reveals it. */
+async function throwIfDenied(client: ApiClient, { path, query, signal }: Copy): Promise<void> {
+  try {
+    const { body } = await client.download(path, { ...query, follow: 'false', origin: 'end', offset: '1' }, { signal });
+    await buffer(body);
+  } catch (error) {
+    if (error instanceof UnexpectedResponse && error.status === 403) throw error;
   }
 }

@@ -1,8 +1,9 @@
 import type { ApiClient } from '@steppe/api';
+import { UnexpectedResponse } from '@steppe/api';
 import { errorMessage, goQuote } from '@steppe/domain';
 import { UsageError } from '../command.js';
 import { jobTable } from './job-table.js';
-import type { JobStubWire } from './job-wire.js';
+import type { JobStubWire, JobWire } from './job-wire.js';
 
 /** A job with its full id and the parameters to request it. */
 export interface FoundJob {
@@ -35,9 +36,9 @@ export async function findJob(
   id: string,
   { what, isMeant }: Selection = { what: 'job', isMeant: () => true },
 ): Promise<FoundJob> {
-  const all = (await client.get('/v1/jobs', { prefix: id, per_page: 20 }).catch((error: unknown) => {
+  const all = await candidates(client, id).catch((error: unknown) => {
     throw new Error(`Error querying job prefix ${goQuote(id)}: ${errorMessage(error)}`, { cause: error });
-  })) as readonly JobStubWire[];
+  });
   const jobs = all.filter(isMeant);
   const exact = jobs.filter(({ ID }) => ID === id);
   const found = exact.length > 0 ? exact : jobs;
@@ -52,4 +53,16 @@ export async function findJob(
     query: { namespace: job.Namespace },
     isExact: job.ID === id,
   };
+}
+
+async function candidates(client: ApiClient, prefix: string): Promise<readonly JobStubWire[]> {
+  try {
+    return (await client.get('/v1/jobs', { prefix, per_page: 20 })) as readonly JobStubWire[];
+  } catch (error) {
+    if (!(error instanceof UnexpectedResponse) || error.status !== 403) throw error;
+    // A token without `list-jobs` can still name a job by its full id.
+    const job = (await client.get('/v1/job/{id}', { id: prefix })) as JobWire;
+    const kinds = { Periodic: Boolean(job.Periodic), ParameterizedJob: Boolean(job.ParameterizedJob) };
+    return [{ ...job, ...kinds }];
+  }
 }

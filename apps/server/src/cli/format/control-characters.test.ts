@@ -40,7 +40,6 @@ test('a cell cannot add a row, and its column is as wide as its escapes', () => 
 
 test.each<[string, string[]]>([
   ['namespace list', []],
-  ['namespace list', ['-t', '{{range .}}{{.Description}}{{end}}']],
   ['var get', ['broken']],
   ['monitor', ['-plain', '-follow=false']],
 ])('%s %j escapes what an agent sends', async (words, args) => {
@@ -60,4 +59,10 @@ test.each<[string, string[]]>([
 ])('%s %j is exact in a pipe, and escaped in a terminal', async (words, args) => {
   expect((await agent.run(words, args)).out).toBe(NAME);
   expect((await agent.run(words, args, '', { isTerminal: true })).out).toBe(SHOWN);
+});
+
+test('a template is exact in a pipe, and escaped in a terminal', async () => {
+  const args = ['-t', '{{range .}}{{.Description}}{{end}}'];
+  expect((await agent.run('namespace list', args)).out).toBe(`${NAME}\n`);
+  expect((await agent.run('namespace list', args, '', { isTerminal: true })).out).toBe(`${SHOWN}\n`);
 });

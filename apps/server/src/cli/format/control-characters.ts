@@ -36,3 +36,9 @@ export function withPrintableText(io: CliIo): CliIo {
 export function writeValue(io: Pick<CliIo, 'writeOut' | 'isTerminal'>, value: string): void {
   io.writeOut(io.isTerminal ? printable(value) : Buffer.from(value));
 }
+
+/** Makes all standard output a value, because scripts extract fields with templates. */
+export const withExactValues = (io: CliIo): CliIo => ({
+  ...io,
+  writeOut: (output) => (typeof output === 'string' ? writeValue(io, output) : io.writeOut(output)),
+});
