@@ -47,6 +47,6 @@ test('pipelined requests count towards the share of their job, until their conne
 
 test('on a busy node, only jobs that hold little get more', () => {
   const shares = new SocketShares({ perJob: 4, busy: 5, guaranteed: 1, perNode: 7 });
-  const taken = [...'aaaaabbccde'].filter((job) => shares.take(job) !== undefined);
+  const taken = Array.from('aaaaabbccde').filter((job) => shares.take(job) !== undefined);
   expect(taken.join('')).toBe('aaaabcd');
 });

@@ -270,6 +270,16 @@ describe('when the agent restarts, the templates of a running task', () => {
     expect(task.events).toEqual(['Missing: nomad.var.block(nomad/jobs/shop@default.global)']);
   });
 
+  test('are all written again before its next start if a reboot has emptied secrets', async () => {
+    await start([{ EmbeddedTmpl: 'X=1', DestPath: 'secrets/env', Once: true, Envvars: true }]);
+    task.restartAgent();
+    task.delete('secrets/env');
+    await task.resume();
+    await task.started();
+    expect(await task.prepare()).toEqual({ X: '1' });
+    expect(task.read('secrets/env')).toBe('X=1');
+  });
+
   test('remember a change of which the task had not been told yet', async () => {
     await start([{ ...PASSWORD, Splay: 600e9 }]);
     setPassword('second');

@@ -65,6 +65,8 @@ export class TaskTemplates implements TaskHook {
   #hasStarted = false;
   /** Whether the agent has restarted and does not know yet if the task still runs. If not, it starts from scratch. */
   #isUnseen = false;
+  /** Whether an earlier agent has prepared the current run of the task. */
+  #isResumed = false;
   /** Files that wait for the next update. */
   readonly #outdated = new Set<TemplateFile>();
   #lastUpdate: Promise<unknown> = Promise.resolve();
@@ -116,7 +118,8 @@ export class TaskTemplates implements TaskHook {
 
   async prepare({ env, signal }: HookedStart): Promise<Variables> {
     this.#env = env;
-    if (this.#isUnseen) this.release();
+    if (this.#isUnseen || (this.#isResumed && (await this.#hasLostFiles()))) this.release();
+    this.#isResumed = false;
     if (this.#end.signal.aborted) this.#end = new AbortController();
     const { restartPolicy } = this.#task.task();
     if (!this.#isRendered || restartPolicy?.renderTemplates === true) {
@@ -148,6 +151,7 @@ export class TaskTemplates implements TaskHook {
     this.#isRendered = true;
     this.#hasStarted = true;
     this.#isUnseen = true;
+    this.#isResumed = true;
     const variables = this.#variables();
     // Data may have changed while the agent was away. What is not known yet is news when it arrives.
     void tokenOf(this.#task, { clock: this.#deps.clock, signal: this.#end.signal }).then(
@@ -172,6 +176,12 @@ export class TaskTemplates implements TaskHook {
     this.#data.retain([]);
     this.#hasStarted = false;
     this.#isUnseen = false;
+  }
+
+  /** A reboot empties `secrets`. */
+  async #hasLostFiles(): Promise<boolean> {
+    for (const file of this.#files) if ((await file.written()) === undefined) return true;
+    return false;
   }
 
   /** Forgets the templates and ends all work on them. Their data stays, so that a task can restart while servers fail. */

@@ -1,4 +1,5 @@
 import type { HookedTask } from '@steppe/client';
+import { OWN_FOLDER } from '@steppe/client';
 import type { FileOwner } from '@steppe/client/files';
 import { taskOwner } from '@steppe/client/files';
 import type { Template as TemplateBlock } from '@steppe/domain';
@@ -41,7 +42,10 @@ export class TemplateFile {
   static async open(block: TemplateBlock, deps: TemplateFileDeps): Promise<TemplateFile> {
     const { sandbox, task } = deps;
     const destination = taskPlace(task.interpolate(block.destination), task, sandbox === 'off' ? 'allowed' : 'below');
-    if (destination === undefined) throw new TemplatePlaceError('template destination path escapes alloc directory');
+    if (destination === undefined) {
+      const reserved = block.destination.includes(OWN_FOLDER) ? `, or is in the reserved ${OWN_FOLDER}` : '';
+      throw new TemplatePlaceError(`template destination path escapes alloc directory${reserved}`);
+    }
     // Files outside of the allocation stay the agent's.
     const owner = destination.root === '/' ? undefined : taskOwner(task.folders().root);
     return new TemplateFile(block, destination, await sourceOf(block, deps), owner);
@@ -80,6 +84,8 @@ async function sourceOf(
     throw error instanceof FileTooLarge ? new TemplatePlaceError(`template: ${error.message}`) : error;
   });
   if (bytes === undefined)
-    throw new TemplatePlaceError(`template: failed to read template: open ${source}: no such file`);
+    throw new TemplatePlaceError(
+      `template: failed to read template: open ${source}: no such file, or not a regular one`,
+    );
   return bytes;
 }

@@ -80,6 +80,11 @@ export class TemplatedTask {
     return this.#hook.resume({ env: {}, signal: this.#end.signal });
   }
 
+  /** Tells the hook that the task runs, or has run, as the agent does after it has recovered it. */
+  started(): Promise<void> {
+    return this.#hook.started();
+  }
+
   /** The content of a file; `undefined` if there is none. */
   read(path: string): string | undefined {
     const file = join(this.#root, 'web', path);
@@ -89,6 +94,10 @@ export class TemplatedTask {
   /** Writes a file as the task or an artifact would. */
   write(path: string, content: Uint8Array): void {
     writeFileSync(join(this.#root, 'web', path), content);
+  }
+
+  delete(path: string): void {
+    rmSync(join(this.#root, 'web', path));
   }
 
   /** Waits until the disk has done its part and `check` passes, while the time of the task stands still. */
