@@ -7,6 +7,7 @@ import { artifactSettings } from '../schema/artifact-settings.js';
 import { consulSettings, consulUrl } from '../schema/consul-settings.js';
 import { unknownCipher } from './cipher-suites.js';
 import { clientKeyProblem, clientKeyWarning } from './client-key.js';
+import { taskOptionWarnings } from './task-option-warnings.js';
 
 export interface ValidationOptions {
   /** Number of logical CPUs of the machine, the maximum number of scheduler workers. */
@@ -139,6 +140,7 @@ export function configWarnings(config: AgentConfig): readonly string[] {
   if (server.enabled && server.bootstrapExpect > 1 && server.bootstrapExpect % 2 === 0) {
     warnings.push('WARNING: Number of bootstrap servers should ideally be set to an odd number.');
   }
+  warnings.push(...taskOptionWarnings(config));
   const ofKeys = clientKeyWarning(config);
   return ofKeys === undefined ? warnings : [...warnings, ofKeys];
 }

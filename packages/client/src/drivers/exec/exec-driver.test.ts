@@ -201,6 +201,18 @@ if (detected) {
       await task.stop({ signal: 'SIGKILL', timeoutMs: 0 });
     });
 
+    test('has the entries of a directory that chroot_env puts at its root, except those that it has itself', async () => {
+      const image = join(allocation, 'image');
+      for (const name of ['opt', 'local']) {
+        mkdirSync(join(image, name), { recursive: true });
+        writeFileSync(join(image, name, 'file'), name);
+      }
+      symlinkSync('/opt', join(image, 'srv'));
+      const chrootEnv = Object.fromEntries(['/bin', '/lib', '/lib64', '/usr'].map((path) => [path, path]));
+      const rooted = driverWith({}, { chrootEnv: { ...chrootEnv, [image]: '/' } });
+      expect((await run('cat /srv/file /local/file', {}, rooted)).stdout).toBe('opt');
+    });
+
     test('gets a volume behind a symlink of the system, and nothing is created on the node', async () => {
       const system = join(allocation, 'system');
       mkdirSync(system);

@@ -1,4 +1,4 @@
-import { lstatSync, readlinkSync, realpathSync } from 'node:fs';
+import { lstatSync, readdirSync, readlinkSync, realpathSync } from 'node:fs';
 import { posix } from 'node:path';
 import { namesBelow } from '../../alloc-fs/resolve-path.js';
 import { clientError } from '../../errors.js';
@@ -6,6 +6,8 @@ import { clientError } from '../../errors.js';
 /** Directories of the node with programs and libraries. */
 const PROGRAM_FOLDERS = ['/usr', '/bin', '/sbin', '/lib', '/lib32', '/lib64'];
 const DEFAULT_FOLDERS = [...PROGRAM_FOLDERS, '/etc', '/run/resolvconf', '/run/systemd/resolve'];
+/** Directories that the driver mounts itself. */
+const OWN_DIRECTORY = /^\/(alloc|local|secrets|tmp|proc|dev|sys)(\/|$)/;
 /** Levels and symlinks in one path. All paths of a task are looked up in one turn of the event loop. */
 const MAX_STEPS = 64;
 const MAX_PATH_LENGTH = 4_096;
@@ -36,10 +38,17 @@ export class SystemView {
   /** @param chrootEnv - paths in the task by path of the node, of which missing ones are skipped; default: the system's */
   static ofTask(chrootEnv: Readonly<Record<string, string>> | undefined): SystemView {
     if (chrootEnv === undefined) return SystemView.#of(DEFAULT_FOLDERS);
-    const binds = Object.entries(chrootEnv).flatMap(([path, target]) =>
+    const given = Object.entries(chrootEnv).flatMap(([path, target]) =>
       realPaths([path]).map((source) => ({ source, target: posix.resolve('/', target) })),
     );
-    return new SystemView(binds);
+    const links = new Map<string, string>();
+    const binds: Bind[] = [];
+    for (const bind of given.flatMap(spreadOverRoot).filter(({ target }) => !OWN_DIRECTORY.test(target))) {
+      const link = linkAt(bind.source);
+      if (link === undefined) binds.push(bind);
+      else links.set(bind.target, link);
+    }
+    return new SystemView(binds, links);
   }
 
   static #of(paths: readonly string[]): SystemView {
@@ -93,6 +102,13 @@ export class SystemView {
     );
     return found.toSorted((a, b) => a.target.length - b.target.length);
   }
+}
+
+/** The root directory must stay writable, so it gets the entries of a directory instead of the directory. */
+function spreadOverRoot(bind: Bind): readonly Bind[] {
+  if (bind.target !== '/') return [bind];
+  const names = attempt(() => readdirSync(bind.source)) ?? [];
+  return names.map((name) => ({ source: posix.join(bind.source, name), target: `/${name}` }));
 }
 
 /** For absolute, normalized paths. */
