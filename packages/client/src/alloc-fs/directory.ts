@@ -108,6 +108,9 @@ export class Entry {
     const pinned = new RegExp(`/proc/\\d+/fd/${this.#descriptor}\\b`, 'g');
     const failure = error as Error;
     failure.message = failure.message.replace(pinned, () => this.shownPath);
+    if (hasCode(error, 'ENOSPC') && /\/secrets(\/|$)/.test(this.shownPath)) {
+      failure.message = `no space left in ${this.shownPath}; "resources { secrets }" of the task sets its size`;
+    }
     return failure;
   }
 
@@ -133,8 +136,9 @@ export class Directory extends Entry {
     try {
       return new Directory(pin(this.pathOf(name), O_DIRECTORY | O_NOFOLLOW), shown);
     } catch (error) {
-      if (hasCode(error, 'ENOTDIR', 'ELOOP')) throw systemError('ENOTDIR', `${shown} is not a directory`);
-      throw this.explain(error);
+      if (!hasCode(error, 'ENOTDIR', 'ELOOP')) throw this.explain(error);
+      const reason = this.lstat(name)?.isSymbolicLink() === true ? ', but a symlink, which is not followed' : '';
+      throw systemError('ENOTDIR', `${shown} is not a directory${reason}`);
     }
   }
 

@@ -72,6 +72,9 @@ export async function replaceFile(
     directory.rename(draft, directory, name);
   } catch (error) {
     await directory.unlink(draft).catch(() => undefined);
+    if ((error as NodeJS.ErrnoException).syscall === 'fchown' && hasCode(error, 'EPERM')) {
+      throw systemError('EPERM', `only an agent that runs as root can give ${name} to another user or group`);
+    }
     throw directory.explain(error);
   }
 }

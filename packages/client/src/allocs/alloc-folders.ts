@@ -207,6 +207,8 @@ export class DiskAllocFolders implements AllocFolders {
   }
 
   async discardSecrets(allocId: string): Promise<void> {
+    // Only root has mounts, and another user may be unable to enter the directories.
+    if (process.getuid?.() !== 0) return;
     const root = this.root(allocId);
     const discarded = directoriesIn(root).map(async (name) =>
       using(openBelow(root, [name]), async (task) => this.#secrets?.discard(task)),

@@ -3,8 +3,10 @@ import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
+import { delimiter, resolve } from 'node:path';
 import { joinFiles } from '../../cgroups/task-cgroup.js';
 import { clientError } from '../../errors.js';
+import { isFile } from '../find-command.js';
 import { launchOf } from '../supervisor/launch.js';
 import { childOf, killGroup } from '../supervisor/process-group.js';
 import { shellWord } from '../supervisor/shell-word.js';
@@ -22,6 +24,7 @@ export async function runBeside(
   { command, hasTerminal }: TaskCommand,
   place: CommandPlace,
 ): Promise<RunningCommand> {
+  if (!hasTerminal && isMissing(command[0] ?? '', place)) throw startFailure(task, `spawn ${command[0]} ENOENT`);
   tools ??= findSystemTools();
   const { env, words, cwd } = launchOf(
     // The command needs a search path, even if the task has none.
@@ -44,8 +47,7 @@ export async function runBeside(
   try {
     await once(child, 'spawn');
   } catch (error) {
-    const message = `failed to start command: ${errorMessage(error)}`;
-    throw clientError({ code: 'DRIVER_START_FAILED', task }, message, error);
+    throw startFailure(task, errorMessage(error), error);
   }
   return {
     stdin: child.stdin,
@@ -57,6 +59,16 @@ export async function runBeside(
     },
     kill: async () => kill(child, hasTerminal),
   };
+}
+
+const startFailure = (task: string, reason: string, cause?: unknown): Error =>
+  clientError({ code: 'DRIVER_START_FAILED', task }, `failed to start command: ${reason}`, cause);
+
+/** Behind a launcher, the program may see other files than the agent, so it ends with 127 instead. */
+function isMissing(program: string, { launcher, env, folder = '/' }: CommandPlace): boolean {
+  if (launcher.length > 0) return false;
+  const directories = program.includes('/') ? ['.'] : (env['PATH'] ?? TOOL_PATH).split(delimiter);
+  return !directories.some((directory) => isFile(resolve(folder, directory, program)));
 }
 
 /** `script` gives a command a terminal and passes its exit code on. */
