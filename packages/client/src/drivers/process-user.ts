@@ -70,7 +70,16 @@ async function userOf(task: Asked, config: DriverConfig): Promise<ProcessUser | 
  * Looks up a user by name or id, with the system's `id` program, which also knows users from directory services.
  * @returns `undefined` if there is none. @throws an `Error` without that program
  */
-export async function findUser(user: string): Promise<ProcessUser | undefined> {
+export function findUser(user: string): Promise<ProcessUser | undefined> {
+  const lookup = lookups.get(user) ?? lookUp(user).finally(() => lookups.delete(user));
+  lookups.set(user, lookup);
+  return lookup;
+}
+
+/** Lookups in progress, which tasks that start together share. */
+const lookups = new Map<string, Promise<ProcessUser | undefined>>();
+
+async function lookUp(user: string): Promise<ProcessUser | undefined> {
   try {
     const [[uid], [gid], groups] = await Promise.all([ids('-u', user), ids('-g', user), ids('-G', user)]);
     return uid === undefined || gid === undefined ? undefined : { uid, gid, groups };

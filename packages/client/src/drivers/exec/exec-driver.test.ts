@@ -192,6 +192,12 @@ if (detected) {
       expect(stdout).toBe(`/proc/${process.pid}\n`);
     });
 
+    test("has the kernel's settings read-only, and a /dev of its own", async () => {
+      const { stdout } = await run('cut -d " " -f 5,6 /proc/self/mountinfo | cut -d , -f 1');
+      const mounts = ['/proc/sys ro', '/sys ro', '/dev ro', '/dev/null rw', '/dev/pts rw', '/dev/shm rw'];
+      expect(stdout.split('\n')).toEqual(expect.arrayContaining(mounts));
+    });
+
     test('has only the files of chroot_env, which need not contain any tool', async () => {
       const libraries = Object.fromEntries(['/lib', '/lib64', '/usr/lib'].map((path) => [path, path]));
       const chrootEnv = { ...libraries, '/bin/sh': '/bin/sh', '/etc/passwd': '/opt/users', '/missing': '/missing' };

@@ -91,26 +91,32 @@ umount -n -c -l /old
 mount -n -c --move /task /`;
 }
 
+/** Mounts from tables, because starting `mount` for each entry would take longer than all the rest. */
 const KERNEL_FILES = `
-mkdir -p proc sys dev
-mount -t proc -o nosuid,nodev,noexec proc proc
-if [ -e proc/kcore ]; then mount --bind /dev/null proc/kcore; fi
-for name in sys sysrq-trigger irq bus; do
-  if [ -e "proc/$name" ]; then mount --bind -o ro,nosuid,nodev,noexec "proc/$name" "proc/$name"; fi
-done
-mount -t sysfs -o ro,nosuid,nodev,noexec sysfs sys
-if [ -d sys/firmware ]; then mount -t tmpfs -o ro,size=4k tmpfs sys/firmware; fi
-mount -t tmpfs -o mode=0755,nosuid,size=64k tmpfs dev
-for name in ${DEVICES.join(' ')}; do
-  : >"dev/$name"
-  mount --bind "/dev/$name" "dev/$name"
-done
+mkdir -p proc sys dev alloc local secrets tmp
+{
+  echo proc proc proc nosuid,nodev,noexec
+  echo sysfs sys sysfs ro,nosuid,nodev,noexec
+  echo tmpfs dev tmpfs mode=0755,nosuid,size=64k
+} >../fstab
+mount --all --fstab ../fstab
 mkdir dev/pts dev/shm dev/mqueue
-mount -t devpts -o newinstance,nosuid,noexec,ptmxmode=0666,mode=0620 devpts dev/pts
-mount -t tmpfs -o mode=1777,nosuid,nodev,noexec,size=64m tmpfs dev/shm
-mount -t mqueue -o nosuid,nodev,noexec mqueue dev/mqueue
-ln -s pts/ptmx dev/ptmx
-ln -s /proc/self/fd dev/fd
+{
+  if [ -e proc/kcore ]; then echo /dev/null proc/kcore none bind; fi
+  for name in sys sysrq-trigger irq bus; do
+    if [ -e "proc/$name" ]; then echo "proc/$name proc/$name none bind,ro,nosuid,nodev,noexec"; fi
+  done
+  if [ -d sys/firmware ]; then echo tmpfs sys/firmware tmpfs ro,size=4k; fi
+  for name in ${DEVICES.join(' ')}; do
+    : >"dev/$name"
+    echo "/dev/$name dev/$name none bind"
+  done
+  echo devpts dev/pts devpts newinstance,nosuid,noexec,ptmxmode=0666,mode=0620
+  echo tmpfs dev/shm tmpfs mode=1777,nosuid,nodev,noexec,size=64m
+  echo mqueue dev/mqueue mqueue nosuid,nodev,noexec
+} >../fstab
+mount --all --fstab ../fstab
+ln -s pts/ptmx /proc/self/fd dev
 for number in 0:stdin 1:stdout 2:stderr; do ln -s "/proc/self/fd/\${number%%:*}" "dev/\${number#*:}"; done
 mount -o remount,ro,nosuid,nodev,mode=0755,size=64k dev`;
 
@@ -118,14 +124,25 @@ mount -o remount,ro,nosuid,nodev,mode=0755,size=64k dev`;
 const systemFiles = (system: SystemView, hiddenPaths: readonly string[]): string =>
   [
     ...system.binds.map((each) => bind({ ...each, readOnly: true })),
-    ...[...system.links].map(([path, link]) => `${makeParent(path)}ln -s ${shellWord(link)} ${inRoot(path)}`),
+    ...symlinks([...system.links]),
     ...system.appearancesOf(hiddenPaths).map(hide),
   ].join('\n');
+
+/** One `ln` creates all links in the root that are named like their targets, such as `/bin`. */
+function symlinks(links: readonly (readonly [path: string, target: string])[]): readonly string[] {
+  const alike = links.filter(([path, target]) => path === `/${target.split('/').at(-1)}`);
+  return [
+    ...(alike.length === 0 ? [] : [`ln -s -- ${alike.map(([, target]) => shellWord(target)).join(' ')} .`]),
+    ...links
+      .filter((link) => !alike.includes(link))
+      .map(([path, target]) => `${makeParent(path)}ln -s -- ${shellWord(target)} ${inRoot(path)}`),
+  ];
+}
 
 function bind({ source, target, readOnly = false, isShared = false }: TaskBind): string {
   const [from, to] = [shellWord(source), inRoot(target)];
   return [
-    isLeaf(source) ? `${makeParent(target)}[ -e ${to} ] || : >${to}` : `mkdir -p ${to}`,
+    isLeaf(source) ? `${makeParent(target)}[ -e ${to} ] || : >${to}` : makeDirectory(target),
     // `--rbind` would also bind the mounts below, which would stay writable.
     `mount ${readOnly && !isShared ? '--bind' : '--rbind'} ${isShared ? '' : '--make-rprivate '}${from} ${to}`,
     // A separate remount adds to the flags of the source, such as `ro`; options of the bind would replace them.
@@ -150,5 +167,6 @@ function nameFile(path: string, system: SystemView, source: string): string {
 
 const inRoot = (path: string): string => shellWord(`.${path}`);
 
-const makeParent = (path: string): string =>
-  posix.dirname(path) === '/' ? '' : `mkdir -p ${inRoot(posix.dirname(path))}\n`;
+const makeDirectory = (path: string): string => `[ -d ${inRoot(path)} ] || mkdir -p ${inRoot(path)}`;
+
+const makeParent = (path: string): string => `${makeDirectory(posix.dirname(path))}\n`;
