@@ -11,11 +11,10 @@ import {
   openSync,
   readlinkSync,
   renameSync,
-  rmdirSync,
   statSync,
   unlinkSync,
 } from 'node:fs';
-import { unlink } from 'node:fs/promises';
+import { rmdir, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
 
 /** One path component. Names from a listing are bytes, because they need not be valid text. */
@@ -189,8 +188,13 @@ export class Directory extends Entry {
     }
   }
 
-  rmdir(name: EntryName): void {
-    this.call(() => rmdirSync(this.pathOf(name)));
+  /** Runs in another thread, because it waits for the disk. */
+  async rmdir(name: EntryName): Promise<void> {
+    try {
+      await rmdir(this.pathOf(name));
+    } catch (error) {
+      throw this.explain(error);
+    }
   }
 
   /** Removes anything but a directory, if it exists. Runs in another thread, because large files take long. */

@@ -50,7 +50,7 @@ export class PinnedMounts {
       // Fails for those that are not mounted. One that stays mounted fails its removal instead.
       if (names.length > 0) await unmount(names.map((name) => join(this.#path, name))).catch(() => undefined);
       for (const name of names) {
-        if (directory.lstat(name)?.isDirectory() === true) directory.rmdir(name);
+        if (directory.lstat(name)?.isDirectory() === true) await directory.rmdir(name);
         else await directory.unlink(name);
       }
     });

@@ -51,7 +51,7 @@ async function removeEntry(parent: Directory, name: EntryName, depth: number, re
 /** Removes a file or an empty directory. @returns whether the entry is gone */
 async function removeLeaf(parent: Directory, name: EntryName): Promise<boolean> {
   try {
-    if (parent.lstat(name)?.isDirectory() === true) parent.rmdir(name);
+    if (parent.lstat(name)?.isDirectory() === true) await parent.rmdir(name);
     else await parent.unlink(name);
     return true;
   } catch (error) {
