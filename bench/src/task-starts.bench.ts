@@ -17,7 +17,7 @@ interface Case {
 }
 
 const CASES: readonly Case[] = [
-  { driver: 'raw_exec', tasks: 200, rounds: 9 },
+  { driver: 'raw_exec', tasks: 200, rounds: 21 },
   { driver: 'raw_exec', tasks: 2_000, rounds: 3 },
   { driver: 'exec', tasks: 200, rounds: 3 },
 ];
