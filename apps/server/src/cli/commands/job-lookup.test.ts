@@ -7,7 +7,8 @@ test('a token without list-jobs can name a job by its full id', async () => {
     'GET /v1/job/web': { ID: 'web', Namespace: 'team' },
     'GET /v1/job/web/allocations': [],
   });
-  const { code } = await run('job allocs', ['web']).finally(stop);
+  const { code } = await run('job allocs', ['web']);
+  await stop();
   expect([code, seen().at(-1)]).toEqual([
     0,
     expect.stringMatching(/^GET \/v1\/job\/web\/allocations\?.*namespace=team/),
