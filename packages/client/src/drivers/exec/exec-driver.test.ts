@@ -219,6 +219,16 @@ if (detected) {
       expect((await run('cat /srv/file /local/file', {}, rooted)).stdout).toBe('opt');
     });
 
+    test("does not see the agent's files in a directory that chroot_env puts at its root", async () => {
+      const image = join(allocation, 'image');
+      mkdirSync(join(image, 'data'), { recursive: true });
+      for (const name of ['agent.hcl', 'data/key', 'public']) writeFileSync(join(image, name), name);
+      const chrootEnv = Object.fromEntries(['/bin', '/lib', '/lib64', '/usr'].map((path) => [path, path]));
+      const hiddenPaths = [join(image, 'agent.hcl'), join(image, 'data')];
+      const rooted = driverWith({}, { chrootEnv: { ...chrootEnv, [image]: '/' }, hiddenPaths });
+      expect((await run('cat /agent.hcl /data/key /public', {}, rooted)).stdout).toBe('public');
+    });
+
     test('gets a volume behind a symlink of the system, and nothing is created on the node', async () => {
       const system = join(allocation, 'system');
       mkdirSync(system);

@@ -16,6 +16,8 @@ const MAX_PATH_LENGTH = 4_096;
 export interface Bind {
   readonly source: string;
   readonly target: string;
+  /** Whether the operator has named only the directory around it. */
+  readonly isImplicit?: boolean;
 }
 
 /** The part of the node's own files that appears in a root directory. No task can change them. */
@@ -96,8 +98,9 @@ export class SystemView {
   appearancesOf(paths: readonly string[]): readonly Bind[] {
     const found = realPaths(paths).flatMap((source) =>
       this.binds.flatMap((bind) => {
-        const names = namesBelow(bind.source, source) ?? [];
-        return names.length === 0 ? [] : [{ source, target: posix.join(bind.target, ...names) }];
+        const names = namesBelow(bind.source, source);
+        if (names === undefined || (names.length === 0 && bind.isImplicit !== true)) return [];
+        return [{ source, target: posix.join(bind.target, ...names) }];
       }),
     );
     return found.toSorted((a, b) => a.target.length - b.target.length);
@@ -108,7 +111,7 @@ export class SystemView {
 function spreadOverRoot(bind: Bind): readonly Bind[] {
   if (bind.target !== '/') return [bind];
   const names = attempt(() => readdirSync(bind.source)) ?? [];
-  return names.map((name) => ({ source: posix.join(bind.source, name), target: `/${name}` }));
+  return names.map((name) => ({ source: posix.join(bind.source, name), target: `/${name}`, isImplicit: true }));
 }
 
 /** For absolute, normalized paths. */
