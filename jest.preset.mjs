@@ -33,6 +33,7 @@ export default {
     // Other packages come from the bundles of `scripts/test-libraries.mjs`.
     [`^@steppe/(?!${own}(?:/|$))([\\w-]+)$`]: `${bundled}/$1/index.mjs`,
     [`^@steppe/(?!${own}(?:/|$))([\\w-]+)/(\\w+)$`]: `${bundled}/$1/$2.mjs`,
+    '^fast-check$': here('./scripts/seeded-fast-check.mjs'),
     '^inversify$': here('./.cache/inversify.mjs'),
     '^(\\.{1,2}/.*)\\.js$': '$1',
     '^(\\.{1,2}/.*)\\.cjs$': ['$1.cts', '$1.cjs'],

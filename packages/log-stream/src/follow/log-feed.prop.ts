@@ -32,6 +32,9 @@ const steps = fc.array(
   { maxLength: 30 },
 );
 
+/** Causes a gap whatever the seed: the crash loses records that are not written yet. */
+const LOSES_RECORDS: Step[] = [{ do: 'log', count: 40 }, { do: 'crash' }];
+
 /** A reader that reads, stalls, disconnects and resumes by number across restarts of the agent. */
 class Reader {
   readonly items: FeedItem[] = [];
@@ -162,7 +165,7 @@ test.each([
         for (const ring of rings) await ring.close();
         folder.remove();
       }),
-      { numRuns: 25 },
+      { numRuns: 25, examples: [[LOSES_RECORDS]] },
     );
     // Makes sure that the scripts cause gaps.
     expect(gaps).toBeGreaterThan(0);
