@@ -81,6 +81,7 @@ export type {
   HeartbeatReply,
   IdentityQuery,
   NodeCredentials,
+  RegionStamp,
 } from './node/node-messages.js';
 
 export { parseVolumeHcl } from './volume/parse-volume-hcl.js';

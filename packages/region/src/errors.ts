@@ -8,6 +8,7 @@ export const REGION_ERRORS = {
   ALLOC_TO_STOP_NOT_FOUND: 'allocation not found',
   DEPLOYMENT_NOT_FOUND: 'deployment not found',
   DEPLOYMENT_REFUSED: (reason: string) => reason,
+  EPOCH_MISMATCH: 'the state of the servers is not of the requested epoch: it has been replaced or restored',
   EVALS_BROKER_RUNNING: 'eval broker is enabled; eval broker must be paused to delete evals',
   EVAL_NOT_FOUND: 'eval not found',
   JOB_INDEX_ENFORCED: (index: number, conflict: string) => `Enforcing job modify index ${index}: ${conflict}`,

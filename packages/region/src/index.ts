@@ -89,6 +89,7 @@ export { SchedulingEndpoints } from './scheduling/scheduling-endpoints.js';
 export { SchedulingService } from './scheduling/scheduling-service.js';
 export { schedulerConfiguration } from './scheduling/scheduling-state-view.js';
 export { StateBackedSchedulingStore } from './scheduling/state-backed-scheduling-store.js';
+export { restoreRegion } from './backups/restore-region.js';
 export { StateBackups } from './backups/state-backups.js';
 export { AutopilotSettings, autopilotSettings } from './servers/autopilot-settings.js';
 export { HealthWatch } from './servers/health-watch.js';

@@ -12,6 +12,18 @@ export interface NodeCredentials {
   readonly secret: Secret;
 }
 
+/** Identifies the state that a reply comes from, so that a node can tell its region from empty or foreign servers. */
+export interface RegionStamp {
+  /** Created with the state, and kept by snapshots. */
+  readonly id: string;
+  /** Changes with every restore. Indexes are comparable only within one epoch. */
+  readonly epoch: string;
+  /** Index of the newest change to any allocation. */
+  readonly index: number;
+  /** Whether the node was restored from a snapshot that is too old to contain an `id`. */
+  readonly isLegacyMember?: boolean;
+}
+
 /** Reply to a registration or heartbeat. */
 export interface HeartbeatReply {
   /** The next heartbeat is due within this time, milliseconds. */
@@ -27,6 +39,8 @@ export interface HeartbeatReply {
   /** The node's state as the servers see it; missing in replies of earlier versions. */
   readonly status?: NodeStatus;
   readonly schedulingEligibility?: SchedulingEligibility;
+  /** Missing in replies of earlier versions. */
+  readonly region?: RegionStamp;
 }
 
 /** A node's request for {@link AllocationIndexes}, which waits for a change. */
@@ -36,12 +50,16 @@ export interface AllocationsQuery {
   readonly maxWaitMs: number;
   /** The number of allocations in the last answer, because those deleted since then have no index. */
   readonly count?: number;
+  /** The epoch that `minIndex` belongs to. A server with another one answers at once. */
+  readonly epoch?: string;
 }
 
 /** The ids of a node's allocations, each with its `allocModifyIndex`. */
 export interface AllocationIndexes {
   readonly index: number;
   readonly allocs: Readonly<Record<string, number>>;
+  /** Missing in replies of earlier versions. */
+  readonly region?: RegionStamp;
 }
 
 /** An allocation as sent to its node, with the job version it belongs to. */

@@ -18,6 +18,7 @@ import type { Clock, Logger, Random, Timer } from '@steppe/runtime';
 import { isReplaceable, withHealth } from '@steppe/scheduler';
 import type { StateStore, StateTransaction } from '@steppe/state';
 import { ALLOCATIONS, DEPLOYMENTS, jobKey, NODES } from '@steppe/state';
+import { isInEpoch, requireEpoch } from '../backups/region-identity.js';
 import { inParts } from '../scheduling/in-parts.js';
 import { jobOfAllocation, jobVersion, readJob } from '../scheduling/job-rows.js';
 import { putEvaluations, putReportedAllocations } from '../scheduling/region-writes.js';
@@ -35,6 +36,7 @@ export interface AllocReportsDeps {
 interface Reported {
   readonly nodeId: string;
   readonly report: AllocReport;
+  readonly epoch: string | undefined;
 }
 
 /** Reports that arrive within this time are written together, milliseconds. */
@@ -55,15 +57,17 @@ export class AllocReports {
 
   /**
    * Resolves when the reports are stored.
-   * @throws ALLOC_REPORT_INVALID, NODE_SECRET_MISMATCH, and what a transaction throws
+   * @param epoch - of the state that the node follows; an end that an earlier state has ordered must not reach this one
+   * @throws ALLOC_REPORT_INVALID, EPOCH_MISMATCH, NODE_SECRET_MISMATCH, and what a transaction throws
    */
-  report(node: NodeCredentials, reports: readonly AllocReport[]): Promise<void> {
+  report(node: NodeCredentials, reports: readonly AllocReport[], epoch?: string): Promise<void> {
     const { state, clock } = this.#deps;
     if (reports.length === 0) throw invalid('must update at least one allocation');
     if (node.id === '') throw invalid('missing node ID');
     const known = state.snapshot().get(NODES, node.id);
     if (known === undefined) throw invalid(`node ${node.id} not found`);
     demandNodeSecret(state.snapshot(), node.id, node.secret);
+    requireEpoch(state.snapshot(), epoch);
     if (known.status === 'down' || known.status === 'disconnected') {
       throw invalid(`node ${node.id} is not allowed to update allocs while in status ${known.status}`);
     }
@@ -73,7 +77,8 @@ export class AllocReports {
     // Only the last report of an allocation counts, so that the work is limited by the number of the node's allocations.
     const snapshot = state.snapshot();
     for (const report of new Map(reports.map((each) => [each.id, each])).values()) {
-      if (snapshot.get(ALLOCATIONS, report.id)?.nodeId === node.id) this.#waiting.push({ nodeId: node.id, report });
+      if (snapshot.get(ALLOCATIONS, report.id)?.nodeId === node.id)
+        this.#waiting.push({ nodeId: node.id, report, epoch });
     }
     if (this.#timer === undefined) {
       this.#written = new Promise((resolve, reject) => {
@@ -100,7 +105,7 @@ export class AllocReports {
         const { id, clientStatus, clientDescription, health } = only.report;
         logger?.warn('storing only the status of an allocation', { alloc_id: id, error: errorMessage(error) });
         const report = { id, clientStatus, clientDescription, taskStates: {}, ...(health && { health }) };
-        return store([{ nodeId: only.nodeId, report }]);
+        return store([{ ...only, report }]);
       }
     });
   }
@@ -110,10 +115,10 @@ export class AllocReports {
     const nowMs = clock.now();
     const evaluations = new Map<string, Evaluation>();
     const nodes = new Set<string>();
-    for (const { nodeId, report } of reported) {
+    for (const { nodeId, report, epoch } of reported) {
       const before = tx.get(ALLOCATIONS, report.id);
       // The allocation may have been garbage-collected, and nodes may only report their own.
-      if (before === undefined || before.nodeId !== nodeId) continue;
+      if (before === undefined || before.nodeId !== nodeId || !isInEpoch(tx, epoch)) continue;
       const after = reportedAllocation(before, report, nowMs);
       putReportedAllocations(tx, [after]);
       countHealth(tx, before, after, nowMs);

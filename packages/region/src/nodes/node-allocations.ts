@@ -11,6 +11,7 @@ import type { Clock } from '@steppe/runtime';
 import { awaitIndex } from '@steppe/scheduler';
 import type { StateReader, StateStore } from '@steppe/state';
 import { ALLOCATIONS } from '@steppe/state';
+import { stampFor } from '../backups/region-identity.js';
 import { regionError } from '../errors.js';
 import { requireOneMessage } from '../jobs/job-delivery.js';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
@@ -42,23 +43,27 @@ export class NodeAllocations {
 
   /**
    * Answers once one of the node's allocations is newer than `minIndex` or has been removed. Status reports from nodes
-   * do not count as changes.
+   * do not count as changes. Answers at once if the state is not the one that the node has seen.
    * @param query - `count`: the number of allocations that the node knows; default: those that it has when it asks
    * @throws NODE_SECRET_MISMATCH
    */
   async indexes(
     node: NodeCredentials,
-    { minIndex, maxWaitMs, count, signal }: AllocationsQuery & { readonly signal: AbortSignal },
+    { minIndex, maxWaitMs, count, epoch, signal }: AllocationsQuery & { readonly signal: AbortSignal },
   ): Promise<AllocationIndexes> {
     demandNodeSecret(this.#state.snapshot(), node.id, node.secret);
     const deadline = this.#clock.monotonic() + Math.min(maxWaitMs, MAX_WAIT_MS);
+    const isRolledBack = epoch !== undefined && minIndex > this.#index && (await this.#isBehind(minIndex));
     const before = this.#read(node.id);
     const known = count ?? before.count;
     for (let now = before; ; now = this.#read(node.id)) {
       const leftMs = deadline - this.#clock.monotonic();
       // A server that lags behind may still have fewer or more allocations than the node knows.
       const isNews = minIndex === 0 || (now.index > minIndex && (now.newest > minIndex || now.count !== known));
-      if (isNews || leftMs <= 0 || signal.aborted) return { index: now.index, allocs: now.allocs() };
+      const isOtherEpoch = epoch !== undefined && epoch !== (now.stamp.region?.epoch ?? epoch);
+      if (isNews || isRolledBack || isOtherEpoch || leftMs <= 0 || signal.aborted) {
+        return { index: now.index, allocs: now.allocs(), ...now.stamp };
+      }
       await this.#state.waitBeyond({ table: ALLOCATIONS }, now.index, { timeoutMs: leftMs, signal });
     }
   }
@@ -106,6 +111,18 @@ export class NodeAllocations {
     return this.#tokens.sign(allocation, job, (task, identity) => wanted.has(JSON.stringify([task, identity])));
   }
 
+  get #index(): number {
+    return this.#state.snapshot().tableIndex(ALLOCATIONS);
+  }
+
+  /** Whether the whole region lacks an index, and not only this server. */
+  #isBehind(index: number): Promise<boolean> {
+    return this.#state.catchUp().then(
+      () => this.#index < index,
+      () => false,
+    );
+  }
+
   #read(nodeId: string): NodeRead {
     const snapshot = this.#state.snapshot();
     const rows = [...snapshot.find(ALLOCATIONS, 'node', nodeId)];
@@ -113,6 +130,7 @@ export class NodeAllocations {
       index: snapshot.tableIndex(ALLOCATIONS),
       newest: rows.reduce((newest, { allocModifyIndex }) => Math.max(newest, allocModifyIndex), 0),
       count: rows.length,
+      stamp: stampFor(snapshot, nodeId),
       allocs: () => Object.fromEntries(rows.map(({ id, allocModifyIndex }) => [id, allocModifyIndex])),
     };
   }
@@ -124,6 +142,7 @@ interface NodeRead {
   /** Highest `allocModifyIndex`. */
   readonly newest: number;
   readonly count: number;
+  readonly stamp: Pick<AllocationIndexes, 'region'>;
   /** Lists them, which takes longer than everything else and is rarely needed. */
   readonly allocs: () => AllocationIndexes['allocs'];
 }

@@ -15,6 +15,7 @@ import type { Leadership, StateReader, StateStore, StateTransaction } from '@ste
 import { ALLOCATIONS, NODE_POOLS, NODE_SECRETS, NODES } from '@steppe/state';
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
+import { ensureRegionIdentity, regionIdentity, stampFor } from '../backups/region-identity.js';
 import { hasNodePool } from '../jobs/node-pools.js';
 import { evaluationsOfJob, jobVersion } from '../scheduling/job-rows.js';
 import { transactWithEvaluations, writeEvaluations } from '../scheduling/region-writes.js';
@@ -62,7 +63,7 @@ export class NodeRegistry implements Startable {
   readonly #deps: NodeRegistryDeps;
   readonly #timers = new Map<string, Timer>();
   readonly #arrivals: Arrivals;
-  #unlisten: (() => void) | undefined;
+  readonly #unlisten: (() => void)[] = [];
   /** Changes whenever leadership is gained or lost. */
   #term = 0;
 
@@ -73,13 +74,17 @@ export class NodeRegistry implements Startable {
   }
 
   async start(): Promise<void> {
-    const { leadership } = this.#deps;
-    this.#unlisten = leadership.onDidChange((leads) => (leads ? void this.#takeOver() : this.#cancelTimers()));
+    const { leadership, state } = this.#deps;
+    this.#unlisten.push(
+      leadership.onDidChange((leads) => (leads ? void this.#takeOver() : this.#cancelTimers())),
+      // A restore can bring back nodes that will never send a heartbeat.
+      state.onDidCommit((commit) => void (commit === undefined && leadership.isLeader && this.#takeOver())),
+    );
     if (leadership.isLeader) void this.#takeOver();
   }
 
   async stop(): Promise<void> {
-    this.#unlisten?.();
+    for (const unlisten of this.#unlisten.splice(0)) unlisten();
     this.#cancelTimers();
   }
 
@@ -91,6 +96,7 @@ export class NodeRegistry implements Startable {
     let isNew = false;
     const { index } = await transactWithEvaluations(state, (tx) => {
       claim(tx, registration.id, secret);
+      ensureRegionIdentity(tx, this.#deps.random);
       const known = tx.get(NODES, registration.id);
       isNew = known === undefined;
       const nowMs = clock.now();
@@ -110,10 +116,11 @@ export class NodeRegistry implements Startable {
 
   /**
    * Processes a heartbeat.
+   * @param description - why the node is not ready; stored as the description of its status
    * @throws NODE_STATUS_INVALID, NODE_NOT_FOUND, NODE_SECRET_MISMATCH, NO_LEADER, HEARTBEAT_NOT_RESET, and what a
    *   transaction throws
    */
-  async updateStatus(nodeId: string, secret: Secret, status: string): Promise<HeartbeatReply> {
+  async updateStatus(nodeId: string, secret: Secret, status: string, description = ''): Promise<HeartbeatReply> {
     this.#demandLeader();
     if (nodeId === '') throw invalid('NODE_STATUS_INVALID', 'missing node ID for client status update');
     if (!isNodeStatus(status)) throw invalid('NODE_STATUS_INVALID', 'invalid status for node');
@@ -123,16 +130,17 @@ export class NodeRegistry implements Startable {
     // Differs from Nomad: the node's id alone is not enough to send its heartbeat.
     demandNodeSecret(state.snapshot(), nodeId, secret);
     // Most heartbeats change nothing and need no write.
-    if (nextStatus(state.snapshot(), node, status) === node.status) return this.#beat(nodeId, 0);
+    const isSame = nextStatus(state.snapshot(), node, status) === node.status && description === node.statusDescription;
+    if (isSame && regionIdentity(state.snapshot()) !== undefined) return this.#beat(nodeId, 0);
     const { index } = await transactWithEvaluations(state, (tx) => {
+      ensureRegionIdentity(tx, this.#deps.random);
       const before = tx.get(NODES, nodeId);
       if (before === undefined) return [];
       const next = nextStatus(tx, before, status);
       const isBack = before.status === 'down' && next === 'ready';
-      return this.#setStatus(tx, before, {
-        status: next,
-        ...(isBack ? { message: 'Node reregistered by heartbeat' } : {}),
-      });
+      const news = description === before.statusDescription ? '' : description;
+      const message = isBack ? 'Node reregistered by heartbeat' : news;
+      return this.#setStatus(tx, { ...before, statusDescription: description }, { status: next, message });
     });
     return this.#beat(nodeId, index);
   }
@@ -157,7 +165,15 @@ export class NodeRegistry implements Startable {
     if (node?.status !== 'down') this.#arm(nodeId, heartbeatTtlMs + heartbeatGraceMs);
     const { status = 'initializing', schedulingEligibility = 'eligible' } = node ?? {};
     const nodeCount = snapshot.count(NODES);
-    return { heartbeatTtlMs, index, servers: servers(), nodeCount, status, schedulingEligibility };
+    return {
+      heartbeatTtlMs,
+      index,
+      servers: servers(),
+      nodeCount,
+      status,
+      schedulingEligibility,
+      ...stampFor(snapshot, nodeId),
+    };
   }
 
   /** Number of nodes whose heartbeats this server waits for; 0 unless it leads. */
@@ -250,11 +266,11 @@ export class NodeRegistry implements Startable {
   #setStatus(
     tx: StateTransaction,
     before: Node,
-    { status, message }: { readonly status: NodeStatus; readonly message?: string },
+    { status, message }: { readonly status: NodeStatus; readonly message: string },
   ): readonly Evaluation[] {
     const nowMs = this.#deps.clock.now();
     const node = { ...before, status, statusUpdatedAt: Math.floor(nowMs / 1_000) };
-    putNode(node, message === undefined ? undefined : cluster(message), { tx, nowMs });
+    putNode(node, message === '' ? undefined : cluster(message), { tx, nowMs });
     return asksForEvaluations(before.status, status) ? this.#evaluations(tx, node) : [];
   }
 

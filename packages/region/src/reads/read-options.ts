@@ -21,6 +21,8 @@ export interface BlockingReadOptions extends ReadOptions {
   /** Waits until the data is newer than this index; 0 answers immediately. */
   readonly index: number;
   readonly waitMs: number;
+  /** Fails the read unless the state is of this epoch; empty or absent for any. */
+  readonly epoch?: string;
 }
 
 /** How long a request may wait for a leader, milliseconds ("RPC hold"). */

@@ -1,5 +1,6 @@
 import type { Clock, Random } from '@steppe/runtime';
 import type { Indexed, Leadership, StateSnapshot, StateStore, WatchTarget } from '@steppe/state';
+import { requireEpoch } from '../backups/region-identity.js';
 import type { BlockingReadOptions, ReadOptions, StateRead } from './read-options.js';
 import { RPC_HOLD_MS } from './read-options.js';
 import { awaitLeader } from '../leadership/leader-wait.js';
@@ -25,7 +26,7 @@ export class StateReads {
   /**
    * @param target - the data that a blocking query waits for
    * @param read - returns the answer and the index for the next blocking query
-   * @throws NO_LEADER, unless the read may be stale
+   * @throws EPOCH_MISMATCH; NO_LEADER, unless the read may be stale
    */
   async read<T>(
     target: WatchTarget | readonly WatchTarget[],
@@ -42,7 +43,7 @@ export class StateReads {
     read: (snapshot: StateSnapshot) => Indexed<T>,
   ): StateRead<T> | Promise<StateRead<T>> {
     if (options.index > 0 || !this.#mayRead(options)) return this.#readLater(target, options, read);
-    return this.#readNow(read);
+    return this.#readNow(options, read);
   }
 
   async #readLater<T>(
@@ -52,14 +53,16 @@ export class StateReads {
   ): Promise<StateRead<T>> {
     await this.demandLeader(options);
     if (options.index > 0) {
+      requireEpoch(this.#deps.state.snapshot(), options.epoch);
       const limits = { timeoutMs: this.#waitMs(options), signal: options.signal };
       await this.#deps.state.waitBeyond(target, options.index, limits);
     }
-    return this.#readNow(read);
+    return this.#readNow(options, read);
   }
 
-  #readNow<T>(read: (snapshot: StateSnapshot) => Indexed<T>): StateRead<T> {
+  #readNow<T>({ epoch }: BlockingReadOptions, read: (snapshot: StateSnapshot) => Indexed<T>): StateRead<T> {
     const { state, leadership } = this.#deps;
+    requireEpoch(state.snapshot(), epoch);
     const { index, value } = read(state.snapshot());
     return { index, value, knownLeader: leadership.leader() !== undefined, lastContactMs: state.ageMs };
   }

@@ -54,7 +54,7 @@ export class SigningKeys implements Startable {
   #isStopped = false;
   #isEncrypting = false;
   #ticker: Timer | undefined;
-  #unlisten: (() => void) | undefined;
+  readonly #unlisten: (() => void)[] = [];
 
   constructor(options: SigningKeysOptions, deps: SigningKeysDeps) {
     this.#options = options;
@@ -62,19 +62,23 @@ export class SigningKeys implements Startable {
   }
 
   async start(): Promise<void> {
-    const { clock, leadership } = this.#deps;
+    const { clock, leadership, state } = this.#deps;
     const check = (): void => {
       if (leadership.isLeader) void this.#check();
     };
     this.#ticker = clock.setTicker(this.#options.intervalMs, check);
-    this.#unlisten = leadership.onDidChange(check);
+    this.#unlisten.push(
+      leadership.onDidChange(check),
+      // A restored state may have no key.
+      state.onDidCommit((commit) => void (commit === undefined && check())),
+    );
     check();
   }
 
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#ticker?.cancel();
-    this.#unlisten?.();
+    for (const unlisten of this.#unlisten.splice(0)) unlisten();
   }
 
   /**

@@ -23,7 +23,10 @@ export async function saveState(
  * @returns the new index
  * @throws STATE_SNAPSHOT_INVALID, STATE_ROW_INVALID if nothing was changed; and what a transaction throws
  */
-export async function restoreState(store: StateStore, input: AsyncIterable<Uint8Array>): Promise<number> {
+export async function restoreState(
+  store: Pick<StateStore, 'replace'>,
+  input: AsyncIterable<Uint8Array>,
+): Promise<number> {
   const { image } = await readSnapshot(input);
   return store.replace(image);
 }

@@ -20,6 +20,7 @@ export interface WaitOptions {
 interface Waiter {
   readonly targets: readonly WatchTarget[];
   check(): void;
+  wake(): void;
 }
 
 type Waiters = Map<string, Set<Waiter>>;
@@ -52,7 +53,7 @@ export class Watches {
         resolve(changed);
       };
       const giveUp = (): void => finish(false);
-      const waiter: Waiter = { targets, check: () => void (isPast() && finish(true)) };
+      const waiter: Waiter = { targets, check: () => void (isPast() && finish(true)), wake: () => finish(true) };
       const timer = this.#clock.setTimer(timeoutMs, giveUp);
       this.#add(waiter);
       signal?.addEventListener('abort', giveUp, { once: true });
@@ -67,10 +68,10 @@ export class Watches {
     }
   }
 
-  /** Makes every waiting caller check again, because everything may have changed. */
+  /** Wakes every caller, because a restored row may differ from the one it has seen and yet have a lower index. */
   didReset(): void {
     for (const group of [this.#waiters, ...this.#ofPrefixes.values()])
-      for (const waiters of group.values()) check(waiters);
+      for (const waiters of group.values()) for (const waiter of waiters) waiter.wake();
   }
 
   /** Looks up every prefix of the row's key, so that the cost does not depend on the number of waiting callers. */

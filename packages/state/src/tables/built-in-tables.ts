@@ -7,6 +7,7 @@ import { EVALUATIONS } from './evaluations.js';
 import { JOB_CHILDREN, PERIODIC_LAUNCHES } from './launches.js';
 import { JOB_SUBMISSIONS, JOB_VERSIONS, JOBS, SCALING_EVENTS } from './jobs.js';
 import { NODE_SECRETS, NODES } from './nodes.js';
+import { REGION_IDENTITY } from './region-identity.js';
 import { SIGNING_KEYS } from './signing-keys.js';
 import { SERVICE_INSTANCES, SERVICES } from './services.js';
 import { HOST_VOLUMES, VOLUME_CLAIMS } from './volumes.js';
@@ -16,6 +17,7 @@ import { NAMESPACES, NODE_POOLS, SCHEDULER_CONFIGURATION } from './scheduling.js
 
 /** All of Steppe's own tables. */
 export const BUILT_IN_TABLES: readonly Table[] = [
+  REGION_IDENTITY,
   NODES,
   NODE_SECRETS,
   NODE_POOLS,

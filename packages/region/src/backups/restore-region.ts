@@ -1,0 +1,36 @@
+import type { Random } from '@steppe/runtime';
+import type { RegionIdentity, StateImage, StateStore } from '@steppe/state';
+import { REGION_IDENTITY, REGION_IDENTITY_KEY, restoreState } from '@steppe/state';
+import { regionIdentity } from './region-identity.js';
+
+export interface RestoreRegionDeps {
+  readonly state: StateStore;
+  readonly random: Random;
+}
+
+type Identity = Pick<RegionIdentity, 'id' | 'legacyIndex'>;
+
+/**
+ * Restores a snapshot and starts a new epoch in the same commit, which makes nodes converge on the restored state.
+ * @returns the new index
+ * @throws as `restoreState`
+ */
+export function restoreRegion(input: AsyncIterable<Uint8Array>, { state, random }: RestoreRegionDeps): Promise<number> {
+  const replace = (image: StateImage): Promise<number> => {
+    const { index } = image;
+    // A snapshot without an identity is taken to be one of this region.
+    const { id, legacyIndex } = identityIn(image) ?? {
+      id: regionIdentity(state.snapshot())?.id ?? random.uuid(),
+      legacyIndex: index,
+    };
+    const value = REGION_IDENTITY.codec.encode({ id, epoch: random.uuid(), legacyIndex });
+    const rows = [{ key: REGION_IDENTITY_KEY, value, createIndex: index, modifyIndex: index }];
+    return state.replace({ index, tables: new Map(image.tables).set(REGION_IDENTITY.name, { index, rows }) });
+  };
+  return restoreState({ replace }, input);
+}
+
+function identityIn({ tables }: StateImage): Identity | undefined {
+  const [row] = tables.get(REGION_IDENTITY.name)?.rows ?? [];
+  return row === undefined ? undefined : REGION_IDENTITY.codec.decode(row.value);
+}
