@@ -70,10 +70,10 @@ export class RpcAllocLink {
     server: string,
     node: NodeCredentials,
     reports: readonly AllocReport[],
-    { signal }: CallOptions,
+    { signal, epoch = '' }: CallOptions & { readonly epoch?: string },
   ): Promise<void> {
     const send = (part: readonly AllocReport[]): Promise<unknown> =>
-      this.#rpc.call(server, NodeUpdateAlloc, { ...proof(node), reports: part }, { signal });
+      this.#rpc.call(server, NodeUpdateAlloc, { ...proof(node), reports: part, epoch }, { signal });
     await inMessages(reports, send, ({ id, clientStatus, clientDescription, health }) => {
       this.#logger.warn('reporting only the status of an allocation: the rest is too large', { alloc_id: id });
       return send([{ id, clientStatus, clientDescription, taskStates: {}, ...(health && { health }) }]);

@@ -24,9 +24,14 @@ export class RpcServerLink implements ServerLink {
     server: string,
     { id, secret }: { readonly id: string; readonly secret: Secret },
     status: NodeStatus,
-    options: CallOptions,
+    { description = '', ...options }: CallOptions & { readonly description?: string },
   ): Promise<HeartbeatReply> {
-    return this.#rpc.call(server, NodeUpdateStatus, { nodeId: id, secretId: secret.reveal(), status }, options);
+    return this.#rpc.call(
+      server,
+      NodeUpdateStatus,
+      { nodeId: id, secretId: secret.reveal(), status, description },
+      options,
+    );
   }
 
   async ping(server: string, options: CallOptions): Promise<void> {

@@ -23,7 +23,7 @@ import { clientFolder } from '../identity/create-identity.js';
 import { RpcAllocLink } from '../cluster/rpc-alloc-link.js';
 import { RpcVolumeLink } from '../cluster/rpc-volume-link.js';
 import { RpcServerLink } from '../cluster/rpc-server-link.js';
-import { KnownServersCheck } from '../health/built-in-checks.js';
+import { KnownServersCheck, RegionCheck } from '../health/built-in-checks.js';
 import { privatePaths } from '../host/private-paths.js';
 import { MountedRoutes } from '../http/mounted-routes.js';
 import { BUILD } from '../identity/build.js';
@@ -152,6 +152,8 @@ export const clientRoleModule = new ContainerModule(({ bind }) => {
           .get(ClientRuntime)
           .allocations()
           .some((state) => state.allocation.id === id && !isClientTerminal(state)),
+      regionName: context.get(AgentIdentity).region,
+      region: () => context.get(ClientRuntime).region,
       clock: context.get(Clock),
       random: context.get(Random),
     });
@@ -163,6 +165,7 @@ export const clientRoleModule = new ContainerModule(({ bind }) => {
 
   bind(KnownServersCheck).toResolvedValue((client: ClientRuntime) => new KnownServersCheck(client), [ClientRuntime]);
   bind(HealthCheck).toService(KnownServersCheck);
+  bind(HealthCheck).toResolvedValue((client: ClientRuntime) => new RegionCheck(client), [ClientRuntime]);
   bind(ClientMetrics).toResolvedValue(
     ({ telemetry }: AgentConfig, client: ClientRuntime) => new ClientMetrics(telemetry, client),
     [AgentConfig, ClientRuntime],

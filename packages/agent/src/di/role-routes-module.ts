@@ -2,7 +2,7 @@ import { ClientRuntime } from '@steppe/client/di';
 import { TokenResolverOptions } from '@steppe/acl/di';
 import { AgentConfig } from '@steppe/config/di';
 import { Membership } from '@steppe/gossip/di';
-import { Clock, Logger } from '@steppe/runtime/di';
+import { Clock, Logger, Random } from '@steppe/runtime/di';
 import { WorkerPool } from '@steppe/scheduler/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
@@ -48,9 +48,9 @@ export const roleRoutesModule = new ContainerModule(({ bind }) => {
     [maybe(ClusterView), maybe(NodeAvailability)],
   );
   bind(OperatorRoutes).toResolvedValue(
-    (state: StateStore | undefined, leadership: Leadership | undefined, clock: Clock) =>
-      new OperatorRoutes({ state: ofRole(state), leadership: ofRole(leadership), clock }),
-    [maybe(StateStore), maybe(Leadership), Clock],
+    (state: StateStore | undefined, leadership: Leadership | undefined, clock: Clock, random: Random) =>
+      new OperatorRoutes({ state: ofRole(state), leadership: ofRole(leadership), clock, random }),
+    [maybe(StateStore), maybe(Leadership), Clock, Random],
   );
   bind(RaftRoutes).toResolvedValue(
     (view: ClusterView | undefined, changes: ServerChanges | undefined) =>

@@ -1,3 +1,4 @@
+import type { ClientRuntime } from '@steppe/client';
 import type { Leadership, StateEngine } from '@steppe/state';
 import type { HealthCheck, HealthResult } from './health-check.js';
 import { HEALTHY } from './health-check.js';
@@ -47,5 +48,21 @@ export class KnownServersCheck implements HealthCheck {
 
   check(): HealthResult {
     return this.#client.servers().length > 0 ? HEALTHY : { ok: false, message: 'no known servers' };
+  }
+}
+
+/** A client is healthy while its servers have the state of its region. */
+export class RegionCheck implements HealthCheck {
+  readonly name = 'region-state';
+  readonly role = 'client';
+  readonly #client: Pick<ClientRuntime, 'region'>;
+
+  constructor(client: Pick<ClientRuntime, 'region'>) {
+    this.#client = client;
+  }
+
+  check(): HealthResult {
+    const message = this.#client.region?.mismatch;
+    return message === undefined ? HEALTHY : { ok: false, message };
   }
 }

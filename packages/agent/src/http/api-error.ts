@@ -251,6 +251,7 @@ export const API_ERRORS = {
   SCHEDULERS_BODY_INVALID: { status: 400, text: (reason: string) => `Invalid request: ${reason}` },
   SCHEDULERS_VALUES_INVALID: { status: 400, text: 'Invalid request' },
   SNAPSHOT_UNUSABLE: { status: 400, text: (reason: string) => reason },
+  EPOCH_MISMATCH: { status: 409, text: REGION_ERRORS.EPOCH_MISMATCH },
   RESTORE_RUNNING: { status: 409, text: 'another snapshot is being restored' },
   PPROF_ROOT: { status: 404, text: 'Invalid method' },
   PROMETHEUS_DISABLED: { status: 415, text: 'Prometheus is not enabled' },

@@ -1,6 +1,6 @@
 import type { TokenResolver } from '@steppe/acl';
 import { signedTokenInvalid } from '@steppe/acl';
-import type { TaskApi, TaskApiReply } from '@steppe/client';
+import type { ClientRuntime, TaskApi, TaskApiReply } from '@steppe/client';
 import type { Secret } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import { PublishedKeys } from '@steppe/region';
@@ -18,6 +18,8 @@ interface TaskApiCallsDeps {
   readonly resolver: () => TokenResolver | undefined;
   /** Whether an allocation is on this node and has not ended. */
   readonly isLive: (allocationId: string) => boolean;
+  readonly regionName: string;
+  readonly region: () => ClientRuntime['region'];
   readonly clock: Clock;
   readonly random: Random;
 }
@@ -52,12 +54,32 @@ export class TaskApiCalls implements TaskApi {
     url: string,
     { signal, token }: { readonly token: string | undefined; readonly signal: AbortSignal },
   ): Promise<TaskApiReply> {
-    const request = { id: this.#deps.random.uuid(), method: 'GET', url, authToken: token ?? null, hops: 0 };
+    const request = {
+      id: this.#deps.random.uuid(),
+      method: 'GET',
+      url: this.#fenced(url),
+      authToken: token ?? null,
+      hops: 0,
+    };
     const { body, headers, status } = await this.#deps.entrance.ask(request, { signal });
     const chunks: Uint8Array[] = [];
     for await (const chunk of body) chunks.push(chunk);
     const index = Number(headers['X-Nomad-Index'] ?? 0);
     return { status, index, body: Buffer.concat(chunks).toString('utf8') };
+  }
+
+  onDidRestore(listener: () => void): () => void {
+    return this.#deps.region()?.onDidRestore(listener) ?? ((): void => undefined);
+  }
+
+  /** Ties a read to the state that the node follows, because empty servers would answer that there is no data. */
+  #fenced(url: string): string {
+    const { mismatch, epoch = '' } = this.#deps.region() ?? {};
+    if (mismatch !== undefined) throw new Error(mismatch);
+    const [path, query = ''] = url.split('?', 2);
+    const parameters = new URLSearchParams(query);
+    if (epoch === '' || (parameters.get('region') ?? this.#deps.regionName) !== this.#deps.regionName) return url;
+    return `${path}?${query}&epoch=${encodeURIComponent(epoch)}`;
   }
 
   /** Requires a valid token, also for routes that are open to everyone. Without ACLs, only tasks have tokens. */

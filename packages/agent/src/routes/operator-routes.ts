@@ -1,7 +1,8 @@
 import { errorMessage, isSteppeError } from '@steppe/domain';
-import type { Clock } from '@steppe/runtime';
+import { restoreRegion } from '@steppe/region';
+import type { Clock, Random } from '@steppe/runtime';
 import type { Leadership, StateStore } from '@steppe/state';
-import { restoreState, saveState } from '@steppe/state';
+import { saveState } from '@steppe/state';
 import { createHash } from 'node:crypto';
 import { Readable, Writable } from 'node:stream';
 import type { AclRule } from '../http/acl-rule.js';
@@ -28,6 +29,7 @@ export interface OperatorRoutesDeps {
   readonly state: () => StateStore;
   readonly leadership: () => Leadership;
   readonly clock: Clock;
+  readonly random: Random;
 }
 
 /** `/v1/operator/snapshot`: snapshots of the region's state. */
@@ -92,7 +94,8 @@ export class OperatorRoutes implements HttpRouteContribution {
     if (this.#isRestoring) throw apiError('RESTORE_RUNNING');
     this.#isRestoring = true;
     try {
-      const index = await restoreState(state, request.bodyStream({ maxBytes: MAX_SNAPSHOT_BYTES }));
+      const input = request.bodyStream({ maxBytes: MAX_SNAPSHOT_BYTES });
+      const index = await restoreRegion(input, { state, random: this.#deps.random });
       return empty(200, { 'X-Nomad-Index': `${index}` });
     } catch (error) {
       if (isSteppeError(error, 'STATE_SNAPSHOT_INVALID') || isSteppeError(error, 'STATE_ROW_INVALID')) {

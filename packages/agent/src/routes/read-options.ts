@@ -24,6 +24,10 @@ class RequestReadOptions implements BlockingReadOptions {
     return this.#request.common.stale;
   }
 
+  get epoch(): string {
+    return this.#request.query.get('epoch');
+  }
+
   get signal(): AbortSignal {
     return this.#request.signal;
   }

@@ -74,8 +74,8 @@ export class ClusterEndpoints implements RpcContribution {
       ),
       rpcEndpoint(
         NodeUpdateStatus,
-        byLeader(NodeUpdateStatus, ({ nodeId, secretId, status }) =>
-          nodes.updateStatus(nodeId, new Secret(secretId), status),
+        byLeader(NodeUpdateStatus, ({ nodeId, secretId, status, description }) =>
+          nodes.updateStatus(nodeId, new Secret(secretId), status, description),
         ),
       ),
       rpcEndpoint(NodeGetClientAllocs, (request, context) => {
@@ -92,8 +92,8 @@ export class ClusterEndpoints implements RpcContribution {
       })),
       rpcEndpoint(
         NodeUpdateAlloc,
-        byLeader(NodeUpdateAlloc, async ({ reports: told, ...proof }) => {
-          await reports.report(credentials(proof), told);
+        byLeader(NodeUpdateAlloc, async ({ reports: told, epoch, ...proof }) => {
+          await reports.report(credentials(proof), told, epoch);
           return null;
         }),
       ),

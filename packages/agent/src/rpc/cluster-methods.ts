@@ -15,13 +15,14 @@ import { defineRpcMethod } from '@steppe/rpc';
 import * as v from 'valibot';
 import { nodeId, nodeRegistration } from './node-schema.js';
 import { allocReport, volumeReport } from './report-schemas.js';
-import { count, fields, list, name, request } from './schema-parts.js';
+import { count, fields, list, name, request, truncatedText } from './schema-parts.js';
 
 /** Servers are included because they may also be clients. */
 const callers = ['server', 'client'] as const;
 
 /** Far above the number of allocations or volumes of a node. */
 const MAX_ITEMS = 65_536;
+const MAX_DESCRIPTION_LENGTH = 512;
 
 /** Earlier releases do not send `resolvesTokenReferences`. */
 export const StatusPing = defineRpcMethod<null, { readonly pong: true; readonly resolvesTokenReferences?: boolean }>(
@@ -42,12 +43,14 @@ interface NodeProof {
 }
 
 const proof = { nodeId, secretId: name };
+const epoch = v.exactOptional(name);
 const waitMs = v.pipe(v.number(), v.minValue(0));
 
 type RegisterRequest = { readonly node: NodeRegistration; readonly secretId: string };
-type StatusRequest = NodeProof & { readonly status: string };
+type StatusRequest = NodeProof & { readonly status: string; readonly description?: string };
 type AllocationsRequest = NodeProof & { readonly ids: readonly string[]; readonly minIndex: number };
 type ReportsRequest<Report> = NodeProof & { readonly reports: readonly Report[] };
+type AllocReportsRequest = ReportsRequest<AllocReport> & { readonly epoch?: string };
 
 /** Calls from client nodes. Servers that are not the leader forward them to the leader. */
 export const NodeRegister = defineRpcMethod<RegisterRequest, HeartbeatReply>('Node.Register', {
@@ -56,7 +59,13 @@ export const NodeRegister = defineRpcMethod<RegisterRequest, HeartbeatReply>('No
 });
 export const NodeUpdateStatus = defineRpcMethod<StatusRequest, HeartbeatReply>('Node.UpdateStatus', {
   callers,
-  schema: request(fields<StatusRequest>({ ...proof, status: name })),
+  schema: request(
+    fields<StatusRequest>({
+      ...proof,
+      status: name,
+      description: v.exactOptional(truncatedText(MAX_DESCRIPTION_LENGTH)),
+    }),
+  ),
 });
 export const NodeGetClientAllocs = defineRpcMethod<NodeProof & AllocationsQuery, AllocationIndexes>(
   'Node.GetClientAllocs',
@@ -68,6 +77,7 @@ export const NodeGetClientAllocs = defineRpcMethod<NodeProof & AllocationsQuery,
         minIndex: count,
         maxWaitMs: waitMs,
         count: v.exactOptional(count),
+        epoch,
       }),
     ),
   },
@@ -93,9 +103,9 @@ export const AllocSignIdentities = defineRpcMethod<
     }),
   ),
 });
-export const NodeUpdateAlloc = defineRpcMethod<ReportsRequest<AllocReport>, null>('Node.UpdateAlloc', {
+export const NodeUpdateAlloc = defineRpcMethod<AllocReportsRequest, null>('Node.UpdateAlloc', {
   callers,
-  schema: request(fields<ReportsRequest<AllocReport>>({ ...proof, reports: list(allocReport, MAX_ITEMS) })),
+  schema: request(fields<AllocReportsRequest>({ ...proof, reports: list(allocReport, MAX_ITEMS), epoch })),
 });
 export const NodeGetVolumes = defineRpcMethod<NodeProof & VolumesQuery, NodeVolumes>('Node.GetVolumes', {
   callers,

@@ -103,6 +103,13 @@ export class AllocReporter {
     if (this.#waiting.size > 0) this.#arm(0);
   }
 
+  /** Holds all reports back until {@link AllocReporter.open}. */
+  close(): void {
+    this.#isOpen = false;
+    this.#timer?.timer.cancel();
+    this.#timer = undefined;
+  }
+
   /** Sends the reports at once, even those already accepted, when the servers expect a full update. */
   repeat(reports: readonly AllocReport[]): void {
     for (const report of reports) {

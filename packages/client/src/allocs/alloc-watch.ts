@@ -1,8 +1,9 @@
 import type { AssignedAllocation } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
-import { Backoff, sleep } from '@steppe/runtime';
+import { Backoff, Pause } from '@steppe/runtime';
 import type { NodeIdentity } from '../identity/node-identity.js';
+import type { RegionGuard } from '../region/region-guard.js';
 import type { AllocLink } from '../servers/alloc-link.js';
 import type { ServerCaller } from '../servers/server-caller.js';
 
@@ -21,6 +22,8 @@ export interface AllocWatchDeps {
   readonly link: Pick<AllocLink, 'clientAllocs' | 'allocations'>;
   readonly caller: ServerCaller;
   readonly allocations: WatchedAllocations;
+  /** Without it, the node follows any servers. */
+  readonly region?: Pick<RegionGuard, 'admits' | 'advance' | 'seenEpoch'>;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -38,6 +41,7 @@ export class AllocWatch {
   /** Number of allocations in the last list; `undefined` before the first. */
   #count: number | undefined;
   readonly #backoff: Backoff;
+  #pause: Pause | undefined;
   /** Aborts the current long poll. */
   #call = new AbortController();
 
@@ -50,13 +54,16 @@ export class AllocWatch {
   reset(): void {
     this.#index = 0;
     this.#call.abort(new Error('restarting the poll'));
+    this.#pause?.wake();
   }
 
   /** Runs until the signal aborts; never rejects. */
   async run({ signal }: { readonly signal: AbortSignal }): Promise<void> {
     const { clock, logger } = this.#deps;
+    signal.addEventListener('abort', () => this.#pause?.wake(), { once: true });
     while (!signal.aborted) {
       let pauseMs = 0;
+      this.#pause = new Pause({ clock });
       try {
         pauseMs = await this.#turn(signal);
         this.#backoff.reset();
@@ -65,17 +72,22 @@ export class AllocWatch {
         pauseMs = this.#backoff.next();
         logger.warn('failed to fetch allocations', { error: errorMessage(error), retry_ms: Math.round(pauseMs) });
       }
-      if (pauseMs > 0) await sleep(clock, pauseMs, { signal }).catch(() => undefined);
+      if (pauseMs > 0) await this.#pause.wait(pauseMs);
     }
   }
 
   /** @returns milliseconds to wait before the next poll */
   async #turn(signal: AbortSignal): Promise<number> {
-    const { allocations, caller, clock, identity, link, random } = this.#deps;
+    const { allocations, caller, clock, identity, link, random, region } = this.#deps;
     const { signal: ofCall } = (this.#call = new AbortController());
     const waiting = { signal: AbortSignal.any([signal, ofCall]) };
     const count = this.#count === undefined ? {} : { count: this.#count };
-    const query = { minIndex: this.#index, maxWaitMs: MAX_WAIT_MS, ...count };
+    const query = {
+      minIndex: this.#index,
+      maxWaitMs: MAX_WAIT_MS,
+      ...count,
+      ...(region && { epoch: region.seenEpoch }),
+    };
     const askedMs = clock.monotonic();
     let reply: Awaited<ReturnType<AllocLink['clientAllocs']>>;
     try {
@@ -84,13 +96,23 @@ export class AllocWatch {
       if (ofCall.aborted) return 0;
       throw error;
     }
+    if (ofCall.aborted) return 0;
     const { index, allocs } = reply;
+    if (region?.admits(reply) === false) {
+      // The next poll only waits for a restore.
+      this.#index = Math.max(1, index);
+      this.#count = Object.keys(allocs).length;
+      return MIN_TURN_MS;
+    }
     // No change, or a stale answer from a server that lags behind and would repeat it if asked at once.
     if (index <= query.minIndex && query.minIndex > 0) {
       return Math.max(0, MIN_TURN_MS - (clock.monotonic() - askedMs));
     }
     const ids = allocations.outdated(allocs);
     const changed = ids.length === 0 ? [] : await this.#pull(ids, allocs, signal);
+    // The state may have been replaced in the meantime.
+    if (ofCall.aborted) return 0;
+    region?.advance(allocs);
     allocations.apply(allocs, changed);
     this.#count = Object.keys(allocs).length;
     if (changed.length < ids.length) {

@@ -1,10 +1,13 @@
 import type { Allocation, AllocReport, AssignedAllocation, NodeRegistration } from '@steppe/domain';
 import { errorMessage, isClientTerminal, isServerTerminal, isUuid } from '@steppe/domain';
 import type { Clock, Logger, Random, Timer } from '@steppe/runtime';
+import { join } from 'node:path';
 import type { TaskDriver } from '../drivers/task-driver.js';
 import { clientError } from '../errors.js';
 import type { AllocationHook } from '../hooks/allocation-hook.js';
 import type { TextReader } from '../host/text-reader.js';
+import type { RegionGuard } from '../region/region-guard.js';
+import { asOrphan, isRevived, isSameInstance } from '../region/restored-allocations.js';
 import type { AllocFolders } from './alloc-folders.js';
 import type { AllocStore } from './alloc-record.js';
 import type { NodeNetworks } from './alloc-network.js';
@@ -17,6 +20,8 @@ import { UsageMeter } from './allocation-usage.js';
 import type { DeniedUsers } from './denied-users.js';
 import { DisconnectStop } from './disconnect-stop.js';
 import { LatestOnly } from './latest-only.js';
+import type { LeftoverFate } from './leftovers.js';
+import { Leftovers } from './leftovers.js';
 import { hasReservedCores, SharedCores } from './reserved-cores.js';
 import { roomFor } from './room-for-allocation.js';
 
@@ -38,6 +43,8 @@ export interface AllocationsDeps {
   /** Reads files of the node. */
   readonly read: TextReader;
   readonly store: AllocStore;
+  /** Knows the allocations whose data outlasts a restore; default: none. */
+  readonly region?: Pick<RegionGuard, 'isRetained' | 'release'>;
   readonly node: () => NodeRegistration;
   /** Part of the agent's environment that tasks may see. */
   readonly host: Readonly<Record<string, string>>;
@@ -64,9 +71,9 @@ const END_ACKNOWLEDGED_WAIT_MS = 5_000;
 const SAVE_RETRY_MS = 5_000;
 
 interface Held {
-  readonly runner: AllocRunner;
+  runner: AllocRunner;
   readonly saves: LatestOnly;
-  /** Whether it was restored from disk and has to be fetched again for its identity tokens. */
+  /** Whether it has to be fetched again: for its identity tokens after a restart, or because the state was replaced. */
   isStale: boolean;
 }
 
@@ -91,10 +98,13 @@ export class Allocations implements WatchedAllocations {
   /** A report has the states of all tasks, so it is built once for changes that happen to them together. */
   readonly #unreported = new Set<AllocRunner>();
   #isFirstBeat = true;
-  /** Whether allocations without a record have been cleaned up. */
-  #isSwept = false;
-  /** The clean-up in progress. */
-  #sweeping: Promise<void> = Promise.resolve();
+  readonly #leftovers: Leftovers;
+  /** Allocations whose records could not be restored. Their data is never removed. */
+  readonly #unreadable = new Set<string>();
+  /** Runners that a restore has replaced, while their tasks end. */
+  readonly #superseded = new Set<AllocRunner>();
+  /** Whether nothing is reported or removed until the next list of allocations. */
+  #isSuspended = false;
   #isStopping = false;
   /** Retry timers of allocations whose latest record could not be saved, by id. */
   readonly #unsaved = new Map<string, Timer>();
@@ -109,6 +119,12 @@ export class Allocations implements WatchedAllocations {
       allocations: () => this.#runners().flatMap((runner) => (runner.isTerminal ? [] : [runner.assigned.allocation])),
     });
     this.#disconnect = new DisconnectStop({ clock: deps.clock, runners: () => this.#runners() });
+    this.#leftovers = new Leftovers({
+      ...deps,
+      isHeld: (id) => this.#held.has(id),
+      removeNetworks: async (except) =>
+        deps.networks.own?.removeOthers?.(deps.node().id, new Set([...this.#held.keys(), ...except])),
+    });
   }
 
   /** Restores the allocations that existed before the agent restarted. */
@@ -118,12 +134,40 @@ export class Allocations implements WatchedAllocations {
       const { allocation, job } = record;
       this.#reporter.restore(allocation.id, acknowledged);
       const options = { ...this.#options, record: { ...record, acknowledged } };
-      this.#hold(new AllocRunner({ allocation, job, identities: [] }, options, this.#runnerDeps()), { isStale: true });
-      logger.info('allocation restored', { alloc_id: allocation.id });
+      try {
+        this.#hold(new AllocRunner({ allocation, job, identities: [] }, options, this.#runnerDeps()), {
+          isStale: true,
+        });
+        logger.info('allocation restored', { alloc_id: allocation.id });
+      } catch (error) {
+        this.#unreadable.add(allocation.id);
+        logger.error('failed to restore allocation', { alloc_id: allocation.id, error: errorMessage(error) });
+      }
     }
+    await this.#leftovers.load();
     this.#cores.look();
     for (const runner of this.#runners()) this.#start(runner);
     this.#disconnect.look();
+  }
+
+  /** Ids of all allocations that have data on the node. */
+  ids(): readonly string[] {
+    return [...this.#held.keys(), ...this.#leftovers.ids];
+  }
+
+  /** Stops reporting and collecting, because the servers' state is not the one that the allocations come from. */
+  suspend(): void {
+    this.#isSuspended = true;
+    this.#reporter.close();
+  }
+
+  /** Makes the next list replace everything that is known about the servers' state, whatever its indexes. */
+  resync(): void {
+    this.suspend();
+    for (const id of this.#over.keys()) this.#reporter.forget(id);
+    this.#over.clear();
+    for (const held of this.#held.values()) held.isStale = true;
+    this.#leftovers.invalidate();
   }
 
   outdated(allocs: Readonly<Record<string, number>>): readonly string[] {
@@ -142,17 +186,18 @@ export class Allocations implements WatchedAllocations {
       this.#over.delete(id);
       this.#reporter.forget(id);
     }
-    for (const runner of this.#runners()) if (!Object.hasOwn(allocs, runner.id)) void this.#end(runner);
+    for (const runner of this.#runners()) if (!Object.hasOwn(allocs, runner.id)) this.#unlisted(runner);
     const fresh = changed.map((assigned) => this.#take(assigned)).filter((runner) => runner !== undefined);
     if (fresh.length > 0) this.#cores.look();
     for (const runner of fresh) {
       runner.confirm();
       this.#start(runner);
     }
-    if (!this.#isSwept) {
-      this.#isSwept = true;
-      this.#sweeping = this.#sweep(allocs);
+    if (this.#isSuspended) {
+      this.#isSuspended = false;
+      this.contact({ isBeat: false, isAnew: true });
     }
+    this.#leftovers.sweepOnce((id) => this.#fateOf(id, allocs));
     this.#disconnect.look();
     this.#collect();
   }
@@ -163,6 +208,7 @@ export class Allocations implements WatchedAllocations {
    */
   contact({ isBeat, isAnew }: { readonly isBeat: boolean; readonly isAnew: boolean }): void {
     this.#disconnect.contact();
+    if (this.#isSuspended) return;
     this.#reporter.open();
     // After a start, the agent does not know how long it was disconnected.
     if (isAnew || (isBeat && this.#isFirstBeat)) {
@@ -208,9 +254,17 @@ export class Allocations implements WatchedAllocations {
     await this.#discard(runner);
   }
 
-  /** Removes all allocations that have ended, one at a time to leave disk bandwidth for running tasks. */
+  /**
+   * Removes all allocations that have ended, one at a time to leave disk bandwidth for running tasks. Unlike automatic
+   * collection, this includes those that a restore has left behind.
+   */
   async collectAll(): Promise<void> {
-    for (const runner of this.#collectable()) await this.#discard(runner);
+    for (const runner of this.#runners()) if (this.#isCollectable(runner)) await this.#discard(runner);
+    for (const id of this.#leftovers.ids) {
+      if (this.#isSuspended || !this.#isRetained(id)) continue;
+      await this.#leftovers.remove(id);
+      this.#deps.region?.release(id);
+    }
   }
 
   /** Removes the allocation that ended first. @returns whether there was one */
@@ -231,14 +285,14 @@ export class Allocations implements WatchedAllocations {
     const held = [...this.#held.values()];
     this.#disconnect.stop();
     this.#reporter.stop();
-    this.#isSwept = true;
+    const sweeping = this.#leftovers.stop();
     this.#isStopping = true;
     for (const settle of this.#awaited.keys()) settle();
     if (killTasks) {
       await Promise.all(held.map(({ runner }) => runner.stop({ noShutdownDelay: true, withoutPoststop: true })));
     }
-    await Promise.all(held.map(({ runner }) => runner.detach()));
-    await Promise.all([this.#sweeping, ...held.map(({ saves }) => saves.request())]);
+    await Promise.all([...held.map(({ runner }) => runner), ...this.#superseded].map((runner) => runner.detach()));
+    await Promise.all([sweeping, ...held.map(({ saves }) => saves.request())]);
     for (const timer of this.#unsaved.values()) timer.cancel();
     this.#unsaved.clear();
   }
@@ -254,7 +308,10 @@ export class Allocations implements WatchedAllocations {
     const held = this.#held.get(id);
     if (held !== undefined) {
       held.isStale = false;
+      if (isRevived(held.runner, allocation)) return this.#revive(held, assigned);
       held.runner.update(assigned);
+      // A restored state may lack an end that its predecessor has acknowledged.
+      if (held.runner.isTerminal && !isClientTerminal(allocation)) this.#reporter.repeat([held.runner.report]);
       return undefined;
     }
     if (!isUuid(id)) {
@@ -279,9 +336,19 @@ export class Allocations implements WatchedAllocations {
     return runner;
   }
 
+  /** Runs a stopped allocation again, in the directory that it has. */
+  #revive(held: Held, assigned: AssignedAllocation): AllocRunner {
+    this.#superseded.add(held.runner);
+    this.#reporter.forget(held.runner.id);
+    const runner = new AllocRunner(assigned, this.#options, this.#runnerDeps());
+    held.runner = runner;
+    void runner.ended.then(() => this.#freeCores(runner));
+    return runner;
+  }
+
   #hold(runner: AllocRunner, { isStale }: { readonly isStale: boolean }): void {
-    const saves = new LatestOnly(() => this.#save(runner));
-    this.#held.set(runner.id, { runner, saves, isStale });
+    const held: Held = { runner, saves: new LatestOnly(() => this.#save(held.runner)), isStale };
+    this.#held.set(runner.id, held);
     void runner.ended.then(() => this.#freeCores(runner));
   }
 
@@ -294,8 +361,27 @@ export class Allocations implements WatchedAllocations {
     const before = this.#held.get(allocation.previousAllocation)?.runner;
     // Tasks that an earlier agent has started have their room.
     const isWaiting = runner.report.clientStatus === 'pending';
-    const room = isWaiting ? roomFor(allocation, () => this.#runners(), this.#deps.node) : undefined;
+    const room = isWaiting ? this.#room(allocation) : undefined;
     runner.start({ after: before, room });
+  }
+
+  /** Resolves when the node has room for an allocation, and no copy of it from before a restore runs. */
+  async #room(allocation: Allocation): Promise<void> {
+    const { drivers, folders, node } = this.#deps;
+    for (const earlier of this.#superseded) {
+      if (earlier.id !== allocation.id) continue;
+      await earlier.ended;
+      // Drivers would take the ended run for the current one.
+      for (const { name, driver } of earlier.group?.tasks ?? []) {
+        await drivers.get(driver)?.clear?.(join(folders.root(earlier.id), name));
+      }
+      this.#superseded.delete(earlier);
+    }
+    for (const orphan of this.#runners()) {
+      const isCopy = orphan.isEnding && isSameInstance(orphan.assigned.allocation, allocation);
+      if (isCopy && this.#isRetained(orphan.id)) await orphan.ended;
+    }
+    await roomFor(allocation, () => this.#runners(), node);
   }
 
   #runnerDeps() {
@@ -341,26 +427,13 @@ export class Allocations implements WatchedAllocations {
     }
   }
 
-  /**
-   * Ends tasks of allocations that have no record here and that the servers do not want. An earlier agent lost the
-   * record, or was killed before it wrote one.
-   */
-  async #sweep(wanted: Readonly<Record<string, number>>): Promise<void> {
-    const { drivers, folders, networks, node, logger } = this.#deps;
-    try {
-      await networks.own?.removeOthers?.(node().id, new Set(this.#held.keys()));
-      for (const { allocId, tasks } of await folders.list()) {
-        if (this.#isStopping) return;
-        const isForgotten = !Object.hasOwn(wanted, allocId);
-        if (this.#held.has(allocId) || !(isForgotten || this.#over.has(allocId))) continue;
-        for (const task of tasks) for (const driver of drivers.values()) await driver.clear?.(task);
-        if (isForgotten) await folders.remove(allocId);
-        logger.info('allocation without a record cleaned up', { alloc_id: allocId });
-      }
-    } catch (error) {
-      this.#isSwept = false;
-      logger.warn('failed to clean up allocations without a record', { error: errorMessage(error) });
-    }
+  #fateOf(id: string, wanted: Readonly<Record<string, number>>): LeftoverFate {
+    if (Object.hasOwn(wanted, id)) return this.#over.has(id) ? 'stop' : 'keep';
+    return this.#isRetained(id) || this.#unreadable.has(id) ? 'stop' : 'remove';
+  }
+
+  #isRetained(id: string): boolean {
+    return this.#deps.region?.isRetained(id) === true;
   }
 
   /** Saves nothing: an agent that is killed before the next change only repeats these reports. */
@@ -388,10 +461,21 @@ export class Allocations implements WatchedAllocations {
     });
   }
 
+  /** Stops an allocation that the servers do not list. Its data is removed only if they have deleted it. */
+  #unlisted(runner: AllocRunner): void {
+    if (!this.#isRetained(runner.id)) void this.#end(runner);
+    else if (!isServerTerminal(runner.assigned.allocation)) {
+      const fields = { alloc_id: runner.id, directory: this.#deps.folders.root(runner.id) };
+      this.#deps.logger.warn('stopping an allocation that the restored state does not have; its data is kept', fields);
+      runner.update(asOrphan(runner.assigned));
+    }
+  }
+
   /** Ends an allocation that the servers have deleted, in the same way as a stopped one, and removes it. */
   async #end(runner: AllocRunner): Promise<void> {
     await runner.abandon();
-    if (runner.isTerminal) await this.#remove(runner);
+    // A restore may have come in the meantime.
+    if (runner.isTerminal && !this.#isSuspended && !this.#isRetained(runner.id)) await this.#remove(runner);
   }
 
   /** Removes the oldest ended allocations when there are more than `maxAllocs`. */
@@ -400,15 +484,16 @@ export class Allocations implements WatchedAllocations {
     if (over > 0) for (const runner of this.#collectable().slice(0, over)) void this.#discard(runner);
   }
 
-  /** Allocations whose end the servers have acknowledged, oldest first. */
+  /** Allocations that may be removed automatically, oldest first. */
   #collectable(): readonly AllocRunner[] {
     return this.#runners()
-      .filter((runner) => this.#isCollectable(runner))
+      .filter((runner) => this.#isCollectable(runner) && !this.#isRetained(runner.id))
       .toSorted((a, b) => a.endedAtMs - b.endedAtMs);
   }
 
   #isCollectable(runner: AllocRunner): boolean {
-    if (!runner.isTerminal) return false;
+    if (!runner.isTerminal || this.#isSuspended) return false;
+    if (this.#isRetained(runner.id)) return true;
     const known = this.#settled.get(runner) ?? this.#reporter.isAcknowledged(runner.report);
     this.#settled.set(runner, known);
     return known;
@@ -431,6 +516,7 @@ export class Allocations implements WatchedAllocations {
       await held.saves.request();
       await folders.remove(runner.id);
       await store.remove(runner.id);
+      this.#deps.region?.release(runner.id);
       logger.info('allocation removed', { alloc_id: runner.id });
     } catch (error) {
       logger.warn('failed to remove allocation', { alloc_id: runner.id, error: errorMessage(error) });

@@ -18,4 +18,9 @@ export class LatestOnly {
     });
     return this.#next;
   }
+
+  /** Resolves when all runs that have been requested have ended. */
+  settled(): Promise<void> {
+    return this.#next ?? this.#current;
+  }
 }

@@ -17,6 +17,8 @@ export interface HeartbeatLoopDeps {
   readonly delays: HeartbeatDelays;
   /** Called before each attempt; if it rejects, the attempt fails. */
   readonly prepare: () => Promise<void>;
+  /** Why the node must not get allocations; `undefined` if it may. */
+  readonly whyNotReady?: () => string | undefined;
   /** Called with every valid reply. */
   readonly onReply: (reply: HeartbeatReply, contact: ContactKind) => void;
   readonly clock: Clock;
@@ -90,6 +92,12 @@ export class HeartbeatLoop {
     this.wake();
   }
 
+  /** Sends the current registration again. */
+  registerAgain(): void {
+    const registration = this.#registration === this.#refused ? this.#accepted : this.#registration;
+    if (registration !== undefined) this.update({ ...registration });
+  }
+
   /** Resolves once the signal aborted; never rejects. */
   async run(registration: NodeRegistration, { signal }: { readonly signal: AbortSignal }): Promise<void> {
     this.#registration = registration;
@@ -141,7 +149,11 @@ export class HeartbeatLoop {
   async #beat(signal: AbortSignal): Promise<number> {
     const { identity, link, logger, metrics } = this.#deps;
     const options = this.#failures === 0 ? { signal, timeoutMs: FIRST_TRY_MS } : { signal };
-    const beat = (server: string) => link.updateStatus(server, identity, 'ready', options);
+    const description = this.#deps.whyNotReady?.();
+    const beat = (server: string) =>
+      description === undefined
+        ? link.updateStatus(server, identity, 'ready', options)
+        : link.updateStatus(server, identity, 'initializing', { ...options, description });
     const reply = await this.#call(beat, { isBeat: true, signal });
     metrics.incrCounter(CLIENT_METRICS.heartbeat);
     logger.trace('heartbeat accepted', { index: reply.index, ttl_ms: reply.heartbeatTtlMs });

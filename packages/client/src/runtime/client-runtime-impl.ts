@@ -51,6 +51,8 @@ import { CLIENT_METRICS } from '../metrics.js';
 import { NamespaceNetworks } from '../networks/namespace-networks.js';
 import { runProgram } from '../networks/run-program.js';
 import type { ClientRuntimeOptions } from '../options.js';
+import { RegionGuard } from '../region/region-guard.js';
+import { FileRegionStore, noRegionStore } from '../region/region-record.js';
 import type { AllocLink } from '../servers/alloc-link.js';
 import { reachableServers } from '../servers/reachable-servers.js';
 import type { HostResolver } from '../servers/server-address.js';
@@ -62,7 +64,7 @@ import { ServerRebalancer } from '../servers/server-rebalancer.js';
 import type { VolumeLink } from '../servers/volume-link.js';
 import { MkdirPlugin } from '../volumes/mkdir-plugin.js';
 import { VolumeKeeper } from '../volumes/volume-keeper.js';
-import type { ClientRuntime, OwnNode } from './client-runtime.js';
+import type { ClientRuntime, NodeRegion, OwnNode } from './client-runtime.js';
 import { denylist, listOption, permittedNames } from './permitted-names.js';
 
 export interface ClientRuntimeDeps {
@@ -111,6 +113,7 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
   readonly #drivers: ReadonlyMap<string, TaskDriver>;
   readonly #secrets: SecretsMounts;
   readonly #folders: DiskAllocFolders;
+  readonly #region: RegionGuard;
   readonly #allocations: Allocations;
   readonly #host: HostMeter;
   readonly #collector: GarbageCollector;
@@ -146,6 +149,7 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
       caller,
       delays: new HeartbeatDelays({ devMode }, deps),
       prepare: () => this.#seed(),
+      whyNotReady: () => this.#region.mismatch,
       onReply: (reply, contact) => this.#learn(reply, contact),
     });
     const mayUse = permittedNames('driver', lists);
@@ -160,6 +164,7 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
       deps,
     );
     this.#folders = new DiskAllocFolders(allocFolder, { above, secrets: this.#secrets });
+    this.#region = this.#createRegionGuard();
     this.#allocations = this.#createAllocations();
     this.#host = new HostMeter({ allocFolder }, deps);
     this.#collector = new GarbageCollector(
@@ -174,7 +179,8 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
       this.#volumes = new VolumeKeeper({ ...deps, link: volumeLink, identity, caller, plugins, file });
     }
     if (allocLink !== undefined) {
-      this.#watch = new AllocWatch({ ...deps, link: allocLink, identity, caller, allocations: this.#allocations });
+      const followers = { allocations: this.#allocations, region: this.#region };
+      this.#watch = new AllocWatch({ ...deps, ...followers, link: allocLink, identity, caller });
     }
   }
 
@@ -191,6 +197,10 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     return this.#identity.secret;
   }
 
+  get region(): NodeRegion {
+    return this.#region;
+  }
+
   async start({ signal }: { readonly signal: AbortSignal }): Promise<void> {
     const { fingerprintTimeoutMs: timeoutMs = DEFAULT_FINGERPRINT_TIMEOUT_MS } = this.#options;
     const [found] = await Promise.all([
@@ -202,6 +212,7 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     await this.#volumes?.restore();
     const registration = this.#describe(found);
     await this.#allocations.restore();
+    await this.#region.load(Math.max(0, ...this.allocations().map(({ allocation }) => allocation.allocModifyIndex)));
     const lifetime = { signal: this.#abort.signal };
     let latest = found;
     const update = (): void => this.#heartbeats.update(this.#describe(latest));
@@ -229,7 +240,7 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     this.#registered.resolve();
     await this.#running;
     await this.#allocations.stop({ killTasks: this.#isTransient });
-    await this.#secrets.flush();
+    await Promise.all([this.#secrets.flush(), this.#region.flush()]);
     if (this.#isTransient && this.#options.allocFolder === undefined) await this.#folders.removeAll();
     if (this.#isTransient && this.#options.volumesFolder === undefined) {
       await rm(this.#volumesFolder, { recursive: true, force: true });
@@ -296,7 +307,9 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
 
   stats(): Readonly<Record<string, string>> {
     const { contact } = this.#heartbeats;
+    const { retained } = this.#region.record;
     return {
+      ...(retained.length > 0 && { retained_allocations: retained.join(',') }),
       node_id: this.nodeId,
       known_servers: this.servers().join(','),
       num_allocations: `${this.allocations().length}`,
@@ -370,6 +383,27 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
       : join(stateFolder, 'alloc');
   }
 
+  #createRegionGuard(): RegionGuard {
+    const { stateFolder } = this.#options;
+    const file = this.#isTransient || stateFolder === undefined ? undefined : join(stateFolder, 'region.json');
+    return new RegionGuard({
+      store: file === undefined ? noRegionStore : new FileRegionStore(file, this.#deps),
+      allocationIds: () => this.#allocations.ids(),
+      register: () => this.#heartbeats.registerAgain(),
+      onMismatch: () => {
+        this.#allocations.suspend();
+        this.#watch?.reset();
+        this.#heartbeats.wake();
+      },
+      onResume: (isReplaced) => {
+        if (isReplaced) this.#allocations.resync();
+        this.#watch?.reset();
+        this.#heartbeats.wake();
+      },
+      logger: this.#deps.logger,
+    });
+  }
+
   #createAllocations(): Allocations {
     const { node, bridge = {}, environment = {}, maxAllocs = DEFAULT_MAX_ALLOCS, stateFolder } = this.#options;
     const { maxKillTimeoutMs = DEFAULT_MAX_KILL_TIMEOUT_MS, lists = {} } = this.#options;
@@ -380,6 +414,7 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
         drivers: this.#drivers,
         hooks: [...collectByKey('AllocationHook', this.#deps.hooks ?? [], ({ name }) => name).values()],
         folders: this.#folders,
+        region: this.#region,
         networks: {
           own: this.#deps.groupNetworks ?? new NamespaceNetworks({ run: runProgram }),
           bridge,
@@ -408,9 +443,11 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
   }
 
   /** Creates volumes for the servers, once the node is registered. */
-  async #keepVolumes(onChange: () => void, lifetime: { readonly signal: AbortSignal }): Promise<void> {
+  async #keepVolumes(onChange: () => void, { signal }: { readonly signal: AbortSignal }): Promise<void> {
     await this.#registered.promise;
-    await this.#volumes?.run(onChange, lifetime);
+    const volumes = this.#volumes;
+    if (volumes === undefined) return;
+    await this.#region.whileFollowing((following) => volumes.run(onChange, following), { signal });
   }
 
   /** Runs allocations from the servers, once the node is registered. */
@@ -422,9 +459,8 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
   async #report(reports: readonly AllocReport[]): Promise<void> {
     const { signal } = this.#abort;
     const link = this.#deps.allocLink;
-    await this.#caller.call(async (server) => link?.updateAllocs(server, this.#identity, reports, { signal }), {
-      signal,
-    });
+    const options = { signal, epoch: this.#region.epoch };
+    await this.#caller.call(async (server) => link?.updateAllocs(server, this.#identity, reports, options), options);
   }
 
   async #signIdentities(
@@ -444,8 +480,11 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
   #learn(reply: HeartbeatReply, contact: ContactKind): void {
     const { servers, nodeCount, status = 'ready', schedulingEligibility = 'eligible' } = reply;
     this.#standing = { status, schedulingEligibility };
+    if (!contact.isBeat) this.#region.registered(reply);
+    else if (reply.region !== undefined) this.#region.admits(reply);
     this.#registered.resolve();
-    this.#allocations.contact(contact);
+    // Foreign servers cannot tell whether the allocations have been replaced elsewhere, so they count as no contact.
+    if (this.#region.mismatch === undefined) this.#allocations.contact(contact);
     if (contact.isAnew) this.#watch?.reset();
     this.#rebalancer.observe({ nodeCount });
     if (servers.length > 0) this.#use(servers);

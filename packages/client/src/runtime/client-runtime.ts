@@ -12,12 +12,25 @@ export interface OwnNode extends NodeRegistration {
   readonly schedulingEligibility: SchedulingEligibility;
 }
 
+/** A node's relation to the state of its region. */
+export interface NodeRegion {
+  /** Why the node does not follow its servers; `undefined` if it does. */
+  readonly mismatch: string | undefined;
+  /** Epoch of the state that the node follows; empty if unknown. */
+  readonly epoch: string;
+  /** Follows the current servers although they do not match. @returns whether there was a mismatch */
+  accept(): Promise<boolean>;
+  /** Calls `listener` when the node follows a state that has been replaced. Returns a function that removes it. */
+  onDidRestore(listener: () => void): () => void;
+}
+
 /** The client role of an agent: its node and its connection to the servers. */
 export interface ClientRuntime {
   /** UUID of this node, available from construction. */
   readonly nodeId: string;
   /** Secret that the node registers with and later authenticates with. */
   readonly nodeSecret: Secret;
+  readonly region?: NodeRegion;
   /** The node as it registered, and its state as of the last heartbeat; `undefined` before the start. */
   node(): OwnNode | undefined;
   /** The servers that this client knows, as `ip:port` in calling order, the current one first. */

@@ -41,11 +41,11 @@ export interface AllocLink {
     query: IdentityQuery,
     options: ServerCallOptions,
   ): Promise<readonly SignedIdentity[]>;
-  /** Reports the status of allocations. */
+  /** Reports the status of allocations. @param options - `epoch`: servers with another one reject the call */
   updateAllocs(
     server: string,
     node: NodeCredentials,
     reports: readonly AllocReport[],
-    options: ServerCallOptions,
+    options: ServerCallOptions & { readonly epoch?: string },
   ): Promise<void>;
 }

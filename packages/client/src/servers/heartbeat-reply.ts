@@ -1,4 +1,4 @@
-import type { HeartbeatReply } from '@steppe/domain';
+import type { HeartbeatReply, RegionStamp } from '@steppe/domain';
 import { parseServerAddress } from './server-address.js';
 import { clientError } from '../errors.js';
 
@@ -10,7 +10,7 @@ const MAX_TTL_MS = 2 ** 31 - 1;
  * @throws CLIENT_REPLY_INVALID naming the field and its value
  */
 export function checkHeartbeatReply(server: string, reply: HeartbeatReply): HeartbeatReply {
-  const { firstHeartbeatWithinMs = 0, heartbeatTtlMs, nodeCount, servers } = reply;
+  const { firstHeartbeatWithinMs = 0, heartbeatTtlMs, nodeCount, region, servers } = reply;
   const demand = (field: keyof HeartbeatReply, holds: boolean): void => {
     if (holds) return;
     throw clientError(
@@ -22,8 +22,12 @@ export function checkHeartbeatReply(server: string, reply: HeartbeatReply): Hear
   demand('firstHeartbeatWithinMs', firstHeartbeatWithinMs >= 0 && firstHeartbeatWithinMs <= MAX_TTL_MS);
   demand('nodeCount', Number.isSafeInteger(nodeCount) && nodeCount >= 0);
   demand('servers', Array.isArray(servers));
+  demand('region', region === undefined || isStamp(region));
   return { ...reply, servers: servers.filter(isAddress) };
 }
+
+const isStamp = ({ id, epoch, index }: RegionStamp): boolean =>
+  typeof id === 'string' && typeof epoch === 'string' && Number.isSafeInteger(index);
 
 function isAddress(server: unknown): boolean {
   if (typeof server !== 'string') return false;

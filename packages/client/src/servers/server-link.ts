@@ -20,12 +20,16 @@ export interface ServerLink {
     secret: Secret,
     options: ServerCallOptions,
   ): Promise<HeartbeatReply>;
-  /** Sends a heartbeat. @param server - `host:port`, IPv6 in brackets */
+  /**
+   * Sends a heartbeat.
+   * @param server - `host:port`, IPv6 in brackets
+   * @param options - `description`: why the node is not ready
+   */
   updateStatus(
     server: string,
     node: NodeCredentials,
     status: NodeStatus,
-    options: ServerCallOptions,
+    options: ServerCallOptions & { readonly description?: string },
   ): Promise<HeartbeatReply>;
   /** Resolves if a server answers at the address. @param address - `ip:port`, IPv6 in brackets */
   ping(address: string, options: ServerCallOptions): Promise<void>;

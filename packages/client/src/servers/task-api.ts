@@ -11,6 +11,8 @@ export interface TaskApi {
     url: string,
     options: { readonly token: string | undefined; readonly signal: AbortSignal },
   ): Promise<TaskApiReply>;
+  /** Calls `listener` when indexes of earlier replies have lost their meaning. Returns a function that removes it. */
+  onDidRestore?(listener: () => void): () => void;
   /** Answers any request that arrives on a socket of a task. Each one needs a token. */
   handle(request: IncomingMessage, response: ServerResponse): void;
 }

@@ -6,7 +6,7 @@ import { Backoff, sleep } from '@steppe/runtime';
 import type { AllocationShare } from './shares/template-shares.js';
 
 export interface WatchedSourceDeps {
-  readonly api: Pick<TaskApi, 'get'>;
+  readonly api: Pick<TaskApi, 'get' | 'onDidRestore'>;
   readonly share: Pick<AllocationShare, 'query' | 'blockingQuery'>;
   /** The latest token of the task; `undefined` without one. */
   readonly token: () => string | undefined;
@@ -17,6 +17,8 @@ export interface WatchedSourceDeps {
   readonly clock: Clock;
   readonly random: Random;
 }
+
+type WatchDeps = WatchedSourceDeps & { readonly signal: AbortSignal };
 
 interface Listener {
   /** @param body - `undefined` if there is no such object */
@@ -30,10 +32,23 @@ const NO_INDEX_MS = 2_000;
 const POLL_MS = 30_000;
 
 /** Reads one URL of the API, and reads it again whenever it changes, until the signal is aborted. Never rejects. */
-export async function watchSource(
+export async function watchSource(url: string, listener: Listener, deps: WatchDeps): Promise<void> {
+  const { api, signal } = deps;
+  while (!signal.aborted) {
+    const epoch = new AbortController();
+    const end = (): void => epoch.abort(signal.reason);
+    signal.addEventListener('abort', end, { once: true });
+    const unlisten = api.onDidRestore?.(end);
+    await watchInEpoch(url, listener, { ...deps, signal: epoch.signal });
+    unlisten?.();
+    signal.removeEventListener('abort', end);
+  }
+}
+
+async function watchInEpoch(
   url: string,
   { answered, failed }: Listener,
-  { api, clock, random, retry, share, signal, token, waitMs }: WatchedSourceDeps & { readonly signal: AbortSignal },
+  { api, clock, random, retry, share, signal, token, waitMs }: WatchDeps,
 ): Promise<void> {
   const backoff = new Backoff({ baseMs: retry.backoffMs, maxMs: retry.maxBackoffMs, spread: [1, 1.25] }, random);
   let index = 0;

@@ -36,6 +36,11 @@ export const CLUSTER_COMMANDS: readonly CommandEntry[] = [
     load: async () => (await import('../commands/namespace.js'))[command],
   })),
   {
+    name: 'node accept-region',
+    synopsis: 'make nodes follow servers that have lost their state',
+    load: async () => (await import('../commands/node-accept-region.js')).nodeAcceptRegion,
+  },
+  {
     name: 'node config',
     synopsis: 'show or change the servers of a client agent',
     load: async () => (await import('../commands/node-config.js')).nodeConfig,

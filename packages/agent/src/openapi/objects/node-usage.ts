@@ -1,4 +1,4 @@
-import { DECIMAL, INTEGER, listOf, mapOf, named, objectOf, TEXT } from '../json-schema.js';
+import { DECIMAL, FLAG, INTEGER, listOf, mapOf, named, objectOf, TEXT } from '../json-schema.js';
 
 const DISK = named(
   'HostDiskStats',
@@ -32,4 +32,9 @@ export const NODE_USAGE = named(
 export const NODE_METADATA = named(
   'NodeMetaResponse',
   objectOf({ Dynamic: mapOf(TEXT), Meta: mapOf(TEXT), Static: mapOf(TEXT) }),
+);
+
+export const REGION_ACCEPTED = named(
+  'AcceptRegionResponse',
+  objectOf({ Changed: { ...FLAG, description: 'False if the node followed these servers already.' } }),
 );

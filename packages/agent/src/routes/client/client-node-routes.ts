@@ -7,7 +7,7 @@ import type { Query } from '../../http/request/query.js';
 import type { HttpRouteContribution } from '../../http/route.js';
 import { defineRoute } from '../../http/route.js';
 import { TEXT } from '../../openapi/json-schema.js';
-import { NODE_METADATA, NODE_USAGE } from '../../openapi/objects/node-usage.js';
+import { NODE_METADATA, NODE_USAGE, REGION_ACCEPTED } from '../../openapi/objects/node-usage.js';
 
 interface OfNode {
   readonly nodeId: string;
@@ -21,7 +21,7 @@ const THE_NODE = {
   unnamed: 'this-agent',
 } as const;
 
-/** `/v1/client/stats`, `/v1/client/metadata` and `/v1/client/gc`: usage and metadata of a node, and garbage collection on it. */
+/** Routes below `/v1/client` about a whole node: its usage, metadata, garbage and region. */
 export class ClientNodeRoutes implements HttpRouteContribution {
   readonly routes;
 
@@ -76,6 +76,17 @@ export class ClientNodeRoutes implements HttpRouteContribution {
           await demandClient().collectAll();
           return empty();
         },
+      }),
+      defineRoute({
+        path: '/v1/client/accept-region',
+        methods: ['PUT', 'POST'],
+        summary: 'Make a node follow servers that do not have the state of its region.',
+        describes: { query: NODE_ID, reply: REGION_ACCEPTED },
+        commonParameters: true,
+        acl: NODE_WRITE,
+        parameters,
+        answeredBy: THE_NODE,
+        handle: async () => json({ Changed: (await demandClient().region?.accept()) ?? false }),
       }),
     ];
   }

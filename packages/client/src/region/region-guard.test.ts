@@ -1,0 +1,300 @@
+import { afterEach, expect, test } from '@jest/globals';
+import { isTerminalAllocation } from '@steppe/domain';
+import { noMetrics } from '@steppe/runtime';
+import { eventually, RecordingLogger, removeDirectory, SimClock } from '@steppe/testing';
+import fc from 'fast-check';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { ClientRuntimeImpl } from '../runtime/client-runtime-impl.js';
+import { allocId, exampleAlloc } from '../testing/example-alloc.js';
+import { FakeRegion } from '../testing/fake-region.js';
+import { FakeTaskDriver, GOOD_END } from '../testing/fake-task-driver.js';
+import { FixedRandom } from '../testing/fixed-random.js';
+
+const NODE = {
+  datacenter: 'dc1',
+  name: 'n1',
+  nodeClass: '',
+  nodePool: 'default',
+  meta: {},
+  reserved: { cpuShares: 0, memoryMb: 0, diskMb: 0, ports: '' },
+  minDynamicPort: 20_000,
+  maxDynamicPort: 32_000,
+  httpAddress: '10.0.0.1:4646',
+  tlsEnabled: false,
+};
+
+const nodes = new Set<Node>();
+afterEach(async () => {
+  for (const node of nodes) await node.remove();
+});
+
+/** A node on a real disk, in virtual time. */
+class Node {
+  readonly clock = new SimClock();
+  readonly servers = new FakeRegion(this);
+  readonly driver = new FakeTaskDriver(this);
+  readonly directory = mkdtempSync(join(tmpdir(), 'steppe-region-'));
+  readonly maxAllocs: number;
+  client!: ClientRuntimeImpl;
+
+  constructor(maxAllocs = 50) {
+    this.maxAllocs = maxAllocs;
+    nodes.add(this);
+  }
+
+  async start() {
+    const { clock, servers, driver, directory, maxAllocs } = this;
+    const garbage = { maxDiskPercent: 100, maxInodePercent: 100 };
+    this.client = new ClientRuntimeImpl(
+      {
+        node: NODE,
+        seeds: () => ['10.0.0.1:4647'],
+        stateFolder: directory,
+        lists: { 'alloc_dir.mounts': 'false' },
+        maxAllocs,
+        garbage,
+      },
+      {
+        link: servers,
+        allocLink: servers,
+        drivers: [driver],
+        fingerprinters: [],
+        resolve: async (host) => host,
+        clock,
+        random: new FixedRandom(0.5),
+        logger: new RecordingLogger(),
+        metrics: noMetrics,
+      },
+    );
+    await this.client.start({ signal: new AbortController().signal });
+    return this;
+  }
+
+  async restart(meanwhile: () => void = () => undefined) {
+    await this.client.stop();
+    meanwhile();
+    await this.start();
+  }
+
+  async remove() {
+    nodes.delete(this);
+    await this.client.stop();
+    removeDirectory(this.directory);
+  }
+
+  /** Numbers of the allocations that have a process. */
+  get running() {
+    const ids = [...this.driver.processes.values()].map(({ start }) => start.env['NOMAD_ALLOC_ID'] ?? '');
+    return ids.map((id) => Number(id.slice(-12))).toSorted((a, b) => a - b);
+  }
+
+  file(n: number) {
+    return join(this.directory, 'alloc', allocId(n), 'alloc', 'data', 'rows');
+  }
+
+  until(check: () => void) {
+    return eventually(20_000, async () => {
+      await this.clock.advance(1_000);
+      check();
+    });
+  }
+
+  /** Waits until the node runs what the servers want, and they know it. */
+  converged() {
+    return this.until(() => {
+      const all = [...this.servers.state.allocs.values()].map(({ allocation }) => allocation);
+      const wanted = all.filter((each) => !isTerminalAllocation(each));
+      expect(this.client.region).toMatchObject({ mismatch: undefined });
+      expect(this.running.map(allocId)).toEqual(wanted.map(({ id }) => id).toSorted());
+      expect(all.map(({ clientStatus }) => clientStatus)).toEqual(
+        all.map((each) => (wanted.includes(each) ? 'running' : 'complete')),
+      );
+      if (!this.servers.isLegacy) expect(this.client.region.epoch).toBe(this.servers.state.epoch);
+      expect(this.servers.heartbeat?.status).toBe('ready');
+    });
+  }
+
+  /** Waits until the node has refused its servers, and some minutes more. */
+  async suspended(reason: RegExp) {
+    await this.until(() => {
+      expect(this.client.region.mismatch).toMatch(reason);
+      expect(this.servers.heartbeat).toEqual({ status: 'initializing', description: this.client.region.mismatch });
+    });
+    await this.clock.advance(400_000);
+  }
+
+  async place(n: number, type = 'service') {
+    this.servers.put(exampleAlloc({ id: allocId(n), type, allocation: { name: `shop.web[${n}]` } }));
+    await this.converged();
+    writeFileSync(this.file(n), `${n}`);
+  }
+}
+
+test('keeps its tasks for empty servers, takes no work from them, and continues after a restore', async () => {
+  const node = await new Node().start();
+  await node.place(1);
+  const snapshot = node.servers.state;
+  node.servers.wipe();
+  await node.suspended(/empty or belong to another region.*accept-region/);
+  node.servers.put(exampleAlloc({ id: allocId(2) }));
+  await node.restart();
+  await node.suspended(/empty or belong to another region/);
+  expect(node.running).toEqual([1]);
+  node.servers.restore(snapshot);
+  await node.converged();
+  expect(node.driver.history.filter((line) => /^(start|stop)/.test(line))).toHaveLength(1);
+});
+
+test('refuses servers that were rolled back, also once their index has caught up', async () => {
+  const node = await new Node().start();
+  await node.place(1);
+  const copy = node.servers.state;
+  await node.place(2);
+  node.servers.state = copy;
+  await node.suspended(/the servers are at index \d+, but this node has seen \d+/);
+  await node.restart(() => (node.servers.state = { ...copy, index: 1_000 }));
+  await node.suspended(/lost changes/);
+  expect(node.running).toEqual([1, 2]);
+});
+
+test('refuses servers from before a restore', async () => {
+  const node = await new Node().start();
+  await node.place(1);
+  const before = node.servers.state;
+  node.servers.restore(before);
+  await node.place(2);
+  node.servers.state = { ...before, index: 1_000 };
+  await node.suspended(/lost changes/);
+  expect(node.running).toEqual([1, 2]);
+});
+
+test('follows other servers on command, and keeps the data until it is collected by hand', async () => {
+  const node = await new Node(0).start();
+  await node.place(1);
+  expect(await node.client.region.accept()).toBe(false);
+  node.servers.wipe();
+  await node.suspended(/empty/);
+  expect(await node.client.region.accept()).toBe(true);
+  await node.place(2);
+  await node.restart();
+  await node.place(3);
+  expect([node.running, readFileSync(node.file(1), 'utf8')]).toEqual([[2, 3], '1']);
+  expect(node.client.stats()['retained_allocations']).toBe(allocId(1));
+  await node.client.collectAll();
+  expect([existsSync(node.file(1)), node.client.stats()['retained_allocations']]).toEqual([false, undefined]);
+});
+
+test('follows any servers while it has nothing to lose', async () => {
+  const node = await new Node().start();
+  await node.converged();
+  node.servers.wipe();
+  await node.place(1);
+  expect(node.running).toEqual([1]);
+});
+
+test('after a restore, runs a stopped allocation again in its directory, but not work that has finished', async () => {
+  const node = await new Node().start();
+  await node.place(1);
+  await node.place(2, 'batch');
+  const snapshot = node.servers.state;
+  node.driver.tasks.get('main')?.end(GOOD_END);
+  node.servers.stop(allocId(1));
+  await node.converged();
+  node.servers.stop(allocId(2));
+  await node.converged();
+  node.servers.restore(snapshot);
+  await node.converged();
+  expect([node.running, readFileSync(node.file(1), 'utf8')]).toEqual([[1], '1']);
+});
+
+test('keeps the directory of an allocation without a record across a restore', async () => {
+  const node = await new Node().start();
+  const empty = node.servers.state;
+  await node.place(1);
+  node.servers.stop(allocId(1));
+  await node.converged();
+  await node.restart(() => {
+    rmSync(join(node.directory, 'allocs'), { recursive: true });
+    node.servers.restore(empty);
+  });
+  await node.place(2);
+  await node.restart();
+  expect(existsSync(node.file(1))).toBe(true);
+});
+
+test('without a record, as after an upgrade, recognizes empty servers by their index', async () => {
+  const node = await new Node().start();
+  await node.place(1);
+  const snapshot = node.servers.state;
+  await node.restart(() => {
+    rmSync(join(node.directory, 'region.json'));
+    node.servers.wipe();
+  });
+  await node.suspended(/at index 1,/);
+  node.servers.restore(snapshot);
+  await node.converged();
+  expect(node.running).toEqual([1]);
+});
+
+test('keeps an unreadable record, and all data that the servers do not list', async () => {
+  const node = await new Node().start();
+  await node.place(1);
+  const snapshot = node.servers.state;
+  await node.place(2);
+  const record = join(node.directory, 'region.json');
+  await node.restart(() => {
+    writeFileSync(record, '{"format":');
+    node.servers.restore(snapshot);
+  });
+  await node.converged();
+  expect([existsSync(node.file(2)), readFileSync(`${record}.unreadable`, 'utf8')]).toEqual([true, '{"format":']);
+});
+
+test('recognizes empty servers of an earlier version, and their restore, by the index', async () => {
+  const node = new Node();
+  node.servers.isLegacy = true;
+  await node.start();
+  await node.place(1);
+  const snapshot = node.servers.state;
+  node.servers.wipe();
+  await node.suspended(/at index 1,/);
+  node.servers.restore(snapshot);
+  await node.converged();
+  expect(node.running).toEqual([1]);
+});
+
+test('loses no data and converges, whatever is placed, stopped, wiped, restored or restarted', async () => {
+  const kinds = fc.constantFrom('place', 'place', 'stop', 'restore', 'wipe', 'restart');
+  const steps = fc.array(fc.tuple(kinds, fc.nat(), fc.boolean()), { minLength: 4, maxLength: 10 });
+  await fc.assert(
+    fc.asyncProperty(steps, async (script) => {
+      const node = await new Node().start();
+      const { servers } = node;
+      await node.place(1);
+      const snapshots = [servers.state];
+      let placed = 1;
+      for (const [kind, choice, whileStopped] of script) {
+        const before = node.running;
+        const change = async (action: () => void) => (whileStopped ? node.restart(action) : action());
+        if (kind === 'place') await node.place((placed += 1));
+        else if (kind === 'stop') await change(() => servers.stop(allocId(1 + (choice % placed))));
+        else if (kind === 'restart') await node.restart();
+        else {
+          if (kind === 'wipe') {
+            await change(() => servers.wipe());
+            await node.suspended(/empty/);
+            expect(node.running).toEqual(before);
+          }
+          await change(() => servers.restore(snapshots[choice % snapshots.length] ?? servers.state));
+        }
+        await node.converged();
+        snapshots.push(servers.state);
+      }
+      for (let n = 1; n <= placed; n += 1) expect(readFileSync(node.file(n), 'utf8')).toBe(`${n}`);
+      await node.remove();
+    }),
+    { numRuns: 12 },
+  );
+});

@@ -1,0 +1,198 @@
+import type { AllocationIndexes, HeartbeatReply, RegionStamp } from '@steppe/domain';
+import { errorMessage } from '@steppe/domain';
+import type { Logger } from '@steppe/runtime';
+import { once } from 'node:events';
+import { LatestOnly } from '../allocs/latest-only.js';
+import type { NodeRegion } from '../runtime/client-runtime.js';
+import { compareRegion } from './compare-region.js';
+import type { RegionRecord, RegionRecordStore } from './region-record.js';
+import { NO_REGION } from './region-record.js';
+
+export interface RegionGuardDeps {
+  readonly store: RegionRecordStore;
+  /** Ids of all allocations that have data on the node. */
+  readonly allocationIds: () => readonly string[];
+  /** Registers the node again. */
+  readonly register: () => void;
+  /** Called when the node must stop following the servers. */
+  readonly onMismatch: () => void;
+  /** Called when the node follows them again, or a doubt is settled. @param isReplaced - whether their state is another */
+  readonly onResume: (isReplaced: boolean) => void;
+  readonly logger: Logger;
+}
+
+interface Lifetime {
+  readonly signal: AbortSignal;
+}
+
+const MAX_OUTDATED = 32;
+const ADVICE = 'restore a snapshot, or run "steppe node accept-region"';
+
+/**
+ * Keeps a node from following servers that do not have the state of its region. Any reply can raise a doubt, but only
+ * that to a registration decides it: a registration is a write, so its reply never comes from a server that lags behind.
+ */
+export class RegionGuard implements NodeRegion {
+  readonly #deps: RegionGuardDeps;
+  readonly #saves = new LatestOnly(() => this.#save());
+  readonly #listeners = new Set<() => void>();
+  /** Aborts when the node stops following the servers, or starts anew. */
+  #phase = new AbortController();
+  #record = NO_REGION;
+  /** Stamp of the latest registration. */
+  #seen: RegionStamp | undefined;
+  #mismatch: string | undefined;
+  #isInDoubt = false;
+  /** Whether restores may have gone unnoticed, because the record is unreadable. */
+  #isRecordLost = false;
+
+  constructor(deps: RegionGuardDeps) {
+    this.#deps = deps;
+  }
+
+  get mismatch(): string | undefined {
+    return this.#mismatch;
+  }
+
+  get epoch(): string {
+    return this.#record.epoch;
+  }
+
+  get record(): RegionRecord {
+    return this.#record;
+  }
+
+  /** Epoch of the servers at the latest registration, whether the node follows it or not. */
+  get seenEpoch(): string {
+    return this.#seen?.epoch ?? '';
+  }
+
+  /** @param index - highest `allocModifyIndex` of the stored allocations, for a node that has no record yet */
+  async load(index: number): Promise<void> {
+    const stored = await this.#deps.store.load();
+    this.#isRecordLost = stored === 'unreadable';
+    this.#record = typeof stored === 'object' ? stored : { ...NO_REGION, index };
+  }
+
+  /** Decides whether the node follows the servers that have accepted its registration. */
+  registered({ region, index }: HeartbeatReply): void {
+    const stamp = region ?? { id: '', epoch: '', index };
+    this.#seen = stamp;
+    const verdict = compareRegion(this.#record, stamp);
+    if ('reason' in verdict && this.#deps.allocationIds().length > 0) {
+      if (verdict.kind === 'rolled-back') this.#update({ outdated: this.#outdatedWith(stamp.epoch) });
+      this.#suspend(`${verdict.reason}; ${ADVICE}`);
+    } else if (verdict.kind !== 'same' || this.#mismatch !== undefined || this.#isRecordLost) {
+      this.#converge(stamp);
+    } else {
+      if (stamp.epoch !== '' && this.#record.epoch === '') this.#update({ id: stamp.id, epoch: stamp.epoch });
+      if (this.#isInDoubt) this.#deps.onResume(false);
+    }
+    this.#isInDoubt = false;
+  }
+
+  /** Whether the node may act on a reply. Registers the node again if the reply suggests a new verdict. */
+  admits({ region, index }: Pick<AllocationIndexes, 'region' | 'index'>): boolean {
+    const isBehind = (region?.index ?? index) < this.#record.index;
+    const isSuspended = this.#mismatch !== undefined;
+    // Servers of earlier versions show a restore only by their index.
+    const isChanged =
+      region === undefined && this.seenEpoch === ''
+        ? isBehind !== isSuspended
+        : (region?.epoch ?? this.seenEpoch) !== this.seenEpoch || (isBehind && !isSuspended);
+    if (isChanged && !this.#isInDoubt) {
+      this.#isInDoubt = true;
+      this.#deps.register();
+    }
+    return !this.#isInDoubt && !isSuspended;
+  }
+
+  /** Notes a list of allocations that the node acts on. @param allocs - `allocModifyIndex` by id */
+  advance(allocs: AllocationIndexes['allocs']): void {
+    const index = Object.values(allocs).reduce((highest, each) => Math.max(highest, each), this.#record.index);
+    const retained = this.#record.retained.filter((id) => !Object.hasOwn(allocs, id));
+    if (index > this.#record.index || retained.length < this.#record.retained.length) this.#update({ index, retained });
+  }
+
+  /** Whether the data of an allocation is kept until an operator removes it. */
+  isRetained(id: string): boolean {
+    return this.#record.retained.includes(id);
+  }
+
+  /** Forgets an allocation whose data has been removed. */
+  release(id: string): void {
+    if (this.isRetained(id)) this.#update({ retained: this.#record.retained.filter((each) => each !== id) });
+  }
+
+  async accept(): Promise<boolean> {
+    if (this.#mismatch === undefined || this.#seen === undefined) return false;
+    this.#converge(this.#seen);
+    await this.flush();
+    return true;
+  }
+
+  onDidRestore(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  /** Runs a loop until `signal` aborts: not during a mismatch, and from its start after each restore. */
+  async whileFollowing(loop: (options: Lifetime) => Promise<void>, { signal }: Lifetime): Promise<void> {
+    while (!signal.aborted) {
+      const phase = AbortSignal.any([signal, this.#phase.signal]);
+      if (this.#mismatch === undefined) await loop({ signal: phase });
+      if (!phase.aborted) await once(phase, 'abort');
+    }
+  }
+
+  /** Resolves when all changes have been written. */
+  flush(): Promise<void> {
+    return this.#saves.settled();
+  }
+
+  #suspend(reason: string): void {
+    if (reason === this.#mismatch) return;
+    this.#mismatch = reason;
+    this.#deps.logger.error('keeping all allocations as they are, and taking no new ones', { reason });
+    this.#endPhase();
+    this.#deps.onMismatch();
+  }
+
+  #converge({ id, epoch }: RegionStamp): void {
+    const { allocationIds, logger, onResume } = this.#deps;
+    const outdated = this.#outdatedWith(this.#record.epoch).filter((each) => each !== epoch);
+    this.#update({ id, epoch, index: 0, outdated, retained: allocationIds() });
+    this.#mismatch = undefined;
+    this.#isRecordLost = false;
+    logger.info('the state of the servers has been replaced; converging on it', { region_id: id });
+    this.#endPhase();
+    onResume(true);
+    for (const listener of this.#listeners) listener();
+  }
+
+  #endPhase(): void {
+    const phase = this.#phase;
+    this.#phase = new AbortController();
+    phase.abort(new Error('the state of the servers has been replaced'));
+  }
+
+  #outdatedWith(epoch: string): readonly string[] {
+    const { outdated } = this.#record;
+    return epoch === '' || outdated.includes(epoch) ? outdated : [...outdated, epoch].slice(-MAX_OUTDATED);
+  }
+
+  #update(change: Partial<RegionRecord>): void {
+    this.#record = { ...this.#record, ...change };
+    void this.#saves.request();
+  }
+
+  /** A change that is lost only makes the next agent reach the same verdict again. */
+  async #save(): Promise<void> {
+    const { store, logger } = this.#deps;
+    try {
+      await store.save(this.#record);
+    } catch (error) {
+      logger.warn('failed to save the record of the region', { error: errorMessage(error) });
+    }
+  }
+}

@@ -1,0 +1,67 @@
+import { errorMessage } from '@steppe/domain';
+import type { Logger } from '@steppe/runtime';
+import { copyFile, readFile, rename, writeFile } from 'node:fs/promises';
+
+/** A node's memory of its region. */
+export interface RegionRecord {
+  /** Empty, like `epoch`, until the node has met a server that has one. */
+  readonly id: string;
+  readonly epoch: string;
+  /** Highest `allocModifyIndex` that the node has acted on in this epoch. */
+  readonly index: number;
+  /** Epochs that the node has left, or found rolled back. Their index may grow past `index`, but they stay outdated. */
+  readonly outdated: readonly string[];
+  /** Allocations that the node had when the state was replaced, and that the new state does not list. */
+  readonly retained: readonly string[];
+}
+
+export const NO_REGION: RegionRecord = { id: '', epoch: '', index: 0, outdated: [], retained: [] };
+
+export interface RegionRecordStore {
+  /** `undefined` if there is no record yet. Never rejects. */
+  load(): Promise<RegionRecord | 'unreadable' | undefined>;
+  save(record: RegionRecord): Promise<void>;
+}
+
+/** For agents that keep nothing across a restart. */
+export const noRegionStore: RegionRecordStore = { load: async () => undefined, save: async () => undefined };
+
+const FORMAT = 1;
+
+export class FileRegionStore implements RegionRecordStore {
+  readonly #file: string;
+  readonly #logger: Logger;
+
+  constructor(file: string, { logger }: { readonly logger: Logger }) {
+    this.#file = file;
+    this.#logger = logger;
+  }
+
+  async load(): Promise<RegionRecord | 'unreadable' | undefined> {
+    try {
+      return decode(JSON.parse(await readFile(this.#file, 'utf8')));
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+      this.#logger.error('failed to read the record of the region', { file: this.#file, error: errorMessage(error) });
+      await copyFile(this.#file, `${this.#file}.unreadable`).catch(() => undefined);
+      return 'unreadable';
+    }
+  }
+
+  async save(record: RegionRecord): Promise<void> {
+    const draft = `${this.#file}.new`;
+    await writeFile(draft, JSON.stringify({ format: FORMAT, ...record }), { mode: 0o600, flush: true });
+    await rename(draft, this.#file);
+  }
+}
+
+function decode(stored: unknown): RegionRecord {
+  const { format, id, epoch, index, outdated, retained } = Object(stored) as Readonly<Record<string, unknown>>;
+  if (format !== FORMAT) throw new Error(`unknown format ${JSON.stringify(format)}`);
+  const hasIdentity = typeof id === 'string' && typeof epoch === 'string' && typeof index === 'number';
+  if (!hasIdentity || !isStrings(outdated) || !isStrings(retained)) throw new Error('a field is missing or invalid');
+  return { id, epoch, index, outdated, retained };
+}
+
+const isStrings = (value: unknown): value is readonly string[] =>
+  Array.isArray(value) && value.every((item) => typeof item === 'string');

@@ -1,0 +1,26 @@
+import type { Allocation, AssignedAllocation } from '@steppe/domain';
+import { isServerTerminal, isTerminalAllocation } from '@steppe/domain';
+import type { AllocRunner } from '../allocs/alloc-runner.js';
+
+type Runner = Pick<AllocRunner, 'assigned' | 'report' | 'isTerminal'>;
+
+/** The order to stop an allocation that a restored state does not have. It is stored like one from the servers. */
+export const asOrphan = ({ allocation, job }: AssignedAllocation): AssignedAllocation => ({
+  allocation: { ...allocation, desiredStatus: 'stop', desiredDescription: 'alloc is not in the restored state' },
+  job,
+  identities: [],
+});
+
+/** Whether a restore has taken back the order that stopped an allocation. Tasks that ended by themselves stay ended. */
+export function isRevived({ assigned, report, isTerminal }: Runner, restored: Allocation): boolean {
+  if (!isServerTerminal(assigned.allocation) || isTerminalAllocation(restored)) return false;
+  if (!isTerminal) return true;
+  const wasKilled = Object.values(report.taskStates).some(({ events }) =>
+    events.some(({ type }) => type === 'Killing'),
+  );
+  return wasKilled && report.clientStatus !== 'failed';
+}
+
+/** Whether two allocations are the same instance of a group, and so must not run at the same time. */
+export const isSameInstance = (a: Allocation, b: Allocation): boolean =>
+  a.namespace === b.namespace && a.name === b.name;

@@ -1,0 +1,175 @@
+import { afterAll, expect, test } from '@jest/globals';
+import { eventually, ownLoopbackHost, removeDirectory } from '@steppe/testing';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { finished, steppe } from './built-agent.js';
+import type { RunningAgent } from './cluster-agents.js';
+import { ClusterAgents } from './cluster-agents.js';
+import { ask, must } from './token-requests.js';
+
+const WITHIN_MS = 60_000;
+const RAW_EXEC =
+  'client { options { "driver.allowlist" = "raw_exec" } } plugin "raw_exec" { config { enabled = true } }';
+
+const agents = new ClusterAgents();
+afterAll(async () => {
+  await agents.killAll();
+  agents.removeFiles();
+});
+
+interface Alloc {
+  readonly ID: string;
+  readonly ClientStatus: string;
+}
+
+/** One server and one worker. */
+class Region {
+  readonly host = ownLoopbackHost();
+  readonly name: string;
+  readonly acl: string;
+  server!: RunningAgent;
+  worker!: RunningAgent;
+  token = '';
+
+  constructor(name: string, hasAcls: boolean) {
+    this.name = name;
+    this.acl = `acl { enabled = ${hasAcls} }`;
+  }
+
+  async start() {
+    await this.#startServer();
+    const rest = `${RAW_EXEC} ${this.acl}`;
+    this.worker = await agents.worker(`${this.name}-worker`, ownLoopbackHost(), [this.host], rest);
+  }
+
+  /** Replaces the server by an empty one, and waits until the node has noticed. */
+  async rebuild() {
+    await agents.end(this.server, 'SIGKILL');
+    removeDirectory(join(agents.folder, this.server.name));
+    await this.#startServer();
+    await eventually(WITHIN_MS, async () => {
+      const { status, text } = await ask(this.worker, '/v1/agent/health');
+      expect([status, text]).toEqual([
+        500,
+        expect.stringContaining('the servers are empty or belong to another region'),
+      ]);
+    });
+  }
+
+  async cli(...words: string[]) {
+    const flags = [`-address=${this.server.url}`, `-token=${this.token}`];
+    const end = words[0] === 'operator' ? 3 : 2;
+    const { code, text } = await finished(steppe(...words.slice(0, end), ...flags, ...words.slice(end)));
+    if (code !== 0) throw new Error(text);
+    return text;
+  }
+
+  get<T>(path: string) {
+    return must<T>(this.server, path, { token: this.token });
+  }
+
+  put(path: string, body: object) {
+    return must(this.server, path, { token: this.token, method: 'PUT', body });
+  }
+
+  /** Runs a service that appends its pid to a file in its disk. @returns paths in its allocation */
+  async run(job: string) {
+    const template =
+      '{{ with nomadVarListSafe "nomad/jobs" }}{{ with nomadVar "nomad/jobs" }}{{ .value }}{{ end }}{{ end }}';
+    const task = {
+      Name: 't',
+      Driver: 'raw_exec',
+      Config: { command: '/bin/sh', args: ['-c', 'echo $$ >> ../alloc/data/pids; exec sleep 600'] },
+      Resources: { CPU: 20, MemoryMB: 20 },
+      Templates: [{ EmbeddedTmpl: template, DestPath: 'local/value', ChangeMode: 'noop' }],
+    };
+    const Services = [{ Name: job, Provider: 'nomad', Address: '192.0.2.1' }];
+    const group = {
+      Name: 'g',
+      EphemeralDisk: { SizeMB: 10 },
+      Services,
+      Tasks: [{ ...task, LogConfig: { MaxFiles: 1, MaxFileSizeMB: 1 } }],
+    };
+    await this.put('/v1/jobs', { Job: { ID: job, Update: { MaxParallel: 0 }, TaskGroups: [group] } });
+    return eventually(WITHIN_MS, async () => {
+      const [alloc] = await this.get<Alloc[]>(`/v1/job/${job}/allocations`);
+      expect([alloc?.ClientStatus, await this.get(`/v1/service/${job}`)]).toEqual(['running', [expect.anything()]]);
+      const root = join(agents.folder, this.worker.name, 'client', 'alloc', alloc?.ID ?? '');
+      const pids = () => readFileSync(join(root, 'alloc/data/pids'), 'utf8').trim().split('\n').map(Number);
+      expect(pids()).toEqual([expect.any(Number)]);
+      const isRunning = () => existsSync(`/proc/${pids().at(-1)}/cwd`);
+      return { root, pids, isRunning, value: () => readFileSync(join(root, 't/local/value'), 'utf8') };
+    });
+  }
+
+  async #startServer() {
+    const server = 'bootstrap_expect = 1 min_heartbeat_ttl = "1s"';
+    const { host, acl: rest } = this;
+    this.server = await agents.server({ name: `${this.name}-server`, host, seeds: [], region: 'one', server, rest });
+    if (!rest.includes('true')) return;
+    const bootstrap = () => must<{ SecretID: string }>(this.server, '/v1/acl/bootstrap', { method: 'PUT' });
+    this.token = (await eventually(WITHIN_MS, bootstrap)).SecretID;
+  }
+}
+
+test('a snapshot is restored into a new server with ACLs while the tasks keep running', async () => {
+  const region = new Region('acl', true);
+  await region.start();
+  const original = region.token;
+  await region.put('/v1/var/nomad/jobs', { Items: { value: 'saved' } });
+  const [web, db] = [await region.run('web'), await region.run('db')];
+  const snapshot = join(agents.folder, 'acl.snap');
+  await region.cli('operator', 'snapshot', 'save', snapshot);
+
+  await region.put('/v1/var/nomad/jobs', { Items: { value: 'later' } });
+  await region.cli('job', 'stop', '-detach', 'db');
+  const extra = await region.run('extra');
+  await eventually(WITHIN_MS, () => expect([web.value(), db.isRunning()]).toEqual(['later', false]));
+
+  await region.rebuild();
+  expect([web.isRunning(), extra.isRunning()]).toEqual([true, true]);
+  await region.cli('operator', 'snapshot', 'restore', snapshot);
+  region.token = original;
+  await eventually(WITHIN_MS, async () => {
+    expect([web.value(), db.pids().length, db.isRunning(), extra.isRunning()]).toEqual(['saved', 2, true, false]);
+    const services = await region.get<{ Services: { ServiceName: string }[] }[]>('/v1/services');
+    expect(services.flatMap(({ Services }) => Services.map(({ ServiceName }) => ServiceName))).toEqual(['db', 'web']);
+    expect((await ask(region.worker, '/v1/agent/health')).status).toBe(200);
+  });
+  expect([web.pids().length, web.isRunning(), extra.pids().length]).toEqual([1, true, 1]);
+
+  // The same in a running server, whose indexes only grow.
+  await region.put('/v1/var/nomad/jobs', { Items: { value: 'again' } });
+  await eventually(WITHIN_MS, () => expect(web.value()).toBe('again'));
+  await region.cli('operator', 'snapshot', 'restore', snapshot);
+  await eventually(WITHIN_MS, () => expect([web.value(), db.value()]).toEqual(['saved', 'saved']));
+});
+
+test('a node tells empty servers why it is not ready, and follows them on command', async () => {
+  const region = new Region('open', false);
+  await region.start();
+  await region.put('/v1/var/nomad/jobs', { Items: { value: 'old' } });
+  const old = await region.run('old');
+  writeFileSync(join(old.root, 'alloc/data/table'), 'rows');
+  await region.rebuild();
+  const node = await eventually(WITHIN_MS, async () => {
+    const nodes = await region.get<{ ID: string }[]>('/v1/nodes');
+    expect(nodes).toMatchObject([
+      { Status: 'initializing', StatusDescription: expect.stringContaining('accept-region') },
+    ]);
+    return nodes[0]?.ID ?? '';
+  });
+  expect(await region.cli('node', 'status', node)).toContain('the servers are empty');
+  expect((await ask(region.server, '/v1/vars?epoch=another')).status).toBe(409);
+  expect([old.isRunning(), old.value()]).toEqual([true, 'old']);
+
+  expect(await eventually(WITHIN_MS, () => region.cli('node', 'accept-region', '-all'))).toContain('now follows');
+  await region.put('/v1/var/nomad/jobs', { Items: { value: 'new' } });
+  await region.run('new');
+  await eventually(WITHIN_MS, () => expect(old.isRunning()).toBe(false));
+  expect(readFileSync(join(old.root, 'alloc/data/table'), 'utf8')).toBe('rows');
+  await eventually(WITHIN_MS, async () => {
+    await region.put(`/v1/client/gc?node_id=${node}`, {});
+    expect(existsSync(old.root)).toBe(false);
+  });
+});
