@@ -81,7 +81,7 @@ class Region {
       Driver: 'raw_exec',
       Config: { command: '/bin/sh', args: ['-c', 'echo $$ >> ../alloc/data/pids; exec sleep 600'] },
       Resources: { CPU: 20, MemoryMB: 20 },
-      Templates: [{ EmbeddedTmpl: template, DestPath: 'local/value', ChangeMode: 'noop' }],
+      Templates: [{ EmbeddedTmpl: template, DestPath: 'local/value', ChangeMode: 'noop', Splay: 0 }],
     };
     const Services = [{ Name: job, Provider: 'nomad', Address: '192.0.2.1' }];
     const group = {
@@ -136,6 +136,8 @@ test('a snapshot is restored into a new server with ACLs while the tasks keep ru
     expect(services.flatMap(({ Services }) => Services.map(({ ServiceName }) => ServiceName))).toEqual(['db', 'web']);
     expect((await ask(region.worker, '/v1/agent/health')).status).toBe(200);
   });
+  const [revived] = await region.get<Alloc[]>('/v1/job/db/allocations');
+  expect(revived).toMatchObject({ TaskStates: { t: { Restarts: 0 } } });
   expect([web.pids().length, web.isRunning(), extra.pids().length]).toEqual([1, true, 1]);
 
   // The same in a running server, whose indexes only grow.

@@ -1,13 +1,12 @@
 import type { Allocation, AllocReport, AssignedAllocation, NodeRegistration } from '@steppe/domain';
 import { errorMessage, isClientTerminal, isServerTerminal, isUuid } from '@steppe/domain';
 import type { Clock, Logger, Random, Timer } from '@steppe/runtime';
-import { join } from 'node:path';
 import type { TaskDriver } from '../drivers/task-driver.js';
 import { clientError } from '../errors.js';
 import type { AllocationHook } from '../hooks/allocation-hook.js';
 import type { TextReader } from '../host/text-reader.js';
 import type { RegionGuard } from '../region/region-guard.js';
-import { asOrphan, isRevived, isSameInstance } from '../region/restored-allocations.js';
+import { asOrphan, isRevived, isSameInstance, revivedRecord } from '../region/restored-allocations.js';
 import type { AllocFolders } from './alloc-folders.js';
 import type { AllocStore } from './alloc-record.js';
 import type { NodeNetworks } from './alloc-network.js';
@@ -340,7 +339,8 @@ export class Allocations implements WatchedAllocations {
   #revive(held: Held, assigned: AssignedAllocation): AllocRunner {
     this.#superseded.add(held.runner);
     this.#reporter.forget(held.runner.id);
-    const runner = new AllocRunner(assigned, this.#options, this.#runnerDeps());
+    const options = { ...this.#options, record: revivedRecord(held.runner.record) };
+    const runner = new AllocRunner(assigned, options, this.#runnerDeps());
     held.runner = runner;
     void runner.ended.then(() => this.#freeCores(runner));
     return runner;
@@ -367,21 +367,16 @@ export class Allocations implements WatchedAllocations {
 
   /** Resolves when the node has room for an allocation, and no copy of it from before a restore runs. */
   async #room(allocation: Allocation): Promise<void> {
-    const { drivers, folders, node } = this.#deps;
     for (const earlier of this.#superseded) {
       if (earlier.id !== allocation.id) continue;
       await earlier.ended;
-      // Drivers would take the ended run for the current one.
-      for (const { name, driver } of earlier.group?.tasks ?? []) {
-        await drivers.get(driver)?.clear?.(join(folders.root(earlier.id), name));
-      }
       this.#superseded.delete(earlier);
     }
     for (const orphan of this.#runners()) {
       const isCopy = orphan.isEnding && isSameInstance(orphan.assigned.allocation, allocation);
       if (isCopy && this.#isRetained(orphan.id)) await orphan.ended;
     }
-    await roomFor(allocation, () => this.#runners(), node);
+    await roomFor(allocation, () => this.#runners(), this.#deps.node);
   }
 
   #runnerDeps() {

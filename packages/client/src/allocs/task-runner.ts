@@ -55,7 +55,7 @@ export interface TaskRunnerOptions {
 const HOPELESS = ['DRIVER_CONFIG_INVALID', 'DRIVER_DISABLED', 'DRIVER_START_REFUSED'] as const;
 /** Number of latest events to keep. */
 const MAX_EVENTS = 10;
-const NEW_TASK: TaskState = { ...TASK_STATE_WIRE.empty, state: 'pending' };
+export const NEW_TASK: TaskState = { ...TASK_STATE_WIRE.empty, state: 'pending' };
 
 /**
  * Runs one task until it is dead: starts it, restarts it according to its policy, and kills it on request.

@@ -1,6 +1,8 @@
 import type { Allocation, AssignedAllocation } from '@steppe/domain';
 import { isServerTerminal, isTerminalAllocation } from '@steppe/domain';
+import type { AllocRecord, TaskRecord } from '../allocs/alloc-record.js';
 import type { AllocRunner } from '../allocs/alloc-runner.js';
+import { NEW_TASK } from '../allocs/task-runner.js';
 
 type Runner = Pick<AllocRunner, 'assigned' | 'report' | 'isTerminal'>;
 
@@ -19,6 +21,13 @@ export function isRevived({ assigned, report, isTerminal }: Runner, restored: Al
     events.some(({ type }) => type === 'Killing'),
   );
   return wasKilled && report.clientStatus !== 'failed';
+}
+
+/** The record of a revived allocation: its tasks start anew, and drivers must not adopt their earlier runs. */
+export function revivedRecord({ allocation, job, tasks }: Omit<AllocRecord, 'acknowledged'>): AllocRecord {
+  const anew = ({ handle, before = {} }: TaskRecord): TaskRecord => ({ state: NEW_TASK, before: handle ?? before });
+  const entries = Object.entries(tasks).map(([name, task]) => [name, anew(task)] as const);
+  return { allocation, job, tasks: Object.fromEntries(entries), acknowledged: '' };
 }
 
 /** Whether two allocations are the same instance of a group, and so must not run at the same time. */
