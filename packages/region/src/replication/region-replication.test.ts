@@ -67,6 +67,17 @@ describe('replication from another region', () => {
     await fixture.replication.stop();
   });
 
+  test('compares everything again after a restore', async () => {
+    const fixture = new Fixture();
+    await fixture.region.state.start();
+    await fixture.replication.start();
+    await fixture.lead(true);
+    await fixture.region.state.replace({ index: 1, tables: new Map() });
+    await fixture.region.clock.advance(0);
+    expect([fixture.copies.filter((each) => each === 'steady 0').length, fixture.running]).toEqual([2, 2]);
+    await fixture.replication.stop();
+  });
+
   test('retries with increasing delays', async () => {
     const fixture = new Fixture();
     fixture.failures = 3;

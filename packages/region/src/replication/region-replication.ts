@@ -22,7 +22,7 @@ export class RegionReplication implements Startable {
   readonly #deps: RegionReplicationDeps;
   #running: AbortController | undefined;
   #loops: readonly Promise<void>[] = [];
-  #unlisten: (() => void) | undefined;
+  readonly #unlisten: (() => void)[] = [];
 
   /** @param replicas - empty in the authoritative region */
   constructor(replicas: readonly Replica[], deps: RegionReplicationDeps) {
@@ -31,13 +31,21 @@ export class RegionReplication implements Startable {
   }
 
   async start(): Promise<void> {
-    const { leadership } = this.#deps;
-    this.#unlisten = leadership.onDidChange((leads) => (leads ? this.#begin() : this.#end()));
+    const { leadership, state } = this.#deps;
+    this.#unlisten.push(
+      leadership.onDidChange((leads) => (leads ? this.#begin() : this.#end())),
+      state.onDidCommit((commit) => {
+        // A restore can bring back rows that the other region has deleted, such as revoked tokens.
+        if (commit !== undefined || this.#running === undefined) return;
+        this.#end();
+        this.#begin();
+      }),
+    );
     if (leadership.isLeader) this.#begin();
   }
 
   async stop(): Promise<void> {
-    this.#unlisten?.();
+    for (const unlisten of this.#unlisten.splice(0)) unlisten();
     this.#end();
     await Promise.all(this.#loops);
   }
