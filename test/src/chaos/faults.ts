@@ -32,6 +32,14 @@ export async function inflict(region: ChaosRegion, random: SeededRandom, leader?
   return pick(faults)();
 }
 
+/** Kills an agent and starts it again at once. Unlike other faults, this costs no node its tasks or its disk. */
+export async function crashAgent(region: ChaosRegion, random: SeededRandom, leader?: string): Promise<string> {
+  const victims = [...region.workers, ...region.servers.filter(({ name }) => name === leader)];
+  const fault = await killed(region, victims[Math.floor(random.next() * victims.length)] as Member);
+  await fault.heal();
+  return fault.name;
+}
+
 /** Interrupts connections of a server. */
 export function cutOff(server: Member, proxies: readonly TcpProxy[], how: NetworkFault): Fault {
   const set = (fault: NetworkFault): void => {

@@ -15,11 +15,11 @@ export class JobWriter {
   acknowledged = 0;
   /** Longest time without an acknowledged write, in milliseconds. */
   longestGapMs = 0;
-  readonly #highest = new Map<string, number>();
+  #highest = new Map<string, number>();
   readonly #urls: () => readonly string[];
   readonly #pauseMs: number;
-  readonly #over = new AbortController();
-  readonly #loops: Promise<void>[];
+  #over = new AbortController();
+  #loops: Promise<void>[] = [];
   #number = 0;
   #lastAt = performance.now();
 
@@ -30,7 +30,20 @@ export class JobWriter {
   constructor(urls: () => readonly string[], { pauseMs = PAUSE_MS }: { readonly pauseMs?: number } = {}) {
     this.#urls = urls;
     this.#pauseMs = pauseMs;
-    this.#loops = Array.from({ length: LOOPS }, (_, loop) => this.#run(loop));
+    this.#start();
+  }
+
+  /** The updates that a snapshot from now on must contain. */
+  checkpoint(): ReadonlyMap<string, number> {
+    return new Map(this.#highest);
+  }
+
+  /** Pauses while a snapshot is restored, and from then on expects only the updates that it contains. */
+  async rewind(checkpoint: ReadonlyMap<string, number>, restore: () => Promise<void>): Promise<void> {
+    await this.stop();
+    await restore();
+    this.#highest = new Map(checkpoint);
+    this.#start();
   }
 
   async stop(): Promise<void> {
@@ -47,6 +60,12 @@ export class JobWriter {
       if (!(Number(kept) >= number)) lost.push(`${id}: ${kept} instead of ${number}`);
     }
     return lost;
+  }
+
+  #start(): void {
+    this.#over = new AbortController();
+    this.#lastAt = performance.now();
+    this.#loops = Array.from({ length: LOOPS }, (_, loop) => this.#run(loop));
   }
 
   async #run(loop: number): Promise<void> {

@@ -17,6 +17,8 @@ const TIMEOUT_MS = 1_000;
 /** Asks all servers again and again whether they lead. */
 export class LeaderWatch {
   readonly #reigns: Reign[] = [];
+  /** Conflicts among servers whose data has been deleted. */
+  readonly #earlierConflicts: string[] = [];
   readonly #over = new AbortController();
   readonly #loops: readonly Promise<void>[];
 
@@ -40,12 +42,19 @@ export class LeaderWatch {
 
   /** Times at which two servers led. */
   get conflicts(): readonly string[] {
-    return this.#reigns.flatMap((one, i) =>
+    const current = this.#reigns.flatMap((one, i) =>
       this.#reigns
         .slice(i + 1)
         .filter((other) => other.server !== one.server && other.fromMs < one.untilMs && one.fromMs < other.untilMs)
         .map((other) => `${one.server} led in term ${one.term} while ${other.server} led in term ${other.term}`),
     );
+    return [...this.#earlierConflicts, ...current];
+  }
+
+  /** Starts anew, because empty servers use the same terms again. */
+  forgetTerms(): void {
+    this.#earlierConflicts.splice(0, Number.POSITIVE_INFINITY, ...this.conflicts);
+    this.#reigns.length = 0;
   }
 
   async stop(): Promise<void> {

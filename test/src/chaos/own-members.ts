@@ -59,6 +59,11 @@ export class OwnMembers implements RegionStorage {
     ];
   }
 
+  async wipe(region: ChaosRegion): Promise<void> {
+    await withoutPower(region, region.servers);
+    for (const server of region.servers) deleteData(server);
+  }
+
   async expectWhole(region: ChaosRegion): Promise<void> {
     const names = region.servers.map(({ name }) => `${name}.one`);
     for (const { name, agent, dataFolder } of region.servers) {
@@ -108,9 +113,7 @@ export class OwnMembers implements RegionStorage {
   async #replaced(region: ChaosRegion, server: Member): Promise<Fault> {
     this.#isWhole = false;
     const fault = await withoutPower(region, [server]);
-    for (const name of readdirSync(server.dataFolder)) {
-      rmSync(join(server.dataFolder, name), { recursive: true, force: true });
-    }
+    deleteData(server);
     return { ...fault, name: `${server.name} replaced` };
   }
 
@@ -147,6 +150,10 @@ function pidsOf(dataFolder: string, part: Part): readonly number[] {
         : args.some((each) => each.includes('etcd-keeper')) && args.at(-1)?.startsWith(inside) === true,
     )
     .map(({ pid }) => pid);
+}
+
+function deleteData({ dataFolder }: Member): void {
+  for (const name of readdirSync(dataFolder)) rmSync(join(dataFolder, name), { recursive: true, force: true });
 }
 
 function killed(server: Member, part: Part): Fault {

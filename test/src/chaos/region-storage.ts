@@ -11,6 +11,8 @@ export interface RegionStorage {
   settings(server: Member): Promise<Pick<ServerSettings, 'server' | 'rest'>>;
   /** Functions that inject a fault each, for a server or one that they choose. */
   faults(region: ChaosRegion, server: Member): readonly (() => Promise<Fault>)[];
+  /** Kills all servers and deletes their data; absent if the servers do not own it. */
+  wipe?(region: ChaosRegion): Promise<void>;
   /** @throws an `Error` unless the storage of all servers works */
   expectWhole(region: ChaosRegion): Promise<void>;
   stop(): Promise<void>;

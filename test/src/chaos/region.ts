@@ -9,9 +9,17 @@ import type { RegionStorage } from './region-storage.js';
 const SIZE = 3;
 /** Short intervals, so that lost nodes are detected within seconds. */
 const HEARTBEATS = 'min_heartbeat_ttl = "2s" heartbeat_grace = "2s" failover_heartbeat_ttl = "10s"';
-const RAW_EXEC =
-  'client { options { "driver.allowlist" = "raw_exec" } } plugin "raw_exec" { config { enabled = true } }';
 const WORKER_DISK = '160m';
+
+/** All workers share one machine, so each has its own ports. */
+const workerSettings = (n: number): string => `
+  client {
+    network_interface = "lo"
+    min_dynamic_port  = ${20_000 + n * 1_000}
+    max_dynamic_port  = ${20_999 + n * 1_000}
+    options { "driver.allowlist" = "raw_exec" }
+  }
+  plugin "raw_exec" { config { enabled = true } }`;
 
 /** An agent that is restarted with its previous data. */
 export interface Member {
@@ -50,6 +58,11 @@ export class ChaosRegion {
 
   get servers(): readonly Member[] {
     return this.members.filter(({ kind }) => kind === 'server');
+  }
+
+  /** URLs of the servers that are up. */
+  get urls(): readonly string[] {
+    return this.servers.flatMap(({ agent }) => agent?.url ?? []);
   }
 
   get workers(): readonly Member[] {
@@ -116,7 +129,7 @@ export class ChaosRegion {
       const { server, rest = '' } = await this.storage.settings(member);
       const settings = { name, host, seeds, region: 'one', server: `${HEARTBEATS} ${server}`, rest };
       agent = await this.#agents.server(settings);
-    } else agent = await this.#agents.worker(name, host, seeds, RAW_EXEC);
+    } else agent = await this.#agents.worker(name, host, seeds, workerSettings(this.workers.indexOf(member)));
     member.agent = agent;
     this.#started.push(agent);
     void this.#noteCrash(member, agent);

@@ -4,10 +4,13 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { getJson } from '../e2e/cluster-agents.js';
 import { ExternalEtcd } from './external-etcd.js';
 import type { Fault } from './faults.js';
-import { inflict } from './faults.js';
+import { crashAgent, inflict } from './faults.js';
 import { JobWriter } from './job-writer.js';
 import { LeaderWatch } from './leader-watch.js';
+import type { Observers, Operation } from './operations.js';
+import { OPERATIONS, Operations } from './operations.js';
 import { OwnMembers } from './own-members.js';
+import { RegionApi } from './region-api.js';
 import { ChaosRegion } from './region.js';
 import { isShort, ShortTasks } from './short-tasks.js';
 import { duplicates, runningTasks, serviceJobs } from './running-tasks.js';
@@ -17,10 +20,21 @@ export interface ChaosSettings {
   readonly seed: number;
   /** Whether the servers share an external etcd instead of running their own members. */
   readonly isEtcdExternal?: boolean;
+  /** Operations to perform once before the faults, instead of between them. */
+  readonly operationsFirst?: readonly Operation[];
 }
 
 export interface ChaosReport {
   readonly faults: number;
+  readonly operations: Readonly<Record<Operation, number>>;
+  /** How often the migrating disk has passed to another allocation. */
+  readonly diskHandovers: number;
+  /** Times at which the counter in that disk went back. */
+  readonly counterRegressions: readonly string[];
+  /** Number of times that the service was probed during drains. */
+  readonly probes: number;
+  /** Drains during which none of its instances answered. */
+  readonly outages: readonly string[];
   readonly acknowledgedWrites: number;
   readonly lostWrites: readonly string[];
   /** Number of short tasks started during the faults. */
@@ -50,101 +64,171 @@ const SCAN_MS = 500;
 const SECOND_FAULT = 0.25;
 /** The reason is reported for recoveries that take longer. */
 const LONG_MS = 10_000;
+/** Rounds of faults before each operation. */
+const FAULTS_PER_OPERATION = 2;
+/** Latest moment of the crash that accompanies an operation. */
+const CRASH_WITHIN_MS = 3_000;
 
 /**
- * Injects faults into a region of real processes, one or two at a time, and undoes them after a few seconds.
- * @param tell - receives a line after each recovery
+ * Injects faults into a region of real processes, one or two at a time, and undoes them after a few seconds. Between
+ * them, it performs the operations in turn.
+ * @param tell - receives a line after each recovery and operation
  */
-export async function runChaos(
-  { minutes, seed, isEtcdExternal = false }: ChaosSettings,
-  tell: (line: string) => void,
-): Promise<ChaosReport> {
-  const random = new SeededRandom(seed);
-  const region = new ChaosRegion(isEtcdExternal ? new ExternalEtcd(random) : new OwnMembers(random));
-  const twice = new Set<string>();
-  const successionsMs: number[] = [];
-  const recoveriesMs: number[] = [];
-  const lastingDamage: string[] = [];
+export async function runChaos(settings: ChaosSettings, tell: (line: string) => void): Promise<ChaosReport> {
+  const random = new SeededRandom(settings.seed);
+  const region = new ChaosRegion(settings.isEtcdExternal === true ? new ExternalEtcd(random) : new OwnMembers(random));
   try {
     await region.start();
-    const urls = (): readonly string[] => region.servers.flatMap(({ agent }) => agent?.url ?? []);
-    for (const Job of serviceJobs()) await eventually(RECOVERY_MS, () => register(urls()[0] ?? '', Job));
-    const settled = (): void => expectServices(region);
-    await eventually(SETTLE_MS, settled);
-    const watch = new LeaderWatch(region.servers);
-    const writer = new JobWriter(urls);
+    for (const Job of serviceJobs()) await new RegionApi(region).put('/v1/jobs', { Job });
+    await eventually(SETTLE_MS, () => expectServices(region));
+    const operations = new Operations(region, random);
+    await operations.start();
+    return await new ChaosRun(region, random, operations, tell).run(settings);
+  } finally {
+    await region.stop();
+  }
+}
+
+class ChaosRun {
+  readonly #region: ChaosRegion;
+  readonly #random: SeededRandom;
+  readonly #operations: Operations;
+  readonly #tell: (line: string) => void;
+  readonly #observers: Observers;
+  readonly #twice = new Set<string>();
+  readonly #successionsMs: number[] = [];
+  readonly #recoveriesMs: number[] = [];
+  readonly #lastingDamage: string[] = [];
+  #faults = 0;
+
+  constructor(region: ChaosRegion, random: SeededRandom, operations: Operations, tell: (line: string) => void) {
+    this.#region = region;
+    this.#random = random;
+    this.#operations = operations;
+    this.#tell = tell;
+    const urls = (): readonly string[] => region.urls;
     const short = new ShortTasks(region.folder, urls);
+    this.#observers = { watch: new LeaderWatch(region.servers), writer: new JobWriter(urls), short };
+  }
+
+  async run({ minutes, operationsFirst = [] }: ChaosSettings): Promise<ChaosReport> {
+    for (const operation of operationsFirst) await this.#operate(operation, { withCrash: false });
+    const possible = OPERATIONS.filter((each) => each !== 'rebuild' || this.#region.storage.wipe !== undefined);
     const end = performance.now() + minutes * 60_000;
-    let faults = 0;
-    while (performance.now() < end && lastingDamage.length === 0) {
-      const { leader } = watch;
-      const begunAt = performance.now();
-      const fault = await inflict(region, random, leader);
-      const other = random.next() < SECOND_FAULT ? [await inflict(region, random, leader)] : [];
-      const all = [fault, ...other];
-      const name = all.map((each) => each.name).join(' and ');
-      faults += all.length;
-      // Most faults are short; some last long enough for nodes and leases to expire.
-      const lastsMs = 500 + random.next() ** 3 * 20_000;
-      for (let leftMs = lastsMs; leftMs > 0; leftMs -= SCAN_MS) {
-        await pause(Math.min(leftMs, SCAN_MS));
-        for (const each of duplicates(runningTasks(region.folder).filter((task) => !isShort(task)))) twice.add(each);
-      }
-      await Promise.all(all.map((each) => each.heal()));
-      const healedAt = performance.now();
-      let missing = '';
-      try {
-        await eventually(RECOVERY_MS, () => demandLeader(urls()));
-        recoveriesMs.push(performance.now() - healedAt);
-        // Crashes are reported at the end; the agents are restarted.
-        for (const member of region.members) if (member.agent === undefined) await region.launch(member);
-        await eventually(SETTLE_MS, () =>
-          region.storage.expectWhole(region).catch((error: unknown) => {
-            missing = `, because ${errorMessage(error)}`;
-            throw error;
-          }),
-        );
-      } catch (error) {
-        lastingDamage.push(`${name}: ${String(error)}`);
-      }
-      const successionMs = endsTerm(all, region, leader) ? watch.untilOther(begunAt, leader) : undefined;
-      if (successionMs !== undefined) successionsMs.push(successionMs);
-      const next = successionMs === undefined ? '' : `, next leader after ${seconds(successionMs)}`;
-      const wholeMs = performance.now() - healedAt;
-      tell(
-        `${name} for ${seconds(lastsMs)}${next}, whole after ${seconds(wholeMs)}${wholeMs > LONG_MS ? missing : ''}`,
-      );
+    const isOver = (): boolean => performance.now() >= end || this.#lastingDamage.length > 0;
+    for (let round = 0; !isOver(); round += 1) {
+      for (let n = 0; n < FAULTS_PER_OPERATION && !isOver(); n += 1) await this.#injectFaults();
+      const operation = possible[round % possible.length] as Operation;
+      // Rebuilding restarts the servers itself.
+      if (!isOver() && operationsFirst.length === 0)
+        await this.#operate(operation, { withCrash: operation !== 'rebuild' });
     }
+    return this.#report();
+  }
+
+  async #injectFaults(): Promise<void> {
+    const [region, random, { watch }] = [this.#region, this.#random, this.#observers];
+    const { leader } = watch;
+    const begunAt = performance.now();
+    const fault = await inflict(region, random, leader);
+    const other = random.next() < SECOND_FAULT ? [await inflict(region, random, leader)] : [];
+    const all = [fault, ...other];
+    const name = all.map((each) => each.name).join(' and ');
+    this.#faults += all.length;
+    // Most faults are short; some last long enough for nodes and leases to expire.
+    const lastsMs = 500 + random.next() ** 3 * 20_000;
+    for (let leftMs = lastsMs; leftMs > 0; leftMs -= SCAN_MS) {
+      await pause(Math.min(leftMs, SCAN_MS));
+      for (const each of duplicates(runningTasks(region.folder).filter((task) => !isShort(task))))
+        this.#twice.add(each);
+    }
+    await Promise.all(all.map((each) => each.heal()));
+    const healedAt = performance.now();
+    let missing = '';
+    try {
+      await eventually(RECOVERY_MS, () => demandLeader(region.urls));
+      this.#recoveriesMs.push(performance.now() - healedAt);
+      missing = await this.#whole();
+    } catch (error) {
+      this.#lastingDamage.push(`${name}: ${String(error)}`);
+    }
+    const successionMs = endsTerm(all, region, leader) ? watch.untilOther(begunAt, leader) : undefined;
+    if (successionMs !== undefined) this.#successionsMs.push(successionMs);
+    const next = successionMs === undefined ? '' : `, next leader after ${seconds(successionMs)}`;
+    const wholeMs = performance.now() - healedAt;
+    this.#tell(
+      `${name} for ${seconds(lastsMs)}${next}, whole after ${seconds(wholeMs)}${wholeMs > LONG_MS ? missing : ''}`,
+    );
+  }
+
+  async #operate(operation: Operation, { withCrash }: { readonly withCrash: boolean }): Promise<void> {
+    const crash = async (): Promise<string> => {
+      if (!withCrash) return '';
+      await pause(this.#random.next() * CRASH_WITHIN_MS);
+      this.#faults += 1;
+      return ` with ${await crashAgent(this.#region, this.#random, this.#observers.watch.leader)}`;
+    };
+    try {
+      await this.#operations.settled();
+      const begunAt = performance.now();
+      const [crashed] = await Promise.all([crash(), this.#operations.perform(operation, this.#observers)]);
+      this.#tell(`${operation}${crashed}, done after ${seconds(performance.now() - begunAt)}`);
+      await this.#whole();
+    } catch (error) {
+      this.#lastingDamage.push(`${operation}: ${String(error)}`);
+    }
+  }
+
+  /** Waits until all agents and their storage work. @returns what was missing last, for the log */
+  async #whole(): Promise<string> {
+    const region = this.#region;
+    // Crashes are reported at the end; the agents are restarted.
+    for (const member of region.members) if (member.agent === undefined) await region.launch(member);
+    let missing = '';
+    await eventually(SETTLE_MS, () =>
+      region.storage.expectWhole(region).catch((error: unknown) => {
+        missing = `, because ${errorMessage(error)}`;
+        throw error;
+      }),
+    );
+    return missing;
+  }
+
+  async #report(): Promise<ChaosReport> {
+    const [region, twice, { writer, short, watch }] = [this.#region, this.#twice, this.#observers];
     await Promise.all([writer.stop(), short.stop()]);
-    const isUsable = lastingDamage.length === 0;
+    const isUsable = this.#lastingDamage.length === 0;
     if (isUsable) await short.stopServices();
     const lostWrites = await eventually(isUsable ? RECOVERY_MS : 0, async () => {
-      const found = await Promise.all(urls().map((url) => writer.lost(url)));
+      const found = await Promise.all(region.urls.map((url) => writer.lost(url)));
       return found.flat();
     }).catch((error: unknown) => [`not known: ${String(error)}`]);
     if (isUsable) {
-      await eventually(SETTLE_MS, settled).catch((error: unknown) => twice.add(String(error)));
+      await eventually(SETTLE_MS, () => expectServices(region)).catch((error: unknown) => twice.add(String(error)));
       await eventually(SETTLE_MS, () => expectNoneLeft(region)).catch((error: unknown) => twice.add(String(error)));
     }
     await watch.stop();
-    for (const each of short.startedTwice()) twice.add(each);
+    const { counter, service, done } = this.#operations;
     return {
-      faults,
+      faults: this.#faults,
+      operations: done,
+      diskHandovers: counter.handovers,
+      counterRegressions: counter.regressions(),
+      probes: service.probes,
+      outages: service.outages,
       acknowledgedWrites: writer.acknowledged,
       startedTasks: short.starts,
       lostWrites,
-      duplicateTasks: [...twice],
+      duplicateTasks: [...twice, ...short.startedTwice()],
       crashes: region.crashes,
       rivalLeaders: watch.conflicts,
-      lastingDamage,
+      lastingDamage: this.#lastingDamage,
       longestGapMs: writer.longestGapMs,
-      successionsMs,
-      recoveriesMs,
+      successionsMs: this.#successionsMs,
+      recoveriesMs: this.#recoveriesMs,
       filledDisks: region.hasOwnDisks,
       logs: new Map(region.members.map((member) => [member.name, region.logOf(member)])),
     };
-  } finally {
-    await region.stop();
   }
 }
 
@@ -155,11 +239,6 @@ function endsTerm(faults: readonly Fault[], { servers }: ChaosRegion, leader: st
   const hit = new Set(faults.flatMap((fault) => fault.hit));
   const left = servers.filter((server) => !hit.has(server));
   return [...hit].some(({ name }) => name === leader) && left.length > servers.length / 2;
-}
-
-async function register(url: string, Job: object): Promise<void> {
-  const reply = await fetch(`${url}/v1/jobs`, { method: 'PUT', body: JSON.stringify({ Job }) });
-  if (reply.status !== 200) throw new Error(await reply.text());
 }
 
 async function demandLeader(urls: readonly string[]): Promise<void> {

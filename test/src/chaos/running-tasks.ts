@@ -1,3 +1,4 @@
+import { STAYING_GROUP } from './job-parts.js';
 import { processes } from './processes.js';
 
 /** Number of services that run during the faults. */
@@ -12,6 +13,7 @@ export const serviceJobs = (): readonly object[] =>
       {
         Name: 'g',
         Count: 2,
+        Migrate: STAYING_GROUP.Migrate,
         EphemeralDisk: { SizeMB: 10 },
         RestartPolicy: { Attempts: 1_000, Interval: 36e11, Delay: 1e9, Mode: 'delay' },
         Tasks: [

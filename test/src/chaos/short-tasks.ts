@@ -19,6 +19,8 @@ export class ShortTasks {
   readonly #urls: () => readonly string[];
   readonly #over = new AbortController();
   readonly #loop: Promise<void>;
+  /** Services that a restore may have started again. */
+  readonly #revived = new Set<string>();
   #number = 0;
 
   /** @param urls - of the servers that are up */
@@ -32,6 +34,20 @@ export class ShortTasks {
   /** Tasks started. */
   get starts(): number {
     return this.#startsByJob().flat().length;
+  }
+
+  /** Number of the latest job. */
+  get submitted(): number {
+    return this.#number;
+  }
+
+  /** Stops the services again whose stop a restore has taken back. @param first - {@link submitted} before the snapshot; `last`: after it */
+  async restored(first: number, last: number): Promise<void> {
+    for (let n = first - SERVICE_LASTS; n <= last; n += 1) {
+      if (!isService(n)) continue;
+      this.#revived.add(`${n}`);
+      await this.#send('DELETE', `/v1/job/${PREFIX}${n}`);
+    }
   }
 
   /** Resolves when nothing new is started. */
@@ -94,9 +110,9 @@ export class ShortTasks {
   }
 
   #startsByJob(): readonly (readonly string[])[] {
-    return readdirSync(this.#folder).map((name) =>
-      readFileSync(join(this.#folder, name), 'utf8').split('\n').slice(0, -1),
-    );
+    return readdirSync(this.#folder)
+      .filter((name) => !this.#revived.has(name))
+      .map((name) => readFileSync(join(this.#folder, name), 'utf8').split('\n').slice(0, -1));
   }
 
   /** Goes on until a server has taken it. */

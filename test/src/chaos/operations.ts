@@ -1,0 +1,135 @@
+import type { SeededRandom } from '@steppe/testing';
+import { eventually } from '@steppe/testing';
+import { DiskCounter } from './disk-counter.js';
+import type { JobWriter } from './job-writer.js';
+import type { LeaderWatch } from './leader-watch.js';
+import { ProbedService } from './probed-service.js';
+import { RegionApi } from './region-api.js';
+import type { ChaosRegion } from './region.js';
+import type { ShortTasks } from './short-tasks.js';
+
+export const OPERATIONS = ['drain', 'update', 'restore', 'rebuild'] as const;
+export type Operation = (typeof OPERATIONS)[number];
+
+/** Observers whose expectations a restore takes back. */
+export interface Observers {
+  readonly writer: JobWriter;
+  readonly short: ShortTasks;
+  readonly watch: LeaderWatch;
+}
+
+const SETTLE_MS = 120_000;
+const DRAIN_DEADLINE_NS = 3_600e9;
+
+/** Routine work of an operator: drains, updates of a job with a migrating disk, and restores. */
+export class Operations {
+  readonly counter: DiskCounter;
+  readonly service: ProbedService;
+  readonly done: Record<Operation, number> = { drain: 0, update: 0, restore: 0, rebuild: 0 };
+  readonly #region: ChaosRegion;
+  readonly #random: SeededRandom;
+  readonly #api: RegionApi;
+
+  constructor(region: ChaosRegion, random: SeededRandom) {
+    this.#region = region;
+    this.#random = random;
+    this.#api = new RegionApi(region);
+    this.counter = new DiskCounter(region.folder);
+    this.service = new ProbedService(region.folder);
+  }
+
+  async start(): Promise<void> {
+    for (const Job of [this.counter.nextJob(), this.service.job]) await this.#api.put('/v1/jobs', { Job });
+    await this.settled();
+  }
+
+  /** Resolves when the operation is complete, and the jobs work again. */
+  async perform(operation: Operation, observers: Observers): Promise<void> {
+    if (operation === 'drain') await this.#drain();
+    else if (operation === 'update') await this.#update(1 + Math.floor(this.#random.next() * 3));
+    else await this.#restore(observers, operation === 'rebuild');
+    await this.settled();
+    this.done[operation] += 1;
+  }
+
+  /** Waits until all nodes are ready, both instances answer, and the newest allocation of the counter counts. */
+  async settled(): Promise<void> {
+    const counted = this.counter.entries().length;
+    await eventually(SETTLE_MS, async () => {
+      const unready = (await this.#nodes()).filter(({ Status }) => Status !== 'ready');
+      if (unready.length > 0) throw new Error(unready.map(({ Name, Status }) => `${Name} is ${Status}`).join(', '));
+      const [web, answering] = [await this.#api.live(this.service.jobId), await this.service.answering()];
+      if (answering !== 2 || web.some(({ ClientStatus }) => ClientStatus !== 'running')) {
+        throw new Error(
+          `${answering} instances answer, of ${JSON.stringify(web.map(({ ClientStatus }) => ClientStatus))}`,
+        );
+      }
+      const { Version } = await this.#api.get<{ readonly Version: number }>(`/v1/job/${this.counter.jobId}`);
+      const [live] = await this.#api.live(this.counter.jobId);
+      const entries = this.counter.entries();
+      if (live?.JobVersion !== Version || entries.length === counted || entries.at(-1)?.allocId !== live.ID) {
+        throw new Error(`version ${Version} of the counter does not count`);
+      }
+    });
+  }
+
+  /** Drains the node of the counter, or one of the service. */
+  async #drain(): Promise<void> {
+    const { jobId } = this.done.drain % 2 === 0 ? this.counter : this.service;
+    const [{ NodeID } = { NodeID: '' }] = await this.#api.live(jobId);
+    const drain = async (): Promise<void> => {
+      await this.#api.put(`/v1/node/${NodeID}/drain`, { DrainSpec: { Deadline: DRAIN_DEADLINE_NS } });
+      await eventually(SETTLE_MS, async () => {
+        const node = (await this.#nodes()).find(({ ID }) => ID === NodeID);
+        if (node?.Drain !== false) throw new Error(`${node?.Name} is still draining`);
+      });
+      await this.settled();
+    };
+    await this.service.during(`drain ${this.done.drain + 1}`, drain());
+    await this.#api.put(`/v1/node/${NodeID}/eligibility`, { Eligibility: 'eligible' });
+  }
+
+  /** Submits versions without waiting, so that some never start. */
+  async #update(versions: number): Promise<void> {
+    for (let n = 0; n < versions; n += 1) await this.#api.put('/v1/jobs', { Job: this.counter.nextJob() });
+  }
+
+  /** Goes back to a snapshot from before an update of the counter. @param isRebuilt - into empty servers */
+  async #restore({ writer, short, watch }: Observers, isRebuilt: boolean): Promise<void> {
+    const [writes, firstJob] = [writer.checkpoint(), short.submitted];
+    const snapshot = await this.#api.saveSnapshot();
+    const lastJob = short.submitted;
+    await this.#update(1);
+    await this.settled();
+    await writer.rewind(writes, async () => {
+      if (isRebuilt) await this.#rebuild(watch);
+      await this.#api.restoreSnapshot(snapshot);
+    });
+    await short.restored(firstJob, lastJob);
+    await this.settled();
+    // Nodes keep the data of allocations that the snapshot lacks, and their disks are small.
+    for (const { ID } of await this.#nodes()) await this.#api.put(`/v1/client/gc?node_id=${ID}`);
+  }
+
+  /** Replaces all servers by empty ones, and waits until all nodes have met them. */
+  async #rebuild(watch: LeaderWatch): Promise<void> {
+    const region = this.#region;
+    await region.storage.wipe?.(region);
+    watch.forgetTerms();
+    await Promise.all(region.servers.map((server) => region.launch(server)));
+    await eventually(SETTLE_MS, async () => {
+      if ((await this.#nodes()).length < region.workers.length) throw new Error('not all nodes have registered');
+    });
+  }
+
+  #nodes(): Promise<readonly NodeStub[]> {
+    return this.#api.get('/v1/nodes');
+  }
+}
+
+interface NodeStub {
+  readonly ID: string;
+  readonly Name: string;
+  readonly Status: string;
+  readonly Drain: boolean;
+}

@@ -1,0 +1,77 @@
+import { eventually } from '@steppe/testing';
+import { request } from '../e2e/cluster-agents.js';
+import type { ChaosRegion } from './region.js';
+
+const WITHIN_MS = 60_000;
+/** A paused server does not answer. */
+const REQUEST_TIMEOUT_MS = 6_000;
+
+/** The fields of an allocation's stub that the checks read. */
+export interface AllocStub {
+  readonly ID: string;
+  readonly NodeID: string;
+  readonly JobVersion: number;
+  readonly DesiredStatus: string;
+  readonly ClientStatus: string;
+}
+
+/** Sends idempotent requests to the servers of a region, and retries them on the next one. */
+export class RegionApi {
+  readonly #region: ChaosRegion;
+  #turn = 0;
+
+  constructor(region: ChaosRegion) {
+    this.#region = region;
+  }
+
+  get<T>(path: string): Promise<T> {
+    return this.#json('GET', path);
+  }
+
+  put(path: string, body: object = {}): Promise<unknown> {
+    return this.#json('PUT', path, body);
+  }
+
+  /** The allocations of a job that should run and have not ended. */
+  async live(jobId: string): Promise<readonly AllocStub[]> {
+    const all = await this.get<readonly AllocStub[]>(`/v1/job/${jobId}/allocations`);
+    return all.filter(
+      ({ DesiredStatus, ClientStatus }) =>
+        DesiredStatus === 'run' && !['complete', 'failed', 'lost'].includes(ClientStatus),
+    );
+  }
+
+  saveSnapshot(): Promise<Uint8Array> {
+    return this.#retry(async (url) => new Uint8Array(await (await snapshot(url, {})).arrayBuffer()));
+  }
+
+  async restoreSnapshot(body: Uint8Array): Promise<void> {
+    await this.#retry((url) => snapshot(url, { method: 'PUT', body }));
+  }
+
+  #json<T>(method: string, path: string, body?: object): Promise<T> {
+    return this.#retry(async (url) => {
+      const { status, text } = await request(url + path, {
+        method,
+        withinMs: REQUEST_TIMEOUT_MS,
+        ...(body && { body }),
+      });
+      if (status !== 200) throw new Error(`${path}: ${status} ${text}`);
+      return (text === '' ? undefined : JSON.parse(text)) as T;
+    });
+  }
+
+  #retry<T>(send: (url: string) => Promise<T>): Promise<T> {
+    return eventually(WITHIN_MS, () => {
+      const { urls } = this.#region;
+      this.#turn += 1;
+      return send(urls[this.#turn % urls.length] ?? '');
+    });
+  }
+}
+
+async function snapshot(url: string, init: RequestInit): Promise<Response> {
+  const reply = await fetch(`${url}/v1/operator/snapshot`, { ...init, signal: AbortSignal.timeout(WITHIN_MS) });
+  if (reply.status !== 200) throw new Error(`snapshot: ${reply.status} ${await reply.text()}`);
+  return reply;
+}
