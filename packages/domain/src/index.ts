@@ -54,7 +54,7 @@ export { encodeMember, ZERO_MEMBER } from './member/member.js';
 export type { Member, MemberStatus, MemberWire, ProtocolRange } from './member/member.js';
 
 export { coresText, parseCores } from './node/core-list.js';
-export { isDrainForced } from './node/node.js';
+export { drainDeadlineMs, isDrainForced } from './node/node.js';
 export type {
   HostVolume,
   DrainRecord,

@@ -65,6 +65,7 @@ export type {
 export { NodeAvailability } from './nodes/node-availability.js';
 export type { DrainRequest, NodeChange } from './nodes/node-availability.js';
 export { NodeDrainer } from './nodes/node-drainer.js';
+export { SelfDrains } from './nodes/self-drains.js';
 export { NodeRegistry } from './nodes/node-registry.js';
 export { RPC_HOLD_MS } from './reads/read-options.js';
 export type { BlockingReadOptions, ReadOptions, StateRead } from './reads/read-options.js';

@@ -117,11 +117,17 @@ export interface DrainStrategy {
   readonly ignoreSystemJobs: boolean;
   /** Unix milliseconds. */
   readonly startedAtMs: number;
+  /** When a running drain was last changed, Unix milliseconds. The deadline counts from then. */
+  readonly updatedAtMs?: number;
 }
 
+/** The deadline of a drain in Unix milliseconds; `undefined` if it has none or is forced from the start. */
+export const drainDeadlineMs = ({ deadlineMs, startedAtMs, updatedAtMs }: DrainStrategy): number | undefined =>
+  deadlineMs > 0 ? (updatedAtMs ?? startedAtMs) + deadlineMs : undefined;
+
 /** Whether all allocations must leave a draining node now. */
-export const isDrainForced = ({ deadlineMs, startedAtMs }: DrainStrategy, nowMs: number): boolean =>
-  deadlineMs < 0 || (deadlineMs > 0 && nowMs >= startedAtMs + deadlineMs);
+export const isDrainForced = (drain: DrainStrategy, nowMs: number): boolean =>
+  drain.deadlineMs < 0 || nowMs >= (drainDeadlineMs(drain) ?? Infinity);
 
 export type DrainStatus = 'draining' | 'complete' | 'canceled';
 

@@ -8,6 +8,7 @@ import type {
   NodeNetwork,
   NodeResources,
 } from '../node/node.js';
+import { drainDeadlineMs } from '../node/node.js';
 import { encodeTimestamp } from './timestamp.js';
 
 const encodeDriver = (driver: DriverInfo) => ({
@@ -43,11 +44,11 @@ const encodeHostVolumes = ({ hostVolumes = {} }: Node) => {
 /** Go's zero time, Unix milliseconds. */
 const NO_TIME_MS = -62_135_596_800_000;
 
-const encodeDrainStrategy = ({ deadlineMs, ignoreSystemJobs, startedAtMs }: DrainStrategy) => ({
-  Deadline: deadlineMs < 0 ? -1 : Number(msToNanoseconds(deadlineMs)),
-  ForceDeadline: encodeTimestamp(deadlineMs > 0 ? startedAtMs + deadlineMs : NO_TIME_MS),
-  IgnoreSystemJobs: ignoreSystemJobs,
-  StartedAt: encodeTimestamp(startedAtMs),
+const encodeDrainStrategy = (drain: DrainStrategy) => ({
+  Deadline: drain.deadlineMs < 0 ? -1 : Number(msToNanoseconds(drain.deadlineMs)),
+  ForceDeadline: encodeTimestamp(drainDeadlineMs(drain) ?? NO_TIME_MS),
+  IgnoreSystemJobs: drain.ignoreSystemJobs,
+  StartedAt: encodeTimestamp(drain.startedAtMs),
 });
 
 const encodeDrainRecord = (drain: DrainRecord) => ({

@@ -1,79 +1,163 @@
-import type { Allocation, Job, JobKey, Node } from '@steppe/domain';
-import { isClientTerminal, isDrainForced, isServerTerminal } from '@steppe/domain';
+import type { Allocation, DrainStrategy, Job, JobKey, Node, TaskGroup } from '@steppe/domain';
+import { drainDeadlineMs, isClientTerminal, isDrainForced, isTerminalAllocation } from '@steppe/domain';
 import type { StateReader } from '@steppe/state';
-import { ALLOCATIONS } from '@steppe/state';
-import { allocationsOfJob, readJob } from '../scheduling/job-rows.js';
+import { ALLOCATIONS, jobKey, NODES } from '@steppe/state';
+import { allocationsOfJob, jobOfAllocation, readJob } from '../scheduling/job-rows.js';
+import { availableFromMs } from './alloc-availability.js';
+import { groupMigrations } from './group-migrations.js';
 
-/** Next steps for a draining node. */
+/** Next steps for all draining nodes. */
 export interface DrainChoice {
-  /** Allocations to migrate. */
-  readonly migrate: readonly Allocation[];
-  /**
-   * Whether all allocations that must leave have ended. Stopped allocations may still be running and need the machine.
-   */
-  readonly isDone: boolean;
-  /** When the remaining allocations must leave, Unix milliseconds; `undefined` for no deadline. */
-  readonly deadlineMs: number | undefined;
+  /** Allocations to migrate, by node ID. */
+  readonly migrate: ReadonlyMap<string, readonly Allocation[]>;
+  /** Nodes on which everything that must leave has ended. Stopped allocations may still run and need the machine. */
+  readonly drainedNodeIds: readonly string[];
+  /** When the choice changes without a write, Unix milliseconds; `Infinity` for never. */
+  readonly recheckAtMs: number;
 }
 
 /**
- * Chooses the allocations of a draining node to migrate. Service allocations move first, as many at once as their
- * groups allow; system allocations move after all others; batch allocations stay until the deadline. At the deadline
+ * Chooses the allocations to migrate. Service allocations move first, as many at once as their groups allow on all
+ * nodes together; system allocations move after all others; batch allocations stay until the deadline. At the deadline
  * everything moves.
  */
-export function drainChoice(
-  reader: StateReader,
-  { id, drain }: Pick<Node, 'id'> & { readonly drain: NonNullable<Node['drain']> },
-  nowMs: number,
-): DrainChoice {
-  const running = [...reader.find(ALLOCATIONS, 'node', id)].filter((each) => !isClientTerminal(each));
-  const left = running.filter((each) => !drain.ignoreSystemJobs || typeOf(reader, each) !== 'system');
-  const { deadlineMs: limitMs, startedAtMs } = drain;
-  const isForced = isDrainForced(drain, nowMs);
-  const unmarked = left.filter((each) => !isServerTerminal(each) && each.desiredTransition?.migrate !== true);
-  const isOnlySystem = left.every((each) => typeOf(reader, each) === 'system');
-  const migrate = isForced || isOnlySystem ? unmarked : servicesToMove(reader, unmarked);
-  const deadlineMs = limitMs > 0 ? startedAtMs + limitMs : undefined;
-  return { migrate, isDone: left.length === 0, deadlineMs: isForced ? undefined : deadlineMs };
+export function drainChoice(reader: StateReader, nowMs: number): DrainChoice {
+  const round = new DrainRound(reader, nowMs);
+  const nodes = [...reader.find(NODES, 'draining', 'true')].map(({ id }) => ({ id, ...round.drainOf(id) }));
+  const chosen = round.choose(nodes.flatMap(({ remaining = [] }) => remaining));
+  const migrate = groupBy(chosen, ({ nodeId }) => nodeId);
+  const drainedNodeIds = nodes.filter(({ remaining }) => remaining?.length === 0).map(({ id }) => id);
+  return { migrate, drainedNodeIds, recheckAtMs: round.recheckAtMs };
+}
+
+/** Repeats the choice for some allocations, in a state that may have changed since. */
+export function confirmedMigrations(reader: StateReader, ids: readonly string[], nowMs: number): readonly Allocation[] {
+  return new DrainRound(reader, nowMs).choose(ids.flatMap((id) => reader.get(ALLOCATIONS, id) ?? []));
+}
+
+interface NodeDrain {
+  /** Allocations that must still end. */
+  readonly remaining: readonly Allocation[];
+  /** Whether all of them leave now: at the deadline, or when only system allocations remain. */
+  readonly isFinal: boolean;
+  readonly ignoreSystemJobs: boolean;
+}
+
+/** One look at the state, in which each node and each job is read once. */
+class DrainRound {
+  recheckAtMs = Infinity;
+  readonly #reader: StateReader;
+  readonly #nowMs: number;
+  readonly #drains = new Map<string, NodeDrain | undefined>();
+
+  constructor(reader: StateReader, nowMs: number) {
+    this.#reader = reader;
+    this.#nowMs = nowMs;
+  }
+
+  /** `undefined` if the node is not draining. */
+  drainOf(nodeId: string): NodeDrain | undefined {
+    if (!this.#drains.has(nodeId)) {
+      const drain = this.#reader.get(NODES, nodeId)?.drain;
+      this.#drains.set(nodeId, drain && this.#readDrain(nodeId, drain));
+    }
+    return this.#drains.get(nodeId);
+  }
+
+  choose(allocations: readonly Allocation[]): readonly Allocation[] {
+    const final: Allocation[] = [];
+    const services: Allocation[] = [];
+    for (const allocation of allocations) {
+      const drain = this.drainOf(allocation.nodeId);
+      if (drain === undefined || isLeaving(allocation) || !this.#mustLeave(allocation, drain)) continue;
+      if (drain.isFinal) final.push(allocation);
+      else if (this.#typeOf(allocation) === 'service') services.push(allocation);
+    }
+    const byJob = groupBy(services, (allocation) => jobKey(keyOf(allocation)));
+    return [...final, ...[...byJob.values()].flatMap((candidates) => this.#chooseInJob(candidates))];
+  }
+
+  #readDrain(nodeId: string, drain: DrainStrategy): NodeDrain {
+    const remaining = [...this.#reader.find(ALLOCATIONS, 'node', nodeId)].filter(
+      (allocation) => !isClientTerminal(allocation) && this.#mustLeave(allocation, drain),
+    );
+    this.#recheckAt(drainDeadlineMs(drain) ?? Infinity);
+    const isFinal = isDrainForced(drain, this.#nowMs) || remaining.every((each) => this.#typeOf(each) === 'system');
+    return { remaining, isFinal, ignoreSystemJobs: drain.ignoreSystemJobs };
+  }
+
+  #chooseInJob(candidates: Some<Allocation>): readonly Allocation[] {
+    const job = readJob(this.#reader, keyOf(candidates[0]));
+    // Allocations that are stopped anyway need no limit.
+    if (job === undefined || job.stop) return candidates;
+    const live = [...allocationsOfJob(this.#reader, job)].filter((each) => !isTerminalAllocation(each));
+    const pools = groupBy(live, poolOf);
+    return [...groupBy(candidates, poolOf)].flatMap(([pool, ofPool]) =>
+      this.#chooseInPool(job, ofPool, pools.get(pool) ?? []),
+    );
+  }
+
+  #chooseInPool(job: Job, candidates: Some<Allocation>, live: readonly Allocation[]): readonly Allocation[] {
+    const group = groupOf(job, candidates[0]);
+    if (group === undefined) return candidates;
+    const available = new Set(live.filter((each) => this.#isAvailable(each)).map(({ id }) => id));
+    return groupMigrations(
+      candidates.map((allocation) => ({ allocation, isAvailable: available.has(allocation.id) })),
+      {
+        desired: isCanary(candidates[0]) ? live.length : (group.count ?? 1),
+        available: available.size,
+        maxParallel: group.migrate?.maxParallel ?? 1,
+      },
+    );
+  }
+
+  #isAvailable(allocation: Allocation): boolean {
+    const { nodeId } = allocation;
+    if (isLeaving(allocation) || isGone(this.#reader.get(NODES, nodeId)) || this.drainOf(nodeId)?.isFinal) return false;
+    const fromMs = availableFromMs(allocation, groupOf(jobOfAllocation(this.#reader, allocation), allocation));
+    this.#recheckAt(fromMs);
+    return fromMs <= this.#nowMs;
+  }
+
+  #mustLeave(allocation: Allocation, { ignoreSystemJobs }: Pick<NodeDrain, 'ignoreSystemJobs'>): boolean {
+    return !ignoreSystemJobs || this.#typeOf(allocation) !== 'system';
+  }
+
+  #typeOf(allocation: Allocation): string {
+    return readJob(this.#reader, keyOf(allocation))?.type ?? allocation.jobType;
+  }
+
+  #recheckAt(atMs: number): void {
+    if (atMs > this.#nowMs) this.recheckAtMs = Math.min(this.recheckAtMs, atMs);
+  }
 }
 
 const keyOf = ({ namespace, jobId }: Allocation): JobKey => ({ namespace, id: jobId });
 
-const typeOf = (reader: StateReader, allocation: Allocation): string =>
-  readJob(reader, keyOf(allocation))?.type ?? allocation.jobType;
+const groupOf = (job: Job | undefined, { taskGroup }: Allocation): TaskGroup | undefined =>
+  job?.taskGroups.find(({ name }) => name === taskGroup);
 
-function servicesToMove(reader: StateReader, candidates: readonly Allocation[]): readonly Allocation[] {
-  const groups = new Map<string, Allocation[]>();
-  for (const each of candidates) {
-    if (typeOf(reader, each) !== 'service') continue;
-    const name = `${each.namespace}/${each.jobId} ${each.taskGroup}`;
-    const group = groups.get(name);
-    if (group === undefined) groups.set(name, [each]);
-    else group.push(each);
+const isLeaving = (allocation: Allocation): boolean =>
+  allocation.desiredTransition?.migrate === true || isTerminalAllocation(allocation);
+
+/** Allocations of such a node keep the status `running` until a scheduler has seen it. */
+const isGone = (node: Node | undefined): boolean =>
+  node === undefined || node.status === 'down' || node.status === 'disconnected';
+
+const isCanary = ({ deploymentStatus }: Allocation): boolean => deploymentStatus?.canary === true;
+
+/** Canaries take no live traffic before their promotion, so they cannot stand in for the others of their group. */
+const poolOf = (allocation: Allocation): string =>
+  `${isCanary(allocation) ? 'canary' : 'live'} ${allocation.taskGroup}`;
+
+type Some<T> = [T, ...T[]];
+
+function groupBy<T>(items: readonly T[], key: (item: T) => string): ReadonlyMap<string, Some<T>> {
+  const groups = new Map<string, Some<T>>();
+  for (const item of items) {
+    const group = groups.get(key(item));
+    if (group === undefined) groups.set(key(item), [item]);
+    else group.push(item);
   }
-  return [...groups.values()].flatMap((group) => withinLimit(reader, group));
-}
-
-/** Limits a group's migrations to `max_parallel`, minus those already in progress. */
-function withinLimit(reader: StateReader, candidates: readonly Allocation[]): readonly Allocation[] {
-  const [first] = candidates;
-  if (first === undefined) return [];
-  const job = readJob(reader, keyOf(first));
-  const group = job?.taskGroups.find(({ name }) => name === first.taskGroup);
-  // Allocations that are stopped anyway need no limit.
-  if (job === undefined || group === undefined || job.stop) return candidates;
-  const running = healthy(reader, job, first.taskGroup);
-  const allowed = running - ((group.count ?? 1) - (group.migrate?.maxParallel ?? 1));
-  const idle = candidates.filter(({ clientStatus }) => clientStatus !== 'running');
-  const busy = candidates.filter(({ clientStatus }) => clientStatus === 'running');
-  return [...idle, ...busy.slice(0, Math.max(0, allowed))];
-}
-
-function healthy(reader: StateReader, job: Job, taskGroup: string): number {
-  let count = 0;
-  for (const each of allocationsOfJob(reader, job)) {
-    const isLeaving = each.desiredTransition?.migrate === true || isServerTerminal(each) || isClientTerminal(each);
-    if (each.taskGroup === taskGroup && each.clientStatus === 'running' && !isLeaving) count += 1;
-  }
-  return count;
+  return groups;
 }

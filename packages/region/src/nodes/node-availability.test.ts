@@ -123,7 +123,8 @@ describe('a drain', () => {
     await availability.setDrain(ID, { spec, markEligible: false, meta: {} });
     await clock.advance(1_000);
     await availability.setDrain(ID, { spec: { ...spec, deadlineMs: 5 }, markEligible: false, meta: {} });
-    expect(node().drain).toEqual({ deadlineMs: 5, ignoreSystemJobs: false, startedAtMs: 1_000_000 });
+    expect(node().drain).toMatchObject({ deadlineMs: 5, ignoreSystemJobs: false, startedAtMs: 1_000_000 });
+    expect(encodeNode(node()).DrainStrategy).toMatchObject({ ForceDeadline: '1970-01-01T00:16:41.005Z' });
     await availability.setDrain(ID, { spec: undefined, markEligible: true, meta: { why: 'again' } });
     expect(node()).toMatchObject({
       schedulingEligibility: 'eligible',

@@ -10,7 +10,7 @@ import type { NodeHappening } from './node-events.js';
 import { putNode } from './node-events.js';
 
 /** Options of a drain. */
-interface DrainSpec {
+export interface DrainSpec {
   /** Milliseconds; 0 for no deadline, negative to force the drain immediately. */
   readonly deadlineMs: number;
   readonly ignoreSystemJobs: boolean;
@@ -68,26 +68,9 @@ export class NodeAvailability {
   /** Starts, changes or cancels a drain. @throws NODE_NOT_FOUND, and what a transaction throws */
   setDrain(nodeId: string, { spec, ...request }: DrainRequest): Promise<NodeChange> {
     const nowMs = this.#deps.clock.now();
-    return this.#change(nodeId, (node) => {
-      if (spec === undefined) return ended(node, 'canceled', { ...request, nowMs });
-      const startedAtMs = node.drain?.startedAtMs ?? nowMs;
-      return {
-        node: {
-          ...node,
-          schedulingEligibility: 'ineligible',
-          drain: { ...spec, startedAtMs },
-          lastDrain: {
-            status: 'draining',
-            startedAtMs,
-            updatedAtMs: nowMs,
-            accessorId: '',
-            meta: request.meta,
-          },
-        },
-        message: node.drain === undefined ? 'Node drain strategy set' : 'Node drain strategy updated',
-        subsystem: 'Drain',
-      };
-    });
+    return this.#change(nodeId, (node) =>
+      spec === undefined ? ended(node, 'canceled', { ...request, nowMs }) : draining(node, spec, { ...request, nowMs }),
+    );
   }
 
   /** Completes the drain of an empty node, which stays ineligible. */
@@ -116,6 +99,25 @@ interface Change {
   readonly node: Node;
   readonly message: string;
   readonly subsystem: NodeHappening['subsystem'];
+}
+
+/** The node with a new or changed drain. */
+export function draining(
+  node: Node,
+  spec: DrainSpec,
+  { meta, nowMs }: Pick<DrainRequest, 'meta'> & { readonly nowMs: number },
+): Change {
+  const startedAtMs = node.drain?.startedAtMs ?? nowMs;
+  return {
+    node: {
+      ...node,
+      schedulingEligibility: 'ineligible',
+      drain: { ...spec, startedAtMs, ...(node.drain && { updatedAtMs: nowMs }) },
+      lastDrain: { status: 'draining', startedAtMs, updatedAtMs: nowMs, accessorId: '', meta },
+    },
+    message: node.drain === undefined ? 'Node drain strategy set' : 'Node drain strategy updated',
+    subsystem: 'Drain',
+  };
 }
 
 interface Ending extends Partial<Pick<DrainRecord, 'meta'>> {

@@ -1,11 +1,11 @@
-import type { Allocation, JobKey, Node } from '@steppe/domain';
+import type { Allocation, JobKey } from '@steppe/domain';
 import { errorMessage, withTransition } from '@steppe/domain';
 import type { Clock, Logger, Phase, Random, Startable, Timer } from '@steppe/runtime';
 import type { Leadership, StateStore } from '@steppe/state';
-import { ALLOCATIONS, jobKey, NODES } from '@steppe/state';
+import { ALLOCATIONS, jobKey, JOBS, NODES } from '@steppe/state';
 import { inParts } from '../scheduling/in-parts.js';
 import { putDesiredAllocations, putEvaluations } from '../scheduling/region-writes.js';
-import { drainChoice } from './drain-choice.js';
+import { confirmedMigrations, drainChoice } from './drain-choice.js';
 import type { NodeAvailability } from './node-availability.js';
 import { evaluationFor } from './node-evaluations.js';
 
@@ -72,15 +72,11 @@ export class NodeDrainer implements Startable {
     }
     this.#isWorking = true;
     this.#deadline?.cancel();
-    const { state, clock, leadership } = this.#deps;
-    const deadlines: number[] = [];
-    for (const node of state.snapshot().find(NODES, 'draining', 'true')) {
-      if (node.drain === undefined || !leadership.isLeader) continue;
-      const deadlineMs = await this.#drain(node, node.drain);
-      if (deadlineMs !== undefined) deadlines.push(deadlineMs);
-    }
-    if (deadlines.length > 0) {
-      this.#deadline = clock.setTimer(Math.max(0, Math.min(...deadlines) - clock.now()), () => this.#ask());
+    const { clock, leadership } = this.#deps;
+    const recheckAtMs = leadership.isLeader ? await this.#drain() : Infinity;
+    if (recheckAtMs < Infinity && this.#unlisten.length > 0) {
+      const delayMs = Math.min(MAX_DELAY_MS, Math.max(0, recheckAtMs - clock.now()));
+      this.#deadline = clock.setTimer(delayMs, () => this.#ask());
     }
     this.#isWorking = false;
     if (this.#isAskedAgain) {
@@ -89,47 +85,59 @@ export class NodeDrainer implements Startable {
     }
   }
 
-  /** @returns when to check again at the latest. Never rejects, because the next leader checks all nodes again. */
-  async #drain({ id }: Node, drain: NonNullable<Node['drain']>): Promise<number | undefined> {
+  /** @returns when to check again at the latest. Never rejects, and a node that fails does not hold up the others. */
+  async #drain(): Promise<number> {
     const { state, availability, clock, logger } = this.#deps;
+    let retryAtMs = Infinity;
+    const failed = (error: unknown, fields: { readonly node_id?: string } = {}): void => {
+      logger.warn('failed to drain node', { ...fields, error: errorMessage(error) });
+      retryAtMs = clock.now() + RETRY_MS;
+    };
     try {
-      const { migrate, isDone, deadlineMs } = drainChoice(state.snapshot(), { id, drain }, clock.now());
-      if (isDone) {
-        await availability.completeDrain(id);
-        logger.info('node drain complete', { node_id: id });
-        return undefined;
+      const { migrate, drainedNodeIds, recheckAtMs } = drainChoice(state.snapshot(), clock.now());
+      for (const id of drainedNodeIds) {
+        await availability.completeDrain(id).then(
+          () => logger.info('node drain complete', { node_id: id }),
+          (error: unknown) => failed(error, { node_id: id }),
+        );
       }
-      await this.#mark(id, migrate);
-      return deadlineMs;
+      for (const [id, allocations] of migrate) {
+        await inParts(allocations, (part) => this.#mark(id, part)).catch((error: unknown) =>
+          failed(error, { node_id: id }),
+        );
+      }
+      return Math.min(recheckAtMs, retryAtMs);
     } catch (error) {
-      logger.warn('failed to drain node', { node_id: id, error: errorMessage(error) });
-      return clock.now() + RETRY_MS;
+      failed(error);
+      return retryAtMs;
     }
   }
 
-  async #mark(nodeId: string, allocations: readonly Allocation[]): Promise<void> {
+  /** @returns the index of the write */
+  async #mark(nodeId: string, allocations: readonly Allocation[]): Promise<number> {
     const { state, clock, random } = this.#deps;
-    await inParts(allocations, async (part) => {
-      const { index } = await state.transact((tx) => {
-        const jobs = new Map<string, JobKey>();
-        for (const { id } of part) {
-          const allocation = tx.get(ALLOCATIONS, id);
-          if (allocation === undefined) continue;
-          const marked = withTransition(allocation, { migrate: true });
-          putDesiredAllocations(tx, [{ ...marked, modifyTimeMs: clock.now() }]);
-          const key = { namespace: allocation.namespace, id: allocation.jobId };
-          jobs.set(jobKey(key), key);
-        }
-        const context = { trigger: 'node-drain', nowMs: clock.now(), random } as const;
-        putEvaluations(
-          tx,
-          [...jobs.values()].map((key) => evaluationFor(tx, { id: nodeId }, key, context)),
-        );
-      });
-      return index;
+    const ids = allocations.map(({ id }) => id);
+    const { index } = await state.transact((tx) => {
+      const nowMs = clock.now();
+      // Meanwhile the drain may have been canceled, an allocation may have failed, or an earlier leader may have written.
+      const confirmed = confirmedMigrations(tx, ids, nowMs);
+      putDesiredAllocations(
+        tx,
+        confirmed.map((allocation) => ({ ...withTransition(allocation, { migrate: true }), modifyTimeMs: nowMs })),
+      );
+      const keys = confirmed.map(({ namespace, jobId }): JobKey => ({ namespace, id: jobId }));
+      const jobs = new Map(keys.map((key) => [jobKey(key), key]));
+      const context = { trigger: 'node-drain', nowMs, random } as const;
+      putEvaluations(
+        tx,
+        [...jobs.values()].map((key) => evaluationFor(tx, { id: nodeId }, key, context)),
+      );
     });
+    return index;
   }
 }
 
-const WATCHED: ReadonlySet<string> = new Set([NODES.name, ALLOCATIONS.name]);
+const WATCHED: ReadonlySet<string> = new Set([NODES.name, ALLOCATIONS.name, JOBS.name]);
 const RETRY_MS = 5_000;
+/** Deadlines are wall-clock times, which a long timer misses if the clock is set. */
+const MAX_DELAY_MS = 60_000;

@@ -279,7 +279,7 @@ describe('a node', () => {
     await region.addNode('n1');
     await region.run({}, { Count: 3 });
     await region.settle();
-    await region.startAll();
+    await region.passAll();
     await region.addNode('n2');
     await region.availability.setDrain('n1', {
       spec: { deadlineMs: 0, ignoreSystemJobs: false },
@@ -291,7 +291,7 @@ describe('a node', () => {
     for (let i = 0; i < 3; i += 1) {
       await region.settle(2_000);
       left.push(region.live().filter(({ nodeId }) => nodeId === 'n1').length);
-      await region.startAll();
+      await region.passAll();
     }
     expect(left).toEqual([2, 1, 0]);
     await region.settle();

@@ -221,6 +221,14 @@ export class RegionFixture {
     for (const each of this.live(id)) if (each.clientStatus === 'pending') await this.report(each, 'running');
   }
 
+  /** Reports all allocations without health as running and healthy. */
+  async passAll(id = 'web'): Promise<void> {
+    const health = { isHealthy: true, atMs: this.clock.now() };
+    for (const each of this.live(id)) {
+      if (each.deploymentStatus?.healthy === undefined) await this.report(each, 'running', health);
+    }
+  }
+
   allocation(id: string): Allocation | undefined {
     return this.state.snapshot().get(ALLOCATIONS, id);
   }
