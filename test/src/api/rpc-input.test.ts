@@ -22,6 +22,8 @@ let server: TestAgent;
 let state: StateStore;
 let node: UntrustedNode;
 let victim: UntrustedNode;
+/** Drains itself, so that `node` can show that no other request changes a drain. */
+let drained: UntrustedNode;
 let allocId: string;
 let victimAllocId: string;
 
@@ -55,13 +57,14 @@ beforeAll(async () => {
   server = await startServerAgent({ modules: [spy], settings, tokens: { reader: 'node { policy = "read" }' } });
   const address = await rpcAddressOf(server);
   [node, victim] = [new UntrustedNode(address), new UntrustedNode(address)];
-  await Promise.all([node.register(), victim.register()]);
+  drained = new UntrustedNode(address);
+  await Promise.all([node.register(), victim.register(), drained.register()]);
   [allocId, victimAllocId] = await Promise.all([place('own', node), place('bank', victim)]);
   await eventually(20_000, async () => expect((await call('/.well-known/jwks.json')).text).toContain('kid'));
   await call(`/v1/node/${node.id}/eligibility`, { NodeID: node.id, Eligibility: 'ineligible' });
 });
 afterAll(async () => {
-  await Promise.all([node.stop(), victim.stop()]);
+  await Promise.all([node.stop(), victim.stop(), drained.stop()]);
   await server.stop();
 });
 
@@ -112,6 +115,8 @@ async function samples(): Promise<Readonly<Record<string, unknown>>> {
       ...proof,
       reports: [{ id: 'v', step: 'create', problem: '', hostPath: '', capacityBytes: 1 }],
     },
+    'Node.DrainSelf': { ...drained.proof, deadlineMs: 0, ignoreSystemJobs: false },
+    'Node.GetDrain': proof,
     'ACL.WhoAmI': { secretId },
     'ACL.Workload': { secretId: identities[0]?.token },
     'ACL.GetPolicies': { secretId, names: ['reader'] },

@@ -22,6 +22,7 @@ import {
   StateReads,
   WorkloadTokens,
   awaitLeader,
+  SelfDrains,
 } from '@steppe/region';
 import { LocalClusterView } from '../cluster/local-cluster-view.js';
 import { RegionServers } from '../cluster/region-servers.js';
@@ -317,6 +318,7 @@ export const serverRoleModule = new ContainerModule(({ bind }) => {
       allocations: NodeAllocations,
       reports: AllocReports,
       volumes: NodeVolumes,
+      state: StateStore,
       leadership: Leadership,
       rpc: RpcClient,
       connections: NodeConnections,
@@ -328,6 +330,7 @@ export const serverRoleModule = new ContainerModule(({ bind }) => {
         allocations,
         reports,
         volumes,
+        drains: new SelfDrains({ state, clock }),
         leadership,
         rpc,
         connections,
@@ -339,6 +342,7 @@ export const serverRoleModule = new ContainerModule(({ bind }) => {
       NodeAllocations,
       AllocReports,
       NodeVolumes,
+      StateStore,
       Leadership,
       RpcClient,
       NodeConnections,

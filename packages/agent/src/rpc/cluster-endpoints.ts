@@ -5,7 +5,8 @@ import { rpcEndpoint } from '@steppe/rpc';
 import type { Clock } from '@steppe/runtime';
 import type { Leadership } from '@steppe/state';
 import { LeaderSearch } from '../cluster/leader-search.js';
-import type { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes } from '@steppe/region';
+import { drainEndpoints } from '../drain/drain-endpoints.js';
+import type { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes, SelfDrains } from '@steppe/region';
 import { RPC_HOLD_MS, awaitLeader } from '@steppe/region';
 import {
   AllocGetAllocs,
@@ -27,6 +28,7 @@ export interface ClusterEndpointsDeps {
   readonly allocations: NodeAllocations;
   readonly reports: AllocReports;
   readonly volumes: NodeVolumes;
+  readonly drains?: SelfDrains;
   readonly connections: NodeConnections;
   readonly leadership: Leadership;
   readonly rpc: RpcClient;
@@ -108,6 +110,7 @@ export class ClusterEndpoints implements RpcContribution {
           return null;
         }),
       ),
+      ...(deps.drains === undefined ? [] : drainEndpoints(deps.drains, byLeader)),
     ];
   }
 }
