@@ -11,6 +11,7 @@ import {
   TaskApi,
   VolumeLink,
 } from '@steppe/client/di';
+import { drainSettings } from '@steppe/config';
 import { AgentConfig } from '@steppe/config/di';
 import type { ReservedResources } from '@steppe/domain';
 import { isClientTerminal, parseCores } from '@steppe/domain';
@@ -23,6 +24,7 @@ import { clientFolder } from '../identity/create-identity.js';
 import { RpcAllocLink } from '../cluster/rpc-alloc-link.js';
 import { RpcVolumeLink } from '../cluster/rpc-volume-link.js';
 import { RpcServerLink } from '../cluster/rpc-server-link.js';
+import { ShutdownDrain } from '../drain/shutdown-drain.js';
 import { KnownServersCheck } from '../health/built-in-checks.js';
 import { privatePaths } from '../host/private-paths.js';
 import { MountedRoutes } from '../http/mounted-routes.js';
@@ -159,6 +161,21 @@ export const clientRoleModule = new ContainerModule(({ bind }) => {
   bind(ReverseRpcContribution).toResolvedValue(
     ({ reverse }: RelayedRequestHandler) => reverse,
     [RelayedRequestHandler],
+  );
+
+  bind<ShutdownDrain | undefined>(ShutdownDrain).toResolvedValue(
+    (
+      { client: { drainOnShutdown, maxKillTimeoutMs } }: AgentConfig,
+      client: ClientRuntime,
+      rpc: RpcClient,
+      clock: Clock,
+      logger: Logger,
+    ) => {
+      const settings = drainSettings(drainOnShutdown);
+      const deps = { client, rpc, clock, logger: logger.named('client') };
+      return settings && new ShutdownDrain({ ...settings, maxKillTimeoutMs }, deps);
+    },
+    [AgentConfig, ClientRuntime, RpcClient, Clock, Logger],
   );
 
   bind(KnownServersCheck).toResolvedValue((client: ClientRuntime) => new KnownServersCheck(client), [ClientRuntime]);

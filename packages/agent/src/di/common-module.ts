@@ -18,6 +18,7 @@ import {
   Startable,
 } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
+import { ShutdownDrain } from '../drain/shutdown-drain.js';
 import { AuditLog } from '../audit/audit-log.js';
 import { HealthMonitor } from '../health/health-monitor.js';
 import { readHostData } from '../host/host-data.js';
@@ -327,6 +328,7 @@ export const commonModule = new ContainerModule(({ bind, rebind }) => {
       fatal: FatalErrors,
       uncaught: UncaughtFailures,
       membership: Membership | undefined,
+      shutdownDrain: ShutdownDrain | undefined,
       logger: Logger,
     ) =>
       new AgentImpl({
@@ -340,6 +342,7 @@ export const commonModule = new ContainerModule(({ bind, rebind }) => {
         fatal,
         uncaught,
         membership,
+        shutdownDrain,
         logger: logger.named('agent'),
       }),
     [
@@ -353,6 +356,7 @@ export const commonModule = new ContainerModule(({ bind, rebind }) => {
       FatalErrors,
       UncaughtFailures,
       maybe(Membership),
+      maybe(ShutdownDrain),
       Logger,
     ],
   );

@@ -2,6 +2,7 @@ import { errorMessage } from '@steppe/domain';
 import type { Membership } from '@steppe/gossip';
 import type { LogHub } from '@steppe/log-stream';
 import type { Lifecycle, Logger } from '@steppe/runtime';
+import type { ShutdownDrain } from '../drain/shutdown-drain.js';
 import type { HttpApi } from '../http/http-api.js';
 import type { UpgradeHandler } from '../http/socket/upgrade-handler.js';
 import type { RequestHandler } from '../http/request-handler.js';
@@ -24,15 +25,22 @@ export interface AgentDeps {
   readonly uncaught: UncaughtFailures;
   /** `undefined` without the server role. */
   readonly membership: Membership | undefined;
+  /** `undefined` without the client role or without `drain_on_shutdown`. */
+  readonly shutdownDrain?: Pick<ShutdownDrain, 'run' | 'timeoutMs'> | undefined;
   readonly logger: Logger;
 }
 
 const aborted = (signal: AbortSignal | undefined): Promise<false> =>
-  new Promise((resolve) => signal?.addEventListener('abort', () => resolve(false), { once: true }));
+  new Promise((resolve) => {
+    if (signal?.aborted) resolve(false);
+    signal?.addEventListener('abort', () => resolve(false), { once: true });
+  });
 
 /** A composed agent that is ready to start. It can be started and stopped once. */
 export class Agent {
   readonly #deps: AgentDeps;
+  readonly #stopping = new AbortController();
+  #drained: Promise<boolean> | undefined;
 
   constructor(deps: AgentDeps) {
     this.#deps = deps;
@@ -94,24 +102,39 @@ export class Agent {
   /** Stops without leaving the gossip pool, so that other agents consider this one failed. Never rejects. */
   async stop(): Promise<void> {
     this.#deps.logger.info('stopping');
+    this.#stopping.abort(new Error('the agent is stopping'));
     await this.#deps.lifecycle.stop();
     await this.#closeLog();
   }
 
+  /** The longest time that {@link drain} takes, milliseconds; 0 without `drain_on_shutdown`. */
+  get drainTimeoutMs(): number {
+    return this.#deps.shutdownDrain?.timeoutMs ?? 0;
+  }
+
   /**
-   * Leaves the gossip pool, then stops. Never rejects.
+   * Drains the node as `drain_on_shutdown` says, once. Never rejects.
+   * @returns false if the drain failed or did not finish in time
+   */
+  drain(): Promise<boolean> {
+    return (this.#drained ??= this.#deps.shutdownDrain?.run(this.#stopping) ?? Promise.resolve(true));
+  }
+
+  /**
+   * Drains the node if `drain_on_shutdown` is set, leaves the gossip pool, then stops. Never rejects.
    * @param options - `signal`: when it aborts, the agent no longer waits until it has left
-   * @returns whether leaving ended before that
+   * @returns whether the node was drained and the agent had left before that
    */
   async leave({ signal }: { readonly signal?: AbortSignal } = {}): Promise<boolean> {
     const { membership, logger } = this.#deps;
+    const isDrained = await Promise.race([this.drain(), aborted(signal)]);
     logger.info('leaving the cluster');
     const left = membership?.leave().catch((error: unknown) => {
       logger.error('failed to leave the gossip pool', { error: errorMessage(error) });
     });
     const isOnTime = await Promise.race([Promise.resolve(left).then(() => true), aborted(signal)]);
     await this.stop();
-    return isOnTime;
+    return isDrained && isOnTime;
   }
 
   /** Calls back on a fatal error, after which the agent should be stopped. */

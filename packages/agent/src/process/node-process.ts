@@ -48,5 +48,6 @@ export function nodeProcess(process: NodeJS.Process): AgentProcess {
     },
     onUncaught: (callback) => void process.on('uncaughtException', callback),
     notify: (state) => serviceManager?.notify(state),
+    extendStopTimeout: (ms) => serviceManager?.extendTimeout(ms),
   };
 }

@@ -13,19 +13,23 @@ export interface AgentProcess {
   readonly onUncaught?: (callback: (error: unknown, kind: string) => void) => void;
   /** Reports the state to a service manager, if there is one. */
   readonly notify: (state: 'READY=1' | 'RELOADING=1' | 'STOPPING=1') => void;
+  /** Asks a service manager, if there is one, to wait this many milliseconds for the end of the process. */
+  readonly extendStopTimeout?: (ms: number) => void;
 }
 
 export type AgentSignal = 'SIGINT' | 'SIGTERM' | 'SIGHUP';
 
 /** Time limit for leaving gracefully, milliseconds. */
 const LEAVE_TIMEOUT_MS = 5_000;
+/** Time for leaving and stopping after a drain, as in `TimeoutStopSec` of the systemd units. */
+const STOP_TIMEOUT_MS = 30_000;
 
 /**
  * Runs an agent until a signal ends it. SIGHUP reloads the configuration; settings that cannot be applied keep their
  * values. SIGINT and SIGTERM stop the agent: gracefully with `leave_on_interrupt` and `leave_on_terminate`, otherwise
  * immediately, and always immediately during startup.
- * @returns the exit code: 0 after leaving gracefully; 1 after a stop without leaving, a failed start, a fatal error or
- *   a second signal
+ * @returns the exit code: 0 after leaving gracefully; 1 after a stop without leaving, a failed drain, a failed start, a
+ *   fatal error or a second signal
  */
 export async function runAgent(create: () => Agent, config: AgentConfig, process: AgentProcess): Promise<number> {
   let agent: Agent;
@@ -47,7 +51,7 @@ export async function runAgent(create: () => Agent, config: AgentConfig, process
       }
       process.notify('STOPPING=1');
       if (graceful && up) process.writeOut('==> Gracefully shutting down agent...\n');
-      void (graceful && up ? leave(agent) : agent.stop().then(() => 1)).then(resolve);
+      void (graceful && up ? leave(agent, process) : agent.stop().then(() => 1)).then(resolve);
     };
     const fail = (problem: string): void => {
       process.writeError(`==> ${problem}\n`);
@@ -85,7 +89,10 @@ export async function runAgent(create: () => Agent, config: AgentConfig, process
   });
 }
 
-async function leave(agent: Agent): Promise<number> {
+async function leave(agent: Agent, process: AgentProcess): Promise<number> {
+  if (agent.drainTimeoutMs > 0) process.extendStopTimeout?.(agent.drainTimeoutMs + STOP_TIMEOUT_MS);
+  // The drain has a time limit of its own.
+  await agent.drain();
   const isOnTime = await agent.leave({ signal: AbortSignal.timeout(LEAVE_TIMEOUT_MS) });
   return isOnTime ? 0 : 1;
 }

@@ -16,6 +16,11 @@ export class ServiceManager {
     const message = state === 'RELOADING=1' ? [state, time] : [state];
     this.#last = this.#last.then(() => send(message));
   }
+
+  /** Extends the time limit of the current start or stop to this many milliseconds from now. */
+  extendTimeout(ms: number): void {
+    this.#last = this.#last.then(() => send([`EXTEND_TIMEOUT_USEC=${Math.ceil(ms) * 1_000}`]));
+  }
 }
 
 function send(message: readonly string[]): Promise<void> {

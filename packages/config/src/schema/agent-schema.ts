@@ -2,6 +2,7 @@ import { LOG_LEVELS } from '@steppe/runtime';
 import { ARTIFACT_SETTINGS } from './artifact-settings.js';
 import { CONSUL_SETTINGS } from './consul-settings.js';
 import type { ConfigOf } from './field.js';
+import { DRAIN_SETTINGS } from './drain-settings.js';
 import { DRIVER_SETTINGS } from './driver-settings.js';
 import { ARTIFACT, CONTENT_SECURITY_POLICY, REPORTING, TEMPLATE } from './free-defaults.js';
 import { TEMPLATE_SETTINGS } from './template-settings.js';
@@ -233,7 +234,7 @@ const client = {
   cgroup_parent: string(),
   bind_wildcard_default_host_network: nullableBool(true),
   nomad_service_discovery: nullableBool(true),
-  drain_on_shutdown: noEffect(free({ wire: 'Drain' })),
+  drain_on_shutdown: free({ wire: 'Drain', contents: DRAIN_SETTINGS }),
   fingerprint: free({ wire: 'Fingerprinters', reload: true }),
   node_max_allocs: noEffect(int()),
   common_plugin_dir: noEffect(string()),

@@ -140,6 +140,9 @@ export function configWarnings(config: AgentConfig): readonly string[] {
   if (server.enabled && server.bootstrapExpect > 1 && server.bootstrapExpect % 2 === 0) {
     warnings.push('WARNING: Number of bootstrap servers should ideally be set to an odd number.');
   }
+  if (config.client.drainOnShutdown !== null && !config.leaveOnInterrupt && !config.leaveOnTerminate) {
+    warnings.push('WARNING: client.drain_on_shutdown needs leave_on_interrupt or leave_on_terminate to take effect.');
+  }
   warnings.push(...taskOptionWarnings(config));
   const ofKeys = clientKeyWarning(config);
   return ofKeys === undefined ? warnings : [...warnings, ofKeys];

@@ -1,0 +1,172 @@
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import type { Program } from '@steppe/testing';
+import { eventually, ownLoopbackHost, removeDirectory } from '@steppe/testing';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { steppe, steppeWorker } from './built-agent.js';
+import { killTasksIn } from './kill-tasks.js';
+
+const directory = mkdtempSync(join(tmpdir(), 'steppe-drains-'));
+/** New instances of the service fail their check while this file exists. */
+const WARMING_UP = join(directory, 'warming-up');
+const WAIT_MS = 30_000;
+const hosts = { server: ownLoopbackHost(), worker: ownLoopbackHost() };
+const programs: Program[] = [];
+let server: Program;
+let worker: Program;
+let token = '';
+
+interface Stub {
+  readonly ID: string;
+  readonly Name: string;
+  readonly NodeName: string;
+  readonly Status: string;
+  readonly DesiredStatus: string;
+  readonly ClientStatus: string;
+  readonly DeploymentStatus?: { readonly Healthy?: boolean };
+}
+
+async function call<T>(path: string, body?: object): Promise<T> {
+  const response = await fetch(`http://${hosts.server}:4646/v1/${path}`, {
+    headers: { 'X-Nomad-Token': token },
+    ...(body && { method: 'PUT', body: JSON.stringify(body) }),
+  });
+  if (!response.ok) throw new Error(`${path}: ${await response.text()}`);
+  return (await response.json()) as T;
+}
+
+async function start(name: 'server' | 'worker'): Promise<Program> {
+  const path = join(directory, `${name}.hcl`);
+  writeFileSync(
+    path,
+    `name = "${name}"
+     data_dir = "${join(directory, name)}"
+     bind_addr = "${hosts[name]}"
+     advertise { http = "${hosts[name]}" rpc = "${hosts[name]}" serf = "${hosts[name]}" }
+     leave_on_terminate = true
+     acl { enabled = true }
+     ${name === 'server' ? 'server { enabled = true bootstrap_expect = 1 }' : ''}
+     client {
+       enabled = true
+       servers = ["${hosts.server}"]
+       network_interface = "lo"
+       options { "alloc_dir.mounts" = "false" }
+       drain_on_shutdown { deadline = "10m" force = ${name === 'server'} }
+     }
+     plugin "raw_exec" { config { enabled = true } }`,
+  );
+  const program = name === 'server' ? steppe('agent', `-config=${path}`) : steppeWorker(`-config=${path}`);
+  programs.push(program);
+  await program.waitFor('==> Steppe agent started!');
+  return program;
+}
+
+const nodeOf = (name: string): Promise<Stub> =>
+  eventually(WAIT_MS, async () => {
+    const node = (await call<Stub[]>('nodes')).find(({ Name }) => Name === name);
+    expect(node?.Status).toBe('ready');
+    return node as Stub;
+  });
+
+async function setEligibility(name: string, Eligibility: string): Promise<void> {
+  await call(`node/${(await nodeOf(name)).ID}/eligibility`, { Eligibility });
+}
+
+/** Each allocation that has not ended, as `<node> <desired status> <health or status>`. */
+async function instances(): Promise<readonly string[]> {
+  return (await call<Stub[]>('job/web/allocations'))
+    .filter(({ ClientStatus }) => ClientStatus !== 'complete')
+    .map(
+      (each) =>
+        `${each.NodeName} ${each.DesiredStatus} ${each.DeploymentStatus?.Healthy ? 'healthy' : each.ClientStatus}`,
+    )
+    .toSorted();
+}
+
+const expectInstances = (...expected: readonly string[]): Promise<void> =>
+  eventually(WAIT_MS, async () => expect(await instances()).toEqual(expected));
+
+const SERVE = `require('http').createServer((_, reply) => reply.writeHead(
+  (globalThis.warm ||= !require('fs').existsSync(${JSON.stringify(WARMING_UP)})) ? 200 : 503).end(),
+).listen(process.env.NOMAD_PORT_http)`;
+
+const JOB = {
+  ID: 'web',
+  TaskGroups: [
+    {
+      Name: 'app',
+      Count: 2,
+      Update: { MaxParallel: 0 },
+      Migrate: { MaxParallel: 1, HealthCheck: 'checks', MinHealthyTime: 1e8, HealthyDeadline: 3e11 },
+      Networks: [{ DynamicPorts: [{ Label: 'http' }] }],
+      Services: [
+        {
+          Name: 'web',
+          Provider: 'nomad',
+          PortLabel: 'http',
+          Checks: [{ Type: 'http', Path: '/', Interval: 1e9, Timeout: 1e9 }],
+        },
+      ],
+      Tasks: [
+        {
+          Name: 'main',
+          Driver: 'raw_exec',
+          Config: { command: process.execPath, args: ['-e', SERVE] },
+          Resources: { CPU: 10, MemoryMB: 128 },
+        },
+      ],
+    },
+  ],
+};
+
+beforeAll(async () => {
+  [server, worker] = await Promise.all([start('server'), start('worker')]);
+  token = (await eventually(WAIT_MS, () => call<{ SecretID: string }>('acl/bootstrap', {}))).SecretID;
+  await setEligibility('server', 'ineligible');
+  await call('jobs', { Job: JOB });
+  await expectInstances('worker run healthy', 'worker run healthy');
+  await setEligibility('server', 'eligible');
+}, 90_000);
+
+afterAll(async () => {
+  for (const program of programs) program.kill('SIGKILL');
+  await Promise.all(programs.map(({ exit }) => exit));
+  killTasksIn(directory);
+  removeDirectory(directory);
+});
+
+test('an agent that shuts down keeps one instance until the replacement of the other passes its check', async () => {
+  writeFileSync(WARMING_UP, '');
+  worker.kill('SIGTERM');
+  await expectInstances('server run running', 'worker run healthy');
+  const { ID } = (await call<Stub[]>('job/web/allocations')).find(({ NodeName }) => NodeName === 'server') as Stub;
+  await eventually(WAIT_MS, async () => {
+    expect(Object.values(await call<object>(`client/allocation/${ID}/checks`))).toMatchObject([{ StatusCode: 503 }]);
+  });
+  expect(await instances()).toEqual(['server run running', 'worker run healthy']);
+}, 60_000);
+
+test('a second signal ends the wait, and the drain goes on after a restart', async () => {
+  worker.kill('SIGTERM');
+  expect(await worker.exit).toBe(1);
+  worker = await start('worker');
+  expect(await nodeOf('worker')).toMatchObject({ Drain: true, LastDrain: { Meta: { message: 'shutting down' } } });
+  expect(await instances()).toEqual(['server run running', 'worker run healthy']);
+}, 60_000);
+
+test('the agent ends when its node is empty, and the node stays ineligible', async () => {
+  worker.kill('SIGTERM');
+  rmSync(WARMING_UP);
+  expect(await worker.exit).toBe(0);
+  expect((await instances()).filter((each) => each.startsWith('worker'))).toEqual([]);
+  expect(await nodeOf('worker')).toMatchObject({ Drain: false, SchedulingEligibility: 'ineligible' });
+  await expectInstances('server run healthy', 'server run healthy');
+}, 60_000);
+
+test('a server with the client role forces its drain although nothing can be placed', async () => {
+  server.kill('SIGTERM');
+  expect(await server.exit).toBe(0);
+  expect(server.output).toContain('node drained');
+  expect(server.output).not.toContain('no effect');
+}, 60_000);
