@@ -231,6 +231,8 @@ export type {
   RescheduleEvent,
   RescheduleTracker,
 } from './allocation/allocation.js';
+export { hasStickyDisk, wasSetUp } from './allocation/handover.js';
+export type { DiskDemand, DiskExport, DiskQuery, Predecessor, PredecessorsQuery } from './allocation/handover.js';
 export { withTransition } from './allocation/desired-transition.js';
 export { isNoOp } from './plan/plan.js';
 export type { AllocationStop, Plan, PlanResult } from './plan/plan.js';

@@ -163,6 +163,8 @@ describe('canaries', () => {
     const [first] = canariesOf(harness) as [Allocation];
     harness.node(first.nodeId, { status: 'disconnected' });
     await harness.process({ triggeredBy: 'node-update' });
+    await harness.clock.advance(30_000);
+    await harness.process({ triggeredBy: 'alloc-reschedule' });
     expect(canariesOf(harness)).toHaveLength(2);
     harness.node(first.nodeId, { status: 'ready' });
     harness.report(

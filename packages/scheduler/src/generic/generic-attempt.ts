@@ -1,5 +1,5 @@
 import type { AllocMetric, Allocation, Job, Node } from '@steppe/domain';
-import { isServerTerminal } from '@steppe/domain';
+import { hasStickyDisk, isServerTerminal } from '@steppe/domain';
 import type { Random } from '@steppe/runtime';
 import type { AttemptOptions } from '../evaluation/attempt.js';
 import { Attempt } from '../evaluation/attempt.js';
@@ -77,7 +77,7 @@ export class GenericAttempt {
     if (found.node === undefined) {
       this.#failures.set(group.name, found.metric);
       if (previous !== undefined && ending !== undefined) context.unstop(previous);
-      if (previous !== undefined && wanted.isReschedule) this.#noteNoPlacement(previous);
+      if (previous?.clientStatus === 'failed' && wanted.isReschedule) this.#noteNoPlacement(previous);
       return;
     }
     const { evaluation, nowMs } = options;
@@ -92,7 +92,7 @@ export class GenericAttempt {
 
   /** The previous node, if the group's disk or one of its volumes is sticky. */
   #preferredNode({ group, previous }: Wanted, job: Job): Node | undefined {
-    const isSticky = group.ephemeralDisk?.sticky === true || Object.values(group.volumes).some(({ sticky }) => sticky);
+    const isSticky = hasStickyDisk(group) || Object.values(group.volumes).some(({ sticky }) => sticky);
     if (previous === undefined || !isSticky) return undefined;
     const node = this.books.options.state.node(previous.nodeId);
     return node !== undefined && isReady(node) && isNodeOf(node, job) ? node : undefined;

@@ -123,7 +123,7 @@ describe('preemption', () => {
     harness.node('new');
     await harness.process({ jobId: 'low', triggeredBy: 'preemption' });
     expect(harness.live('low')).toMatchObject([
-      { nodeId: 'new', previousAllocation: '', rescheduleTracker: undefined },
+      { nodeId: 'new', previousAllocation: harness.allocations('low')[0]?.id, rescheduleTracker: undefined },
     ]);
   });
 

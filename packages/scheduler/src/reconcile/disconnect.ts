@@ -52,6 +52,14 @@ export function unknownFrom(allocation: Allocation, nowMs: number): Allocation {
   };
 }
 
+/** Time in which a node without servers stops the group's tasks by itself, in milliseconds; 0 if it does not. */
+export function selfStopMs({ disconnect, shutdownDelayMs, tasks }: TaskGroup): number {
+  const afterMs = disconnect?.stopOnClientAfterMs ?? 0;
+  if (afterMs <= 0) return 0;
+  const killMs = tasks.map((task) => (task.shutdownDelayMs ?? 0) + (task.killTimeoutMs ?? 0));
+  return afterMs + (shutdownDelayMs ?? 0) + Math.max(0, ...killMs);
+}
+
 /** Whether the allocation was told to stop, but its node is gone. */
 export function isLostWhileStopping(allocation: Allocation, node: Node | undefined): boolean {
   const isGone = node === undefined || node.status === 'down';
@@ -96,7 +104,8 @@ export function hasOpenWindow(allocation: Allocation, group: TaskGroup | undefin
   return allocation.clientStatus !== 'unknown' || nowMs - unknownSinceMs(allocation) < lostAfterMs;
 }
 
-function unknownSinceMs({ allocStates, modifyTimeMs }: Allocation): number {
+/** When an allocation last became unknown, in Unix milliseconds. */
+export function unknownSinceMs({ allocStates, modifyTimeMs }: Allocation): number {
   const noted = allocStates.findLast(({ field, value }) => field === CLIENT_STATUS && value === 'unknown');
   return noted?.timeMs ?? modifyTimeMs;
 }

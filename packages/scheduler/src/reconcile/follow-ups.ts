@@ -29,6 +29,11 @@ export class FollowUps {
     return this.#at(dueMs, 'max-disconnect-timeout', 'created for delayed disconnect timeout');
   }
 
+  /** Schedules the replacement of lost allocations for the time when their node has stopped them. */
+  selfStop(dueMs: number): string {
+    return this.#at(dueMs, 'alloc-failure', 'created for delayed rescheduling');
+  }
+
   /** Takes the follow-ups that have not been taken yet. */
   take(): readonly Evaluation[] {
     const fresh = this.#all.slice(this.#created);

@@ -56,10 +56,14 @@ export function placements(input: GroupInput, present: Present): Placements {
   const names = new NameIndex(
     job.id,
     group.name,
-    [...kept, ...others.givenUp].map(({ name }) => name),
+    [...kept, ...others.reserved].map(({ name }) => name),
   );
   const replacing = replacements(leaving, { names, isOldVersion: isCanarying }, input);
-  const adding = Array.from({ length: added }, () => ({ group, name: names.takeLowest(), isReschedule: false }));
+  const adding = Array.from({ length: added }, (): Wanted => {
+    const name = names.takeLowest();
+    const previous = input.succession.displaced(name, job);
+    return { group, name, isReschedule: false, ...(previous && { previous }) };
+  });
   const updating = newVersions(outdated.slice(0, Math.max(0, limit)), { kept, names }, input);
   const wanted = [
     ...updating,

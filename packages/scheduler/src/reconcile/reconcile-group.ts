@@ -28,7 +28,7 @@ export function reconcileGroup(input: GroupInput): GroupChanges {
   const canaries = withoutExtraCanaries(sortAllocations(split.canaries, input), input);
   const others = sortAllocations(split.others, input);
   const single = withoutReturned(others.kept, input);
-  const room = Math.max(0, count - others.givenUp.length);
+  const room = Math.max(0, count - others.reserved.length);
   const migrating = others.leaving.filter(({ reason }) => reason === 'migrates').length;
   const { kept, stops: surplus } = withoutSurplus(single.kept, { room, migrating }, { node });
   const versions = withOwnNames(versionChanges(kept, input), kept);
@@ -38,13 +38,15 @@ export function reconcileGroup(input: GroupInput): GroupChanges {
   const replaced = new Set(wanted.map(({ previous }) => previous));
   const staying = new Set([...kept, ...canaries.kept].filter((each) => !replaced.has(each)));
   const delayed = [...others.delayed, ...canaries.delayed].filter(({ allocation }) => staying.has(allocation));
+  const stops = [...split.stops, ...canaries.stops, ...others.stops, ...single.stops, ...surplus, ...away.stops];
+  // An allocation is written once in a plan.
+  const changed = new Set([...stops.map(({ allocation }) => allocation), ...versions.inPlace, ...replaced]);
   return {
-    stops: [...split.stops, ...canaries.stops, ...others.stops, ...single.stops, ...surplus, ...away.stops],
+    stops,
     inPlace: versions.inPlace.map((allocation) => ({ allocation, group })),
     notes: [
-      ...canaries.notes,
+      ...[...canaries.notes, ...others.notes].filter((each) => !changed.has(each)),
       ...canaries.away.flatMap(({ note }) => note ?? []),
-      ...others.notes,
       ...away.notes,
       ...delayNotes(delayed, input),
     ],
@@ -75,8 +77,8 @@ function awayAllocations(
 }
 
 /** Records on failed allocations which evaluation will replace them. */
-const delayNotes = (delayed: SortedAllocations['delayed'], { followUps }: GroupInput): readonly Allocation[] =>
+const delayNotes = (delayed: SortedAllocations['delayed'], { followUps, evaluation }: GroupInput): readonly Allocation[] =>
   delayed
-    .filter(({ allocation }) => allocation.followupEvalId === '')
+    .filter(({ allocation: { followupEvalId: id } }) => id === '' || evaluation(id)?.triggeredBy === 'max-disconnect-timeout')
     .toSorted((a, b) => a.dueMs - b.dueMs)
     .map(({ allocation, dueMs }) => ({ ...allocation, followupEvalId: followUps.reschedule(dueMs) }));

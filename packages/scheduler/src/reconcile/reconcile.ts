@@ -7,16 +7,18 @@ import { grouped } from './grouped.js';
 import { reconcileGroup } from './reconcile-group.js';
 import type { ReconcileInput, Reconciliation, StoppedAllocation } from './reconciliation.js';
 import { endOf } from './reconciliation.js';
+import { Succession } from './succession.js';
 
 /** Compares the allocations of a service or batch job with what the job asks for. */
 export function reconcile(input: ReconcileInput): Reconciliation {
   const { job, allocations, deployments } = input;
   const groups = job === undefined || job.stop ? [] : job.taskGroups;
   const byGroup = grouped(allocations, ({ taskGroup }) => taskGroup);
-  const changes = groups.map((group) => ({
-    name: group.name,
-    ...reconcileGroup({ ...input, job: job as Job, group, allocations: byGroup.get(group.name) ?? [] }),
-  }));
+  const changes = groups.map((group) => {
+    const own = byGroup.get(group.name) ?? [];
+    const ofGroup = { ...input, job: job as Job, group, allocations: own, succession: new Succession(own) };
+    return { name: group.name, ...reconcileGroup(ofGroup) };
+  });
   const { current } = deployments;
   const deployed = changes.flatMap(({ name, progress }) =>
     progress === undefined || progress === current?.taskGroups[name] ? [] : [[name, progress] as const],

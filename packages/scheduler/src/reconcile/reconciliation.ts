@@ -4,6 +4,7 @@ import type { JobDeployments } from '../deployments/job-deployments.js';
 import { DESCRIPTIONS } from './descriptions.js';
 import type { FollowUps } from './follow-ups.js';
 import type { RescheduleContext } from './reschedule.js';
+import type { Succession } from './succession.js';
 
 /** How an existing allocation is stopped. */
 export type Stop = Omit<AllocationStop, 'allocationId'>;
@@ -22,7 +23,7 @@ export interface Wanted {
   readonly previous?: Allocation;
   /** How to stop the previous allocation once a node is found; absent if it has ended or ends anyway. */
   readonly previousStop?: Stop;
-  /** Whether it replaces a failed allocation, and should run on another node. */
+  /** Whether it replaces a failed or unknown allocation, and should run on another node. */
   readonly isReschedule: boolean;
   /** Whether it tries out the current version beside the allocations of the old one. */
   readonly isCanary?: boolean;
@@ -79,6 +80,7 @@ export interface GroupInput extends ReconcileInput {
   readonly group: TaskGroup;
   /** All allocations of the group, including ended ones. */
   readonly allocations: readonly Allocation[];
+  readonly succession: Succession;
 }
 
 /** How to stop an allocation that is no longer needed. If its node is gone, the allocation is lost. */

@@ -35,11 +35,11 @@ export function replacements(
   });
 }
 
-/** How an allocation is marked when it is replaced. Only failed ones are not stopped before. */
+/** How an allocation is marked when it is replaced. Failed ones are stopped only then, and unknown ones stay. */
 export const endOfFailed = (reason: Leaving['reason']): Pick<Wanted, 'isReschedule' | 'previousStop'> =>
   reason === 'has failed'
     ? { isReschedule: true, previousStop: { desiredDescription: DESCRIPTIONS.rescheduled } }
-    : { isReschedule: false };
+    : { isReschedule: reason === 'is away' };
 
 /**
  * Replaces allocations whose tasks would start with other settings. The new ones take over the names, except for those

@@ -1,4 +1,5 @@
 import type { Allocation, Evaluation, ReschedulePolicy, RescheduleEvent, RescheduleTracker } from '@steppe/domain';
+import { unknownSinceMs } from './disconnect.js';
 
 /** Whether a failed allocation is replaced, and when. */
 export type RescheduleDecision =
@@ -18,14 +19,16 @@ export interface RescheduleContext {
 const NOW_WINDOW_MS = 1_000;
 const KEPT_EVENTS = 5;
 
-/** End of an allocation in Unix milliseconds: the end of its last task, or else its last change. */
-function endedAtMs({ taskStates, modifyTimeMs }: Allocation): number {
+/** End of an allocation in Unix milliseconds: its disconnect, the end of its last task, or else its last change. */
+function endedAtMs(allocation: Allocation): number {
+  const { clientStatus, taskStates, modifyTimeMs } = allocation;
+  if (clientStatus === 'unknown') return unknownSinceMs(allocation);
   const ends = Object.values(taskStates).map(({ finishedAtMs }) => finishedAtMs);
   return Math.max(0, ...ends) || modifyTimeMs;
 }
 
 /**
- * Decides whether and when a failed allocation is replaced.
+ * Decides whether and when a failed or unknown allocation is replaced.
  *
  * Differs from Nomad: once the follow-up evaluation is due, any evaluation replaces the allocation. The follow-up may
  * have been canceled as obsolete, and nothing else would replace it.
@@ -39,9 +42,8 @@ export function rescheduleDecision(
     followUpId === evalId || (followUpId !== '' && (evaluation(followUpId)?.waitUntilMs ?? 0) <= nowMs);
   if (allocation.nextAllocation !== '') return { kind: 'never' };
   if (allocation.desiredTransition?.forceReschedule === true) return { kind: 'now' };
-  if (allocation.clientStatus !== 'failed' || policy === undefined || !isEligible(allocation, policy)) {
-    return { kind: 'never' };
-  }
+  const isDown = allocation.clientStatus === 'failed' || allocation.clientStatus === 'unknown';
+  if (!isDown || policy === undefined || !isEligible(allocation, policy)) return { kind: 'never' };
   const dueMs = endedAtMs(allocation) + rescheduleDelayMs(allocation, policy);
   const isItsTime = dueMs - nowMs <= NOW_WINDOW_MS || hasCome(allocation.followupEvalId);
   return isItsTime ? { kind: 'now' } : { kind: 'later', dueMs };

@@ -19,8 +19,10 @@ export function withoutReturned(
   const stops: StoppedAllocation[] = [];
   const survivor = (same: readonly Allocation[]): Allocation => {
     const live = same.filter((each) => !isClientTerminal(each));
-    const newest = Math.max(...live.map(({ jobModifyIndex }) => jobModifyIndex));
-    const candidates = live.length === 0 ? same : live.filter(({ jobModifyIndex }) => jobModifyIndex === newest);
+    const connected = live.filter(({ clientStatus }) => clientStatus !== 'unknown');
+    const best = connected.length === 0 ? live : connected;
+    const newest = Math.max(...best.map(({ jobModifyIndex }) => jobModifyIndex));
+    const candidates = live.length === 0 ? same : best.filter(({ jobModifyIndex }) => jobModifyIndex === newest);
     const chosen = survivorOf(candidates, group.disconnect?.reconcile ?? '', nowMs);
     // A failed replacement is stopped as well, or its deployment would wait for another one.
     const isOver = (each: Allocation): boolean => !isClientTerminal(each) || each.clientStatus === 'failed';

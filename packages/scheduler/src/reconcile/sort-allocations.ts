@@ -1,10 +1,12 @@
 import type { Allocation } from '@steppe/domain';
 import { isClientTerminal, isServerTerminal } from '@steppe/domain';
 import { DESCRIPTIONS } from './descriptions.js';
-import { hasGivenUp, nodeVerdict, unknownFrom } from './disconnect.js';
+import { hasGivenUp, hasOpenWindow, nodeVerdict, selfStopMs, unknownFrom } from './disconnect.js';
 import { failureDecision } from './failed-allocations.js';
-import type { GroupInput, StoppedAllocation } from './reconciliation.js';
+import type { GroupInput, Stop, StoppedAllocation } from './reconciliation.js';
 import { endOf } from './reconciliation.js';
+import type { RescheduleDecision } from './reschedule.js';
+import { rescheduleDecision } from './reschedule.js';
 
 /** Why an allocation leaves its place, which another one may take. */
 type LeavingReason = 'migrates' | 'is lost' | 'is away' | 'has failed';
@@ -17,10 +19,13 @@ export interface Leaving {
 
 /** Allocations of a group, by what happens to them regardless of the others. */
 export interface SortedAllocations {
-  /** Allocations that keep their place: running, completed for good, or failed and not replaced now. */
+  /** Allocations that keep their place: running, completed for good, or failed or unknown and not replaced now. */
   readonly kept: readonly Allocation[];
-  /** Batch allocations stopped by a drain deadline, which are not run again anywhere. */
-  readonly givenUp: readonly Allocation[];
+  /**
+   * Stopped allocations whose place stays empty: batch allocations stopped by a drain deadline, and lost ones that their
+   * node is still to stop by itself.
+   */
+  readonly reserved: readonly Allocation[];
   /** Other allocations that servers have stopped. */
   readonly stopped: readonly Allocation[];
   readonly leaving: readonly Leaving[];
@@ -41,7 +46,7 @@ type Sorting = {
 export function sortAllocations(allocations: readonly Allocation[], input: GroupInput): SortedAllocations {
   const sorted: Sorting = {
     kept: [],
-    givenUp: [],
+    reserved: [],
     stopped: [],
     leaving: [],
     away: [],
@@ -50,9 +55,8 @@ export function sortAllocations(allocations: readonly Allocation[], input: Group
     notes: [],
   };
   for (const allocation of allocations) {
-    if (isServerTerminal(allocation)) {
-      (hasGivenUp(allocation, input.job) ? sorted.givenUp : sorted.stopped).push(allocation);
-    } else if (isClientTerminal(allocation)) sortEnded(allocation, input, sorted);
+    if (isServerTerminal(allocation)) sortStopped(allocation, input, sorted);
+    else if (isClientTerminal(allocation)) sortEnded(allocation, input, sorted);
     else sortLive(allocation, input, sorted);
   }
   return sorted;
@@ -67,8 +71,8 @@ function sortEnded(allocation: Allocation, input: GroupInput, sorted: Sorting): 
     if (isBatch) sorted.kept.push(allocation);
     return;
   }
-  if (allocation.clientStatus === 'lost' || allocation.nextAllocation !== '') return;
-  const decision = failureDecision(allocation, input);
+  if (allocation.clientStatus === 'lost' || input.succession.isReplaced(allocation)) return;
+  const decision = failureDecision({ ...allocation, nextAllocation: '' }, input);
   if (decision.kind === 'now') {
     sorted.leaving.push({ allocation, reason: 'has failed' });
     return;
@@ -77,47 +81,105 @@ function sortEnded(allocation: Allocation, input: GroupInput, sorted: Sorting): 
   if (decision.kind === 'later') sorted.delayed.push({ allocation, dueMs: decision.dueMs });
 }
 
+function sortStopped(allocation: Allocation, { job, nowMs, evalId, evaluation }: GroupInput, sorted: Sorting): void {
+  const { clientStatus, nextAllocation, followupEvalId } = allocation;
+  const isPending = clientStatus === 'lost' && nextAllocation === '' && followupEvalId !== evalId;
+  const followUp = isPending ? evaluation(followupEvalId) : undefined;
+  const isStopping = followUp?.triggeredBy === 'alloc-failure' && followUp.waitUntilMs > nowMs;
+  (isStopping || hasGivenUp(allocation, job) ? sorted.reserved : sorted.stopped).push(allocation);
+}
+
 function sortLive(allocation: Allocation, input: GroupInput, sorted: Sorting): void {
   const { group, node, nowMs } = input;
-  const verdict = nodeVerdict(allocation, node(allocation.nodeId), group, nowMs);
-  const leaves = (reason: LeavingReason): void => {
-    if (allocation.nextAllocation === '') sorted.leaving.push({ allocation, reason });
-  };
-  switch (verdict) {
+  const home = node(allocation.nodeId);
+  switch (nodeVerdict(allocation, home, group, nowMs)) {
     case 'stays':
-      sorted.kept.push(allocation);
-      return;
+      return sortPresent(allocation, input, sorted);
     case 'gives up':
       sorted.stops.push({ allocation, stop: endOf(allocation, node, DESCRIPTIONS.tainted) });
-      if (allocation.jobModifyIndex === input.job.jobModifyIndex) sorted.givenUp.push(allocation);
+      if (allocation.jobModifyIndex === input.job.jobModifyIndex) sorted.reserved.push(allocation);
       return;
-    case 'migrates':
-      sorted.stops.push({ allocation, stop: endOf(allocation, node, DESCRIPTIONS.migrating) });
-      leaves('migrates');
-      return;
-    case 'lost':
-      sorted.stops.push({ allocation, stop: { desiredDescription: DESCRIPTIONS.lost, clientStatus: 'lost' } });
-      leaves('is lost');
-      return;
-    case 'disconnects':
-    case 'unknown': {
-      const isReplaced = group.disconnect?.replace !== false;
-      const note = verdict === 'disconnects' ? disconnected(allocation, input, isReplaced) : undefined;
-      if (!isReplaced) {
-        sorted.kept.push(allocation);
-        if (note !== undefined) sorted.notes.push(note);
-        return;
-      }
-      sorted.away.push({ allocation, note });
-      leaves('is away');
+    case 'migrates': {
+      // A disconnected node does not learn of the stop, so the replacement would be a second copy.
+      const isCutOff = home?.status === 'disconnected' && isWaitedFor(allocation, input);
+      if (isCutOff) return sortDisconnected(allocation, input, sorted);
+      return sortStopping(allocation, 'migrates', input, sorted);
     }
+    case 'lost':
+      return sortStopping(allocation, 'is lost', input, sorted);
+    case 'disconnects':
+    case 'unknown':
+      return sortDisconnected(allocation, input, sorted);
   }
 }
 
-function disconnected(allocation: Allocation, input: GroupInput, isReplaced: boolean): Allocation {
-  const { group, nowMs, followUps } = input;
-  const lostAfterMs = group.disconnect?.lostAfterMs ?? 0;
-  const unknown = unknownFrom(allocation, nowMs);
-  if (!isReplaced || lostAfterMs === 0) return unknown;
-  return { ...unknown, followupEvalId: followUps.disconnect(nowMs + lostAfterMs) };
+function sortPresent(allocation: Allocation, { node }: GroupInput, sorted: Sorting): void {
+  if (allocation.followupEvalId === '' || node(allocation.nodeId)?.status !== 'ready') {
+    sorted.kept.push(allocation);
+    return;
+  }
+  // The follow-up of a past disconnect would pass for that of the next failure.
+  const reconnected = { ...allocation, followupEvalId: '', desiredDescription: '' };
+  sorted.kept.push(reconnected);
+  sorted.notes.push(reconnected);
+}
+
+function sortStopping(allocation: Allocation, reason: LeavingReason, input: GroupInput, sorted: Sorting): void {
+  const { group, node, nowMs, followUps, succession } = input;
+  const stop: Stop =
+    reason === 'migrates'
+      ? endOf(allocation, node, DESCRIPTIONS.migrating)
+      : { desiredDescription: DESCRIPTIONS.lost, clientStatus: 'lost' };
+  const isReplaced = succession.isReplaced(allocation);
+  const waitMs = stop.clientStatus === 'lost' && !isReplaced ? selfStopMs(group) : 0;
+  if (waitMs > 0) {
+    sorted.stops.push({ allocation, stop: { ...stop, followupEvalId: followUps.selfStop(nowMs + waitMs) } });
+    sorted.reserved.push(allocation);
+    return;
+  }
+  sorted.stops.push({ allocation, stop });
+  if (!isReplaced) sorted.leaving.push({ allocation, reason });
+}
+
+/** Sorts an allocation that is or becomes unknown. It keeps its place until its reschedule policy replaces it. */
+function sortDisconnected(before: Allocation, input: GroupInput, sorted: Sorting): void {
+  const { node, followUps, evaluation, succession } = input;
+  const unknown = asUnknown(before, input);
+  const allocation = unknown === before ? before : { ...unknown, followupEvalId: windowFollowUp(input) };
+  const decision = disconnectDecision(unknown, input);
+  const isReplaced = succession.isReplaced(before);
+  if (isReplaced || decision.kind === 'now') {
+    sorted.away.push({ allocation, note: allocation === before ? undefined : allocation });
+    if (!isReplaced) sorted.leaving.push({ allocation, reason: 'is away' });
+    return;
+  }
+  const needsFollowUp =
+    decision.kind === 'later' &&
+    node(before.nodeId)?.status === 'disconnected' &&
+    evaluation(unknown.followupEvalId)?.triggeredBy !== 'alloc-reschedule';
+  const kept = needsFollowUp ? { ...allocation, followupEvalId: followUps.reschedule(decision.dueMs) } : allocation;
+  sorted.kept.push(kept);
+  if (kept !== before) sorted.notes.push(kept);
+}
+
+const asUnknown = (allocation: Allocation, { nowMs }: GroupInput): Allocation =>
+  allocation.clientStatus === 'unknown' ? allocation : { ...unknownFrom(allocation, nowMs), followupEvalId: '' };
+
+const disconnectDecision = (unknown: Allocation, input: GroupInput): RescheduleDecision =>
+  input.group.disconnect?.replace === false
+    ? { kind: 'never' }
+    : rescheduleDecision({ ...unknown, nextAllocation: '' }, input.group.reschedulePolicy, input);
+
+/** Whether the group waits for the allocation's disconnected node, and allows no replacement meanwhile. */
+function isWaitedFor(allocation: Allocation, input: GroupInput): boolean {
+  const { group, nowMs, succession } = input;
+  const mayReturn = group.disconnect?.replace === false || hasOpenWindow(allocation, group, nowMs);
+  if (!mayReturn || succession.isReplaced(allocation)) return false;
+  return disconnectDecision(asUnknown(allocation, input), input).kind === 'never';
+}
+
+/** Schedules the end of a disconnect window that opens now. @returns id of the follow-up; empty if it never ends */
+function windowFollowUp({ group, nowMs, followUps }: GroupInput): string {
+  const { lostAfterMs = 0, replace } = group.disconnect ?? {};
+  return replace === false || lostAfterMs === 0 ? '' : followUps.disconnect(nowMs + lostAfterMs);
 }

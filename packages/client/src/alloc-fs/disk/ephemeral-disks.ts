@@ -1,0 +1,220 @@
+import { isUuid } from '@steppe/domain';
+import { join } from 'node:path';
+import { runProgram } from '../../networks/run-program.js';
+import { Directory, ifPresent, openBelow, using } from '../directory.js';
+import { recordsRoot, SHARED_FOLDER } from '../records.js';
+import { removeTree } from '../remove-tree.js';
+import { encodeRecord, invalidArchive, RecordReader, RecordType } from './archive-format.js';
+import { pack } from './pack.js';
+import { SpaceGuard } from './space-guard.js';
+import type { TransferSummary } from './unpack.js';
+import { unpack } from './unpack.js';
+
+/** Followed by the id of the allocation on this node whose directories are being moved in. */
+const FROM = 'from-';
+/** Being written from another node; discarded after an interruption. */
+const DOWNLOAD = 'download';
+const LINKS = 'links';
+/** Complete, and being moved into the allocation's directory. */
+const RECEIVED = 'received';
+const INSTALLED = 'installed';
+
+export interface DownloadOptions {
+  readonly tasks: readonly string[];
+  /** Called when the sender turns out to have data. */
+  readonly onBegin: () => void;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Moves ephemeral disks between allocations. A disk has one part for the allocation, `alloc/data`, and one for each
+ * task, `<task>/local`.
+ *
+ * The parts are gathered in a staging directory among the agent's records, whose name is the progress: `from-<id>` or
+ * `download`, then `received`, then `installed`. Every step is one rename, so each part is in exactly one place whenever
+ * the agent is killed, and whoever needs the disk next completes the remaining steps.
+ */
+export class EphemeralDisks {
+  readonly #allocations: string;
+
+  /** @param allocations - the directory that contains all allocations */
+  constructor(allocations: string) {
+    this.#allocations = allocations;
+  }
+
+  /** Whether an allocation has taken over the disk of a predecessor. Completes a move that was interrupted. */
+  hasReceived(allocId: string): boolean {
+    const isReceived = this.#inStaging(allocId, (staging) => {
+      const names = [...staging.names()].map(String);
+      const unfinished = names.find((name) => name.startsWith(FROM));
+      if (unfinished !== undefined) this.#gather(unfinished.slice(FROM.length), staging);
+      return unfinished !== undefined || names.includes(RECEIVED) || names.includes(INSTALLED);
+    });
+    return isReceived === true;
+  }
+
+  /** Whether an allocation has a disk on this node. @param wasSetUp - whether its directories have been in use */
+  has(allocId: string, wasSetUp: boolean): boolean {
+    return this.hasReceived(allocId) || (wasSetUp && this.#inRoot(allocId, () => true) === true);
+  }
+
+  /** Takes the disk of an allocation that has ended, and that {@link has} one. */
+  takeOver(from: string, to: string): void {
+    using(this.#createStaging(to), (staging) => this.#gather(requireUuid(from), staging));
+  }
+
+  /**
+   * Receives the disk of an allocation on another node.
+   * @returns `undefined` if that allocation has none
+   * @throws CLIENT_DISK_REJECTED; the error of the stream
+   */
+  async download(
+    allocId: string,
+    chunks: AsyncIterator<Uint8Array>,
+    { tasks, onBegin, signal }: DownloadOptions,
+  ): Promise<TransferSummary | undefined> {
+    const records = new RecordReader(chunks);
+    const { type } = await records.next();
+    if (type === RecordType.absent) return undefined;
+    if (type !== RecordType.begin) throw invalidArchive('it has an unknown format');
+    signal.throwIfAborted();
+    onBegin();
+    return using(this.#createStaging(allocId), async (staging) => {
+      try {
+        await discardDownload(staging);
+        const summary = await using(staging.descend([DOWNLOAD], { create: true }), (target) =>
+          using(staging.descend([LINKS], { create: true }), (links) =>
+            unpack(records, { target, links, roots: [SHARED_FOLDER, ...tasks], space: SpaceGuard.of(target), signal }),
+          ),
+        );
+        await removeTree(staging, LINKS);
+        await flush(staging);
+        signal.throwIfAborted();
+        staging.rename(DOWNLOAD, staging, RECEIVED);
+        return summary;
+      } catch (error) {
+        // An agent that stops has no time for this. The next attempt or the removal of the allocation does it then.
+        if (!signal.aborted) await discardDownload(staging);
+        throw error;
+      }
+    });
+  }
+
+  /** Moves a received disk into the new, empty directories of the allocation. Does nothing without one. */
+  install(allocId: string, tasks: readonly string[]): void {
+    this.#inStaging(allocId, (staging) => {
+      if (staging.lstat(RECEIVED) === undefined) return;
+      using(staging.directory(RECEIVED), (received) => {
+        for (const owner of [SHARED_FOLDER, ...tasks]) {
+          if (received.lstat(owner) === undefined) continue;
+          using(openBelow(this.#root(allocId), [owner]), (parent) => received.rename(owner, parent, partOf(owner)));
+        }
+      });
+      staging.rename(RECEIVED, staging, INSTALLED);
+    });
+  }
+
+  /**
+   * Streams the disk of an allocation that has ended, for {@link download}.
+   * @param options - `verify`: called before the end; throws if the allocation is being removed
+   */
+  async *upload(
+    allocId: string,
+    { tasks, wasSetUp, verify }: { readonly tasks: readonly string[]; readonly wasSetUp: boolean; verify(): void },
+  ): AsyncGenerator<Uint8Array> {
+    if (!this.has(allocId, wasSetUp)) {
+      yield encodeRecord(RecordType.absent);
+      return;
+    }
+    const roots = new Map<string, Directory>();
+    try {
+      for (const owner of new Set([SHARED_FOLDER, ...tasks])) {
+        this.#withPart(allocId, owner, (parent, name) => roots.set(owner, parent.directory(name)));
+      }
+      yield* pack(roots, verify);
+    } finally {
+      for (const root of roots.values()) root.close();
+    }
+  }
+
+  #gather(from: string, staging: Directory): void {
+    const gathering = `${FROM}${from}`;
+    using(staging.descend([gathering], { create: true }), (target) => {
+      for (const owner of this.#owners(from)) {
+        // Once a part has been moved, a directory in its old place is an empty one that a restarted agent has made.
+        if (target.lstat(owner) !== undefined) continue;
+        this.#withPart(from, owner, (parent, name) => parent.rename(name, target, owner));
+      }
+    });
+    staging.rename(gathering, staging, RECEIVED);
+  }
+
+  /** Names of the directories of an allocation that may have a part. */
+  #owners(allocId: string): ReadonlySet<string> {
+    const namesIn = (directory: Directory): readonly string[] => [...directory.names()].map(String);
+    return new Set([...(this.#inReceived(allocId, namesIn) ?? []), ...(this.#inRoot(allocId, namesIn) ?? [])]);
+  }
+
+  /** Runs an action on the place of a part, if it exists. A link in its place is not data. */
+  #withPart(allocId: string, owner: string, action: (parent: Directory, name: string) => unknown): void {
+    const visit = (parent: Directory, name: string): boolean => {
+      const exists = parent.lstat(name)?.isDirectory() === true;
+      if (exists) action(parent, name);
+      return exists;
+    };
+    if (this.#inReceived(allocId, (received) => visit(received, owner)) === true) return;
+    inDirectory(
+      () => openBelow(this.#root(allocId), [owner]),
+      (parent) => visit(parent, partOf(owner)),
+    );
+  }
+
+  #inRoot<T>(allocId: string, action: (root: Directory) => T): T | undefined {
+    return inDirectory(() => Directory.open(this.#root(allocId)), action);
+  }
+
+  #inStaging<T>(allocId: string, action: (staging: Directory) => T): T | undefined {
+    return inDirectory(() => Directory.open(this.#staging(allocId)), action);
+  }
+
+  #inReceived<T>(allocId: string, action: (received: Directory) => T): T | undefined {
+    return inDirectory(() => openBelow(this.#staging(allocId), [RECEIVED]), action);
+  }
+
+  #createStaging(allocId: string): Directory {
+    return Directory.open(this.#staging(allocId), { createWithMode: 0o700 });
+  }
+
+  #root(allocId: string): string {
+    return join(this.#allocations, requireUuid(allocId));
+  }
+
+  /** Beside the records of the tasks, under the one name that no task can have. */
+  #staging(allocId: string): string {
+    return join(recordsRoot(this.#allocations), requireUuid(allocId), SHARED_FOLDER);
+  }
+}
+
+const partOf = (owner: string): string => (owner === SHARED_FOLDER ? 'data' : 'local');
+
+function inDirectory<T>(open: () => Directory, action: (directory: Directory) => T): T | undefined {
+  const directory = ifPresent(open);
+  return directory === undefined ? undefined : using(directory, action);
+}
+
+function requireUuid(allocId: string): string {
+  if (!isUuid(allocId)) throw new Error(`not the id of an allocation: ${JSON.stringify(allocId)}`);
+  return allocId;
+}
+
+async function discardDownload(staging: Directory): Promise<void> {
+  for (const name of [DOWNLOAD, LINKS]) await removeTree(staging, name);
+}
+
+/**
+ * Writes the data to the device, so that it is complete after a power loss too. One `syncfs`, which Node.js lacks, is
+ * much faster than an `fsync` of each file. Systems without the program do without.
+ */
+async function flush({ shownPath }: Directory): Promise<void> {
+  await runProgram('sync', ['-f', shownPath]).catch(() => undefined);
+}

@@ -1,0 +1,108 @@
+import type { DiskDemand } from '@steppe/domain';
+import { errorMessage, hasStickyDisk } from '@steppe/domain';
+import type { Clock, Logger, Timer } from '@steppe/runtime';
+import { LatestOnly } from '../allocs/latest-only.js';
+import type { DiskServers } from './disk-link.js';
+import { isUnsupported } from './disk-link.js';
+import type { LocalAllocation } from './local-allocation.js';
+
+export interface DiskRetentionDeps {
+  readonly servers: DiskServers;
+  /** Called when allocations have become free to be removed. */
+  readonly onRelease: () => void;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+interface Retained {
+  readonly minIndex: number;
+  /** When the servers last confirmed the demand, on the monotonic clock. */
+  confirmedMs: number;
+  demand: DiskDemand;
+}
+
+const CHECK_INTERVAL_MS = 10_000;
+const ANSWER_MS = 5_000;
+/** A node without servers must still be able to free its disk. */
+const UNCONFIRMED_MS = 3_600_000;
+
+/** Keeps ended allocations from the garbage collector until the servers say that no replacement needs their disks. */
+export class DiskRetention {
+  readonly #deps: DiskRetentionDeps;
+  readonly #retained = new Map<string, Retained>();
+  readonly #checks = new LatestOnly(() => this.#check());
+  #call = new AbortController();
+  #timer: Timer | undefined;
+  #isStopped = false;
+
+  constructor(deps: DiskRetentionDeps) {
+    this.#deps = deps;
+  }
+
+  /** Whether another node has yet to fetch one of the disks. */
+  get isAwaited(): boolean {
+    return [...this.#retained.values()].some(({ demand }) => demand === 'fetch');
+  }
+
+  /** Called when an allocation has ended. */
+  add({ id, group, assigned: { allocation } }: LocalAllocation): void {
+    // The version of a replacement may be the first with a sticky disk.
+    if (!hasStickyDisk(group) && allocation.nextAllocation === '') return;
+    const confirmedMs = this.#deps.clock.monotonic();
+    this.#retained.set(id, { minIndex: allocation.allocModifyIndex, confirmedMs, demand: 'reserved' });
+    void this.refresh();
+  }
+
+  has(id: string): boolean {
+    return this.#retained.has(id);
+  }
+
+  /** Asks the servers now. Never rejects. */
+  refresh(): Promise<void> {
+    return this.#checks.request();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#timer?.cancel();
+    this.#call.abort(new Error('the client is stopping'));
+  }
+
+  async #check(): Promise<void> {
+    this.#timer?.cancel();
+    const asked = [...this.#retained];
+    if (asked.length === 0 || this.#isStopped) return;
+    const demands = await this.#ask(asked);
+    this.#apply(asked, demands);
+  }
+
+  #apply(asked: readonly [string, Retained][], demands: Readonly<Record<string, DiskDemand>> | undefined): void {
+    if (this.#isStopped) return;
+    const { clock, onRelease } = this.#deps;
+    const nowMs = clock.monotonic();
+    for (const [id, retained] of asked) {
+      const demand = demands?.[id];
+      if (demand !== undefined) Object.assign(retained, { demand, confirmedMs: nowMs });
+      else if (demands !== undefined || nowMs - retained.confirmedMs >= UNCONFIRMED_MS) this.#retained.delete(id);
+    }
+    if (this.#retained.size > 0) this.#timer = clock.setTimer(CHECK_INTERVAL_MS, () => void this.refresh());
+    if (asked.some(([id]) => !this.#retained.has(id))) onRelease();
+  }
+
+  /** @returns `undefined` without an answer */
+  async #ask(asked: readonly [string, Retained][]): Promise<Readonly<Record<string, DiskDemand>> | undefined> {
+    const { servers, clock, logger } = this.#deps;
+    const call = (this.#call = new AbortController());
+    const timeout = clock.setTimer(ANSWER_MS, () => call.abort(new Error('the servers did not answer')));
+    const minIndex = asked.reduce((highest, [, each]) => Math.max(highest, each.minIndex), 0);
+    try {
+      return await servers.demands({ ids: asked.map(([id]) => id), minIndex }, call.signal);
+    } catch (error) {
+      if (isUnsupported(error)) return {};
+      logger.debug('failed to ask which ephemeral disks are needed', { error: errorMessage(error) });
+      return undefined;
+    } finally {
+      timeout.cancel();
+    }
+  }
+}

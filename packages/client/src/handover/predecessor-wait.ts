@@ -1,0 +1,122 @@
+import type { Allocation, Predecessor } from '@steppe/domain';
+import { errorMessage, wasSetUp } from '@steppe/domain';
+import type { Clock, Logger, Random } from '@steppe/runtime';
+import { Backoff, sleep } from '@steppe/runtime';
+import type { UntimedEvent } from '../allocs/task-events.js';
+import type { DiskServers } from './disk-link.js';
+import { isUnsupported } from './disk-link.js';
+import { HANDOVER_EVENTS } from './handover-events.js';
+import type { LocalAllocation } from './local-allocation.js';
+import { unlessAborted } from './local-allocation.js';
+
+export interface PredecessorWaitDeps {
+  readonly local: (id: string) => LocalAllocation | undefined;
+  /** Without them, only predecessors on this node are known. */
+  readonly servers: DiskServers | undefined;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+/** Lets a step of a hand-over report its progress and be cancelled. */
+export interface Progress {
+  readonly note: (event: UntimedEvent) => void;
+  readonly signal: AbortSignal;
+}
+
+export interface Predecessors {
+  /** Newest first. */
+  readonly chain: readonly Predecessor[];
+  /** Why the chain may lack predecessors; `undefined` if it is complete. */
+  readonly gap?: string;
+}
+
+const LONG_POLL_MS = 30_000;
+/** Further allocations poll at intervals, so that the session keeps room for heartbeats. */
+const MAX_LONG_POLLS = 32;
+const POLL_INTERVAL_MS = 1_000;
+const RETRY = { baseMs: 500, maxMs: 10_000 } as const;
+const OLD_SERVERS = 'the servers run an older version of Steppe';
+
+/** Waits until no predecessor of an allocation runs. Those on nodes that are down or disconnected do not count. */
+export class PredecessorWait {
+  readonly #deps: PredecessorWaitDeps;
+  #longPolls = 0;
+
+  constructor(deps: PredecessorWaitDeps) {
+    this.#deps = deps;
+  }
+
+  /** Rejects only when the signal aborts. */
+  async until(allocation: Allocation, { note, signal }: Progress): Promise<Predecessors> {
+    const announced = new Set<string>();
+    const announce = (predecessor: Predecessor): void => {
+      if (!announced.has(predecessor.id)) note(HANDOVER_EVENTS.waiting(predecessor));
+      announced.add(predecessor.id);
+    };
+    const { chain: near, isComplete } = this.#onThisNode(allocation);
+    let found: Predecessors = { chain: near };
+    if (!isComplete && this.#deps.servers !== undefined) {
+      const chain = await this.#askServers(this.#deps.servers, allocation, announce, signal);
+      if (chain === undefined) note(HANDOVER_EVENTS.notWaiting(OLD_SERVERS));
+      found = chain === undefined ? { chain: near, gap: OLD_SERVERS } : { chain };
+    }
+    // Servers take a lost allocation for ended, but this node knows better.
+    for (const predecessor of found.chain) {
+      const local = this.#deps.local(predecessor.id);
+      if (local?.isTerminal === false) announce(predecessor);
+      await unlessAborted(local?.ended, signal);
+    }
+    return found;
+  }
+
+  /** Follows the chain while it stays on this node. An allocation that was set up has waited for all before it. */
+  #onThisNode({ previousAllocation }: Allocation): { readonly chain: Predecessor[]; readonly isComplete: boolean } {
+    const chain: Predecessor[] = [];
+    for (let id = previousAllocation; id !== ''; ) {
+      const local = this.#deps.local(id);
+      if (local === undefined) return { chain, isComplete: false };
+      const { allocation } = local.assigned;
+      const { nodeId, nodeName } = allocation;
+      const isSource = wasSetUp(local.report) || wasSetUp(allocation);
+      chain.push({ id, nodeId, nodeName, isRunning: !local.isTerminal, isReachable: true, wasSetUp: isSource });
+      id = isSource ? '' : allocation.previousAllocation;
+    }
+    return { chain, isComplete: true };
+  }
+
+  /** @returns the chain once none of it runs; `undefined` if the servers cannot tell */
+  async #askServers(
+    servers: DiskServers,
+    { id: allocId, allocModifyIndex: minIndex }: Allocation,
+    announce: (predecessor: Predecessor) => void,
+    signal: AbortSignal,
+  ): Promise<readonly Predecessor[] | undefined> {
+    const { clock, random, logger } = this.#deps;
+    const backoff = new Backoff(RETRY, random);
+    let isLong = false;
+    for (;;) {
+      let pauseMs: number;
+      const polls = isLong ? 1 : 0;
+      this.#longPolls += polls;
+      try {
+        const chain = await servers.predecessors({ allocId, minIndex, maxWaitMs: isLong ? LONG_POLL_MS : 0 }, signal);
+        const running = chain.find(({ isRunning }) => isRunning);
+        if (running === undefined) return chain;
+        announce(running);
+        backoff.reset();
+        isLong = !isLong && this.#longPolls < MAX_LONG_POLLS;
+        pauseMs = isLong || polls > 0 ? 0 : POLL_INTERVAL_MS;
+      } catch (error) {
+        signal.throwIfAborted();
+        if (isUnsupported(error)) return undefined;
+        logger.warn('failed to look up previous allocations', { alloc_id: allocId, error: errorMessage(error) });
+        isLong = false;
+        pauseMs = backoff.next();
+      } finally {
+        this.#longPolls -= polls;
+      }
+      if (pauseMs > 0) await sleep(clock, pauseMs, { signal });
+    }
+  }
+}

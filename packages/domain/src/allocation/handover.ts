@@ -1,0 +1,61 @@
+import type { TaskGroup } from '../job/task-group.js';
+import type { TaskState } from './task-state.js';
+
+/** Whether the data of an allocation passes to its replacement. `migrate` implies `sticky`. */
+export const hasStickyDisk = (group: Pick<TaskGroup, 'ephemeralDisk'> | undefined): boolean =>
+  group?.ephemeralDisk?.sticky === true || group?.ephemeralDisk?.migrate === true;
+
+/** Whether an allocation got past the wait for its predecessors, so that its own directories have the newest data. */
+export const wasSetUp = ({ taskStates }: { readonly taskStates: Readonly<Record<string, TaskState>> }): boolean =>
+  Object.values(taskStates).some(
+    ({ startedAtMs, restarts, events }) =>
+      // Only the newest events are kept, so any that follows the set-up counts.
+      startedAtMs > 0 || restarts > 0 || events.some(({ type }) => SET_UP_EVENTS.includes(type)),
+  );
+
+const SET_UP_EVENTS = ['Task Setup', 'Driver', 'Driver Failure', 'Downloading Artifacts', 'Template'];
+
+/** An allocation that another one replaces, directly or through allocations that never started. */
+export interface Predecessor {
+  readonly id: string;
+  readonly nodeId: string;
+  readonly nodeName: string;
+  /** Whether tasks of it may run on a node that will report their end. */
+  readonly isRunning: boolean;
+  /** Whether its node is connected, as far as servers know. */
+  readonly isReachable: boolean;
+  readonly wasSetUp: boolean;
+}
+
+/** Asks for the predecessors of an allocation. */
+export interface PredecessorsQuery {
+  readonly allocId: string;
+  /** Oldest state that may answer. */
+  readonly minIndex: number;
+  /** How long to wait for all of them to end, in milliseconds. */
+  readonly maxWaitMs: number;
+}
+
+/** Asks for the ephemeral disk of a predecessor on another node. */
+export interface DiskQuery {
+  /** The allocation that receives the data. */
+  readonly allocId: string;
+  readonly predecessorId: string;
+  /** Oldest state that may answer. */
+  readonly minIndex: number;
+}
+
+/** A server's instruction to a node to send the ephemeral disk of an allocation. */
+export interface DiskExport {
+  readonly allocId: string;
+  /** Tasks whose `local` directories are sent. */
+  readonly tasks: readonly string[];
+  /** As the servers know it. */
+  readonly wasSetUp: boolean;
+}
+
+/**
+ * Why the ephemeral disk of an ended allocation must be kept: another node is to `fetch` it, or it is `reserved` for a
+ * replacement on the same node or one that is not placed yet.
+ */
+export type DiskDemand = 'fetch' | 'reserved';

@@ -1,0 +1,124 @@
+import type {
+  Allocation,
+  DiskDemand,
+  DiskExport,
+  DiskQuery,
+  NodeCredentials,
+  Predecessor,
+  PredecessorsQuery,
+} from '@steppe/domain';
+import { isTerminalAllocation, SteppeError } from '@steppe/domain';
+import type { Clock } from '@steppe/runtime';
+import { awaitIndex, diskDemand } from '@steppe/scheduler';
+import type { StateStore } from '@steppe/state';
+import { ALLOCATIONS, NODES } from '@steppe/state';
+import { jobOfAllocation, readJob } from '../scheduling/job-rows.js';
+import { demandNodeSecret } from './node-registry.js';
+import { predecessorsOf } from './predecessors.js';
+
+const MAX_WAIT_MS = 300_000;
+const STATE_TIMEOUT_MS = 5_000;
+
+export interface DiskHandoversDeps {
+  readonly state: StateStore;
+  readonly clock: Clock;
+}
+
+interface Cancellable {
+  readonly signal: AbortSignal;
+}
+
+/** Tells nodes which allocations their own ones replace, and decides who may read an ephemeral disk. */
+export class DiskHandovers {
+  readonly #deps: DiskHandoversDeps;
+
+  constructor(deps: DiskHandoversDeps) {
+    this.#deps = deps;
+  }
+
+  /**
+   * Answers once none of the predecessors runs, or after `maxWaitMs`.
+   * @throws NODE_SECRET_MISMATCH, STATE_BEHIND, HANDOVER_REFUSED
+   */
+  async predecessors(node: NodeCredentials, query: PredecessorsQuery & Cancellable): Promise<readonly Predecessor[]> {
+    const { state, clock } = this.#deps;
+    const { maxWaitMs, signal } = query;
+    const successor = await this.#successor(node, query);
+    const deadline = clock.monotonic() + Math.min(maxWaitMs, MAX_WAIT_MS);
+    for (;;) {
+      const { index } = state;
+      const predecessors = predecessorsOf(state.snapshot(), successor);
+      const running = predecessors.find(({ isRunning }) => isRunning);
+      const timeoutMs = deadline - clock.monotonic();
+      if (running === undefined || timeoutMs <= 0 || signal.aborted) return predecessors;
+      const rows = [
+        { table: ALLOCATIONS, key: running.id },
+        { table: NODES, key: running.nodeId },
+      ];
+      await state.waitBeyond(rows, index, { timeoutMs, signal });
+    }
+  }
+
+  /**
+   * Checks that a node may read the disk of a predecessor.
+   * @returns the node that has it, and what that node is to send
+   * @throws NODE_SECRET_MISMATCH, STATE_BEHIND, HANDOVER_REFUSED, HANDOVER_TOO_EARLY
+   */
+  async authorize(
+    node: NodeCredentials,
+    query: DiskQuery & Cancellable,
+  ): Promise<DiskExport & { readonly nodeId: string }> {
+    const successor = await this.#successor(node, query);
+    const snapshot = this.#deps.state.snapshot();
+    const group = jobOfAllocation(snapshot, successor)?.taskGroups.find(({ name }) => name === successor.taskGroup);
+    if (isTerminalAllocation(successor)) throw refused('the allocation has ended');
+    if (group?.ephemeralDisk?.migrate !== true) throw refused('the group does not migrate its ephemeral disk');
+    const predecessors = predecessorsOf(snapshot, successor);
+    const source = predecessors.find(({ id }) => id === query.predecessorId);
+    if (source === undefined) throw refused('the servers do not know it as a predecessor');
+    if (!source.isReachable) throw refused('its node is down');
+    if (source.isRunning) throw new SteppeError({ code: 'HANDOVER_TOO_EARLY' }, 'its tasks still run');
+    const tasks = group.tasks.map(({ name }) => name);
+    return { nodeId: source.nodeId, allocId: source.id, tasks, wasSetUp: source.wasSetUp };
+  }
+
+  /**
+   * Returns those of a node's allocations whose disks a replacement still needs, by id.
+   * @throws NODE_SECRET_MISMATCH, STATE_BEHIND
+   */
+  async demands(
+    node: NodeCredentials,
+    { ids, ...query }: { readonly ids: readonly string[]; readonly minIndex: number } & Cancellable,
+  ): Promise<Readonly<Record<string, DiskDemand>>> {
+    await this.#admit(node, query);
+    const snapshot = this.#deps.state.snapshot();
+    const context = { allocation: (id: string) => snapshot.get(ALLOCATIONS, id), nowMs: this.#deps.clock.now() };
+    const demands = [...new Set(ids)].flatMap((id) => {
+      const source = snapshot.get(ALLOCATIONS, id);
+      if (source?.nodeId !== node.id) return [];
+      const job = readJob(snapshot, { namespace: source.namespace, id: source.jobId });
+      const demand = diskDemand(source, { ...context, job });
+      return demand === undefined ? [] : [[id, demand] as const];
+    });
+    return Object.fromEntries(demands);
+  }
+
+  async #admit(node: NodeCredentials, { minIndex, signal }: { readonly minIndex: number } & Cancellable): Promise<void> {
+    const { state, clock } = this.#deps;
+    demandNodeSecret(state.snapshot(), node.id, node.secret);
+    await awaitIndex(minIndex, () => state.index, { timeoutMs: STATE_TIMEOUT_MS, signal, clock });
+  }
+
+  async #successor(
+    node: NodeCredentials,
+    query: { readonly allocId: string; readonly minIndex: number } & Cancellable,
+  ): Promise<Allocation> {
+    await this.#admit(node, query);
+    const allocation = this.#deps.state.snapshot().get(ALLOCATIONS, query.allocId);
+    // Does not reveal whether another node has the allocation.
+    if (allocation?.nodeId !== node.id) throw refused('this node does not have the allocation');
+    return allocation;
+  }
+}
+
+const refused = (message: string): SteppeError => new SteppeError({ code: 'HANDOVER_REFUSED' }, message);
