@@ -39,6 +39,10 @@ export type ClientErrorDetail =
    * it.
    */
   | { readonly code: 'CLIENT_ALLOC_NOT_ENDED'; readonly allocId: string }
+  /** The ephemeral disk that another node sends is invalid, or cannot be stored. The message says why. */
+  | { readonly code: 'CLIENT_DISK_REJECTED' }
+  /** An ephemeral disk cannot be sent to another node. The message says why. */
+  | { readonly code: 'CLIENT_DISK_UNREADABLE' }
   /** The task is not running. Message: `Task "<name>" is not running`. */
   | { readonly code: 'CLIENT_TASK_NOT_RUNNING'; readonly task: string }
   /** The allocation has no task with that name. Message: `unknown task name "<name>"`. */

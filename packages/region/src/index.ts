@@ -53,6 +53,7 @@ export { PeriodicLauncher } from './launches/periodic-launcher.js';
 export { awaitLeader } from './leadership/leader-wait.js';
 export { REGION_METRICS } from './metrics.js';
 export { AllocReports } from './nodes/alloc-reports.js';
+export { DiskHandovers } from './nodes/disk-handovers.js';
 export { NodeAllocations } from './nodes/node-allocations.js';
 export type {
   AllocationIndexes,

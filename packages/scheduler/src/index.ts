@@ -32,6 +32,7 @@ export { ConditionCache, meets } from './feasibility/condition.js';
 export type { Condition } from './feasibility/condition.js';
 export { isNodeOf, isReady } from './placement/candidate-nodes.js';
 export { hasOpenWindow } from './reconcile/disconnect.js';
+export { diskDemand } from './core/disk-demand.js';
 export { isReplaceable } from './reconcile/reschedule.js';
 
 export { failedDeployment } from './deployments/deployment-failure.js';

@@ -119,9 +119,12 @@ function operations(folders: DiskAllocFolders): Readonly<Record<string, () => Pr
         readlinkSync(entry.pinnedPath),
       ),
     remove: async () => using(openBelow(root, ['web', 'local']), (local) => removeTree(local, 'sub')),
+    'migrated data': async () =>
+      String(await buffer(folders.disks.upload(ID, { tasks: ['web'], wasSetUp: true, verify: () => undefined }))),
     'sticky data': async () => {
       await folders.make(NEXT, ['web']);
-      await folders.adopt(ID, NEXT, ['web']);
+      folders.disks.takeOver(ID, NEXT);
+      folders.disks.install(NEXT, ['web']);
       await folders.open(NEXT, ['web'], { isPrivate: true });
       await folders.handOver(NEXT, 'web', USER);
       await folders.remove(NEXT);

@@ -1,17 +1,22 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Directory } from './directory.js';
 
-/** Entries between two turns of the event loop. */
 const SLICE = 128;
 
 /** Lets long walks over a task's files pause for other work, such as heartbeats. */
 export class Slices {
+  readonly #size: number;
   #steps = 0;
+
+  /** @param size - entries between two turns of the event loop */
+  constructor(size = SLICE) {
+    this.#size = size;
+  }
 
   /** Awaited once for each entry. */
   step(): Promise<void> | undefined {
     this.#steps += 1;
-    return this.#steps % SLICE === 0 ? setImmediate() : undefined;
+    return this.#steps % this.#size === 0 ? setImmediate() : undefined;
   }
 }
 

@@ -6,6 +6,9 @@ import { basename, dirname, join } from 'node:path';
  */
 export const OWN_FOLDER = '.steppe';
 
+/** Name of the directory that the tasks of an allocation share. No task can have it. */
+export const SHARED_FOLDER = 'alloc';
+
 /** The agent's private directory. @param allocations - the directory that contains all allocations */
 export const privateDirectory = (allocations: string): string => join(allocations, OWN_FOLDER);
 

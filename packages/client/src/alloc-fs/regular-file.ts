@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import type { Stats } from 'node:fs';
 import { closeSync, constants, fchownSync, fstatSync, openSync, readSync } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
 import { open } from 'node:fs/promises';
@@ -142,8 +143,9 @@ function bufferFor(entry: Entry, maxBytes: number): Buffer {
 
 function requireReadable({ stats, shownPath }: Entry): void {
   if (!stats.isFile()) throw systemError('EFTYPE', `${shownPath} is not a regular file`);
-  // Without `fs.protected_hardlinks`, a task can link any file of the node into its directory.
-  if (stats.nlink > 1 && stats.uid === 0 && (stats.mode & OTHERS_READ) === 0) {
-    throw systemError('EFTYPE', `${shownPath} is a hard link to a private file of root`);
-  }
+  if (isPrivateLink(stats)) throw systemError('EFTYPE', `${shownPath} is a hard link to a private file of root`);
 }
+
+/** Without `fs.protected_hardlinks`, a task can link any file of the node into its directory. */
+export const isPrivateLink = ({ nlink, uid, mode }: Stats): boolean =>
+  nlink > 1 && uid === 0 && (mode & OTHERS_READ) === 0;

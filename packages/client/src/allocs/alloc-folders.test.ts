@@ -62,7 +62,8 @@ describe('allocation folders', () => {
     await folders.make(allocId(2), ['web', 'db']);
     writeFileSync(join(folders.task(allocId(1), 'web').shared, 'data', 'kept'), 'shared');
     writeFileSync(join(folders.task(allocId(1), 'web').local, 'kept'), 'own');
-    await folders.adopt(allocId(1), allocId(2), ['web', 'db']);
+    folders.disks.takeOver(allocId(1), allocId(2));
+    folders.disks.install(allocId(2), ['web', 'db']);
     expect(readFileSync(join(folders.task(allocId(2), 'web').shared, 'data', 'kept'), 'utf8')).toBe('shared');
     expect(readFileSync(join(folders.task(allocId(2), 'web').local, 'kept'), 'utf8')).toBe('own');
     expect(statSync(folders.task(allocId(2), 'db').local).isDirectory()).toBe(true);

@@ -3,8 +3,9 @@ import { basename, dirname, join } from 'node:path';
 import { chownTree } from '../alloc-fs/chown-tree.js';
 import type { FileOwner } from '../alloc-fs/directory.js';
 import { Directory, hasCode, ifPresent, openBelow, using } from '../alloc-fs/directory.js';
+import { EphemeralDisks } from '../alloc-fs/disk/ephemeral-disks.js';
 import { PinnedMounts } from '../alloc-fs/pinned-mounts.js';
-import { OWN_FOLDER, privateDirectory, recordsRoot } from '../alloc-fs/records.js';
+import { OWN_FOLDER, privateDirectory, recordsRoot, SHARED_FOLDER } from '../alloc-fs/records.js';
 import { replaceFile } from '../alloc-fs/regular-file.js';
 import { removeTree } from '../alloc-fs/remove-tree.js';
 import { namesBelow } from '../alloc-fs/resolve-path.js';
@@ -29,6 +30,8 @@ export interface TaskFolders {
 export interface AllocFolders {
   /** Whether the agent may create mounts in them. */
   readonly canMount?: boolean;
+  /** Moves the data of allocations to their replacements. */
+  readonly disks?: EphemeralDisks;
   /** Path of the allocation's folder. @throws CLIENT_ALLOC_NAME_INVALID */
   root(allocId: string): string;
   /** @throws CLIENT_ALLOC_NAME_INVALID for names that cannot be used as folder names */
@@ -47,8 +50,6 @@ export interface AllocFolders {
   open(allocId: string, tasks: readonly string[], options: { readonly isPrivate: boolean }): Promise<void>;
   /** Gives the files of an isolated task to the user that it runs as. */
   handOver?(allocId: string, task: string, owner: FileOwner): Promise<void>;
-  /** Moves the data of an allocation that has ended to its replacement. */
-  adopt(from: string, to: string, tasks: readonly string[]): Promise<void>;
   /**
    * Writes an identity token of the task, readable only by its owner. @param path - token file, relative to the task's
    * folder
@@ -75,7 +76,6 @@ export interface LeftFolder {
 const PASS = 0o111;
 const OTHERS_READ = 0o004;
 
-export const SHARED_FOLDER = 'alloc';
 const DEFAULT_SECRETS_MB = 1;
 
 export interface DiskAllocFoldersOptions {
@@ -90,11 +90,13 @@ export interface DiskAllocFoldersOptions {
  * as Nomad's. Ids and names come from servers, so any that would lead out of the folder are refused.
  */
 export class DiskAllocFolders implements AllocFolders {
+  readonly disks: EphemeralDisks;
   readonly #folder: string;
   readonly #above: readonly string[];
   readonly #secrets: SecretsMounts | undefined;
 
   constructor(folder: string, { above = [], secrets }: DiskAllocFoldersOptions = {}) {
+    this.disks = new EphemeralDisks(folder);
     this.#folder = folder;
     this.#above = above.filter((each) => namesBelow(each, folder) !== undefined);
     this.#secrets = secrets;
@@ -172,21 +174,6 @@ export class DiskAllocFolders implements AllocFolders {
     await using(openBelow(this.root(allocId), [task]), async (directory) => {
       for (const name of ['local', SECRETS_FOLDER]) await chownTree(directory, name, owner);
     });
-  }
-
-  async adopt(from: string, to: string, tasks: readonly string[]): Promise<void> {
-    for (const [parent, name] of [[SHARED_FOLDER, 'data'] as const, ...tasks.map((task) => [task, 'local'] as const)]) {
-      const source = ifPresent(() => openBelow(this.root(from), [parent]));
-      if (source === undefined) continue;
-      await using(source, async () => {
-        // Missing if an agent has moved it before it stopped. A link in its place is not data.
-        if (source.lstat(name)?.isDirectory() !== true) return;
-        await using(openBelow(this.root(to), [parent]), async (target) => {
-          await removeTree(target, name);
-          source.rename(name, target, name);
-        });
-      });
-    }
   }
 
   async writeToken(allocId: string, task: string, path: string, token: string): Promise<void> {

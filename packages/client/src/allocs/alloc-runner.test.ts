@@ -327,7 +327,7 @@ describe('the tasks of a group', () => {
 
   test('skip poststop tasks if no task has run', async () => {
     const { clock, driver, runner } = create({ tasks: TASKS });
-    runner.start({ after: { id: 'x', ended: new Promise(() => undefined) } });
+    runner.start({ room: new Promise(() => undefined) });
     await clock.advance(0);
     await runner.stop();
     expect([driver.history, runner.isTerminal]).toEqual([[], true]);
@@ -351,25 +351,6 @@ test('records the notes of a driver about a start as task events', async () => {
   expect(runner.report.taskStates['main']?.events[2]).toMatchObject({
     displayMessage: 'started without a hat',
     details: { driver_message: 'started without a hat' },
-  });
-});
-
-describe('a previous allocation', () => {
-  test('ends first, and hands over its data if the disk is sticky', async () => {
-    const { clock, driver, folders, runner } = create({
-      group: { ephemeralDisk: { sticky: true, sizeMb: 300, migrate: false } },
-    });
-    let end = (): void => undefined;
-    const ended = new Promise<void>((resolve) => {
-      end = resolve;
-    });
-    runner.confirm();
-    runner.start({ after: { id: 'earlier', ended } });
-    await clock.advance(1_000);
-    expect(driver.history).toEqual([]);
-    end();
-    await clock.advance(0);
-    expect([driver.history, folders.adopted]).toEqual([['start main@1000'], [`earlier to ${ALLOC_ID}`]]);
   });
 });
 

@@ -8,12 +8,13 @@ import type {
   Task,
   TaskGroup,
 } from '@steppe/domain';
-import { DEFAULT_IDENTITY, errorMessage, isServerTerminal } from '@steppe/domain';
+import { DEFAULT_IDENTITY, errorMessage, hasStickyDisk, isServerTerminal, wasSetUp } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { Deferred, sleep } from '@steppe/runtime';
 import type { TaskDriver, TaskStart, TaskUsage } from '../drivers/task-driver.js';
 import type { ClientError } from '../errors.js';
 import { clientError, taskUnknown } from '../errors.js';
+import type { Handovers } from '../handover/handovers.js';
 import type { AllocationHook } from '../hooks/allocation-hook.js';
 import { AttachedHooks } from '../hooks/attached-hooks.js';
 import { hookFailure } from '../hooks/hook-failure.js';
@@ -46,6 +47,8 @@ export interface AllocRunnerDeps {
   /** Users that tasks must not run as; default: none. */
   readonly deniedUsers?: DeniedUsers;
   readonly folders: AllocFolders;
+  /** Holds the allocation back until its predecessors have ended and there is room. */
+  readonly handovers: Pick<Handovers, 'receive'>;
   readonly networks: NodeNetworks;
   /** Reads files of the node. */
   readonly read: TextReader;
@@ -89,13 +92,6 @@ export interface TaskSignal {
   readonly signal: string;
 }
 
-/** The allocation on this node that this one replaces. */
-export interface Predecessor {
-  readonly id: string;
-  /** Resolves when all its tasks are dead. */
-  readonly ended: Promise<void>;
-}
-
 /** Runs one allocation: the tasks of its group in their order, until all of them are dead. */
 export class AllocRunner {
   readonly id: string;
@@ -103,7 +99,8 @@ export class AllocRunner {
   readonly #tasks: readonly TaskRunner[];
   readonly #sequence: TaskSequence;
   readonly #confirmed = new Deferred<void>();
-  readonly #stopAsked = new Deferred<void>();
+  /** Ends the wait for predecessors and for room. */
+  readonly #waiting = new AbortController();
   readonly #detached = new Deferred<void>();
   readonly #ended = new Deferred<void>();
   readonly #tokens: TaskTokens;
@@ -277,21 +274,12 @@ export class AllocRunner {
     };
   }
 
-  /**
-   * Runs the allocation in the background, after `after` has ended if given. @param options - `room`: resolves when the
-   * node has room for it
-   */
-  start({
-    after,
-    room,
-  }: {
-    readonly after?: Predecessor | undefined;
-    readonly room?: Promise<void> | undefined;
-  } = {}): void {
+  /** Runs the allocation in the background. @param options - `room`: resolves when the node has room for it */
+  start({ room }: { readonly room?: Promise<void> | undefined } = {}): void {
     // Without tasks, nothing else would report the end.
     if (this.#tasks.length === 0) void this.#deps.onChange(this);
     this.#tokens.start();
-    this.#setUpDone = this.#setUp(after, room);
+    this.#setUpDone = this.#setUp(room);
   }
 
   /** Called when the servers confirm the allocation: tasks that could not be recovered may now be started again. */
@@ -328,7 +316,7 @@ export class AllocRunner {
    * when all tasks are dead or the runner is detached.
    */
   stop({ noShutdownDelay = false, withoutPoststop = false } = {}): Promise<void> {
-    this.#stopAsked.resolve();
+    this.#waiting.abort();
     this.#stopping ??= this.#stop(noShutdownDelay);
     if (withoutPoststop) for (const task of this.#sequence.of('poststop')) void task.kill();
     return Promise.race([this.ended, this.#detached.promise]);
@@ -344,6 +332,7 @@ export class AllocRunner {
   /** Detaches from the tasks, which keep running when the agent stops. */
   async detach(): Promise<void> {
     this.#isDetached = true;
+    this.#waiting.abort();
     this.#tokens.stop();
     this.#detached.resolve();
     this.#network.cancel();
@@ -429,30 +418,27 @@ export class AllocRunner {
     }
   }
 
-  async #setUp(after: Predecessor | undefined, room: Promise<void> | undefined): Promise<void> {
-    const { folders } = this.#deps;
+  async #setUp(room: Promise<void> | undefined): Promise<void> {
+    const { folders, handovers } = this.#deps;
+    const { signal } = this.#waiting;
     const names = this.#tasks.map(({ name }) => name);
-    const isNew = this.#tasks.every(({ state }) => state.events.length === 0);
-    if (isNew) for (const task of this.#tasks) task.note(TASK_EVENTS.received());
+    const note = (event: UntimedEvent): void => this.#tasks.forEach((task) => task.note(event));
+    if (this.#tasks.every(({ state }) => state.events.length === 0)) note(TASK_EVENTS.received());
     try {
-      if (after !== undefined || room !== undefined) {
-        await Promise.race([Promise.all([after?.ended, room]), this.#stopAsked.promise, this.#detached.promise]);
-      }
-      if (this.#isDetached || this.#stopping !== undefined || this.isTerminal) return;
-      if (isNew) for (const task of this.#tasks) task.note(TASK_EVENTS.setup());
+      if (!this.isTerminal) await handovers.receive(this, { confirmed: this.#confirmed.promise, room, note, signal });
+      if (signal.aborted || this.isTerminal) return;
+      if (!wasSetUp(this.report)) note(TASK_EVENTS.setup());
       await folders.make(
         this.id,
         names,
         this.#tasks.map(({ task }) => task.resources?.secretsMb ?? 0),
       );
-      if (isNew && after !== undefined && this.group?.ephemeralDisk?.sticky === true) {
-        await folders.adopt(after.id, this.id, names);
-      }
+      if (hasStickyDisk(this.group) && !this.isTerminal) folders.disks?.install(this.id, names);
       const tasks = this.#tasks.map(({ task }) => ({ task, abilities: this.#starts.abilities(task) }));
       await admitUsers(folders, this.id, tasks);
       this.#isReady = (await this.#connect()) && (await this.#runHooks());
     } catch (error) {
-      this.#failSetUp(`failed to build task directory: ${errorMessage(error)}`);
+      if (!signal.aborted) this.#failSetUp(`failed to build task directory: ${errorMessage(error)}`);
     } finally {
       this.#advance();
     }
@@ -505,6 +491,7 @@ export class AllocRunner {
   /** Ends the hooks, and removes the network and the secrets, after the last task. */
   async #finish(): Promise<void> {
     this.#isFinishing = true;
+    this.#waiting.abort();
     if (!this.#hooks.isEmpty) await this.#hooks.ended();
     if (this.#network.isPresent) {
       await this.#network.remove();

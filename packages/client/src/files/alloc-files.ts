@@ -11,7 +11,7 @@ import { openRegular } from '../alloc-fs/regular-file.js';
 import type { ResolvedPath } from '../alloc-fs/resolve-path.js';
 import { namesBelow, resolvePath } from '../alloc-fs/resolve-path.js';
 import { SECRETS_FOLDER } from '../alloc-fs/secrets-mounts.js';
-import { SHARED_FOLDER } from '../allocs/alloc-folders.js';
+import { SHARED_FOLDER } from '../alloc-fs/records.js';
 import type { ClientError } from '../errors.js';
 import { clientError, taskUnknown } from '../errors.js';
 import { BINARY, contentTypeOf, SNIFFED_BYTES } from './content-type.js';

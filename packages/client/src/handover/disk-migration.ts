@@ -43,7 +43,7 @@ const FINAL_CODES = ['HANDOVER_REFUSED', 'CLIENT_DISK_REJECTED', 'CLIENT_DISK_UN
 /** Fetches ephemeral disks from other nodes. */
 export class DiskMigration {
   readonly #deps: DiskMigrationDeps;
-  readonly #transfers = new FairSemaphore(MAX_TRANSFERS);
+  readonly #transfers = new FairSemaphore([MAX_TRANSFERS]);
 
   constructor(deps: DiskMigrationDeps) {
     this.#deps = deps;
@@ -62,8 +62,8 @@ export class DiskMigration {
     let deadline: number | undefined;
     for (let attempts = 1; ; attempts += 1) {
       try {
-        const job = `${allocation.namespace}/${allocation.jobId}`;
-        const summary = await this.#transfers.run(job, () => this.#transfer(request, onBegin, signal), { signal });
+        const job = [allocation.namespace, allocation.jobId];
+        const summary = await this.#transfers.run(job, () => this.#transfer(request, onBegin, signal), signal);
         return summary === undefined ? { kind: 'absent' } : { kind: 'migrated', summary };
       } catch (error) {
         signal.throwIfAborted();

@@ -30,6 +30,7 @@ const UNCONFIRMED_MS = 3_600_000;
 export class DiskRetention {
   readonly #deps: DiskRetentionDeps;
   readonly #retained = new Map<string, Retained>();
+  readonly #seen = new WeakSet<LocalAllocation>();
   readonly #checks = new LatestOnly(() => this.#check());
   #call = new AbortController();
   #timer: Timer | undefined;
@@ -44,8 +45,12 @@ export class DiskRetention {
     return [...this.#retained.values()].some(({ demand }) => demand === 'fetch');
   }
 
-  /** Called when an allocation has ended. */
-  add({ id, group, assigned: { allocation } }: LocalAllocation): void {
+  /** Called when an allocation has ended. Further calls have no effect. */
+  add(ended: LocalAllocation): void {
+    if (this.#seen.has(ended)) return;
+    this.#seen.add(ended);
+    const { id, group } = ended;
+    const { allocation } = ended.assigned;
     // The version of a replacement may be the first with a sticky disk.
     if (!hasStickyDisk(group) && allocation.nextAllocation === '') return;
     const confirmedMs = this.#deps.clock.monotonic();

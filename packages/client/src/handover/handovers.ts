@@ -117,7 +117,7 @@ export class Handovers {
     }
   }
 
-  /** Called when an allocation has ended. */
+  /** Called when all tasks of an allocation are dead. */
   ended(allocation: LocalAllocation): void {
     this.#retention?.add(allocation);
   }

@@ -105,8 +105,8 @@ export class PredecessorWait {
         if (running === undefined) return chain;
         announce(running);
         backoff.reset();
-        isLong = !isLong && this.#longPolls < MAX_LONG_POLLS;
-        pauseMs = isLong || polls > 0 ? 0 : POLL_INTERVAL_MS;
+        isLong ||= this.#longPolls < MAX_LONG_POLLS;
+        pauseMs = isLong ? 0 : POLL_INTERVAL_MS;
       } catch (error) {
         signal.throwIfAborted();
         if (isUnsupported(error)) return undefined;

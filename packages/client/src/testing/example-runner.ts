@@ -2,6 +2,7 @@ import { RecordingLogger, SimClock } from '@steppe/testing';
 import type { NodeNetworks } from '../allocs/alloc-network.js';
 import type { AllocRecord } from '../allocs/alloc-record.js';
 import { AllocRunner } from '../allocs/alloc-runner.js';
+import { Handovers } from '../handover/handovers.js';
 import type { AllocationHook } from '../hooks/allocation-hook.js';
 import type { ExampleOptions } from './example-alloc.js';
 import { exampleAlloc } from './example-alloc.js';
@@ -46,6 +47,15 @@ export const createRunner = (
       drivers: new Map([['fake', driver]]),
       hooks,
       folders,
+      handovers: new Handovers({
+        local: () => undefined,
+        disks: undefined,
+        servers: undefined,
+        onRelease: () => undefined,
+        clock,
+        random: new FixedRandom(0),
+        logger,
+      }),
       networks: { ...NO_NETWORKS, ...networks },
       read: textFiles(files),
       node: () => EXAMPLE_NODE,

@@ -7,7 +7,6 @@ export class MemoryAllocFolders implements AllocFolders {
   readonly tokens = new Map<string, string>();
   /** Error message for token writes; `undefined` lets them succeed. */
   tokenFailure: string | undefined;
-  readonly adopted: string[] = [];
   readonly shared: string[] = [];
   readonly opened: string[] = [];
   readonly #paths = new DiskAllocFolders('/allocs');
@@ -31,10 +30,6 @@ export class MemoryAllocFolders implements AllocFolders {
 
   async open(allocId: string, tasks: readonly string[], { isPrivate }: { readonly isPrivate: boolean }): Promise<void> {
     this.opened.push(`${tasks.join(' ')} of ${allocId}${isPrivate ? ', private' : ''}`);
-  }
-
-  async adopt(from: string, to: string): Promise<void> {
-    this.adopted.push(`${from} to ${to}`);
   }
 
   async writeToken(allocId: string, task: string, path: string, token: string): Promise<void> {

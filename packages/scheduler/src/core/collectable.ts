@@ -2,6 +2,7 @@ import type { Allocation, Deployment, Evaluation, Job, JobKey, Node } from '@ste
 import { isActiveDeployment, isClientTerminal, isTerminalAllocation, isTerminalEvaluation } from '@steppe/domain';
 import type { Turns } from '@steppe/runtime';
 import { isReplaceable } from '../reconcile/reschedule.js';
+import { diskDemand } from './disk-demand.js';
 
 /** All objects that garbage collection considers, as of one index. */
 export interface CoreState {
@@ -17,6 +18,7 @@ export interface CoreState {
 
 /** Latest end times of objects to collect, in Unix milliseconds. */
 export interface Cutoffs {
+  readonly now: number;
   readonly evaluations: number;
   /** For batch jobs. */
   readonly batchEvaluations: number;
@@ -39,6 +41,7 @@ class Belongings {
   readonly jobs = new Map<string, Job>();
   readonly evaluationsOfJob = new Map<string, Evaluation[]>();
   readonly allocationsOfJob = new Map<string, Allocation[]>();
+  readonly allocations = new Map<string, Allocation>();
   readonly allocationsOfEval = new Map<string, Allocation[]>();
 
   async add(state: CoreState, turns: Turns): Promise<this> {
@@ -54,8 +57,15 @@ class Belongings {
       if (turns.isOver) await turns.next();
       append(this.allocationsOfJob, keyOf(each.namespace, each.jobId), each);
       append(this.allocationsOfEval, each.evalId, each);
+      this.allocations.set(each.id, each);
     }
     return this;
+  }
+
+  /** Whether a replacement still needs an allocation. Its node removes the data once the servers forget it. */
+  isDiskNeeded(source: Allocation, nowMs: number): boolean {
+    const job = this.jobs.get(keyOf(source.namespace, source.jobId));
+    return diskDemand(source, { job, nowMs, allocation: (id) => this.allocations.get(id) }) !== undefined;
   }
 }
 
@@ -77,6 +87,7 @@ export async function collectableEvaluations(state: CoreState, cutoffs: Cutoffs,
     // Without its allocations on record, a batch job would run again.
     if (isBatch && isAlive(job) && allocations.some((each) => each.jobModifyIndex >= job.jobModifyIndex)) continue;
     if (!allocations.every((each) => isCollectable(each, job, cutoff))) continue;
+    if (allocations.some((each) => belongings.isDiskNeeded(each, cutoffs.now))) continue;
     evaluationIds.push(evaluation.id);
     allocationIds.push(...allocations.map(({ id }) => id));
   }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Allocation, Deployment, Evaluation, Job, Node } from '@steppe/domain';
-import { DEPLOYMENT_WIRE } from '@steppe/domain';
+import { DEPLOYMENT_WIRE, TASK_STATE_WIRE } from '@steppe/domain';
 import { silentLogger } from '@steppe/runtime';
 import { SeededRandom, SimClock } from '@steppe/testing';
 import { allocationOf } from '../testing/allocation-of.js';
@@ -61,6 +61,25 @@ const ended = (id: string, modifyTimeMs: number, changes: Partial<Evaluation> = 
   evaluationOf(id, { status: 'complete', modifyTimeMs, ...changes });
 const allocation = (id: string, modifyTimeMs: number, changes: Partial<Allocation> = {}) =>
   allocationOf(id, { evalId: 'e', clientStatus: 'complete', modifyTimeMs, ...changes });
+
+describe('an allocation with a sticky disk', () => {
+  const started = { main: { ...TASK_STATE_WIRE.empty, startedAtMs: 1 } };
+  const replaced = { desiredStatus: 'stop', nextAllocation: 'next' };
+  test.each<[string, boolean, Partial<Allocation>, Partial<Allocation>, number]>([
+    ['its replacement has not been set up', true, replaced, {}, 2 * HOUR],
+    ['its replacement has started', false, replaced, { taskStates: started }, 0],
+    ['its replacement was stopped with the group', false, replaced, { desiredStatus: 'stop' }, 0],
+    ['it was preempted', true, { desiredStatus: 'evict' }, {}, HOUR - 1],
+    ['it was preempted an hour ago', false, { desiredStatus: 'evict' }, {}, HOUR],
+  ])('is kept if %s: %s', async (_, isKept, own, next, ageMs) => {
+    const { deleted } = await collect('force-gc', (ago) => ({
+      jobs: [jobOf({ TaskGroups: [groupOf({ EphemeralDisk: { Migrate: true } })] })],
+      evaluations: [ended('e', ago(ageMs))],
+      allocations: [allocation('old', ago(ageMs), own), allocationOf('next', { evalId: 'other', ...next })],
+    }));
+    expect(deleted.includes('old')).toBe(!isKept);
+  });
+});
 
 describe('eval-gc', () => {
   test('deletes evaluations that ended more than an hour ago, with their allocations', async () => {

@@ -89,7 +89,7 @@ export class CoreScheduler implements SchedulerContribution {
         return this.#deployments(this.#cutoffs());
       case FORCE_GC: {
         const now = this.#deps.clock.now();
-        const cutoffs = { evaluations: now, batchEvaluations: now, jobs: now, nodes: now, deployments: now };
+        const cutoffs = { now, evaluations: now, batchEvaluations: now, jobs: now, nodes: now, deployments: now };
         // Otherwise, each job would have to be deleted in one write with all its deployments.
         await this.#deployments(cutoffs);
         await this.#jobs(cutoffs);
@@ -107,6 +107,7 @@ export class CoreScheduler implements SchedulerContribution {
     const { evalThresholdMs, batchEvalThresholdMs, jobThresholdMs, nodeThresholdMs, deploymentThresholdMs } =
       this.#options;
     return {
+      now,
       evaluations: now - evalThresholdMs,
       batchEvaluations: now - batchEvalThresholdMs,
       jobs: now - jobThresholdMs,

@@ -36,9 +36,14 @@ export interface DownloadOptions {
  */
 export class EphemeralDisks {
   readonly #allocations: string;
+  readonly #flush: (path: string) => Promise<void>;
 
-  /** @param allocations - the directory that contains all allocations */
-  constructor(allocations: string) {
+  /**
+   * @param allocations - the directory that contains all allocations
+   * @param flush - writes the file system of a path to its device
+   */
+  constructor(allocations: string, flush: (path: string) => Promise<void> = syncFileSystem) {
+    this.#flush = flush;
     this.#allocations = allocations;
   }
 
@@ -88,7 +93,8 @@ export class EphemeralDisks {
           ),
         );
         await removeTree(staging, LINKS);
-        await flush(staging);
+        // Only then is the data complete after a power loss too.
+        await this.#flush(staging.shownPath);
         signal.throwIfAborted();
         staging.rename(DOWNLOAD, staging, RECEIVED);
         return summary;
@@ -211,10 +217,7 @@ async function discardDownload(staging: Directory): Promise<void> {
   for (const name of [DOWNLOAD, LINKS]) await removeTree(staging, name);
 }
 
-/**
- * Writes the data to the device, so that it is complete after a power loss too. One `syncfs`, which Node.js lacks, is
- * much faster than an `fsync` of each file. Systems without the program do without.
- */
-async function flush({ shownPath }: Directory): Promise<void> {
-  await runProgram('sync', ['-f', shownPath]).catch(() => undefined);
+/** One `syncfs`, which Node.js lacks, is much faster than an `fsync` of each file. Systems without the program skip it. */
+async function syncFileSystem(path: string): Promise<void> {
+  await runProgram('sync', ['-f', path]).catch(() => undefined);
 }

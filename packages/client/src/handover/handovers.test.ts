@@ -1,0 +1,212 @@
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { Secret, SteppeError } from '@steppe/domain';
+import { removeDirectory, SimClock } from '@steppe/testing';
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { setImmediate } from 'node:timers/promises';
+import type { ModelAllocation } from '../testing/handover-cluster.js';
+import { HandoverCluster } from '../testing/handover-cluster.js';
+import type { DiskLink } from './disk-link.js';
+import { diskServers } from './disk-link.js';
+import { unlessAborted } from './local-allocation.js';
+
+let base: string;
+let clock: SimClock;
+let cluster: HandoverCluster;
+let first: ModelAllocation;
+
+beforeEach(async () => {
+  base = mkdtempSync(join(tmpdir(), 'steppe-handover-'));
+  clock = new SimClock();
+  cluster = new HandoverCluster(base, clock);
+  first = cluster.place('a');
+  await cluster.setUp(first);
+  cluster.write(first, 'rows');
+});
+afterEach(() => removeDirectory(base));
+
+const ROWS = ['rows', 'rows', 'rows'];
+const FIRST = 'previous allocation 5e8a1f2c on node "a"';
+const failure = (code: string, message = code): SteppeError => new SteppeError({ code }, message);
+const messages = ({ events }: ModelAllocation): readonly string[] =>
+  events.filter(({ type }) => type !== 'Task Setup').map(({ displayMessage }) => displayMessage);
+
+function failing(error: Error): () => AsyncIterable<Uint8Array> {
+  return () => ({ [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(error) }) });
+}
+
+/** Lets time pass until the allocation is set up. */
+async function setUp(allocation: ModelAllocation): Promise<void> {
+  const done = cluster.setUp(allocation).then(() => true);
+  while (!(await Promise.race([done, setImmediate(false)]))) if (clock.pending > 0) await clock.advance(50);
+}
+
+describe('a replacement', () => {
+  test.each(['a', 'b'])('on node %s waits for its predecessor, also without a sticky disk', async (node) => {
+    const second = cluster.place(node, {});
+    const done = cluster.setUp(second);
+    await clock.advance(600_000);
+    expect(second.events).toMatchObject([{ displayMessage: `Waiting for ${FIRST} to stop` }]);
+    first.end();
+    await done;
+    expect([cluster.read(second), cluster.read(first)]).toEqual([['', '', ''], ROWS]);
+  });
+
+  test('on the same node needs no server', async () => {
+    cluster.faults = { predecessors: () => Promise.reject(new Error('unreachable')) };
+    first.end();
+    const second = cluster.place('a', { sticky: true });
+    await cluster.setUp(second);
+    expect([cluster.read(second), messages(second)]).toEqual([ROWS, [`Took over the data of ${FIRST}`]]);
+  });
+
+  test('finds a sticky disk behind an allocation that never started on another node', async () => {
+    first.end();
+    cluster.place('b', { sticky: true }).end();
+    const third = cluster.place('a', { sticky: true });
+    await cluster.setUp(third);
+    expect(cluster.read(third)).toEqual(ROWS);
+  });
+
+  test('does not fall back to an outdated copy', async () => {
+    first.end();
+    await cluster.setUp(cluster.place('b'));
+    cluster.down.add('b');
+    const third = cluster.place('a');
+    await cluster.setUp(third);
+    expect([cluster.read(third)[0], messages(third)]).toEqual(['', [expect.stringContaining('"b": its node is down')]]);
+  });
+
+  test('takes nothing before the servers have confirmed it', async () => {
+    first.end();
+    const stop = new AbortController();
+    const options = { confirmed: new Promise<void>(() => undefined), room: undefined, note: () => undefined };
+    const received = cluster.agent('a').receive(cluster.place('a'), { ...options, signal: stop.signal });
+    await setImmediate();
+    stop.abort(new Error('stopped'));
+    await expect(received).rejects.toThrow('stopped');
+    expect(cluster.read(first)).toEqual(ROWS);
+  });
+
+  test.each<[string, () => unknown]>([
+    ['its node is down', () => cluster.down.add('a')],
+    ['it has been garbage-collected', () => cluster.folders('a').remove(first.id)],
+    ['not yours', () => (cluster.faults = { read: failing(failure('HANDOVER_REFUSED', 'not yours')) })],
+    ['connection lost', () => (cluster.faults = { read: failing(new Error('connection lost')) })],
+    [
+      'its node or a server runs an older version of Steppe',
+      () => (cluster.faults = { read: failing(failure('RPC_METHOD_UNKNOWN')) }),
+    ],
+  ])('starts without the data, and says why: %s', async (reason, arrange) => {
+    first.end();
+    await arrange();
+    const second = cluster.place('b');
+    await setUp(second);
+    expect(messages(second).at(-1)).toBe(`Starting without the data of ${FIRST}: ${reason}`);
+    expect(cluster.read(second)).toEqual(['', '', '']);
+  });
+
+  test('says that a disk without migrate stays behind', async () => {
+    first.end();
+    const second = cluster.place('b', { sticky: true });
+    await cluster.setUp(second);
+    expect(messages(second)).toEqual([expect.stringContaining('ephemeral_disk is sticky, but migrate is not set')]);
+  });
+
+  test('does not wait for servers of an older version', async () => {
+    cluster.faults = { predecessors: () => Promise.reject(failure('RPC_METHOD_UNKNOWN')) };
+    const second = cluster.place('b');
+    await cluster.setUp(second);
+    expect(messages(second).at(-1)).toBe('Starting without previous data: the servers run an older version of Steppe');
+  });
+
+  test.each([
+    ['connection lost', (): Promise<void> => Promise.reject(new Error('connection lost'))],
+    ['its node sent nothing for 60 seconds', (signal: AbortSignal) => unlessAborted(new Promise(() => undefined), signal)],
+  ])('repeats a transfer that breaks: %s', async (reason, fault) => {
+    first.end();
+    cluster.faults = {
+      async *read(query, signal) {
+        cluster.faults = {};
+        yield (await buffer(cluster.servers.read(query, signal))).subarray(0, 150);
+        await fault(signal);
+      },
+    };
+    const second = cluster.place('b');
+    await setUp(second);
+    expect(cluster.read(second)).toEqual(ROWS);
+    expect(messages(second)).toEqual([
+      `Migrating the data of ${FIRST}`,
+      `Failed to migrate the data of ${FIRST}, retrying: ${reason}`,
+      `Migrated the data of ${FIRST} (files: 3, 0.0 MiB)`,
+    ]);
+  });
+});
+
+describe('the node of a predecessor', () => {
+  const upload = (): AsyncGenerator<Uint8Array> =>
+    cluster.agent('a').upload({ allocId: first.id, tasks: [], wasSetUp: true });
+
+  test('sends nothing while a task runs', async () => {
+    await expect(buffer(upload())).rejects.toMatchObject({ code: 'CLIENT_ALLOC_NOT_ENDED' });
+  });
+
+  test('keeps the allocation during a transfer, which fails if it is removed anyway', async () => {
+    first.end();
+    const chunks = upload();
+    await chunks.next();
+    expect(cluster.agent('a').retains(first)).toBe(true);
+    cluster.unknown.add(first.id);
+    await expect(buffer(chunks)).rejects.toThrow('garbage-collected during the transfer');
+    expect(cluster.agent('a').retains(first)).toBe(false);
+  });
+
+  test('keeps the allocation until the servers release it', async () => {
+    cluster.demands = { [first.id]: 'reserved' };
+    cluster.agent('a').ended(first);
+    await clock.advance(7_200_000);
+    expect(cluster.agent('a').retains(first)).toBe(true);
+    cluster.demands = {};
+    await clock.advance(10_000);
+    expect([cluster.agent('a').retains(first), clock.pending]).toEqual([false, 0]);
+  });
+
+  test('keeps it for an hour without servers', async () => {
+    cluster.faults = { demands: () => Promise.reject(new Error('unreachable')) };
+    cluster.agent('a').ended(first);
+    await clock.advance(3_590_000);
+    expect(cluster.agent('a').retains(first)).toBe(true);
+    await clock.advance(10_000);
+    expect(cluster.agent('a').retains(first)).toBe(false);
+  });
+
+  test.each([
+    [5_000, 5_000],
+    [60_000, 15_000],
+  ])('stops when a disk is fetched after %i ms, or nobody asks for it', async (fetchedMs, stoppedMs) => {
+    cluster.demands = { [first.id]: 'fetch' };
+    cluster.agent('a').ended(first);
+    clock.setTimer(fetchedMs - 1, () => (cluster.demands = {}));
+    const begunMs = clock.monotonic();
+    const delivered = cluster.agent('a').deliver(new AbortController().signal);
+    const tookMs = delivered.then(() => clock.monotonic() - begunMs);
+    await clock.advance(60_000);
+    expect(await tookMs).toBe(stoppedMs);
+  });
+});
+
+test('calls go to a server that has been upgraded', async () => {
+  const link: DiskLink = {
+    predecessors: () => Promise.resolve([]),
+    demands: () => Promise.resolve({}),
+    async *read(server) {
+      if (server === 'old') throw failure('RPC_METHOD_UNKNOWN');
+      yield Buffer.from(server);
+    },
+  };
+  const servers = diskServers(link, { id: 'a', secret: new Secret('s') }, () => ['old', 'new']);
+  const chunks = servers.read({ allocId: '', predecessorId: '', minIndex: 0 }, new AbortController().signal);
+  expect(String(await buffer(chunks))).toBe('new');
+});
