@@ -170,6 +170,10 @@ export interface ACLTokenRoleLink {
   Name: string;
 }
 
+export interface AcceptRegionResponse {
+  /** False if the node followed these servers already. */ Changed: boolean;
+}
+
 export interface Action {
   Args: readonly string[] | null;
   Command: string;
@@ -4116,6 +4120,17 @@ export interface Paths {
         reverse?: boolean;
       };
       reply: readonly AllocationListStub[];
+    };
+  };
+  '/v1/client/accept-region': {
+    /** Make a node follow servers that do not have the state of its region. */
+    put: {
+      parameters: {
+        /** Default: the node that receives the request. */ node_id?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+      reply: AcceptRegionResponse;
     };
   };
   '/v1/client/allocation/{id}/checks': {
