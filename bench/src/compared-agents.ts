@@ -28,6 +28,8 @@ export interface ComparedAgentOptions {
   readonly driverConfig: string;
   /** `main.mjs` of another build of Steppe; default: this one. */
   readonly main?: string;
+  /** For regions with several nodes. With the host of a `server`, the agent is only a client. */
+  readonly node?: { readonly name: string; readonly allocations: string; readonly server?: string };
 }
 
 export const hasNomad = programOnPath('nomad') !== undefined;
@@ -54,8 +56,8 @@ export async function startComparedAgent(product: Product, options: ComparedAgen
     await program.waitFor('agent started!');
     await eventually(READY_MS, async () => {
       const nodes = (await (await fetch(`${url}/v1/nodes`)).json()) as readonly NodeStub[];
-      if (nodes[0]?.Status !== 'ready' || nodes[0].Drivers[options.driver]?.Healthy !== true)
-        throw new Error(program.output);
+      const own = nodes.find(({ Name }) => Name === (options.node?.name ?? Name));
+      if (own?.Status !== 'ready' || own.Drivers[options.driver]?.Healthy !== true) throw new Error(program.output);
     });
   } catch (error) {
     await stop();
@@ -65,12 +67,14 @@ export async function startComparedAgent(product: Product, options: ComparedAgen
 }
 
 interface NodeStub {
+  readonly Name: string;
   readonly Status: string;
   readonly Drivers: Readonly<Record<string, { readonly Healthy: boolean }>>;
 }
 
 /** Switches off everything that would look for programs and services outside of the benchmark. */
-const configuration = (host: string, { folder, driver, driverConfig }: ComparedAgentOptions): string => `
+const configuration = (host: string, { folder, driver, driverConfig, node }: ComparedAgentOptions): string => `
+  ${node === undefined ? '' : `name = "${node.name}"`}
   bind_addr = "${host}"
   advertise {
     http = "${host}"
@@ -80,11 +84,13 @@ const configuration = (host: string, { folder, driver, driverConfig }: ComparedA
   data_dir = "${folder}/data"
   disable_update_check = true
   server {
-    enabled = true
-    bootstrap_expect = 1
+    enabled = ${node?.server === undefined}
+    bootstrap_expect = ${node?.server === undefined ? 1 : 0}
   }
   client {
     enabled = true
+    ${node === undefined ? '' : `alloc_dir = "${node.allocations}"`}
+    ${node?.server === undefined ? '' : `servers = ["${node.server}:4647"]`}
     network_interface = "lo"
     options = {
       "driver.allowlist" = "${driver}"

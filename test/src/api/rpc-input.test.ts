@@ -106,6 +106,9 @@ async function samples(): Promise<Readonly<Record<string, unknown>>> {
     'Node.GetClientAllocs': { ...proof, minIndex: 0, maxWaitMs: 0, count: 0 },
     'Alloc.GetAllocs': { ...proof, ids: [allocId], minIndex: 0 },
     'Alloc.SignIdentities': signing,
+    'Alloc.GetPredecessors': { ...proof, allocId, minIndex: 0, maxWaitMs: 0 },
+    'Disk.GetDemands': { ...proof, ids: [allocId] },
+    'Disk.Read': { ...proof, allocId, predecessorId: victimAllocId, minIndex: 0 },
     'Node.UpdateAlloc': { ...proof, reports: [report] },
     'Node.GetVolumes': { ...proof, minIndex: 0, maxWaitMs: 0 },
     'Node.UpdateVolumes': {
@@ -213,7 +216,8 @@ test('no request changes or reveals what is not the node’s own, fails without 
   const requests = await samples();
   const before = protectedState();
   for (const method of clientMethods()) {
-    await node.send(method, requests[method.name]);
+    const valid = node.send(method, requests[method.name]);
+    await (method.name === 'Disk.Read' ? expect(valid).rejects.toMatchObject({ code: 'HANDOVER_REFUSED' }) : valid);
     for (const request of mutations(requests[method.name])) {
       const index = state.index;
       const reply = await node.send(method, request ?? null).catch((error: unknown) => error);

@@ -11,6 +11,7 @@ import { isSteppeError } from '@steppe/domain';
 import type { RpcClient } from '@steppe/rpc';
 import type { Logger } from '@steppe/runtime';
 import { AllocGetAllocs, AllocSignIdentities, NodeGetClientAllocs, NodeUpdateAlloc } from '../rpc/cluster-methods.js';
+import { rpcDiskLink } from './rpc-disk-link.js';
 
 interface CallOptions {
   readonly signal: AbortSignal;
@@ -21,10 +22,12 @@ const ANSWER_MS = 30_000;
 
 /** Sends a client node's allocation calls to servers by RPC, even if the server runs in the same process. */
 export class RpcAllocLink {
+  readonly disks: ReturnType<typeof rpcDiskLink>;
   readonly #rpc: RpcClient;
   readonly #logger: Logger;
 
   constructor(rpc: RpcClient, logger: Logger) {
+    this.disks = rpcDiskLink(rpc);
     this.#rpc = rpc;
     this.#logger = logger;
   }

@@ -12,8 +12,8 @@ export const rpcDiskLink = (rpc: RpcClient): NonNullable<AllocLink['disks']> => 
     const options = { signal, timeoutMs: query.maxWaitMs + ANSWER_MS };
     return (await rpc.call(server, AllocGetPredecessors, { ...proof(node), ...query }, options)).predecessors;
   },
-  async demands(server, node, query, { signal }) {
-    return (await rpc.call(server, DiskGetDemands, { ...proof(node), ...query }, { signal })).demands;
+  async demands(server, node, ids, { signal }) {
+    return (await rpc.call(server, DiskGetDemands, { ...proof(node), ids }, { signal })).demands;
   },
   read: (server, node, query, { signal }) => rpc.stream(server, DiskRead, { ...proof(node), ...query }, { signal }),
 });

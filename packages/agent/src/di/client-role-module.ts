@@ -15,7 +15,7 @@ import { AgentConfig } from '@steppe/config/di';
 import type { ReservedResources } from '@steppe/domain';
 import { isClientTerminal, parseCores } from '@steppe/domain';
 import { ReverseLinkOptions, ReverseRpcContribution, ReverseSelf, ReverseServers, RpcClient } from '@steppe/rpc/di';
-import { Clock, Logger, MetricSource, Random } from '@steppe/runtime/di';
+import { Clock, Logger, MetricSource, Random, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -29,6 +29,7 @@ import { MountedRoutes } from '../http/mounted-routes.js';
 import { BUILD } from '../identity/build.js';
 import { TaskApiCalls } from '../relay/task-api-calls.js';
 import { RelayedRequestHandler } from '../relay/relayed-request-handler.js';
+import { DiskSender } from '../rpc/disk-sender.js';
 import { ClientStats } from '../stats/built-in-sections.js';
 import { AgentAddresses, AgentHost, AgentIdentity, HealthCheck, StatsSection } from './tokens.js';
 
@@ -162,6 +163,9 @@ export const clientRoleModule = new ContainerModule(({ bind }) => {
     ({ reverse }: RelayedRequestHandler) => reverse,
     [RelayedRequestHandler],
   );
+  bind(DiskSender).toResolvedValue((client: ClientRuntime) => new DiskSender(client), [ClientRuntime]);
+  bind(ReverseRpcContribution).toService(DiskSender);
+  bind(Startable).toService(DiskSender);
 
   bind(KnownServersCheck).toResolvedValue((client: ClientRuntime) => new KnownServersCheck(client), [ClientRuntime]);
   bind(HealthCheck).toService(KnownServersCheck);

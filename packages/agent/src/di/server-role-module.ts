@@ -11,6 +11,7 @@ import { join } from 'node:path';
 import { LeaderSearch } from '../cluster/leader-search.js';
 import {
   AllocReports,
+  DiskHandovers,
   NodeAllocations,
   NodeAvailability,
   NodeDrainer,
@@ -40,6 +41,7 @@ import { OperationMeter } from '../metrics/operation-meter.js';
 import { NodeTokens } from '../relay/node-tokens.js';
 import { RelayedRequestHandler } from '../relay/relayed-request-handler.js';
 import { ClusterEndpoints } from '../rpc/cluster-endpoints.js';
+import { DiskEndpoints } from '../rpc/disk-endpoints.js';
 import { RegisteredNodeKeys } from '../rpc/registered-node-keys.js';
 import { NodeConnections } from '../rpc/node-connections.js';
 import { GossipStats, ServerStats, StateStats } from '../stats/built-in-sections.js';
@@ -351,6 +353,11 @@ export const serverRoleModule = new ContainerModule(({ bind }) => {
     [ClusterEndpoints, Metrics, Clock],
   );
   bind(RpcContribution).toService(RelayedRequestHandler);
+  bind(RpcContribution).toResolvedValue(
+    (state: StateStore, sessions: ReverseSessions, connections: NodeConnections, rpc: RpcClient, clock: Clock) =>
+      new DiskEndpoints({ handovers: new DiskHandovers({ state, clock }), sessions, connections, rpc }),
+    [StateStore, ReverseSessions, NodeConnections, RpcClient, Clock],
+  );
   bind(LeaderCheck).toResolvedValue((leadership: Leadership) => new LeaderCheck(leadership), [Leadership]);
   bind(HealthCheck).toService(LeaderCheck);
   bind(StorageCheck).toResolvedValue((engine: StateEngine) => new StorageCheck(engine), [StateEngine]);

@@ -29,9 +29,7 @@ export class DiskEndpoints implements RpcContribution {
       rpcEndpoint(AllocGetPredecessors, async (query, { signal }) => ({
         predecessors: await handovers.predecessors(credentials(query), { ...query, signal }),
       })),
-      rpcEndpoint(DiskGetDemands, async (query, { signal }) => ({
-        demands: await handovers.demands(credentials(query), { ...query, signal }),
-      })),
+      rpcEndpoint(DiskGetDemands, async (query) => ({ demands: handovers.demands(credentials(query), query.ids) })),
       rpcStreamEndpoint(DiskRead, async function* (query, { signal }) {
         const order = await handovers.authorize(credentials(query), { ...query, signal });
         const server = connections.isConnected(order.nodeId) ? undefined : await connections.find(order.nodeId);

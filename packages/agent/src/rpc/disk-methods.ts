@@ -14,7 +14,8 @@ interface NodeProof {
   readonly secretId: string;
 }
 
-const common = { nodeId, secretId: name, minIndex: count };
+const proof = { nodeId, secretId: name };
+const common = { ...proof, minIndex: count };
 
 export const AllocGetPredecessors = defineRpcMethod<
   NodeProof & PredecessorsQuery,
@@ -26,14 +27,14 @@ export const AllocGetPredecessors = defineRpcMethod<
   ),
 });
 
-type DemandsRequest = NodeProof & { readonly ids: readonly string[]; readonly minIndex: number };
+type DemandsRequest = NodeProof & { readonly ids: readonly string[] };
 
 export const DiskGetDemands = defineRpcMethod<
   DemandsRequest,
   { readonly demands: Readonly<Record<string, DiskDemand>> }
 >('Disk.GetDemands', {
   callers,
-  schema: request(fields<DemandsRequest>({ ...common, ids: list(name, MAX_ALLOCATIONS) })),
+  schema: request(fields<DemandsRequest>({ ...proof, ids: list(name, MAX_ALLOCATIONS) })),
 });
 
 /** From the receiving node to any server, which authorizes it. */

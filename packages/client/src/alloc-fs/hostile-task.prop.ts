@@ -120,7 +120,9 @@ function operations(folders: DiskAllocFolders): Readonly<Record<string, () => Pr
       ),
     remove: async () => using(openBelow(root, ['web', 'local']), (local) => removeTree(local, 'sub')),
     'migrated data': async () =>
-      String(await buffer(folders.disks.upload(ID, { tasks: ['web'], wasSetUp: true, verify: () => undefined }))),
+      String(await buffer(folders.disks.upload(ID, { tasks: ['web'], wasSetUp: true, verify: () => undefined })))
+        // Symlinks are sent with their targets.
+        .replaceAll('/outside', ''),
     'sticky data': async () => {
       await folders.make(NEXT, ['web']);
       folders.disks.takeOver(ID, NEXT);
@@ -171,6 +173,6 @@ function operations(folders: DiskAllocFolders): Readonly<Record<string, () => Pr
     }
     for (const id of [ID, NEXT]) await folders.remove(id);
     expect(snapshot(outside)).toEqual(before);
-    expect(readdirSync(join(folder, 'allocs'))).toEqual([]);
+    expect(readdirSync(join(folder, 'allocs'), { recursive: true })).toEqual(['.steppe', '.steppe/tasks']);
   },
 );

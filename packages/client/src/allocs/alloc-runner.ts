@@ -8,7 +8,7 @@ import type {
   Task,
   TaskGroup,
 } from '@steppe/domain';
-import { DEFAULT_IDENTITY, errorMessage, hasStickyDisk, isServerTerminal, wasSetUp } from '@steppe/domain';
+import { DEFAULT_IDENTITY, errorMessage, isServerTerminal, wasSetUp } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { Deferred, sleep } from '@steppe/runtime';
 import type { TaskDriver, TaskStart, TaskUsage } from '../drivers/task-driver.js';
@@ -433,7 +433,7 @@ export class AllocRunner {
         names,
         this.#tasks.map(({ task }) => task.resources?.secretsMb ?? 0),
       );
-      if (hasStickyDisk(this.group) && !this.isTerminal) folders.disks?.install(this.id, names);
+      if (!this.isTerminal) folders.disks?.install(this.id, names);
       const tasks = this.#tasks.map(({ task }) => ({ task, abilities: this.#starts.abilities(task) }));
       await admitUsers(folders, this.id, tasks);
       this.#isReady = (await this.#connect()) && (await this.#runHooks());

@@ -4,6 +4,8 @@ import type { Clock, Logger, Random, Timer } from '@steppe/runtime';
 import { join } from 'node:path';
 import type { TaskDriver } from '../drivers/task-driver.js';
 import { clientError } from '../errors.js';
+import type { DiskServers } from '../handover/disk-link.js';
+import { Handovers } from '../handover/handovers.js';
 import type { AllocationHook } from '../hooks/allocation-hook.js';
 import type { TextReader } from '../host/text-reader.js';
 import type { RegionGuard } from '../region/region-guard.js';
@@ -19,6 +21,7 @@ import type { AllocationUsage } from './allocation-usage.js';
 import { UsageMeter } from './allocation-usage.js';
 import type { DeniedUsers } from './denied-users.js';
 import { DisconnectStop } from './disconnect-stop.js';
+import { EndedAllocations } from './ended-allocations.js';
 import { LatestOnly } from './latest-only.js';
 import type { LeftoverFate } from './leftovers.js';
 import { Leftovers } from './leftovers.js';
@@ -43,6 +46,8 @@ export interface AllocationsDeps {
   /** Reads files of the node. */
   readonly read: TextReader;
   readonly store: AllocStore;
+  /** Without them, only predecessors on this node are waited for and hand over their disks. */
+  readonly diskServers?: DiskServers | undefined;
   /** Knows the allocations whose data outlasts a restore; default: none. */
   readonly region?: Pick<RegionGuard, 'isRetained' | 'release'>;
   readonly node: () => NodeRegistration;
@@ -82,6 +87,7 @@ interface Held {
  * their status.
  */
 export class Allocations implements WatchedAllocations {
+  readonly handovers: Handovers;
   readonly #options: AllocationsOptions;
   readonly #deps: AllocationsDeps;
   readonly #held = new Map<string, Held>();
@@ -93,8 +99,7 @@ export class Allocations implements WatchedAllocations {
   readonly #cores: SharedCores;
   /** Acknowledgements of the servers that callers wait for, by the function that ends the wait. */
   readonly #awaited = new Map<() => void, () => boolean>();
-  /** Whether the servers know how an allocation has ended. Kept until it changes, because comparing reports is slow. */
-  readonly #settled = new WeakMap<AllocRunner, boolean>();
+  readonly #ended: EndedAllocations;
   /** A report has the states of all tasks, so it is built once for changes that happen to them together. */
   readonly #unreported = new Set<AllocRunner>();
   #isFirstBeat = true;
@@ -119,6 +124,22 @@ export class Allocations implements WatchedAllocations {
       allocations: () => this.#runners().flatMap((runner) => (runner.isTerminal ? [] : [runner.assigned.allocation])),
     });
     this.#disconnect = new DisconnectStop({ clock: deps.clock, runners: () => this.#runners() });
+    this.handovers = new Handovers({
+      ...deps,
+      local: (id) => this.#held.get(id)?.runner,
+      disks: deps.folders.disks,
+      servers: deps.diskServers,
+      isSuspended: () => this.#isSuspended,
+      onRelease: () => this.#collect(),
+    });
+    this.#ended = new EndedAllocations({
+      runners: () => this.#runners(),
+      isAcknowledged: ({ report }) => this.#reporter.isAcknowledged(report),
+      isRetained: (id) => this.#isRetained(id),
+      isSuspended: () => this.#isSuspended,
+      handovers: this.handovers,
+      remove: (runner) => this.#discard(runner),
+    });
     this.#leftovers = new Leftovers({
       ...deps,
       isHeld: (id) => this.#held.has(id),
@@ -243,9 +264,9 @@ export class Allocations implements WatchedAllocations {
   async collect(id: string): Promise<void> {
     const runner = this.get(id);
     if (runner.isTerminal) {
-      await this.#acknowledgement(() => this.#isCollectable(runner), END_ACKNOWLEDGED_WAIT_MS);
+      await this.#acknowledgement(() => this.#ended.isCollectable(runner), END_ACKNOWLEDGED_WAIT_MS);
     }
-    if (!this.#isCollectable(runner)) {
+    if (!this.#ended.isCollectable(runner)) {
       throw clientError(
         { code: 'CLIENT_ALLOC_NOT_ENDED', allocId: id },
         `Allocation ${JSON.stringify(id)} has not ended, or the servers do not take that it has`,
@@ -255,11 +276,11 @@ export class Allocations implements WatchedAllocations {
   }
 
   /**
-   * Removes all allocations that have ended, one at a time to leave disk bandwidth for running tasks. Unlike automatic
-   * collection, this includes those that a restore has left behind.
+   * Removes all allocations that have ended, unless a replacement needs their disk. Unlike automatic collection, this
+   * includes those that a restore has left behind.
    */
   async collectAll(): Promise<void> {
-    for (const runner of this.#runners()) if (this.#isCollectable(runner)) await this.#discard(runner);
+    await this.#ended.collectAll();
     for (const id of this.#leftovers.ids) {
       if (this.#isSuspended || !this.#isRetained(id)) continue;
       await this.#leftovers.remove(id);
@@ -268,11 +289,8 @@ export class Allocations implements WatchedAllocations {
   }
 
   /** Removes the allocation that ended first. @returns whether there was one */
-  async collectOldest(): Promise<boolean> {
-    const [oldest] = this.#collectable();
-    if (oldest === undefined) return false;
-    await this.#discard(oldest);
-    return true;
+  collectOldest(): Promise<boolean> {
+    return this.#ended.collectOldest(1);
   }
 
   /** How long it may take to kill all tasks, in milliseconds. */
@@ -285,6 +303,7 @@ export class Allocations implements WatchedAllocations {
     const held = [...this.#held.values()];
     this.#disconnect.stop();
     this.#reporter.stop();
+    this.handovers.stop();
     const sweeping = this.#leftovers.stop();
     this.#isStopping = true;
     for (const settle of this.#awaited.keys()) settle();
@@ -358,11 +377,11 @@ export class Allocations implements WatchedAllocations {
 
   #start(runner: AllocRunner): void {
     const { allocation } = runner.assigned;
-    const before = this.#held.get(allocation.previousAllocation)?.runner;
     // Tasks that an earlier agent has started have their room.
     const isWaiting = runner.report.clientStatus === 'pending';
     const room = isWaiting ? this.#room(allocation) : undefined;
-    runner.start({ after: before, room });
+    runner.start({ room });
+    if (runner.isTerminal) this.handovers.ended(runner);
   }
 
   /** Resolves when the node has room for an allocation, and no copy of it from before a restore runs. */
@@ -387,6 +406,7 @@ export class Allocations implements WatchedAllocations {
   #runnerDeps() {
     return {
       ...this.#deps,
+      handovers: this.handovers,
       onChange: (runner: AllocRunner) => this.#changed(runner),
       reported: (runner: AllocRunner, timeoutMs: number) =>
         this.#acknowledgement(() => this.#reporter.areServicesKnown(runner.report), timeoutMs),
@@ -396,7 +416,8 @@ export class Allocations implements WatchedAllocations {
   #changed(runner: AllocRunner): Promise<void> {
     const held = this.#held.get(runner.id);
     if (held?.runner !== runner) return Promise.resolve();
-    this.#settled.delete(runner);
+    this.#ended.changed(runner);
+    if (runner.isTerminal) this.handovers.ended(runner);
     if (!this.#unreported.has(runner)) queueMicrotask(() => this.#report(runner));
     this.#unreported.add(runner);
     return held.saves.request();
@@ -440,7 +461,7 @@ export class Allocations implements WatchedAllocations {
   #acknowledged(ids: readonly string[]): void {
     for (const id of ids) {
       const held = this.#held.get(id);
-      if (held !== undefined) this.#settled.delete(held.runner);
+      if (held !== undefined) this.#ended.changed(held.runner);
     }
     for (const [settle, isMet] of this.#awaited) if (isMet()) settle();
     this.#collect();
@@ -481,22 +502,7 @@ export class Allocations implements WatchedAllocations {
   /** Removes the oldest ended allocations when there are more than `maxAllocs`. */
   #collect(): void {
     const over = this.#held.size - this.#options.maxAllocs;
-    if (over > 0) for (const runner of this.#collectable().slice(0, over)) void this.#discard(runner);
-  }
-
-  /** Allocations that may be removed automatically, oldest first. */
-  #collectable(): readonly AllocRunner[] {
-    return this.#runners()
-      .filter((runner) => this.#isCollectable(runner) && !this.#isRetained(runner.id))
-      .toSorted((a, b) => a.endedAtMs - b.endedAtMs);
-  }
-
-  #isCollectable(runner: AllocRunner): boolean {
-    if (!runner.isTerminal || this.#isSuspended) return false;
-    if (this.#isRetained(runner.id)) return true;
-    const known = this.#settled.get(runner) ?? this.#reporter.isAcknowledged(runner.report);
-    this.#settled.set(runner, known);
-    return known;
+    if (over > 0 && !this.#isStopping) void this.#ended.collectOldest(over);
   }
 
   /** Removes an allocation that the servers still have, and remembers not to run it again. */

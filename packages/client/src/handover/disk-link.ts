@@ -4,13 +4,6 @@ import { clientError } from '../errors.js';
 import { isUnsent } from '../servers/server-failure.js';
 import type { ServerCallOptions } from '../servers/server-link.js';
 
-/** Asks which of a node's ended allocations a replacement still needs. */
-interface DemandsQuery {
-  readonly ids: readonly string[];
-  /** Oldest state that may answer. */
-  readonly minIndex: number;
-}
-
 type Demands = Readonly<Record<string, DiskDemand>>;
 
 /** Port: calls from a node to servers with which allocations follow their predecessors. */
@@ -24,14 +17,15 @@ export interface DiskLink {
   ): Promise<readonly Predecessor[]>;
   /** Streams the ephemeral disk of a predecessor from its node. Rejects with HANDOVER_REFUSED if that cannot succeed. */
   read(server: string, node: NodeCredentials, query: DiskQuery, options: ServerCallOptions): AsyncIterable<Uint8Array>;
-  demands(server: string, node: NodeCredentials, query: DemandsQuery, options: ServerCallOptions): Promise<Demands>;
+  /** Returns those of the node's ended allocations that a replacement still needs. */
+  demands(server: string, node: NodeCredentials, ids: readonly string[], options: ServerCallOptions): Promise<Demands>;
 }
 
 /** The calls of {@link DiskLink}, each to a server that can answer it. */
 export interface DiskServers {
   predecessors(query: PredecessorsQuery, signal: AbortSignal): Promise<readonly Predecessor[]>;
   read(query: DiskQuery, signal: AbortSignal): AsyncIterable<Uint8Array>;
-  demands(query: DemandsQuery, signal: AbortSignal): Promise<Demands>;
+  demands(ids: readonly string[], signal: AbortSignal): Promise<Demands>;
 }
 
 /** Whether an agent that a call needs is of a release without hand-overs between nodes. */
@@ -57,7 +51,7 @@ export function diskServers(link: DiskLink, node: NodeCredentials, servers: () =
   }
   return {
     predecessors: (query, signal) => onAny((server) => link.predecessors(server, node, query, { signal })),
-    demands: (query, signal) => onAny((server) => link.demands(server, node, query, { signal })),
+    demands: (ids, signal) => onAny((server) => link.demands(server, node, ids, { signal })),
     async *read(query, signal) {
       const { chunks, first } = await onAny(async (server) => {
         const opened = link.read(server, node, query, { signal })[Symbol.asyncIterator]();
@@ -68,6 +62,25 @@ export function diskServers(link: DiskLink, node: NodeCredentials, servers: () =
       } finally {
         await chunks.return?.();
       }
+    },
+  };
+}
+
+export const suspended = (): Error => new Error("the node waits for the state of its region to be restored");
+
+/** Fails calls and discards their answers while the servers do not have the state of the node's region. */
+export function unlessSuspended(servers: DiskServers, isSuspended: () => boolean): DiskServers {
+  async function guarded<Reply>(call: () => Promise<Reply>): Promise<Reply> {
+    const reply = isSuspended() ? undefined : await call();
+    if (reply === undefined || isSuspended()) throw suspended();
+    return reply;
+  }
+  return {
+    predecessors: (query, signal) => guarded(() => servers.predecessors(query, signal)),
+    demands: (ids, signal) => guarded(() => servers.demands(ids, signal)),
+    async *read(query, signal) {
+      if (isSuspended()) throw suspended();
+      yield* servers.read(query, signal);
     },
   };
 }

@@ -1,4 +1,4 @@
-import type { Allocation, Predecessor } from '@steppe/domain';
+import type { Predecessor } from '@steppe/domain';
 import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { Backoff, FairSemaphore, sleep } from '@steppe/runtime';
@@ -7,18 +7,21 @@ import type { TransferSummary } from '../alloc-fs/disk/unpack.js';
 import type { DiskServers } from './disk-link.js';
 import { isUnsupported } from './disk-link.js';
 import { HANDOVER_EVENTS } from './handover-events.js';
+import type { LocalAllocation } from './local-allocation.js';
 import type { Progress } from './predecessor-wait.js';
 
 export interface DiskMigrationDeps {
   readonly disks: Pick<EphemeralDisks, 'download'>;
   readonly servers: DiskServers;
+  /** Whether the node waits for its region to be restored. Failures do not count meanwhile. */
+  readonly isSuspended: () => boolean;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
 }
 
 export interface MigrationRequest {
-  readonly allocation: Allocation;
+  readonly successor: LocalAllocation;
   readonly tasks: readonly string[];
   readonly from: Predecessor;
 }
@@ -51,8 +54,9 @@ export class DiskMigration {
 
   /** Retries broken transfers. Rejects only when the signal aborts. */
   async fetch(request: MigrationRequest, { note, signal }: Progress): Promise<MigrationResult> {
-    const { clock, random, logger } = this.#deps;
-    const { allocation, from } = request;
+    const { clock, random, logger, isSuspended } = this.#deps;
+    const { from, successor } = request;
+    const { allocation } = successor.assigned;
     const backoff = new Backoff(RETRY, random);
     let hasBegun = false;
     const onBegin = (): void => {
@@ -71,7 +75,8 @@ export class DiskMigration {
         const reason = isOld ? 'its node or a server runs an older version of Steppe' : errorMessage(error);
         deadline ??= clock.monotonic() + RETRY_WINDOW_MS;
         const isExhausted = attempts >= MIN_ATTEMPTS && clock.monotonic() >= deadline;
-        if (isOld || isExhausted || FINAL_CODES.some((code) => isSteppeError(error, code))) {
+        if (isSuspended()) deadline = undefined;
+        else if (isOld || isExhausted || FINAL_CODES.some((code) => isSteppeError(error, code))) {
           return { kind: 'failed', reason, hasBegun };
         }
         logger.warn('failed to migrate ephemeral disk', { alloc_id: allocation.id, attempts, error: reason });
@@ -82,11 +87,12 @@ export class DiskMigration {
   }
 
   async #transfer(
-    { allocation, tasks, from }: MigrationRequest,
+    { successor, tasks, from }: MigrationRequest,
     onBegin: () => void,
     signal: AbortSignal,
   ): Promise<TransferSummary | undefined> {
     const { disks, servers, clock } = this.#deps;
+    const { allocation } = successor.assigned;
     const call = new AbortController();
     const query = { allocId: allocation.id, predecessorId: from.id, minIndex: allocation.allocModifyIndex };
     const source = servers.read(query, AbortSignal.any([signal, call.signal]))[Symbol.asyncIterator]();

@@ -7,6 +7,7 @@ import { isUnsupported } from './disk-link.js';
 import type { LocalAllocation } from './local-allocation.js';
 
 export interface DiskRetentionDeps {
+  readonly local: (id: string) => LocalAllocation | undefined;
   readonly servers: DiskServers;
   /** Called when allocations have become free to be removed. */
   readonly onRelease: () => void;
@@ -15,7 +16,7 @@ export interface DiskRetentionDeps {
 }
 
 interface Retained {
-  readonly minIndex: number;
+  readonly allocation: LocalAllocation;
   /** When the servers last confirmed the demand, on the monotonic clock. */
   confirmedMs: number;
   demand: DiskDemand;
@@ -54,7 +55,7 @@ export class DiskRetention {
     // The version of a replacement may be the first with a sticky disk.
     if (!hasStickyDisk(group) && allocation.nextAllocation === '') return;
     const confirmedMs = this.#deps.clock.monotonic();
-    this.#retained.set(id, { minIndex: allocation.allocModifyIndex, confirmedMs, demand: 'reserved' });
+    this.#retained.set(id, { allocation: ended, confirmedMs, demand: 'reserved' });
     void this.refresh();
   }
 
@@ -75,6 +76,7 @@ export class DiskRetention {
 
   async #check(): Promise<void> {
     this.#timer?.cancel();
+    for (const [id, { allocation }] of this.#retained) if (this.#deps.local(id) !== allocation) this.#retained.delete(id);
     const asked = [...this.#retained];
     if (asked.length === 0 || this.#isStopped) return;
     const demands = await this.#ask(asked);
@@ -99,9 +101,8 @@ export class DiskRetention {
     const { servers, clock, logger } = this.#deps;
     const call = (this.#call = new AbortController());
     const timeout = clock.setTimer(ANSWER_MS, () => call.abort(new Error('the servers did not answer')));
-    const minIndex = asked.reduce((highest, [, each]) => Math.max(highest, each.minIndex), 0);
     try {
-      return await servers.demands({ ids: asked.map(([id]) => id), minIndex }, call.signal);
+      return await servers.demands(asked.map(([id]) => id), call.signal);
     } catch (error) {
       if (isUnsupported(error)) return {};
       logger.debug('failed to ask which ephemeral disks are needed', { error: errorMessage(error) });

@@ -33,6 +33,7 @@ export const HANDOVER_EVENTS = {
   waiting: (from: Predecessor) => event(WAITING, `Waiting for ${named(from)} to stop`, from.id),
   notWaiting: (reason: string) => event(WAITING, `Cannot wait for previous allocations on other nodes: ${reason}`),
   tookOver: (from: Predecessor) => event(DISK, `Took over the data of ${named(from)}`, from.id),
+  tookBack: () => event(DISK, 'Took the data back from a replacement that the restored state does not have'),
   migrating: (from: Predecessor) => event(DISK, `Migrating the data of ${named(from)}`, from.id),
   retrying: (from: Predecessor, reason: string) =>
     event(DISK, `Failed to migrate the data of ${named(from)}, retrying: ${cut(reason)}`, from.id),

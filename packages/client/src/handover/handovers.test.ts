@@ -145,6 +145,74 @@ describe('a replacement', () => {
   });
 });
 
+describe('after a restore of the servers', () => {
+  async function replaceOn(node: string, text: string): Promise<ModelAllocation> {
+    cluster.chain.at(-1)?.end();
+    const next = cluster.place(node);
+    await cluster.setUp(next);
+    cluster.write(next, text);
+    return next;
+  }
+
+  test('a revived allocation takes its disk back once the last replacement has ended, and can pass it on', async () => {
+    await replaceOn('a', 'second');
+    const third = await replaceOn('a', 'third');
+    third.isEnding = true;
+    const revived = cluster.revive(first);
+    const done = cluster.setUp(revived);
+    await setImmediate();
+    cluster.write(third, 'last');
+    third.end();
+    await done;
+    expect(cluster.read(revived)).toEqual(['last', 'last', 'last']);
+    revived.end();
+    const again = cluster.revive(third);
+    await cluster.setUp(again);
+    expect(cluster.read(again)).toEqual(['last', 'last', 'last']);
+  });
+
+  test.each(['a', 'b'])('a new replacement on node %s finds the disk in one that the state lacks', async (node) => {
+    const orphan = await replaceOn('a', 'second');
+    orphan.end();
+    const { signal } = new AbortController();
+    const predecessors = (await cluster.servers.predecessors({ allocId: orphan.id, minIndex: 0, maxWaitMs: 0 }, signal));
+    cluster.faults = { predecessors: async () => predecessors };
+    const next = cluster.place(node, { migrate: true }, first);
+    await cluster.setUp(next);
+    expect(cluster.read(next)).toEqual(['second', 'second', 'second']);
+  });
+
+  test('a revived allocation keeps its own copy, and takes none from its predecessor', async () => {
+    const second = await replaceOn('b', 'second');
+    (await replaceOn('c', 'third')).end();
+    const revived = cluster.revive(second);
+    await cluster.setUp(revived);
+    expect(cluster.read(revived)).toEqual(['second', 'second', 'second']);
+  });
+
+  test('a revived allocation says that its disk is gone', async () => {
+    const second = await replaceOn('a', 'second');
+    second.end();
+    await cluster.folders('a').remove(second.id);
+    const revived = cluster.revive(first);
+    for (const _ of [1, 2]) await cluster.setUp(revived);
+    expect(messages(revived)).toEqual(['Starting without previous data: it has been garbage-collected']);
+  });
+
+  test('nothing is fetched or given up while the node waits for its region', async () => {
+    first.end();
+    cluster.isSuspended = true;
+    const second = cluster.place('b');
+    const done = cluster.setUp(second);
+    await clock.advance(3_600_000);
+    expect(second.events).toEqual([]);
+    cluster.isSuspended = false;
+    await clock.advance(10_000);
+    await done;
+    expect(cluster.read(second)).toEqual(ROWS);
+  });
+});
+
 describe('the node of a predecessor', () => {
   const upload = (): AsyncGenerator<Uint8Array> =>
     cluster.agent('a').upload({ allocId: first.id, tasks: [], wasSetUp: true });

@@ -7,6 +7,7 @@ import type { EphemeralDisks } from '../alloc-fs/disk/ephemeral-disks.js';
 import type { UntimedEvent } from '../allocs/task-events.js';
 import { clientError } from '../errors.js';
 import type { DiskServers } from './disk-link.js';
+import { suspended, unlessSuspended } from './disk-link.js';
 import type { MigrationResult } from './disk-migration.js';
 import { DiskMigration } from './disk-migration.js';
 import { DiskRetention } from './disk-retention.js';
@@ -22,6 +23,8 @@ export interface HandoversDeps {
   readonly disks: EphemeralDisks | undefined;
   /** Without them, only predecessors on this node count. */
   readonly servers: DiskServers | undefined;
+  /** Whether the servers' state is not the one that the allocations come from, so that its answers do not count. */
+  readonly isSuspended: () => boolean;
   /** Called when allocations have become free to be removed. */
   readonly onRelease: () => void;
   readonly clock: Clock;
@@ -39,6 +42,7 @@ export interface ReceiveOptions extends Progress {
 /** How long an agent that stops waits for another node to begin a transfer. */
 const DELIVERY_IDLE_MS = 15_000;
 const DELIVERY_POLL_MS = 250;
+const COLLECTED = 'it has been garbage-collected';
 
 /** Passes the place and the ephemeral disk of allocations to their replacements, on this node and between nodes. */
 export class Handovers {
@@ -48,12 +52,13 @@ export class Handovers {
   readonly #retention: DiskRetention | undefined;
   /** Allocations with a sticky disk that have not received it yet. */
   readonly #receivers = new Set<LocalAllocation>();
-  readonly #uploads = new Set<DiskExport>();
+  readonly #uploads = new Set<{ readonly allocId: string }>();
 
   constructor(deps: HandoversDeps) {
-    const { disks, servers } = deps;
+    const { disks } = deps;
+    const servers = deps.servers && unlessSuspended(deps.servers, deps.isSuspended);
     this.#deps = deps;
-    this.#wait = new PredecessorWait(deps);
+    this.#wait = new PredecessorWait({ ...deps, servers });
     if (disks === undefined || servers === undefined) return;
     this.#migration = new DiskMigration({ ...deps, disks, servers });
     this.#retention = new DiskRetention({ ...deps, servers });
@@ -66,24 +71,28 @@ export class Handovers {
    */
   async receive(successor: LocalAllocation, options: ReceiveOptions): Promise<void> {
     const { confirmed, room, note, signal } = options;
+    const { disks } = this.#deps;
     const { allocation } = successor.assigned;
     const isSticky = hasStickyDisk(successor.group);
+    const hasDisk = disks?.has(successor.id, true) === true;
     const isBegun = wasSetUp(successor.report) || wasSetUp(allocation);
-    if (isBegun || allocation.previousAllocation === '') {
-      if (isSticky && !isBegun && allocation.deploymentStatus?.canary === true) {
+    if (hasDisk || isBegun || allocation.previousAllocation === '') {
+      await unlessAborted(room, signal);
+      if (hasDisk) return this.#reclaim(successor, disks, options);
+      if (!isSticky || disks === undefined || wasSetUp(successor.report)) return;
+      if (isBegun) note(HANDOVER_EVENTS.unavailable(undefined, 'the directory of this allocation has been removed'));
+      else if (allocation.deploymentStatus?.canary === true) {
         note(HANDOVER_EVENTS.unavailable(undefined, 'a canary runs beside the allocation that it will replace'));
       }
-      return unlessAborted(room, signal);
+      return;
     }
     if (isSticky) this.#receivers.add(successor);
     try {
       // A restored allocation may have been replaced, and must not take the disk from its own successor.
       await unlessAborted(confirmed, signal);
-      const predecessors = await this.#wait.until(allocation, options);
+      const predecessors = await this.#wait.until(successor, options);
       await unlessAborted(room, signal);
-      const { disks } = this.#deps;
-      if (!isSticky || disks === undefined || disks.hasReceived(successor.id)) return;
-      note(await this.#takeDisk(successor, predecessors, disks, options));
+      if (isSticky && disks !== undefined) note(await this.#takeDisk(successor, predecessors, disks, options));
     } finally {
       if (this.#receivers.delete(successor)) this.#deps.onRelease();
     }
@@ -94,26 +103,28 @@ export class Handovers {
    * @throws CLIENT_ALLOC_NOT_ENDED, CLIENT_DISK_UNREADABLE
    */
   async *upload(order: DiskExport): AsyncGenerator<Uint8Array> {
-    const { disks, local } = this.#deps;
-    const { allocId, tasks } = order;
+    const { disks, local, isSuspended } = this.#deps;
+    if (isSuspended()) throw suspended();
+    if (disks === undefined) throw clientError({ code: 'CLIENT_DISK_UNREADABLE' }, 'its node has no disk');
+    const allocId = disks.holderOf(order.allocId);
     const source = local(allocId);
     if (source?.isTerminal === false) {
       throw clientError({ code: 'CLIENT_ALLOC_NOT_ENDED', allocId }, 'its tasks still run');
     }
-    if (disks === undefined) throw clientError({ code: 'CLIENT_DISK_UNREADABLE' }, 'its node has no disk');
     const verify = (): void => {
       if (local(allocId) !== source) throw new Error('it was garbage-collected during the transfer');
     };
-    this.#uploads.add(order);
+    const upload = { allocId };
+    this.#uploads.add(upload);
     try {
       // Without a record, the directory may be in the middle of its removal.
       const isInUse = source !== undefined && (order.wasSetUp || wasSetUp(source.report));
-      yield* disks.upload(allocId, { tasks, wasSetUp: isInUse, verify });
+      yield* disks.upload(allocId, { tasks: order.tasks, wasSetUp: isInUse, verify });
     } catch (error) {
       if (hasCode(error, 'EMFILE', 'ENFILE', 'EAGAIN')) throw error;
       throw clientError({ code: 'CLIENT_DISK_UNREADABLE' }, `its node cannot read it: ${errorMessage(error)}`, error);
     } finally {
-      this.#uploads.delete(order);
+      this.#uploads.delete(upload);
     }
   }
 
@@ -154,6 +165,34 @@ export class Handovers {
     this.#retention?.stop();
   }
 
+  /** Takes the disk back from a replacement that a restore of the servers has undone. */
+  async #reclaim(revived: LocalAllocation, disks: EphemeralDisks, options: ReceiveOptions): Promise<void> {
+    const { confirmed, note, signal } = options;
+    if (disks.holderOf(revived.id) === revived.id) return;
+    // An agent that was killed may just not have stored that the allocation has ended.
+    await unlessAborted(confirmed, signal);
+    const problem = await this.#takeFromHolder(revived.id, revived, disks, signal);
+    if (problem !== undefined) await disks.forgetHolder(revived.id);
+    note(problem === undefined ? HANDOVER_EVENTS.tookBack() : HANDOVER_EVENTS.unavailable(undefined, problem));
+  }
+
+  /** Takes the disk of an allocation on this node from the one that has it now. @returns why that is impossible */
+  async #takeFromHolder(
+    ownerId: string,
+    taker: LocalAllocation,
+    disks: EphemeralDisks,
+    signal: AbortSignal,
+  ): Promise<string | undefined> {
+    const holderId = disks.holderOf(ownerId);
+    const holder = this.#deps.local(holderId);
+    if (holder?.isTerminal === false && !holder.isEnding) return `allocation ${holderId.slice(0, 8)} uses it`;
+    await unlessAborted(holder?.ended, signal);
+    if (disks.holderOf(ownerId) !== holderId) return this.#takeFromHolder(ownerId, taker, disks, signal);
+    if (!disks.has(holderId, true)) return COLLECTED;
+    disks.takeOver(holderId, taker.id);
+    return undefined;
+  }
+
   /** Takes the disk of the newest predecessor that has one. Older ones have at most an outdated copy. */
   async #takeDisk(
     successor: LocalAllocation,
@@ -166,24 +205,25 @@ export class Handovers {
       const isSource = from.wasSetUp || (local !== undefined && wasSetUp(local.report));
       const isLocal = from.nodeId === successor.assigned.allocation.nodeId;
       if (isLocal && disks.has(from.id, isSource)) {
-        disks.takeOver(from.id, successor.id);
-        return HANDOVER_EVENTS.tookOver(from);
+        const problem = await this.#takeFromHolder(from.id, successor, disks, progress.signal);
+        return problem === undefined ? HANDOVER_EVENTS.tookOver(from) : HANDOVER_EVENTS.unavailable(from, problem);
       }
       const result = isLocal ? ({ kind: 'absent' } as const) : await this.#fetch(successor, from, progress);
       if (result.kind === 'migrated') return HANDOVER_EVENTS.migrated(from, result.summary);
       if (result.kind === 'failed' && (isSource || result.hasBegun)) {
         return HANDOVER_EVENTS.unavailable(from, result.reason);
       }
-      if (isSource) return HANDOVER_EVENTS.unavailable(from, 'it has been garbage-collected');
+      if (isSource) return HANDOVER_EVENTS.unavailable(from, COLLECTED);
     }
     return HANDOVER_EVENTS.unavailable(undefined, gap ?? 'no previous allocation that the servers know has started');
   }
 
-  async #fetch({ assigned, group }: LocalAllocation, from: Predecessor, progress: Progress): Promise<MigrationResult> {
+  async #fetch(successor: LocalAllocation, from: Predecessor, progress: Progress): Promise<MigrationResult> {
+    const { group } = successor;
     const failed = (reason: string): MigrationResult => ({ kind: 'failed', reason, hasBegun: false });
     if (group?.ephemeralDisk?.migrate !== true) return failed('ephemeral_disk is sticky, but migrate is not set');
     if (!from.isReachable || this.#migration === undefined) return failed('its node is down');
     const tasks = group.tasks.map(({ name }) => name);
-    return this.#migration.fetch({ allocation: assigned.allocation, tasks, from }, progress);
+    return this.#migration.fetch({ successor, tasks, from }, progress);
   }
 }

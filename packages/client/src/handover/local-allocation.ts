@@ -8,6 +8,8 @@ export interface LocalAllocation {
   readonly report: Pick<AllocReport, 'taskStates'>;
   /** Whether all its tasks are dead, including poststop tasks. */
   readonly isTerminal: boolean;
+  /** Whether it has been told to end. */
+  readonly isEnding: boolean;
   readonly ended: Promise<void>;
 }
 

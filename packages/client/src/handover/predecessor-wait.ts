@@ -48,16 +48,16 @@ export class PredecessorWait {
   }
 
   /** Rejects only when the signal aborts. */
-  async until(allocation: Allocation, { note, signal }: Progress): Promise<Predecessors> {
+  async until(successor: LocalAllocation, { note, signal }: Progress): Promise<Predecessors> {
     const announced = new Set<string>();
     const announce = (predecessor: Predecessor): void => {
       if (!announced.has(predecessor.id)) note(HANDOVER_EVENTS.waiting(predecessor));
       announced.add(predecessor.id);
     };
-    const { chain: near, isComplete } = this.#onThisNode(allocation);
+    const { chain: near, isComplete } = this.#onThisNode(successor.assigned.allocation);
     let found: Predecessors = { chain: near };
     if (!isComplete && this.#deps.servers !== undefined) {
-      const chain = await this.#askServers(this.#deps.servers, allocation, announce, signal);
+      const chain = await this.#askServers(this.#deps.servers, successor, announce, signal);
       if (chain === undefined) note(HANDOVER_EVENTS.notWaiting(OLD_SERVERS));
       found = chain === undefined ? { chain: near, gap: OLD_SERVERS } : { chain };
     }
@@ -88,7 +88,7 @@ export class PredecessorWait {
   /** @returns the chain once none of it runs; `undefined` if the servers cannot tell */
   async #askServers(
     servers: DiskServers,
-    { id: allocId, allocModifyIndex: minIndex }: Allocation,
+    successor: LocalAllocation,
     announce: (predecessor: Predecessor) => void,
     signal: AbortSignal,
   ): Promise<readonly Predecessor[] | undefined> {
@@ -96,6 +96,8 @@ export class PredecessorWait {
     const backoff = new Backoff(RETRY, random);
     let isLong = false;
     for (;;) {
+      // A restore can lower the index.
+      const { id: allocId, allocModifyIndex: minIndex } = successor.assigned.allocation;
       let pauseMs: number;
       const polls = isLong ? 1 : 0;
       this.#longPolls += polls;

@@ -2,6 +2,7 @@ import type {
   Allocation,
   AllocReport,
   CheckResult,
+  DiskExport,
   DriverInfo,
   HeartbeatReply,
   NodeRegistration,
@@ -38,6 +39,7 @@ import type { NodeFingerprint } from '../fingerprint/fingerprint-node.js';
 import { fingerprintNode, withFingerprint } from '../fingerprint/fingerprint-node.js';
 import type { Fingerprint, Fingerprinter } from '../fingerprint/fingerprinter.js';
 import { nodeRegistration } from '../fingerprint/node-registration.js';
+import { diskServers } from '../handover/disk-link.js';
 import { HeartbeatDelays } from '../heartbeat/heartbeat-delays.js';
 import type { ContactKind } from '../heartbeat/heartbeat-loop.js';
 import { HeartbeatLoop } from '../heartbeat/heartbeat-loop.js';
@@ -284,6 +286,16 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     return this.#allocations.collectAll();
   }
 
+  async *exportDisk(order: DiskExport): AsyncGenerator<Uint8Array> {
+    // Until then, the allocations have not been restored and the servers may be those of another region.
+    await this.#registered.promise;
+    yield* this.#allocations.handovers.upload(order);
+  }
+
+  deliverDisks({ signal }: { readonly signal: AbortSignal }): Promise<void> {
+    return this.#allocations.handovers.deliver(signal);
+  }
+
   async restart(allocId: string, restart: TaskRestart): Promise<void> {
     await this.#allocations.get(allocId).restart(restart);
   }
@@ -407,6 +419,7 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
   #createAllocations(): Allocations {
     const { node, bridge = {}, environment = {}, maxAllocs = DEFAULT_MAX_ALLOCS, stateFolder } = this.#options;
     const { maxKillTimeoutMs = DEFAULT_MAX_KILL_TIMEOUT_MS, lists = {} } = this.#options;
+    const disks = this.#deps.allocLink?.disks;
     return new Allocations(
       { maxKillTimeoutMs, maxAllocs },
       {
@@ -414,6 +427,7 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
         drivers: this.#drivers,
         hooks: [...collectByKey('AllocationHook', this.#deps.hooks ?? [], ({ name }) => name).values()],
         folders: this.#folders,
+        diskServers: disks && diskServers(disks, this.#identity, () => this.servers()),
         region: this.#region,
         networks: {
           own: this.#deps.groupNetworks ?? new NamespaceNetworks({ run: runProgram }),

@@ -1,4 +1,4 @@
-import type { CheckResult, NodeRegistration, NodeStatus, SchedulingEligibility, Secret } from '@steppe/domain';
+import type { CheckResult, DiskExport, NodeRegistration, NodeStatus, SchedulingEligibility, Secret } from '@steppe/domain';
 import type { TaskRestart, TaskSignal } from '../allocs/alloc-runner.js';
 import type { AllocationState } from '../allocs/allocations.js';
 import type { AllocationUsage } from '../allocs/allocation-usage.js';
@@ -66,6 +66,13 @@ export interface ClientRuntime {
   collect(allocId: string): Promise<void>;
   /** Removes all allocations that have ended. */
   collectAll(): Promise<void>;
+  /**
+   * Streams the ephemeral disk of an allocation that has ended, for a replacement on another node. The iteration throws
+   * CLIENT_ALLOC_NOT_ENDED, CLIENT_DISK_UNREADABLE.
+   */
+  exportDisk?(order: DiskExport): AsyncIterable<Uint8Array>;
+  /** Resolves when other nodes have fetched the disks that they wait for, make no attempt, or the signal aborts. */
+  deliverDisks?(options: { readonly signal: AbortSignal }): Promise<void>;
   /** The `client` section of the agent's statistics. */
   stats(): Readonly<Record<string, string>>;
 }

@@ -7,6 +7,7 @@ import type {
   NodeCredentials,
   SignedIdentity,
 } from '@steppe/domain';
+import type { DiskLink } from '../handover/disk-link.js';
 import type { ServerCallOptions } from './server-link.js';
 
 /**
@@ -14,6 +15,8 @@ import type { ServerCallOptions } from './server-link.js';
  * settle, and error messages are the server's own.
  */
 export interface AllocLink {
+  /** Without it, allocations neither wait for predecessors on other nodes nor get their ephemeral disks. */
+  readonly disks?: DiskLink;
   /**
    * Returns the `allocModifyIndex` of every allocation of the node. Blocks until one is newer than `minIndex`, one was
    * deleted, or `maxWaitMs` has passed. With `minIndex` 0 the leader answers at once.

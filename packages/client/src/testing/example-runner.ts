@@ -51,6 +51,7 @@ export const createRunner = (
         local: () => undefined,
         disks: undefined,
         servers: undefined,
+        isSuspended: () => false,
         onRelease: () => undefined,
         clock,
         random: new FixedRandom(0),

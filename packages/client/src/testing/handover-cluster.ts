@@ -24,6 +24,7 @@ export class ModelAllocation implements LocalAllocation {
   readonly group: TaskGroup | undefined;
   readonly events: UntimedEvent[] = [];
   isTerminal = false;
+  isEnding = false;
   readonly #ended = new Deferred<void>();
   readonly ended = this.#ended.promise;
 
@@ -46,6 +47,7 @@ export class ModelAllocation implements LocalAllocation {
 
   end(): void {
     this.isTerminal = true;
+    this.isEnding = true;
     this.#ended.resolve();
   }
 }
@@ -56,6 +58,7 @@ export class HandoverCluster {
   /** Ids of allocations that their nodes have no record of. */
   readonly unknown = new Set<string>();
   readonly down = new Set<string>();
+  isSuspended = false;
   demands: Record<string, DiskDemand> = {};
   /** Replaces calls to the servers. */
   faults: Partial<DiskServers> = {};
@@ -87,11 +90,18 @@ export class HandoverCluster {
   };
 
   /** Places the replacement of the last allocation. */
-  place(nodeId: string, disk: Partial<EphemeralDisk> = { migrate: true }): ModelAllocation {
-    const allocation = { nodeId, nodeName: nodeId, previousAllocation: this.chain.at(-1)?.id ?? '' };
+  place(nodeId: string, disk: Partial<EphemeralDisk> = { migrate: true }, previous = this.chain.at(-1)): ModelAllocation {
+    const allocation = { nodeId, nodeName: nodeId, previousAllocation: previous?.id ?? '' };
     const ephemeralDisk = { sticky: false, migrate: false, sizeMb: 300, ...disk };
     this.chain.push(new ModelAllocation(allocId(this.chain.length + 1), allocation, ephemeralDisk));
     return this.chain.at(-1) as ModelAllocation;
+  }
+
+  /** Runs an allocation again that has ended, as after a restore. */
+  revive({ id, assigned, group }: ModelAllocation): ModelAllocation {
+    const revived = new ModelAllocation(id, assigned.allocation, group?.ephemeralDisk as EphemeralDisk);
+    this.chain[this.chain.indexOf(this.#get(id))] = revived;
+    return revived;
   }
 
   agent(node: string): Handovers {
@@ -106,6 +116,7 @@ export class HandoverCluster {
           read: (query, signal) => calls().read(query, signal),
           demands: (query, signal) => calls().demands(query, signal),
         },
+        isSuspended: () => this.isSuspended,
         onRelease: () => undefined,
         clock: this.#clock,
         random: new FixedRandom(0),

@@ -83,15 +83,13 @@ export class DiskHandovers {
   }
 
   /**
-   * Returns those of a node's allocations whose disks a replacement still needs, by id.
-   * @throws NODE_SECRET_MISMATCH, STATE_BEHIND
+   * Returns those of a node's allocations whose disks a replacement still needs, by id. A server that lags behind takes
+   * them for running, which counts as needed.
+   * @throws NODE_SECRET_MISMATCH
    */
-  async demands(
-    node: NodeCredentials,
-    { ids, ...query }: { readonly ids: readonly string[]; readonly minIndex: number } & Cancellable,
-  ): Promise<Readonly<Record<string, DiskDemand>>> {
-    await this.#admit(node, query);
+  demands(node: NodeCredentials, ids: readonly string[]): Readonly<Record<string, DiskDemand>> {
     const snapshot = this.#deps.state.snapshot();
+    demandNodeSecret(snapshot, node.id, node.secret);
     const context = { allocation: (id: string) => snapshot.get(ALLOCATIONS, id), nowMs: this.#deps.clock.now() };
     const demands = [...new Set(ids)].flatMap((id) => {
       const source = snapshot.get(ALLOCATIONS, id);
@@ -103,18 +101,14 @@ export class DiskHandovers {
     return Object.fromEntries(demands);
   }
 
-  async #admit(node: NodeCredentials, { minIndex, signal }: { readonly minIndex: number } & Cancellable): Promise<void> {
+  async #successor(
+    node: NodeCredentials,
+    { allocId, minIndex, signal }: { readonly allocId: string; readonly minIndex: number } & Cancellable,
+  ): Promise<Allocation> {
     const { state, clock } = this.#deps;
     demandNodeSecret(state.snapshot(), node.id, node.secret);
     await awaitIndex(minIndex, () => state.index, { timeoutMs: STATE_TIMEOUT_MS, signal, clock });
-  }
-
-  async #successor(
-    node: NodeCredentials,
-    query: { readonly allocId: string; readonly minIndex: number } & Cancellable,
-  ): Promise<Allocation> {
-    await this.#admit(node, query);
-    const allocation = this.#deps.state.snapshot().get(ALLOCATIONS, query.allocId);
+    const allocation = state.snapshot().get(ALLOCATIONS, allocId);
     // Does not reveal whether another node has the allocation.
     if (allocation?.nodeId !== node.id) throw refused('this node does not have the allocation');
     return allocation;

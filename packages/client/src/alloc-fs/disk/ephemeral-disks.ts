@@ -17,7 +17,10 @@ const DOWNLOAD = 'download';
 const LINKS = 'links';
 /** Complete, and being moved into the allocation's directory. */
 const RECEIVED = 'received';
-const INSTALLED = 'installed';
+/** Followed by a number, because a restore can make an allocation receive a disk again. */
+const INSTALLED = 'installed-';
+/** Followed by the id of the allocation on this node that has taken the disk. */
+const TAKEN_BY = 'taken-by-';
 
 export interface DownloadOptions {
   readonly tasks: readonly string[];
@@ -31,7 +34,7 @@ export interface DownloadOptions {
  * task, `<task>/local`.
  *
  * The parts are gathered in a staging directory among the agent's records, whose name is the progress: `from-<id>` or
- * `download`, then `received`, then `installed`. Every step is one rename, so each part is in exactly one place whenever
+ * `download`, then `received`, then `installed-<n>`. Every step is one rename, so each part is in exactly one place whenever
  * the agent is killed, and whoever needs the disk next completes the remaining steps.
  */
 export class EphemeralDisks {
@@ -50,10 +53,9 @@ export class EphemeralDisks {
   /** Whether an allocation has taken over the disk of a predecessor. Completes a move that was interrupted. */
   hasReceived(allocId: string): boolean {
     const isReceived = this.#inStaging(allocId, (staging) => {
-      const names = [...staging.names()].map(String);
-      const unfinished = names.find((name) => name.startsWith(FROM));
-      if (unfinished !== undefined) this.#gather(unfinished.slice(FROM.length), staging);
-      return unfinished !== undefined || names.includes(RECEIVED) || names.includes(INSTALLED);
+      const from = markerIn(staging, FROM);
+      if (from !== undefined) this.#gather(from, allocId, staging);
+      return staging.lstat(RECEIVED) !== undefined || markerIn(staging, INSTALLED) !== undefined;
     });
     return isReceived === true;
   }
@@ -63,9 +65,33 @@ export class EphemeralDisks {
     return this.hasReceived(allocId) || (wasSetUp && this.#inRoot(allocId, () => true) === true);
   }
 
+  /** The allocation that has the disk of the given one now: that one itself, unless another has taken it over. */
+  holderOf(allocId: string): string {
+    const visited = new Set<string>();
+    for (let holder = allocId; ; ) {
+      visited.add(holder);
+      this.hasReceived(holder);
+      const next = this.#inStaging(holder, (staging) => markerIn(staging, TAKEN_BY));
+      if (next === undefined || visited.has(next)) return holder;
+      holder = next;
+    }
+  }
+
   /** Takes the disk of an allocation that has ended, and that {@link has} one. */
   takeOver(from: string, to: string): void {
-    using(this.#createStaging(to), (staging) => this.#gather(requireUuid(from), staging));
+    using(this.#createStaging(to), (staging) => {
+      const taker = markerIn(staging, TAKEN_BY);
+      if (taker !== undefined) staging.rename(`${TAKEN_BY}${taker}`, staging, `${FROM}${requireUuid(from)}`);
+      this.#gather(requireUuid(from), to, staging);
+    });
+  }
+
+  /** Lets an allocation whose disk has been taken go on with an empty one. */
+  async forgetHolder(allocId: string): Promise<void> {
+    await this.#inStaging(allocId, async (staging) => {
+      const taker = markerIn(staging, TAKEN_BY);
+      if (taker !== undefined) await staging.rmdir(`${TAKEN_BY}${taker}`);
+    });
   }
 
   /**
@@ -113,10 +139,14 @@ export class EphemeralDisks {
       using(staging.directory(RECEIVED), (received) => {
         for (const owner of [SHARED_FOLDER, ...tasks]) {
           if (received.lstat(owner) === undefined) continue;
-          using(openBelow(this.#root(allocId), [owner]), (parent) => received.rename(owner, parent, partOf(owner)));
+          using(openBelow(this.#root(allocId), [owner]), (parent) => {
+            // An earlier run of the allocation may have left a link there.
+            if (parent.lstat(partOf(owner))?.isDirectory() === false) parent.unlinkSync(partOf(owner));
+            received.rename(owner, parent, partOf(owner));
+          });
         }
       });
-      staging.rename(RECEIVED, staging, INSTALLED);
+      staging.rename(RECEIVED, staging, `${INSTALLED}${namesIn(staging).filter((name) => name.startsWith(INSTALLED)).length}`);
     });
   }
 
@@ -143,9 +173,10 @@ export class EphemeralDisks {
     }
   }
 
-  #gather(from: string, staging: Directory): void {
+  #gather(from: string, to: string, staging: Directory): void {
     const gathering = `${FROM}${from}`;
     using(staging.descend([gathering], { create: true }), (target) => {
+      using(this.#createStaging(from), (source) => source.mkdir(`${TAKEN_BY}${to}`));
       for (const owner of this.#owners(from)) {
         // Once a part has been moved, a directory in its old place is an empty one that a restarted agent has made.
         if (target.lstat(owner) !== undefined) continue;
@@ -157,7 +188,6 @@ export class EphemeralDisks {
 
   /** Names of the directories of an allocation that may have a part. */
   #owners(allocId: string): ReadonlySet<string> {
-    const namesIn = (directory: Directory): readonly string[] => [...directory.names()].map(String);
     return new Set([...(this.#inReceived(allocId, namesIn) ?? []), ...(this.#inRoot(allocId, namesIn) ?? [])]);
   }
 
@@ -202,6 +232,14 @@ export class EphemeralDisks {
 }
 
 const partOf = (owner: string): string => (owner === SHARED_FOLDER ? 'data' : 'local');
+
+const namesIn = (directory: Directory): readonly string[] => [...directory.names()].map(String);
+
+/** The rest of the name of the marker with this prefix. */
+const markerIn = (staging: Directory, prefix: string): string | undefined =>
+  namesIn(staging)
+    .find((name) => name.startsWith(prefix))
+    ?.slice(prefix.length);
 
 function inDirectory<T>(open: () => Directory, action: (directory: Directory) => T): T | undefined {
   const directory = ifPresent(open);
