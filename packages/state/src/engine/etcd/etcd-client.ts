@@ -75,6 +75,8 @@ const STALE_TOKEN = /revision of auth store is old|invalid auth token|user name 
 const LEARNER = /not supported for learner/;
 /** etcd's error while authentication is disabled. */
 const NO_USERS = /authentication is not enabled/;
+/** etcd's error for a user without the needed role. Some maintenance calls send it with the status `unknown`. */
+const DENIED = /(?:etcdserver|auth): permission denied/;
 /** How often a token is replaced during one call. */
 const MAX_NEW_TOKENS = 2;
 
@@ -230,7 +232,7 @@ export class EtcdClient {
         if (this.#options.user !== undefined && newTokens < MAX_NEW_TOKENS && isStaleToken(error)) {
           newTokens += 1;
           this.#token = undefined;
-        } else if (RETRYABLE.has(error.code) || LEARNER.test(error.message)) this.#turnFrom(address);
+        } else if (isRetryable(error)) this.#turnFrom(address);
         else throw stateError({ code: 'STATE_STORAGE_FAILED' }, `etcd refused: ${error.message}`, error);
         metrics.incrCounter(STATE_METRICS.etcdRetries, 1, { code: `${error.code}` });
         logger.debug('retrying etcd call', { address, call: what.path, error: error.message });
@@ -337,6 +339,12 @@ export class EtcdClient {
     );
   }
 }
+
+const isRetryable = ({ code, message }: GrpcError): boolean =>
+  (RETRYABLE.has(code) && !DENIED.test(message)) || LEARNER.test(message);
+
+/** Whether an error of {@link EtcdClient} says that the user lacks a role. */
+export const isPermissionDenied = (error: unknown): boolean => DENIED.test(errorMessage(error));
 
 const isStaleToken = ({ code, message }: GrpcError): boolean =>
   code === GrpcStatus.unauthenticated || STALE_TOKEN.test(message);

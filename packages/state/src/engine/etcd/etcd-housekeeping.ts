@@ -1,9 +1,9 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Clock, LogFields, Logger } from '@steppe/runtime';
 import type { EngineTrouble } from '../state-engine.js';
 import { ALARM, COMPACT, DEFRAGMENT, STATUS } from './etcd-calls.js';
 import type { EtcdClient } from './etcd-client.js';
-import { grpcCodeOf } from './etcd-client.js';
+import { grpcCodeOf, isPermissionDenied } from './etcd-client.js';
 import type { EtcdKeys } from './etcd-keys.js';
 import { GrpcStatus } from './grpc/grpc-error.js';
 import { heldRevision } from './history-hold.js';
@@ -53,6 +53,10 @@ export class EtcdHousekeeping {
   /** Value of `#compacted` at the last defragmentation. */
   #defragmented = 0;
   #trouble: EngineTrouble | undefined;
+  /** Set while etcd refuses to compact. */
+  #refusal: EngineTrouble | undefined;
+  /** Calls that etcd's user may not make. */
+  readonly #denied = new Set<string>();
   #complaint = '';
   #isBusy = false;
   #stop: () => void = () => undefined;
@@ -68,7 +72,7 @@ export class EtcdHousekeeping {
   }
 
   get trouble(): EngineTrouble | undefined {
-    return this.#trouble;
+    return this.#trouble ?? (this.#deps.isLeader() ? this.#refusal : undefined);
   }
 
   start(): void {
@@ -84,12 +88,12 @@ export class EtcdHousekeeping {
   async #check(): Promise<void> {
     if (this.#isBusy) return;
     this.#isBusy = true;
-    const { client, logger, isLeader, hasLeader } = this.#deps;
+    const { client, keys, logger, isLeader, hasLeader } = this.#deps;
     try {
-      const status = await client.ask(STATUS, {});
-      const { alarms } = await client.ask(ALARM, { action: ALARM_GET });
+      const status = await this.#ifPermitted('Status', client.ask(STATUS, {}));
+      const { alarms = [] } = (await this.#ifPermitted('Alarm', client.ask(ALARM, { action: ALARM_GET }))) ?? {};
       this.#judge(status, alarms);
-      this.#note(status);
+      this.#note(status ?? (await client.range({ key: keys.format })));
       if (this.#historyMs === 0) return;
       const full = alarms.filter(({ alarm }) => alarm === ALARM_NO_SPACE);
       if (isLeader()) await this.#deps.clearLitter();
@@ -104,32 +108,62 @@ export class EtcdHousekeeping {
     }
   }
 
-  #note({ header }: StatusResponse): void {
+  /** Some releases of etcd answer maintenance calls only for the role `root`. @returns `undefined` then */
+  async #ifPermitted<Reply>(call: string, reply: Promise<Reply>): Promise<Reply | undefined> {
+    try {
+      return await reply;
+    } catch (error) {
+      if (!isPermissionDenied(error)) throw error;
+      if (!this.#denied.has(call)) {
+        const fix = "grant etcd's user the role root, or monitor the size and the alarms of etcd yourself";
+        this.#deps.logger.warn('cannot watch the free space of etcd', { call, error: errorMessage(error), fix });
+      }
+      this.#denied.add(call);
+      return undefined;
+    }
+  }
+
+  #note({ header }: Pick<StatusResponse, 'header'>): void {
     const nowMs = this.#deps.clock.monotonic();
     this.#revisions = [...this.#revisions, { revision: header?.revision ?? 0, atMs: nowMs }];
     const newestOld = this.#revisions.findLastIndex(({ atMs }) => atMs <= nowMs - this.#historyMs);
     this.#revisions = this.#revisions.slice(Math.max(0, newestOld));
   }
 
-  async #compact(status: StatusResponse): Promise<void> {
+  async #compact(status: StatusResponse | undefined): Promise<void> {
     const { client, clock, logger } = this.#deps;
     // A follower may lack changes since the last check that it has not placed a hold on yet.
     const keptMs = this.#isLow(status) ? Math.min(this.#checkMs, this.#historyMs) : this.#historyMs;
     const old = this.#revisions.findLast(({ atMs }) => atMs <= clock.monotonic() - keptMs);
-    const revision = Math.min(old?.revision ?? 0, await heldRevision(this.#deps));
+    // Watches start one revision before the first that they need.
+    const revision = Math.min(old?.revision ?? 0, await heldRevision(this.#deps)) - 1;
     if (revision <= this.#compacted) return;
     try {
       await client.ask(COMPACT, { revision, physical: true }, { timeoutMs: WORK_MS, silenceMs: WORK_MS });
       logger.debug('compacted etcd history', { revision });
     } catch (error) {
       // Another server compacted first.
-      if (grpcCodeOf(error) !== GrpcStatus.outOfRange) throw error;
+      if (grpcCodeOf(error) !== GrpcStatus.outOfRange) {
+        if (isSteppeError(error, 'STATE_STORAGE_FAILED')) this.#refused(error);
+        throw error;
+      }
     }
     this.#compacted = revision;
+    if (this.#refusal !== undefined) logger.info('etcd compacts its history again');
+    this.#refusal = undefined;
   }
 
-  #isLow({ dbSizeInUse }: StatusResponse): boolean {
-    return dbSizeInUse > LOW_SPACE * this.#quotaBytes;
+  /** Warns once, until a compaction succeeds. */
+  #refused(error: unknown): void {
+    if (this.#refusal !== undefined) return;
+    const grant = isPermissionDenied(error) ? "grant etcd's user the role root, or " : '';
+    const fix = `${grant}run etcd with --auto-compaction-retention and set server.state.etcd.compact_after = "0s"`;
+    this.#refusal = { message: `etcd refuses to compact its history and will fill up: ${fix}`, isWritable: true };
+    this.#deps.logger.warn(this.#refusal.message, { error: errorMessage(error) });
+  }
+
+  #isLow(status: StatusResponse | undefined): status is StatusResponse {
+    return status !== undefined && status.dbSizeInUse > LOW_SPACE * this.#quotaBytes;
   }
 
   /** Defragments the members, because etcd counts free space within a file as used until the file is rewritten. */
@@ -161,7 +195,7 @@ export class EtcdHousekeeping {
     this.#complaint = message;
   }
 
-  #judge(status: StatusResponse, alarms: readonly AlarmMember[]): void {
+  #judge(status: StatusResponse | undefined, alarms: readonly AlarmMember[]): void {
     const { logger } = this.#deps;
     const before = this.#trouble;
     const mebibytes = (bytes: number): string => `${Math.round(bytes / 2 ** 20)} MiB`;

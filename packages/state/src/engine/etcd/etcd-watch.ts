@@ -25,10 +25,15 @@ const PROGRESS_MS = 1_000;
 /** A watch without any response for this long has failed, whatever TCP says; in milliseconds. */
 const SILENCE_MS = 3 * PROGRESS_MS;
 
-/** A watch on one member. */
+/**
+ * A watch on one member. It starts one revision before the requested one and drops those events, for two reasons: etcd
+ * answers no progress request while the start lies in the future, so that an idle watch would seem dead; and before
+ * 3.4.34 and 3.5.16, a watch that starts at the compacted revision silently misses its deletions.
+ */
 export class EtcdWatch {
   readonly #deps: EtcdWatchDeps;
   readonly #stopAsking: () => void;
+  readonly #startRevision: number;
   #call: GrpcCall | undefined;
   #isOver = false;
 
@@ -36,7 +41,10 @@ export class EtcdWatch {
     this.#deps = deps;
     const ticker = deps.clock.setTicker(PROGRESS_MS, () => this.#call?.send(WATCH.request.encode({ progress: {} })));
     this.#stopAsking = () => ticker.cancel();
-    this.#begin(request).catch((error: unknown) => this.#end(error));
+    this.#startRevision = request.startRevision ?? 0;
+    // 0 means the current revision.
+    const startRevision = this.#startRevision > 1 ? this.#startRevision - 1 : this.#startRevision;
+    this.#begin({ ...request, startRevision }).catch((error: unknown) => this.#end(error));
   }
 
   stop(): void {
@@ -61,7 +69,8 @@ export class EtcdWatch {
 
   #onResponse(response: WatchResponse): void {
     if (this.#isOver) return;
-    this.#deps.handlers.onResponse(response);
+    const events = response.events.filter(({ kv }) => kv === undefined || kv.modRevision >= this.#startRevision);
+    this.#deps.handlers.onResponse({ ...response, events });
     if (response.canceled) this.#end(new Error(response.cancelReason || 'etcd cancelled the watch'));
   }
 
