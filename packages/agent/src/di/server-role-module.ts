@@ -355,7 +355,10 @@ export const serverRoleModule = new ContainerModule(({ bind }) => {
     [ClusterEndpoints, Metrics, Clock],
   );
   bind(RpcContribution).toService(RelayedRequestHandler);
-  bind(LeaderCheck).toResolvedValue((leadership: Leadership) => new LeaderCheck(leadership), [Leadership]);
+  bind(LeaderCheck).toResolvedValue(
+    (leadership: Leadership, engine: StateEngine) => new LeaderCheck(leadership, engine),
+    [Leadership, StateEngine],
+  );
   bind(HealthCheck).toService(LeaderCheck);
   bind(StorageCheck).toResolvedValue((engine: StateEngine) => new StorageCheck(engine), [StateEngine]);
   bind(HealthCheck).toService(StorageCheck);

@@ -8,13 +8,18 @@ export class LeaderCheck implements HealthCheck {
   readonly name = 'leader';
   readonly role = 'server';
   readonly #leadership: Leadership;
+  readonly #engine: Pick<StateEngine, 'trouble'> | undefined;
 
-  constructor(leadership: Leadership) {
+  constructor(leadership: Leadership, engine?: Pick<StateEngine, 'trouble'>) {
     this.#leadership = leadership;
+    this.#engine = engine;
   }
 
   check({ stale }: { readonly stale: boolean }): HealthResult {
     if (this.#leadership.leader() !== undefined) return HEALTHY;
+    const trouble = this.#engine?.trouble;
+    // The report shows one failed check, and the cause is more useful than its effect.
+    if (trouble?.needsOperator === true) return { ok: false, message: trouble.message };
     // Differs from Nomad: without `stale`, Nomad waits for a leader first; the text is the one after that wait.
     return { ok: false, message: stale ? 'no leader' : 'No cluster leader' };
   }

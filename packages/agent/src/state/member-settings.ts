@@ -63,6 +63,7 @@ export function memberSettings(config: AgentConfig, sources: MemberSources): Sta
           host: addresses.rpc,
           port: etcd.peerPort,
           program: etcd.program,
+          forceVersion: etcd.forceVersion,
           searchPath,
           lingerMs: LINGER_MS,
           quotaBytes: etcd.quotaBytes,

@@ -54,6 +54,8 @@ const state = {
     addresses: strings('replace'),
     /** Name or path of the program that servers run. */
     program: string('etcd'),
+    /** A version of that program, such as `3.6.5`, that is started even if the step to it is unsafe or unknown. */
+    force_version: string(),
     /** Where the members of other servers connect. */
     peer_port: int(4_649, PORT),
     /** The name of the region is appended, so regions never share keys. */

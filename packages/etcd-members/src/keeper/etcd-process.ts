@@ -1,10 +1,12 @@
 import type { Clock, ProcessId, Timer } from '@steppe/runtime';
 import { Backoff, isSameProcess, processId, sleep } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import type { ChildProcess } from 'node:child_process';
 import { spawn } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { isDeepStrictEqual } from 'node:util';
+import { etcdEnvironment, etcdVersion } from './etcd-version.js';
 import type { EtcdCommand, EtcdExit } from './keeper-messages.js';
 
 export interface EtcdProcessDeps {
@@ -40,12 +42,16 @@ export class EtcdProcess {
     return this.#wanted !== undefined;
   }
 
-  /** Runs a command instead of the previous one, unless they are equal. Resolves when it has started. */
+  /**
+   * Runs a command instead of the previous one, unless they are equal. Resolves when it has started.
+   * @throws an `Error` if the program does not have the version of the command
+   */
   run(command: EtcdCommand): Promise<void> {
     return this.#alone(async () => {
       if (isDeepStrictEqual(command, this.#wanted)) return;
       await this.#end();
       await endOrphan(this.#deps.clock);
+      await requireVersion(command);
       this.#wanted = command;
       this.#start();
     });
@@ -74,12 +80,26 @@ export class EtcdProcess {
     kill.cancel();
   }
 
+  /** A package upgrade may have replaced the program, and only the agent can decide whether the new one is safe. */
+  #startAgain(command: EtcdCommand): Promise<void> {
+    return this.#alone(async () => {
+      if (this.#wanted !== command) return;
+      try {
+        await requireVersion(command);
+        this.#start();
+      } catch (error) {
+        this.#wanted = undefined;
+        this.#deps.onLine(JSON.stringify({ level: 'warn', msg: 'not restarting etcd', error: errorMessage(error) }));
+      }
+    });
+  }
+
   #start(): void {
     const command = this.#wanted;
     if (command === undefined) return;
     for (const socket of this.#deps.sockets()) rmSync(socket, { force: true });
-    // Without the agent's environment: etcd reads its settings from variables, and secrets do not belong there.
-    const child = spawn(command.program, command.args, { stdio: ['ignore', 'pipe', 'pipe'], env: {} });
+    const env = etcdEnvironment(command.version);
+    const child = spawn(command.program, command.args, { stdio: ['ignore', 'pipe', 'pipe'], env });
     this.#child = child;
     for (const output of [child.stdout, child.stderr]) {
       createInterface({ input: output }).on('line', (line) => this.#deps.onLine(line));
@@ -98,12 +118,17 @@ export class EtcdProcess {
       const wasRemoved = code === 0;
       if (this.#deps.clock.monotonic() - startedAt > RESTART.maxMs) this.#backoff.reset();
       if (wasRemoved) this.#wanted = undefined;
-      else this.#restart = this.#deps.clock.setTimer(this.#backoff.next(), () => this.#start());
+      else this.#restart = this.#deps.clock.setTimer(this.#backoff.next(), () => void this.#startAgain(command));
       this.#deps.onExit({ wasRemoved, reason });
     };
     child.once('error', (error) => over(error.message, null));
     child.once('exit', (code, signal) => over(signal === null ? `exit code ${code}` : `signal ${signal}`, code));
   }
+}
+
+async function requireVersion({ program, version }: EtcdCommand): Promise<void> {
+  const found = await etcdVersion(program);
+  if (found !== version) throw new Error(`${program} has changed from etcd ${version} to ${found}`);
 }
 
 /** Starts a process that kills etcd when this one is gone, because etcd cannot reach the other members then. */

@@ -8,7 +8,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { AgentQuestion, KeeperTrouble } from './etcd-keeper.js';
 import { JsonCalls } from './json-calls.js';
 import type { EtcdCommand, EtcdExit, ForeignQuestion, KeeperOptions, TunnelSettings } from './keeper-messages.js';
-import { KEEPER_PROTOCOL, KEEPER_SOCKET } from './keeper-messages.js';
+import { KEEPER_PROTOCOL, KEEPER_SOCKET, UNCHECKED_KEEPER_PROTOCOL } from './keeper-messages.js';
 import { logEtcdLine } from './log-etcd-line.js';
 
 export interface KeeperLinkDeps {
@@ -39,6 +39,7 @@ export class KeeperLink {
   #keeper: JsonCalls | undefined;
   #connecting: Promise<JsonCalls> | undefined;
   #settings: TunnelSettings | undefined;
+  #isOutdated = false;
 
   constructor(folder: string, options: KeeperLinkOptions, deps: KeeperLinkDeps) {
     this.#folder = folder;
@@ -62,6 +63,12 @@ export class KeeperLink {
 
   /** Runs etcd with these arguments, and keeps it running. */
   async run(command: EtcdCommand): Promise<void> {
+    // Replaced only now, because its etcd must stay if there is no program that may take over.
+    if (this.#isOutdated) {
+      const settings = this.#settings;
+      await this.end();
+      if (settings !== undefined) await this.update(settings);
+    }
     await (await this.#connected()).call('run', command, { timeoutMs: CHANGE_MS });
   }
 
@@ -104,10 +111,11 @@ export class KeeperLink {
         continue;
       }
       const keeper = new JsonCalls(socket, (name, body) => this.#take(name, body), this.#deps);
-      if (
-        (await keeper.call<number>('options', { lingerMs: this.#options.lingerMs } satisfies KeeperOptions)) ===
-        KEEPER_PROTOCOL
-      ) {
+      const protocol = await keeper.call<number>('options', {
+        lingerMs: this.#options.lingerMs,
+      } satisfies KeeperOptions);
+      this.#isOutdated = protocol === UNCHECKED_KEEPER_PROTOCOL;
+      if (protocol === KEEPER_PROTOCOL || this.#isOutdated) {
         this.#keeper = keeper;
         return keeper;
       }

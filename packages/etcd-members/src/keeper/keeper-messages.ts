@@ -1,5 +1,8 @@
 /** Changes when an agent and a keeper of different versions would misunderstand each other. */
-export const KEEPER_PROTOCOL = 1;
+export const KEEPER_PROTOCOL = 2;
+
+/** Keepers of this protocol understand every call, but restart etcd without checking that it is still the same version. */
+export const UNCHECKED_KEEPER_PROTOCOL = 1;
 
 /** The keeper's socket for its agent. */
 export const KEEPER_SOCKET = 'keeper.sock';
@@ -38,7 +41,7 @@ export interface TunnelSettings {
 export interface EtcdCommand {
   /** Absolute path. */
   readonly program: string;
-  /** A running etcd of another version is replaced. */
+  /** A running etcd of another version is replaced. The program is only started if it has this version. */
   readonly version: string;
   readonly args: readonly string[];
 }

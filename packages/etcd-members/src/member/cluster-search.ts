@@ -21,6 +21,8 @@ export interface ClusterSearchDeps {
   readonly askPledge: (serverId: string, pledge: Pledge) => Promise<boolean>;
   /** Connects this server with a cluster, and lists the members. */
   readonly membersOf: (cluster: Cluster) => Promise<readonly EtcdMember[]>;
+  /** @throws an `Error` if the installed etcd cannot join the members of the others */
+  readonly checkJoin: (others: readonly Neighbour[]) => Promise<void>;
 }
 
 /** A promise to found a cluster with others. */
@@ -65,7 +67,7 @@ export class ClusterSearch {
     }
     const step = foundingStep({ id: serverId, expect }, others);
     if (step.kind === 'wait') throw new Error(step.reason);
-    return step.kind === 'join' ? this.#join(step.cluster) : this.#found(step.members);
+    return step.kind === 'join' ? this.#join(step.cluster, others) : this.#found(step.members);
   }
 
   /** Promises to found a cluster, unless there is another promise or this server has data. */
@@ -92,8 +94,9 @@ export class ClusterSearch {
   }
 
   /** Joins a working cluster, once its leader has added this server. */
-  async #join(cluster: Cluster): Promise<Beginning> {
+  async #join(cluster: Cluster, others: readonly Neighbour[]): Promise<Beginning> {
     const members = await this.#deps.membersOf(cluster);
+    await this.#deps.checkJoin(others);
     const own = members.find(({ peerUrls }) => peerUrls.includes(peerUrl(this.#options.serverId)));
     // One that has a name has been started before. Its data is lost, and the leader will replace it.
     if (own === undefined || own.name !== '') throw new Error('the leader is about to add this server');

@@ -1,11 +1,8 @@
-import { execFile } from 'node:child_process';
 import { accessSync, constants } from 'node:fs';
 import { delimiter, isAbsolute, join } from 'node:path';
-import { promisify } from 'node:util';
+import { etcdVersion } from '../keeper/etcd-version.js';
 import type { EtcdCommand } from '../keeper/keeper-messages.js';
-
-const OLDEST = [3, 4] as const;
-const VERSION_TIMEOUT_MS = 10_000;
+import { isTooOld } from '../versions/upgrade-rules.js';
 
 /**
  * Finds the program `etcd` and checks its version.
@@ -22,10 +19,8 @@ export async function findEtcd(program: string, path: string): Promise<Pick<Etcd
       `several servers store their state in etcd, and ${place}: install etcd 3.4 or newer (Debian's package is etcd-server), or set server.state.etcd.program`,
     );
   }
-  const { stdout } = await promisify(execFile)(found, ['--version'], { env: {}, timeout: VERSION_TIMEOUT_MS });
-  const [, version = 'unknown', major = '0', minor = '0'] = /etcd Version: ((\d+)\.(\d+)\S*)/.exec(stdout) ?? [];
-  const isOld = Number(major) < OLDEST[0] || (Number(major) === OLDEST[0] && Number(minor) < OLDEST[1]);
-  if (isOld) throw new Error(`${found} is etcd ${version}: install etcd 3.4 or newer`);
+  const version = await etcdVersion(found);
+  if (isTooOld(version)) throw new Error(`${found} is etcd ${version}: install etcd 3.4 or newer`);
   return { program: found, version };
 }
 

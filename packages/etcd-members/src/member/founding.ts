@@ -4,6 +4,10 @@ import type { Cluster } from './member-notes.js';
 export interface MemberReport {
   /** `server.bootstrap_expect` */
   readonly expect: number;
+  /** The installed etcd. Earlier releases do not report it. */
+  readonly etcdVersion?: string | undefined;
+  /** Set by a server without a member until it has found that its etcd can join. */
+  readonly isHeldBack?: boolean;
   /** Absent while the server has no member. */
   readonly cluster?: Cluster & {
     /** Whether it has a leader, as far as the server knows. */

@@ -1,5 +1,6 @@
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { VersionRecord } from '../versions/upgrade-rules.js';
 
 /** A cluster of members. A recovery from the loss of the majority begins a new epoch, which members of the older one join. */
 export interface Cluster {
@@ -19,6 +20,8 @@ export interface MemberNotes {
   readonly hasWorked: boolean;
   /** Last known `host:port` of the other keepers, by server id, so that all servers can start at once. */
   readonly servers: Readonly<Record<string, string>>;
+  /** Absent until the member has worked, and in the notes of earlier releases. */
+  readonly etcd?: VersionRecord;
 }
 
 const FILE = 'member.json';
@@ -46,6 +49,11 @@ export class MemberNotebook {
     writeFileSync(`${path}.new`, JSON.stringify(notes), { mode: 0o600, flush: true });
     renameSync(`${path}.new`, path);
     this.#notes = notes;
+  }
+
+  /** Changes some of the notes, if there are any. */
+  update(changes: Partial<MemberNotes>): void {
+    if (this.#notes !== undefined) this.write({ ...this.#notes, ...changes });
   }
 
   /** Forgets the member. Its data is kept until the next time. */

@@ -1,12 +1,13 @@
 import type { Clock, Logger, Metrics, Random } from '@steppe/runtime';
 import { Deferred, Pause } from '@steppe/runtime';
-import type { EtcdMemberStatus } from '@steppe/state';
+import type { EngineTrouble, EtcdMemberStatus } from '@steppe/state';
 import { EtcdMembership } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
 import { isDeepStrictEqual } from 'node:util';
 import { KeeperLink } from '../keeper/keeper-link.js';
 import type { EtcdCommand, EtcdExit, ForeignQuestion, TunnelTls } from '../keeper/keeper-messages.js';
 import { socketName } from '../keeper/keeper-messages.js';
+import { VersionGuard, VersionRefused } from '../versions/version-guard.js';
 import type { Pledge } from './cluster-search.js';
 import { ClusterSearch } from './cluster-search.js';
 import type { EtcdOptions } from './etcd-arguments.js';
@@ -33,6 +34,8 @@ export interface OwnMemberOptions extends EtcdOptions {
   readonly port: number;
   /** Name or path of etcd. */
   readonly program: string;
+  /** A version of etcd that is started even if the step to it is unsafe or unknown. */
+  readonly forceVersion?: string;
   /** Folders in which it is searched. */
   readonly searchPath: string;
   /** How long etcd goes on without its agent, in milliseconds. */
@@ -64,6 +67,7 @@ export interface OwnMemberDeps {
 
 /** Time between two checks, in milliseconds: until the member works, and afterwards. */
 const CHECK_MS = { soon: 200, later: 2_000 };
+type Program = Pick<EtcdCommand, 'program' | 'version'>;
 const AT_REST = { isWorking: false, logIndex: 0 };
 
 /**
@@ -79,10 +83,14 @@ export class OwnMember {
   readonly #neighbours: Neighbours;
   readonly #search: ClusterSearch;
   readonly #recovery: RecoveryRequest;
+  readonly #guard: VersionGuard;
   readonly #trouble: Trouble;
   readonly #pause: Pause;
   readonly #joined = new Deferred<void>();
-  #program: Pick<EtcdCommand, 'program' | 'version'> | undefined;
+  /** Kept while it runs, so that a package upgrade on all machines does not restart all members at once. */
+  #program: Program | undefined;
+  /** Whether `#program` may open the data, or join the others if there is none. */
+  #isApproved = false;
   #isStopping = false;
   #wasRemoved = false;
   #running: Promise<void> = Promise.resolve();
@@ -105,6 +113,11 @@ export class OwnMember {
     });
     this.#membership = new EtcdMembership({ addresses: () => this.clientAddresses }, deps);
     this.#neighbours = new Neighbours({ servers: deps.servers, report: (id) => this.report(id) });
+    this.#guard = new VersionGuard(options, {
+      notebook: this.#notebook,
+      runningVersion: async (id) => (await this.#statusOf(id))?.version,
+      logger: deps.logger,
+    });
     this.#search = new ClusterSearch(options, {
       ...deps,
       hasEarlierState: () => deps.earlier.exists(),
@@ -114,6 +127,10 @@ export class OwnMember {
         await this.#connectServers();
         this.#joined.resolve();
         return this.#membership.list();
+      },
+      checkJoin: async (others) => {
+        await this.#guard.checkJoin(this.#program?.version ?? '', others);
+        this.#isApproved = true;
       },
     });
     if (this.isMember) this.#joined.resolve();
@@ -129,8 +146,9 @@ export class OwnMember {
   }
 
   /** Why the member does not work; `undefined` if it does. */
-  get trouble(): string | undefined {
-    return this.#trouble.reason;
+  get trouble(): EngineTrouble | undefined {
+    const { reason, isRefusal } = this.#trouble;
+    return reason === undefined ? undefined : { message: reason, isWritable: false, needsOperator: isRefusal };
   }
 
   /** Addresses of all members for etcd's clients, the own one first. */
@@ -188,9 +206,9 @@ export class OwnMember {
         await this.#check();
         this.#trouble.end();
       } catch (error) {
-        this.#trouble.begin(errorMessage(error));
+        this.#trouble.begin(errorMessage(error), { isRefusal: error instanceof VersionRefused });
       }
-      await this.#pause.wait(this.#status.isWorking ? CHECK_MS.later : CHECK_MS.soon);
+      await this.#pause.wait(this.#status.isWorking || this.#trouble.isRefusal ? CHECK_MS.later : CHECK_MS.soon);
     }
   }
 
@@ -198,23 +216,31 @@ export class OwnMember {
   async #check(): Promise<void> {
     // The others remove its member now, while etcd goes on until then.
     if (this.#deps.isLeaving()) return;
-    const { program, searchPath } = this.#options;
-    this.#program ??= await findEtcd(program, searchPath);
+    const program = await this.#findProgram();
     await this.#connectServers();
     if (this.#wasRemoved) await this.#startOver('they have removed its member');
     const { notes } = this.#notebook;
     const others = await this.#neighbours.ask(notes?.servers ?? {});
     if (notes !== undefined) {
-      await this.#keep(notes, others);
+      await this.#keep(program, notes, others);
       return;
     }
     if (this.#recovery.accept(this.#deps.clock.now())) {
       this.#recovery.reply({ refusal: 'this server has no data of the region' });
     }
+    if (others.every(({ report }) => report?.cluster === undefined)) this.#guard.checkFounding(program.version, others);
     const beginning = await this.#search.next(others);
     this.#notebook.write({ ...beginning, version: 1, hasWorked: false, servers: {} });
     this.#target = undefined;
     this.#pause.wake();
+  }
+
+  /** Looks again after a refusal, so that putting the right etcd back is enough. */
+  async #findProgram(): Promise<Program> {
+    if (this.#program !== undefined && !this.#trouble.isRefusal) return this.#program;
+    this.#isApproved = false;
+    this.#program = await findEtcd(this.#options.program, this.#options.searchPath);
+    return this.#program;
   }
 
   async #connectServers(): Promise<void> {
@@ -229,25 +255,29 @@ export class OwnMember {
     const servers = this.#neighbours.addresses(notes?.servers ?? {});
     const cluster = nameOf(notes?.cluster ?? this.#target);
     await this.#link.update({ self: serverId, region, host, port, tls, cluster, servers });
-    if (notes !== undefined && !isDeepStrictEqual(servers, notes.servers)) this.#notebook.write({ ...notes, servers });
+    if (notes !== undefined && !isDeepStrictEqual(servers, notes.servers)) this.#notebook.update({ servers });
   }
 
   /** Keeps the member running. @throws an `Error` if it does not work */
-  async #keep(notes: MemberNotes, others: readonly Neighbour[]): Promise<void> {
+  async #keep(program: Program, notes: MemberNotes, others: readonly Neighbour[]): Promise<void> {
     const better = others.find(({ report }) => report?.cluster !== undefined && this.#yieldsTo(report.cluster, notes));
     if (better !== undefined) {
       await this.#startOver(`server ${better.name} has newer data`);
       return;
     }
-    const found = this.#program ?? { program: '', version: '' };
-    const command = { ...found, args: etcdArguments(this.serverId, notes, this.#options) };
-    await this.#link.run(command);
-    const status = await this.#ownStatus();
-    this.#status = { isWorking: isLed(status), logIndex: status?.raftIndex ?? 0 };
+    await this.#approve(program, others);
+    const command = { ...program, args: etcdArguments(this.serverId, notes, this.#options) };
+    await this.#link.run(command).catch((error: unknown) => {
+      // The keeper starts no program that has been replaced since it was checked.
+      this.#program = undefined;
+      throw error;
+    });
+    await this.#readStatus();
     if (this.#status.isWorking && (!notes.hasWorked || notes.isEmpty)) {
       if (notes.isEmpty) await this.#deps.earlier.copy();
-      this.#notebook.write({ ...notes, hasWorked: true, isEmpty: false });
+      this.#notebook.update({ hasWorked: true, isEmpty: false });
     }
+    if (this.#status.isWorking) this.#guard.didWork(program.version);
     if (this.isMember) this.#joined.resolve();
     if (this.#recovery.accept(this.#deps.clock.now())) {
       await this.#recover(notes, command, others);
@@ -268,6 +298,19 @@ export class OwnMember {
     );
   }
 
+  /** A member that is still running with the previous program is left alone. @throws VersionRefused */
+  async #approve({ version }: Program, others: readonly Neighbour[]): Promise<void> {
+    if (this.#isApproved) return;
+    try {
+      await this.#guard.checkStart(version, others);
+      this.#isApproved = true;
+    } catch (error) {
+      await this.#readStatus();
+      if (this.#recovery.accept(this.#deps.clock.now())) this.#recovery.reply({ refusal: errorMessage(error) });
+      throw error;
+    }
+  }
+
   /** Whether another server's cluster replaces the own one. A majority never gives up what it has written. */
   #yieldsTo(theirs: NonNullable<MemberReport['cluster']>, { cluster, hasWorked }: MemberNotes): boolean {
     if (this.#status.isWorking) return false;
@@ -279,12 +322,12 @@ export class OwnMember {
     const refusal = await recoverAlone(others, {
       clock: this.#deps.clock,
       logIndex: this.#status.logIndex,
-      isWorking: async () => isLed(await this.#ownStatus()),
+      isWorking: async () => isLed(await this.#statusOf(this.serverId)),
       restart: (...more) => this.#link.run({ ...command, args: [...command.args, ...more] }),
     });
     if (refusal === undefined) {
       const cluster = { ...notes.cluster, epoch: notes.cluster.epoch + 1 };
-      this.#notebook.write({ ...notes, cluster, servers: {} });
+      this.#notebook.update({ cluster, servers: {} });
       await this.#link.run(command);
       this.#deps.logger.warn('this server continues alone, with its own data', { epoch: cluster.epoch });
     }
@@ -297,26 +340,38 @@ export class OwnMember {
     await this.#link.halt();
     this.#notebook.forget();
     this.#wasRemoved = false;
+    this.#isApproved = false;
     this.#status = AT_REST;
   }
 
-  #ownStatus(): Promise<EtcdMemberStatus | undefined> {
-    return this.#membership.status(this.addressOf(this.serverId)).catch(() => undefined);
+  async #readStatus(): Promise<void> {
+    const status = await this.#statusOf(this.serverId);
+    this.#status = { isWorking: isLed(status), logIndex: status?.raftIndex ?? 0 };
+  }
+
+  #statusOf(serverId: string): Promise<EtcdMemberStatus | undefined> {
+    return this.#membership.status(this.addressOf(serverId)).catch(() => undefined);
   }
 
   #onExit({ wasRemoved, reason }: EtcdExit): void {
     this.#wasRemoved = wasRemoved;
     if (wasRemoved) this.#pause.wake();
-    else this.#deps.logger.error('etcd has ended, starting it again', { reason });
+    else if (this.#trouble.isRefusal) {
+      this.#deps.logger.error('etcd has ended', { reason });
+      // The keeper of an earlier release would start the refused program.
+      this.#link.halt().catch(() => undefined);
+    } else this.#deps.logger.error('etcd has ended, starting it again', { reason });
   }
 
   #answer({ name, body }: ForeignQuestion): unknown {
     const { notes } = this.#notebook;
     if (name === 'pledge') return notes === undefined && this.#search.takePledge(body as Pledge);
     if (name !== 'report') throw new Error(`an agent has no answer to "${name}"`);
-    const { expect } = this.#options;
+    const own = { expect: this.#options.expect, etcdVersion: this.#program?.version };
     const report: MemberReport =
-      notes === undefined || notes.isEmpty ? { expect } : { expect, cluster: { ...notes.cluster, ...this.#status } };
+      notes === undefined || notes.isEmpty
+        ? { ...own, isHeldBack: !this.#isApproved }
+        : { ...own, cluster: { ...notes.cluster, ...this.#status } };
     return report;
   }
 }

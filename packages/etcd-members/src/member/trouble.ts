@@ -5,12 +5,14 @@ const LASTING_MS = 2_000;
 
 /** Time after which a reason is logged again, in milliseconds. */
 const REMINDER_MS = 60_000;
+const REFUSAL_REMINDER_MS = 600_000;
 
 /** Why something does not work yet. Logs each reason if it lasts, and again every minute. */
 export class Trouble {
   readonly #clock: Clock;
   readonly #logger: Logger;
   #reason: string | undefined;
+  #isRefusal = false;
   #sinceMs = 0;
   /** When the reason was logged; `undefined` if it was not. */
   #loggedMs: number | undefined;
@@ -25,21 +27,30 @@ export class Trouble {
     return this.#reason;
   }
 
-  begin(reason: string): void {
+  get isRefusal(): boolean {
+    return this.#isRefusal;
+  }
+
+  /** @param options - `isRefusal`: the installed etcd is refused, which is logged at once and repeated rarely */
+  begin(reason: string, { isRefusal = false } = {}): void {
     const nowMs = this.#clock.monotonic();
     if (this.#reason !== reason) {
       this.#reason = reason;
       this.#sinceMs = nowMs;
       this.#loggedMs = undefined;
     }
-    if (nowMs - (this.#loggedMs ?? this.#sinceMs) < (this.#loggedMs === undefined ? LASTING_MS : REMINDER_MS)) return;
+    this.#isRefusal = isRefusal;
+    const [firstMs, againMs] = isRefusal ? [0, REFUSAL_REMINDER_MS] : [LASTING_MS, REMINDER_MS];
+    if (nowMs - (this.#loggedMs ?? this.#sinceMs) < (this.#loggedMs === undefined ? firstMs : againMs)) return;
     this.#loggedMs = nowMs;
-    this.#logger.warn('the etcd member of this server does not work yet', { reason });
+    if (isRefusal) this.#logger.error('refusing to start the installed etcd', { reason });
+    else this.#logger.warn('the etcd member of this server does not work yet', { reason });
   }
 
   end(): void {
     if (this.#loggedMs !== undefined) this.#logger.info('the etcd member of this server works');
     this.#reason = undefined;
+    this.#isRefusal = false;
     this.#loggedMs = undefined;
   }
 }

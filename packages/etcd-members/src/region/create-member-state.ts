@@ -129,7 +129,7 @@ export function createMemberState(
       clock,
       logger,
       prepare,
-      trouble: () => (member.trouble === undefined ? undefined : { message: member.trouble, isWritable: false }),
+      trouble: () => member.trouble,
       close: async () => {
         await changes.close();
         await member.stop();

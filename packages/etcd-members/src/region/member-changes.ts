@@ -174,7 +174,8 @@ export class MemberChanges implements StoragePeers {
       status,
       // Only the leader runs this.
       isLeader: !isOther,
-      hasKeeper: keeperAddress !== undefined,
+      // A learner that never starts would keep all other servers out, because etcd accepts one at a time.
+      hasKeeper: keeperAddress !== undefined && (!isOther || (report !== undefined && report.isHeldBack !== true)),
       isBlank,
       sinceMs: this.#sinceMs(id, `${status} ${isBlank}`),
     };

@@ -1,178 +1,32 @@
-import { afterAll, afterEach, describe, expect, test } from '@jest/globals';
+import { afterEach, describe, expect, test } from '@jest/globals';
 import { Secret } from '@steppe/domain';
-import { noMetrics, SystemClock, SystemRandom } from '@steppe/runtime';
-import type { ServerState } from '@steppe/state';
-import { defineTable, EngineStateStore } from '@steppe/state';
 import { HAS_ETCD } from '@steppe/state/testing';
-import { eventually, ownLoopbackHost, RecordingLogger } from '@steppe/testing';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { eventually } from '@steppe/testing';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { clusterTls } from '../certificates/cluster-certificate.js';
 import type { TunnelTls } from '../keeper/keeper-messages.js';
-import type { KnownServer } from '../member/known-server.js';
 import { RecoveryRequest } from '../member/recovery-request.js';
-import { createMemberState } from './create-member-state.js';
+import type { Server } from '../testing/member-region.js';
+import { KEY, Region, WITHIN_MS } from '../testing/member-region.js';
 
 const suite = HAS_ETCD ? describe : describe.skip;
-const folder = mkdtempSync(join(tmpdir(), 'steppe-members-'));
-const NOTES = defineTable<{ id: string; text: string; createIndex: number; modifyIndex: number }>({
-  name: 'notes',
-  key: ({ id }) => id,
-});
 const certificateOf = (name: string): TunnelTls => {
   const [ca = '', cert = '', key = ''] = ['ca', name, `${name}-key`].map((file) =>
     readFileSync(fileURLToPath(new URL(`../../../agent/test-fixtures/tls/${file}.pem`, import.meta.url)), 'utf8'),
   );
   return { ca, cert, key, isNameNeeded: true };
 };
-const keeperProgram = fileURLToPath(new URL('../../dist/keeper/keeper-main.js', import.meta.url));
-const { signal } = new AbortController();
-const KEY = new Secret('the key of the cluster');
-const PORT = 4_649;
-const WITHIN_MS = 40_000;
 
-interface Settings {
-  readonly expectServers?: number;
-  readonly tls?: TunnelTls;
-  readonly searchPath?: string;
-  readonly lingerMs?: number;
-}
-
-/** Servers of one region, which know each other at once. */
-class Region {
-  readonly servers = new Map<string, Server>();
-  readonly left = new Set<string>();
-
-  async start(id: string, settings: Settings = {}): Promise<Server> {
-    const server = new Server(this, id, settings);
-    this.left.delete(id);
-    this.servers.set(id, server);
-    await server.start();
-    return server;
-  }
-
-  get leader(): Server | undefined {
-    return [...this.servers.values()].find(({ state }) => state.leadership.isLeader);
-  }
-
-  async led(): Promise<Server> {
-    return eventually(WITHIN_MS, () => {
-      if (this.leader === undefined)
-        throw new Error(
-          `no leader: ${[...this.servers.values()].map(({ state }) => state.engine.trouble?.message).join('; ')}`,
-        );
-      return this.leader;
-    });
-  }
-
-  /** Resolves when exactly these servers count for the majority. */
-  async consistsOf(...ids: readonly string[]): Promise<void> {
-    await eventually(WITHIN_MS, async () => {
-      const peers = (await this.leader?.state.peers?.list()) ?? [];
-      expect(
-        peers
-          .filter(({ isVoter }) => isVoter)
-          .map(({ serverId }) => serverId)
-          .toSorted(),
-      ).toEqual(ids);
-    });
-  }
-}
-
-class Server {
-  readonly id: string;
-  readonly host = ownLoopbackHost();
-  readonly logger = new RecordingLogger();
-  readonly folder: string;
-  readonly state: ServerState;
-  readonly store: EngineStateStore;
-
-  constructor(
-    region: Region,
-    id: string,
-    { expectServers = 3, tls = clusterTls([KEY]), searchPath, lingerMs = 0 }: Settings,
-  ) {
-    this.id = id;
-    this.folder = join(folder, `${[...regions].indexOf(region)}-${id}`);
-    const deps = { clock: new SystemClock(), random: new SystemRandom(), logger: this.logger, metrics: noMetrics };
-    const known = ({ id: other, host }: Server): KnownServer => ({
-      id: other,
-      name: other,
-      status: 'alive',
-      keeperAddress: `${host}:${PORT}`,
-    });
-    this.state = createMemberState(
-      {
-        folder: join(this.folder, 'etcd'),
-        singleFolder: join(this.folder, 'state'),
-        staysInEtcd: false,
-        region: 'global',
-        prefix: '/test',
-        host: this.host,
-        port: PORT,
-        program: 'etcd',
-        searchPath: searchPath ?? process.env['PATH'] ?? '',
-        quotaBytes: 2 ** 31,
-        historyMs: 60_000,
-        slowness: 1,
-        lingerMs,
-        keeperProgram,
-      },
-      {
-        servers: () => [
-          ...[...region.servers.values()].filter((other) => other.id !== id).map(known),
-          ...[...region.left].map((other): KnownServer => ({ id: other, name: other, status: 'left' })),
-        ],
-        onServersChange: () => undefined,
-        isLeaving: () => false,
-        tls: () => tls,
-        rules: () => ({ cleanupDeadServers: true, minQuorum: 0, stabilizationMs: 0 }),
-      },
-      { serverId: id, rpcAddress: () => `${this.host}:4647`, bootstrapExpect: expectServers },
-      deps,
-    );
-    this.store = new EngineStateStore({ tables: [NOTES] }, { ...this.state, ...deps });
-  }
-
-  async start(): Promise<void> {
-    await this.store.start();
-    await this.state.leadership.start({ signal });
-  }
-
-  async stop(): Promise<void> {
-    await this.state.leadership.stop({ signal });
-    await this.store.stop();
-  }
-
-  write(id: string): Promise<unknown> {
-    return this.store.transact((tx) => tx.put(NOTES, { id, text: id }));
-  }
-
-  get notes(): readonly string[] {
-    return this.store
-      .snapshot()
-      .rows(NOTES)
-      .map(({ id }) => id);
-  }
-}
-
-const regions = new Set<Region>();
+const regions: Region[] = [];
 const newRegion = (): Region => {
   const region = new Region();
-  regions.add(region);
+  regions.push(region);
   return region;
 };
 
-afterEach(async () => {
-  for (const { servers } of regions) {
-    await Promise.all([...servers.values()].map((server) => server.stop()));
-    servers.clear();
-  }
-});
-// The keepers end when their folders are gone.
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => Promise.all(regions.splice(0).map((region) => region.remove())));
 
 suite('servers that run their own etcd members', () => {
   test('found a region together, and go on after all of them have restarted with new addresses', async () => {

@@ -22,7 +22,7 @@ export interface ServerView {
   readonly isLeader: boolean;
   /** How long this has been so, in milliseconds. */
   readonly sinceMs: number;
-  /** Whether it runs a member, or would run one. */
+  /** Whether it runs a member, or is ready to run one. */
   readonly hasKeeper: boolean;
   /** Whether it has no data, although it may be a member. */
   readonly isBlank: boolean;

@@ -12,6 +12,8 @@ export interface EngineTrouble {
   readonly message: string;
   /** Whether writes may succeed nevertheless. */
   readonly isWritable: boolean;
+  /** Whether it lasts until an operator does what the message says. */
+  readonly needsOperator?: boolean;
 }
 
 /** Receives every commit, whichever server made it. Calls come one at a time, in the order of the log. */

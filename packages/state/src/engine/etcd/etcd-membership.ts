@@ -25,6 +25,8 @@ export interface EtcdMemberStatus {
   readonly dbSize: number;
   /** Bytes of the file that are in use. */
   readonly dbSizeInUse: number;
+  /** Its release, such as `3.5.16`. */
+  readonly version?: string;
 }
 
 /** Longest time for a defragmentation, in milliseconds. */
@@ -78,8 +80,8 @@ export class EtcdMembership {
 
   /** Asks one member. @throws an `Error` if it does not answer */
   async status(address: string): Promise<EtcdMemberStatus> {
-    const { leader, raftIndex, dbSize, dbSizeInUse } = await this.#client.askAt(address, STATUS, {});
-    return { leader, raftIndex, dbSize, dbSizeInUse };
+    const { leader, raftIndex, dbSize, dbSizeInUse, version } = await this.#client.askAt(address, STATUS, {});
+    return { leader, raftIndex, dbSize, dbSizeInUse, version };
   }
 
   /** Lets one member rewrite its file without the unused parts. It answers nothing else meanwhile. */

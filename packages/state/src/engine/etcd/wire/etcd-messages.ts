@@ -234,6 +234,8 @@ export const CompactionRequest = new MessageCodec<CompactionRequest>({ revision:
 
 export interface StatusResponse {
   header: ResponseHeader | undefined;
+  /** Release of the member, such as `3.5.16`. */
+  version: string;
   /** Size of the member's file in bytes, which never shrinks by itself. */
   dbSize: number;
   /** Member that leads etcd; 0 if this one knows of none. */
@@ -245,6 +247,7 @@ export interface StatusResponse {
 }
 export const StatusResponse = new MessageCodec<StatusResponse>({
   header: one(1, () => ResponseHeader),
+  version: text(2),
   dbSize: int(3),
   leader: int64(4),
   raftIndex: int(5),

@@ -1,0 +1,22 @@
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+
+const VERSION_TIMEOUT_MS = 10_000;
+
+/**
+ * The environment of etcd. It has none of the agent's variables: etcd would read settings from them, and secrets do not
+ * belong there.
+ * @param version - `undefined` if it is not known yet
+ */
+export function etcdEnvironment(version: string | undefined, arch: string = process.arch): Record<string, string> {
+  // Without it, etcd's own arm64 builds of 3.4 exit, even for `--version`. Later versions warn about the variable.
+  const needsConsent = arch === 'arm64' && (version === undefined || version.startsWith('3.4.'));
+  return needsConsent ? { ETCD_UNSUPPORTED_ARCH: arch } : {};
+}
+
+/** Asks a program for its version; `unknown` if it is not etcd. @throws an `Error` if it cannot be run */
+export async function etcdVersion(program: string): Promise<string> {
+  const options = { env: etcdEnvironment(undefined), timeout: VERSION_TIMEOUT_MS };
+  const { stdout } = await promisify(execFile)(program, ['--version'], options);
+  return /etcd Version: (\d+\.\d+\S*)/.exec(stdout)?.[1] ?? 'unknown';
+}

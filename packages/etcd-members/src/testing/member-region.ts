@@ -1,0 +1,168 @@
+import { Secret } from '@steppe/domain';
+import { noMetrics, SystemClock, SystemRandom } from '@steppe/runtime';
+import type { ServerState } from '@steppe/state';
+import { defineTable, EngineStateStore } from '@steppe/state';
+import { eventually, ownLoopbackHost, RecordingLogger } from '@steppe/testing';
+import { deepStrictEqual } from 'node:assert';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { clusterTls } from '../certificates/cluster-certificate.js';
+import type { TunnelTls } from '../keeper/keeper-messages.js';
+import type { KnownServer } from '../member/known-server.js';
+import { createMemberState } from '../region/create-member-state.js';
+
+const NOTES = defineTable<{ id: string; text: string; createIndex: number; modifyIndex: number }>({
+  name: 'notes',
+  key: ({ id }) => id,
+});
+const keeperProgram = fileURLToPath(new URL('../../dist/keeper/keeper-main.js', import.meta.url));
+const { signal } = new AbortController();
+export const KEY = new Secret('the key of the cluster');
+const PORT = 4_649;
+export const WITHIN_MS = 40_000;
+
+interface Settings {
+  readonly expectServers?: number;
+  readonly tls?: TunnelTls;
+  readonly searchPath?: string;
+  readonly lingerMs?: number;
+  readonly forceVersion?: string;
+  readonly staysInEtcd?: boolean;
+}
+
+/** Servers of one region, which know each other at once. */
+export class Region {
+  readonly folder = mkdtempSync(join(tmpdir(), 'steppe-members-'));
+  readonly servers = new Map<string, Server>();
+  readonly left = new Set<string>();
+
+  async start(id: string, settings: Settings = {}): Promise<Server> {
+    const server = new Server(this, id, settings);
+    this.left.delete(id);
+    this.servers.set(id, server);
+    await server.start();
+    return server;
+  }
+
+  /** Stops the agent of a server, and starts it with other settings. */
+  async restart(id: string, settings: Settings): Promise<Server> {
+    await this.servers.get(id)?.stop();
+    return this.start(id, settings);
+  }
+
+  /** Stops all agents. Their keepers end when their directories are gone. */
+  async remove(): Promise<void> {
+    await Promise.all([...this.servers.values()].map((server) => server.stop()));
+    rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
+  }
+
+  get leader(): Server | undefined {
+    return [...this.servers.values()].find(({ state }) => state.leadership.isLeader);
+  }
+
+  async led(): Promise<Server> {
+    return eventually(WITHIN_MS, () => {
+      if (this.leader === undefined)
+        throw new Error(
+          `no leader: ${[...this.servers.values()].map(({ state }) => state.engine.trouble?.message).join('; ')}`,
+        );
+      return this.leader;
+    });
+  }
+
+  /** Resolves when exactly these servers count for the majority. */
+  async consistsOf(...ids: readonly string[]): Promise<void> {
+    await eventually(WITHIN_MS, async () => {
+      const peers = (await this.leader?.state.peers?.list()) ?? [];
+      const voters = peers.filter(({ isVoter }) => isVoter).map(({ serverId }) => serverId);
+      deepStrictEqual(voters.toSorted(), ids);
+    });
+  }
+}
+
+export class Server {
+  readonly id: string;
+  readonly host = ownLoopbackHost();
+  readonly logger = new RecordingLogger();
+  readonly folder: string;
+  readonly state: ServerState;
+  readonly store: EngineStateStore;
+
+  constructor(
+    region: Region,
+    id: string,
+    {
+      expectServers = 3,
+      tls = clusterTls([KEY]),
+      searchPath,
+      lingerMs = 0,
+      forceVersion = '',
+      staysInEtcd = false,
+    }: Settings,
+  ) {
+    this.id = id;
+    this.folder = join(region.folder, id);
+    const deps = { clock: new SystemClock(), random: new SystemRandom(), logger: this.logger, metrics: noMetrics };
+    const known = ({ id: other, host }: Server): KnownServer => ({
+      id: other,
+      name: other,
+      status: 'alive',
+      keeperAddress: `${host}:${PORT}`,
+    });
+    this.state = createMemberState(
+      {
+        folder: join(this.folder, 'etcd'),
+        singleFolder: join(this.folder, 'state'),
+        staysInEtcd,
+        region: 'global',
+        prefix: '/test',
+        host: this.host,
+        port: PORT,
+        program: 'etcd',
+        searchPath: searchPath ?? process.env['PATH'] ?? '',
+        quotaBytes: 2 ** 31,
+        historyMs: 60_000,
+        slowness: 1,
+        lingerMs,
+        forceVersion,
+        keeperProgram,
+      },
+      {
+        servers: () => [
+          ...[...region.servers.values()].filter((other) => other.id !== id).map(known),
+          ...[...region.left].map((other): KnownServer => ({ id: other, name: other, status: 'left' })),
+        ],
+        onServersChange: () => undefined,
+        isLeaving: () => false,
+        tls: () => tls,
+        rules: () => ({ cleanupDeadServers: true, minQuorum: 0, stabilizationMs: 0 }),
+      },
+      { serverId: id, rpcAddress: () => `${this.host}:4647`, bootstrapExpect: expectServers },
+      deps,
+    );
+    this.store = new EngineStateStore({ tables: [NOTES] }, { ...this.state, ...deps });
+  }
+
+  async start(): Promise<void> {
+    await this.store.start();
+    await this.state.leadership.start({ signal });
+  }
+
+  async stop(): Promise<void> {
+    await this.state.leadership.stop({ signal });
+    await this.store.stop();
+  }
+
+  write(id: string): Promise<unknown> {
+    return this.store.transact((tx) => tx.put(NOTES, { id, text: id }));
+  }
+
+  get notes(): readonly string[] {
+    return this.store
+      .snapshot()
+      .rows(NOTES)
+      .map(({ id }) => id);
+  }
+}

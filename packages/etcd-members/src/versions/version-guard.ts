@@ -1,0 +1,111 @@
+import type { Logger } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
+import { join } from 'node:path';
+import type { Neighbour } from '../member/founding.js';
+import type { MemberNotebook } from '../member/member-notes.js';
+import { DATA_FOLDER } from '../member/member-notes.js';
+import { readClusterVersion } from './cluster-version.js';
+import type { PeerVersion } from './upgrade-rules.js';
+import { dataRefusal, isSameMinor, isUntested, joinRefusal, peerRefusal, recordAfter } from './upgrade-rules.js';
+
+export interface VersionGuardOptions {
+  /** Directory of the member. */
+  readonly folder: string;
+  readonly serverId: string;
+  /** A version of etcd that runs even if the step to it is unsafe or unknown. */
+  readonly forceVersion?: string;
+}
+
+export interface VersionGuardDeps {
+  readonly notebook: MemberNotebook;
+  /** The version that a server's member is running; `undefined` if it does not answer. */
+  readonly runningVersion: (serverId: string) => Promise<string | undefined>;
+  readonly logger: Logger;
+}
+
+/** The installed etcd must not run here. Only the operator can resolve this. */
+export class VersionRefused extends Error {
+  override readonly name = 'VersionRefused';
+}
+
+/** Keeps a version of etcd away from data and from peers that it could damage or cannot understand. */
+export class VersionGuard {
+  readonly #options: VersionGuardOptions;
+  readonly #deps: VersionGuardDeps;
+  /** By server id. A peer that is restarting must still count with its old version. */
+  readonly #peers = new Map<string, string>();
+  #warned = '';
+
+  constructor(options: VersionGuardOptions, deps: VersionGuardDeps) {
+    this.#options = options;
+    this.#deps = deps;
+  }
+
+  /** Records that a version has worked with the data. */
+  didWork(version: string): void {
+    const { notebook } = this.#deps;
+    const record = notebook.notes?.etcd;
+    if (record?.last !== version) notebook.update({ etcd: recordAfter(record, version) });
+  }
+
+  /** Checks a program for the existing member. @throws VersionRefused */
+  async checkStart(program: string, others: readonly Neighbour[]): Promise<void> {
+    const { notebook, runningVersion } = this.#deps;
+    if (notebook.notes?.etcd === undefined) {
+      // Earlier releases kept no record, but their member may still be running.
+      const running = await runningVersion(this.#options.serverId);
+      if (running !== undefined) this.didWork(running);
+    }
+    const record = notebook.notes?.etcd;
+    let cluster: string | undefined;
+    try {
+      cluster = readClusterVersion(join(this.#options.folder, DATA_FOLDER, 'member', 'snap', 'db'));
+    } catch (error) {
+      if (record === undefined) {
+        const problem = `cannot tell which etcd wrote the data of this server (${errorMessage(error)})`;
+        this.#enforce(program, `${problem}: if it was etcd ${program}, set server.state.etcd.force_version to that`);
+      }
+    }
+    const from = record?.last ?? cluster;
+    const isStep = from === undefined || !isSameMinor(program, from);
+    const refusal = dataRefusal(program, { ...record, cluster });
+    this.#enforce(program, refusal ?? (isStep ? peerRefusal(program, await this.#members(others)) : undefined));
+  }
+
+  /** Checks a program for a new member of the others' cluster. @throws VersionRefused */
+  async checkJoin(program: string, others: readonly Neighbour[]): Promise<void> {
+    const members = await this.#members(others);
+    if (members.length === 0) throw new Error('no member of etcd has told its version');
+    this.#enforce(program, joinRefusal(program, members));
+  }
+
+  /** Checks a program for a cluster that the servers are about to found. @throws VersionRefused */
+  checkFounding(program: string, others: readonly Neighbour[]): void {
+    const peers = others.flatMap(({ name, report }) =>
+      report?.etcdVersion ? [{ name, version: report.etcdVersion }] : [],
+    );
+    this.#enforce(program, peerRefusal(program, peers));
+  }
+
+  async #members(others: readonly Neighbour[]): Promise<readonly PeerVersion[]> {
+    const peers = await Promise.all(
+      others.map(async ({ id, name }) => {
+        const version = (await this.#deps.runningVersion(id)) ?? this.#peers.get(id);
+        if (version === undefined) return [];
+        this.#peers.set(id, version);
+        return [{ name, version }];
+      }),
+    );
+    return peers.flat();
+  }
+
+  #enforce(program: string, refusal: string | undefined): void {
+    if (refusal !== undefined && this.#options.forceVersion !== program) throw new VersionRefused(refusal);
+    if (this.#warned === program || (refusal === undefined && !isUntested(program))) return;
+    this.#warned = program;
+    const { logger } = this.#deps;
+    if (refusal === undefined)
+      logger.warn('this etcd is newer than those that Steppe was tested with', { version: program });
+    else logger.warn('running etcd because of server.state.etcd.force_version', { despite: refusal });
+  }
+}
