@@ -4,6 +4,7 @@ import type { LogFields, Logger, RecordLevel } from '@steppe/runtime';
 const LEVELS: readonly (readonly [RegExp, RecordLevel])[] = [
   // The sockets are in a private folder.
   [/^serving client traffic insecurely/, 'debug'],
+  [/^Running http and grpc server on single port/, 'debug'],
   [/^simple token is not cryptographically signed/, 'debug'],
   [/^established TCP streaming connection/, 'info'],
   // Servers end leases that may have expired already.

@@ -167,6 +167,8 @@ export class OwnMember {
   }
 
   start(): void {
+    // A rolling upgrade must not see a healthy server before its etcd has been checked.
+    this.#trouble.begin('the member is starting');
     this.#running = this.#run();
   }
 
