@@ -362,7 +362,10 @@ export const serverRoleModule = new ContainerModule(({ bind }) => {
       new DiskEndpoints({ handovers: new DiskHandovers({ state, clock }), sessions, connections, rpc }),
     [StateStore, ReverseSessions, NodeConnections, RpcClient, Clock],
   );
-  bind(LeaderCheck).toResolvedValue((leadership: Leadership) => new LeaderCheck(leadership), [Leadership]);
+  bind(LeaderCheck).toResolvedValue(
+    (leadership: Leadership, engine: StateEngine) => new LeaderCheck(leadership, engine),
+    [Leadership, StateEngine],
+  );
   bind(HealthCheck).toService(LeaderCheck);
   bind(StorageCheck).toResolvedValue((engine: StateEngine) => new StorageCheck(engine), [StateEngine]);
   bind(HealthCheck).toService(StorageCheck);
