@@ -12,10 +12,10 @@ export function packRow({ createIndex, modifyIndex, value }: RowEnvelope): strin
   return `${createIndex},${modifyIndex};${value}`;
 }
 
-/** @returns `undefined` for text that {@link packRow} did not write */
-export function unpackRow(text: string): RowEnvelope | undefined {
+/** Text that {@link packRow} did not write is returned as the value, without indexes, for its table to report. */
+export function unpackRow(text: string): RowEnvelope {
   const end = text.indexOf(';');
   const match = /^(\d{1,16}),(\d{1,16})$/.exec(text.slice(0, end));
-  if (end < 0 || match === null) return undefined;
+  if (end < 0 || match === null) return { createIndex: 0, modifyIndex: 0, value: text };
   return { createIndex: Number(match[1]), modifyIndex: Number(match[2]), value: text.slice(end + 1) };
 }

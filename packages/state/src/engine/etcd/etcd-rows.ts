@@ -36,15 +36,10 @@ export function parseHead({ key, value }: KeyValue): EtcdHead {
   }
 }
 
-/** @returns `undefined` for a key that is not below `prefix` @throws STATE_STORAGE_FAILED */
+/** @returns `undefined` for a key that is not below `prefix` */
 export function readPut({ key, value }: KeyValue, prefix: string) {
   const id = splitKey(key, prefix);
-  if (id === undefined) return undefined;
-  const envelope = unpackRow(value.toString('utf8'));
-  if (envelope === undefined) {
-    throw stateError({ code: 'STATE_STORAGE_FAILED' }, `etcd's key ${key.toString('utf8')} is damaged`);
-  }
-  return { ...id, ...envelope };
+  return id === undefined ? undefined : { ...id, ...unpackRow(value.toString('utf8')) };
 }
 
 function splitKey(key: Buffer, prefix: string): { readonly table: string; readonly key: string } | undefined {
@@ -54,7 +49,7 @@ function splitKey(key: Buffer, prefix: string): { readonly table: string; readon
   return { table: text.slice(prefix.length, slash), key: text.slice(slash + 1) };
 }
 
-/** Returns the change that an event describes, or nothing if its key is not below `prefix`. @throws STATE_STORAGE_FAILED */
+/** Returns the change that an event describes, or nothing if its key is not below `prefix`. */
 export function toMutation({ type, kv }: WatchEvent, prefix: string): Mutation[] {
   if (kv === undefined) return [];
   if (type !== EVENT_PUT) {
