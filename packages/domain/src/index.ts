@@ -303,3 +303,5 @@ export {
   encodeOneTimeToken,
 } from './wire/acl-token.js';
 export { WireFields } from './wire/wire-fields.js';
+export { decodeStored } from './wire/stored-value.js';
+export type { StoredOptions } from './wire/stored-value.js';

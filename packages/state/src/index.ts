@@ -2,7 +2,7 @@
  * The region's shared state, and its leadership.
  * @packageDocumentation
  */
-export type { Commit, Mutation, StateImage, StoredRow, TableImage } from './change/commit.js';
+export type { Commit, Mutation, StateImage, StoredRow, TableImage, UnreadableRow } from './change/commit.js';
 export { defineTable, jsonCodec, orderedNumber, prepareRow, readRow } from './table/table.js';
 export type {
   PreparedRow,
@@ -22,6 +22,7 @@ export {
   ACL_ROLES,
   ACL_TOKENS,
   ONE_TIME_TOKENS,
+  UNREADABLE_POLICY,
 } from './tables/acl.js';
 export type { AclBootstrap, OneTimeTokenRow } from './tables/acl.js';
 export { ALLOCATIONS } from './tables/allocations.js';

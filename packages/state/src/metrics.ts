@@ -10,6 +10,8 @@ export const STATE_METRICS = {
   failed: 'state.commit_failed',
   /** Gauge: index of the newest commit applied here. */
   appliedIndex: 'raft.appliedIndex',
+  /** Gauge: rows that cannot be decoded; absent until there is one. */
+  unreadableRows: 'state.unreadable_rows',
   /** Counters: this server gained, and lost, leadership. */
   leaderGained: 'raft.state.leader',
   leaderLost: 'raft.state.follower',

@@ -26,6 +26,15 @@ export interface StoredRow {
   readonly value: string;
   readonly createIndex: number;
   readonly modifyIndex: number;
+  /** Whether its source could not read it either. A restore accepts only such rows without being able to read them. */
+  readonly isUnreadable?: boolean;
+}
+
+/** A stored row that its table cannot decode. It stays in the storage and in snapshots as it is. */
+export interface UnreadableRow extends StoredRow {
+  readonly table: string;
+  /** Never quotes the row. */
+  readonly reason: string;
 }
 
 /** The whole state at one index. */

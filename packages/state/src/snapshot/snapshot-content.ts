@@ -1,5 +1,5 @@
 import type { StateImage, StoredRow } from '../change/commit.js';
-import { isKey } from '../table/table.js';
+import { isKey, isTableName } from '../table/table.js';
 import { snapshotInvalid } from './snapshot-invalid.js';
 import type { SnapshotSummary, TableHeader } from './snapshot-summary.js';
 
@@ -15,7 +15,14 @@ export interface SnapshotHeader {
 }
 
 /** A row: position of its table in the header, then the fields of a {@link StoredRow}. */
-export type RowRecord = readonly [table: number, key: string, createIndex: number, modifyIndex: number, value: string];
+export type RowRecord = readonly [
+  table: number,
+  key: string,
+  createIndex: number,
+  modifyIndex: number,
+  value: string,
+  isUnreadable?: true,
+];
 
 export const FORMAT = 'steppe-snapshot';
 
@@ -80,7 +87,7 @@ function checkedHeader(content: object, known: number): SnapshotHeader {
   if (format !== FORMAT) throw snapshotInvalid('it is not a snapshot of Steppe');
   if (version !== known) throw snapshotInvalid(`its version is ${version}, and this Steppe knows ${known}`);
   const isTable = (table: Partial<TableHeader> | null) =>
-    /^[a-z][a-z0-9_]{0,62}$/.test(table?.name ?? '') && isIndex(table?.index) && isIndex(table?.rows);
+    isTableName(table?.name ?? '') && isIndex(table?.index) && isIndex(table?.rows);
   const isMade = [term, createdMs].every((each) => each === undefined || isIndex(each));
   if (!isMade || !isIndex(index) || !Array.isArray(tables) || !tables.every(isTable)) {
     throw snapshotInvalid('the header is damaged');
@@ -89,12 +96,14 @@ function checkedHeader(content: object, known: number): SnapshotHeader {
 }
 
 function checkedRow(record: object): [table: number, row: StoredRow] {
-  const [table, key, createIndex, modifyIndex, value] = Array.isArray(record) ? (record as readonly unknown[]) : [];
+  const [table, key, createIndex, modifyIndex, value, isUnreadable] = Array.isArray(record)
+    ? (record as readonly unknown[])
+    : [];
   const hasTexts = typeof key === 'string' && typeof value === 'string';
   if (!hasTexts || !isKey(key) || !isIndex(table) || !isIndex(createIndex) || !isIndex(modifyIndex)) {
     throw snapshotInvalid('a row is damaged');
   }
-  return [table, { key, value, createIndex, modifyIndex }];
+  return [table, { key, value, createIndex, modifyIndex, ...(isUnreadable === true ? { isUnreadable } : {}) }];
 }
 
 const isIndex = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0;

@@ -30,7 +30,11 @@ export async function writeSnapshot(
   out: Writable,
   { signal, made }: SnapshotOptions,
 ): Promise<SnapshotSummary> {
-  const tables = Array.from(state.tables(), ({ table, index, size }) => ({ name: table.name, index, rows: size }));
+  const tables = Array.from(state.tables(), ({ table, index, storedSize }) => ({
+    name: table.name,
+    index,
+    rows: storedSize,
+  }));
   const header: SnapshotHeader = { format: FORMAT, version: VERSION, index: state.index, ...made, tables };
   const tableBytes = tables.map(() => 0);
   const hash = createHash('sha256');
@@ -68,8 +72,9 @@ function* partsOf(header: SnapshotHeader, state: StateSnapshot): Generator<Part>
     const type = recordTypeOf(data.table.name);
     let frames: Buffer[] = [];
     let length = 0;
-    for (const { key, createIndex, modifyIndex, value } of storedRows(data)) {
-      const row: RowRecord = [table, key, createIndex, modifyIndex, value];
+    for (const { key, createIndex, modifyIndex, value, isUnreadable } of storedRows(data)) {
+      const fields = [table, key, createIndex, modifyIndex, value] as const;
+      const row: RowRecord = isUnreadable === true ? [...fields, true] : fields;
       const frame = encodeFrame(type, JSON.stringify(row));
       frames.push(frame);
       length += frame.length;

@@ -4,9 +4,10 @@ import type { EngineSink } from '../engine/state-engine.js';
 import { stateError } from '../errors.js';
 import type { Steps } from '../steps.js';
 import { atOnce, inTurns, partsOf } from '../steps.js';
-import type { RowIndexes, Table } from '../table/table.js';
-import { readRow, undeclaredTable } from '../table/table.js';
-import type { RowChange } from '../table/table-data.js';
+import type { StoredChange } from '../table/stored-change.js';
+import { applyStored } from '../table/stored-change.js';
+import type { Table } from '../table/table.js';
+import { undeclaredTable } from '../table/table.js';
 import { TableData } from '../table/table-data.js';
 import type { GroupDraft } from './group-draft.js';
 import { rowId } from './state-draft.js';
@@ -19,7 +20,10 @@ export interface ProjectionListener {
   didReset(): void;
 }
 
-/** The tables that result from a log. The same log gives the same tables, wherever it is read. */
+/**
+ * The tables that result from a log. The same log gives the same tables, wherever it is read. Rows that cannot be decoded
+ * are kept apart; only a row that this server is not configured to read causes STATE_ROW_INVALID.
+ */
 export class Projection implements EngineSink {
   readonly #listener: ProjectionListener;
   readonly #declared: readonly Table[];
@@ -49,6 +53,20 @@ export class Projection implements EngineSink {
   async prepare(image: StateImage): Promise<void> {
     const tables = await inTurns(this.#load(image));
     for (const [name, { rows }] of image.tables) this.#prepared.set(rows, tables.get(name) as TableData);
+  }
+
+  /** Prepares an image from outside. @throws STATE_ROW_INVALID for an unreadable row that its source could read */
+  async verify(image: StateImage): Promise<void> {
+    await this.prepare(image);
+    for (const [table, { rows }] of image.tables) {
+      const { unreadable } = this.#prepared.get(rows) as TableData;
+      if (unreadable.size === 0) continue;
+      for (const { key, isUnreadable } of rows) {
+        const reason = isUnreadable === true ? undefined : unreadable.get(key)?.reason;
+        if (reason === undefined) continue;
+        throw stateError({ code: 'STATE_ROW_INVALID', table, key }, `row ${key} of ${table} cannot be read: ${reason}`);
+      }
+    }
   }
 
   /** @throws STATE_ROW_INVALID without changing anything */
@@ -89,18 +107,17 @@ export class Projection implements EngineSink {
 
   /** The tables that a commit changes, as they are after it. */
   #changed({ index, mutations }: Commit): ReadonlyMap<string, TableData> {
-    const byTable = new Map<string, RowChange<RowIndexes>[]>();
+    const byTable = new Map<string, StoredChange[]>();
     for (const mutation of mutations) {
-      const { key } = mutation;
-      const table = this.#tables.get(mutation.table)?.table ?? undeclaredTable(mutation.table);
-      const changes = byTable.get(table.name) ?? [];
-      byTable.set(table.name, changes);
-      changes.push({ key, row: mutation.op === 'delete' ? undefined : rowOf(table, mutation, index) });
+      const { table, key } = mutation;
+      const changes = byTable.get(table) ?? [];
+      byTable.set(table, changes);
+      changes.push({ key, stored: storedBy(mutation, index) });
     }
     const tables = new Map<string, TableData>();
     for (const [name, changes] of byTable) {
       const data = this.#tables.get(name) ?? TableData.empty(undeclaredTable(name), index);
-      tables.set(name, data.apply(changes, index));
+      tables.set(name, applyStored(data, changes, index));
     }
     return tables;
   }
@@ -120,11 +137,11 @@ export class Projection implements EngineSink {
 function* loadTable(table: Table, index: number, rows: readonly StoredRow[]): Steps<TableData> {
   let data = TableData.empty(table, index);
   for (const part of partsOf(rows)) {
-    const changes = part.map((stored) => ({ key: stored.key, row: readRow(table, stored) }));
-    data = data.apply(changes, index);
+    const changes = part.map((stored) => ({ key: stored.key, stored }));
+    data = applyStored(data, changes, index);
     yield;
   }
-  if (data.size !== rows.length) throw repeated(table, rows);
+  if (data.storedSize !== rows.length) throw repeated(table, rows);
   return data;
 }
 
@@ -134,10 +151,8 @@ function repeated({ name }: Table, rows: readonly StoredRow[]) {
   return stateError({ code: 'STATE_ROW_INVALID', table: name, key }, `row ${key} of ${name} occurs twice`);
 }
 
-function rowOf(
-  table: Table,
-  { key, value, createIndex }: Mutation & { readonly op: 'put' },
-  index: number,
-): RowIndexes {
-  return readRow(table, { key, value, createIndex: createIndex === 0 ? index : createIndex, modifyIndex: index });
+function storedBy(mutation: Mutation, index: number): StoredRow | undefined {
+  if (mutation.op === 'delete') return undefined;
+  const { key, value, createIndex } = mutation;
+  return { key, value, createIndex: createIndex === 0 ? index : createIndex, modifyIndex: index };
 }

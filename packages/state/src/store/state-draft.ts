@@ -1,9 +1,11 @@
-import type { Mutation } from '../change/commit.js';
+import type { Mutation, UnreadableRow } from '../change/commit.js';
 import { mutationBytes } from '../change/commit.js';
 import type { RangeOptions } from '../table/ordered-map.js';
 import type { PreparedRow, RowIndexes, Table, Unindexed } from '../table/table.js';
-import { indexedRow, prepareRow } from '../table/table.js';
-import type { RowChange, TableData } from '../table/table-data.js';
+import { indexedRow, prepareRow, readRow, undeclaredTable } from '../table/table.js';
+import type { RowChange } from '../table/table-data.js';
+import { TableData } from '../table/table-data.js';
+import { DISCARDED_ROWS } from './discarded-rows.js';
 import type { StateReader } from './state-snapshot.js';
 import { StateSnapshot } from './state-snapshot.js';
 
@@ -15,7 +17,8 @@ export interface StateTransaction extends StateReader {
    */
   readonly index: number;
   /**
-   * Adds or replaces a row. Its indexes are set here, whatever `row` contains.
+   * Adds or replaces a row. Its indexes are set here, whatever `row` contains. An unreadable row that is replaced or
+   * deleted is copied to the table `discarded_rows`.
    * @throws STATE_KEY_INVALID, STATE_UNIQUE_VIOLATION
    */
   put<Row extends RowIndexes>(table: Table<Row>, row: Unindexed<Row>): void;
@@ -72,7 +75,7 @@ export class StateDraft implements StateTransaction {
   putPrepared<Row extends RowIndexes>({ table, key, value, content }: PreparedRow<Row>): void {
     const id = rowId(table.name, key);
     const earlier = this.#mutations.get(id);
-    const existing = this.get(table, key);
+    const existing = this.#discard(table, key) ?? this.get(table, key);
     // A row created in this transaction is still new. A row deleted in it is created again.
     const createIndex = earlier?.op === 'put' ? earlier.createIndex : (existing?.createIndex ?? 0);
     const indexes = { createIndex: createIndex === 0 ? this.index : createIndex, modifyIndex: this.index };
@@ -83,11 +86,12 @@ export class StateDraft implements StateTransaction {
   }
 
   delete(table: Table, key: string): boolean {
-    if (this.get(table, key) === undefined) return false;
+    if ((this.#discard(table, key) ?? this.get(table, key)) === undefined) return false;
     const id = rowId(table.name, key);
     this.#apply(table, key, undefined);
     // A row that did not exist before leaves no trace.
-    if (this.#before.get(table, key) === undefined) this.#mutations.delete(id);
+    if ((this.#before.get(table, key) ?? this.#before.unreadable(table).get(key)) === undefined)
+      this.#mutations.delete(id);
     else this.#mutations.set(id, { op: 'delete', table: table.name, key });
     return true;
   }
@@ -119,6 +123,25 @@ export class StateDraft implements StateTransaction {
 
   count(table: Table): number {
     return this.#settled(table).count(table);
+  }
+
+  unreadable(table: Table): ReadonlyMap<string, UnreadableRow> {
+    const known = this.#snapshot.unreadable(table);
+    return known.size === 0 ? known : this.#settled(table).unreadable(table);
+  }
+
+  /** Copies an unreadable row that is about to be overwritten or deleted. @returns the row, if it is unreadable */
+  #discard(table: Table, key: string): UnreadableRow | undefined {
+    const row = this.unreadable(table).get(key);
+    if (row === undefined) return undefined;
+    const { name } = DISCARDED_ROWS;
+    const { key: copy, value } = prepareRow(DISCARDED_ROWS, { row });
+    // Stores do not declare this table.
+    const data = this.#tables.get(name) ?? TableData.empty(undeclaredTable(name), this.index);
+    const stored = readRow(data.table, { key: copy, value, createIndex: this.index, modifyIndex: this.index });
+    this.#tables.set(name, data.apply([{ key: copy, row: stored }], this.index));
+    this.#mutations.set(rowId(name, copy), { op: 'put', table: name, key: copy, value, createIndex: 0 });
+    return row;
   }
 
   #apply<Row extends RowIndexes>(table: Table<Row>, key: string, row: RowIndexes | undefined): void {

@@ -15,11 +15,15 @@ export interface PiecesOptions {
   readonly rows?: number;
 }
 
-/** A table's rows in their stored form, by key; read lazily. */
+/** A table's rows in their stored form, by key, then the unreadable ones; read lazily. */
 export function* storedRows(data: TableData): Generator<StoredRow> {
   for (const [key, row] of data.entries()) {
+    if (data.unreadable.has(key)) continue;
     const { createIndex, modifyIndex, ...content } = row;
     yield { key, value: data.table.codec.encode(content), createIndex, modifyIndex };
+  }
+  for (const { key, value, createIndex, modifyIndex } of data.unreadable.values()) {
+    yield { key, value, createIndex, modifyIndex, isUnreadable: true };
   }
 }
 

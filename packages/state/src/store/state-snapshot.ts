@@ -1,3 +1,4 @@
+import type { UnreadableRow } from '../change/commit.js';
 import type { RangeOptions } from '../table/ordered-map.js';
 import type { RowIndexes, Table } from '../table/table.js';
 import { isSameTable } from '../table/table.js';
@@ -19,6 +20,8 @@ export interface StateReader {
   /** Rows ordered by the values of a secondary index, then by key. Prefix and start refer to positions in the index. */
   ordered<Row extends RowIndexes>(table: Table<Row>, index: string, range?: RangeOptions): Iterable<Row>;
   count(table: Table): number;
+  /** Stored rows that cannot be decoded, by key. The other methods omit them, or return their placeholders. */
+  unreadable?(table: Table): ReadonlyMap<string, UnreadableRow>;
 }
 
 /** The tables at one index. A snapshot costs nothing and never changes. */
@@ -65,6 +68,10 @@ export class StateSnapshot implements StateReader {
 
   count(table: Table): number {
     return this.#data(table).size;
+  }
+
+  unreadable(table: Table): ReadonlyMap<string, UnreadableRow> {
+    return this.#data(table).unreadable;
   }
 
   /** The declaration of a table that the store was given. */

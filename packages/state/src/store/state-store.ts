@@ -10,6 +10,7 @@ import { GroupDraft, demandWithin } from './group-draft.js';
 import { Projection } from './projection.js';
 import type { StateTransaction } from './state-draft.js';
 import type { StateSnapshot } from './state-snapshot.js';
+import { UnreadableReport } from './unreadable-report.js';
 import type { WaitOptions, WatchTarget } from './watches.js';
 import { Watches } from './watches.js';
 
@@ -117,14 +118,17 @@ export class EngineStateStore implements StateStore, Startable {
 
   constructor({ tables }: StateStoreOptions, deps: StateStoreDeps) {
     this.#deps = deps;
+    const report = new UnreadableReport(deps);
     this.#projection = new Projection(tables, {
       didCommit: (commit, changed) => {
+        report.update(this.snapshot(), { isCommit: true });
         for (const listener of this.#listeners) listener(commit);
         this.#watches.didChange(changed);
         deps.metrics.setGauge(STATE_METRICS.appliedIndex, commit.index);
       },
       didReset: () => {
         this.#isLoaded = true;
+        report.update(this.snapshot(), { isCommit: false });
         this.#tellOpened();
         for (const listener of this.#listeners) listener(undefined);
         this.#watches.didReset();
@@ -210,7 +214,7 @@ export class EngineStateStore implements StateStore, Startable {
   async replace(image: StateImage): Promise<number> {
     if (!this.#isOpen) throw closed();
     // Finds invalid rows now, before everything is discarded.
-    await this.#projection.prepare(image);
+    await this.#projection.verify(image);
     return this.#alone(async () => {
       await this.#demandWritable();
       return this.#deps.engine.replace(image);

@@ -1,3 +1,4 @@
+import type { UnreadableRow } from '../change/commit.js';
 import { stateError } from '../errors.js';
 import type { RangeOptions } from './ordered-map.js';
 import { OrderedMap } from './ordered-map.js';
@@ -7,7 +8,13 @@ import type { RowIndexes, Table, TableIndex } from './table.js';
 export interface RowChange<Row> {
   readonly key: string;
   readonly row: Row | undefined;
+  /** The stored row if it cannot be read. `row` is then its placeholder, if any. */
+  readonly unreadable?: UnreadableRow;
 }
+
+type UnreadableRows = ReadonlyMap<string, UnreadableRow>;
+
+const NONE: UnreadableRows = new Map();
 
 let revisions = 0;
 
@@ -18,6 +25,8 @@ export class TableData<Row extends RowIndexes = RowIndexes> {
   readonly index: number;
   /** Differs from that of every other object of this class. */
   readonly revision = (revisions += 1);
+  /** Stored rows that cannot be decoded, by key. */
+  readonly unreadable: UnreadableRows;
   readonly #rows: OrderedMap<Row>;
   readonly #indexes: ReadonlyMap<string, OrderedMap<Row>>;
   #all: readonly Row[] | undefined;
@@ -27,7 +36,9 @@ export class TableData<Row extends RowIndexes = RowIndexes> {
     index: number,
     rows: OrderedMap<Row>,
     indexes: ReadonlyMap<string, OrderedMap<Row>>,
+    unreadable: UnreadableRows = NONE,
   ) {
+    this.unreadable = unreadable;
     this.table = table;
     this.index = index;
     this.#rows = rows;
@@ -41,6 +52,11 @@ export class TableData<Row extends RowIndexes = RowIndexes> {
 
   get size(): number {
     return this.#rows.size;
+  }
+
+  /** Number of rows in the storage, readable or not. */
+  get storedSize(): number {
+    return this.size + [...this.unreadable.keys()].filter((key) => this.get(key) === undefined).length;
   }
 
   get(key: string): Row | undefined {
@@ -82,12 +98,23 @@ export class TableData<Row extends RowIndexes = RowIndexes> {
     });
     const indexes = new Map<string, OrderedMap<Row>>();
     for (const [name, entries] of this.#indexes) indexes.set(name, this.#applyToIndex(name, entries, changes));
-    return new TableData(this.table, index, rows, indexes);
+    return new TableData(this.table, index, rows, indexes, this.#unreadableAfter(changes));
   }
 
   /** The same rows with another table index. */
   at(index: number): TableData<Row> {
-    return index === this.index ? this : new TableData(this.table, index, this.#rows, this.#indexes);
+    return index === this.index ? this : new TableData(this.table, index, this.#rows, this.#indexes, this.unreadable);
+  }
+
+  #unreadableAfter(changes: readonly RowChange<Row>[]): UnreadableRows {
+    const before = this.unreadable;
+    if (!changes.some(({ key, unreadable }) => unreadable !== undefined || before.has(key))) return before;
+    const after = new Map(before);
+    for (const { key, unreadable } of changes) {
+      if (unreadable === undefined) after.delete(key);
+      else after.set(key, unreadable);
+    }
+    return after;
   }
 
   #applyToIndex(name: string, entries: OrderedMap<Row>, changes: readonly RowChange<Row>[]): OrderedMap<Row> {

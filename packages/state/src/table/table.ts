@@ -1,4 +1,5 @@
 import { errorMessage } from '@steppe/domain';
+import type { UnreadableRow } from '../change/commit.js';
 import { stateError } from '../errors.js';
 
 /** Indexes that every row has: those of the commits that created it and last changed it. */
@@ -39,10 +40,14 @@ export interface Table<Row extends RowIndexes = RowIndexes> {
   readonly indexedPart?: string;
   /** Whether this package declares the table. A store also accepts the declaration of another copy of the package. */
   readonly isBuiltIn?: boolean;
+  /** Whether a stored row has the fields for which its codec has no harmless default; default: always. */
+  isComplete?(row: Unindexed<Row>): boolean;
+  /** The row that readers get for an unreadable one, for tables where its absence would do harm; default: none. */
+  placeholder?(stored: UnreadableRow): Unindexed<Row> | undefined;
 }
 
 export type TableDefinition<Row extends RowIndexes> = Pick<Table<Row>, 'name' | 'key'> &
-  Partial<Pick<Table<Row>, 'codec' | 'indexes' | 'isBuiltIn'>> & {
+  Partial<Pick<Table<Row>, 'codec' | 'indexes' | 'isBuiltIn' | 'isComplete' | 'placeholder'>> & {
     readonly writeIndex?: keyof Row & string;
     readonly indexedPart?: keyof Row & string;
   };
@@ -55,9 +60,11 @@ const MAX_KEY_BYTES = 1_024;
  * @throws RangeError for a name that cannot be stored
  */
 export function defineTable<Row extends RowIndexes>(definition: TableDefinition<Row>): Table<Row> {
-  if (!/^[a-z][a-z0-9_]{0,62}$/.test(definition.name)) throw new RangeError(`no table name: ${definition.name}`);
+  if (!isTableName(definition.name)) throw new RangeError(`no table name: ${definition.name}`);
   return Object.freeze({ codec: jsonCodec<Unindexed<Row>>(), indexes: {}, ...definition });
 }
+
+export const isTableName = (name: string): boolean => /^[a-z][a-z0-9_]{0,62}$/.test(name);
 
 /** Whether two declarations mean the same table. */
 export const isSameTable = (a: Table, b: Table): boolean =>

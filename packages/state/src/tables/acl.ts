@@ -1,5 +1,6 @@
 import type { AclPolicy, AclRole, AclToken } from '@steppe/domain';
 import {
+  decimal,
   decodeAclPolicy,
   decodeAclRole,
   decodeAclToken,
@@ -7,16 +8,43 @@ import {
   encodeAclRole,
   encodeAclToken,
   secretDigest,
+  text,
+  wireSchema,
 } from '@steppe/domain';
+import { checkedJsonCodec, fieldsOf } from '../table/stored-fields.js';
 import { defineTable, orderedNumber } from '../table/table.js';
 import { UNINDEXED, wireCodec } from '../table/wire-codec.js';
+
+/**
+ * Takes the place of an unreadable policy or role, which may deny something. Its rules do not parse, so that every agent
+ * refuses the tokens that have it. No stored policy can have its name.
+ */
+export const UNREADABLE_POLICY: AclPolicy = Object.freeze({
+  name: '(unreadable)',
+  description: 'The stored row cannot be read. Write it again, or delete it.',
+  rules: '!unreadable',
+  jobAcl: undefined,
+  hash: '',
+  ...UNINDEXED,
+});
+
+/** The job that an unreadable policy is attached to, if that part of it is intact. */
+function attachmentIn(stored: string): AclPolicy['jobAcl'] {
+  try {
+    const part = /"JobACL":\{"Group":.*?,"Task":".*?"\}/.exec(stored)?.[0] ?? '';
+    return decodeAclPolicy(JSON.parse(`{${part}}`)).jobAcl;
+  } catch {
+    return undefined;
+  }
+}
 
 /** By name. */
 export const ACL_POLICIES = defineTable<AclPolicy>({
   name: 'acl_policies',
   isBuiltIn: true,
   key: ({ name }) => name,
-  codec: wireCodec((row) => encodeAclPolicy({ ...row, ...UNINDEXED }), decodeAclPolicy),
+  codec: wireCodec((row) => encodeAclPolicy({ ...row, ...UNINDEXED }), decodeAclPolicy, ['Rules', 'JobACL']),
+  placeholder: ({ key, value }) => ({ ...UNREADABLE_POLICY, name: key, jobAcl: attachmentIn(value) }),
 });
 
 /** By accessor ID, with their secrets, because the API shows them to management tokens. */
@@ -24,7 +52,13 @@ export const ACL_TOKENS = defineTable<AclToken>({
   name: 'acl_tokens',
   isBuiltIn: true,
   key: ({ accessorId }) => accessorId,
-  codec: wireCodec((row) => encodeAclToken({ ...row, ...UNINDEXED }), decodeAclToken),
+  codec: wireCodec((row) => encodeAclToken({ ...row, ...UNINDEXED }), decodeAclToken, [
+    'SecretID',
+    'Type',
+    'Policies',
+    'Roles',
+    'ExpirationTime',
+  ]),
   indexes: {
     secret: { values: ({ secretId }) => secretDigest(secretId), unique: true },
     created: { values: ({ createIndex }) => orderedNumber(createIndex) },
@@ -37,7 +71,14 @@ export const ACL_ROLES = defineTable<AclRole>({
   name: 'acl_roles',
   isBuiltIn: true,
   key: ({ id }) => id,
-  codec: wireCodec((row) => encodeAclRole({ ...row, ...UNINDEXED }), decodeAclRole),
+  codec: wireCodec((row) => encodeAclRole({ ...row, ...UNINDEXED }), decodeAclRole, ['Name', 'Policies']),
+  placeholder: ({ key }) => ({
+    id: key,
+    name: `${UNREADABLE_POLICY.name} ${key}`,
+    description: UNREADABLE_POLICY.description,
+    policies: [UNREADABLE_POLICY.name],
+    hash: '',
+  }),
   indexes: { name: { values: ({ name }) => name, unique: true } },
 });
 
@@ -57,6 +98,9 @@ export const ONE_TIME_TOKENS = defineTable<OneTimeTokenRow>({
   name: 'one_time_tokens',
   isBuiltIn: true,
   key: ({ accessorId }) => accessorId,
+  codec: checkedJsonCodec(wireSchema({ ...fieldsOf(text, 'accessorId', 'digest'), expiresAtMs: decimal('') }), [
+    'digest',
+  ]),
   indexes: { secret: { values: ({ digest }) => digest, unique: true } },
 });
 
@@ -72,5 +116,8 @@ export const ACL_BOOTSTRAP = defineTable<AclBootstrap>({
   name: 'acl_bootstrap',
   isBuiltIn: true,
   key: () => ACL_BOOTSTRAP_KEY,
+  codec: checkedJsonCodec(wireSchema({ accessorId: text('') }), []),
+  // Without the row, anybody could bootstrap again.
+  placeholder: () => ({ accessorId: '' }),
 });
 export const ACL_BOOTSTRAP_KEY = 'bootstrap';

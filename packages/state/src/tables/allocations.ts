@@ -10,6 +10,7 @@ export const ALLOCATIONS = defineTable<Allocation>({
   isBuiltIn: true,
   key: ({ id }) => id,
   codec: schemaCodec(STORED_ALLOCATION_WIRE, 'Allocation', { sparse: true }),
+  isComplete: (row) => [row.nodeId, row.namespace, row.jobId, row.desiredStatus].every((field) => field !== ''),
   writeIndex: 'allocModifyIndex',
   indexedPart: 'deploymentStatus',
   indexes: {

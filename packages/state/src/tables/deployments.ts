@@ -10,6 +10,7 @@ export const DEPLOYMENTS = defineTable<Deployment>({
   isBuiltIn: true,
   key: ({ id }) => id,
   codec: schemaCodec(STORED_DEPLOYMENT_WIRE, 'Deployment', { sparse: true }),
+  isComplete: ({ jobId, status }) => jobId !== '' && status !== '',
   indexedPart: 'namedChange',
   indexes: {
     job: { values: ({ namespace, jobId }) => jobKey({ namespace, id: jobId }) },

@@ -10,6 +10,7 @@ export const EVALUATIONS = defineTable<Evaluation>({
   isBuiltIn: true,
   key: ({ id }) => id,
   codec: schemaCodec(EVALUATION_WIRE, 'Evaluation', { sparse: true }),
+  isComplete: ({ status }) => status !== '',
   indexes: {
     job: { values: ({ namespace, jobId }) => jobKey({ namespace, id: jobId }) },
     created: { values: ({ createIndex }) => orderedNumber(createIndex) },

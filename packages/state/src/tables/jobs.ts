@@ -1,5 +1,18 @@
 import type { Job, JobKey, JobSubmission, ScalingEvent } from '@steppe/domain';
-import { JOB_WIRE } from '@steppe/domain';
+import {
+  decimal,
+  flag,
+  JOB_SUBMISSION_WIRE,
+  JOB_WIRE,
+  list,
+  map,
+  object,
+  optional,
+  SCALING_EVENT_WIRE,
+  text,
+  wireSchema,
+} from '@steppe/domain';
+import { checkedJsonCodec, fieldsOf, numberList } from '../table/stored-fields.js';
 import { defineTable, orderedNumber } from '../table/table.js';
 import { schemaCodec } from '../table/wire-codec.js';
 
@@ -23,11 +36,22 @@ export interface JobRow extends JobKey {
   readonly modifyIndex: number;
 }
 
+const KEY = fieldsOf(text, 'namespace', 'id');
+const TAG = wireSchema({ ...fieldsOf(text, 'name', 'description'), taggedTimeNs: decimal('') });
+const JOB_ROW = wireSchema({
+  ...KEY,
+  version: decimal(''),
+  status: text(''),
+  marks: optional(map('', wireSchema({ stable: optional(flag('')), versionTag: object('', TAG) }))),
+  dropped: optional(numberList()),
+});
+
 /** By {@link jobKey}. */
 export const JOBS = defineTable<JobRow>({
   name: 'jobs',
   isBuiltIn: true,
   key: jobKey,
+  codec: checkedJsonCodec(JOB_ROW, ['version', 'status']),
   indexes: { modified: { values: ({ modifyIndex }) => orderedNumber(modifyIndex) } },
 });
 
@@ -50,7 +74,22 @@ export const JOB_VERSIONS = defineTable<Job>({
   name: 'job_versions',
   isBuiltIn: true,
   key: (job) => jobVersionKey(job, job.version),
-  codec: schemaCodec(JOB_WIRE, 'Job'),
+  codec: schemaCodec(JOB_WIRE, 'Job', { required: ['Type', 'Stop', 'TaskGroups'] }),
+  // Keeps the job in lists, and lets it be replaced or stopped.
+  placeholder: ({ key }) => {
+    const [, namespace, id, version = ''] = /^([^/]+)\/(.+) ([0-9a-f]+)$/s.exec(key) ?? [];
+    if (namespace === undefined || id === undefined) return undefined;
+    const statusDescription = 'This version cannot be read. Submit the job again.';
+    return {
+      ...JOB_WIRE.empty,
+      namespace,
+      id,
+      name: id,
+      type: 'service',
+      version: Number.parseInt(version, 16),
+      statusDescription,
+    };
+  },
   indexes: { job: { values: jobKey }, dispatch: { values: dispatchKey } },
 });
 
@@ -65,6 +104,7 @@ export const JOB_SUBMISSIONS = defineTable<JobSubmissionRow>({
   name: 'job_submissions',
   isBuiltIn: true,
   key: (row) => jobVersionKey(row, row.version),
+  codec: checkedJsonCodec(wireSchema({ ...JOB_SUBMISSION_WIRE.fields, ...KEY, version: decimal('') }), ['source']),
   indexes: { job: { values: jobKey } },
 });
 
@@ -84,5 +124,6 @@ export const SCALING_EVENTS = defineTable<ScalingEventsRow>({
   name: 'scaling_events',
   isBuiltIn: true,
   key: (row) => scalingEventsKey(row, row.group),
+  codec: checkedJsonCodec(wireSchema({ ...KEY, group: text(''), events: list('', SCALING_EVENT_WIRE) }), []),
   indexes: { job: { values: jobKey } },
 });

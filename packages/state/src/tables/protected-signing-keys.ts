@@ -1,5 +1,6 @@
 import type { Secret } from '@steppe/domain';
 import { createCipheriv, createDecipheriv, createHmac, hkdfSync } from 'node:crypto';
+import { RowAccessError } from '../table/stored-change.js';
 import type { Table } from '../table/table.js';
 import type { KeyProtection, SigningKey } from './signing-keys.js';
 import { ENCRYPTED, SIGNING_KEYS, signingKeyCodec } from './signing-keys.js';
@@ -41,9 +42,12 @@ function protectionBy(secret: Secret): KeyProtection {
       try {
         return Buffer.concat([decipher.update(sealed.subarray(NONCE_BYTES, end)), decipher.final()]).toString();
       } catch (error) {
-        throw new Error('its private key is encrypted with another secret than that of server.state.secret_file', {
-          cause: error,
-        });
+        throw new RowAccessError(
+          'its private key is encrypted with another secret than that of server.state.secret_file',
+          {
+            cause: error,
+          },
+        );
       }
     },
   };

@@ -17,7 +17,13 @@ export const NAMESPACES = defineTable<Namespace>({
   name: 'namespaces',
   isBuiltIn: true,
   key: ({ name }) => name,
-  codec: schemaCodec(NAMESPACE_WIRE, 'Namespace'),
+  codec: schemaCodec(NAMESPACE_WIRE, 'Namespace', { required: ['Capabilities'] }),
+  // The namespace may have disabled drivers, so it allows none until it is written again.
+  placeholder: ({ key }) => {
+    const capabilities = { EnabledTaskDrivers: ['(unreadable)'] };
+    const description = 'The stored row cannot be read. Write it again.';
+    return NAMESPACE_WIRE.decode({ Name: key, Description: description, Capabilities: capabilities }, 'Namespace');
+  },
 });
 
 /** By name. The built-in node pools have no rows. */

@@ -1,4 +1,14 @@
 import type { StoredService } from '@steppe/domain';
+import {
+  CONSUL_SERVICE_WIRE,
+  decimal,
+  flag,
+  object,
+  SERVICE_REGISTRATION_WIRE,
+  text,
+  wireSchema,
+} from '@steppe/domain';
+import { checkedJsonCodec, fieldsOf } from '../table/stored-fields.js';
 import type { RowIndexes } from '../table/table.js';
 import { defineTable } from '../table/table.js';
 
@@ -11,6 +21,10 @@ export const SERVICE_INSTANCES = defineTable<StoredService>({
   name: 'service_instances',
   isBuiltIn: true,
   key: ({ id }) => id,
+  codec: checkedJsonCodec(
+    wireSchema({ ...SERVICE_REGISTRATION_WIRE.fields, consul: object('', CONSUL_SERVICE_WIRE), isDeleted: flag('') }),
+    ['namespace', 'serviceName', 'allocId', 'address'],
+  ),
   indexes: {
     allocation: { values: ({ allocId }) => allocId },
     job: { values: ({ namespace, jobId }) => `${namespace}/${jobId}` },
@@ -29,4 +43,7 @@ export const SERVICES = defineTable<ServiceRow>({
   name: 'services',
   isBuiltIn: true,
   key: serviceKey,
+  codec: checkedJsonCodec(wireSchema({ ...fieldsOf(text, 'namespace', 'serviceName'), instances: decimal('') }), [
+    'instances',
+  ]),
 });

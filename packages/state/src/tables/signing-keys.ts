@@ -1,4 +1,6 @@
-import { Secret } from '@steppe/domain';
+import { decimal, optional, Secret, text, textMap, wireSchema } from '@steppe/domain';
+import { RowAccessError } from '../table/stored-change.js';
+import { checkedJsonCodec, fieldsOf } from '../table/stored-fields.js';
 import type { RowCodec } from '../table/table.js';
 import { defineTable } from '../table/table.js';
 
@@ -32,17 +34,27 @@ type Content = Omit<SigningKey, 'createIndex' | 'modifyIndex'>;
 /** Protects private keys in the stored text. */
 export interface KeyProtection {
   seal(privateKey: string, id: string): string;
-  /** @throws an `Error` if it cannot */
+  /** @throws a {@link RowAccessError} if it cannot */
   open(stored: string, id: string): string;
 }
 
 /** Begins the text of an encrypted private key. */
 export const ENCRYPTED = 'encrypted:';
 
+const STORED = checkedJsonCodec<Omit<Content, 'privateKey'> & { readonly privateKey: string }>(
+  wireSchema({
+    ...fieldsOf(text, 'id', 'state', 'algorithm', 'privateKey'),
+    ...fieldsOf(decimal, 'createTimeMs', 'retiredAtMs'),
+    publicKey: textMap(''),
+    publishTimeMs: optional(decimal('')),
+  }),
+  ['state', 'algorithm', 'publicKey', 'privateKey'],
+);
+
 export const signingKeyCodec = (protection: KeyProtection): RowCodec<Content> => ({
-  encode: (row) => JSON.stringify({ ...row, privateKey: protection.seal(row.privateKey.reveal(), row.id) }),
-  decode: (text) => {
-    const row = JSON.parse(text) as Omit<Content, 'privateKey'> & { readonly privateKey: string };
+  encode: (row) => STORED.encode({ ...row, privateKey: protection.seal(row.privateKey.reveal(), row.id) }),
+  decode: (stored) => {
+    const row = STORED.decode(stored);
     return { ...row, privateKey: new Secret(protection.open(row.privateKey, row.id)) };
   },
 });
@@ -56,7 +68,7 @@ export const SIGNING_KEYS = defineTable<SigningKey>({
     seal: (privateKey) => privateKey,
     open: (stored) => {
       if (!stored.startsWith(ENCRYPTED)) return stored;
-      throw new Error('its private key is encrypted, and server.state.secret_file is not set');
+      throw new RowAccessError('its private key is encrypted, and server.state.secret_file is not set');
     },
   }),
   indexes: { state: { values: ({ state }) => state } },

@@ -1,4 +1,6 @@
 import type { VariableKey, VariableLock } from '@steppe/domain';
+import { decimal, object, text, wireSchema } from '@steppe/domain';
+import { checkedJsonCodec, fieldsOf } from '../table/stored-fields.js';
 import { defineTable } from '../table/table.js';
 
 /** A variable with encrypted items. */
@@ -22,11 +24,24 @@ export interface VariableRow extends VariableKey {
 /** A namespace contains no slash. */
 export const variableKey = ({ namespace, path }: VariableKey): string => `${namespace}/${path}`;
 
+const VARIABLE_ROW = wireSchema({
+  ...fieldsOf(text, 'namespace', 'path', 'keyId', 'sealed'),
+  ...fieldsOf(decimal, 'valueIndex', 'createTimeMs', 'modifyTimeMs', 'delayedUntilMs'),
+  lock: object('', wireSchema({ id: text(''), ...fieldsOf(decimal, 'ttlMs', 'delayMs') })),
+});
+
 /** By {@link variableKey}. */
 export const VARIABLES = defineTable<VariableRow>({
   name: 'variables',
   isBuiltIn: true,
   key: variableKey,
+  codec: checkedJsonCodec(VARIABLE_ROW, ['keyId', 'sealed']),
+  // Reading it fails. If the variable were missing, templates would render without it, and restart their tasks.
+  placeholder: ({ key }) => {
+    const [namespace = '', ...path] = key.split('/');
+    const times = { createTimeMs: 0, modifyTimeMs: 0, delayedUntilMs: 0 };
+    return { namespace, path: path.join('/'), valueIndex: 0, keyId: '', sealed: '', ...times };
+  },
   writeIndex: 'valueIndex',
   indexes: {
     key: { values: ({ keyId }) => keyId },

@@ -1,5 +1,6 @@
 import type { StoredVolume, VolumeClaim } from '@steppe/domain';
-import { VOLUME_CLAIM_WIRE } from '@steppe/domain';
+import { DYNAMIC_VOLUME_WIRE, text, VOLUME_CLAIM_WIRE, wireSchema } from '@steppe/domain';
+import { checkedJsonCodec, fieldsOf } from '../table/stored-fields.js';
 import { defineTable } from '../table/table.js';
 import { schemaCodec } from '../table/wire-codec.js';
 import { jobKey } from './jobs.js';
@@ -9,6 +10,11 @@ export const HOST_VOLUMES = defineTable<StoredVolume>({
   name: 'host_volumes',
   isBuiltIn: true,
   key: ({ id }) => id,
+  codec: checkedJsonCodec(wireSchema({ ...DYNAMIC_VOLUME_WIRE.fields, ...fieldsOf(text, 'step', 'problem') }), [
+    'name',
+    'nodeId',
+    'step',
+  ]),
   indexes: { node: { values: ({ nodeId }) => nodeId } },
 });
 

@@ -7,8 +7,10 @@ import { packRow, unpackRow } from '../../change/row-envelope.js';
 import { stateError } from '../../errors.js';
 import type { Steps } from '../../steps.js';
 import { inTurns, partsOf } from '../../steps.js';
+import { isKey, isTableName } from '../../table/table.js';
 import { LogTail } from '../log-tail.js';
 import type { EngineSink, EngineTrouble, StateEngine } from '../state-engine.js';
+import { readLog } from './lmdb-log.js';
 import type { LmdbStorage } from './lmdb-storage.js';
 import { commitFailure, compactLmdb, diskFull, isFull, lmdbFileBytes, openLmdb } from './lmdb-storage.js';
 
@@ -178,7 +180,7 @@ export class LmdbEngine implements StateEngine {
 
   async #load({ storage, sink }: Opened): Promise<void> {
     const image = await inTurns(this.#readRows(storage));
-    const log = await inTurns(readLog(storage));
+    const log = await inTurns(readLog(storage, this.#logger));
     await sink.prepare?.(image);
     const [first] = log;
     // The first entry kept may have any index above that of the entry deleted before it.
@@ -189,23 +191,28 @@ export class LmdbEngine implements StateEngine {
   }
 
   *#readRows(storage: LmdbStorage): Steps<StateImage> {
+    const index = storedIndex(storage);
     const tables = new Map<string, { index: number; rows: StoredRow[] }>();
     for (const { key, value } of storage.meta.getRange({ start: 'table/', end: 'table0' })) {
-      tables.set(key.slice('table/'.length), { index: Number(value), rows: [] });
+      tables.set(key.slice('table/'.length), { index: Number(value) || index, rows: [] });
     }
     for (const part of partsOf(storage.rows.getRange())) {
       for (const { key, value } of part) {
         const slash = key.indexOf('/');
-        const row = unpackRow(value);
-        const table = tables.get(key.slice(0, slash));
-        if (row === undefined || table === undefined) {
-          throw stateError({ code: 'STATE_STORAGE_FAILED' }, `${this.#options.folder} holds a damaged row, ${key}`);
+        const name = key.slice(0, slash);
+        if (!isTableName(name) || !isKey(key.slice(slash + 1)) || slash < 0) {
+          this.#logger.error('state row belongs to no table; it is kept, but not used', { key });
+          continue;
         }
-        table.rows.push({ key: key.slice(slash + 1), ...row });
+        const table = tables.get(name) ?? { index, rows: [] };
+        tables.set(name, table);
+        const row = unpackRow(value);
+        const indexes = { createIndex: row.createIndex || table.index, modifyIndex: row.modifyIndex || table.index };
+        table.rows.push({ key: key.slice(slash + 1), value: row.value, ...indexes });
       }
       yield;
     }
-    return { index: storedIndex(storage), tables };
+    return { index, tables };
   }
 }
 
@@ -215,15 +222,6 @@ interface Opened {
 }
 
 const storedIndex = ({ meta }: LmdbStorage): number => Number(meta.get('index') ?? FIRST_INDEX);
-
-function* readLog({ log }: LmdbStorage): Steps<readonly Commit[]> {
-  const commits: Commit[] = [];
-  for (const part of partsOf(log.getRange())) {
-    for (const { key, value } of part) commits.push({ index: key, mutations: JSON.parse(value) as Mutation[] });
-    yield;
-  }
-  return commits;
-}
 
 /** What LMDB tells about a database. */
 interface Pages {

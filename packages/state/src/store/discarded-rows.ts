@@ -1,0 +1,14 @@
+import { createHash } from 'node:crypto';
+import type { RowIndexes } from '../table/table.js';
+import type { UnreadableRow } from '../change/commit.js';
+import { defineTable } from '../table/table.js';
+
+interface DiscardedRow extends RowIndexes {
+  readonly row: UnreadableRow;
+}
+
+/** Unreadable rows that were overwritten or deleted. Only people read them, in snapshots. */
+export const DISCARDED_ROWS = defineTable<DiscardedRow>({
+  name: 'discarded_rows',
+  key: ({ row }) => createHash('sha256').update(JSON.stringify(row)).digest('hex'),
+});
