@@ -14,12 +14,15 @@ import { ALLOCATIONS } from '@steppe/state';
 import { regionError } from '../errors.js';
 import { requireOneMessage } from '../jobs/job-delivery.js';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
+import { unreadableIn } from '../unreadable/unreadable-rows.js';
 import type { WorkloadTokens } from '../workload/workload-tokens.js';
 import { demandNodeSecret } from './node-registry.js';
 
 /** Maximum duration of a blocking query, milliseconds; after that the node asks again. */
 const MAX_WAIT_MS = 300_000;
 const STATE_TIMEOUT_MS = 5_000;
+/** An `allocModifyIndex` for which nodes of all releases keep an allocation that they have, and fetch none that they lack. */
+const KEEP_AS_IT_IS = -1;
 
 export interface NodeAllocationsDeps {
   readonly state: StateStore;
@@ -109,11 +112,17 @@ export class NodeAllocations {
   #read(nodeId: string): NodeRead {
     const snapshot = this.#state.snapshot();
     const rows = [...snapshot.find(ALLOCATIONS, 'node', nodeId)];
+    // Their node is unknown, and would destroy an allocation that is missing from its list.
+    const unreadable = unreadableIn(snapshot, ALLOCATIONS);
     return {
       index: snapshot.tableIndex(ALLOCATIONS),
       newest: rows.reduce((newest, { allocModifyIndex }) => Math.max(newest, allocModifyIndex), 0),
-      count: rows.length,
-      allocs: () => Object.fromEntries(rows.map(({ id, allocModifyIndex }) => [id, allocModifyIndex])),
+      count: rows.length + unreadable.length,
+      allocs: () =>
+        Object.fromEntries([
+          ...rows.map(({ id, allocModifyIndex }) => [id, allocModifyIndex] as const),
+          ...unreadable.map(({ key }) => [key, KEEP_AS_IT_IS] as const),
+        ]),
     };
   }
 }
