@@ -87,6 +87,33 @@ test('a new leader gives a lock two more TTLs, and keeps the delay of one that h
   expect(await acquire()).toEqual({ kind: 'locked' });
 });
 
+test('a renewal is refused as soon as the lease is over, before its end has been written', async () => {
+  await region.settle(500);
+  const id = await locked();
+  await region.settle(2 * TTL);
+  expect(current()?.lock?.id).toBe(id);
+  expect(() => locks.renew(KEY, id)).toThrow("variable doesn't hold a lock");
+});
+
+test('a server that leads again does not count from the renewals of its earlier term', async () => {
+  const leadership = {
+    isLeader: true,
+    term: 1,
+    leader: () => undefined,
+    peers: () => [],
+    onDidChange: () => () => undefined,
+  };
+  await locks.stop();
+  const { state, clock, random, logger } = region;
+  locks = new VariableLocks({ state, leadership, clock, random, logger });
+  await locks.start();
+  const id = await locked();
+  await region.settle(2 * TTL - 1_000);
+  leadership.term = 3;
+  await region.settle(2 * TTL - 1_000);
+  expect(current()?.lock?.id).toBe(id);
+});
+
 test('a server that does not lead ends no locks, and renews none', async () => {
   const id = await locked();
   const leadership: Leadership = {

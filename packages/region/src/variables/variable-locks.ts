@@ -4,6 +4,7 @@ import type { Clock, Logger, Phase, Random, Startable, Timer } from '@steppe/run
 import type { Leadership, StateStore, VariableRow } from '@steppe/state';
 import { variableKey, VARIABLES } from '@steppe/state';
 import { regionError } from '../errors.js';
+import { requireReadable } from '../unreadable/unreadable-rows.js';
 import type { VariableOutcome } from './change-variable.js';
 import { changeVariable, variableMetadata } from './change-variable.js';
 
@@ -28,6 +29,8 @@ interface Renewal {
   readonly lockId: string;
   /** Monotonic milliseconds. */
   readonly atMs: number;
+  /** The leader's term. Other leaders may have renewed the lock since an earlier one. */
+  readonly term: number;
 }
 
 const DEFAULT_MS = 15_000;
@@ -77,9 +80,13 @@ export class VariableLocks implements Startable {
     if (lock.ttlMs < MIN_TTL_MS || lock.ttlMs > MAX_TTL_MS) {
       throw refused('TTL must be between 10 seconds and 24 hours');
     }
-    const outcome = await changeVariable(this.#deps, variable, (current) => {
+    const outcome = await changeVariable(this.#deps, variable, (current, reader) => {
+      // Somebody may hold its lock.
+      requireReadable(reader, VARIABLES, variableKey(variable));
       const holder = current?.lock?.id ?? lock.id;
       if (holder !== lock.id || clock.now() < (current?.delayedUntilMs ?? 0)) return { kind: 'locked' };
+      // Before the commit, because the end of the holder's earlier lease may be the next transaction.
+      this.#renew(variableKey(variable), lock.id);
       return { items: Object.keys(items).length === 0 ? undefined : items, lock };
     });
     if (outcome.kind === 'done') this.#renew(variableKey(variable), lock.id);
@@ -96,6 +103,8 @@ export class VariableLocks implements Startable {
     const key = variableKey(variable);
     const row = state.snapshot().get(VARIABLES, key);
     if (demandLock(row, lockId).id !== lockId) throw regionError('VARIABLE_LOCKED');
+    // The end of the lock may be on its way to the storage, where this renewal would not stop it.
+    if (this.#hasEnded(row as VariableRow)) throw regionError('VARIABLE_NOT_LOCKED');
     this.#renew(key, lockId);
     return variableMetadata(row as VariableRow);
   }
@@ -111,7 +120,8 @@ export class VariableLocks implements Startable {
   }
 
   #renew(key: string, lockId: string): void {
-    this.#renewals.set(key, { lockId, atMs: this.#deps.clock.monotonic() });
+    const { clock, leadership } = this.#deps;
+    this.#renewals.set(key, { lockId, atMs: clock.monotonic(), term: leadership.term });
   }
 
   #check(): void {
@@ -128,7 +138,9 @@ export class VariableLocks implements Startable {
     const { id = '', ttlMs = 0 } = row.lock ?? {};
     const key = variableKey(row);
     const renewal = this.#renewals.get(key);
-    if (renewal?.lockId === id) return this.#deps.clock.monotonic() - renewal.atMs >= 2 * ttlMs;
+    const { clock, leadership } = this.#deps;
+    if (renewal?.lockId === id && renewal.term === leadership.term)
+      return clock.monotonic() - renewal.atMs >= 2 * ttlMs;
     this.#renew(key, id);
     return false;
   }

@@ -1,7 +1,8 @@
 import type { ApiClient, RequestParameters } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
 import { errorMessage, nanosecondsToMs, parseGoDuration } from '@steppe/domain';
-import { setTimeout as pause } from 'node:timers/promises';
+import type { Clock, Timer } from '@steppe/runtime';
+import type { LockDeadlines } from './lock-guard-program.js';
 
 /** The variable whose lock is wanted. */
 export interface LockTarget {
@@ -11,36 +12,47 @@ export interface LockTarget {
 }
 
 /** A lock in the API's format. */
-export interface LockWire {
+interface LockWire {
   readonly ID: string;
   /** Such as `15s`. */
   readonly TTL: string;
 }
 
-export interface HeldLockOptions {
+export interface LockSettings {
+  readonly client: Pick<ApiClient, 'put'>;
+  readonly clock: Pick<Clock, 'monotonic' | 'setTimer'>;
+  readonly target: LockTarget;
   /** Consecutive failures of renewals that are tolerated. */
   readonly maxRetry: number;
 }
 
 const RETRY_MS = 1_000;
 
+// In TTLs after the last successful request was sent. The servers keep a lock for two TTLs after they received it.
+const RENEW_AFTER = 0.5;
+const TERM_AFTER = 1.6;
+const KILL_AFTER = 1.9;
+/** In TTLs: how long a renewal may hang before another one is sent beside it. */
+const OVERLAP_AFTER = 0.1;
+
 const isLocked = (error: unknown): boolean => error instanceof UnexpectedResponse && error.status === 409;
+
+const isTransient = (error: unknown): boolean =>
+  !(error instanceof UnexpectedResponse) || error.status >= 500 || error.status === 408 || error.status === 429;
 
 /**
  * Locks a variable.
  * @param body - what the variable becomes
  * @returns the lock; `undefined` if somebody else holds it
  */
-export async function tryLock(
-  client: ApiClient,
-  { path, query }: LockTarget,
-  body: object,
-): Promise<LockWire | undefined> {
+export async function tryLock(settings: LockSettings, body: object): Promise<HeldLock | undefined> {
+  const { client, clock, target } = settings;
+  const sentAtMs = clock.monotonic();
   try {
-    const locked = (await client.put(path, { ...query, 'lock-acquire': '' }, body)) as {
+    const { Lock: lock } = (await client.put(target.path, { ...target.query, 'lock-acquire': '' }, body)) as {
       readonly Lock?: LockWire;
     };
-    return locked.Lock;
+    return lock && new HeldLock(settings, lock, sentAtMs);
   } catch (error) {
     if (isLocked(error)) return undefined;
     throw error;
@@ -49,48 +61,110 @@ export async function tryLock(
 
 /** A lock that this process holds. */
 export class HeldLock {
-  readonly #client: ApiClient;
-  readonly #target: LockTarget;
+  readonly #settings: LockSettings;
   readonly #body: object;
   readonly #ttlMs: number;
-  readonly #options: HeldLockOptions;
+  /** When the latest successful request was sent. Its reply may have been on its way for any time. */
+  #confirmedAtMs: number;
 
-  constructor(client: ApiClient, target: LockTarget, lock: LockWire, options: HeldLockOptions) {
-    this.#client = client;
-    this.#target = target;
+  constructor(settings: LockSettings, lock: LockWire, sentAtMs: number) {
+    this.#settings = settings;
     this.#body = { Lock: { ID: lock.ID } };
     this.#ttlMs = nanosecondsToMs(parseGoDuration(lock.TTL));
-    this.#options = options;
+    this.#confirmedAtMs = sentAtMs;
+  }
+
+  get deadlines(): LockDeadlines {
+    return { termAtMs: this.#after(TERM_AFTER), killAtMs: this.#after(KILL_AFTER) };
+  }
+
+  /** Renews a lock whose acquisition was answered late. @returns why the lock is lost; `undefined` if it is not */
+  async confirm(interrupted: AbortSignal): Promise<string | undefined> {
+    const nowMs = this.#settings.clock.monotonic();
+    if (nowMs < this.#after(RENEW_AFTER)) return undefined;
+    const renewed = new AbortController();
+    // No command runs yet, so only the servers decide whether it is too late.
+    const giveUpAtMs = nowMs + TERM_AFTER * this.#ttlMs;
+    return this.#renew(
+      AbortSignal.any([interrupted, renewed.signal]),
+      () => renewed.abort(),
+      () => giveUpAtMs,
+    );
   }
 
   /** Renews the lock until the signal aborts. @returns why the lock is lost; `undefined` after an abort */
-  async keep(signal: AbortSignal): Promise<string | undefined> {
-    const ttlMs = this.#ttlMs;
-    const { maxRetry } = this.#options;
-    let renewedMs = performance.now();
-    for (let failures = 0; ; ) {
-      await pause(failures === 0 ? ttlMs / 2 : RETRY_MS, undefined, { signal }).catch(() => undefined);
-      if (signal.aborted) return undefined;
-      try {
-        await this.#send('lock-renew');
-        failures = 0;
-        renewedMs = performance.now();
-      } catch (error) {
-        failures += 1;
-        const isPassing = !(error instanceof UnexpectedResponse) || error.status >= 500;
-        // The servers end a lock after two TTLs without a renewal.
-        const hasEnded = performance.now() - renewedMs >= 2 * ttlMs;
-        if (!isPassing || hasEnded || failures > maxRetry) return errorMessage(error);
-      }
+  keep(signal: AbortSignal, onRenewed: (deadlines: LockDeadlines) => void): Promise<string | undefined> {
+    return this.#renew(
+      signal,
+      () => onRenewed(this.deadlines),
+      () => this.deadlines.termAtMs,
+    );
+  }
+
+  /** Waits no longer than the lock would last anyway. */
+  async release(): Promise<void> {
+    const late = new AbortController();
+    const timer = this.#settings.clock.setTimer(2 * this.#ttlMs, () =>
+      late.abort(new Error('the release of the lock got no answer')),
+    );
+    try {
+      await this.#send('lock-release', late.signal);
+    } finally {
+      timer.cancel();
     }
   }
 
-  async release(): Promise<void> {
-    await this.#send('lock-release');
+  async #renew(signal: AbortSignal, onRenewed: () => void, giveUpAtMs: () => number): Promise<string | undefined> {
+    if (signal.aborted) return undefined;
+    const { clock, maxRetry } = this.#settings;
+    const over = new AbortController();
+    let requests = new AbortController();
+    let timer: Timer | undefined;
+    let failures = 0;
+    let problem = 'no answer';
+    return new Promise((resolve) => {
+      const finish = (reason?: string): void => {
+        timer?.cancel();
+        requests.abort();
+        over.abort();
+        resolve(reason);
+      };
+      const attemptAt = (atMs: number): void => {
+        timer?.cancel();
+        timer = clock.setTimer(Math.max(0, Math.min(atMs, giveUpAtMs()) - clock.monotonic()), () => void attempt());
+      };
+      const attempt = async (): Promise<void> => {
+        const sentAtMs = clock.monotonic();
+        if (sentAtMs >= giveUpAtMs()) return finish(`it was not renewed in time: ${problem}`);
+        const own = requests;
+        attemptAt(sentAtMs + OVERLAP_AFTER * this.#ttlMs);
+        try {
+          await this.#send('lock-renew', own.signal);
+        } catch (error) {
+          if (own.signal.aborted) return undefined;
+          failures += 1;
+          problem = errorMessage(error);
+          return isTransient(error) && failures <= maxRetry ? attemptAt(clock.monotonic() + RETRY_MS) : finish(problem);
+        }
+        if (own.signal.aborted) return undefined;
+        // Drops the requests that still hang.
+        own.abort();
+        requests = new AbortController();
+        [failures, problem, this.#confirmedAtMs] = [0, 'no answer', sentAtMs];
+        attemptAt(this.#after(RENEW_AFTER));
+        return onRenewed();
+      };
+      signal.addEventListener('abort', () => finish(), { signal: over.signal });
+      attemptAt(this.#after(RENEW_AFTER));
+    });
   }
 
-  async #send(operation: string): Promise<void> {
-    const { path, query } = this.#target;
-    await this.#client.put(path, { ...query, [operation]: '' }, this.#body);
+  #after(ttls: number): number {
+    return this.#confirmedAtMs + ttls * this.#ttlMs;
+  }
+
+  async #send(operation: string, signal: AbortSignal): Promise<void> {
+    const { client, target } = this.#settings;
+    await client.put(target.path, { ...target.query, [operation]: '' }, this.#body, { signal });
   }
 }

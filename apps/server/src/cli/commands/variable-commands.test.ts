@@ -209,7 +209,7 @@ test('operator root keyring lists, rotates and removes keys', async () => {
 });
 
 describe('var lock', () => {
-  const LOCK = { ID: 'c1baee7f-f895-ea59-43a6-41efcd6f9538', TTL: '20ms', LockDelay: '15s' };
+  const LOCK = { ID: 'c1baee7f-f895-ea59-43a6-41efcd6f9538', TTL: '20s', LockDelay: '15s' };
 
   test('runs a command once it has the lock, exits with its code, and releases the lock', async () => {
     let tries = 0;
@@ -245,7 +245,7 @@ describe('var lock', () => {
       'PUT /v1/var/a': ({ query }) =>
         query['lock-acquire'] === undefined
           ? { status: 409, body: 'attempting to modify locked variable' }
-          : { body: { Lock: LOCK } },
+          : { body: { Lock: { ...LOCK, TTL: '6s' } } },
     });
     const { code, error } = await run('var lock', ['-shell=false', 'a', 'sleep', '600'], '', {
       environment: { PATH: process.env['PATH'] },

@@ -1,17 +1,23 @@
-import type { ApiClient } from '@steppe/api';
-import { goQuote, nanosecondsToMs, parseGoDuration } from '@steppe/domain';
-import { spawn } from 'node:child_process';
+import { errorMessage, goQuote, nanosecondsToMs, parseGoDuration } from '@steppe/domain';
+import { SystemClock } from '@steppe/runtime';
 import { constants } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { CliIo } from '../cli-io.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../command.js';
 import { explained } from './acl-input.js';
-import type { LockTarget, LockWire } from './held-lock.js';
-import { HeldLock, tryLock } from './held-lock.js';
+import type { HeldLock, LockSettings } from './held-lock.js';
+import { tryLock } from './held-lock.js';
+import { GuardedCommand } from './lock-guard.js';
+import type { CommandExit } from './lock-guard-program.js';
+import { machineMonotonic } from './lock-guard-program.js';
 import { describedVariable } from './variable-input.js';
 import { variablePath } from './variable.js';
 
-const DEFAULT_RETRIES = 5;
+/** The guard compares deadlines with its own reading of this clock. */
+const CLOCK: LockSettings['clock'] = {
+  monotonic: machineMonotonic,
+  setTimer: (ms, callback) => new SystemClock().setTimer(ms, callback),
+};
 
 export const varLock = defineCommand({
   flags: {
@@ -26,7 +32,10 @@ export const varLock = defineCommand({
       value: 'duration',
       usage: 'how long nobody can lock the variable after that; default 15s',
     },
-    'max-retry': { kind: 'int', usage: 'failed renewals in a row that are tolerated; default 5' },
+    'max-retry': {
+      kind: 'int',
+      usage: 'failed renewals in a row that are tolerated; default: any, while the lock lasts',
+    },
     'early-return': { kind: 'bool', usage: 'do not wait if somebody else holds the lock' },
     backoff: { kind: 'string', value: 'duration', usage: 'time between two attempts; default 1.1 times the TTL' },
     shell: { kind: 'bool', usage: 'run the command in the shell that SHELL names; default true' },
@@ -43,7 +52,8 @@ export const varLock = defineCommand({
     const tell = (text: string): void => void (flags.verbose === true && io.writeError(`${text}\n`));
     const namespace = flags.namespace ?? Namespace;
     const target = { path: variablePath(Path), query: namespace === undefined ? {} : { namespace } };
-    const client = clientOf({ flags, io });
+    const maxRetry = flags['max-retry'] ?? Number.POSITIVE_INFINITY;
+    const settings = { client: clientOf({ flags, io }), clock: CLOCK, target, maxRetry };
     const backoffMs = backoffOf(flags.backoff, flags.ttl);
     const interrupt = new AbortController();
     const stopListening = io.onInterrupt(() => interrupt.abort());
@@ -51,12 +61,16 @@ export const varLock = defineCommand({
       const body = { Path, Items, Lock: { TTL: flags.ttl, LockDelay: flags.delay } };
       tell(`Locking ${goQuote(Path)}`);
       const waitMs = flags['early-return'] === true ? undefined : backoffMs;
-      const lock = await explained('Lock error: ', () => lockOf(client, target, body, waitMs, interrupt.signal));
-      if (lock === undefined) {
+      const held = await explained('Lock error: ', () => lockOf(settings, body, waitMs, interrupt.signal));
+      if (held === undefined) {
         tell('Somebody else holds the lock');
         return interrupt.signal.aborted ? 1 : 0;
       }
-      const held = new HeldLock(client, target, lock, { maxRetry: flags['max-retry'] ?? DEFAULT_RETRIES });
+      const lost = await held.confirm(interrupt.signal);
+      if (lost !== undefined) {
+        reportLoss(lost, io);
+        return 1;
+      }
       if (interrupt.signal.aborted) {
         await held.release();
         return 1;
@@ -82,14 +96,13 @@ function backoffOf(backoff: string | undefined, ttl = '15s'): number {
 
 /** Waits for the lock. @param backoffMs - time between two attempts; `undefined` to try only once */
 async function lockOf(
-  client: ApiClient,
-  target: LockTarget,
+  settings: LockSettings,
   body: object,
   backoffMs: number | undefined,
   signal: AbortSignal,
-): Promise<LockWire | undefined> {
+): Promise<HeldLock | undefined> {
   for (;;) {
-    const lock = await tryLock(client, target, body);
+    const lock = await tryLock(settings, body);
     if (lock !== undefined || backoffMs === undefined || signal.aborted) return lock;
     await pause(backoffMs, undefined, { signal }).catch(() => undefined);
     if (signal.aborted) return undefined;
@@ -109,25 +122,27 @@ async function runHolding(
   interrupted: AbortSignal,
   io: CliIo,
 ): Promise<number> {
-  const child = spawn(program, args, { stdio: 'inherit', env: io.environment });
-  const end = (): void => void child.kill('SIGTERM');
-  interrupted.addEventListener('abort', end, { once: true });
+  const command = new GuardedCommand({ program, args, env: { ...io.environment } }, held.deadlines);
+  interrupted.addEventListener('abort', () => command.order({ kind: 'interrupt' }), { once: true });
   const exited = new AbortController();
-  const exit = new Promise<number>((resolve, reject) => {
-    child.once('error', reject);
-    child.once('exit', (code, signal) => resolve(code ?? 128 + (signal === null ? 0 : constants.signals[signal])));
-  }).finally(() => exited.abort());
-  const lost = held.keep(exited.signal).then((reason) => {
-    if (reason === undefined) return false;
-    io.writeError(`Lock error: the lock is lost: ${reason}\n`);
-    end();
-    return true;
-  });
-  const code = await exit.catch(async (error: unknown) => {
-    await held.release();
-    throw error;
-  });
-  if (await lost) return code || 1;
+  const lost = held
+    .keep(exited.signal, (deadlines) => command.order({ kind: 'extend', deadlines }))
+    .then((reason) => {
+      if (reason === undefined) return false;
+      command.order({ kind: 'end' });
+      reportLoss(reason, io);
+      return true;
+    });
+  const { code, signal, error, isExpired } = await command.exit
+    .catch((failure: unknown): CommandExit => ({ error: errorMessage(failure), isExpired: false }))
+    .finally(() => exited.abort());
+  const exitCode = code ?? (signal ? 128 + constants.signals[signal] : 1);
+  const isReported = await lost;
+  if (isExpired && !isReported) reportLoss('it was not renewed in time', io);
+  if (isExpired || isReported) return exitCode || 1;
   await explained('Lock error: ', () => held.release());
-  return code;
+  if (error !== undefined) throw new Error(error);
+  return exitCode;
 }
+
+const reportLoss = (reason: string, io: CliIo): void => io.writeError(`Lock error: the lock is lost: ${reason}\n`);

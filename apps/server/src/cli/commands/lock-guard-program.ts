@@ -1,0 +1,140 @@
+import type { Clock, Timer } from '@steppe/runtime';
+import type * as childProcess from 'node:child_process';
+
+// The functions of this file run in another process, from their source text. They must not refer to anything outside.
+
+/** When a command has to end unless its lock is renewed, in milliseconds of the system's monotonic clock. */
+export interface LockDeadlines {
+  readonly termAtMs: number;
+  readonly killAtMs: number;
+}
+
+export interface GuardedProgram {
+  readonly program: string;
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string | undefined>>;
+}
+
+export type GuardOrder =
+  | { readonly kind: 'start'; readonly command: GuardedProgram; readonly deadlines: LockDeadlines }
+  | { readonly kind: 'extend'; readonly deadlines: LockDeadlines }
+  /** Passes an interrupt on. The command may take its time, because the lock is still renewed. */
+  | { readonly kind: 'interrupt' }
+  | { readonly kind: 'end' };
+
+/** How a command has ended. Without code and signal, it was not started. */
+export interface CommandExit {
+  readonly code?: number | null;
+  readonly signal?: NodeJS.Signals | null;
+  readonly error?: string;
+  /** Whether its deadline has ended it. */
+  readonly isExpired: boolean;
+}
+
+export type GuardReport = { readonly pid: number } | { readonly exit: CommandExit };
+
+export interface GuardDeps {
+  readonly clock: Pick<Clock, 'monotonic' | 'setTimer'>;
+  /** Starts the command in a new process group. @returns sends the group a signal, and tells whether it exists */
+  readonly spawn: (
+    command: GuardedProgram,
+    onExit: (exit: Omit<CommandExit, 'isExpired'>) => void,
+  ) => (signal: NodeJS.Signals | 0) => boolean;
+  /** Called when the whole group has ended. */
+  readonly onEnd: (exit: CommandExit) => void;
+}
+
+/** Runs a command until it exits or its deadline passes, and leaves no process of its group behind. */
+export function guardCommand({ clock, spawn, onEnd }: GuardDeps): (order: GuardOrder) => void {
+  const pollMs = 20;
+  let signalGroup: ReturnType<GuardDeps['spawn']> | undefined;
+  let deadlines: LockDeadlines = { termAtMs: 0, killAtMs: 0 };
+  let timer: Timer | undefined;
+  let exit: Omit<CommandExit, 'isExpired'> | undefined;
+  let phase: 'running' | 'terminated' | 'killed' | 'ended' = 'running';
+  let isExpired = false;
+
+  const terminate = (): void => {
+    if (phase !== 'running') return;
+    phase = 'terminated';
+    const { termAtMs, killAtMs } = deadlines;
+    deadlines = { termAtMs, killAtMs: Math.min(killAtMs, clock.monotonic() + killAtMs - termAtMs) };
+    signalGroup?.('SIGTERM');
+    // A stopped process would not handle it.
+    signalGroup?.('SIGCONT');
+  };
+  const step = (): void => {
+    timer?.cancel();
+    if (phase === 'ended') return;
+    const nowMs = clock.monotonic();
+    isExpired ||= phase === 'running' && exit === undefined && nowMs >= deadlines.termAtMs;
+    if (isExpired || exit !== undefined) terminate();
+    if (phase === 'terminated' && nowMs >= deadlines.killAtMs) {
+      phase = 'killed';
+      signalGroup?.('SIGKILL');
+    }
+    // After SIGKILL, the group may still have zombies that nobody reaps.
+    if (signalGroup === undefined || (exit !== undefined && (phase === 'killed' || !signalGroup(0)))) {
+      phase = 'ended';
+      onEnd({ ...exit, isExpired });
+    } else if (phase === 'running') timer = clock.setTimer(deadlines.termAtMs - nowMs, step);
+    else if (phase === 'terminated') timer = clock.setTimer(Math.min(pollMs, deadlines.killAtMs - nowMs), step);
+  };
+  const onExit = (given: Omit<CommandExit, 'isExpired'>): void => {
+    exit ??= given;
+    step();
+  };
+
+  return (order) => {
+    if (phase !== 'running') return;
+    if ('deadlines' in order) ({ deadlines } = order);
+    if (order.kind === 'start' && clock.monotonic() < deadlines.termAtMs) signalGroup = spawn(order.command, onExit);
+    else if (order.kind === 'interrupt') signalGroup?.('SIGTERM');
+    else if (order.kind === 'end') terminate();
+    step();
+  };
+}
+
+/** Milliseconds of a monotonic clock that all processes of the machine share, unlike `performance.now()`. */
+export function machineMonotonic(): number {
+  return Number(process.hrtime.bigint()) / 1e6;
+}
+
+/** The main function of the guard process. */
+function guardMain(guard: typeof guardCommand, monotonic: () => number, { spawn }: typeof childProcess): void {
+  const hasGroups = process.platform !== 'win32';
+  const report = (message: GuardReport, then: () => void): void => void process.send?.(message, then);
+  const obey = guard({
+    clock: {
+      monotonic,
+      setTimer: (ms, callback) => {
+        const timer = setTimeout(callback, ms);
+        return { cancel: () => clearTimeout(timer) };
+      },
+    },
+    spawn: ({ program, args, env }, onExit) => {
+      const child = spawn(program, args, { stdio: 'inherit', env, detached: hasGroups });
+      child.once('error', ({ message }) => onExit({ error: message }));
+      child.once('exit', (code, signal) => onExit({ code, signal }));
+      const { pid } = child;
+      if (pid !== undefined) report({ pid }, () => undefined);
+      return (signal) => {
+        try {
+          return pid !== undefined && process.kill(hasGroups ? -pid : pid, signal);
+        } catch (error) {
+          // A process of another user, such as one that sudo has started.
+          return (error as NodeJS.ErrnoException).code === 'EPERM';
+        }
+      };
+    },
+    onEnd: (exit) => report({ exit }, () => process.exit()),
+  });
+  process.title = 'steppe var lock (guard)';
+  process.on('message', (order) => obey(order as GuardOrder));
+  process.on('disconnect', () => obey({ kind: 'end' }));
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => undefined);
+}
+
+/** The guard as a script for `node -e`, so that no file has to be shipped beside the command line. */
+export const guardScript = (): string =>
+  `(${guardMain.toString()})(${guardCommand.toString()}, ${machineMonotonic.toString()}, require('node:child_process'))`;

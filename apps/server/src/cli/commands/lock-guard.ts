@@ -1,0 +1,53 @@
+import type { ChildProcess } from 'node:child_process';
+import { spawn } from 'node:child_process';
+import type { CommandExit, GuardedProgram, GuardOrder, GuardReport, LockDeadlines } from './lock-guard-program.js';
+import { guardScript } from './lock-guard-program.js';
+
+/**
+ * A command that ends at a deadline. A process in another session watches over it, so that this also holds while the
+ * command line is stopped, and after it was killed.
+ */
+export class GuardedCommand {
+  /** Resolves when the command's whole process group has ended. */
+  readonly exit: Promise<CommandExit>;
+  readonly #guard: ChildProcess;
+
+  constructor(command: GuardedProgram, deadlines: LockDeadlines) {
+    const guard = spawn(process.execPath, ['--input-type=commonjs', '-e', guardScript()], {
+      stdio: ['inherit', 'inherit', 'inherit', 'ipc'],
+      // NODE_OPTIONS is meant for the command.
+      env: { ...process.env, NODE_OPTIONS: '' },
+      detached: process.platform !== 'win32',
+    });
+    this.#guard = guard;
+    this.exit = new Promise((resolve, reject) => {
+      let pid: number | undefined;
+      let exit: CommandExit | undefined;
+      guard.on('message', (message) => {
+        const report = message as GuardReport;
+        if ('pid' in report) ({ pid } = report);
+        else ({ exit } = report);
+      });
+      guard.once('error', reject);
+      // Unlike `exit`, this follows the last message.
+      guard.once('close', () => {
+        if (exit === undefined && pid !== undefined) killGroup(pid);
+        resolve(exit ?? { error: 'the process that guards the command has ended', isExpired: false });
+      });
+    });
+    this.order({ kind: 'start', command, deadlines });
+  }
+
+  order(order: GuardOrder): void {
+    // If the guard is gone, `exit` says so.
+    if (this.#guard.connected) this.#guard.send(order, () => undefined);
+  }
+}
+
+function killGroup(pid: number): void {
+  try {
+    process.kill(process.platform === 'win32' ? pid : -pid, 'SIGKILL');
+  } catch {
+    // It has already ended.
+  }
+}
