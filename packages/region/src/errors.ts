@@ -37,6 +37,8 @@ export const REGION_ERRORS = {
   SCHEDULER_ALGORITHM_INVALID: (name: string) => `invalid scheduler algorithm: ${name}`,
   SEARCH_CONTEXT_UNKNOWN: (known: readonly string[], name: string) =>
     `context must be one of [${known.join(' ')}] or "all" for all contexts; got ${goQuote(name)}`,
+  ROW_REQUEST_REFUSED: (reason: string) => reason,
+  ROW_UNREADABLE: (table: string, key: string) => `stored row ${goQuote(key)} of ${table} cannot be read`,
   SIGNING_KEY_MISSING: 'the region has no root key yet',
   SIGNING_REFUSED: (allocation: string, reason: string) =>
     `no token for a task of allocation "${allocation}": ${reason}`,

@@ -116,3 +116,4 @@ export { PublishedKeys } from './workload/published-keys.js';
 export type { JobAuthor } from './jobs/store-job.js';
 export { SigningKeys } from './workload/signing-keys.js';
 export { WorkloadTokens } from './workload/workload-tokens.js';
+export { discardUnreadableRow, unreadableRows } from './unreadable/unreadable-rows.js';

@@ -22,6 +22,7 @@ import { MembershipRoutes } from '../routes/membership-routes.js';
 import { MissingFeatureRoutes } from '../routes/missing-feature-routes.js';
 import { NodesRoutes } from '../routes/nodes-routes.js';
 import { OperatorRoutes } from '../routes/operator-routes.js';
+import { UnreadableRowsRoutes } from '../routes/unreadable-rows-routes.js';
 import { RaftRoutes } from '../routes/raft-routes.js';
 import { SchedulersRoutes } from '../routes/schedulers-routes.js';
 import { ServersRoutes } from '../routes/servers-routes.js';
@@ -51,6 +52,10 @@ export const roleRoutesModule = new ContainerModule(({ bind }) => {
     (state: StateStore | undefined, leadership: Leadership | undefined, clock: Clock) =>
       new OperatorRoutes({ state: ofRole(state), leadership: ofRole(leadership), clock }),
     [maybe(StateStore), maybe(Leadership), Clock],
+  );
+  bind(UnreadableRowsRoutes).toResolvedValue(
+    (state: StateStore | undefined) => new UnreadableRowsRoutes({ state: ofRole(state) }),
+    [maybe(StateStore)],
   );
   bind(RaftRoutes).toResolvedValue(
     (view: ClusterView | undefined, changes: ServerChanges | undefined) =>
@@ -119,6 +124,7 @@ export const roleRoutesModule = new ContainerModule(({ bind }) => {
     StatusRoutes,
     NodesRoutes,
     OperatorRoutes,
+    UnreadableRowsRoutes,
     RaftRoutes,
     AutopilotRoutes,
     MembershipRoutes,

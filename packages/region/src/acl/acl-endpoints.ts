@@ -4,10 +4,11 @@ import { encodeAclPolicy, encodeAclRole, encodeAclToken, Secret } from '@steppe/
 import type { RpcContribution, RpcEndpoint } from '@steppe/rpc';
 import { rpcEndpoint } from '@steppe/rpc';
 import type { StateStore } from '@steppe/state';
-import { ACL_POLICIES, ACL_ROLES } from '@steppe/state';
+import { ACL_ROLES } from '@steppe/state';
 import { regionError } from '../errors.js';
 import { AclGetPolicies, AclGetRoles, AclWhoAmI, AclWorkload } from './acl-methods.js';
 import { ownPolicyNames, ownRoleIds } from './own-rights.js';
+import { attachablePolicies, policyNamed } from './stored-policies.js';
 
 /** Answers client agents that ask about secrets presented to them. Any server answers, from its copy of the state. */
 export class AclEndpoints implements RpcContribution {
@@ -25,14 +26,14 @@ export class AclEndpoints implements RpcContribution {
       rpcEndpoint(AclWorkload, async ({ secretId }) => {
         const { workload } = await callerOf(secretId);
         if (workload === undefined) throw regionError('PERMISSION_DENIED');
-        const policies = policiesOfWorkload(workload, state.snapshot().rows(ACL_POLICIES));
+        const policies = policiesOfWorkload(workload, attachablePolicies(state.snapshot()));
         return { workload, policies: policies.map((policy) => encodeAclPolicy(policy)) };
       }),
       rpcEndpoint(AclGetPolicies, async ({ secretId, names }) => {
         const caller = await callerOf(secretId);
         const snapshot = state.snapshot();
         requireOwn(names, ownPolicyNames(caller, snapshot));
-        const policies = names.map((name) => snapshot.get(ACL_POLICIES, name)).filter((policy) => policy !== undefined);
+        const policies = names.map((name) => policyNamed(snapshot, name)).filter((policy) => policy !== undefined);
         return { policies: policies.map((policy) => encodeAclPolicy(policy)) };
       }),
       rpcEndpoint(AclGetRoles, async ({ secretId, ids }) => {

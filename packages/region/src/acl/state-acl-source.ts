@@ -2,6 +2,7 @@ import type { AclSource, NodeIdentity } from '@steppe/acl';
 import type { AclPolicy, AclRole, AclToken } from '@steppe/domain';
 import type { StateStore } from '@steppe/state';
 import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS } from '@steppe/state';
+import { attachablePolicies, policyNamed } from './stored-policies.js';
 
 /** Looks up secrets and rights in this server's current copy of the state. */
 export class StateAclSource implements AclSource {
@@ -22,11 +23,11 @@ export class StateAclSource implements AclSource {
   }
 
   allPolicies(): Iterable<AclPolicy> {
-    return this.#state.snapshot().rows(ACL_POLICIES);
+    return attachablePolicies(this.#state.snapshot());
   }
 
   policyByName(name: string): AclPolicy | undefined {
-    return this.#state.snapshot().get(ACL_POLICIES, name);
+    return policyNamed(this.#state.snapshot(), name);
   }
 
   roleById(id: string): AclRole | undefined {

@@ -7,7 +7,7 @@ export interface WrittenRow<Row> {
   readonly row: Row;
 }
 
-/** The rows that a commit writes to a table. */
+/** The readable rows that a commit writes to a table. */
 export function writtenRows<Row extends RowIndexes>(
   table: Table<Row>,
   { index, mutations }: Commit,
@@ -15,7 +15,12 @@ export function writtenRows<Row extends RowIndexes>(
   return mutations.flatMap((mutation) => {
     if (mutation.op === 'delete' || mutation.table !== table.name) return [];
     const { key, value, createIndex } = mutation;
-    return [{ mutation, row: readRow(table, { key, value, createIndex: createIndex || index, modifyIndex: index }) }];
+    try {
+      return [{ mutation, row: readRow(table, { key, value, createIndex: createIndex || index, modifyIndex: index }) }];
+    } catch {
+      // The store reports the row.
+      return [];
+    }
   });
 }
 

@@ -13,6 +13,7 @@ import {
 } from '@steppe/state';
 import { countChild } from '../launches/job-children.js';
 import { forgetJob, noteVersion } from '../launches/job-notes.js';
+import { isUnreadable } from '../unreadable/unreadable-rows.js';
 import { deleteClaimsOfJob } from '../volumes/volume-claims.js';
 import { deleteAllocations } from './allocation-deletes.js';
 import { versionsToDrop } from './kept-versions.js';
@@ -45,7 +46,7 @@ export function jobOfRow(reader: StateReader, row: JobRow): Job {
 export function jobVersions(reader: StateReader, key: JobKey): readonly Job[] {
   const row = reader.get(JOBS, jobKey(key));
   return [...reader.find(JOB_VERSIONS, 'job', jobKey(key))]
-    .filter(({ version }) => row?.dropped?.includes(version) !== true)
+    .filter((job) => row?.dropped?.includes(job.version) !== true && !isPlaceholder(reader, job))
     .map((version) => asKept(withMarks(version, row)))
     .toReversed();
 }
@@ -53,19 +54,23 @@ export function jobVersions(reader: StateReader, key: JobKey): readonly Job[] {
 /** The version with this index, see `Job.jobModifyIndex`. */
 export function jobVersion(reader: StateReader, key: JobKey, jobModifyIndex: number): Job | undefined {
   for (const version of reader.find(JOB_VERSIONS, 'job', jobKey(key))) {
-    if (version.modifyIndex === jobModifyIndex) return asKept(version);
+    if (version.modifyIndex === jobModifyIndex && !isPlaceholder(reader, version)) return asKept(version);
   }
   return undefined;
 }
 
-/** The job version of an allocation, or else the current job; `undefined` if the job was purged. */
+/** The job version of an allocation, or else the current job; `undefined` if the job was purged or is unreadable. */
 export function jobOfAllocation(
   reader: StateReader,
   { namespace, jobId, jobModifyIndex }: Allocation,
 ): Job | undefined {
   const key = { namespace, id: jobId };
-  return jobVersion(reader, key, jobModifyIndex) ?? readJob(reader, key);
+  const job = jobVersion(reader, key, jobModifyIndex) ?? readJob(reader, key);
+  return job === undefined || isPlaceholder(reader, job) ? undefined : job;
 }
+
+const isPlaceholder = (reader: StateReader, job: Job): boolean =>
+  job.taskGroups.length === 0 && isUnreadable(reader, JOB_VERSIONS, jobVersionKey(job, job.version));
 
 const asKept = (version: Job): Job => ({ ...version, jobModifyIndex: version.modifyIndex });
 
@@ -141,7 +146,8 @@ export function deleteJob(tx: StateTransaction, key: JobKey): void {
  * left both when a job was purged.
  */
 export function forgetPurged(tx: StateTransaction, key: JobKey): void {
-  if (tx.get(JOBS, jobKey(key)) === undefined) deleteUnused(tx, key, [...tx.find(JOB_VERSIONS, 'job', jobKey(key))]);
+  if (tx.get(JOBS, jobKey(key)) !== undefined || isUnreadable(tx, JOBS, jobKey(key))) return;
+  deleteUnused(tx, key, [...tx.find(JOB_VERSIONS, 'job', jobKey(key))]);
 }
 
 /** Drops the versions that are too many. @returns those that allocations still use, which are deleted later */

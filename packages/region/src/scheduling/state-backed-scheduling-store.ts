@@ -15,6 +15,7 @@ import {
 import type { PreparedRow, StateStore } from '@steppe/state';
 import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, jobKey, NODE_SECRETS, NODES, prepareRow } from '@steppe/state';
 import { putDeployments } from '../deployments/deployment-rows.js';
+import { requireReadableJob } from '../unreadable/readable-job.js';
 import { claimVolumes } from '../volumes/volume-claims.js';
 import { inParts } from './in-parts.js';
 import { deleteJob, evaluationsOfJob, forgetPurged, readJob } from './job-rows.js';
@@ -90,6 +91,7 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
     const evaluationId = (allocationId: string): string => evaluationIds.get(allocationId) ?? '';
     return inParts(stepsOf(result), async (steps) => {
       const { index, value: isWritten } = await this.#state.transact((tx) => {
+        requireReadableJob(tx, plan.job);
         const view = new SchedulingStateView(tx);
         const part = resultOf(steps);
         // A volume may have been deleted since the plan was checked, by a change that is only written with this one.

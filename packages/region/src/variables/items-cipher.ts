@@ -30,6 +30,7 @@ export function sealItems(key: SigningKey, items: VariableItems): Pick<VariableR
 
 /** Decrypts the items of a variable. @throws VARIABLE_UNREADABLE */
 export function openItems(reader: StateReader, { path, keyId, sealed }: VariableRow): VariableItems {
+  if (sealed === '') throw regionError('VARIABLE_UNREADABLE', path, 'its stored row cannot be read');
   const key = reader.get(SIGNING_KEYS, keyId);
   if (key === undefined) throw regionError('VARIABLE_UNREADABLE', path, `its root key ${keyId} is missing`);
   const bytes = Buffer.from(sealed, 'base64');

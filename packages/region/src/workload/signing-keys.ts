@@ -7,6 +7,7 @@ import { exportJWK, exportPKCS8, generateKeyPair } from 'jose';
 import { regionError } from '../errors.js';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
 import { encryptAgain } from '../variables/encrypt-again.js';
+import { unreadableIn } from '../unreadable/unreadable-rows.js';
 import { activeKey } from './active-key.js';
 
 /**
@@ -223,7 +224,8 @@ function retireKeys(tx: StateTransaction, { full, nowMs }: { readonly full: bool
 
 function encryptsVariables(reader: StateReader, { id }: SigningKey): boolean {
   for (const _ of reader.find(VARIABLES, 'key', id)) return true;
-  return false;
+  // Somebody may still repair an unreadable variable.
+  return unreadableIn(reader, VARIABLES).some(({ value }) => value.includes(id));
 }
 
 /**

@@ -1,0 +1,36 @@
+import type { JobKey } from '@steppe/domain';
+import { isTerminalAllocation } from '@steppe/domain';
+import type { StateReader } from '@steppe/state';
+import {
+  ALLOCATIONS,
+  DEPLOYMENTS,
+  JOB_VERSIONS,
+  jobKey,
+  JOBS,
+  jobVersionKey,
+  NODES,
+  VOLUME_CLAIMS,
+} from '@steppe/state';
+import { allocationsOfJob, readJob } from '../scheduling/job-rows.js';
+import { requireReadable, rowUnreadable, unreadableIn } from './unreadable-rows.js';
+
+/**
+ * Checks that a scheduler has seen all rows about a job. It takes an unreadable one for a deleted one, and would stop or
+ * duplicate allocations.
+ * @throws ROW_UNREADABLE
+ */
+export function requireReadableJob(reader: StateReader, key: JobKey): void {
+  requireReadable(reader, JOBS, jobKey(key));
+  const job = readJob(reader, key);
+  if (job === undefined || job.stop) return;
+  requireReadable(reader, JOB_VERSIONS, jobVersionKey(key, job.version));
+  const mention = `"JobID":${JSON.stringify(key.id)}`;
+  for (const table of [ALLOCATIONS, DEPLOYMENTS, VOLUME_CLAIMS]) {
+    const row = unreadableIn(reader, table).find(({ value }) => value.includes(mention));
+    if (row !== undefined) throw rowUnreadable(row.table, row.key);
+  }
+  if (unreadableIn(reader, NODES).length === 0) return;
+  for (const allocation of allocationsOfJob(reader, key)) {
+    if (!isTerminalAllocation(allocation)) requireReadable(reader, NODES, allocation.nodeId);
+  }
+}

@@ -1,0 +1,44 @@
+import { goQuote } from '@steppe/domain';
+import type { Indexed, StateReader, StateSnapshot, StateStore, Table, UnreadableRow } from '@steppe/state';
+import { JOB_VERSIONS, jobKey, JOBS } from '@steppe/state';
+import type { RegionError } from '../errors.js';
+import { regionError } from '../errors.js';
+
+export const isUnreadable = (reader: StateReader, table: Table, key: string): boolean =>
+  reader.unreadable?.(table).has(key) === true;
+
+export const unreadableIn = (reader: StateReader, table: Table): readonly UnreadableRow[] => [
+  ...(reader.unreadable?.(table).values() ?? []),
+];
+
+export const rowUnreadable = (table: string, key: string): RegionError => regionError('ROW_UNREADABLE', table, key);
+
+/** @throws ROW_UNREADABLE */
+export function requireReadable(reader: StateReader, table: Table, key: string): void {
+  if (isUnreadable(reader, table, key)) throw rowUnreadable(table.name, key);
+}
+
+/** The stored rows that this server cannot decode. */
+export const unreadableRows = (snapshot: StateSnapshot): readonly UnreadableRow[] =>
+  [...snapshot.tables()].flatMap(({ unreadable }) => [...unreadable.values()]);
+
+/**
+ * Deletes an unreadable row, of which the state keeps a copy.
+ * @throws ROW_REQUEST_REFUSED, and what a transaction throws
+ */
+export function discardUnreadableRow(state: StateStore, name: string, key: string): Promise<Indexed<void>> {
+  const table = [...state.snapshot().tables()].find((data) => data.table.name === name)?.table;
+  return state.transact((tx) => {
+    if (table === undefined || !isUnreadable(tx, table, key)) {
+      throw regionError('ROW_REQUEST_REFUSED', `table ${goQuote(name)} has no unreadable row ${goQuote(key)}`);
+    }
+    const version = name === JOB_VERSIONS.name ? tx.get(JOB_VERSIONS, key) : undefined;
+    if (version !== undefined && tx.get(JOBS, jobKey(version))?.version === version.version) {
+      throw regionError(
+        'ROW_REQUEST_REFUSED',
+        'this is the current version of its job: submit or purge the job instead',
+      );
+    }
+    tx.delete(table, key);
+  });
+}
