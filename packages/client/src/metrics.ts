@@ -12,6 +12,8 @@ export const CLIENT_METRICS = {
   fingerprintFailed: 'client.fingerprint_error',
   /** Gauge: servers known to this client. */
   knownServers: 'client.known_servers',
+  /** Gauge: allocation records that could not be read when the agent started; absent without any. */
+  unreadableRecords: 'client.unreadable_records',
 
   // The metrics below are measured by `ClientMetrics`. They have labels for the node's id, pool, class, datacenter and state.
 

@@ -182,8 +182,8 @@ export class ContainerDriver implements TaskDriver {
     this.#collector.close();
   }
 
-  #notes({ taskFolder }: TaskStart): ContainerNotes {
-    return new ContainerNotes(taskFolder, this.name);
+  #notes({ taskFolder, onUnreadableRecord }: TaskStart): ContainerNotes {
+    return new ContainerNotes(taskFolder, this.name, onUnreadableRecord);
   }
 
   /** Finds a container that an earlier agent started without being able to record it. */

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { RecordingLogger } from '@steppe/testing';
+import { MetricsRegistry } from '@steppe/runtime';
+import { RecordingLogger, SimClock } from '@steppe/testing';
 import { mkdtempSync, readFileSync, readdirSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -63,8 +64,34 @@ test('skips and logs truncated files, unknown formats and records of other alloc
   const { logger, store: again } = await create();
   const loaded = await again.load();
   expect(loaded.map(({ allocation }) => allocation.id)).toEqual([allocId(4)]);
-  const named = logger.lines.filter(({ level }) => level === 'warn').map(({ fields }) => fields['file']);
-  expect(new Set(named)).toEqual(new Set([1, 2, 3].map((n) => `${allocId(n)}.json`)));
+  const named = logger.lines.filter(({ level }) => level === 'error').map(({ fields }) => fields['file']);
+  expect(new Set(named)).toEqual(new Set([1, 2, 3].map(file)));
+});
+
+test.each([
+  ['empty', () => '', 'it is empty'],
+  ['truncated', (text: string) => text.slice(0, 200), 'it is not JSON'],
+  ['of another type', () => '[1]', 'it is no allocation record'],
+  ['null', () => 'null', 'it is no allocation record'],
+  ['of a newer format', (text: string) => text.replace('"format":1', '"format":2'), 'its format is 2'],
+  ['without tasks', (text: string) => text.replace('"tasks":{}', '"other":{}'), 'record.tasks must be present'],
+  ['with a task without state', (text: string) => text.replace('"tasks":{}', '"tasks":{"a":{}}'), 'lacks its state'],
+  ['with a field of another type', (text: string) => text.replace('"artifacts":[]', '"artifacts":7'), 'must be a list'],
+])('reports a record that is %s, and keeps it when it is replaced', async (_, damage, reason) => {
+  const metrics = new MetricsRegistry({ prefix: 'nomad' }, { clock: new SimClock() });
+  const store = new FileAllocStore(join(folder, 'allocs'), { logger: new RecordingLogger(), metrics });
+  await store.load();
+  for (const n of [1, 2]) await store.save(record(n));
+  const damaged = damage(readFileSync(file(1), 'utf8'));
+  writeFileSync(file(1), damaged);
+  await store.load();
+  expect(await store.load()).toEqual([record(2)]);
+  expect(store.unreadable()).toEqual([{ id: allocId(1), reason: expect.stringContaining(reason) }]);
+  expect(metrics.cumulative().gauges).toMatchObject([{ name: 'nomad.client.unreadable_records', value: 1 }]);
+  await store.save(record(1));
+  await store.remove(allocId(1));
+  const copies = join(folder, 'allocs', 'unreadable');
+  expect(readdirSync(copies).map((name) => readFileSync(join(copies, name), 'utf8'))).toEqual([damaged]);
 });
 
 test('ignores a partially written draft', async () => {

@@ -1,14 +1,14 @@
 import { encodeJson, errorMessage, isUuid, JsonSnapshot } from '@steppe/domain';
-import type { Logger } from '@steppe/runtime';
+import type { Logger, Metrics } from '@steppe/runtime';
 import { closeSync, fsync, openSync, renameSync, writeFileSync } from 'node:fs';
-import { mkdir, readFile, readdir, rm } from 'node:fs/promises';
+import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { keepUnreadable, readRecordFile } from '../host/record-file.js';
+import { CLIENT_METRICS } from '../metrics.js';
 import type { AllocRecord, AllocStore } from './alloc-record.js';
-import { withNewerFields } from './stored-job.js';
+import { decodeAllocRecord, FORMAT } from './stored-alloc-record.js';
 
-/** Version of the file format; changes with the layout. */
-const FORMAT = 1;
 const SUFFIX = '.json';
 
 const flush = promisify(fsync);
@@ -17,23 +17,36 @@ const flush = promisify(fsync);
 export class FileAllocStore implements AllocStore {
   readonly #folder: string;
   readonly #logger: Logger;
+  readonly #metrics: Metrics | undefined;
   /** Allocations and jobs as JSON. They stay the same while the state of the tasks changes. */
   readonly #encoded = new WeakMap<object, JsonSnapshot>();
+  /** Why records could not be read, by allocation id. */
+  readonly #unreadable = new Map<string, string>();
+  /** Unreadable records without a copy yet, by allocation id. */
+  readonly #uncopied = new Set<string>();
 
-  constructor(folder: string, { logger }: { readonly logger: Logger }) {
+  constructor(folder: string, { logger, metrics }: { readonly logger: Logger; readonly metrics?: Metrics }) {
     this.#folder = folder;
     this.#logger = logger;
+    this.#metrics = metrics;
   }
 
   async load(): Promise<readonly AllocRecord[]> {
     await mkdir(this.#folder, { recursive: true, mode: 0o700 });
+    this.#unreadable.clear();
     const names = await readdir(this.#folder);
     const records = await Promise.all(names.filter((name) => name.endsWith(SUFFIX)).map((name) => this.#read(name)));
+    if (this.#unreadable.size > 0) this.#metrics?.setGauge(CLIENT_METRICS.unreadableRecords, this.#unreadable.size);
     return records.filter((record) => record !== undefined);
+  }
+
+  unreadable(): readonly { readonly id: string; readonly reason: string }[] {
+    return Array.from(this.#unreadable, ([id, reason]) => ({ id, reason }));
   }
 
   async save(record: AllocRecord): Promise<void> {
     const file = this.#file(record.allocation.id);
+    if (this.#uncopied.has(record.allocation.id)) await this.#keepCopy(record.allocation.id);
     const draft = `${file}.new`;
     const [allocation, job] = [this.#encode(record.allocation), this.#encode(record.job)];
     const text = encodeJson({ format: FORMAT, ...record, allocation, job });
@@ -49,6 +62,7 @@ export class FileAllocStore implements AllocStore {
   }
 
   async remove(allocId: string): Promise<void> {
+    if (this.#uncopied.has(allocId)) await this.#keepCopy(allocId);
     await rm(this.#file(allocId), { force: true });
   }
 
@@ -59,22 +73,30 @@ export class FileAllocStore implements AllocStore {
   }
 
   async #read(name: string): Promise<AllocRecord | undefined> {
+    const file = join(this.#folder, name);
+    const id = name.slice(0, -SUFFIX.length);
     try {
-      const { format, ...record } = JSON.parse(await readFile(join(this.#folder, name), 'utf8')) as AllocRecord & {
-        readonly format: number;
-      };
-      if (format !== FORMAT) throw new Error(`unknown format ${format}`);
-      if (`${record.allocation.id}${SUFFIX}` !== name || record.job.id !== record.allocation.jobId) {
-        throw new Error('it does not belong to this allocation');
-      }
-      return { ...record, job: withNewerFields(record.job) };
+      const record = decodeAllocRecord(await readRecordFile(file));
+      if (record.allocation.id !== id) throw new Error('it belongs to another allocation');
+      return record;
     } catch (error) {
-      this.#logger.warn('failed to read allocation record; fetching the allocation from the servers again', {
-        file: name,
-        error: errorMessage(error),
+      const reason = errorMessage(error);
+      this.#unreadable.set(id, reason);
+      this.#logger.error('failed to read allocation record; fetching the allocation from the servers again', {
+        file,
+        error: reason,
+        copy: await this.#keepCopy(id).catch((failure: unknown) => `failed: ${errorMessage(failure)}`),
       });
       return undefined;
     }
+  }
+
+  /** If this fails, for example on a full disk, saving and removing try again first. @returns the path of the copy */
+  async #keepCopy(id: string): Promise<string> {
+    this.#uncopied.add(id);
+    const copy = await keepUnreadable(join(this.#folder, `${id}${SUFFIX}`));
+    this.#uncopied.delete(id);
+    return copy;
   }
 
   #file(allocId: string): string {

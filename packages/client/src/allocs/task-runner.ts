@@ -361,7 +361,12 @@ export class TaskRunner {
     if (this.#options.record === undefined) return undefined;
     try {
       const { signal } = this.#interruption;
-      const start = { ...(await this.#deps.resume({ signal })), before: this.#before ?? {} };
+      const reported = new Set<string>();
+      const onUnreadableRecord = (file: string): void => {
+        if (!reported.has(file)) logger.error('failed to read task record; a copy is kept', { task: this.name, file });
+        reported.add(file);
+      };
+      const start = { ...(await this.#deps.resume({ signal })), before: this.#before ?? {}, onUnreadableRecord };
       const task = handle === undefined ? undefined : await driver?.recover(handle, start);
       if (task !== undefined) return task;
       // The agent may have been killed before it received or stored a handle.

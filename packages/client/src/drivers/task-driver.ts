@@ -34,6 +34,8 @@ export interface TaskStart {
    * missing, the task is always started.
    */
   readonly before?: Readonly<Record<string, unknown>> | undefined;
+  /** Called while a task is recovered, if the driver cannot read one of its records. The driver keeps a copy. */
+  readonly onUnreadableRecord?: ((file: string) => void) | undefined;
 }
 
 /** How a task ended. */

@@ -2,12 +2,14 @@ import type { HostVolume, StoredVolume, VolumeReport } from '@steppe/domain';
 import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { Backoff, sleep } from '@steppe/runtime';
-import { mkdir, readFile, rename, stat, writeFile } from 'node:fs/promises';
+import { mkdir, rename, stat, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { keepUnreadable, readRecordFile } from '../host/record-file.js';
 import type { NodeIdentity } from '../identity/node-identity.js';
 import type { ServerCaller } from '../servers/server-caller.js';
 import type { VolumeLink } from '../servers/volume-link.js';
+import { decodeStoredVolumes } from './stored-volumes.js';
 import type { VolumePlugin } from './volume-plugin.js';
 
 export interface VolumeKeeperDeps {
@@ -55,13 +57,21 @@ export class VolumeKeeper {
   async restore(): Promise<void> {
     const { file, logger } = this.#deps;
     if (file === undefined) return;
+    let problem: string | undefined;
     try {
-      const known = JSON.parse(await readFile(file, 'utf8')) as readonly StoredVolume[];
-      await this.#carryOut(known.map((volume) => ({ ...volume, step: 'keep' })));
+      const stored = decodeStoredVolumes(await readRecordFile(file));
+      [problem] = stored.problems;
+      await this.#carryOut(stored.volumes.map((volume) => ({ ...volume, step: 'keep' })));
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return;
-      logger.warn('failed to restore volumes', { error: errorMessage(error) });
+      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') problem = errorMessage(error);
     }
+    if (problem === undefined) return;
+    const copy = await keepUnreadable(file).catch((error: unknown) => `failed: ${errorMessage(error)}`);
+    logger.error('failed to read volume records; fetching the volumes from the servers again', {
+      file,
+      error: problem,
+      copy,
+    });
   }
 
   /** Follows the servers until the signal aborts; never rejects. @param onChange - called when the volumes have changed */

@@ -1,6 +1,6 @@
 import type { TaskExit } from '@steppe/client';
 import { readLegacyRecord, recordsDirectory } from '@steppe/client/files';
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, linkSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { fieldsAt, flagAt, isFields, numberAt, parsedJson, textAt, valueAt } from '../engine/fields.js';
 import type { LogPositions } from '../logs/container-logs.js';
@@ -25,8 +25,10 @@ export class ContainerNotes {
   readonly #taskFolder: string;
   readonly #folder: string;
   readonly #driver: string;
+  readonly #onUnreadable: ((file: string) => void) | undefined;
 
-  constructor(taskFolder: string, driver: string) {
+  constructor(taskFolder: string, driver: string, onUnreadable?: (file: string) => void) {
+    this.#onUnreadable = onUnreadable;
     this.#taskFolder = taskFolder;
     this.#folder = recordsDirectory(taskFolder);
     this.#driver = driver;
@@ -81,12 +83,18 @@ export class ContainerNotes {
     this.#write('logs', { containerId, ...positions });
   }
 
+  /** Keeps and reports a note that exists but cannot be decoded. */
   #read(name: string): unknown {
+    const path = this.#path(name);
     try {
-      return parsedJson(readFileSync(this.#path(name), 'utf8'));
-    } catch {
-      return undefined;
+      const note = parsedJson(readFileSync(path, 'utf8'));
+      if (typeof valueAt(note, 'containerId') === 'string') return note;
+      linkSync(path, `${path}.unreadable`);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     }
+    this.#onUnreadable?.(path);
+    return undefined;
   }
 
   /** Replaces a note atomically. */

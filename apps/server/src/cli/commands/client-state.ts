@@ -16,9 +16,19 @@ export const clientState = defineCommand({
   run: ({ args, io }) => {
     const [folder] = args;
     if (folder === undefined) throw new UsageError('This command takes one argument: <data folder>');
-    const records = recordsIn(folder).map((path) => JSON.parse(readFileSync(path, 'utf8')) as unknown);
+    const paths = recordsIn(folder);
+    const records = paths.flatMap((path): readonly unknown[] => {
+      try {
+        return [JSON.parse(readFileSync(path, 'utf8'))];
+      } catch (error) {
+        io.writeError(
+          `Error reading ${path}: ${error instanceof SyntaxError ? 'it is not JSON' : fileProblem(path, error)}\n`,
+        );
+        return [];
+      }
+    });
     io.writeOut(encodeJson(records, { pretty: true }));
-    return Promise.resolve(0);
+    return Promise.resolve(records.length === paths.length ? 0 : 1);
   },
 });
 

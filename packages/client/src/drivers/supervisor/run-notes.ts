@@ -1,8 +1,9 @@
-import { existsSync, mkdirSync, openSync, renameSync, rmSync, writeFileSync, writeSync } from 'node:fs';
+import { existsSync, linkSync, mkdirSync, openSync, renameSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { Directory, using } from '../../alloc-fs/directory.js';
 import { readRegularSync } from '../../alloc-fs/regular-file.js';
 import type { TaskExit } from '../task-driver.js';
+import { decodeRunRecord, decodeTaskExit } from './stored-run.js';
 import type { RunRecord } from './supervised-command.js';
 
 export const RECORD = 'run.json';
@@ -22,10 +23,12 @@ const SIGNAL_BASE = 128;
  */
 export class RunNotes {
   readonly folder: string;
+  readonly #onUnreadable: ((file: string) => void) | undefined;
 
   /** @param folder - see `recordsDirectory` */
-  constructor(folder: string) {
+  constructor(folder: string, onUnreadable?: (file: string) => void) {
     this.folder = folder;
+    this.#onUnreadable = onUnreadable;
   }
 
   /** Whether the notes folder still exists. */
@@ -35,8 +38,7 @@ export class RunNotes {
 
   /** `undefined` if there was no run or its record is unreadable. */
   read(): RunRecord | undefined {
-    const record = this.#json(RECORD) as Partial<RunRecord> | undefined;
-    return typeof record?.run === 'string' && typeof record.pid === 'number' ? (record as RunRecord) : undefined;
+    return this.#decode(RECORD, decodeRunRecord);
   }
 
   write(record: RunRecord): void {
@@ -59,7 +61,7 @@ export class RunNotes {
 
   /** Exit status of the run; `undefined` while it is running or if it is unknown. */
   exit(): TaskExit | undefined {
-    const exit = this.#json(EXIT) as TaskExit | undefined;
+    const exit = this.#decode(EXIT, decodeTaskExit);
     if (exit !== undefined) return exit;
     const code = /^ended (\d+)$/m.exec(this.#text(KEPT_EXIT))?.[1];
     return code === undefined ? undefined : exitOfShell(Number(code));
@@ -71,6 +73,21 @@ export class RunNotes {
     const draft = `${file}.new`;
     writeFileSync(draft, JSON.stringify(value), { mode: 0o600 });
     renameSync(draft, file);
+  }
+
+  /** Keeps and reports a file that exists but cannot be decoded. */
+  #decode<T>(name: string, decode: (value: unknown) => T | undefined): T | undefined {
+    const file = join(this.folder, name);
+    if (!existsSync(file)) return undefined;
+    const decoded = decode(this.#json(name));
+    if (decoded !== undefined) return decoded;
+    try {
+      linkSync(file, `${file}.unreadable`);
+    } catch {
+      // There already is a copy, or the file has just been removed.
+    }
+    this.#onUnreadable?.(file);
+    return undefined;
   }
 
   #json(name: string): unknown {

@@ -44,7 +44,7 @@ export interface TaskCommand {
 type Handle = Pick<RunRecord, 'run' | 'pid' | 'start'>;
 
 /** Values that identify a task on disk. */
-type Place = Pick<TaskStart, 'taskFolder' | 'before'> & Partial<Pick<TaskStart, 'logFolder'>>;
+type Place = Pick<TaskStart, 'taskFolder' | 'before'> & Partial<Pick<TaskStart, 'logFolder' | 'onUnreadableRecord'>>;
 
 const MIB = 1_024 * 1_024;
 /** Kill timeout for tasks without a configured one. */
@@ -164,7 +164,7 @@ export class SupervisedTasks {
 }
 
 function notesOf(task: Place): RunNotes {
-  const notes = new RunNotes(recordsDirectory(task.taskFolder));
+  const notes = new RunNotes(recordsDirectory(task.taskFolder), task.onUnreadableRecord);
   importLegacyNotes(task, notes);
   return notes;
 }

@@ -1,0 +1,28 @@
+import { link, mkdir, readFile, rename, stat } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+
+/** Reads one of the agent's own JSON files. @throws file system errors, or an `Error` that does not quote the file */
+export async function readRecordFile(file: string): Promise<unknown> {
+  const text = await readFile(file, 'utf8');
+  try {
+    return JSON.parse(text);
+  } catch {
+    throw new Error(text === '' ? 'it is empty' : 'it is not JSON');
+  }
+}
+
+/**
+ * Keeps an unreadable file in the directory `unreadable` beside it, where it survives being replaced by a rename or
+ * removed. Doing so again after a restart adds nothing.
+ * @returns the path of the copy
+ */
+export async function keepUnreadable(file: string): Promise<string> {
+  const { mtimeMs } = await stat(file);
+  const copy = join(dirname(file), 'unreadable', `${basename(file)}.${Math.floor(mtimeMs)}`);
+  await mkdir(dirname(copy), { recursive: true, mode: 0o700 });
+  // A hard link needs neither disk space nor a file that can be read. Directories and some file systems have none.
+  await link(file, copy).catch(async (error: NodeJS.ErrnoException) => {
+    if (error.code !== 'EEXIST') await rename(file, copy);
+  });
+  return copy;
+}

@@ -1,0 +1,23 @@
+import type { AnyWireSchema, StoredVolume } from '@steppe/domain';
+import { decodeStored, DYNAMIC_VOLUME_WIRE, errorMessage, text, wireSchema } from '@steppe/domain';
+
+const VOLUME: AnyWireSchema = wireSchema({ ...DYNAMIC_VOLUME_WIRE.fields, step: text(''), problem: text('') });
+const REQUIRED = ['id', 'name', 'pluginId', 'hostPath'] as const;
+
+/** Decodes a node's list of volumes. An unreadable entry does not affect the others. */
+export function decodeStoredVolumes(value: unknown): {
+  readonly volumes: readonly StoredVolume[];
+  readonly problems: readonly string[];
+} {
+  if (!Array.isArray(value)) return { volumes: [], problems: ['it is no list of volumes'] };
+  const volumes: StoredVolume[] = [];
+  const problems: string[] = [];
+  for (const [at, entry] of value.entries()) {
+    try {
+      volumes.push(decodeStored<StoredVolume>(VOLUME, entry, { name: `volumes[${at}]`, required: REQUIRED }));
+    } catch (error) {
+      problems.push(errorMessage(error));
+    }
+  }
+  return { volumes, problems };
+}
