@@ -208,13 +208,24 @@ export class LogRing implements RecordSink, LogHistory {
   #takeOver(): void {
     const { path } = this.#options;
     for (const name of readdirSync(path).toSorted()) {
-      const segment = inspectSegment(join(path, name));
+      const segment = this.#inspect(join(path, name));
       if (segment === undefined) continue;
       const previous = this.#segments.at(-1);
-      const isEmpty = segment.last < segment.first;
+      // A file whose lines cannot be read stays until it is the oldest one.
+      const isEmpty = segment.last < segment.first && (segment.bytes === 0 || segment.endedAt !== undefined);
       // An empty segment is needed only if its absence would make a crashed run look as if it had never happened.
       if (isEmpty && previous?.endedAt === undefined) unlinkSync(segment.path);
       else this.#segments.push(segment);
+    }
+  }
+
+  /** Leaves a file alone that cannot be read. */
+  #inspect(path: string): RingSegment | undefined {
+    try {
+      return inspectSegment(path);
+    } catch {
+      this.#countLoss();
+      return undefined;
     }
   }
 
