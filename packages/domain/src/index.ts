@@ -54,7 +54,7 @@ export { encodeMember, ZERO_MEMBER } from './member/member.js';
 export type { Member, MemberStatus, MemberWire, ProtocolRange } from './member/member.js';
 
 export { coresText, parseCores } from './node/core-list.js';
-export { isDrainForced } from './node/node.js';
+export { drainDeadlineMs, isDrainForced } from './node/node.js';
 export type {
   HostVolume,
   DrainRecord,
@@ -81,6 +81,7 @@ export type {
   HeartbeatReply,
   IdentityQuery,
   NodeCredentials,
+  RegionStamp,
 } from './node/node-messages.js';
 
 export { parseVolumeHcl } from './volume/parse-volume-hcl.js';
@@ -231,6 +232,8 @@ export type {
   RescheduleEvent,
   RescheduleTracker,
 } from './allocation/allocation.js';
+export { hasStickyDisk, wasSetUp } from './allocation/handover.js';
+export type { DiskDemand, DiskExport, DiskQuery, Predecessor, PredecessorsQuery } from './allocation/handover.js';
 export { withTransition } from './allocation/desired-transition.js';
 export { isNoOp } from './plan/plan.js';
 export type { AllocationStop, Plan, PlanResult } from './plan/plan.js';

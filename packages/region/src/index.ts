@@ -53,6 +53,7 @@ export { PeriodicLauncher } from './launches/periodic-launcher.js';
 export { awaitLeader } from './leadership/leader-wait.js';
 export { REGION_METRICS } from './metrics.js';
 export { AllocReports } from './nodes/alloc-reports.js';
+export { DiskHandovers } from './nodes/disk-handovers.js';
 export { NodeAllocations } from './nodes/node-allocations.js';
 export type {
   AllocationIndexes,
@@ -65,6 +66,7 @@ export type {
 export { NodeAvailability } from './nodes/node-availability.js';
 export type { DrainRequest, NodeChange } from './nodes/node-availability.js';
 export { NodeDrainer } from './nodes/node-drainer.js';
+export { SelfDrains } from './nodes/self-drains.js';
 export { NodeRegistry } from './nodes/node-registry.js';
 export { RPC_HOLD_MS } from './reads/read-options.js';
 export type { BlockingReadOptions, ReadOptions, StateRead } from './reads/read-options.js';
@@ -89,6 +91,7 @@ export { SchedulingEndpoints } from './scheduling/scheduling-endpoints.js';
 export { SchedulingService } from './scheduling/scheduling-service.js';
 export { schedulerConfiguration } from './scheduling/scheduling-state-view.js';
 export { StateBackedSchedulingStore } from './scheduling/state-backed-scheduling-store.js';
+export { restoreRegion } from './backups/restore-region.js';
 export { StateBackups } from './backups/state-backups.js';
 export { AutopilotSettings, autopilotSettings } from './servers/autopilot-settings.js';
 export { HealthWatch } from './servers/health-watch.js';

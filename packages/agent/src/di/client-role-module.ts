@@ -11,6 +11,7 @@ import {
   TaskApi,
   VolumeLink,
 } from '@steppe/client/di';
+import { drainSettings } from '@steppe/config';
 import { AgentConfig } from '@steppe/config/di';
 import type { ReservedResources } from '@steppe/domain';
 import { isClientTerminal, parseCores } from '@steppe/domain';
@@ -23,7 +24,8 @@ import { clientFolder } from '../identity/create-identity.js';
 import { RpcAllocLink } from '../cluster/rpc-alloc-link.js';
 import { RpcVolumeLink } from '../cluster/rpc-volume-link.js';
 import { RpcServerLink } from '../cluster/rpc-server-link.js';
-import { KnownServersCheck } from '../health/built-in-checks.js';
+import { ShutdownDrain } from '../drain/shutdown-drain.js';
+import { KnownServersCheck, RegionCheck } from '../health/built-in-checks.js';
 import { privatePaths } from '../host/private-paths.js';
 import { MountedRoutes } from '../http/mounted-routes.js';
 import { BUILD } from '../identity/build.js';
@@ -152,6 +154,8 @@ export const clientRoleModule = new ContainerModule(({ bind }) => {
           .get(ClientRuntime)
           .allocations()
           .some((state) => state.allocation.id === id && !isClientTerminal(state)),
+      regionName: context.get(AgentIdentity).region,
+      region: () => context.get(ClientRuntime).region,
       clock: context.get(Clock),
       random: context.get(Random),
     });
@@ -161,8 +165,24 @@ export const clientRoleModule = new ContainerModule(({ bind }) => {
     [RelayedRequestHandler],
   );
 
+  bind<ShutdownDrain | undefined>(ShutdownDrain).toResolvedValue(
+    (
+      { client: { drainOnShutdown, maxKillTimeoutMs } }: AgentConfig,
+      client: ClientRuntime,
+      rpc: RpcClient,
+      clock: Clock,
+      logger: Logger,
+    ) => {
+      const settings = drainSettings(drainOnShutdown);
+      const deps = { client, rpc, clock, logger: logger.named('client') };
+      return settings && new ShutdownDrain({ ...settings, maxKillTimeoutMs }, deps);
+    },
+    [AgentConfig, ClientRuntime, RpcClient, Clock, Logger],
+  );
+
   bind(KnownServersCheck).toResolvedValue((client: ClientRuntime) => new KnownServersCheck(client), [ClientRuntime]);
   bind(HealthCheck).toService(KnownServersCheck);
+  bind(HealthCheck).toResolvedValue((client: ClientRuntime) => new RegionCheck(client), [ClientRuntime]);
   bind(ClientMetrics).toResolvedValue(
     ({ telemetry }: AgentConfig, client: ClientRuntime) => new ClientMetrics(telemetry, client),
     [AgentConfig, ClientRuntime],

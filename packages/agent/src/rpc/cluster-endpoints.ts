@@ -5,7 +5,8 @@ import { rpcEndpoint } from '@steppe/rpc';
 import type { Clock } from '@steppe/runtime';
 import type { Leadership } from '@steppe/state';
 import { LeaderSearch } from '../cluster/leader-search.js';
-import type { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes } from '@steppe/region';
+import { drainEndpoints } from '../drain/drain-endpoints.js';
+import type { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes, SelfDrains } from '@steppe/region';
 import { RPC_HOLD_MS, awaitLeader } from '@steppe/region';
 import {
   AllocGetAllocs,
@@ -27,6 +28,7 @@ export interface ClusterEndpointsDeps {
   readonly allocations: NodeAllocations;
   readonly reports: AllocReports;
   readonly volumes: NodeVolumes;
+  readonly drains?: SelfDrains;
   readonly connections: NodeConnections;
   readonly leadership: Leadership;
   readonly rpc: RpcClient;
@@ -74,8 +76,8 @@ export class ClusterEndpoints implements RpcContribution {
       ),
       rpcEndpoint(
         NodeUpdateStatus,
-        byLeader(NodeUpdateStatus, ({ nodeId, secretId, status }) =>
-          nodes.updateStatus(nodeId, new Secret(secretId), status),
+        byLeader(NodeUpdateStatus, ({ nodeId, secretId, status, description }) =>
+          nodes.updateStatus(nodeId, new Secret(secretId), status, description),
         ),
       ),
       rpcEndpoint(NodeGetClientAllocs, (request, context) => {
@@ -92,8 +94,8 @@ export class ClusterEndpoints implements RpcContribution {
       })),
       rpcEndpoint(
         NodeUpdateAlloc,
-        byLeader(NodeUpdateAlloc, async ({ reports: told, ...proof }) => {
-          await reports.report(credentials(proof), told);
+        byLeader(NodeUpdateAlloc, async ({ reports: told, epoch, ...proof }) => {
+          await reports.report(credentials(proof), told, epoch);
           return null;
         }),
       ),
@@ -108,6 +110,7 @@ export class ClusterEndpoints implements RpcContribution {
           return null;
         }),
       ),
+      ...(deps.drains === undefined ? [] : drainEndpoints(deps.drains, byLeader)),
     ];
   }
 }
