@@ -1,5 +1,6 @@
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { decodeMemberNotes } from './stored-notes.js';
 
 /** A cluster of members. A recovery from the loss of the majority begins a new epoch, which members of the older one join. */
 export interface Cluster {
@@ -70,7 +71,5 @@ function readNotes(path: string): MemberNotes | undefined {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw error;
   }
-  const notes = JSON.parse(text) as MemberNotes;
-  if (notes.version !== 1) throw new Error(`${path} was written by a newer version of Steppe: upgrade`);
-  return notes;
+  return decodeMemberNotes(text, path);
 }

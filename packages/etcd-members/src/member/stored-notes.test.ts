@@ -1,0 +1,25 @@
+import { expect, test } from '@jest/globals';
+import { decodeMemberNotes } from './stored-notes.js';
+
+const NOTES = {
+  version: 1,
+  cluster: { id: 'c', epoch: 1 },
+  first: { members: ['a'], state: 'new' },
+  isEmpty: false,
+  hasWorked: true,
+};
+
+test('adds absent fields, and keeps unknown ones', () => {
+  expect(decodeMemberNotes(JSON.stringify({ ...NOTES, later: 1 }), 'f')).toEqual({ ...NOTES, later: 1, servers: {} });
+});
+
+test.each(['', '{"version":1,', 'null', '{"version":1}', JSON.stringify({ ...NOTES, cluster: {} })])(
+  'names the file and the way out for %j',
+  (stored) => {
+    expect(() => decodeMemberNotes(stored, 'f')).toThrow(/^f cannot be read \(.*\): restore it/);
+  },
+);
+
+test('tells a newer version from damage', () => {
+  expect(() => decodeMemberNotes('{"version":2}', 'f')).toThrow('f was written by a newer version of Steppe: upgrade');
+});
