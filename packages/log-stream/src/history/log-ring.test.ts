@@ -4,6 +4,7 @@ import { SimClock } from '@steppe/testing';
 import {
   appendFileSync,
   chmodSync,
+  mkdirSync,
   readdirSync,
   readFileSync,
   rmSync,
@@ -43,6 +44,17 @@ describe('LogRing', () => {
     const run = start();
     logMany(run, 0, 1_000);
     expect(shown(await itemsOf(run))).toEqual(Array.from({ length: 1_000 }, (_, i) => `${i}`));
+    await run.history.close();
+  });
+
+  test('starts beside files that it cannot read, and keeps them', async () => {
+    const names = ['log-0000000000000001.ndjson', 'log-0000000000000002.ndjson'] as const;
+    writeFileSync(join(folder.path, names[0]), '\0\0damaged\n');
+    mkdirSync(join(folder.path, names[1]));
+    const run = start({ maxAgeMs: 0 });
+    logMany(run, 0, 2);
+    expect(shown(await itemsOf(run)).slice(-2)).toEqual(['0', '1']);
+    expect(files().slice(0, 2)).toEqual([`${names[0]}.unreadable`, names[1]]);
     await run.history.close();
   });
 

@@ -1,7 +1,7 @@
 import { errorMessage } from '@steppe/domain';
 import type { Clock, LogLevel, Metrics, Timer } from '@steppe/runtime';
 import { noMetrics, Turns } from '@steppe/runtime';
-import { mkdirSync, readdirSync, unlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, renameSync, unlinkSync, writeFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -211,22 +211,25 @@ export class LogRing implements RecordSink, LogHistory {
       const segment = this.#inspect(join(path, name));
       if (segment === undefined) continue;
       const previous = this.#segments.at(-1);
-      // A file whose lines cannot be read stays until it is the oldest one.
-      const isEmpty = segment.last < segment.first && (segment.bytes === 0 || segment.endedAt !== undefined);
+      const isEmpty = segment.last < segment.first;
       // An empty segment is needed only if its absence would make a crashed run look as if it had never happened.
       if (isEmpty && previous?.endedAt === undefined) unlinkSync(segment.path);
       else this.#segments.push(segment);
     }
   }
 
-  /** Leaves a file alone that cannot be read. */
+  /** Takes a file that cannot be read out of the ring, and keeps it. */
   #inspect(path: string): RingSegment | undefined {
     try {
-      return inspectSegment(path);
+      const segment = inspectSegment(path);
+      if (segment === undefined || segment.bytes === 0) return segment;
+      if (segment.last >= segment.first || segment.endedAt !== undefined) return segment;
+      renameSync(path, `${path}.unreadable`);
     } catch {
-      this.#countLoss();
-      return undefined;
+      // It stays where it is.
     }
+    this.#countLoss();
+    return undefined;
   }
 
   #newSegment(first: number): RingSegment {
