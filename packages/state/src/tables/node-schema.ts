@@ -57,7 +57,11 @@ const EVENT = wireSchema({
   ...fieldsOf(decimal, 'timestampMs', 'createIndex'),
 });
 
-const DRAIN = wireSchema({ ...fieldsOf(decimal, 'deadlineMs', 'startedAtMs'), ignoreSystemJobs: flag('') });
+const DRAIN = wireSchema({
+  ...fieldsOf(decimal, 'deadlineMs', 'startedAtMs'),
+  ignoreSystemJobs: flag(''),
+  updatedAtMs: optional(decimal('')),
+});
 
 const LAST_DRAIN = wireSchema({
   ...fieldsOf(text, 'status', 'accessorId'),

@@ -1,3 +1,5 @@
+import { decimal, text, wireSchema } from '@steppe/domain';
+import { checkedJsonCodec, fieldsOf } from '../table/stored-fields.js';
 import { defineTable } from '../table/table.js';
 
 /** Distinguishes the state of a region from every other one, and from itself before a restore. */
@@ -18,4 +20,5 @@ export const REGION_IDENTITY = defineTable<RegionIdentity>({
   name: 'region_identity',
   isBuiltIn: true,
   key: () => REGION_IDENTITY_KEY,
+  codec: checkedJsonCodec(wireSchema({ ...fieldsOf(text, 'id', 'epoch'), legacyIndex: decimal('') }), ['id', 'epoch']),
 });
