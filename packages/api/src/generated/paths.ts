@@ -170,6 +170,10 @@ export interface ACLTokenRoleLink {
   Name: string;
 }
 
+export interface AcceptRegionResponse {
+  /** False if the node followed these servers already. */ Changed: boolean;
+}
+
 export interface Action {
   Args: readonly string[] | null;
   Command: string;
@@ -2995,6 +2999,12 @@ export interface TransparentProxyInput {
   UID?: string | null;
 }
 
+export interface UnreadableRow {
+  Key: string;
+  Reason: string;
+  Table: string;
+}
+
 export interface UpdateStrategy {
   AutoPromote: boolean;
   AutoRevert: boolean;
@@ -4116,6 +4126,17 @@ export interface Paths {
         reverse?: boolean;
       };
       reply: readonly AllocationListStub[];
+    };
+  };
+  '/v1/client/accept-region': {
+    /** Make a node follow servers that do not have the state of its region. */
+    put: {
+      parameters: {
+        /** Default: the node that receives the request. */ node_id?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+      reply: AcceptRegionResponse;
     };
   };
   '/v1/client/allocation/{id}/checks': {
@@ -5564,6 +5585,27 @@ export interface Paths {
     put: {
       parameters: {
         /** Region that answers. Default: that of the agent. */ region?: string;
+      };
+    };
+  };
+  '/v1/operator/state/unreadable': {
+    /** List the stored rows that cannot be read. */
+    get: {
+      parameters: {
+        /** Region that answers. Default: that of the agent. */ region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+      };
+      reply: readonly UnreadableRow[];
+    };
+    /** Delete a stored row that cannot be read. */
+    delete: {
+      parameters: {
+        /** Table of the row. */ table?: string;
+        /** Key of the row. */
+        key?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
       };
     };
   };
