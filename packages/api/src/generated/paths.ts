@@ -2999,6 +2999,12 @@ export interface TransparentProxyInput {
   UID?: string | null;
 }
 
+export interface UnreadableRow {
+  Key: string;
+  Reason: string;
+  Table: string;
+}
+
 export interface UpdateStrategy {
   AutoPromote: boolean;
   AutoRevert: boolean;
@@ -5579,6 +5585,27 @@ export interface Paths {
     put: {
       parameters: {
         /** Region that answers. Default: that of the agent. */ region?: string;
+      };
+    };
+  };
+  '/v1/operator/state/unreadable': {
+    /** List the stored rows that cannot be read. */
+    get: {
+      parameters: {
+        /** Region that answers. Default: that of the agent. */ region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+      };
+      reply: readonly UnreadableRow[];
+    };
+    /** Delete a stored row that cannot be read. */
+    delete: {
+      parameters: {
+        /** Table of the row. */ table?: string;
+        /** Key of the row. */
+        key?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
       };
     };
   };

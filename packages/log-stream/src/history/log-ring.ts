@@ -1,7 +1,7 @@
 import { errorMessage } from '@steppe/domain';
 import type { Clock, LogLevel, Metrics, Timer } from '@steppe/runtime';
 import { noMetrics, Turns } from '@steppe/runtime';
-import { mkdirSync, readdirSync, unlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, renameSync, unlinkSync, writeFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -208,7 +208,7 @@ export class LogRing implements RecordSink, LogHistory {
   #takeOver(): void {
     const { path } = this.#options;
     for (const name of readdirSync(path).toSorted()) {
-      const segment = inspectSegment(join(path, name));
+      const segment = this.#inspect(join(path, name));
       if (segment === undefined) continue;
       const previous = this.#segments.at(-1);
       const isEmpty = segment.last < segment.first;
@@ -216,6 +216,20 @@ export class LogRing implements RecordSink, LogHistory {
       if (isEmpty && previous?.endedAt === undefined) unlinkSync(segment.path);
       else this.#segments.push(segment);
     }
+  }
+
+  /** Takes a file that cannot be read out of the ring, and keeps it. */
+  #inspect(path: string): RingSegment | undefined {
+    try {
+      const segment = inspectSegment(path);
+      if (segment === undefined || segment.bytes === 0) return segment;
+      if (segment.last >= segment.first || segment.endedAt !== undefined) return segment;
+      renameSync(path, `${path}.unreadable`);
+    } catch {
+      // It stays where it is.
+    }
+    this.#countLoss();
+    return undefined;
   }
 
   #newSegment(first: number): RingSegment {
