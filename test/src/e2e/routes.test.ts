@@ -355,6 +355,14 @@ const rows: readonly Row[] = [
     type: TEXT,
     shows: 'the snapshot cannot be used: ',
   },
+  { path: '/v1/operator/state/unreadable', type: JSON_TYPE, shows: '[]' },
+  {
+    method: 'DELETE',
+    path: '/v1/operator/state/unreadable?table=jobs&key=a',
+    status: 400,
+    type: TEXT,
+    shows: 'table "jobs" has no unreadable row "a"',
+  },
   { path: '/v1/operator/raft/configuration', type: JSON_TYPE, shows: { Servers: [{ Leader: true }] } },
   {
     method: 'DELETE',

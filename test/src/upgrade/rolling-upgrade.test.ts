@@ -86,6 +86,7 @@ describeWith(ETCD)('a region of the last release', () => {
     await probe(own, 'at-last', nodes.length);
     await own.settle();
     expect(await tasksOf(own)).toEqual(tasks);
-    expect(await own.get('/v1/operator/state/unreadable')).toEqual([]);
+    // Not with `fetch`, whose replies are compared with the description that the old server has given.
+    expect((await own.cli(root, ['operator', 'api', '/v1/operator/state/unreadable'])).trim()).toBe('[]');
   }, 1_800_000);
 });
