@@ -8,7 +8,7 @@ import { RELEASES } from './releases.js';
 import type { AgentPlan } from './test-region.js';
 import { TestRegion } from './test-region.js';
 
-export const STORED_DATA = join(root, 'test', 'stored-data');
+const STORED_DATA = join(root, 'test', 'stored-data');
 
 /** A region whose data directories are in `test/stored-data`. The first agent also has a node. */
 export interface StoredRegion {

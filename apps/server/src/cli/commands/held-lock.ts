@@ -5,7 +5,7 @@ import type { Clock, Timer } from '@steppe/runtime';
 import type { LockDeadlines } from './lock-guard-program.js';
 
 /** The variable whose lock is wanted. */
-export interface LockTarget {
+interface LockTarget {
   /** Route of the variable. */
   readonly path: string;
   readonly query: RequestParameters;

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { decodeMemberNotes } from './stored-notes.js';
+import { decodeMemberNotes } from './member-notes.js';
 
 const NOTES = {
   version: 1,
