@@ -78,12 +78,14 @@ const errorsLogged = (): readonly string[] =>
 
 /** The allocations that should run, once the node has started their tasks again: those of the data have ended long ago. */
 async function restarted(sinceMs: number): Promise<readonly unknown[]> {
+  // The clock of the machine that wrote the data may have been ahead.
+  const isRecent = (ms: number): boolean => ms >= sinceMs && ms <= Date.now();
   const wanted = (all: readonly AllocationStub[]) =>
     all.filter(({ JobID }) => ['web', 'everywhere', 'rich'].includes(JobID));
   const all = await region.until<readonly AllocationStub[]>('/v1/allocations', (list) =>
     wanted(list).every(
       ({ ClientStatus, TaskStates }) =>
-        ClientStatus === 'running' && Date.parse(TaskStates?.['main']?.StartedAt ?? '') >= sinceMs,
+        ClientStatus === 'running' && isRecent(Date.parse(TaskStates?.['main']?.StartedAt ?? '')),
     ),
   );
   return wanted(all).map(({ ID, DesiredStatus, TaskStates }) => [ID, DesiredStatus, TaskStates?.['main']?.StartedAt]);

@@ -20,6 +20,7 @@ const JOBS = ['allocation', 'version', 'job', 'record', 'run', 'nothing'] as con
 const tasks = new Map<string, { readonly id: string; readonly output: string }>();
 const tokens = { policy: '', role: '', unaffected: '' };
 let nodeId = '';
+let runRecord = '';
 
 const submit = (ID: string) => {
   const task = {
@@ -30,10 +31,12 @@ const submit = (ID: string) => {
   return region.put('/v1/jobs', { Job: { ID, Type: 'batch', TaskGroups: [{ Name: 'g', Tasks: [task] }] } });
 };
 const idOf = (job: string): string => tasks.get(job)?.id ?? '';
-const outputOf = (id: string): string => readFileSync(fileNamed(`${id}/alloc/logs/main.stdout.0`), 'utf8');
+const outputOf = (id: string): string =>
+  readFileSync(join(region.directory, 'a/client/alloc', id, 'alloc/logs/main.stdout.0'), 'utf8');
 const statusWith = async (token: string): Promise<number> => (await ask(region, '/v1/jobs', { token })).status;
 const logged = (): string => region.programs.get('a')?.output ?? '';
 
+/** Only while the agent is stopped, because it may remove a directory during the search. */
 function fileNamed(end: string): string {
   const found = readdirSync(region.directory, { recursive: true, encoding: 'utf8' }).find((path) => path.endsWith(end));
   return join(region.directory, found ?? end);
@@ -105,7 +108,8 @@ beforeAll(async () => {
     ['variables', ''],
   ]);
   writeFileSync(fileNamed(`${idOf('record')}.json`), '{"format":1,"allo');
-  writeFileSync(fileNamed(`${idOf('run')}/main/run.json`), '{"run":"x","pid":7}');
+  runRecord = fileNamed(`${idOf('run')}/main/run.json`);
+  writeFileSync(runRecord, '{"run":"x","pid":7}');
   await region.start(root, AGENT);
   await region.until<readonly { Status: string }[]>('/v1/nodes', ([node]) => node?.Status === 'ready');
 });
@@ -133,7 +137,7 @@ test('the agent starts, and reports what it cannot read', async () => {
     const valueOf = (end: string): number | undefined => Gauges.find(({ Name }) => Name.endsWith(end))?.Value;
     return valueOf('state.unreadable_rows') === 6 && valueOf('client.unreadable_records') === 1;
   });
-  expect(readFileSync(fileNamed('run.json.unreadable'), 'utf8')).toBe('{"run":"x","pid":7}');
+  expect(readFileSync(`${runRecord}.unreadable`, 'utf8')).toBe('{"run":"x","pid":7}');
 });
 
 test('tasks and their data stay, although schedulers and garbage collection run', async () => {
