@@ -55,6 +55,6 @@ export function emptyRegion(host: string): TestRegion {
 
 export function unpack(stored: StoredRegion, host = stored.agents[0].host): TestRegion {
   const region = emptyRegion(host);
-  execFileSync('tar', ['-xzf', archiveOf(stored), '--no-same-owner', '-C', region.directory]);
+  execFileSync('tar', ['-xmzf', archiveOf(stored), '--no-same-owner', '-C', region.directory]);
   return region;
 }
