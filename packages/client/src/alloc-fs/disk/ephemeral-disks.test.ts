@@ -156,7 +156,9 @@ describe('a transfer', () => {
   });
 
   test('of an allocation that was never set up is empty', async () => {
-    expect(await receive(sender.upload(OLD, { tasks: TASKS, wasSetUp: false, verify: () => undefined }))).toBeUndefined();
+    expect(
+      await receive(sender.upload(OLD, { tasks: TASKS, wasSetUp: false, verify: () => undefined })),
+    ).toBeUndefined();
     expect(receiver.hasReceived(NEW)).toBe(false);
   });
 });

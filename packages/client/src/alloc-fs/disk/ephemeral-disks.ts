@@ -146,7 +146,11 @@ export class EphemeralDisks {
           });
         }
       });
-      staging.rename(RECEIVED, staging, `${INSTALLED}${namesIn(staging).filter((name) => name.startsWith(INSTALLED)).length}`);
+      staging.rename(
+        RECEIVED,
+        staging,
+        `${INSTALLED}${namesIn(staging).filter((name) => name.startsWith(INSTALLED)).length}`,
+      );
     });
   }
 

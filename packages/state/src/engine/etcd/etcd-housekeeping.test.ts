@@ -30,6 +30,8 @@ suite('disk space of etcd', () => {
       );
     };
     const first = await engine.append([put('a')]);
+    // A watch for the needed revision starts at this one.
+    const before = await engine.append([put('a')]);
     const needed = await engine.append([put('a')]);
     const hold = { key: `${etcdKeys(prefix).holds}somebody`, value: `${needed}` };
     await client.txn({ compare: [], success: [{ put: hold }], failure: [] });
@@ -37,7 +39,7 @@ suite('disk space of etcd', () => {
     while (await isThere(first)) await engine.append([put('a')]);
     for (let i = 0; i < 20; i += 1) {
       await engine.append([put('a')]);
-      expect(await isThere(needed)).toBe(true);
+      expect(await isThere(before)).toBe(true);
     }
     await client.txn({ compare: [], success: [{ deleteRange: { key: hold.key } }], failure: [] });
     while (await isThere(last)) await engine.append([put('a')]);
