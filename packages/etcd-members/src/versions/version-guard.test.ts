@@ -28,9 +28,9 @@ function install(version: string): void {
 
 const hasStarted = (version: string): boolean => existsSync(join(searchPath, `started-${version}`));
 const fileOf = (server: Server, path: string): string => join(server.folder, 'etcd', path);
-const readJson = <T>(path: string): T => JSON.parse(readFileSync(path, 'utf8')) as T;
-const notesOf = (server: Server): MemberNotes => readJson(fileOf(server, 'member.json'));
-const pidOf = (server: Server): number => readJson<{ pid: number }>(fileOf(server, 'etcd.pid')).pid;
+const readJson = (path: string): unknown => JSON.parse(readFileSync(path, 'utf8'));
+const notesOf = (server: Server): MemberNotes => readJson(fileOf(server, 'member.json')) as MemberNotes;
+const pidOf = (server: Server): number => (readJson(fileOf(server, 'etcd.pid')) as { pid: number }).pid;
 
 const refuses = (server: Server): Promise<void> =>
   eventually(WITHIN_MS, () =>
