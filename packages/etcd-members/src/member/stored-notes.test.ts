@@ -23,3 +23,7 @@ test.each(['', '{"version":1,', 'null', '{"version":1}', JSON.stringify({ ...NOT
 test('tells a newer version from damage', () => {
   expect(() => decodeMemberNotes('{"version":2}', 'f')).toThrow('f was written by a newer version of Steppe: upgrade');
 });
+
+test.each([{ last: '3.5.16' }, { last: '3.6.5', previous: '3.5.30' }])('keeps the versions %j of etcd', (etcd) => {
+  expect(decodeMemberNotes(JSON.stringify({ ...NOTES, etcd }), 'f').etcd).toEqual(etcd);
+});

@@ -1,6 +1,39 @@
 import type { AnyWireSchema } from '@steppe/domain';
-import { decodeStored, errorMessage, flag, integer, object, text, textList, textMap, wireSchema } from '@steppe/domain';
-import type { MemberNotes } from './member-notes.js';
+import {
+  decodeStored,
+  errorMessage,
+  flag,
+  integer,
+  object,
+  optional,
+  text,
+  textList,
+  textMap,
+  wireSchema,
+} from '@steppe/domain';
+import type { VersionRecord } from '../versions/upgrade-rules.js';
+
+/** A cluster of members. A recovery from the loss of the majority begins a new epoch, which members of the older one join. */
+export interface Cluster {
+  readonly id: string;
+  readonly epoch: number;
+}
+
+/** Notes of a server about its etcd member, which outlive the agent. */
+export interface MemberNotes {
+  readonly version: 1;
+  readonly cluster: Cluster;
+  /** How etcd starts without data: the members by server id, and whether they already form a cluster. */
+  readonly first: { readonly members: readonly string[]; readonly state: 'new' | 'existing' };
+  /** Whether the server's earlier state still has to be copied to the cluster. */
+  readonly isEmpty: boolean;
+  /** Whether the member has ever known a leader. One that has not holds no data. */
+  readonly hasWorked: boolean;
+  /** Last known `host:port` of the other keepers, by server id, so that all servers can start at once. */
+  readonly servers: Readonly<Record<string, string>>;
+  /** Absent until the member has worked, and in the notes of earlier releases. */
+  readonly etcd?: VersionRecord;
+}
 
 const NOTES: AnyWireSchema = wireSchema({
   version: integer(''),
@@ -9,6 +42,7 @@ const NOTES: AnyWireSchema = wireSchema({
   isEmpty: flag(''),
   hasWorked: flag(''),
   servers: textMap(''),
+  etcd: object('', wireSchema({ last: text(''), previous: optional(text('')) })),
 });
 
 /**
