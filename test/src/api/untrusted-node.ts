@@ -73,7 +73,7 @@ export class UntrustedNode {
   send({ name, kind }: { readonly name: string; readonly kind: string }, request: unknown): Promise<unknown> {
     const callers = ['client'] as const;
     if (kind === 'unary') return this.#rpc.call(this.#address, { kind, name, callers }, request);
-    const method = { kind: 'stream', name, callers, items: 'bytes', takesBody: true } as const;
+    const method = { kind: 'stream', name, callers, items: 'bytes', takesBody: name === 'Agent.Api' } as const;
     return buffer(this.#rpc.stream(this.#address, method, request) as AsyncIterable<Uint8Array>).then(String);
   }
 
