@@ -54,7 +54,7 @@ export { encodeMember, ZERO_MEMBER } from './member/member.js';
 export type { Member, MemberStatus, MemberWire, ProtocolRange } from './member/member.js';
 
 export { coresText, parseCores } from './node/core-list.js';
-export { isDrainForced } from './node/node.js';
+export { drainDeadlineMs, isDrainForced } from './node/node.js';
 export type {
   HostVolume,
   DrainRecord,
@@ -306,3 +306,5 @@ export {
   encodeOneTimeToken,
 } from './wire/acl-token.js';
 export { WireFields } from './wire/wire-fields.js';
+export { decodeStored } from './wire/stored-value.js';
+export type { StoredOptions } from './wire/stored-value.js';

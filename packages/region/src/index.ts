@@ -66,6 +66,7 @@ export type {
 export { NodeAvailability } from './nodes/node-availability.js';
 export type { DrainRequest, NodeChange } from './nodes/node-availability.js';
 export { NodeDrainer } from './nodes/node-drainer.js';
+export { SelfDrains } from './nodes/self-drains.js';
 export { NodeRegistry } from './nodes/node-registry.js';
 export { RPC_HOLD_MS } from './reads/read-options.js';
 export type { BlockingReadOptions, ReadOptions, StateRead } from './reads/read-options.js';
@@ -118,3 +119,4 @@ export { PublishedKeys } from './workload/published-keys.js';
 export type { JobAuthor } from './jobs/store-job.js';
 export { SigningKeys } from './workload/signing-keys.js';
 export { WorkloadTokens } from './workload/workload-tokens.js';
+export { discardUnreadableRow, unreadableRows } from './unreadable/unreadable-rows.js';

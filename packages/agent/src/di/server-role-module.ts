@@ -23,6 +23,7 @@ import {
   StateReads,
   WorkloadTokens,
   awaitLeader,
+  SelfDrains,
 } from '@steppe/region';
 import { LocalClusterView } from '../cluster/local-cluster-view.js';
 import { RegionServers } from '../cluster/region-servers.js';
@@ -319,6 +320,7 @@ export const serverRoleModule = new ContainerModule(({ bind }) => {
       allocations: NodeAllocations,
       reports: AllocReports,
       volumes: NodeVolumes,
+      state: StateStore,
       leadership: Leadership,
       rpc: RpcClient,
       connections: NodeConnections,
@@ -330,6 +332,7 @@ export const serverRoleModule = new ContainerModule(({ bind }) => {
         allocations,
         reports,
         volumes,
+        drains: new SelfDrains({ state, clock }),
         leadership,
         rpc,
         connections,
@@ -341,6 +344,7 @@ export const serverRoleModule = new ContainerModule(({ bind }) => {
       NodeAllocations,
       AllocReports,
       NodeVolumes,
+      StateStore,
       Leadership,
       RpcClient,
       NodeConnections,
@@ -358,7 +362,10 @@ export const serverRoleModule = new ContainerModule(({ bind }) => {
       new DiskEndpoints({ handovers: new DiskHandovers({ state, clock }), sessions, connections, rpc }),
     [StateStore, ReverseSessions, NodeConnections, RpcClient, Clock],
   );
-  bind(LeaderCheck).toResolvedValue((leadership: Leadership) => new LeaderCheck(leadership), [Leadership]);
+  bind(LeaderCheck).toResolvedValue(
+    (leadership: Leadership, engine: StateEngine) => new LeaderCheck(leadership, engine),
+    [Leadership, StateEngine],
+  );
   bind(HealthCheck).toService(LeaderCheck);
   bind(StorageCheck).toResolvedValue((engine: StateEngine) => new StorageCheck(engine), [StateEngine]);
   bind(HealthCheck).toService(StorageCheck);

@@ -1,5 +1,7 @@
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { VersionRecord } from '../versions/upgrade-rules.js';
+import { decodeMemberNotes } from './stored-notes.js';
 
 /** A cluster of members. A recovery from the loss of the majority begins a new epoch, which members of the older one join. */
 export interface Cluster {
@@ -19,6 +21,8 @@ export interface MemberNotes {
   readonly hasWorked: boolean;
   /** Last known `host:port` of the other keepers, by server id, so that all servers can start at once. */
   readonly servers: Readonly<Record<string, string>>;
+  /** Absent until the member has worked, and in the notes of earlier releases. */
+  readonly etcd?: VersionRecord;
 }
 
 const FILE = 'member.json';
@@ -48,6 +52,11 @@ export class MemberNotebook {
     this.#notes = notes;
   }
 
+  /** Changes some of the notes, if there are any. */
+  update(changes: Partial<MemberNotes>): void {
+    if (this.#notes !== undefined) this.write({ ...this.#notes, ...changes });
+  }
+
   /** Forgets the member. Its data is kept until the next time. */
   forget(): void {
     const [data, old] = [join(this.#folder, DATA_FOLDER), join(this.#folder, `${DATA_FOLDER}.old`)];
@@ -70,7 +79,5 @@ function readNotes(path: string): MemberNotes | undefined {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw error;
   }
-  const notes = JSON.parse(text) as MemberNotes;
-  if (notes.version !== 1) throw new Error(`${path} was written by a newer version of Steppe: upgrade`);
-  return notes;
+  return decodeMemberNotes(text, path);
 }
