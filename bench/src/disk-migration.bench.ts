@@ -120,7 +120,12 @@ async function measure(product: Product, root: string): Promise<readonly (Migrat
     const folder = mkdtempSync(join(root, `${name}-`));
     const allocations = join(folder, 'allocations');
     const node = { name, allocations, ...(server && { server: new URL(server.url).hostname }) };
-    const agent = await startComparedAgent(product, { folder, driver: 'raw_exec', driverConfig: 'enabled = true', node });
+    const agent = await startComparedAgent(product, {
+      folder,
+      driver: 'raw_exec',
+      driverConfig: 'enabled = true',
+      node,
+    });
     agents.push(agent);
     return { name, agent, allocations };
   };
@@ -166,7 +171,14 @@ export async function run(): Promise<string> {
       `${ours[i]?.slowestMs.toFixed(0)} ms`,
       `${ours[i]?.peakMib.toFixed(0)} MiB`,
     ]);
-    const head = ['disk', 'Steppe', 'Nomad', '`tar` to `tar`', "slowest answer of Steppe's nodes", 'peak memory of an agent'];
+    const head = [
+      'disk',
+      'Steppe',
+      'Nomad',
+      '`tar` to `tar`',
+      "slowest answer of Steppe's nodes",
+      'peak memory of an agent',
+    ];
     const method =
       `Time from an update of the job until its task runs on the other node, median of ${ROUNDS}. ` +
       'Steppe relays the data through a server and flushes it to the device, as the `tar` baseline does; Nomad does neither.';

@@ -55,7 +55,10 @@ async function register(job: string, version: string, node?: string): Promise<vo
     KillTimeout: 30e9,
     Resources: { CPU: 20, MemoryMB: 20 },
   });
-  const Tasks = [task('main', script), { ...task('last', 'echo post >>../alloc/data/rows'), Lifecycle: { Hook: 'poststop' } }];
+  const Tasks = [
+    task('main', script),
+    { ...task('last', 'echo post >>../alloc/data/rows'), Lifecycle: { Hook: 'poststop' } },
+  ];
   const Constraints = node === undefined ? [] : [{ LTarget: '${node.unique.name}', Operand: '=', RTarget: node }];
   const group = { Name: 'g', EphemeralDisk: { Migrate: true }, Update: { MaxParallel: 0 }, Tasks };
   await put('/v1/jobs', { Job: { ID: job, Constraints, TaskGroups: [group] } });
@@ -110,7 +113,9 @@ test('a disk survives a drain without room, garbage collection and the shutdown 
   const [from, to] = [workers.get(old.NodeName), workers.get(other.Name)] as [RunningAgent, RunningAgent];
   await agents.end(to, 'SIGSTOP');
   await put(`/v1/node/${other.ID}/eligibility`, { Eligibility: 'eligible' });
-  await eventually(WITHIN_MS, async () => expect(await must(server, '/v1/job/drained/allocations', {})).toHaveLength(2));
+  await eventually(WITHIN_MS, async () =>
+    expect(await must(server, '/v1/job/drained/allocations', {})).toHaveLength(2),
+  );
   const ended = agents.end(from, 'SIGTERM');
   await from.program.waitFor('waiting for other nodes to fetch ephemeral disks');
   to.program.kill('SIGCONT');

@@ -25,7 +25,8 @@ function serverWith({ isConnected = false, peer }: { isConnected?: boolean; peer
   } as unknown as DiskEndpointsDeps);
 }
 
-const read = (server: DiskEndpoints): Promise<string> => text(open(server, 'Disk.Read', { nodeId: 'a', secretId: 'b' }));
+const read = (server: DiskEndpoints): Promise<string> =>
+  text(open(server, 'Disk.Read', { nodeId: 'a', secretId: 'b' }));
 
 test('a disk is relayed through the server to which its node is connected', async () => {
   expect(JSON.parse(await read(serverWith({ peer: serverWith({ isConnected: true }) })))).toEqual(ORDER);

@@ -120,7 +120,7 @@ function operations(folders: DiskAllocFolders): Readonly<Record<string, () => Pr
       ),
     remove: async () => using(openBelow(root, ['web', 'local']), (local) => removeTree(local, 'sub')),
     'migrated data': async () =>
-      String(await buffer(folders.disks.upload(ID, { tasks: ['web'], wasSetUp: true, verify: () => undefined })))
+      String(await buffer(folders.disks.upload(ID, { tasks: ['web'], wasSetUp: true })))
         // Symlinks are sent with their targets.
         .replaceAll('/outside', ''),
     'sticky data': async () => {

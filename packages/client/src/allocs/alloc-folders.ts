@@ -203,7 +203,11 @@ export class DiskAllocFolders implements AllocFolders {
     await Promise.all(discarded);
   }
 
-  async remove(allocId: string): Promise<void> {
+  remove(allocId: string): Promise<void> {
+    return this.disks.whileRemoving(allocId, () => this.#remove(allocId));
+  }
+
+  async #remove(allocId: string): Promise<void> {
     const root = this.root(allocId);
     const records = join(recordsRoot(this.#folder), allocId);
     await Promise.all([this.discardSecrets(allocId), this.#secrets?.flush()]);

@@ -164,6 +164,7 @@ export class Allocations implements WatchedAllocations {
         logger.error('failed to restore allocation', { alloc_id: allocation.id, error: errorMessage(error) });
       }
     }
+    for (const { id } of store.unreadable?.() ?? []) this.#unreadable.add(id);
     await this.#leftovers.load();
     this.#cores.look();
     for (const runner of this.#runners()) this.#start(runner);

@@ -66,7 +66,7 @@ export function diskServers(link: DiskLink, node: NodeCredentials, servers: () =
   };
 }
 
-export const suspended = (): Error => new Error("the node waits for the state of its region to be restored");
+export const suspended = (): Error => new Error('the node waits for the state of its region to be restored');
 
 /** Fails calls and discards their answers while the servers do not have the state of the node's region. */
 export function unlessSuspended(servers: DiskServers, isSuspended: () => boolean): DiskServers {

@@ -76,7 +76,8 @@ export class DiskRetention {
 
   async #check(): Promise<void> {
     this.#timer?.cancel();
-    for (const [id, { allocation }] of this.#retained) if (this.#deps.local(id) !== allocation) this.#retained.delete(id);
+    for (const [id, { allocation }] of this.#retained)
+      if (this.#deps.local(id) !== allocation) this.#retained.delete(id);
     const asked = [...this.#retained];
     if (asked.length === 0 || this.#isStopped) return;
     const demands = await this.#ask(asked);
@@ -102,7 +103,10 @@ export class DiskRetention {
     const call = (this.#call = new AbortController());
     const timeout = clock.setTimer(ANSWER_MS, () => call.abort(new Error('the servers did not answer')));
     try {
-      return await servers.demands(asked.map(([id]) => id), call.signal);
+      return await servers.demands(
+        asked.map(([id]) => id),
+        call.signal,
+      );
     } catch (error) {
       if (isUnsupported(error)) return {};
       logger.debug('failed to ask which ephemeral disks are needed', { error: errorMessage(error) });

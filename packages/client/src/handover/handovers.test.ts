@@ -124,7 +124,10 @@ describe('a replacement', () => {
 
   test.each([
     ['connection lost', (): Promise<void> => Promise.reject(new Error('connection lost'))],
-    ['its node sent nothing for 60 seconds', (signal: AbortSignal) => unlessAborted(new Promise(() => undefined), signal)],
+    [
+      'its node sent nothing for 60 seconds',
+      (signal: AbortSignal) => unlessAborted(new Promise(() => undefined), signal),
+    ],
   ])('repeats a transfer that breaks: %s', async (reason, fault) => {
     first.end();
     cluster.faults = {
@@ -175,7 +178,7 @@ describe('after a restore of the servers', () => {
     const orphan = await replaceOn('a', 'second');
     orphan.end();
     const { signal } = new AbortController();
-    const predecessors = (await cluster.servers.predecessors({ allocId: orphan.id, minIndex: 0, maxWaitMs: 0 }, signal));
+    const predecessors = await cluster.servers.predecessors({ allocId: orphan.id, minIndex: 0, maxWaitMs: 0 }, signal);
     cluster.faults = { predecessors: async () => predecessors };
     const next = cluster.place(node, { migrate: true }, first);
     await cluster.setUp(next);
@@ -226,7 +229,7 @@ describe('the node of a predecessor', () => {
     const chunks = upload();
     await chunks.next();
     expect(cluster.agent('a').retains(first)).toBe(true);
-    cluster.unknown.add(first.id);
+    await cluster.folders('a').remove(first.id);
     await expect(buffer(chunks)).rejects.toThrow('garbage-collected during the transfer');
     expect(cluster.agent('a').retains(first)).toBe(false);
   });

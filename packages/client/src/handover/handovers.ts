@@ -111,15 +111,11 @@ export class Handovers {
     if (source?.isTerminal === false) {
       throw clientError({ code: 'CLIENT_ALLOC_NOT_ENDED', allocId }, 'its tasks still run');
     }
-    const verify = (): void => {
-      if (local(allocId) !== source) throw new Error('it was garbage-collected during the transfer');
-    };
     const upload = { allocId };
     this.#uploads.add(upload);
     try {
-      // Without a record, the directory may be in the middle of its removal.
-      const isInUse = source !== undefined && (order.wasSetUp || wasSetUp(source.report));
-      yield* disks.upload(allocId, { tasks: order.tasks, wasSetUp: isInUse, verify });
+      const isInUse = order.wasSetUp || (source !== undefined && wasSetUp(source.report));
+      yield* disks.upload(allocId, { tasks: order.tasks, wasSetUp: isInUse });
     } catch (error) {
       if (hasCode(error, 'EMFILE', 'ENFILE', 'EAGAIN')) throw error;
       throw clientError({ code: 'CLIENT_DISK_UNREADABLE' }, `its node cannot read it: ${errorMessage(error)}`, error);

@@ -1,4 +1,11 @@
-import type { CheckResult, DiskExport, NodeRegistration, NodeStatus, SchedulingEligibility, Secret } from '@steppe/domain';
+import type {
+  CheckResult,
+  DiskExport,
+  NodeRegistration,
+  NodeStatus,
+  SchedulingEligibility,
+  Secret,
+} from '@steppe/domain';
 import type { TaskRestart, TaskSignal } from '../allocs/alloc-runner.js';
 import type { AllocationState } from '../allocs/allocations.js';
 import type { AllocationUsage } from '../allocs/allocation-usage.js';

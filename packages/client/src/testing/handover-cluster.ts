@@ -90,7 +90,11 @@ export class HandoverCluster {
   };
 
   /** Places the replacement of the last allocation. */
-  place(nodeId: string, disk: Partial<EphemeralDisk> = { migrate: true }, previous = this.chain.at(-1)): ModelAllocation {
+  place(
+    nodeId: string,
+    disk: Partial<EphemeralDisk> = { migrate: true },
+    previous = this.chain.at(-1),
+  ): ModelAllocation {
     const allocation = { nodeId, nodeName: nodeId, previousAllocation: previous?.id ?? '' };
     const ephemeralDisk = { sticky: false, migrate: false, sizeMb: 300, ...disk };
     this.chain.push(new ModelAllocation(allocId(this.chain.length + 1), allocation, ephemeralDisk));

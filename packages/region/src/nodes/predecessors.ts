@@ -29,7 +29,10 @@ function precedes(allocation: Allocation, { namespace, jobId, taskGroup, name }:
   // After a reconnect, the scheduler stops one of two allocations with the same name. With another name, both stay.
   const staysBeside = !isTerminalAllocation(allocation) && allocation.name !== name;
   return (
-    !staysBeside && allocation.namespace === namespace && allocation.jobId === jobId && allocation.taskGroup === taskGroup
+    !staysBeside &&
+    allocation.namespace === namespace &&
+    allocation.jobId === jobId &&
+    allocation.taskGroup === taskGroup
   );
 }
 

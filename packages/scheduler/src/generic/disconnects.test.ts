@@ -128,7 +128,9 @@ describe('when the node returns', () => {
   });
 
   test('the original stays if its replacement is disconnected too', async () => {
-    const { harness, first } = await disconnected({ Disconnect: { ...WINDOW.Disconnect, Reconcile: 'keep_replacement' } });
+    const { harness, first } = await disconnected({
+      Disconnect: { ...WINDOW.Disconnect, Reconcile: 'keep_replacement' },
+    });
     await pass(harness, 30_000);
     await setStatus(harness, (harness.live()[1] as Allocation).nodeId, 'disconnected');
     await reconnect(harness, first.nodeId);

@@ -483,7 +483,6 @@ describe('lost and draining nodes', () => {
     await harness.process({ type: 'batch' });
     expect(names(harness.live())).toEqual(['web.front[0]', 'web.front[1]']);
   });
-
 });
 
 describe('failures', () => {

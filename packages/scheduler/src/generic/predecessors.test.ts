@@ -29,17 +29,20 @@ test.each<[string, Cause]>([
   expect(harness.live()).toMatchObject([{ previousAllocation: first.id, nodeId: first.nodeId }]);
 });
 
-test.each([stop, lose, evict])('a replacement that finds a node only later names its predecessor (%#)', async (cause) => {
-  const { harness, first } = await runningJob(GROUP);
-  for (const id of ['node-0', 'node-1', 'node-2']) harness.node(id, { schedulingEligibility: 'ineligible' });
-  cause(harness, first);
-  await harness.process();
-  expect(harness.live()).toEqual([]);
-  harness.node('new');
-  await harness.process();
-  expect(harness.live()).toMatchObject([{ previousAllocation: first.id }]);
-  expect(current(harness, first).nextAllocation).toBe(harness.live()[0]?.id);
-});
+test.each([stop, lose, evict])(
+  'a replacement that finds a node only later names its predecessor (%#)',
+  async (cause) => {
+    const { harness, first } = await runningJob(GROUP);
+    for (const id of ['node-0', 'node-1', 'node-2']) harness.node(id, { schedulingEligibility: 'ineligible' });
+    cause(harness, first);
+    await harness.process();
+    expect(harness.live()).toEqual([]);
+    harness.node('new');
+    await harness.process();
+    expect(harness.live()).toMatchObject([{ previousAllocation: first.id }]);
+    expect(current(harness, first).nextAllocation).toBe(harness.live()[0]?.id);
+  },
+);
 
 test('an allocation that is added after the group was scaled down has no predecessor', async () => {
   const { harness } = await runningJob(GROUP);

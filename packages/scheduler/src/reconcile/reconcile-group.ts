@@ -77,8 +77,13 @@ function awayAllocations(
 }
 
 /** Records on failed allocations which evaluation will replace them. */
-const delayNotes = (delayed: SortedAllocations['delayed'], { followUps, evaluation }: GroupInput): readonly Allocation[] =>
+const delayNotes = (
+  delayed: SortedAllocations['delayed'],
+  { followUps, evaluation }: GroupInput,
+): readonly Allocation[] =>
   delayed
-    .filter(({ allocation: { followupEvalId: id } }) => id === '' || evaluation(id)?.triggeredBy === 'max-disconnect-timeout')
+    .filter(
+      ({ allocation: { followupEvalId: id } }) => id === '' || evaluation(id)?.triggeredBy === 'max-disconnect-timeout',
+    )
     .toSorted((a, b) => a.dueMs - b.dueMs)
     .map(({ allocation, dueMs }) => ({ ...allocation, followupEvalId: followUps.reschedule(dueMs) }));

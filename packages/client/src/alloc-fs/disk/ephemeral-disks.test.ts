@@ -33,8 +33,7 @@ beforeEach(async () => {
 });
 afterEach(() => removeDirectory(base));
 
-const upload = (): AsyncGenerator<Uint8Array> =>
-  sender.upload(OLD, { tasks: TASKS, wasSetUp: true, verify: () => undefined });
+const upload = (): AsyncGenerator<Uint8Array> => sender.upload(OLD, { tasks: TASKS, wasSetUp: true });
 
 async function* streamOf(chunks: Iterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   yield* chunks;
@@ -155,8 +154,12 @@ describe('a transfer', () => {
     expect(openInData()).toBe(0);
   });
 
+  test('is not offered while the allocation is removed', async () => {
+    await sender.whileRemoving(OLD, async () => expect(await receive()).toBeUndefined());
+  });
+
   test('of an allocation that was never set up is empty', async () => {
-    expect(await receive(sender.upload(OLD, { tasks: TASKS, wasSetUp: false, verify: () => undefined }))).toBeUndefined();
+    expect(await receive(sender.upload(OLD, { tasks: TASKS, wasSetUp: false }))).toBeUndefined();
     expect(receiver.hasReceived(NEW)).toBe(false);
   });
 });

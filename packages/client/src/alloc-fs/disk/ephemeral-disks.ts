@@ -39,6 +39,7 @@ export interface DownloadOptions {
  */
 export class EphemeralDisks {
   readonly #allocations: string;
+  readonly #removing = new Set<string>();
   readonly #flush: (path: string) => Promise<void>;
 
   /**
@@ -62,7 +63,18 @@ export class EphemeralDisks {
 
   /** Whether an allocation has a disk on this node. @param wasSetUp - whether its directories have been in use */
   has(allocId: string, wasSetUp: boolean): boolean {
+    if (this.#removing.has(allocId)) return false;
     return this.hasReceived(allocId) || (wasSetUp && this.#inRoot(allocId, () => true) === true);
+  }
+
+  /** Runs the removal of an allocation, whose half-removed disk must not be taken for a whole one meanwhile. */
+  async whileRemoving(allocId: string, remove: () => Promise<void>): Promise<void> {
+    this.#removing.add(allocId);
+    try {
+      await remove();
+    } finally {
+      this.#removing.delete(allocId);
+    }
   }
 
   /** The allocation that has the disk of the given one now: that one itself, unless another has taken it over. */
@@ -146,17 +158,21 @@ export class EphemeralDisks {
           });
         }
       });
-      staging.rename(RECEIVED, staging, `${INSTALLED}${namesIn(staging).filter((name) => name.startsWith(INSTALLED)).length}`);
+      staging.rename(
+        RECEIVED,
+        staging,
+        `${INSTALLED}${namesIn(staging).filter((name) => name.startsWith(INSTALLED)).length}`,
+      );
     });
   }
 
   /**
    * Streams the disk of an allocation that has ended, for {@link download}.
-   * @param options - `verify`: called before the end; throws if the allocation is being removed
+   * @throws if the allocation is removed meanwhile
    */
   async *upload(
     allocId: string,
-    { tasks, wasSetUp, verify }: { readonly tasks: readonly string[]; readonly wasSetUp: boolean; verify(): void },
+    { tasks, wasSetUp }: { readonly tasks: readonly string[]; readonly wasSetUp: boolean },
   ): AsyncGenerator<Uint8Array> {
     if (!this.has(allocId, wasSetUp)) {
       yield encodeRecord(RecordType.absent);
@@ -167,7 +183,9 @@ export class EphemeralDisks {
       for (const owner of new Set([SHARED_FOLDER, ...tasks])) {
         this.#withPart(allocId, owner, (parent, name) => roots.set(owner, parent.directory(name)));
       }
-      yield* pack(roots, verify);
+      yield* pack(roots, () => {
+        if (!this.has(allocId, wasSetUp)) throw new Error('it was garbage-collected during the transfer');
+      });
     } finally {
       for (const root of roots.values()) root.close();
     }
