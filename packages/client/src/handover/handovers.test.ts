@@ -33,8 +33,8 @@ const failure = (code: string, message = code): SteppeError => new SteppeError({
 const messages = ({ events }: ModelAllocation): readonly string[] =>
   events.filter(({ type }) => type !== 'Task Setup').map(({ displayMessage }) => displayMessage);
 
-function failing(error: Error): () => AsyncIterable<Uint8Array> {
-  return () => ({ [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(error) }) });
+function failing(reason: Error): () => AsyncIterable<Uint8Array> {
+  return () => ({ [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(reason) }) });
 }
 
 /** Lets time pass until the allocation is set up. */

@@ -10,10 +10,10 @@ export const wasSetUp = ({ taskStates }: { readonly taskStates: Readonly<Record<
   Object.values(taskStates).some(
     ({ startedAtMs, restarts, events }) =>
       // Only the newest events are kept, so any that follows the set-up counts.
-      startedAtMs > 0 || restarts > 0 || events.some(({ type }) => SET_UP_EVENTS.includes(type)),
+      startedAtMs > 0 || restarts > 0 || events.some(({ type }) => SET_UP_EVENTS.has(type)),
   );
 
-const SET_UP_EVENTS = ['Task Setup', 'Driver', 'Driver Failure', 'Downloading Artifacts', 'Template'];
+const SET_UP_EVENTS = new Set(['Task Setup', 'Driver', 'Driver Failure', 'Downloading Artifacts', 'Template']);
 
 /** An allocation that another one replaces, directly or through allocations that never started. */
 export interface Predecessor {

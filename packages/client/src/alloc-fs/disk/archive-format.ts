@@ -24,7 +24,7 @@ export const RecordType = {
   end: 10,
 } as const;
 
-export const HEADER_BYTES = 5;
+const HEADER_BYTES = 5;
 export const MAX_PAYLOAD_BYTES = 512 * 1024;
 /** Bounds the directories that each side holds open. */
 export const MAX_DEPTH = 256;
