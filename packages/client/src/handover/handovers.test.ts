@@ -33,8 +33,8 @@ const failure = (code: string, message = code): SteppeError => new SteppeError({
 const messages = ({ events }: ModelAllocation): readonly string[] =>
   events.filter(({ type }) => type !== 'Task Setup').map(({ displayMessage }) => displayMessage);
 
-function failing(error: Error): () => AsyncIterable<Uint8Array> {
-  return () => ({ [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(error) }) });
+function failing(reason: Error): () => AsyncIterable<Uint8Array> {
+  return () => ({ [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(reason) }) });
 }
 
 /** Lets time pass until the allocation is set up. */
@@ -229,7 +229,7 @@ describe('the node of a predecessor', () => {
     const chunks = upload();
     await chunks.next();
     expect(cluster.agent('a').retains(first)).toBe(true);
-    cluster.unknown.add(first.id);
+    await cluster.folders('a').remove(first.id);
     await expect(buffer(chunks)).rejects.toThrow('garbage-collected during the transfer');
     expect(cluster.agent('a').retains(first)).toBe(false);
   });
