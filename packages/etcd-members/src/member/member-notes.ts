@@ -1,9 +1,41 @@
+import type { AnyWireSchema } from '@steppe/domain';
+import {
+  decodeStored,
+  errorMessage,
+  flag,
+  integer,
+  object,
+  optional,
+  text,
+  textList,
+  textMap,
+  wireSchema,
+} from '@steppe/domain';
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { MemberNotes } from './stored-notes.js';
-import { decodeMemberNotes } from './stored-notes.js';
+import type { VersionRecord } from '../versions/upgrade-rules.js';
 
-export type { Cluster, MemberNotes } from './stored-notes.js';
+/** A cluster of members. A recovery from the loss of the majority begins a new epoch, which members of the older one join. */
+export interface Cluster {
+  readonly id: string;
+  readonly epoch: number;
+}
+
+/** Notes of a server about its etcd member, which outlive the agent. */
+export interface MemberNotes {
+  readonly version: 1;
+  readonly cluster: Cluster;
+  /** How etcd starts without data: the members by server id, and whether they already form a cluster. */
+  readonly first: { readonly members: readonly string[]; readonly state: 'new' | 'existing' };
+  /** Whether the server's earlier state still has to be copied to the cluster. */
+  readonly isEmpty: boolean;
+  /** Whether the member has ever known a leader. One that has not holds no data. */
+  readonly hasWorked: boolean;
+  /** Last known `host:port` of the other keepers, by server id, so that all servers can start at once. */
+  readonly servers: Readonly<Record<string, string>>;
+  /** Absent until the member has worked, and in the notes of earlier releases. */
+  readonly etcd?: VersionRecord;
+}
 
 const FILE = 'member.json';
 /** Folder of etcd's data, within the member's folder. */
@@ -52,12 +84,45 @@ export class MemberNotebook {
 }
 
 function readNotes(path: string): MemberNotes | undefined {
-  let text: string;
+  let stored: string;
   try {
-    text = readFileSync(path, 'utf8');
+    stored = readFileSync(path, 'utf8');
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw error;
   }
-  return decodeMemberNotes(text, path);
+  return decodeMemberNotes(stored, path);
+}
+
+const NOTES: AnyWireSchema = wireSchema({
+  version: integer(''),
+  cluster: object('', wireSchema({ id: text(''), epoch: integer('') })),
+  first: object('', wireSchema({ members: textList(''), state: text('') })),
+  isEmpty: flag(''),
+  hasWorked: flag(''),
+  servers: textMap(''),
+  etcd: object('', wireSchema({ last: text(''), previous: optional(text('')) })),
+});
+
+/**
+ * Decodes `member.json`. A server must not go on without it: it would found a new cluster beside its own.
+ * @throws an `Error` that names the file and the way out
+ */
+export function decodeMemberNotes(stored: string, path: string): MemberNotes {
+  let version: unknown;
+  try {
+    const value: unknown = JSON.parse(stored);
+    ({ version } = Object(value) as { readonly version?: unknown });
+    if (typeof version !== 'number' || version <= 1) {
+      const required = ['version', 'cluster', 'first', 'isEmpty', 'hasWorked'] as const;
+      const notes = decodeStored<MemberNotes>(NOTES, value, { name: 'notes', required });
+      if (notes.cluster.id === '') throw new Error('it names no cluster');
+      return notes;
+    }
+  } catch (error) {
+    const advice =
+      "restore it, or replace this server by one with an empty data_dir while the region's other servers run";
+    throw new Error(`${path} cannot be read (${errorMessage(error)}): ${advice}`, { cause: error });
+  }
+  throw new Error(`${path} was written by a newer version of Steppe: upgrade`);
 }
