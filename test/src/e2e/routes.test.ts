@@ -285,6 +285,7 @@ const rows: readonly Row[] = [
     shows: 'Unknown allocation "none"',
   })),
   { method: 'PUT', path: '/v1/client/gc', shows: '' },
+  { method: 'PUT', path: '/v1/client/accept-region', type: JSON_TYPE, shows: { Changed: false } },
   ...['restart', 'signal', 'gc'].map((operation) => ({
     method: 'PUT',
     path: `/v1/client/allocation/none/${operation}`,

@@ -1,18 +1,18 @@
 import { expect, test } from '@jest/globals';
 import { Secret, SteppeError } from '@steppe/domain';
 import { RecordingLogger, SimClock } from '@steppe/testing';
-import type { ShutdownDrainDeps, ShutdownDrainOptions } from './shutdown-drain.js';
+import type { ShutdownDrainOptions } from './shutdown-drain.js';
 import { ShutdownDrain } from './shutdown-drain.js';
 
 const OPTIONS = { deadlineMs: 60_000, force: false, ignoreSystemJobs: true, maxKillTimeoutMs: 30_000 };
 
-interface Setup extends Pick<ShutdownDrainDeps, 'afterDrain'> {
+interface Setup {
   /** The status of the drain that a server reports; throws if the server fails. */
   readonly answer: (server: string, elapsedMs: number) => string;
   readonly options?: Partial<ShutdownDrainOptions>;
 }
 
-async function shutDown({ answer, options, ...rest }: Setup) {
+async function shutDown({ answer, options }: Setup) {
   const clock = new SimClock(0);
   const logger = new RecordingLogger();
   const requests: unknown[] = [];
@@ -21,7 +21,7 @@ async function shutDown({ answer, options, ...rest }: Setup) {
     return { status: answer(server, clock.now()) } as never;
   };
   const client = { nodeId: 'n1', nodeSecret: new Secret('secret'), servers: () => ['s1', 's2'] };
-  const drain = new ShutdownDrain({ ...OPTIONS, ...options }, { client, rpc: { call }, clock, logger, ...rest });
+  const drain = new ShutdownDrain({ ...OPTIONS, ...options }, { client, rpc: { call }, clock, logger });
   const ended = drain.run(new AbortController()).then((isDrained) => ({ isDrained, elapsedMs: clock.now() }));
   await clock.advance(200_000);
   return { ...(await ended), requests, log: JSON.stringify(logger.lines) };
@@ -58,9 +58,4 @@ test.each([
     elapsedMs,
     log: expect.stringContaining(reason),
   });
-});
-
-test('stays for the work that follows the drain, within the time limit', async () => {
-  const result = await shutDown({ answer: () => 'complete', afterDrain: () => new Promise(() => undefined) });
-  expect(result).toMatchObject({ isDrained: false, elapsedMs: 95_000 });
 });

@@ -16,8 +16,6 @@ export interface ShutdownDrainOptions extends DrainSettings {
 export interface ShutdownDrainDeps {
   readonly client: Pick<ClientRuntime, 'nodeId' | 'nodeSecret' | 'servers'>;
   readonly rpc: Pick<RpcClient, 'call'>;
-  /** Resolves when other nodes need nothing more from this agent. Called after the drain, within its time limit. */
-  readonly afterDrain?: (options: { readonly signal: AbortSignal }) => Promise<void>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -60,7 +58,6 @@ export class ShutdownDrain {
     try {
       await this.#drain(signal);
       logger.info('node drained; it stays ineligible until "node eligibility -enable"');
-      await this.#afterDrain(signal);
       return true;
     } catch (error) {
       const reason: unknown = signal.aborted ? signal.reason : error;
@@ -82,13 +79,6 @@ export class ShutdownDrain {
       ({ status } = await this.#call(NodeGetDrain, proof, signal));
     }
     if (status !== 'complete') throw new Error('the drain was canceled');
-  }
-
-  async #afterDrain(signal: AbortSignal): Promise<void> {
-    signal.throwIfAborted();
-    const aborted = new Promise((resolve) => signal.addEventListener('abort', resolve, { once: true }));
-    await Promise.race([this.#deps.afterDrain?.({ signal }), aborted]);
-    signal.throwIfAborted();
   }
 
   /** Tries the servers in turn, until one answers or none has for {@link UNREACHABLE_MS}. */

@@ -1,5 +1,6 @@
 import type { Allocation, DrainStrategy, Job, JobKey, Node, TaskGroup } from '@steppe/domain';
 import { drainDeadlineMs, isClientTerminal, isDrainForced, isTerminalAllocation } from '@steppe/domain';
+import { diskDemand } from '@steppe/scheduler';
 import type { StateReader } from '@steppe/state';
 import { ALLOCATIONS, jobKey, NODES } from '@steppe/state';
 import { allocationsOfJob, jobOfAllocation, readJob } from '../scheduling/job-rows.js';
@@ -10,7 +11,7 @@ import { groupMigrations } from './group-migrations.js';
 export interface DrainChoice {
   /** Allocations to migrate, by node ID. */
   readonly migrate: ReadonlyMap<string, readonly Allocation[]>;
-  /** Nodes on which everything that must leave has ended. Stopped allocations may still run and need the machine. */
+  /** Nodes whose machines are free: everything that must leave has ended, and its ephemeral disk has been fetched. */
   readonly drainedNodeIds: readonly string[];
   /** When the choice changes without a write, Unix milliseconds; `Infinity` for never. */
   readonly recheckAtMs: number;
@@ -26,7 +27,9 @@ export function drainChoice(reader: StateReader, nowMs: number): DrainChoice {
   const nodes = [...reader.find(NODES, 'draining', 'true')].map(({ id }) => ({ id, ...round.drainOf(id) }));
   const chosen = round.choose(nodes.flatMap(({ remaining = [] }) => remaining));
   const migrate = groupBy(chosen, ({ nodeId }) => nodeId);
-  const drainedNodeIds = nodes.filter(({ remaining }) => remaining?.length === 0).map(({ id }) => id);
+  const drainedNodeIds = nodes
+    .filter(({ id, remaining }) => remaining?.length === 0 && !round.holdsDisks(id))
+    .map(({ id }) => id);
   return { migrate, drainedNodeIds, recheckAtMs: round.recheckAtMs };
 }
 
@@ -34,6 +37,9 @@ export function drainChoice(reader: StateReader, nowMs: number): DrainChoice {
 export function confirmedMigrations(reader: StateReader, ids: readonly string[], nowMs: number): readonly Allocation[] {
   return new DrainRound(reader, nowMs).choose(ids.flatMap((id) => reader.get(ALLOCATIONS, id) ?? []));
 }
+
+/** How long a drain that is forced, or past its deadline, still waits for a disk after its allocation has ended. */
+const DISK_GRACE_MS = 300_000;
 
 interface NodeDrain {
   /** Allocations that must still end. */
@@ -75,6 +81,22 @@ class DrainRound {
     }
     const byJob = groupBy(services, (allocation) => jobKey(keyOf(allocation)));
     return [...final, ...[...byJob.values()].flatMap((candidates) => this.#chooseInJob(candidates))];
+  }
+
+  /** Whether another node has yet to fetch an ephemeral disk from this one. */
+  holdsDisks(nodeId: string): boolean {
+    const [reader, nowMs] = [this.#reader, this.#nowMs];
+    const node = reader.get(NODES, nodeId);
+    if (node?.drain === undefined || isGone(node)) return false;
+    const isForced = isDrainForced(node.drain, nowMs);
+    const allocation = (id: string): Allocation | undefined => reader.get(ALLOCATIONS, id);
+    return [...reader.find(ALLOCATIONS, 'node', nodeId)].some((source) => {
+      const untilMs = isForced ? source.modifyTimeMs + DISK_GRACE_MS : Infinity;
+      if (source.nextAllocation === '' || untilMs <= nowMs) return false;
+      if (diskDemand(source, { job: readJob(reader, keyOf(source)), allocation, nowMs }) !== 'fetch') return false;
+      this.#recheckAt(untilMs);
+      return true;
+    });
   }
 
   #readDrain(nodeId: string, drain: DrainStrategy): NodeDrain {

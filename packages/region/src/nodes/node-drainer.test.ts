@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { Allocation } from '@steppe/domain';
-import { Secret } from '@steppe/domain';
+import { Secret, TASK_STATE_WIRE } from '@steppe/domain';
 import { NODE_SECRET, RegionFixture } from '../testing/region-fixture.js';
 import { SelfDrains } from './self-drains.js';
 
@@ -62,6 +62,35 @@ async function startDrain(deadlineMs = 0): Promise<void> {
   await wait(1);
   await region.startAll();
 }
+
+describe('a drain with a migrating disk', () => {
+  async function stopOriginal(deadlineMs: number): Promise<void> {
+    await runService({ Count: 1, EphemeralDisk: { SizeMB: 10, Migrate: true } });
+    const [original] = originals();
+    await drain('n1', deadlineMs);
+    await wait(1);
+    await region.report(original as Allocation, 'complete');
+    await wait(200);
+    expect(region.node('n1')?.drain).toBeDefined();
+  }
+
+  test('is complete only when the replacement has the disk', async () => {
+    await stopOriginal(0);
+    await wait(200);
+    expect(region.node('n1')?.drain).toBeDefined();
+    const { id } = replacement();
+    const taskStates = { main: { ...TASK_STATE_WIRE.empty, state: 'running', startedAtMs: 1 } };
+    const report = { id, clientStatus: 'running', clientDescription: '', taskStates } as const;
+    await Promise.all([region.reports.report({ id: 'spare', secret: NODE_SECRET }, [report]), wait(1)]);
+    expect(region.node('n1')?.drain).toBeUndefined();
+  });
+
+  test('waits five minutes for the transfer if it is forced', async () => {
+    await stopOriginal(-1);
+    await wait(101);
+    expect(region.node('n1')?.drain).toBeUndefined();
+  });
+});
 
 describe('a drain', () => {
   test('stops the next allocation when the replacement is healthy, not when it runs', async () => {

@@ -17,7 +17,6 @@ import { NAMESPACES, NODE_POOLS, SCHEDULER_CONFIGURATION } from './scheduling.js
 
 /** All of Steppe's own tables. */
 export const BUILT_IN_TABLES: readonly Table[] = [
-  REGION_IDENTITY,
   NODES,
   NODE_SECRETS,
   NODE_POOLS,
@@ -45,4 +44,5 @@ export const BUILT_IN_TABLES: readonly Table[] = [
   ACL_ROLES,
   ONE_TIME_TOKENS,
   ACL_BOOTSTRAP,
+  REGION_IDENTITY,
 ];
