@@ -18,7 +18,7 @@ export function compareRegion(record: RegionRecord, stamp: RegionStamp): RegionV
       : { kind: otherwise };
   if (stamp.epoch === '') return byIndex('same');
   const isLegacyMember = stamp.isLegacyMember === true;
-  if (record.id !== '' && stamp.id !== record.id && !isLegacyMember) {
+  if (record.id !== '' && stamp.id !== record.id && !record.formerIds.includes(stamp.id) && !isLegacyMember) {
     const ids = `id ${short(stamp.id)} instead of ${short(record.id)}`;
     return { kind: 'foreign', reason: `the servers are empty or belong to another region (${ids})` };
   }

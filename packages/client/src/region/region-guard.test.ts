@@ -186,12 +186,16 @@ test('follows other servers on command, and keeps the data until it is collected
   expect([existsSync(node.file(1)), node.client.stats()['retained_allocations']]).toEqual([false, undefined]);
 });
 
-test('follows any servers while it has nothing to lose', async () => {
+test('follows any servers while it has nothing to lose, and goes back when its region is restored', async () => {
   const node = await new Node().start();
   await node.converged();
+  const snapshot = node.servers.state;
   node.servers.wipe();
   await node.place(1);
   expect(node.running).toEqual([1]);
+  await node.restart(() => node.servers.restore(snapshot));
+  await node.converged();
+  expect([node.running, existsSync(node.file(1))]).toEqual([[], true]);
 });
 
 test('after a restore, runs a stopped allocation again in its directory, but not work that has finished', async () => {

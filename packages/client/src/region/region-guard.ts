@@ -3,8 +3,8 @@ import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import { once } from 'node:events';
 import { LatestOnly } from '../allocs/latest-only.js';
-import type { NodeRegion } from '../runtime/client-runtime.js';
 import { compareRegion } from './compare-region.js';
+import type { NodeRegion } from './node-region.js';
 import type { RegionRecord, RegionRecordStore } from './region-record.js';
 import { NO_REGION } from './region-record.js';
 
@@ -25,7 +25,7 @@ interface Lifetime {
   readonly signal: AbortSignal;
 }
 
-const MAX_OUTDATED = 32;
+const MAX_REMEMBERED = 32;
 const ADVICE = 'restore a snapshot, or run "steppe node accept-region"';
 
 /**
@@ -80,7 +80,7 @@ export class RegionGuard implements NodeRegion {
     this.#seen = stamp;
     const verdict = compareRegion(this.#record, stamp);
     if ('reason' in verdict && this.#deps.allocationIds().length > 0) {
-      if (verdict.kind === 'rolled-back') this.#update({ outdated: this.#outdatedWith(stamp.epoch) });
+      if (verdict.kind === 'rolled-back') this.#update({ outdated: appended(this.#record.outdated, stamp.epoch) });
       this.#suspend(`${verdict.reason}; ${ADVICE}`);
     } else if (verdict.kind !== 'same' || this.#mismatch !== undefined || this.#isRecordLost) {
       this.#converge(stamp);
@@ -160,8 +160,9 @@ export class RegionGuard implements NodeRegion {
 
   #converge({ id, epoch }: RegionStamp): void {
     const { allocationIds, logger, onResume } = this.#deps;
-    const outdated = this.#outdatedWith(this.#record.epoch).filter((each) => each !== epoch);
-    this.#update({ id, epoch, index: 0, outdated, retained: allocationIds() });
+    const outdated = appended(this.#record.outdated, this.#record.epoch).filter((each) => each !== epoch);
+    const formerIds = appended(this.#record.formerIds, this.#record.id).filter((each) => each !== id);
+    this.#update({ id, epoch, index: 0, outdated, formerIds, retained: allocationIds() });
     this.#mismatch = undefined;
     this.#isRecordLost = false;
     logger.info('the state of the servers has been replaced; converging on it', { region_id: id });
@@ -174,11 +175,6 @@ export class RegionGuard implements NodeRegion {
     const phase = this.#phase;
     this.#phase = new AbortController();
     phase.abort(new Error('the state of the servers has been replaced'));
-  }
-
-  #outdatedWith(epoch: string): readonly string[] {
-    const { outdated } = this.#record;
-    return epoch === '' || outdated.includes(epoch) ? outdated : [...outdated, epoch].slice(-MAX_OUTDATED);
   }
 
   #update(change: Partial<RegionRecord>): void {
@@ -196,3 +192,6 @@ export class RegionGuard implements NodeRegion {
     }
   }
 }
+
+const appended = (known: readonly string[], item: string): readonly string[] =>
+  item === '' || known.includes(item) ? known : [...known, item].slice(-MAX_REMEMBERED);

@@ -11,11 +11,13 @@ export interface RegionRecord {
   readonly index: number;
   /** Epochs that the node has left, or found rolled back. Their index may grow past `index`, but they stay outdated. */
   readonly outdated: readonly string[];
+  /** Ids that the node has given up. A restore of one of them is a decision to go back. */
+  readonly formerIds: readonly string[];
   /** Allocations that the node had when the state was replaced, and that the new state does not list. */
   readonly retained: readonly string[];
 }
 
-export const NO_REGION: RegionRecord = { id: '', epoch: '', index: 0, outdated: [], retained: [] };
+export const NO_REGION: RegionRecord = { id: '', epoch: '', index: 0, outdated: [], formerIds: [], retained: [] };
 
 export interface RegionRecordStore {
   /** `undefined` if there is no record yet. Never rejects. */
@@ -56,11 +58,14 @@ export class FileRegionStore implements RegionRecordStore {
 }
 
 function decode(stored: unknown): RegionRecord {
-  const { format, id, epoch, index, outdated, retained } = Object(stored) as Readonly<Record<string, unknown>>;
+  const { format, id, epoch, index, outdated, formerIds, retained } = Object(stored) as Readonly<
+    Record<string, unknown>
+  >;
   if (format !== FORMAT) throw new Error(`unknown format ${JSON.stringify(format)}`);
   const hasIdentity = typeof id === 'string' && typeof epoch === 'string' && typeof index === 'number';
-  if (!hasIdentity || !isStrings(outdated) || !isStrings(retained)) throw new Error('a field is missing or invalid');
-  return { id, epoch, index, outdated, retained };
+  if (!hasIdentity || !isStrings(outdated) || !isStrings(formerIds) || !isStrings(retained))
+    throw new Error('a field is missing or invalid');
+  return { id, epoch, index, outdated, formerIds, retained };
 }
 
 const isStrings = (value: unknown): value is readonly string[] =>

@@ -53,6 +53,7 @@ import { CLIENT_METRICS } from '../metrics.js';
 import { NamespaceNetworks } from '../networks/namespace-networks.js';
 import { runProgram } from '../networks/run-program.js';
 import type { ClientRuntimeOptions } from '../options.js';
+import type { NodeRegion } from '../region/node-region.js';
 import { RegionGuard } from '../region/region-guard.js';
 import { FileRegionStore, noRegionStore } from '../region/region-record.js';
 import type { AllocLink } from '../servers/alloc-link.js';
@@ -66,7 +67,7 @@ import { ServerRebalancer } from '../servers/server-rebalancer.js';
 import type { VolumeLink } from '../servers/volume-link.js';
 import { MkdirPlugin } from '../volumes/mkdir-plugin.js';
 import { VolumeKeeper } from '../volumes/volume-keeper.js';
-import type { ClientRuntime, NodeRegion, OwnNode } from './client-runtime.js';
+import type { ClientRuntime, OwnNode } from './client-runtime.js';
 import { denylist, listOption, permittedNames } from './permitted-names.js';
 
 export interface ClientRuntimeDeps {

@@ -12,23 +12,12 @@ import type { AllocationUsage } from '../allocs/allocation-usage.js';
 import type { HostedTask } from '../allocs/hosted-task.js';
 import type { AllocFiles } from '../files/alloc-files.js';
 import type { HostUsage } from '../host/host-meter.js';
+import type { NodeRegion } from '../region/node-region.js';
 
 /** A node from its own point of view. */
 export interface OwnNode extends NodeRegistration {
   readonly status: NodeStatus;
   readonly schedulingEligibility: SchedulingEligibility;
-}
-
-/** A node's relation to the state of its region. */
-export interface NodeRegion {
-  /** Why the node does not follow its servers; `undefined` if it does. */
-  readonly mismatch: string | undefined;
-  /** Epoch of the state that the node follows; empty if unknown. */
-  readonly epoch: string;
-  /** Follows the current servers although they do not match. @returns whether there was a mismatch */
-  accept(): Promise<boolean>;
-  /** Calls `listener` when the node follows a state that has been replaced. Returns a function that removes it. */
-  onDidRestore(listener: () => void): () => void;
 }
 
 /** The client role of an agent: its node and its connection to the servers. */

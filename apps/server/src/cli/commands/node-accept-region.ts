@@ -22,7 +22,7 @@ export const nodeAcceptRegion = defineCommand({
     let exitCode = 0;
     for (const id of ids) {
       try {
-        const { Changed } = (await client.put('/v1/client/accept-region', { node_id: id })) as { Changed: boolean };
+        const { Changed } = await client.put('/v1/client/accept-region', { node_id: id });
         io.writeOut(`Node ${goQuote(id)} ${Changed ? 'now follows' : 'already follows'} these servers\n`);
       } catch (error) {
         io.writeError(`Error updating node ${goQuote(id)}: ${errorMessage(error)}\n`);
