@@ -1,6 +1,6 @@
 import type { Allocation, AllocReport, AssignedAllocation, NodeRegistration } from '@steppe/domain';
 import { errorMessage, isClientTerminal, isServerTerminal, isUuid } from '@steppe/domain';
-import type { Clock, Logger, Random, Timer } from '@steppe/runtime';
+import type { Clock, Logger, Random } from '@steppe/runtime';
 import type { TaskDriver } from '../drivers/task-driver.js';
 import { clientError } from '../errors.js';
 import type { DiskServers } from '../handover/disk-link.js';
@@ -9,8 +9,9 @@ import type { AllocationHook } from '../hooks/allocation-hook.js';
 import type { TextReader } from '../host/text-reader.js';
 import type { RegionGuard } from '../region/region-guard.js';
 import { asOrphan, isRevived, isSameInstance, revivedRecord } from '../region/restored-allocations.js';
+import { AcknowledgementWaits } from './acknowledgement-waits.js';
 import type { AllocFolders } from './alloc-folders.js';
-import type { AllocStore } from './alloc-record.js';
+import type { AllocRecord, AllocStore } from './alloc-record.js';
 import type { NodeNetworks } from './alloc-network.js';
 import { AllocReporter } from './alloc-reporter.js';
 import type { AllocRunnerDeps } from './alloc-runner.js';
@@ -21,9 +22,9 @@ import { UsageMeter } from './allocation-usage.js';
 import type { DeniedUsers } from './denied-users.js';
 import { DisconnectStop } from './disconnect-stop.js';
 import { EndedAllocations } from './ended-allocations.js';
-import { LatestOnly } from './latest-only.js';
 import type { LeftoverFate } from './leftovers.js';
 import { Leftovers } from './leftovers.js';
+import { RecordWriter } from './record-writer.js';
 import { hasReservedCores, SharedCores } from './reserved-cores.js';
 import { roomFor } from './room-for-allocation.js';
 
@@ -71,12 +72,9 @@ export interface AllocationState extends AllocReport {
 /** Servers that accept a report do so quickly, so the caller waits no longer than a request may take. */
 const END_ACKNOWLEDGED_WAIT_MS = 5_000;
 
-/** Delay before a failed save is retried, because a full disk may have space again. */
-const SAVE_RETRY_MS = 5_000;
-
 interface Held {
   runner: AllocRunner;
-  readonly saves: LatestOnly;
+  readonly writer: RecordWriter;
   /** Whether it has to be fetched again: for its identity tokens after a restart, or because the state was replaced. */
   isStale: boolean;
 }
@@ -96,8 +94,7 @@ export class Allocations implements WatchedAllocations {
   readonly #disconnect: DisconnectStop;
   readonly #usage: UsageMeter;
   readonly #cores: SharedCores;
-  /** Acknowledgements of the servers that callers wait for, by the function that ends the wait. */
-  readonly #awaited = new Map<() => void, () => boolean>();
+  readonly #waits: AcknowledgementWaits;
   readonly #ended: EndedAllocations;
   /** A report has the states of all tasks, so it is built once for changes that happen to them together. */
   readonly #unreported = new Set<AllocRunner>();
@@ -110,13 +107,12 @@ export class Allocations implements WatchedAllocations {
   /** Whether nothing is reported or removed until the next list of allocations. */
   #isSuspended = false;
   #isStopping = false;
-  /** Retry timers of allocations whose latest record could not be saved, by id. */
-  readonly #unsaved = new Map<string, Timer>();
 
   constructor(options: AllocationsOptions, deps: AllocationsDeps) {
     this.#options = options;
     this.#deps = deps;
     this.#reporter = new AllocReporter({ ...deps, onAcknowledged: (ids) => this.#acknowledged(ids) });
+    this.#waits = new AcknowledgementWaits(deps);
     this.#usage = new UsageMeter(deps);
     this.#cores = new SharedCores({
       ...deps,
@@ -194,6 +190,8 @@ export class Allocations implements WatchedAllocations {
   outdated(allocs: Readonly<Record<string, number>>): readonly string[] {
     return Object.entries(allocs)
       .filter(([id, index]) => {
+        // The servers cannot read this allocation, so they could not send it.
+        if (index < 0) return false;
         const held = this.#held.get(id);
         if (held === undefined) return (this.#over.get(id) ?? -1) < index;
         return held.isStale || held.runner.assigned.allocation.allocModifyIndex < index;
@@ -264,7 +262,7 @@ export class Allocations implements WatchedAllocations {
   async collect(id: string): Promise<void> {
     const runner = this.get(id);
     if (runner.isTerminal) {
-      await this.#acknowledgement(() => this.#ended.isCollectable(runner), END_ACKNOWLEDGED_WAIT_MS);
+      await this.#waits.until(() => this.#ended.isCollectable(runner), END_ACKNOWLEDGED_WAIT_MS);
     }
     if (!this.#ended.isCollectable(runner)) {
       throw clientError(
@@ -306,14 +304,13 @@ export class Allocations implements WatchedAllocations {
     this.handovers.stop();
     const sweeping = this.#leftovers.stop();
     this.#isStopping = true;
-    for (const settle of this.#awaited.keys()) settle();
+    this.#waits.stop();
     if (killTasks) {
       await Promise.all(held.map(({ runner }) => runner.stop({ noShutdownDelay: true, withoutPoststop: true })));
     }
     await Promise.all([...held.map(({ runner }) => runner), ...this.#superseded].map((runner) => runner.detach()));
-    await Promise.all([sweeping, ...held.map(({ saves }) => saves.request())]);
-    for (const timer of this.#unsaved.values()) timer.cancel();
-    this.#unsaved.clear();
+    await Promise.all([sweeping, ...held.map(({ writer }) => writer.save())]);
+    await Promise.all(held.map(({ writer }) => writer.close()));
   }
 
   #runners(): readonly AllocRunner[] {
@@ -367,7 +364,8 @@ export class Allocations implements WatchedAllocations {
   }
 
   #hold(runner: AllocRunner, { isStale }: { readonly isStale: boolean }): void {
-    const held: Held = { runner, saves: new LatestOnly(() => this.#save(held.runner)), isStale };
+    const record = (): AllocRecord => ({ ...held.runner.record, acknowledged: this.#reporter.digest(runner.id) });
+    const held: Held = { runner, writer: new RecordWriter(record, this.#deps), isStale };
     this.#held.set(runner.id, held);
     void runner.ended.then(() => this.#freeCores(runner));
   }
@@ -405,7 +403,7 @@ export class Allocations implements WatchedAllocations {
       handovers: this.handovers,
       onChange: (runner: AllocRunner) => this.#changed(runner),
       reported: (runner: AllocRunner, timeoutMs: number) =>
-        this.#acknowledgement(() => this.#reporter.areServicesKnown(runner.report), timeoutMs),
+        this.#waits.until(() => this.#reporter.areServicesKnown(runner.report), timeoutMs),
     };
   }
 
@@ -416,32 +414,12 @@ export class Allocations implements WatchedAllocations {
     if (runner.isTerminal) this.handovers.ended(runner);
     if (!this.#unreported.has(runner)) queueMicrotask(() => this.#report(runner));
     this.#unreported.add(runner);
-    return held.saves.request();
+    return held.writer.save();
   }
 
   #report(runner: AllocRunner): void {
     this.#unreported.delete(runner);
     if (this.#held.get(runner.id)?.runner === runner) this.#reporter.update(runner.report);
-  }
-
-  async #save(runner: AllocRunner): Promise<void> {
-    if (this.#held.get(runner.id)?.runner !== runner) return;
-    const { clock, store, logger } = this.#deps;
-    const { id } = runner;
-    const retry = this.#unsaved.get(id);
-    retry?.cancel();
-    try {
-      await store.save({ ...runner.record, acknowledged: this.#reporter.digest(id) });
-      if (this.#unsaved.delete(id)) logger.info('allocation record saved after retry', { alloc_id: id });
-    } catch (error) {
-      // The allocation runs anyway, and can be recovered from the records that its driver keeps.
-      if (retry === undefined)
-        logger.error('failed to save allocation record', { alloc_id: id, error: errorMessage(error) });
-      this.#unsaved.set(
-        id,
-        clock.setTimer(SAVE_RETRY_MS, () => void this.#held.get(id)?.saves.request()),
-      );
-    }
   }
 
   #fateOf(id: string, wanted: Readonly<Record<string, number>>): LeftoverFate {
@@ -459,23 +437,8 @@ export class Allocations implements WatchedAllocations {
       const held = this.#held.get(id);
       if (held !== undefined) this.#ended.changed(held.runner);
     }
-    for (const [settle, isMet] of this.#awaited) if (isMet()) settle();
+    this.#waits.acknowledged();
     this.#collect();
-  }
-
-  /** Resolves when the servers have acknowledged what `isMet` asks for, after a timeout, or when the agent stops. */
-  async #acknowledgement(isMet: () => boolean, timeoutMs: number): Promise<void> {
-    // An agent that stops sends no more reports.
-    if (this.#isStopping || isMet()) return;
-    await new Promise<void>((resolve) => {
-      const settle = (): void => {
-        timer.cancel();
-        this.#awaited.delete(settle);
-        resolve();
-      };
-      const timer = this.#deps.clock.setTimer(timeoutMs, settle);
-      this.#awaited.set(settle, isMet);
-    });
   }
 
   /** Stops an allocation that the servers do not list. Its data is removed only if they have deleted it. */
@@ -515,7 +478,7 @@ export class Allocations implements WatchedAllocations {
     const { folders, store, logger } = this.#deps;
     try {
       // Waits for a save in progress, which would otherwise create the record again.
-      await held.saves.request();
+      await held.writer.close();
       await folders.remove(runner.id);
       await store.remove(runner.id);
       this.#deps.region?.release(runner.id);
