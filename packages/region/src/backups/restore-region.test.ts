@@ -51,6 +51,18 @@ test('a snapshot without an identity vouches only for the nodes that it contains
   expect(replies.map(({ region }) => region?.isLegacyMember)).toEqual([true, undefined]);
 });
 
+test.each([
+  ['a', true],
+  ['b', false],
+])('a snapshot without an identity, with node a, keeps the id of a region with node %s: %j', async (node, isKept) => {
+  const [first, second] = [await startRegion(), await startRegion(99)];
+  await first.addNode('a');
+  await first.state.transact((tx) => tx.delete(REGION_IDENTITY, REGION_IDENTITY_KEY));
+  const { region: before } = await second.register(node);
+  await (await save(first))(second);
+  expect((await second.register('c')).region?.id === before?.id).toBe(isKept);
+});
+
 test('a region that an earlier version has written gets its identity with the next heartbeat', async () => {
   const region = await startRegion();
   await region.addNode('a');

@@ -1,6 +1,6 @@
 import type { Random } from '@steppe/runtime';
-import type { RegionIdentity, StateImage, StateStore } from '@steppe/state';
-import { REGION_IDENTITY, REGION_IDENTITY_KEY, restoreState } from '@steppe/state';
+import type { RegionIdentity, StateImage, StateReader, StateStore } from '@steppe/state';
+import { NODES, REGION_IDENTITY, REGION_IDENTITY_KEY, restoreState } from '@steppe/state';
 import { regionIdentity } from './region-identity.js';
 
 export interface RestoreRegionDeps {
@@ -18,9 +18,10 @@ type Identity = Pick<RegionIdentity, 'id' | 'legacyIndex'>;
 export function restoreRegion(input: AsyncIterable<Uint8Array>, { state, random }: RestoreRegionDeps): Promise<number> {
   const replace = (image: StateImage): Promise<number> => {
     const { index } = image;
-    // A snapshot without an identity is taken to be one of this region.
+    const current = state.snapshot();
     const { id, legacyIndex } = identityIn(image) ?? {
-      id: regionIdentity(state.snapshot())?.id ?? random.uuid(),
+      // A snapshot without an identity is one of this region if they have a node in common.
+      id: (sharesNode(image, current) ? regionIdentity(current)?.id : undefined) ?? random.uuid(),
       legacyIndex: index,
     };
     const value = REGION_IDENTITY.codec.encode({ id, epoch: random.uuid(), legacyIndex });
@@ -30,7 +31,10 @@ export function restoreRegion(input: AsyncIterable<Uint8Array>, { state, random 
   return restoreState({ replace }, input);
 }
 
+const sharesNode = ({ tables }: StateImage, current: StateReader): boolean =>
+  tables.get(NODES.name)?.rows.some(({ key }) => current.get(NODES, key) !== undefined) === true;
+
 function identityIn({ tables }: StateImage): Identity | undefined {
   const [row] = tables.get(REGION_IDENTITY.name)?.rows ?? [];
-  return row === undefined ? undefined : REGION_IDENTITY.codec.decode(row.value);
+  return row === undefined || row.isUnreadable === true ? undefined : REGION_IDENTITY.codec.decode(row.value);
 }

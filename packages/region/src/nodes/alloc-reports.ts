@@ -188,12 +188,21 @@ function triggerOf(tx: StateTransaction, before: Allocation, after: Allocation):
   const isLive = !isClientTerminal(after) && !isServerTerminal(after);
   if (readJob(tx, key) === undefined) return isLive ? 'job-deregister' : undefined;
   if (before.clientStatus === 'unknown' && after.clientStatus !== 'unknown') return 'reconnect';
+  if (wasStoppedByNode(tx, before, after)) return 'alloc-failure';
   if (after.clientStatus !== 'failed' || before.clientStatus === 'failed' || after.followupEvalId !== '')
     return undefined;
   if (isServerTerminal(after)) return undefined;
   const job = jobVersion(tx, key, after.jobModifyIndex);
   const policy = job?.taskGroups.find(({ name }) => name === after.taskGroup)?.reschedulePolicy;
   return isReplaceable(after, policy) ? 'alloc-failure' : undefined;
+}
+
+/** A node can apply `stop_on_client_after` in an outage that is too short for the servers to notice. */
+function wasStoppedByNode(tx: StateTransaction, before: Allocation, after: Allocation): boolean {
+  if (after.clientStatus !== 'complete' || isClientTerminal(before) || isServerTerminal(after)) return false;
+  if (after.jobType !== 'service' && after.jobType !== 'system') return false;
+  const group = jobOfAllocation(tx, after)?.taskGroups.find(({ name }) => name === after.taskGroup);
+  return (group?.disconnect?.stopOnClientAfterMs ?? 0) > 0;
 }
 
 const invalid = (message: string): SteppeError => new SteppeError({ code: 'ALLOC_REPORT_INVALID' }, message);

@@ -9,10 +9,11 @@ import type {
 } from '@steppe/domain';
 import { isTerminalAllocation, SteppeError } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
-import { awaitIndex, diskDemand } from '@steppe/scheduler';
+import { awaitIndex } from '@steppe/scheduler';
 import type { StateStore } from '@steppe/state';
 import { ALLOCATIONS, NODES } from '@steppe/state';
-import { jobOfAllocation, readJob } from '../scheduling/job-rows.js';
+import { jobOfAllocation } from '../scheduling/job-rows.js';
+import { demandFor } from './disk-needs.js';
 import { demandNodeSecret } from './node-registry.js';
 import { predecessorsOf } from './predecessors.js';
 
@@ -90,12 +91,11 @@ export class DiskHandovers {
   demands(node: NodeCredentials, ids: readonly string[]): Readonly<Record<string, DiskDemand>> {
     const snapshot = this.#deps.state.snapshot();
     demandNodeSecret(snapshot, node.id, node.secret);
-    const context = { allocation: (id: string) => snapshot.get(ALLOCATIONS, id), nowMs: this.#deps.clock.now() };
+    const nowMs = this.#deps.clock.now();
     const demands = [...new Set(ids)].flatMap((id) => {
       const source = snapshot.get(ALLOCATIONS, id);
       if (source?.nodeId !== node.id) return [];
-      const job = readJob(snapshot, { namespace: source.namespace, id: source.jobId });
-      const demand = diskDemand(source, { ...context, job });
+      const demand = demandFor(snapshot, source, nowMs);
       return demand === undefined ? [] : [[id, demand] as const];
     });
     return Object.fromEntries(demands);

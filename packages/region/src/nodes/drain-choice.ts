@@ -1,10 +1,11 @@
 import type { Allocation, DrainStrategy, Job, JobKey, Node, TaskGroup } from '@steppe/domain';
 import { drainDeadlineMs, isClientTerminal, isDrainForced, isTerminalAllocation } from '@steppe/domain';
-import { diskDemand } from '@steppe/scheduler';
 import type { StateReader } from '@steppe/state';
 import { ALLOCATIONS, jobKey, NODES } from '@steppe/state';
 import { allocationsOfJob, jobOfAllocation, readJob } from '../scheduling/job-rows.js';
+import { isJobUnreadable } from '../unreadable/unreadable-rows.js';
 import { availableFromMs } from './alloc-availability.js';
+import { demandFor } from './disk-needs.js';
 import { groupMigrations } from './group-migrations.js';
 
 /** Next steps for all draining nodes. */
@@ -89,11 +90,10 @@ class DrainRound {
     const node = reader.get(NODES, nodeId);
     if (node?.drain === undefined || isGone(node)) return false;
     const isForced = isDrainForced(node.drain, nowMs);
-    const allocation = (id: string): Allocation | undefined => reader.get(ALLOCATIONS, id);
     return [...reader.find(ALLOCATIONS, 'node', nodeId)].some((source) => {
       const untilMs = isForced ? source.modifyTimeMs + DISK_GRACE_MS : Infinity;
       if (source.nextAllocation === '' || untilMs <= nowMs) return false;
-      if (diskDemand(source, { job: readJob(reader, keyOf(source)), allocation, nowMs }) !== 'fetch') return false;
+      if (demandFor(reader, source, nowMs) !== 'fetch') return false;
       this.#recheckAt(untilMs);
       return true;
     });
@@ -109,6 +109,8 @@ class DrainRound {
   }
 
   #chooseInJob(candidates: Some<Allocation>): readonly Allocation[] {
+    // Its pace is unknown, and nothing could replace its allocations.
+    if (isJobUnreadable(this.#reader, keyOf(candidates[0]))) return [];
     const job = readJob(this.#reader, keyOf(candidates[0]));
     // Allocations that are stopped anyway need no limit.
     if (job === undefined || job.stop) return candidates;

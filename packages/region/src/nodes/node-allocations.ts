@@ -63,7 +63,7 @@ export class NodeAllocations {
       const leftMs = deadline - this.#clock.monotonic();
       // A server that lags behind may still have fewer or more allocations than the node knows.
       const isNews = minIndex === 0 || (now.index > minIndex && (now.newest > minIndex || now.count !== known));
-      const isOtherEpoch = epoch !== undefined && epoch !== (now.stamp.region?.epoch ?? epoch);
+      const isOtherEpoch = epoch !== undefined && epoch !== '' && epoch !== (now.stamp.region?.epoch ?? epoch);
       if (isNews || isRolledBack || isOtherEpoch || leftMs <= 0 || signal.aborted) {
         return { index: now.index, allocs: now.allocs(), ...now.stamp };
       }

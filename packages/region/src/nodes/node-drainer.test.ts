@@ -92,7 +92,23 @@ describe('a drain with a migrating disk', () => {
   });
 });
 
+test('a service that its node has stopped for stop_on_client_after is replaced', async () => {
+  await runService({ Count: 1, Disconnect: { StopOnClientAfter: 5 * SECOND } });
+  const [stopped] = region.live();
+  await region.report(stopped as Allocation, 'complete');
+  await wait(1);
+  expect(region.live().map(({ id }) => id === stopped?.id)).toEqual([false]);
+});
+
 describe('a drain', () => {
+  test('says in an event that it goes on beside an unhealthy replacement', async () => {
+    await runService(CHECKED);
+    await startDrain();
+    await region.report(replacement(), 'running', { isHealthy: false, atMs: region.clock.now() });
+    await wait(12);
+    expect(region.node('n1')?.events.at(-1)?.message).toMatch(/^Drain goes on although allocation .* is unhealthy$/);
+  });
+
   test('stops the next allocation when the replacement is healthy, not when it runs', async () => {
     await runService(CHECKED);
     await startDrain();

@@ -1,13 +1,15 @@
 import type { Allocation, JobKey } from '@steppe/domain';
-import { errorMessage, withTransition } from '@steppe/domain';
+import { errorMessage, isTerminalAllocation, withTransition } from '@steppe/domain';
 import type { Clock, Logger, Phase, Random, Startable, Timer } from '@steppe/runtime';
-import type { Leadership, StateStore } from '@steppe/state';
+import type { Leadership, StateStore, StateTransaction } from '@steppe/state';
 import { ALLOCATIONS, jobKey, JOBS, NODES } from '@steppe/state';
 import { inParts } from '../scheduling/in-parts.js';
+import { allocationsOfJob } from '../scheduling/job-rows.js';
 import { putDesiredAllocations, putEvaluations } from '../scheduling/region-writes.js';
 import { confirmedMigrations, drainChoice } from './drain-choice.js';
 import type { NodeAvailability } from './node-availability.js';
 import { evaluationFor } from './node-evaluations.js';
+import { putNode } from './node-events.js';
 
 export interface NodeDrainerDeps {
   readonly state: StateStore;
@@ -127,6 +129,7 @@ export class NodeDrainer implements Startable {
       );
       const keys = confirmed.map(({ namespace, jobId }): JobKey => ({ namespace, id: jobId }));
       const jobs = new Map(keys.map((key) => [jobKey(key), key]));
+      for (const key of jobs.values()) noteUnhealthy(tx, nodeId, key, nowMs);
       const context = { trigger: 'node-drain', nowMs, random } as const;
       putEvaluations(
         tx,
@@ -135,6 +138,17 @@ export class NodeDrainer implements Startable {
     });
     return index;
   }
+}
+
+/** Tells the operator that a drain goes on past `healthy_deadline`, which can take a service down. */
+function noteUnhealthy(tx: StateTransaction, nodeId: string, job: JobKey, nowMs: number): void {
+  const node = tx.get(NODES, nodeId);
+  const unhealthy = [...allocationsOfJob(tx, job)].find(
+    (each) => each.nodeId !== nodeId && each.deploymentStatus?.healthy === false && !isTerminalAllocation(each),
+  );
+  if (node === undefined || unhealthy === undefined) return;
+  const message = `Drain goes on although allocation ${unhealthy.id.slice(0, 8)} (${unhealthy.name}) is unhealthy`;
+  if (node.events.at(-1)?.message !== message) putNode(node, { message, subsystem: 'Drain' }, { tx, nowMs });
 }
 
 const WATCHED: ReadonlySet<string> = new Set([NODES.name, ALLOCATIONS.name, JOBS.name]);

@@ -1,6 +1,7 @@
+import type { JobKey } from '@steppe/domain';
 import { goQuote } from '@steppe/domain';
 import type { Indexed, StateReader, StateSnapshot, StateStore, Table, UnreadableRow } from '@steppe/state';
-import { JOB_VERSIONS, jobKey, JOBS } from '@steppe/state';
+import { JOB_VERSIONS, jobKey, JOBS, jobVersionKey } from '@steppe/state';
 import type { RegionError } from '../errors.js';
 import { regionError } from '../errors.js';
 
@@ -10,6 +11,13 @@ export const isUnreadable = (reader: StateReader, table: Table, key: string): bo
 export const unreadableIn = (reader: StateReader, table: Table): readonly UnreadableRow[] => [
   ...(reader.unreadable?.(table).values() ?? []),
 ];
+
+/** Whether a job, or its current version, cannot be decoded. */
+export function isJobUnreadable(reader: StateReader, key: JobKey): boolean {
+  const version = reader.get(JOBS, jobKey(key))?.version;
+  if (version === undefined) return isUnreadable(reader, JOBS, jobKey(key));
+  return isUnreadable(reader, JOB_VERSIONS, jobVersionKey(key, version));
+}
 
 export const rowUnreadable = (table: string, key: string): RegionError => regionError('ROW_UNREADABLE', table, key);
 
