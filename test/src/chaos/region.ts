@@ -15,6 +15,7 @@ const WORKER_DISK = '160m';
 const workerSettings = (n: number): string => `
   client {
     network_interface = "lo"
+    gc_interval       = "0s"
     min_dynamic_port  = ${20_000 + n * 1_000}
     max_dynamic_port  = ${20_999 + n * 1_000}
     options { "driver.allowlist" = "raw_exec" }

@@ -38,6 +38,8 @@ async function call<T>(path: string, body?: object): Promise<T> {
 
 async function start(name: 'server' | 'worker'): Promise<Program> {
   const path = join(directory, `${name}.hcl`);
+  // The nodes share one machine, also with those of other tests, which use the default range.
+  const firstPort = 15_000 + 1_000 * Object.keys(hosts).indexOf(name);
   writeFileSync(
     path,
     `name = "${name}"
@@ -51,6 +53,8 @@ async function start(name: 'server' | 'worker'): Promise<Program> {
        enabled = true
        servers = ["${hosts.server}"]
        network_interface = "lo"
+       min_dynamic_port = ${firstPort}
+       max_dynamic_port = ${firstPort + 999}
        options { "alloc_dir.mounts" = "false" }
        drain_on_shutdown { deadline = "10m" force = ${name === 'server'} }
      }

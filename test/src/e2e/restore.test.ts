@@ -9,7 +9,7 @@ import { ask, must } from './token-requests.js';
 
 const WITHIN_MS = 60_000;
 const RAW_EXEC =
-  'client { options { "driver.allowlist" = "raw_exec" } } plugin "raw_exec" { config { enabled = true } }';
+  'client { gc_interval = "0s" options { "driver.allowlist" = "raw_exec" } } plugin "raw_exec" { config { enabled = true } }';
 
 const agents = new ClusterAgents();
 afterAll(async () => {

@@ -1,7 +1,7 @@
 import type { AssignedAllocation } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
+import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
-import { Backoff, Pause } from '@steppe/runtime';
+import { Backoff, Pause, sleep } from '@steppe/runtime';
 import type { NodeIdentity } from '../identity/node-identity.js';
 import type { RegionGuard } from '../region/region-guard.js';
 import type { AllocLink } from '../servers/alloc-link.js';
@@ -24,6 +24,8 @@ export interface AllocWatchDeps {
   readonly allocations: WatchedAllocations;
   /** Without it, the node follows any servers. */
   readonly region?: Pick<RegionGuard, 'admits' | 'advance' | 'seenEpoch'>;
+  /** Called when a server does not know the node, which only a heartbeat can confirm. */
+  readonly onUnknownNode?: () => void;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -42,6 +44,8 @@ export class AllocWatch {
   #count: number | undefined;
   readonly #backoff: Backoff;
   #pause: Pause | undefined;
+  /** When a list was last refused, in monotonic milliseconds. */
+  #refusedMs = Number.NEGATIVE_INFINITY;
   /** Aborts the current long poll. */
   #call = new AbortController();
 
@@ -69,6 +73,7 @@ export class AllocWatch {
         this.#backoff.reset();
       } catch (error) {
         if (signal.aborted) return;
+        if (isSteppeError(error, 'NODE_SECRET_MISMATCH')) this.#deps.onUnknownNode?.();
         pauseMs = this.#backoff.next();
         logger.warn('failed to fetch allocations', { error: errorMessage(error), retry_ms: Math.round(pauseMs) });
       }
@@ -102,6 +107,10 @@ export class AllocWatch {
       // The next poll only waits for a restore.
       this.#index = Math.max(1, index);
       this.#count = Object.keys(allocs).length;
+      // A server that lags behind a restore repeats its answer, and each one ends in a reset.
+      const isRepeated = clock.monotonic() - this.#refusedMs < MIN_TURN_MS;
+      if (isRepeated) await sleep(clock, MIN_TURN_MS, { signal });
+      this.#refusedMs = clock.monotonic();
       return MIN_TURN_MS;
     }
     // No change, or a stale answer from a server that lags behind and would repeat it if asked at once.

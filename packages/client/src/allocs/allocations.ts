@@ -22,6 +22,7 @@ import { UsageMeter } from './allocation-usage.js';
 import type { DeniedUsers } from './denied-users.js';
 import { DisconnectStop } from './disconnect-stop.js';
 import { EndedAllocations } from './ended-allocations.js';
+import { finalReport, hasEnded } from './final-report.js';
 import type { LeftoverFate } from './leftovers.js';
 import { Leftovers } from './leftovers.js';
 import { RecordWriter } from './record-writer.js';
@@ -118,7 +119,7 @@ export class Allocations implements WatchedAllocations {
       ...deps,
       allocations: () => this.#runners().flatMap((runner) => (runner.isTerminal ? [] : [runner.assigned.allocation])),
     });
-    this.#disconnect = new DisconnectStop({ clock: deps.clock, runners: () => this.#runners() });
+    this.#disconnect = new DisconnectStop({ ...deps, runners: () => this.#runners() });
     this.handovers = new Handovers({
       ...deps,
       local: (id) => this.#held.get(id)?.runner,
@@ -225,8 +226,8 @@ export class Allocations implements WatchedAllocations {
    * A server accepted a registration or heartbeat. @param options - `isAnew`: the node had been disconnected, and the
    * servers expect reports of all its allocations before they mark it ready
    */
-  contact({ isBeat, isAnew }: { readonly isBeat: boolean; readonly isAnew: boolean }): void {
-    this.#disconnect.contact();
+  contact({ isBeat, isAnew }: { readonly isBeat: boolean; readonly isAnew: boolean }, heartbeatTtlMs?: number): void {
+    this.#disconnect.contact(heartbeatTtlMs);
     if (this.#isSuspended) return;
     this.#reporter.open();
     // After a start, the agent does not know how long it was disconnected.
@@ -327,7 +328,7 @@ export class Allocations implements WatchedAllocations {
       if (isRevived(held.runner, allocation)) return this.#revive(held, assigned);
       held.runner.update(assigned);
       // A restored state may lack an end that its predecessor has acknowledged.
-      if (held.runner.isTerminal && !isClientTerminal(allocation)) this.#reporter.repeat([held.runner.report]);
+      if (held.runner.isTerminal && !hasEnded(allocation)) this.#reporter.repeat([held.runner.report]);
       return undefined;
     }
     if (!isUuid(id)) {
@@ -336,20 +337,18 @@ export class Allocations implements WatchedAllocations {
     }
     if (isClientTerminal(allocation) || isServerTerminal(allocation)) {
       this.#over.set(id, allocModifyIndex);
-      // This node has no record of running it, but the servers still wait for its final status.
-      if (!isClientTerminal(allocation)) {
-        this.#reporter.update({
-          id,
-          clientStatus: 'complete',
-          clientDescription: 'All tasks have completed',
-          taskStates: allocation.taskStates,
-        });
-      }
+      if (!hasEnded(allocation)) void this.#reportUnknownEnd(allocation);
       return undefined;
     }
     const runner = new AllocRunner(assigned, this.#options, this.#runnerDeps());
     this.#hold(runner, { isStale: false });
     return runner;
+  }
+
+  /** Reports the end of an allocation that has no record here. Its replacement starts then, so leftover tasks end first. */
+  async #reportUnknownEnd(allocation: Allocation): Promise<void> {
+    if (this.#leftovers.ids.includes(allocation.id)) await this.#leftovers.stopTasks(allocation.id);
+    if (this.#over.has(allocation.id)) this.#reporter.update(finalReport(allocation));
   }
 
   /** Runs a stopped allocation again, in the directory that it has. */
@@ -448,6 +447,9 @@ export class Allocations implements WatchedAllocations {
       const fields = { alloc_id: runner.id, directory: this.#deps.folders.root(runner.id) };
       this.#deps.logger.warn('stopping an allocation that the restored state does not have; its data is kept', fields);
       runner.update(asOrphan(runner.assigned));
+    } else if (!runner.isTerminal) {
+      // An earlier agent has stored the order, and no server will repeat it.
+      void runner.abandon();
     }
   }
 

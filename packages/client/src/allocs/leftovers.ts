@@ -50,6 +50,12 @@ export class Leftovers {
     this.#isSwept = false;
   }
 
+  /** Ends the tasks of one allocation. Never rejects: the sweep tries again, and reports a failure. */
+  async stopTasks(id: string): Promise<void> {
+    const found = (await this.#deps.folders.list().catch(() => [])).find(({ allocId }) => allocId === id);
+    await this.#clear(found?.tasks ?? []).catch(() => undefined);
+  }
+
   async remove(id: string): Promise<void> {
     await this.#sweeping;
     await this.#deps.folders.remove(id);
@@ -61,19 +67,25 @@ export class Leftovers {
     await this.#sweeping;
   }
 
+  async #clear(tasks: readonly string[]): Promise<void> {
+    for (const task of tasks) for (const driver of this.#deps.drivers.values()) await driver.clear?.(task);
+  }
+
   async #sweep(fateOf: (id: string) => LeftoverFate): Promise<void> {
-    const { drivers, folders, isHeld, logger, removeNetworks } = this.#deps;
+    const { folders, isHeld, logger, removeNetworks } = this.#deps;
     try {
       await removeNetworks(this.ids.filter((id) => fateOf(id) === 'keep'));
       for (const { allocId, tasks } of await folders.list()) {
         if (this.#isStopped) return;
         const fate = isHeld(allocId) ? 'keep' : fateOf(allocId);
         if (fate === 'keep') continue;
-        for (const task of tasks) for (const driver of drivers.values()) await driver.clear?.(task);
-        if (fate === 'remove') {
-          await folders.remove(allocId);
-          this.#ids.delete(allocId);
+        await this.#clear(tasks);
+        if (fate === 'stop') {
+          logger.info('allocation without a record stopped; its data is kept', { alloc_id: allocId });
+          continue;
         }
+        await folders.remove(allocId);
+        this.#ids.delete(allocId);
         logger.info('allocation without a record cleaned up', { alloc_id: allocId });
       }
     } catch (error) {

@@ -46,6 +46,13 @@ export class DiskRetention {
     return [...this.#retained.values()].some(({ demand }) => demand === 'fetch');
   }
 
+  /** Allocations whose disks are kept for a replacement that has no node yet. */
+  get reserved(): readonly string[] {
+    const isUnplaced = ({ allocation, demand }: Retained): boolean =>
+      demand === 'reserved' && allocation.assigned.allocation.nextAllocation === '';
+    return [...this.#retained].filter(([, retained]) => isUnplaced(retained)).map(([id]) => id);
+  }
+
   /** Called when an allocation has ended. Further calls have no effect. */
   add(ended: LocalAllocation): void {
     if (this.#seen.has(ended)) return;

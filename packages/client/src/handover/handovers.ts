@@ -148,6 +148,11 @@ export class Handovers {
     const { clock, logger } = this.#deps;
     let activeMs = clock.monotonic();
     await this.refresh();
+    for (const id of this.#retention?.reserved ?? []) {
+      logger.warn('no other node has asked for an ephemeral disk; a replacement elsewhere will start without it', {
+        alloc_id: id,
+      });
+    }
     if (this.#retention?.isAwaited === true) logger.info('waiting for other nodes to fetch ephemeral disks');
     while (this.#retention?.isAwaited === true && !signal.aborted) {
       if (this.#uploads.size > 0) activeMs = clock.monotonic();

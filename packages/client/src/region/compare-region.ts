@@ -7,13 +7,15 @@ export type RegionVerdict =
   /** `foreign`: empty servers, or another region. `rolled-back`: older data that no restore has announced. */
   | { readonly kind: 'foreign' | 'rolled-back'; readonly reason: string };
 
+const LOST = 'the servers have lost changes that this node has seen';
+
 /** @param stamp - of the leader; servers of earlier versions have an empty `id` and `epoch` */
 export function compareRegion(record: RegionRecord, stamp: RegionStamp): RegionVerdict {
   const byIndex = (otherwise: 'same' | 'restored'): RegionVerdict =>
     stamp.index < record.index
       ? {
           kind: 'rolled-back',
-          reason: `the servers are at index ${stamp.index}, but this node has seen ${record.index}`,
+          reason: `${LOST} (their newest change to an allocation has index ${stamp.index}, not ${record.index})`,
         }
       : { kind: otherwise };
   if (stamp.epoch === '') return byIndex('same');
@@ -23,7 +25,7 @@ export function compareRegion(record: RegionRecord, stamp: RegionStamp): RegionV
     return { kind: 'foreign', reason: `the servers are empty or belong to another region (${ids})` };
   }
   if (record.outdated.includes(stamp.epoch)) {
-    return { kind: 'rolled-back', reason: 'the servers have lost changes that this node has seen' };
+    return { kind: 'rolled-back', reason: LOST };
   }
   if (stamp.epoch === record.epoch) return byIndex('same');
   if (record.id !== '' || isLegacyMember) return { kind: 'restored' };

@@ -153,7 +153,7 @@ test('refuses servers that were rolled back, also once their index has caught up
   const copy = node.servers.state;
   await node.place(2);
   node.servers.state = copy;
-  await node.suspended(/the servers are at index \d+, but this node has seen \d+/);
+  await node.suspended(/lost changes .* has index \d+, not \d+/);
   await node.restart(() => (node.servers.state = { ...copy, index: 1_000 }));
   await node.suspended(/lost changes/);
   expect(node.running).toEqual([1, 2]);
@@ -213,6 +213,40 @@ test('after a restore, runs a stopped allocation again in its directory, but not
   expect([node.running, readFileSync(node.file(1), 'utf8')]).toEqual([[1], '1']);
 });
 
+test('stops an allocation that the restored state lacks, even if the agent restarts meanwhile', async () => {
+  const node = await new Node().start();
+  const empty = node.servers.state;
+  node.servers.put(exampleAlloc({ id: allocId(1), group: { shutdownDelayMs: 100_000 } }));
+  await node.converged();
+  node.servers.restore(empty);
+  await node.until(() => expect(node.client.allocations()).toMatchObject([{ allocation: { desiredStatus: 'stop' } }]));
+  await node.restart();
+  await node.clock.advance(50_000);
+  await node.converged();
+  expect(node.running).toEqual([]);
+});
+
+test('keeps the data of its allocations when it gets a new id', async () => {
+  const node = await new Node().start();
+  node.servers.put(exampleAlloc({ id: allocId(1), allocation: { nodeId: 'an earlier id' } }));
+  await node.converged();
+  writeFileSync(node.file(1), 'rows');
+  await node.restart(() => (node.servers.state = { ...node.servers.state, allocs: new Map() }));
+  await node.place(2);
+  expect([node.running, existsSync(node.file(1))]).toEqual([[2], true]);
+});
+
+test('applies a short stop_on_client_after only when a heartbeat has been missed', async () => {
+  const node = await new Node().start();
+  const disconnect = { lostAfterMs: 0, stopOnClientAfterMs: 2_000, replace: true, reconcile: '' };
+  node.servers.put(exampleAlloc({ id: allocId(1), group: { disconnect } }));
+  await node.converged();
+  await node.clock.advance(100_000);
+  expect(node.running).toEqual([1]);
+  node.servers.updateStatus = () => Promise.reject(new Error('connection refused'));
+  await node.until(() => expect(node.running).toEqual([]));
+});
+
 test('keeps the directory of an allocation without a record across a restore', async () => {
   const node = await new Node().start();
   const empty = node.servers.state;
@@ -236,7 +270,7 @@ test('without a record, as after an upgrade, recognizes empty servers by their i
     rmSync(join(node.directory, 'region.json'));
     node.servers.wipe();
   });
-  await node.suspended(/at index 1,/);
+  await node.suspended(/has index 1,/);
   node.servers.restore(snapshot);
   await node.converged();
   expect(node.running).toEqual([1]);
@@ -263,7 +297,7 @@ test('recognizes empty servers of an earlier version, and their restore, by the 
   await node.place(1);
   const snapshot = node.servers.state;
   node.servers.wipe();
-  await node.suspended(/at index 1,/);
+  await node.suspended(/has index 1,/);
   node.servers.restore(snapshot);
   await node.converged();
   expect(node.running).toEqual([1]);

@@ -1,4 +1,4 @@
-import type { AllocationIndexes, HeartbeatReply, RegionStamp } from '@steppe/domain';
+import type { Allocation, AllocationIndexes, HeartbeatReply, RegionStamp } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import { once } from 'node:events';
@@ -43,8 +43,8 @@ export class RegionGuard implements NodeRegion {
   #seen: RegionStamp | undefined;
   #mismatch: string | undefined;
   #isInDoubt = false;
-  /** Whether restores may have gone unnoticed, because the record is unreadable. */
-  #isRecordLost = false;
+  /** Whether the next list says nothing about the stored allocations: the record is unreadable, or the node has a new id. */
+  #isHistoryBroken = false;
 
   constructor(deps: RegionGuardDeps) {
     this.#deps = deps;
@@ -67,11 +67,13 @@ export class RegionGuard implements NodeRegion {
     return this.#seen?.epoch ?? '';
   }
 
-  /** @param index - highest `allocModifyIndex` of the stored allocations, for a node that has no record yet */
-  async load(index: number): Promise<void> {
+  /** @param allocations - those that the node has stored */
+  async load(nodeId: string, allocations: readonly Allocation[]): Promise<void> {
     const stored = await this.#deps.store.load();
-    this.#isRecordLost = stored === 'unreadable';
+    const index = allocations.reduce((highest, { allocModifyIndex }) => Math.max(highest, allocModifyIndex), 0);
     this.#record = typeof stored === 'object' ? stored : { ...NO_REGION, index };
+    const hasNewId = allocations.some((each) => ![nodeId, ''].includes(each.nodeId) && !this.isRetained(each.id));
+    this.#isHistoryBroken = stored === 'unreadable' || hasNewId;
   }
 
   /** Decides whether the node follows the servers that have accepted its registration. */
@@ -82,7 +84,7 @@ export class RegionGuard implements NodeRegion {
     if ('reason' in verdict && this.#deps.allocationIds().length > 0) {
       if (verdict.kind === 'rolled-back') this.#update({ outdated: appended(this.#record.outdated, stamp.epoch) });
       this.#suspend(`${verdict.reason}; ${ADVICE}`);
-    } else if (verdict.kind !== 'same' || this.#mismatch !== undefined || this.#isRecordLost) {
+    } else if (verdict.kind !== 'same' || this.#mismatch !== undefined || this.#isHistoryBroken) {
       this.#converge(stamp);
     } else {
       if (stamp.epoch !== '' && this.#record.epoch === '') this.#update({ id: stamp.id, epoch: stamp.epoch });
@@ -91,20 +93,16 @@ export class RegionGuard implements NodeRegion {
     this.#isInDoubt = false;
   }
 
-  /** Whether the node may act on a reply. Registers the node again if the reply suggests a new verdict. */
+  /** Notes the reply to a heartbeat, which comes from the leader. */
+  heard({ region }: HeartbeatReply): void {
+    if (region !== undefined) this.#compare(region, region.index);
+  }
+
+  /** Whether the node may act on a list of allocations. */
   admits({ region, index }: Pick<AllocationIndexes, 'region' | 'index'>): boolean {
-    const isBehind = (region?.index ?? index) < this.#record.index;
-    const isSuspended = this.#mismatch !== undefined;
-    // Servers of earlier versions show a restore only by their index.
-    const isChanged =
-      region === undefined && this.seenEpoch === ''
-        ? isBehind !== isSuspended
-        : (region?.epoch ?? this.seenEpoch) !== this.seenEpoch || (isBehind && !isSuspended);
-    if (isChanged && !this.#isInDoubt) {
-      this.#isInDoubt = true;
-      this.#deps.register();
-    }
-    return !this.#isInDoubt && !isSuspended;
+    // While a server of an earlier version leads, the stamps of its followers cannot be confirmed.
+    this.#compare(this.seenEpoch === '' ? undefined : region, index);
+    return !this.#isInDoubt && this.#mismatch === undefined;
   }
 
   /** Notes a list of allocations that the node acts on. @param allocs - `allocModifyIndex` by id */
@@ -150,6 +148,21 @@ export class RegionGuard implements NodeRegion {
     return this.#saves.settled();
   }
 
+  /** Registers the node again if a reply suggests a new verdict. */
+  #compare(region: RegionStamp | undefined, index: number): void {
+    const isBehind = index < this.#record.index;
+    const isSuspended = this.#mismatch !== undefined;
+    // Servers of earlier versions show a restore only by their index.
+    const isChanged =
+      region === undefined && this.seenEpoch === ''
+        ? isBehind !== isSuspended
+        : (region?.epoch ?? this.seenEpoch) !== this.seenEpoch || (isBehind && !isSuspended);
+    if (isChanged && !this.#isInDoubt) {
+      this.#isInDoubt = true;
+      this.#deps.register();
+    }
+  }
+
   #suspend(reason: string): void {
     if (reason === this.#mismatch) return;
     this.#mismatch = reason;
@@ -164,7 +177,7 @@ export class RegionGuard implements NodeRegion {
     const formerIds = appended(this.#record.formerIds, this.#record.id).filter((each) => each !== id);
     this.#update({ id, epoch, index: 0, outdated, formerIds, retained: allocationIds() });
     this.#mismatch = undefined;
-    this.#isRecordLost = false;
+    this.#isHistoryBroken = false;
     logger.info('the state of the servers has been replaced; converging on it', { region_id: id });
     this.#endPhase();
     onResume(true);

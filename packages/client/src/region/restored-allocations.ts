@@ -17,10 +17,9 @@ export const asOrphan = ({ allocation, job }: AssignedAllocation): AssignedAlloc
 export function isRevived({ assigned, report, isTerminal }: Runner, restored: Allocation): boolean {
   if (!isServerTerminal(assigned.allocation) || isTerminalAllocation(restored)) return false;
   if (!isTerminal) return true;
-  const wasKilled = Object.values(report.taskStates).some(({ events }) =>
-    events.some(({ type }) => type === 'Killing'),
-  );
-  return wasKilled && report.clientStatus !== 'failed';
+  const tasks = Object.values(report.taskStates);
+  const wasKilled = tasks.some(({ events }) => events.some(({ type }) => type === 'Killing'));
+  return report.clientStatus !== 'failed' && (wasKilled || tasks.every(({ startedAtMs }) => startedAtMs === 0));
 }
 
 /** The record of a revived allocation: its tasks start anew, and drivers must not adopt their earlier runs. */

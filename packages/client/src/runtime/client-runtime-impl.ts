@@ -183,7 +183,8 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     }
     if (allocLink !== undefined) {
       const followers = { allocations: this.#allocations, region: this.#region };
-      this.#watch = new AllocWatch({ ...deps, ...followers, link: allocLink, identity, caller });
+      const onUnknownNode = (): void => this.#heartbeats.wake();
+      this.#watch = new AllocWatch({ ...deps, ...followers, onUnknownNode, link: allocLink, identity, caller });
     }
   }
 
@@ -215,7 +216,10 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     await this.#volumes?.restore();
     const registration = this.#describe(found);
     await this.#allocations.restore();
-    await this.#region.load(Math.max(0, ...this.allocations().map(({ allocation }) => allocation.allocModifyIndex)));
+    await this.#region.load(
+      this.nodeId,
+      this.allocations().map(({ allocation }) => allocation),
+    );
     const lifetime = { signal: this.#abort.signal };
     let latest = found;
     const update = (): void => this.#heartbeats.update(this.#describe(latest));
@@ -495,11 +499,11 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
   #learn(reply: HeartbeatReply, contact: ContactKind): void {
     const { servers, nodeCount, status = 'ready', schedulingEligibility = 'eligible' } = reply;
     this.#standing = { status, schedulingEligibility };
-    if (!contact.isBeat) this.#region.registered(reply);
-    else if (reply.region !== undefined) this.#region.admits(reply);
+    if (contact.isBeat) this.#region.heard(reply);
+    else this.#region.registered(reply);
     this.#registered.resolve();
     // Foreign servers cannot tell whether the allocations have been replaced elsewhere, so they count as no contact.
-    if (this.#region.mismatch === undefined) this.#allocations.contact(contact);
+    if (this.#region.mismatch === undefined) this.#allocations.contact(contact, reply.heartbeatTtlMs);
     if (contact.isAnew) this.#watch?.reset();
     this.#rebalancer.observe({ nodeCount });
     if (servers.length > 0) this.#use(servers);

@@ -129,6 +129,10 @@ export class VolumeKeeper {
       }
       if (step !== 'keep' && volume.problem === '') reports.push(report);
     }
+    for (const { created, path } of Object.values(this.#volumes)) {
+      if (volumes.some(({ id }) => id === created?.id)) continue;
+      this.#deps.logger.warn('the servers no longer have a volume; its data is kept', { volume_id: created?.id, path });
+    }
     this.#volumes = offered;
     return reports;
   }
@@ -145,6 +149,12 @@ export class VolumeKeeper {
     }
     const plugin = this.#deps.plugins.find(({ id }) => id === pluginId);
     if (plugin === undefined) throw new Error(`this node has no volume plugin "${pluginId}"`);
+    if (step === 'keep' && (await stat(hostPath).catch(() => undefined)) === undefined) {
+      this.#deps.logger.warn('the data of a volume is gone; creating it empty', {
+        volume_id: volume.id,
+        path: hostPath,
+      });
+    }
     if (step !== 'delete') return plugin.create(volume);
     await plugin.delete(volume);
     return {};

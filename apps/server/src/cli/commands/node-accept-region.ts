@@ -1,7 +1,7 @@
 import type { ApiClient } from '@steppe/api';
 import { errorMessage, goQuote } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../command.js';
-import { chosenNode, demandNode, NODE_SWITCH_FLAGS } from './node-choice.js';
+import { chosenNode, NODE_SWITCH_FLAGS } from './node-choice.js';
 
 export const nodeAcceptRegion = defineCommand({
   flags: {
@@ -14,8 +14,8 @@ export const nodeAcceptRegion = defineCommand({
     'Makes a node follow servers that do not have the state of its region, instead of waiting for a restore. ' +
     'It stops the allocations that these servers do not know, and keeps their data.',
   run: async ({ flags, args, io }) => {
-    if (flags.all !== true) demandNode(flags, args);
-    else if (flags.self === true || args.length > 0) throw new UsageError("The '-all' flag takes no node");
+    const choices = args.length + [flags.all, flags.self].filter(Boolean).length;
+    if (choices !== 1) throw new UsageError("Exactly one of a node ID, '-self' and '-all' must be given");
     const client = clientOf({ flags, io });
     const ids = flags.all === true ? await unreadyNodes(client) : [await chosenNode(client, flags, args)];
     if (ids.length === 0) io.writeOut('No node is waiting for a restore\n');
