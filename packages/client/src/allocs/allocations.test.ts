@@ -1,5 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { AllocReport, AssignedAllocation, DisconnectStrategy } from '@steppe/domain';
+import { TASK_STATE_WIRE } from '@steppe/domain';
+import { sleep } from '@steppe/runtime';
 import { RecordingLogger, SimClock } from '@steppe/testing';
 import type { AllocationHook } from '../hooks/allocation-hook.js';
 import { allocId, exampleAlloc, exampleTask } from '../testing/example-alloc.js';
@@ -430,4 +432,28 @@ test('reports all running allocations again after the node was disconnected', as
   allocations.contact({ isBeat: true, isAnew: true });
   await clock.advance(0);
   expect(reports.map(({ clientStatus }) => clientStatus)).toEqual(['running', 'running']);
+});
+
+describe('an allocation without a record', () => {
+  test('is reported as ended only when its leftover tasks have', async () => {
+    const clock = new SimClock();
+    const driver = Object.assign(new FakeTaskDriver({ clock }), { clear: () => sleep(clock, 5_000) });
+    const { begin, folders, reports, sync } = create({ clock, driver });
+    folders.folders.add(allocId(1));
+    await begin();
+    await sync(stopped(exampleAlloc()));
+    await clock.advance(4_000);
+    expect(reports).toEqual([]);
+    await clock.advance(2_000);
+    expect(reports).toMatchObject([{ clientStatus: 'complete' }]);
+  });
+
+  test('that has failed is reported with dead tasks, so that its replacement does not wait for them', async () => {
+    const { begin, clock, reports, sync } = create();
+    await begin();
+    const taskStates = { main: { ...TASK_STATE_WIRE.empty, state: 'running' } };
+    await sync(exampleAlloc({ allocation: { clientStatus: 'failed', taskStates } }));
+    await clock.advance(200);
+    expect(reports).toMatchObject([{ clientStatus: 'failed', taskStates: { main: { state: 'dead' } } }]);
+  });
 });
