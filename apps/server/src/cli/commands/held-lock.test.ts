@@ -29,12 +29,14 @@ function simulate(tripAt: (ms: number) => Trip, maxRetry = Number.POSITIVE_INFIN
     isRunning: false,
     isPaused: false,
     ranUnlocked: false,
+    requestSignals: [] as (AbortSignal | undefined)[],
   };
   const client = new ApiClient({
     retries: 0,
     transport: {
       open: () => Promise.reject(new Error('no sockets')),
       send: async ({ signal }) => {
+        world.requestSignals.push(signal);
         const { outMs = 0, backMs = 0, status: forced } = tripAt(now());
         await sleep(clock, outMs);
         const status = forced ?? (world.leaseUntil === 0 || now() < world.leaseUntil ? 200 : 409);
@@ -98,6 +100,14 @@ describe('the command of a lock', () => {
     await pass(30_000);
     expect(world).toMatchObject({ signals: { SIGTERM: 16_000, SIGKILL: 19_000 }, ranUnlocked: false });
     expect(await lost).toContain(reason);
+  });
+
+  test('aborts each hanging renewal through a signal of its own', async () => {
+    const { world, pass } = simulate((ms) => (ms === 0 ? {} : { backMs: NEVER }));
+    await pass(30_000);
+    const renewals = world.requestSignals.slice(1);
+    expect(new Set(renewals).size).toBeGreaterThan(10);
+    expect(renewals.filter((signal) => signal?.aborted !== true)).toEqual([]);
   });
 
   test('has a lease that counts from when the renewal was sent', async () => {

@@ -43,18 +43,25 @@ const isTransient = (error: unknown): boolean =>
 /**
  * Locks a variable.
  * @param body - what the variable becomes
- * @returns the lock; `undefined` if somebody else holds it
+ * @param signal - abandons the request
+ * @returns the lock; `undefined` if somebody else holds it, or after an abort
  */
-export async function tryLock(settings: LockSettings, body: object): Promise<HeldLock | undefined> {
+export async function tryLock(
+  settings: LockSettings,
+  body: object,
+  signal?: AbortSignal,
+): Promise<HeldLock | undefined> {
   const { client, clock, target } = settings;
   const sentAtMs = clock.monotonic();
   try {
-    const { Lock: lock } = (await client.put(target.path, { ...target.query, 'lock-acquire': '' }, body)) as {
+    const { Lock: lock } = (await client.put(target.path, { ...target.query, 'lock-acquire': '' }, body, {
+      signal,
+    })) as {
       readonly Lock?: LockWire;
     };
     return lock && new HeldLock(settings, lock, sentAtMs);
   } catch (error) {
-    if (isLocked(error)) return undefined;
+    if (isLocked(error) || signal?.aborted === true) return undefined;
     throw error;
   }
 }
@@ -118,14 +125,19 @@ export class HeldLock {
     if (signal.aborted) return undefined;
     const { clock, maxRetry } = this.#settings;
     const over = new AbortController();
-    let requests = new AbortController();
+    // One controller per request, because Node.js warns about more than ten listeners on a signal.
+    const requests = new Set<AbortController>();
     let timer: Timer | undefined;
     let failures = 0;
     let problem = 'no answer';
+    const abortRequests = (): void => {
+      for (const request of requests) request.abort();
+      requests.clear();
+    };
     return new Promise((resolve) => {
       const finish = (reason?: string): void => {
         timer?.cancel();
-        requests.abort();
+        abortRequests();
         over.abort();
         resolve(reason);
       };
@@ -136,7 +148,8 @@ export class HeldLock {
       const attempt = async (): Promise<void> => {
         const sentAtMs = clock.monotonic();
         if (sentAtMs >= giveUpAtMs()) return finish(`it was not renewed in time: ${problem}`);
-        const own = requests;
+        const own = new AbortController();
+        requests.add(own);
         attemptAt(sentAtMs + OVERLAP_AFTER * this.#ttlMs);
         try {
           await this.#send('lock-renew', own.signal);
@@ -148,8 +161,7 @@ export class HeldLock {
         }
         if (own.signal.aborted) return undefined;
         // Drops the requests that still hang.
-        own.abort();
-        requests = new AbortController();
+        abortRequests();
         [failures, problem, this.#confirmedAtMs] = [0, 'no answer', sentAtMs];
         attemptAt(this.#after(RENEW_AFTER));
         return onRenewed();

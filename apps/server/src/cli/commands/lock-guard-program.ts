@@ -20,7 +20,8 @@ export type GuardOrder =
   | { readonly kind: 'extend'; readonly deadlines: LockDeadlines }
   /** Passes an interrupt on. The command may take its time, because the lock is still renewed. */
   | { readonly kind: 'interrupt' }
-  | { readonly kind: 'end' };
+  | { readonly kind: 'end' }
+  | { readonly kind: 'kill' };
 
 /** How a command has ended. Without code and signal, it was not started. */
 export interface CommandExit {
@@ -63,16 +64,18 @@ export function guardCommand({ clock, spawn, onEnd }: GuardDeps): (order: GuardO
     // A stopped process would not handle it.
     signalGroup?.('SIGCONT');
   };
+  const kill = (): void => {
+    if (phase === 'killed' || phase === 'ended') return;
+    phase = 'killed';
+    signalGroup?.('SIGKILL');
+  };
   const step = (): void => {
     timer?.cancel();
     if (phase === 'ended') return;
     const nowMs = clock.monotonic();
     isExpired ||= phase === 'running' && exit === undefined && nowMs >= deadlines.termAtMs;
     if (isExpired || exit !== undefined) terminate();
-    if (phase === 'terminated' && nowMs >= deadlines.killAtMs) {
-      phase = 'killed';
-      signalGroup?.('SIGKILL');
-    }
+    if (phase === 'terminated' && nowMs >= deadlines.killAtMs) kill();
     // After SIGKILL, the group may still have zombies that nobody reaps.
     if (signalGroup === undefined || (exit !== undefined && (phase === 'killed' || !signalGroup(0)))) {
       phase = 'ended';
@@ -86,7 +89,8 @@ export function guardCommand({ clock, spawn, onEnd }: GuardDeps): (order: GuardO
   };
 
   return (order) => {
-    if (phase !== 'running') return;
+    if (order.kind === 'kill') kill();
+    else if (phase !== 'running') return;
     if ('deadlines' in order) ({ deadlines } = order);
     if (order.kind === 'start' && clock.monotonic() < deadlines.termAtMs) signalGroup = spawn(order.command, onExit);
     else if (order.kind === 'interrupt') signalGroup?.('SIGTERM');
@@ -104,6 +108,22 @@ export function machineMonotonic(): number {
 function guardMain(guard: typeof guardCommand, monotonic: () => number, { spawn }: typeof childProcess): void {
   const hasGroups = process.platform !== 'win32';
   const report = (message: GuardReport, then: () => void): void => void process.send?.(message, then);
+  // The watchdog kills the group when its input closes, which also happens if this process gets SIGKILL.
+  const watchdog = hasGroups
+    ? spawn('/bin/sh', ['-c', 'read pid && ! read _ && kill -s KILL -- "-$pid"'], {
+        stdio: ['pipe', 'ignore', 'ignore'],
+        env: {},
+        detached: true,
+      })
+    : undefined;
+  // Without it, the command line still kills the group of a dead guard.
+  watchdog?.on('error', () => undefined);
+  watchdog?.stdin.on('error', () => undefined);
+  const quit = (): void => {
+    // The group has ended, and its ID may be reused.
+    if (watchdog?.pid !== undefined && watchdog.kill('SIGKILL')) watchdog.once('exit', () => process.exit());
+    else process.exit();
+  };
   const obey = guard({
     clock: {
       monotonic,
@@ -114,10 +134,13 @@ function guardMain(guard: typeof guardCommand, monotonic: () => number, { spawn 
     },
     spawn: ({ program, args, env }, onExit) => {
       const child = spawn(program, args, { stdio: 'inherit', env, detached: hasGroups });
+      const { pid } = child;
+      if (pid !== undefined) {
+        watchdog?.stdin.write(`${pid}\n`);
+        report({ pid }, () => undefined);
+      }
       child.once('error', ({ message }) => onExit({ error: message }));
       child.once('exit', (code, signal) => onExit({ code, signal }));
-      const { pid } = child;
-      if (pid !== undefined) report({ pid }, () => undefined);
       return (signal) => {
         try {
           return pid !== undefined && process.kill(hasGroups ? -pid : pid, signal);
@@ -127,7 +150,7 @@ function guardMain(guard: typeof guardCommand, monotonic: () => number, { spawn 
         }
       };
     },
-    onEnd: (exit) => report({ exit }, () => process.exit()),
+    onEnd: (exit) => report({ exit }, quit),
   });
   process.title = 'steppe var lock (guard)';
   process.on('message', (order) => obey(order as GuardOrder));

@@ -1,11 +1,13 @@
 import { afterAll, expect, test } from '@jest/globals';
 import { isAlive } from '@steppe/runtime';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { GuardedCommand } from './lock-guard.js';
-import { machineMonotonic } from './lock-guard-program.js';
+import { guardScript, machineMonotonic } from './lock-guard-program.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'steppe-guard-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -23,6 +25,7 @@ async function stubborn(name: string, last: string) {
   const file = join(directory, name);
   const command = new GuardedCommand(shell(`trap '' TERM; sleep 600 & echo $PPID $! > ${file}; ${last}`), future());
   await until(() => existsSync(file) && readFileSync(file, 'utf8').endsWith('\n'));
+  await until(() => command.pid !== undefined);
   const [guard = 0, child = 0] = readFileSync(file, 'utf8').split(' ').map(Number);
   return { command, guard, childEnds: () => until(() => !isAlive(child)) };
 }
@@ -44,6 +47,28 @@ test('kills the group if the guard dies', async () => {
   const { command, guard, childEnds } = await stubborn('guard', 'wait');
   process.kill(guard, 'SIGKILL');
   expect(await command.exit).toMatchObject({ error: 'the process that guards the command has ended' });
+  await childEnds();
+});
+
+test('kills the group if the guard dies and no command line reacts', async () => {
+  const file = join(directory, 'both');
+  const guard = spawn(process.execPath, ['-e', guardScript()], { stdio: ['ignore', 'ignore', 'ignore', 'ipc'] });
+  const command = shell(`trap '' TERM; sleep 600 & echo $$ $! > ${file}; wait`);
+  guard.send({ kind: 'start', command, deadlines: future() });
+  await once(guard, 'message');
+  await until(() => existsSync(file) && readFileSync(file, 'utf8').endsWith('\n'));
+  const pids = readFileSync(file, 'utf8').split(' ').map(Number);
+  expect(pids.map(isAlive)).toEqual([true, true]);
+  guard.kill('SIGKILL');
+  await until(() => !pids.some(isAlive));
+});
+
+test('kills on request a group that is already being terminated', async () => {
+  const { command, childEnds } = await stubborn('kill', 'wait');
+  command.order({ kind: 'extend', deadlines: { ...future(), killAtMs: machineMonotonic() + 1_200_000 } });
+  command.order({ kind: 'end' });
+  command.order({ kind: 'kill' });
+  expect(await command.exit).toEqual({ code: null, signal: 'SIGKILL', isExpired: false });
   await childEnds();
 });
 

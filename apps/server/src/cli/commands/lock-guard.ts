@@ -11,6 +11,7 @@ export class GuardedCommand {
   /** Resolves when the command's whole process group has ended. */
   readonly exit: Promise<CommandExit>;
   readonly #guard: ChildProcess;
+  #pid: number | undefined;
 
   constructor(command: GuardedProgram, deadlines: LockDeadlines) {
     const guard = spawn(process.execPath, ['--input-type=commonjs', '-e', guardScript()], {
@@ -21,21 +22,25 @@ export class GuardedCommand {
     });
     this.#guard = guard;
     this.exit = new Promise((resolve, reject) => {
-      let pid: number | undefined;
       let exit: CommandExit | undefined;
       guard.on('message', (message) => {
         const report = message as GuardReport;
-        if ('pid' in report) ({ pid } = report);
+        if ('pid' in report) this.#pid = report.pid;
         else ({ exit } = report);
       });
       guard.once('error', reject);
       // Unlike `exit`, this follows the last message.
       guard.once('close', () => {
-        if (exit === undefined && pid !== undefined) killGroup(pid);
+        if (exit === undefined && this.#pid !== undefined) killGroup(this.#pid);
         resolve(exit ?? { error: 'the process that guards the command has ended', isExpired: false });
       });
     });
     this.order({ kind: 'start', command, deadlines });
+  }
+
+  /** The command's process ID, once the guard has reported it. From then on, the command cannot outlive the guard. */
+  get pid(): number | undefined {
+    return this.#pid;
   }
 
   order(order: GuardOrder): void {

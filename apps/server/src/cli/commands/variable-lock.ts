@@ -19,6 +19,12 @@ const CLOCK: LockSettings['clock'] = {
   setTimer: (ms, callback) => new SystemClock().setTimer(ms, callback),
 };
 
+/** The user's first and second interrupt. */
+interface Interrupts {
+  readonly first: AbortSignal;
+  readonly second: AbortSignal;
+}
+
 export const varLock = defineCommand({
   flags: {
     ...CLIENT_FLAGS,
@@ -47,36 +53,43 @@ export const varLock = defineCommand({
   run: async ({ flags, args, io }) => {
     const described = args[0]?.startsWith('@') !== true && args[1]?.startsWith('@') === true ? 2 : 1;
     const command = args.slice(described);
+    // Nomad's text, although two arguments suffice.
     if (command.length === 0) throw new UsageError(`Not enough arguments (expected >2, got ${args.length})`);
     const { Path = '', Items, Namespace } = await describedVariable(args.slice(0, described), undefined, io);
     const tell = (text: string): void => void (flags.verbose === true && io.writeError(`${text}\n`));
     const namespace = flags.namespace ?? Namespace;
     const target = { path: variablePath(Path), query: namespace === undefined ? {} : { namespace } };
     const maxRetry = flags['max-retry'] ?? Number.POSITIVE_INFINITY;
+    if (maxRetry < 0) throw new UsageError(`-max-retry must not be negative, got ${maxRetry}`);
     const settings = { client: clientOf({ flags, io }), clock: CLOCK, target, maxRetry };
     const backoffMs = backoffOf(flags.backoff, flags.ttl);
-    const interrupt = new AbortController();
-    const stopListening = io.onInterrupt(() => interrupt.abort());
+    if (flags.backoff !== undefined && backoffMs <= 0)
+      throw new UsageError(`-backoff must be positive, got ${flags.backoff}`);
+    const [first, second] = [new AbortController(), new AbortController()];
+    const interrupts = { first: first.signal, second: second.signal };
+    const stopListening = io.onInterrupt(() => (first.signal.aborted ? second : first).abort());
     try {
       const body = { Path, Items, Lock: { TTL: flags.ttl, LockDelay: flags.delay } };
       tell(`Locking ${goQuote(Path)}`);
       const waitMs = flags['early-return'] === true ? undefined : backoffMs;
-      const held = await explained('Lock error: ', () => lockOf(settings, body, waitMs, interrupt.signal));
+      const held = await explained('Lock error: ', () => lockOf(settings, body, waitMs, interrupts));
       if (held === undefined) {
-        tell('Somebody else holds the lock');
-        return interrupt.signal.aborted ? 1 : 0;
+        const cause = first.signal.aborted ? 'Interrupted' : 'Somebody else holds the lock';
+        io.writeError(`${cause}; the command did not run\n`);
+        return first.signal.aborted ? 1 : 0;
       }
-      const lost = await held.confirm(interrupt.signal);
+      const lost = await held.confirm(first.signal);
       if (lost !== undefined) {
         reportLoss(lost, io);
         return 1;
       }
-      if (interrupt.signal.aborted) {
+      if (first.signal.aborted) {
+        io.writeError('Interrupted; the command did not run\n');
         await held.release();
         return 1;
       }
       tell(`Variable locked, running ${command.join(' ')}`);
-      return await runHolding(held, flags.shell === false ? command : inShell(command, io), interrupt.signal, io);
+      return await runHolding(held, flags.shell === false ? command : inShell(command, io), interrupts, io);
     } finally {
       stopListening();
     }
@@ -99,10 +112,11 @@ async function lockOf(
   settings: LockSettings,
   body: object,
   backoffMs: number | undefined,
-  signal: AbortSignal,
+  { first: signal, second }: Interrupts,
 ): Promise<HeldLock | undefined> {
   for (;;) {
-    const lock = await tryLock(settings, body);
+    // The first interrupt waits for the reply, so that a granted lock can be released.
+    const lock = await tryLock(settings, body, second);
     if (lock !== undefined || backoffMs === undefined || signal.aborted) return lock;
     await pause(backoffMs, undefined, { signal }).catch(() => undefined);
     if (signal.aborted) return undefined;
@@ -119,12 +133,20 @@ const inShell = (command: readonly string[], { environment }: CliIo): readonly s
 async function runHolding(
   held: HeldLock,
   [program = '', ...args]: readonly string[],
-  interrupted: AbortSignal,
+  { first, second }: Interrupts,
   io: CliIo,
 ): Promise<number> {
   const command = new GuardedCommand({ program, args, env: { ...io.environment } }, held.deadlines);
-  interrupted.addEventListener('abort', () => command.order({ kind: 'interrupt' }), { once: true });
   const exited = new AbortController();
+  const forward = (interrupt: AbortSignal, kind: 'interrupt' | 'kill', message: string): void => {
+    const listener = (): void => {
+      command.order({ kind });
+      io.writeError(`${message}\n`);
+    };
+    interrupt.addEventListener('abort', listener, { signal: exited.signal });
+  };
+  forward(first, 'interrupt', 'Sending SIGTERM to the command; press Ctrl-C again to kill it');
+  forward(second, 'kill', 'Sending SIGKILL to the command');
   const lost = held
     .keep(exited.signal, (deadlines) => command.order({ kind: 'extend', deadlines }))
     .then((reason) => {
