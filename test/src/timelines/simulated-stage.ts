@@ -31,7 +31,9 @@ export class SimulatedStage implements Stage {
   readonly #driver = new MockDriver(this.#region);
   readonly #events = new StateEvents(this.#region.state);
 
-  async start(): Promise<void> {
+  /** @param variant - each one breaks the scheduler's ties between nodes in another way */
+  async start(variant = 0): Promise<void> {
+    for (let n = 0; n < variant; n += 1) this.#region.random.next();
     const { state, leadership, clock, logger } = this.#region;
     const jobs = new PeriodicJobs(SETTINGS, this.#region);
     await this.#region.start();

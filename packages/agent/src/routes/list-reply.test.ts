@@ -190,7 +190,7 @@ async function change(random: SeededRandom, pick: Pick, images: StateImage[]): P
       tx.put(JOBS, { namespace, id, version, status: text });
     } else if (kind === 'allocation') {
       const row = { ...ALLOCATION_WIRE.empty, id: random.uuid(), namespace, jobId: id, jobModifyIndex: 1 };
-      tx.put(ALLOCATIONS, { ...row, clientStatus: text });
+      tx.put(ALLOCATIONS, { ...row, nodeId: id, desiredStatus: 'run', clientStatus: text });
     } else if (kind === 'evaluation') {
       tx.put(EVALUATIONS, { ...EVALUATION_WIRE.empty, id: random.uuid(), namespace, jobId: id, status: text });
     } else if (kind === 'node') tx.put(NODES, node(id, text));
