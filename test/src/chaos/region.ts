@@ -9,6 +9,7 @@ import type { RegionStorage } from './region-storage.js';
 const SIZE = 3;
 /** Short intervals, so that lost nodes are detected within seconds. */
 const HEARTBEATS = 'min_heartbeat_ttl = "2s" heartbeat_grace = "2s" failover_heartbeat_ttl = "10s"';
+const PATIENT_HEARTBEATS = 'min_heartbeat_ttl = "2s" heartbeat_grace = "5m"';
 const WORKER_DISK = '160m';
 
 /** All workers share one machine, so each has its own ports. */
@@ -42,13 +43,16 @@ export class ChaosRegion {
   readonly crashes: string[] = [];
   /** Whether each agent has its own small disk, which can be filled; requires root and permission to mount. */
   hasOwnDisks = true;
+  readonly #heartbeats: string;
   readonly #agents = new ClusterAgents();
   /** All agents that were ever started. */
   readonly #started: RunningAgent[] = [];
   /** Members that are starting. */
   readonly #launches = new Map<Member, Promise<void>>();
 
-  constructor(storage: RegionStorage) {
+  /** @param options - `isPatient`: whether nodes stay up however busy the machine is */
+  constructor(storage: RegionStorage, { isPatient = false }: { readonly isPatient?: boolean } = {}) {
+    this.#heartbeats = isPatient ? PATIENT_HEARTBEATS : HEARTBEATS;
     this.storage = storage;
   }
 
@@ -128,7 +132,7 @@ export class ChaosRegion {
     let agent: RunningAgent;
     if (kind === 'server') {
       const { server, rest = '' } = await this.storage.settings(member);
-      const settings = { name, host, seeds, region: 'one', server: `${HEARTBEATS} ${server}`, rest };
+      const settings = { name, host, seeds, region: 'one', server: `${this.#heartbeats} ${server}`, rest };
       agent = await this.#agents.server(settings);
     } else agent = await this.#agents.worker(name, host, seeds, workerSettings(this.workers.indexOf(member)));
     member.agent = agent;

@@ -20,8 +20,8 @@ export interface ChaosSettings {
   readonly seed: number;
   /** Whether the servers share an external etcd instead of running their own members. */
   readonly isEtcdExternal?: boolean;
-  /** Operations to perform once before the faults, instead of between them. */
-  readonly operationsFirst?: readonly Operation[];
+  /** Leaves out the other half. `operations` performs each once, under little load, and ignores `minutes`. */
+  readonly only?: 'faults' | 'operations';
 }
 
 export interface ChaosReport {
@@ -64,6 +64,7 @@ const SCAN_MS = 500;
 const SECOND_FAULT = 0.25;
 /** The reason is reported for recoveries that take longer. */
 const LONG_MS = 10_000;
+const LIGHT_PAUSE_MS = 1_000;
 /** Rounds of faults before each operation. */
 const FAULTS_PER_OPERATION = 2;
 /** Latest moment of the crash that accompanies an operation. */
@@ -76,20 +77,29 @@ const CRASH_WITHIN_MS = 3_000;
  */
 export async function runChaos(settings: ChaosSettings, tell: (line: string) => void): Promise<ChaosReport> {
   const random = new SeededRandom(settings.seed);
-  const region = new ChaosRegion(settings.isEtcdExternal === true ? new ExternalEtcd(random) : new OwnMembers(random));
+  const storage = settings.isEtcdExternal === true ? new ExternalEtcd(random) : new OwnMembers(random);
+  const region = new ChaosRegion(storage, { isPatient: settings.only === 'operations' });
   try {
     await region.start();
     for (const Job of serviceJobs()) await new RegionApi(region).put('/v1/jobs', { Job });
     await eventually(SETTLE_MS, () => expectServices(region));
     const operations = new Operations(region, random);
-    await operations.start();
-    return await new ChaosRun(region, random, operations, tell).run(settings);
+    if (settings.only !== 'faults') await operations.start();
+    return await new ChaosRun(settings, { region, random, operations, tell }).run();
   } finally {
     await region.stop();
   }
 }
 
+interface ChaosRunDeps {
+  readonly region: ChaosRegion;
+  readonly random: SeededRandom;
+  readonly operations: Operations;
+  readonly tell: (line: string) => void;
+}
+
 class ChaosRun {
+  readonly #settings: ChaosSettings;
   readonly #region: ChaosRegion;
   readonly #random: SeededRandom;
   readonly #operations: Operations;
@@ -101,27 +111,32 @@ class ChaosRun {
   readonly #lastingDamage: string[] = [];
   #faults = 0;
 
-  constructor(region: ChaosRegion, random: SeededRandom, operations: Operations, tell: (line: string) => void) {
+  constructor(settings: ChaosSettings, { region, random, operations, tell }: ChaosRunDeps) {
+    this.#settings = settings;
     this.#region = region;
     this.#random = random;
     this.#operations = operations;
     this.#tell = tell;
     const urls = (): readonly string[] => region.urls;
     const short = new ShortTasks(region.folder, urls);
-    this.#observers = { watch: new LeaderWatch(region.servers), writer: new JobWriter(urls), short };
+    const writer = new JobWriter(urls, settings.only === 'operations' ? { pauseMs: LIGHT_PAUSE_MS } : {});
+    this.#observers = { watch: new LeaderWatch(region.servers), writer, short };
   }
 
-  async run({ minutes, operationsFirst = [] }: ChaosSettings): Promise<ChaosReport> {
-    for (const operation of operationsFirst) await this.#operate(operation, { withCrash: false });
+  async run(): Promise<ChaosReport> {
+    const { minutes, only } = this.#settings;
     const possible = OPERATIONS.filter((each) => each !== 'rebuild' || this.#region.storage.wipe !== undefined);
+    if (only === 'operations') {
+      for (const operation of possible) await this.#operate(operation, { withCrash: false });
+      return this.#report();
+    }
     const end = performance.now() + minutes * 60_000;
     const isOver = (): boolean => performance.now() >= end || this.#lastingDamage.length > 0;
     for (let round = 0; !isOver(); round += 1) {
       for (let n = 0; n < FAULTS_PER_OPERATION && !isOver(); n += 1) await this.#injectFaults();
       const operation = possible[round % possible.length] as Operation;
       // Rebuilding restarts the servers itself.
-      if (!isOver() && operationsFirst.length === 0)
-        await this.#operate(operation, { withCrash: operation !== 'rebuild' });
+      if (!isOver() && only !== 'faults') await this.#operate(operation, { withCrash: operation !== 'rebuild' });
     }
     return this.#report();
   }

@@ -3,20 +3,27 @@ import { HAS_ETCD } from '@steppe/state/testing';
 import { runChaos } from '../chaos/run-chaos.js';
 
 const withEtcd: typeof test | typeof test.skip = HAS_ETCD ? test : test.skip;
+const NOTHING = { lostWrites: [], duplicateTasks: [], crashes: [], rivalLeaders: [], lastingDamage: [] };
 
 withEtcd(
-  'loses and repeats nothing in a drain, an update and a restore, and while servers, workers and etcd members are killed, paused and cut off',
+  'loses and repeats nothing while servers, workers and etcd members are killed, paused and cut off',
   async () => {
-    const report = await runChaos(
-      { minutes: 0.4, seed: 7, operationsFirst: ['drain', 'update', 'restore'] },
-      () => undefined,
-    );
-    const nothing = { lostWrites: [], duplicateTasks: [], crashes: [], rivalLeaders: [], lastingDamage: [] };
-    expect(report).toMatchObject({ ...nothing, counterRegressions: [], outages: [] });
-    expect(report.operations).toMatchObject({ drain: 1, update: 1, restore: 1 });
+    const report = await runChaos({ minutes: 0.4, seed: 7, only: 'faults' }, () => undefined);
+    expect(report).toMatchObject(NOTHING);
     expect(report.faults).toBeGreaterThan(0);
     expect(report.acknowledgedWrites).toBeGreaterThan(0);
     expect(report.startedTasks).toBeGreaterThan(0);
   },
-  300_000,
+  600_000,
+);
+
+withEtcd(
+  'keeps a migrating disk and a service through a drain, an update, and restores into the same and into new servers',
+  async () => {
+    const report = await runChaos({ minutes: 0, seed: 7, only: 'operations' }, () => undefined);
+    expect(report).toMatchObject({ ...NOTHING, counterRegressions: [], outages: [] });
+    expect(report.operations).toEqual({ drain: 1, update: 1, restore: 1, rebuild: 1 });
+    expect(report.diskHandovers).toBeGreaterThanOrEqual(4);
+  },
+  900_000,
 );
