@@ -38,7 +38,7 @@ export interface ArchiveEntry {
   readonly size: number;
   /** Identifies a file with several names; otherwise 0. */
   readonly linkId: number;
-  /** Of a symlink; otherwise empty. */
+  /** Target of a symlink; otherwise empty. */
   readonly target: Buffer;
 }
 
