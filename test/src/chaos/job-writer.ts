@@ -1,3 +1,4 @@
+import { eventually } from '@steppe/testing';
 import { setTimeout as pause } from 'node:timers/promises';
 import { get, request } from '../e2e/cluster-agents.js';
 
@@ -6,6 +7,7 @@ const LOOPS = 8;
 const PAUSE_MS = 10;
 /** Timeout of a write; a paused server does not answer at all. */
 const WRITE_TIMEOUT_MS = 3_000;
+const READ_WITHIN_MS = 60_000;
 
 /**
  * Updates a few jobs repeatedly with increasing numbers, and records the highest acknowledged number of each. The jobs run
@@ -55,7 +57,12 @@ export class JobWriter {
   async lost(url: string): Promise<readonly string[]> {
     const lost: string[] = [];
     for (const [id, number] of this.#highest) {
-      const { status, text } = await get(`${url}/v1/job/${id}`);
+      const { status, text } = await eventually(READ_WITHIN_MS, async () => {
+        const reply = await get(`${url}/v1/job/${id}`);
+        // A busy machine can cause an election, which says nothing about the write.
+        if (reply.status >= 500) throw new Error(`${id}: ${reply.text}`);
+        return reply;
+      });
       const kept = status === 200 ? (JSON.parse(text) as { Meta: { number: string } }).Meta.number : text;
       if (!(Number(kept) >= number)) lost.push(`${id}: ${kept} instead of ${number}`);
     }

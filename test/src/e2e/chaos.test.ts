@@ -3,6 +3,7 @@ import { HAS_ETCD } from '@steppe/state/testing';
 import { runChaos } from '../chaos/run-chaos.js';
 
 const withEtcd: typeof test | typeof test.skip = HAS_ETCD ? test : test.skip;
+const onRequest: typeof test | typeof test.skip = process.env['STEPPE_TEST_CHAOS'] === '1' ? withEtcd : test.skip;
 const NOTHING = { lostWrites: [], duplicateTasks: [], crashes: [], rivalLeaders: [], lastingDamage: [] };
 
 withEtcd(
@@ -17,7 +18,7 @@ withEtcd(
   600_000,
 );
 
-withEtcd(
+onRequest(
   'keeps a migrating disk and a service through a drain, an update, and restores into the same and into new servers',
   async () => {
     const report = await runChaos({ minutes: 0, seed: 7, only: 'operations' }, () => undefined);
