@@ -32,7 +32,7 @@ test('names servers for names only if a task would not use them', () => {
 test('names parts that no node offers', () => {
   expect(told({ Networks: [{ Mode: 'cni/x' }] }, { Resources: { Devices: [{ Name: 'gpu' }] } })).toBe(
     'Steppe keeps all of this job, but cannot do all of it yet. ' +
-      'It has no nodes for groups with: network mode (group "front"), device (group "front").',
+      'It does not place groups with: network mode (group "front"), device (group "front").',
   );
 });
 
@@ -40,6 +40,6 @@ test('says which groups are not placed because of CSI', () => {
   const volumes = { data: { Type: 'csi', Source: 'vol1' }, logs: { Type: 'host', Source: 'logs' } };
   expect(csiWarnings(jobWith({ Volumes: volumes }, { CSIPluginConfig: { ID: 'nfs' } }))).toEqual([
     'group "front" uses CSI volume "vol1"; this cluster has no CSI support, the group cannot be placed',
-    'task "main": csi_plugin is not supported',
+    'task "main": csi_plugin is not supported, the group cannot be placed',
   ]);
 });

@@ -4,18 +4,19 @@ import type { Task } from './task.js';
 import type { TaskGroup } from './task-group.js';
 
 /** A part of a job file, and how to tell whether a job uses it. */
-type Part<T> = readonly [name: string, isIn: (owner: T) => boolean];
+type Part<T> = readonly [name: string, isIn: (owner: T, job: Job) => boolean];
 
 /** Drivers whose tasks see the files of the node, such as the list of name servers. */
 const WITHOUT_FILES: ReadonlySet<string> = new Set(['raw_exec', 'node']);
+const NETWORK_MODES: ReadonlySet<string> = new Set(['', 'host', 'none', 'bridge']);
 
 /** Tasks start without these parts. */
 const LEFT_OUT_OF_GROUPS: readonly Part<TaskGroup>[] = [
   ['consul', ({ consul }) => consul !== undefined],
   [
     'dns',
-    ({ networks, tasks }) =>
-      networks.some(({ dns }) => dns !== undefined) && tasks.some(({ driver }) => WITHOUT_FILES.has(driver)),
+    ({ networks: [network], tasks }) =>
+      network?.dns !== undefined && tasks.some(({ driver }) => WITHOUT_FILES.has(driver)),
   ],
 ];
 const LEFT_OUT_OF_TASKS: readonly Part<Task>[] = [
@@ -23,33 +24,60 @@ const LEFT_OUT_OF_TASKS: readonly Part<Task>[] = [
   ['numa', ({ resources }) => !['none', undefined].includes(resources?.numa?.affinity)],
 ];
 
-/** No node offers these, so groups that need them are not placed. */
-const OFFERED_NOWHERE: readonly Part<TaskGroup>[] = [
-  ['network mode', ({ networks }) => networks.some(({ mode }) => !['', 'host', 'none', 'bridge'].includes(mode))],
-  ['device', ({ tasks }) => tasks.some(({ resources }) => (resources?.devices.length ?? 0) > 0)],
+const consulBlocks = ({ consul, tasks }: TaskGroup) =>
+  [consul, ...tasks.map((task) => task.consul)].filter((block) => block !== undefined);
+
+/** A group would misbehave without these parts: it would lack credentials, or be reachable by the wrong peers. */
+const ESSENTIAL: readonly Part<TaskGroup>[] = [
+  [
+    'connect',
+    ({ services, tasks }) =>
+      [services, ...tasks.map((task) => task.services)].flat().some(({ connect }) => connect !== undefined),
+  ],
+  ['vault', ({ tasks }) => tasks.some(({ vault }) => vault !== undefined)],
   ['secret', ({ tasks }) => tasks.some(({ secrets }) => secrets.length > 0)],
+  [
+    'consul namespace',
+    (group, { consulNamespace }) =>
+      [consulNamespace, ...consulBlocks(group).map(({ namespace }) => namespace)].some(
+        (name) => name !== '' && name !== 'default',
+      ),
+  ],
+  ['consul partition', (group) => consulBlocks(group).some(({ partition }) => partition !== '')],
+  ['network mode', ({ networks }) => networks.some(({ mode }) => !NETWORK_MODES.has(mode))],
+  ['device', ({ tasks }) => tasks.some(({ resources }) => (resources?.devices.length ?? 0) > 0)],
 ];
+
+/**
+ * Why no node may get new allocations of a group, as a reason for placement failures; `undefined` if Steppe supports
+ * everything that the group depends on.
+ */
+export function unplaceableReason(job: Job, group: TaskGroup): string | undefined {
+  const [part] = ESSENTIAL.find(([, isIn]) => isIn(group, job)) ?? [];
+  // Devices and CSI volumes have Nomad's wording.
+  if (part !== undefined) return part === 'device' ? 'missing devices' : `${part} is not supported`;
+  if (group.tasks.some(({ csiPlugin }) => csiPlugin !== undefined)) return 'missing CSI support';
+  const volume = Object.values(group.volumes).find(({ type }) => type === 'csi');
+  return volume && `missing CSI volume(s) ${volume.source}`;
+}
 
 /** Describes the parts of a job that Steppe stores but does not support yet, and the consequences; empty if there are none. */
 export function unsupportedParts(job: Job): string {
-  const leftOut = job.taskGroups.flatMap((group) => [
-    ...partsOf(LEFT_OUT_OF_GROUPS, group, 'group'),
-    ...group.tasks.flatMap((task) => partsOf(LEFT_OUT_OF_TASKS, task, 'task')),
-  ]);
-  const nowhere = job.taskGroups.flatMap((group) => partsOf(OFFERED_NOWHERE, group, 'group'));
+  const partsOf = <T extends { readonly name: string }>(parts: readonly Part<T>[], owner: T, kind: string) =>
+    parts.filter(([, isIn]) => isIn(owner, job)).map(([name]) => `${name} (${kind} ${goQuote(owner.name)})`);
+  const leftOut = job.taskGroups
+    .filter((group) => unplaceableReason(job, group) === undefined)
+    .flatMap((group) => [
+      ...partsOf(LEFT_OUT_OF_GROUPS, group, 'group'),
+      ...group.tasks.flatMap((task) => partsOf(LEFT_OUT_OF_TASKS, task, 'task')),
+    ]);
+  const essential = job.taskGroups.flatMap((group) => partsOf(ESSENTIAL, group, 'group'));
   const effects = [
     ...(leftOut.length === 0 ? [] : [`It starts tasks without: ${leftOut.join(', ')}.`]),
-    ...(nowhere.length === 0 ? [] : [`It has no nodes for groups with: ${nowhere.join(', ')}.`]),
+    ...(essential.length === 0 ? [] : [`It does not place groups with: ${essential.join(', ')}.`]),
   ];
   return effects.length === 0 ? '' : `Steppe keeps all of this job, but cannot do all of it yet. ${effects.join(' ')}`;
 }
-
-const partsOf = <T extends { readonly name: string }>(
-  parts: readonly Part<T>[],
-  owner: T,
-  kind: string,
-): readonly string[] =>
-  parts.filter(([, isIn]) => isIn(owner)).map(([name]) => `${name} (${kind} ${goQuote(owner.name)})`);
 
 /** Warnings for groups that are never placed, because Steppe has no CSI volumes. */
 export const csiWarnings = ({ taskGroups }: Job): readonly string[] =>
@@ -62,5 +90,5 @@ export const csiWarnings = ({ taskGroups }: Job): readonly string[] =>
       ),
     ...tasks
       .filter(({ csiPlugin }) => csiPlugin !== undefined)
-      .map((task) => `task ${goQuote(task.name)}: csi_plugin is not supported`),
+      .map((task) => `task ${goQuote(task.name)}: csi_plugin is not supported, the group cannot be placed`),
   ]);

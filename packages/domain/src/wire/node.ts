@@ -30,16 +30,13 @@ const encodeEvent = (event: NodeEvent) => ({
   Timestamp: encodeTimestamp(event.timestampMs),
 });
 
-const encodeHostVolumes = ({ hostVolumes = {} }: Node) => {
-  const volumes = Object.entries(hostVolumes);
-  if (volumes.length === 0) return null;
-  return Object.fromEntries(
-    volumes.map(([name, { path, readOnly, created }]) => [
+const encodeHostVolumes = ({ hostVolumes = {} }: Node) =>
+  Object.fromEntries(
+    Object.entries(hostVolumes).map(([name, { path, readOnly, created }]) => [
       name,
       { ID: created?.id ?? '', Name: name, Path: path, ReadOnly: readOnly },
     ]),
   );
-};
 
 /** Go's zero time, Unix milliseconds. */
 const NO_TIME_MS = -62_135_596_800_000;

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { Allocation } from '@steppe/domain';
 import { isTerminalAllocation } from '@steppe/domain';
 import { DEPLOYMENTS } from '@steppe/state';
@@ -95,4 +95,72 @@ test('promotes healthy canaries and replaces the rest', async () => {
   await work(20);
   expect(deployments()).toEqual(['0 successful', '1 successful']);
   expect(running()).toEqual(['web.front[0] 1', 'web.front[1] 1', 'web.front[2] 1']);
+});
+
+describe('a deployment that can place nothing', () => {
+  const registerElsewhere = (update: object = {}) =>
+    region.run(
+      {},
+      {
+        Count: 3,
+        Update: { ...UPDATE, ...update },
+        Constraints: [{ LTarget: '${node.class}', Operand: '=', RTarget: 'large' }],
+      },
+    );
+  const addLargeNode = () => region.addNode('n2', { nodeClass: 'large' });
+
+  test.each([0, 1])('fails at its deadline under another leader, and reverts (%i canaries)', async (Canary) => {
+    await register('1');
+    await work(10);
+    const before = region.live().map(({ id }) => id);
+    await registerElsewhere({ AutoRevert: true, Canary });
+    await work(30);
+    region.lead(false);
+    region.lead(true);
+    await work(25);
+    expect(deployments()).toEqual(['0 successful', '1 running']);
+    await work(20);
+    expect(deployments()).toEqual(['0 successful', '1 failed', '2 successful']);
+    expect(region.live().map(({ id }) => id)).toEqual(before);
+  });
+
+  test('gets a deadline if an earlier release has stored it without one', async () => {
+    await registerElsewhere();
+    await work(2);
+    await region.state.transact((tx) => {
+      for (const row of tx.rows(DEPLOYMENTS)) {
+        const groups = Object.entries(row.taskGroups).map(([name, group]) => [name, { ...group, requireProgressByMs: 0 }]);
+        tx.put(DEPLOYMENTS, { ...row, taskGroups: Object.fromEntries(groups) });
+      }
+    });
+    await work(65);
+    expect(deployments()).toEqual(['0 failed']);
+  });
+
+  test('gives its first allocation the full time', async () => {
+    await registerElsewhere();
+    await work(55);
+    await addLargeNode();
+    await region.settle(10_000);
+    expect([deployments(), running().length]).toEqual([['0 running'], 3]);
+  });
+
+  test('leaves a new job waiting for a node after it has failed', async () => {
+    await registerElsewhere();
+    await work(65);
+    expect(deployments()).toEqual(['0 failed']);
+    await addLargeNode();
+    await region.settle(2_000);
+    expect(running()).toHaveLength(3);
+  });
+
+  test('replaces no running allocation after it has failed', async () => {
+    await register('1');
+    await work(10);
+    await registerElsewhere();
+    await work(65);
+    await addLargeNode();
+    await region.settle(2_000);
+    expect(running()).toEqual(['web.front[0] 0', 'web.front[1] 0', 'web.front[2] 0']);
+  });
 });

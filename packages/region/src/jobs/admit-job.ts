@@ -3,16 +3,14 @@ import {
   canonicalJob,
   canonicalReadJob,
   changeProblem,
-  csiWarnings,
   DEFAULT_NAMESPACE,
   DEFAULT_NODE_POOL,
   goQuote,
-  ignoredKeys,
   jobProblems,
   jobWarnings,
   problemText,
   sameSpecification,
-  unsupportedParts,
+  supportWarnings,
 } from '@steppe/domain';
 import type { StateReader } from '@steppe/state';
 import { NODES } from '@steppe/state';
@@ -35,7 +33,7 @@ export interface ExaminedJob {
 /** Fills in the defaults of a job, and finds every reason for which it cannot be registered. */
 export function examineJob(reader: StateReader, given: Job, settings: JobSettings): ExaminedJob {
   const { job, problems, warnings } = checkJob(reader, given, settings);
-  const others = [changeProblemOf(reader, job), scalingProblem(job)].filter((problem) => problem !== undefined);
+  const others = [changeProblemOf(reader, job) ?? dispatchedProblem(reader, job), scalingProblem(job)].filter((problem) => problem !== undefined);
   return { job, problems: [...problems, ...others], warnings };
 }
 
@@ -53,7 +51,6 @@ function checkJob(reader: StateReader, given: Job, settings: JobSettings): Exami
     },
   );
   const { memoryOversubscription } = schedulerConfiguration(reader);
-  const unsupported = unsupportedParts(job);
   return {
     job,
     problems: [
@@ -63,10 +60,8 @@ function checkJob(reader: StateReader, given: Job, settings: JobSettings): Exami
     ],
     warnings: [
       ...jobWarnings(job, { memoryOversubscription }),
-      ...ignoredKeys(given),
       ...consulWarnings(reader, job),
-      ...csiWarnings(job),
-      ...(unsupported === '' ? [] : [unsupported]),
+      ...supportWarnings(given, job),
     ],
   };
 }
@@ -86,6 +81,24 @@ export function admitJob(reader: StateReader, given: Job, settings: JobSettings)
   const change = changeProblemOf(reader, job);
   if (change !== undefined) throw regionError('JOB_INVALID', change);
   return { job, warnings };
+}
+
+/** Admits a job that a caller has sent, as opposed to one that is scaled or reverted. @throws JOB_INVALID */
+export function admitSubmittedJob(reader: StateReader, given: Job, settings: JobSettings): Omit<ExaminedJob, 'problems'> {
+  const admitted = admitJob(reader, given, settings);
+  const problem = dispatchedProblem(reader, admitted.job);
+  if (problem !== undefined) throw regionError('JOB_INVALID', problem);
+  return admitted;
+}
+
+/** A dispatched job is a copy of its parent. It is only submitted to start it again after it was stopped. */
+function dispatchedProblem(reader: StateReader, job: Job): string | undefined {
+  const existing = readJob(reader, job);
+  if (existing?.dispatched !== true) return undefined;
+  const isStart = existing.stop && existing.payload === job.payload && isUnchanged({ ...existing, stop: false }, job);
+  return isStart
+    ? undefined
+    : `cannot update dispatched job ${goQuote(job.id)}: update and dispatch its parent ${goQuote(existing.parentId)}`;
 }
 
 function changeProblemOf(reader: StateReader, job: Job): string | undefined {

@@ -34,7 +34,7 @@ import {
 import { deleteAllocations } from '../scheduling/allocation-deletes.js';
 import { putDesiredAllocations, putEvaluations } from '../scheduling/region-writes.js';
 import { putScalingEvent } from '../scheduling/scaling-events.js';
-import { admitJob, scalingProblem } from './admit-job.js';
+import { admitJob, admitSubmittedJob, scalingProblem } from './admit-job.js';
 import type { JobSettings } from './job-settings.js';
 import type { PreservedParts } from './preserved-parts.js';
 import { withPreserved } from './preserved-parts.js';
@@ -60,6 +60,8 @@ export interface RegisterOptions extends PreservedParts, JobAuthor {
   readonly evalPriority: number;
   /** The source that the job was submitted as. */
   readonly submission?: JobSubmission | undefined;
+  /** Warnings about the request, returned after those about the job. */
+  readonly warnings?: readonly string[];
 }
 
 export interface DeregisterOptions {
@@ -124,7 +126,7 @@ export class JobRegistry {
     const sourceWarnings = this.#sourceWarnings(submission);
     return this.#write((tx, stamp) => {
       requireRegistration(tx, options);
-      const { job: admitted, warnings } = admitJob(tx, given, this.#settings);
+      const { job: admitted, warnings } = admitSubmittedJob(tx, given, this.#settings);
       const existing = readJob(tx, admitted);
       demandIndex(existing, enforceIndex);
       const job = withPreserved(admitted, existing, options);
@@ -135,7 +137,7 @@ export class JobRegistry {
       return {
         jobModifyIndex,
         evaluation: evaluationOf({ ...job, priority, jobModifyIndex }, stamp.of('job-register')),
-        warnings: [...warnings, ...sourceWarnings],
+        warnings: [...warnings, ...(options.warnings ?? []), ...sourceWarnings],
       };
     });
   }

@@ -1,6 +1,7 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import type { Node } from '@steppe/domain';
 import { SeededRandom } from '@steppe/runtime/simulation';
-import { ALLOCATIONS, HOST_VOLUMES } from '@steppe/state';
+import { ALLOCATIONS, HOST_VOLUMES, NODES } from '@steppe/state';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { decodeVolume, HostVolumes, usersOf } from './host-volumes.js';
 
@@ -42,4 +43,30 @@ test('a volume whose node does not answer stays marked for deletion, because the
   await clock.advance(61_000);
   await refusal;
   expect(state.snapshot().get(HOST_VOLUMES, id)?.step).toBe('delete');
+});
+
+describe('deleting a volume does not wait for a node', () => {
+  const id = '0d4a5d5c-8f0e-4a0b-9f0e-3f6a3d1c2b1a';
+  const volume = decodeVolume({ ID: id, Name: 'data', Namespace: 'default', NodeID: 'n1', PluginID: 'mkdir' });
+  const step = () => region.state.snapshot().get(HOST_VOLUMES, id)?.step;
+  const remove = (force: boolean) =>
+    new HostVolumes({ state: region.state, clock: region.clock, random: new SeededRandom(1) }).delete(volume, {
+      force,
+      signal: new AbortController().signal,
+    });
+  beforeEach(() => region.state.transact((tx) => tx.put(HOST_VOLUMES, { ...volume, step: 'keep', problem: '' })));
+
+  test('that was removed', async () => {
+    await expect(remove(false)).rejects.toThrow('volume cannot be removed from unknown node without force=true');
+    expect(step()).toBe('keep');
+    await remove(true);
+    expect(step()).toBeUndefined();
+  });
+
+  test('that is down', async () => {
+    await region.addNode('n1');
+    await region.state.transact((tx) => tx.put(NODES, { ...(tx.get(NODES, 'n1') as Node), status: 'down' }));
+    await expect(remove(false)).rejects.toThrow('will delete it later');
+    expect(step()).toBe('delete');
+  });
 });

@@ -1,4 +1,4 @@
-import type { Allocation, DynamicVolume, StoredVolume, VolumeClaim } from '@steppe/domain';
+import type { Allocation, DynamicVolume, Node, StoredVolume, VolumeClaim } from '@steppe/domain';
 import { DEFAULT_NAMESPACE, DYNAMIC_VOLUME_WIRE, goQuote, isClientTerminal, isUuid, volumeName } from '@steppe/domain';
 import type { Clock, Random } from '@steppe/runtime';
 import type { Indexed, StateReader, StateStore } from '@steppe/state';
@@ -66,6 +66,10 @@ export class HostVolumes {
       const users = usersOf(tx, volume).map((allocation) => allocation.id);
       if (users.length > 0) throw refused(`volume ${id} in use by allocations: [${users.join(' ')}]`);
       const isDone = force || volume.pluginId === '';
+      // A node that was removed would never do the work.
+      if (!isDone && tx.get(NODES, volume.nodeId) === undefined) {
+        throw refused('volume cannot be removed from unknown node without force=true');
+      }
       if (isDone) deleteVolume(tx, id);
       else tx.put(HOST_VOLUMES, { ...volume, step: 'delete', problem: '' });
       return { isDone, volume };
@@ -143,7 +147,7 @@ export class HostVolumes {
     return value;
   }
 
-  /** Waits for the report of the node. @returns the volume after that; `undefined` if it is gone */
+  /** Waits for the report of the node, unless that is down. @returns the volume after that; `undefined` if it is gone */
   async #afterNode(id: string, since: number, signal: AbortSignal): Promise<StoredVolume | undefined> {
     const { state, clock } = this.#deps;
     const deadline = clock.monotonic() + NODE_TIMEOUT_MS;
@@ -151,19 +155,21 @@ export class HostVolumes {
       const volume = state.snapshot().get(HOST_VOLUMES, id);
       const isOpen = volume !== undefined && volume.step !== 'keep' && volume.problem === '';
       const timeoutMs = deadline - clock.monotonic();
-      if (!isOpen || timeoutMs <= 0 || signal.aborted) return volume;
+      if (!isOpen || !isUp(state.snapshot().get(NODES, volume.nodeId)) || timeoutMs <= 0 || signal.aborted) return volume;
       await state.waitBeyond({ table: HOST_VOLUMES }, index, { timeoutMs, signal });
     }
   }
 }
+
+const isUp = (node: Node | undefined): boolean =>
+  node !== undefined && node.status !== 'down' && node.status !== 'disconnected';
 
 /** The volume as API clients see it. */
 export function withState(reader: StateReader, stored: StoredVolume): DynamicVolume {
   const { step, problem: _, ...volume } = stored;
   const node = reader.get(NODES, volume.nodeId);
   const isThere = node?.hostVolumes?.[volume.name]?.created?.id === volume.id;
-  const isUp = node !== undefined && node.status !== 'down' && node.status !== 'disconnected';
-  return { ...volume, state: !isUp ? 'unavailable' : isThere && step !== 'create' ? 'ready' : 'pending' };
+  return { ...volume, state: !isUp(node) ? 'unavailable' : isThere && step !== 'create' ? 'ready' : 'pending' };
 }
 
 /** Allocations that use a volume and have not ended. Tasks that are being stopped may still write to it. */

@@ -94,7 +94,9 @@ export class WorkloadTokens implements WorkloadVerifier {
   }
 
   async #sign(allocation: Allocation, job: Job, task: string, identity: TaskIdentity): Promise<string> {
-    const { id, namespace, jobId, taskGroup } = allocation;
+    const { id, namespace, taskGroup } = allocation;
+    // Launches of a periodic or parameterized job share its identity, because their own ids cannot be predicted.
+    const jobId = job.parentId || allocation.jobId;
     const { state, clock, random } = this.#deps;
     const key = demandKey(state.snapshot());
     const { region, issuer } = this.#options;
@@ -102,7 +104,7 @@ export class WorkloadTokens implements WorkloadVerifier {
     const nowMs = clock.now();
     const token = new SignJWT({
       nomad_namespace: namespace,
-      nomad_job_id: job.parentId || jobId,
+      nomad_job_id: jobId,
       nomad_allocation_id: id,
       nomad_task: task,
     })

@@ -4,10 +4,10 @@ import { isReplaceable } from '../reconcile/reschedule.js';
 import { failedDeployment } from './deployment-failure.js';
 import type { DeploymentChange, DeploymentView } from './deployment-store.js';
 import { isOfCurrentJob } from './deployment-store.js';
-import { lateGroups, progressDeadline } from './progress-deadline.js';
+import { lateGroups, progressDeadline, withStartedDeadlines } from './progress-deadline.js';
 import { automaticPromotion } from './promotion.js';
 
-/** The failure or the promotion of a deployment, which must not wait; `undefined` if it is time for neither. */
+/** A change that must not wait, such as the failure or the promotion of a deployment; `undefined` if none is due. */
 export function urgentStep(view: DeploymentView, nowMs: number): DeploymentChange | undefined {
   if (!isFollowed(view)) return undefined;
   const hopeless = unhealthyOnes(view).filter((each) => !mayBeReplaced(view, each));
@@ -17,7 +17,9 @@ export function urgentStep(view: DeploymentView, nowMs: number): DeploymentChang
   }
   const late = lateGroups(view.deployment, nowMs);
   if (late.length > 0) return failedDeployment(view, { text: DEPLOYMENT_TEXTS.progressDeadline, groups: late });
-  return automaticPromotion(view, nowMs);
+  // Earlier releases wrote no deadline before the first placement.
+  const started = withStartedDeadlines(view.deployment, nowMs);
+  return started === view.deployment ? automaticPromotion(view, nowMs) : { deployment: started };
 }
 
 /**

@@ -2,6 +2,7 @@ import type { Allocation, Deployment, GroupDeployment, Job, Plan } from '@steppe
 import { isActiveDeployment } from '@steppe/domain';
 import { grouped } from '../reconcile/grouped.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
+import { withStartedDeadlines } from './progress-deadline.js';
 
 /**
  * Returns the deployments to write together with the allocations of a plan: a new one, those with another status, and
@@ -38,7 +39,10 @@ export function deploymentWrites(
     if (row !== undefined) rows.set(row.id, withPlaced(row, allocations, nowMs));
   }
   const before = new Set(known);
-  return [...rows.values()].filter((row) => !before.has(row)).map((row) => ({ ...row, modifyTimeMs: nowMs }));
+  // Differs from Nomad: a deadline also runs for a group that nothing can be placed for.
+  return [...rows.values()]
+    .filter((row) => !before.has(row))
+    .map((row) => ({ ...withStartedDeadlines(row, nowMs), modifyTimeMs: nowMs }));
 }
 
 /** Whether the deployment's job still runs. It may have been stopped or purged since it was planned. */
@@ -84,7 +88,7 @@ function countedGroup(group: GroupDeployment, placed: readonly Allocation[], now
     ...group,
     placedAllocs: placedAllocs + placed.length,
     placedCanaries: [...placedCanaries, ...canaries],
-    // The time runs from the first allocation on.
-    requireProgressByMs: requireProgressByMs || (progressDeadlineMs === 0 ? 0 : nowMs + progressDeadlineMs),
+    // The first allocation gets the full time, however long it had to wait for a node.
+    requireProgressByMs: placedAllocs === 0 && progressDeadlineMs > 0 ? nowMs + progressDeadlineMs : requireProgressByMs,
   };
 }

@@ -1,5 +1,5 @@
 import type { Deployment, GroupDeployment } from '@steppe/domain';
-import { isCanarying } from '@steppe/domain';
+import { isActiveDeployment, isCanarying } from '@steppe/domain';
 
 /** Whether a group must make progress. A person may take any time to promote healthy canaries. */
 function isBehind(group: GroupDeployment): boolean {
@@ -25,3 +25,12 @@ export function lateGroups({ status, taskGroups }: Deployment, nowMs: number): r
 /** Gives a group its full time again, if the time has begun. */
 export const withFullTime = (group: GroupDeployment, nowMs: number): GroupDeployment =>
   group.requireProgressByMs === 0 ? group : { ...group, requireProgressByMs: nowMs + group.progressDeadlineMs };
+
+/** Starts the deadlines that do not run yet. @returns the same deployment if there are none */
+export function withStartedDeadlines(deployment: Deployment, nowMs: number): Deployment {
+  const started = Object.entries(deployment.taskGroups)
+    .filter(([, group]) => group.requireProgressByMs === 0 && group.progressDeadlineMs > 0)
+    .map(([name, group]) => [name, { ...group, requireProgressByMs: nowMs + group.progressDeadlineMs }] as const);
+  if (started.length === 0 || !isActiveDeployment(deployment)) return deployment;
+  return { ...deployment, taskGroups: { ...deployment.taskGroups, ...Object.fromEntries(started) } };
+}

@@ -1,5 +1,5 @@
 import type { Constraint, Job, Node, TaskGroup } from '@steppe/domain';
-import { goQuote, parseGoBool } from '@steppe/domain';
+import { goQuote, parseGoBool, unplaceableReason } from '@steppe/domain';
 import type { PlacementContext } from '../placement/placement-context.js';
 import { meets } from './condition.js';
 import type { VolumeUser } from './volumes.js';
@@ -24,6 +24,11 @@ interface Scope {
   readonly distinct: readonly Constraint[];
 }
 
+interface GroupScope extends Scope {
+  /** Why no node can run the group, if it depends on a missing feature. */
+  readonly unsupported: string | undefined;
+}
+
 /**
  * Determines which nodes could run a job's groups, regardless of free capacity. Checks with the same result for a whole
  * computed class run once per class.
@@ -32,7 +37,7 @@ export class Feasibility {
   readonly #context: PlacementContext;
   readonly #job: Job;
   readonly #jobScope: Scope;
-  readonly #groupScopes = new Map<string, Scope>();
+  readonly #groupScopes = new Map<string, GroupScope>();
   /** Why a class is ineligible, by computed class; `undefined` if it is eligible. */
   readonly #jobClasses = new Map<string, string | undefined>();
   readonly #groupClasses = new Map<string, Map<string, string | undefined>>();
@@ -50,6 +55,11 @@ export class Feasibility {
    */
   problem(node: Node, group: TaskGroup, allocation: Placed): string | undefined {
     const scope = this.#scopeOf(group);
+    if (scope.unsupported !== undefined) {
+      // Recorded for the class, so that the blocked evaluation does not wake up for its nodes.
+      if (node.computedClass !== '') this.#classesOf(group).set(node.computedClass, scope.unsupported);
+      return scope.unsupported;
+    }
     return (
       this.#classProblem(node, this.#jobClasses, () => this.#conditionProblem(node, this.#jobScope.shared)) ??
       this.#conditionProblem(node, this.#jobScope.escaped) ??
@@ -59,7 +69,6 @@ export class Feasibility {
         () =>
           driverProblem(node, group) ??
           this.#conditionProblem(node, scope.shared) ??
-          deviceProblem(group) ??
           networkProblem(node, group),
       ) ??
       this.#conditionProblem(node, scope.escaped) ??
@@ -108,10 +117,11 @@ export class Feasibility {
     return failed === undefined ? undefined : `${failed.left} ${failed.operand} ${failed.right}`;
   }
 
-  #scopeOf(group: TaskGroup): Scope {
+  #scopeOf(group: TaskGroup): GroupScope {
     let scope = this.#groupScopes.get(group.name);
     if (scope === undefined) {
-      scope = scopeOf([...group.constraints, ...group.tasks.flatMap(({ constraints }) => constraints)]);
+      const constraints = [...group.constraints, ...group.tasks.flatMap((task) => task.constraints)];
+      scope = { ...scopeOf(constraints), unsupported: unplaceableReason(this.#job, group) };
       this.#groupScopes.set(group.name, scope);
     }
     return scope;
@@ -143,10 +153,6 @@ function hasDriver({ drivers, attributes }: Node, name: string): boolean {
   if (driver !== undefined) return driver.detected && driver.healthy;
   return parseGoBool(attributes[`driver.${name}`] ?? '') === true;
 }
-
-/** Nodes do not offer devices yet. */
-const deviceProblem = ({ tasks }: TaskGroup): string | undefined =>
-  tasks.some(({ resources }) => (resources?.devices.length ?? 0) > 0) ? 'missing devices' : undefined;
 
 /** The first network of a group decides on its mode. */
 function networkProblem({ resources }: Node, { networks: [first] }: TaskGroup): string | undefined {

@@ -36,20 +36,12 @@ export function freeClaims(job: JobKey, { name, volumes }: TaskGroup, context: P
 export const isOfGroup = ({ namespace, jobId, taskGroup }: Allocation, job: JobKey, group: string): boolean =>
   taskGroup === group && jobId === job.id && namespace === job.namespace;
 
-/** Whether a group needs volumes or provides them. */
-export const usesVolumes = ({ tasks, volumes }: TaskGroup): boolean =>
-  Object.keys(volumes).length > 0 || tasks.some(({ csiPlugin }) => csiPlugin !== undefined);
+export const usesVolumes = ({ volumes }: TaskGroup): boolean => Object.keys(volumes).length > 0;
 
-/**
- * Why a node cannot give an allocation its volumes; `undefined` if it can. Differs from Nomad: a `csi_plugin` task makes
- * its group unplaceable, because its volumes could not be used.
- */
+/** Why a node cannot give an allocation its host volumes; `undefined` if it can. */
 export function volumeProblem(node: Node, user: VolumeUser, context: PlacementContext): string | undefined {
   const { job, group, name, claims } = user;
-  if (group.tasks.some(({ csiPlugin }) => csiPlugin !== undefined)) return 'missing CSI support';
   const requests = Object.values(group.volumes);
-  const csi = requests.find(({ type }) => type === 'csi');
-  if (csi !== undefined) return `missing CSI volume(s) ${volumeName(csi, { name })}`;
   const isOffered = (request: VolumeRequest): boolean => {
     const volume = usableVolume(node, volumeName(request, { name }), context.state);
     if (volume === undefined || (volume.readOnly && !request.readOnly)) return false;

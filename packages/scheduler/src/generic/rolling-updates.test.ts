@@ -62,12 +62,13 @@ describe('the first deployment', () => {
     expect(harness.region.state().job('default', 'web')?.stable).toBe(true);
   });
 
-  test('exists even if there is no room yet, and its time does not run', async () => {
+  test('exists even if there is no room yet, and its time runs', async () => {
     const harness = new SchedulerHarness();
     harness.job(version('a', 1));
     await harness.process();
     const deployment = harness.deployment();
-    expect(deployment?.taskGroups['front']).toMatchObject({ desiredTotal: 1, placedAllocs: 0, requireProgressByMs: 0 });
+    expect(deployment?.taskGroups['front']).toMatchObject({ desiredTotal: 1, placedAllocs: 0 });
+    expect(deployment?.taskGroups['front']?.requireProgressByMs).toBeGreaterThan(harness.clock.now());
     harness.node('new');
     await harness.process({ triggeredBy: 'queued-allocs' });
     expect(harness.deployment()).toMatchObject({

@@ -1,5 +1,5 @@
-import type { GroupDeployment } from '@steppe/domain';
-import { isActiveDeployment, isCanarying } from '@steppe/domain';
+import type { Deployment, GroupDeployment } from '@steppe/domain';
+import { DEPLOYMENT_TEXTS, isActiveDeployment, isCanarying } from '@steppe/domain';
 import { joinsDeployment, newProgress, rollingUpdate } from '../deployments/group-progress.js';
 import { isHalted } from '../deployments/job-deployments.js';
 import type { GroupInput } from './reconciliation.js';
@@ -27,8 +27,17 @@ export function groupStep(input: GroupInput, needs: GroupNeeds): GroupStep {
   const progress = progressAfter(input, needs);
   const waits = progress !== undefined && isCanarying(progress);
   const isDeployed = rollingUpdate(input.job, input.group) !== undefined;
-  return { progress, isCanarying: waits, isHeld: waits || (isDeployed && isHalted(input.deployments.current)) };
+  const { current } = input.deployments;
+  const isStopped = isDeployed && isHalted(current) && !(needs.updates === 0 && isUntried(current, progress));
+  return { progress, isCanarying: waits, isHeld: waits || isStopped };
 }
+
+/**
+ * Whether a deployment ran out of time before the group got any allocation. That says nothing against the version, so a
+ * group without an older one is still placed when there is room.
+ */
+const isUntried = (deployment: Deployment | undefined, progress: GroupDeployment | undefined): boolean =>
+  progress?.placedAllocs === 0 && deployment?.statusDescription.startsWith(DEPLOYMENT_TEXTS.progressDeadline) === true;
 
 function progressAfter(input: GroupInput, { updates, missing, lacking }: GroupNeeds): GroupDeployment | undefined {
   const { job, group, deployments } = input;

@@ -1,5 +1,5 @@
 import type { AllocMetric, GroupDeployment, Job, TaskGroup } from '@steppe/domain';
-import { isActiveDeployment } from '@steppe/domain';
+import { isActiveDeployment, unplaceableReason } from '@steppe/domain';
 import type { Random } from '@steppe/runtime';
 import { cancellations, success } from '../deployments/ended-deployments.js';
 import type { GroupDeployments } from '../deployments/group-progress.js';
@@ -20,6 +20,8 @@ export class SystemAttempt {
   readonly #filtered = new Map<string, AllocMetric>();
   /** Groups with an allocation on at least one node. */
   readonly #present = new Set<string>();
+  /** Groups that no node can run, although their old allocations stay. */
+  readonly #unsupported = new Set<string>();
   /** Progress of groups that join the deployment with their first allocation. */
   readonly #joining = new Map<string, GroupDeployment>();
   /** Number of allocations that a group has on all nodes in the end. */
@@ -50,7 +52,8 @@ export class SystemAttempt {
       }
     }
     for (const [group, metric] of this.#filtered) {
-      if (!this.#present.has(group) && !failures.has(group)) failures.set(group, metric);
+      const isFailure = !this.#present.has(group) || this.#unsupported.has(group);
+      if (isFailure && !failures.has(group)) failures.set(group, metric);
     }
     return Object.fromEntries(failures);
   }
@@ -75,6 +78,7 @@ export class SystemAttempt {
     for (const allocation of notes) context.place(allocation);
     books.endDeployments(cancellations(job, deployments));
     if (job === undefined) return;
+    for (const { group } of groups) if (unplaceableReason(job, group) !== undefined) this.#unsupported.add(group.name);
     for (const each of groups) this.#update(each, job);
     for (const each of wanted) if (this.#place(each, job)) this.#change(each.group);
     this.#count(job);

@@ -8,6 +8,7 @@ import {
   readJobDocument,
   shorten,
   splitFlag,
+  unknownFieldWarnings,
 } from '@steppe/domain';
 import type { FlagTable, FlagValues } from '@steppe/config';
 import { bcryptFunction, fileFunctions, formatDiagnostic } from '@steppe/hcl';
@@ -18,6 +19,7 @@ import { UsageError } from '../command.js';
 import { readBytes } from './acl-input.js';
 import type { SubmittedVariables } from './job-variables.js';
 import { environmentVariables, readVariableFiles, submittedVariables } from './job-variables.js';
+import { parseJsonFile } from './json-file.js';
 
 /** A job and its source. */
 export interface JobSource {
@@ -98,15 +100,17 @@ const isApiForm = (source: string): boolean => /^\s*\{\s*"(Job|ID)"\s*:/.test(so
 
 function ofApiForm(source: string, path: string): JobSource {
   let job: JobDocument;
+  let given: unknown;
   try {
-    const value = JSON.parse(source) as unknown;
+    const value = parseJsonFile(source);
     const isWrapped = typeof value === 'object' && value !== null && 'Job' in value;
-    job = readJobDocument(isWrapped ? value.Job : value);
+    given = isWrapped ? value.Job : value;
+    job = readJobDocument(given);
   } catch (error) {
     throw new Error(`Error getting job struct: Failed to parse JSON job: ${errorMessage(error)}`, { cause: error });
   }
   const submission = { Source: source, Format: 'json', VariableFlags: {}, Variables: '' } as const;
-  return { path, job: withId(job, path), submission, warnings: [] };
+  return { path, job: withId(job, path), submission, warnings: unknownFieldWarnings(given) };
 }
 
 function ofJobFile(

@@ -53,6 +53,21 @@ describe('job validate', () => {
     });
   });
 
+  test('checks the file itself if no server of its region can be reached', async () => {
+    const { run } = await start({ status: 500, body: 'No path to region' });
+    const { code, out } = await run('job validate', ['-'], HCL.replace('driver =', 'kind = "x"\ndriver ='));
+    expect(out).toMatch(/^Driver configuration not validated[^]*has kind, which is ignored[^]*successful\n$/);
+    expect(code).toBe(0);
+  });
+
+  test('names the line of a syntax error in JSON, and unknown fields', async () => {
+    const { run } = await start({ body: { ValidationErrors: null, Error: '', Warnings: '' } });
+    const broken = await run('job validate', ['-'], '{\n  "ID": "web",\n  "Type": batch\n}');
+    expect(broken.error).toContain('line 3, column 11: expected a value');
+    const misspelled = await run('job validate', ['-'], '{ "ID": "web", "Datacenter": "a" }');
+    expect(misspelled.out).toContain('unknown fields are ignored: "Job.Datacenter"');
+  });
+
   describe('without an agent', () => {
     const validate = (text: string) =>
       runInMemory(['job', 'validate', `-address=unix://${join(tmpdir(), 'no-agent-is-here.sock')}`, '-'], text);

@@ -1,4 +1,4 @@
-import { ConnectionFailed } from '@steppe/api';
+import { ConnectionFailed, UnexpectedResponse } from '@steppe/api';
 import type { JobDocument } from '@steppe/domain';
 import {
   canonicalReadJob,
@@ -8,6 +8,7 @@ import {
   jobProblems,
   jobWarnings,
   problemText,
+  supportWarnings,
   warningText,
 } from '@steppe/domain';
 import type { FlagTable } from '@steppe/config';
@@ -30,14 +31,14 @@ const ANY_PRIORITY = 50;
 export const jobValidate = defineCommand({
   flags: FLAGS,
   takes: '<file, or ->',
-  help: 'Checks a job file and prints errors and warnings, including those of the servers. Checks only the file if no agent can be reached.',
+  help: 'Checks a job file and prints errors and warnings, including those of the servers. Checks only the file if no agent or no server of the job’s region can be reached.',
   run: async ({ flags, args, io }) => {
     const { job, warnings } = await readJob({ flags, args, io });
     let found: ValidationWire;
     try {
       found = (await clientForRegion(job, { flags, io }).put('/v1/validate/job', {}, { Job: job })) as ValidationWire;
     } catch (error) {
-      if (!(error instanceof ConnectionFailed)) {
+      if (!isUnreachable(error)) {
         throw new Error(`Error validating job: ${errorMessage(error)}`, { cause: error });
       }
       io.writeOut(WITHOUT_AGENT);
@@ -54,12 +55,17 @@ export const jobValidate = defineCommand({
   },
 });
 
+/** Whether no server of the job's region has seen the request. */
+const isUnreachable = (error: unknown): boolean =>
+  error instanceof ConnectionFailed || (error instanceof UnexpectedResponse && error.body.includes('No path to region'));
+
 /** Validates a job without servers, so without the limits of the cluster. */
 function validated(document: JobDocument): ValidationWire {
-  const job = canonicalReadJob(JOB_WIRE.decode(fillJob(document), 'Job'), { priority: ANY_PRIORITY, region: 'global' });
+  const given = JOB_WIRE.decode(fillJob(document), 'Job');
+  const job = canonicalReadJob(given, { priority: ANY_PRIORITY, region: 'global' });
   const problems = jobProblems({ ...job, priority: ANY_PRIORITY }, { maxPriority: ANY_PRIORITY, hasVault: true });
   // Whether memory oversubscription is allowed depends on the cluster.
-  const warnings = jobWarnings(job, { memoryOversubscription: true });
+  const warnings = [...jobWarnings(job, { memoryOversubscription: true }), ...supportWarnings(given, job)];
   return { Error: problems.length === 0 ? '' : problemText(problems), Warnings: warningText(warnings) };
 }
 

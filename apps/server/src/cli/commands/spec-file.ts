@@ -1,6 +1,7 @@
 import { errorMessage, isJsonDocument } from '@steppe/domain';
 import type { CliIo } from '../cli-io.js';
 import { readText } from './acl-input.js';
+import { parseJsonFile } from './json-file.js';
 
 /** A named object from a file, in the form that the API accepts. */
 export type NamedBody = Readonly<Record<string, unknown>> & { readonly Name: string };
@@ -17,7 +18,7 @@ interface Reading {
 export async function readNamed(path: string, { isJson, what, parseHcl }: Reading, io: CliIo): Promise<NamedBody> {
   const text = await readText(path, io);
   try {
-    const body = isJson || isJsonDocument(text) ? (JSON.parse(text) as unknown) : parseHcl(text);
+    const body = isJson || isJsonDocument(text) ? parseJsonFile(text) : parseHcl(text);
     const name = (body as { readonly Name?: unknown } | null)?.Name;
     if (typeof name !== 'string' || name === '') throw new Error('it has no Name');
     return { ...(body as object), Name: name };

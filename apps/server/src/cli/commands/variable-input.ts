@@ -1,8 +1,9 @@
 import type { VariableSpecification } from '@steppe/domain';
-import { errorMessage, goQuote, parseVariableHcl, VARIABLE_WIRE } from '@steppe/domain';
+import { goQuote, parseVariableHcl, VARIABLE_WIRE } from '@steppe/domain';
 import type { CliIo } from '../cli-io.js';
 import { UsageError } from '../command.js';
 import { explained, readBytes, readText } from './acl-input.js';
+import { parseJsonFile } from './json-file.js';
 
 const SPECIFICATION_FORMATS = ['hcl', 'json'] as const;
 type SpecificationFormat = (typeof SPECIFICATION_FORMATS)[number];
@@ -60,7 +61,7 @@ async function readSpecification(
       path: Path,
       items: Items,
       modifyIndex,
-    } = VARIABLE_WIRE.decode(parseJson(text), 'the file');
+    } = VARIABLE_WIRE.decode(parseJsonFile(text), 'the file');
     return {
       ...(Namespace === '' ? {} : { Namespace }),
       ...(Path === '' ? {} : { Path }),
@@ -68,16 +69,6 @@ async function readSpecification(
       Items,
     };
   });
-}
-
-/** Parses JSON; the error does not quote the text, which contains secrets. */
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text) as unknown;
-  } catch (error) {
-    const position = /position \d+.*/.exec(errorMessage(error))?.[0];
-    throw new Error(`it is not JSON${position === undefined ? '' : `: error at ${position}`}`, { cause: error });
-  }
 }
 
 function formatOf(path: string): SpecificationFormat {

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import { decodeText, errorMessage } from '@steppe/domain';
+import { decodeText, errorMessage, jsonSyntaxProblem } from '@steppe/domain';
 import { apiError } from '../api-error.js';
 import { bodyReadBefore } from './body-read-before.js';
 
@@ -134,13 +134,17 @@ function isDeeper(value: unknown, levels: number): boolean {
   return false;
 }
 
+/** Longest text in which the line of a syntax error is looked up, which takes a slower parser. */
+const MAX_LOCATED = 256 * 1_024;
+
 function parseValue(text: string): unknown {
   try {
     return JSON.parse(text) as unknown;
   } catch (error) {
     const end = endOfFirstObject(text);
-    if (end !== undefined && end < text.length) return JSON.parse(text.slice(0, end)) as unknown;
-    throw apiError('BODY_INVALID', `invalid JSON: ${(error as SyntaxError).message}`);
+    if (end !== undefined && end < text.length) return parseValue(text.slice(0, end));
+    const problem = text[0] === '{' && text.length <= MAX_LOCATED ? jsonSyntaxProblem(text) : undefined;
+    throw apiError('BODY_INVALID', `invalid JSON: ${problem ?? (error as SyntaxError).message}`);
   }
 }
 

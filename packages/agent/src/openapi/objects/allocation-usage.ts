@@ -15,7 +15,7 @@ const USAGE = named(
         UserMode: DECIMAL,
       }),
     ),
-    DeviceStats: { type: 'null' },
+    DeviceStats: { type: ['array', 'null'], items: {}, description: 'Always empty.' },
     MemoryStats: named(
       'MemoryStats',
       objectOf(

@@ -56,6 +56,7 @@ export const JOB_STUB = named(
       JobModifyIndex: INTEGER,
       JobSummary: JOB_SUMMARY,
       ModifyIndex: INTEGER,
+      Multiregion: { type: 'null' },
       Name: TEXT,
       Namespace: TEXT,
       NodePool: TEXT,

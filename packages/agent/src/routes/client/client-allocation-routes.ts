@@ -161,7 +161,7 @@ const encodeUsage = ({
     TotalTicks: cpuTicks,
     UserMode: userMs,
   },
-  DeviceStats: null,
+  DeviceStats: [],
   MemoryStats: {
     Cache: container?.cacheBytes ?? 0,
     KernelMaxUsage: 0,

@@ -83,9 +83,10 @@ export class JobCheckRoutes implements HttpRouteContribution {
         acl: decidedLater('NsOpAnyOf(namespace of the job, submit-job, plan-job)'),
         handle: async (request) => {
           const check = (given: Job): void => demandPlannedId(given, request.path['id']);
-          const { job, diff } = await allowedJob(request, { rights: PLAN_RIGHTS, check });
+          const { job, diff, warnings } = await allowedJob(request, { rights: PLAN_RIGHTS, check });
           const plan = await plans().plan(job, { diff, signal: request.signal });
-          return planned(plan, plan.diff && (await encodedInTurns(plan.diff, new Turns(clock))));
+          const encoded = plan.diff && (await encodedInTurns(plan.diff, new Turns(clock)));
+          return planned({ ...plan, warnings: [...plan.warnings, ...warnings] }, encoded);
         },
       }),
     ];
@@ -95,8 +96,9 @@ export class JobCheckRoutes implements HttpRouteContribution {
 async function validate(request: ApiRequest, examine: (job: Job) => ExaminedJob): Promise<Reply> {
   try {
     // Nomad: its command line sends the namespace of its environment, even if the job names another one.
-    const { job } = await allowedJob(request, { rights: ['read-job'], inOwnNamespace: true });
-    return validated(examine(job));
+    const { job, warnings } = await allowedJob(request, { rights: ['read-job'], inOwnNamespace: true });
+    const examined = examine(job);
+    return validated({ ...examined, warnings: [...examined.warnings, ...warnings] });
   } catch (error) {
     if (!isSteppeError(error) || !SIZE_ERRORS.has(error.code)) throw error;
     // After an error status, Nomad's command line validates the job itself, and would call it valid.

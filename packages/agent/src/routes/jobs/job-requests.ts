@@ -13,6 +13,7 @@ import {
   parseGoBool,
   parseGoInt,
   readJobDocument,
+  unknownFieldWarnings,
   text,
   textMap,
   wireSchema,
@@ -41,6 +42,8 @@ const REGISTER_WIRE = wireSchema({
 /** A job with its registration options. */
 export interface RegisterRequest {
   readonly job: Job;
+  /** Warnings about parts of the request that the decoded job no longer shows. */
+  readonly warnings: readonly string[];
   readonly submission: JobSubmission | undefined;
   readonly enforceIndex: number | undefined;
   readonly evalPriority: number;
@@ -91,7 +94,8 @@ export function decodeRegister(
     Namespace: (inOwnNamespace && own) || query.get('namespace') || namespace || own,
   };
   const job = JOB_WIRE.decode(fillJob(placed), 'Job');
-  return { ...rest, job, submission, enforceIndex: enforceIndex ? jobModifyIndex : undefined };
+  const warnings = unknownFieldWarnings(given);
+  return { ...rest, job, warnings, submission, enforceIndex: enforceIndex ? jobModifyIndex : undefined };
 }
 
 /** @param id - the id in the path; `undefined` if the path has none. @throws JOB_ID_MISSING, JOB_ID_MISMATCH */

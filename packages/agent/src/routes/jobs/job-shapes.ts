@@ -14,6 +14,7 @@ export const jobStub = (reader: StateReader, job: Job, index: number) => ({
   Namespace: job.namespace,
   Datacenters: job.datacenters,
   NodePool: job.nodePool,
+  Multiregion: null,
   Type: job.type,
   Priority: job.priority,
   Periodic: job.periodic !== undefined,

@@ -3,11 +3,12 @@ import { BOOL, ofType, TEXT } from '@steppe/hcl';
 import type { AnyWireSchema } from '../../wire/wire-schema.js';
 import { AFFINITY_WIRE, CONSTRAINT_WIRE } from '../constraint.js';
 import { JOB_WIRE } from '../job.js';
+import { SCALING_WIRE } from '../scaling.js';
 import { SECRET_WIRE, VAULT_WIRE } from '../secrets.js';
 import { TASK_GROUP_WIRE } from '../task-group.js';
 import { TASK_WIRE } from '../task.js';
 import type { ShapeChange } from './schema-shapes.js';
-import { SchemaShapes } from './schema-shapes.js';
+import { SchemaShapes, withoutArgument } from './schema-shapes.js';
 
 /** `KEY = X` instead of `operator = KEY` and `value = X`. */
 export const SHORT_FORMS = [
@@ -36,7 +37,7 @@ const withInherited: ShapeChange = (shape, shapes) => ({
   blocks: {
     ...shape.blocks,
     vault: { shape: shapes.of(VAULT_WIRE) },
-    secret: { shape: shapes.of(SECRET_WIRE), labels: ['name'], isRepeated: true },
+    secret: { shape: withoutArgument(shapes.of(SECRET_WIRE), 'name'), labels: ['name'], isRepeated: true },
   },
 });
 
@@ -46,18 +47,18 @@ const CHANGES = new Map<AnyWireSchema, ShapeChange>([
   [TASK_GROUP_WIRE, withInherited],
   [
     TASK_WIRE,
-    (shape): BlockShape => {
+    (shape, shapes): BlockShape => {
       const { scaling } = shape.blocks;
       return scaling === undefined
         ? shape
-        : { ...shape, blocks: { ...shape.blocks, scaling: { ...scaling, isRepeated: false } } };
+        : { ...shape, blocks: { ...shape.blocks, scaling: { ...scaling, shape: shapes.of(SCALING_WIRE), isRepeated: false } } };
     },
   ],
   [
     JOB_WIRE,
     (shape, shapes): BlockShape => {
       const inherited = withInherited(shape, shapes);
-      const task = { shape: shapes.of(TASK_WIRE), labels: ['name'], isRepeated: true };
+      const task = { shape: withoutArgument(shapes.of(TASK_WIRE), 'name'), labels: ['name'], isRepeated: true };
       return { ...inherited, blocks: { ...inherited.blocks, task } };
     },
   ],

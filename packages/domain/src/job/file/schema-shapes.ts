@@ -32,7 +32,7 @@ export class SchemaShapes {
       const content = this.#content(type);
       if (content === undefined || written.asArgument === 'only') continue;
       blocks[name] = {
-        shape: content,
+        shape: written.label === undefined ? content : withoutArgument(content, written.label.toLowerCase()),
         isRepeated: isRepeated(type),
         ...(written.label === undefined ? {} : { labels: ['name'] }),
       };
@@ -58,6 +58,13 @@ export class SchemaShapes {
         return { each: ofType(TEXT) };
     }
   }
+}
+
+/** A block's label cannot also be given as an argument, which the label would override. */
+export function withoutArgument(shape: ContentShape, name: string): ContentShape {
+  if (typeof shape === 'string' || !('attributes' in shape)) return shape;
+  const { [name]: _, ...attributes } = shape.attributes;
+  return { ...shape, attributes };
 }
 
 /** Lists and maps of blocks are written as several blocks, and maps of plain values as one. */

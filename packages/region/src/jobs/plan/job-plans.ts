@@ -8,7 +8,7 @@ import type { StateStore } from '@steppe/state';
 import { ALLOCATIONS } from '@steppe/state';
 import { shownNextLaunch } from '../../launches/launch-times.js';
 import { readJob } from '../../scheduling/job-rows.js';
-import { admitJob, asKeptToday, isUnchanged } from '../admit-job.js';
+import { admitSubmittedJob, asKeptToday, isUnchanged } from '../admit-job.js';
 import type { JobSettings } from '../job-settings.js';
 import { annotatedDiff } from './annotated-diff.js';
 import { PlannedView } from './planned-view.js';
@@ -58,7 +58,7 @@ export class JobPlans {
     const { state, clock, random } = this.#deps;
     const turns = new Turns(clock);
     const snapshot = state.snapshot();
-    const { job: admitted, warnings } = admitJob(snapshot, given, this.#settings);
+    const { job: admitted, warnings } = admitSubmittedJob(snapshot, given, this.#settings);
     if (turns.isOver) await turns.next({ signal });
     const existing = readJob(snapshot, admitted);
     const planned = plannedJob(admitted, existing, snapshot.index + 1);

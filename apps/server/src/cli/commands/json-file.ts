@@ -1,0 +1,11 @@
+import { jsonSyntaxProblem } from '@steppe/domain';
+
+/** Parses a file with a JSON object. @throws an `Error` with the line and the column, which does not quote the text */
+export function parseJsonFile(text: string): unknown {
+  try {
+    return JSON.parse(text) as unknown;
+  } catch (error) {
+    const problem = jsonSyntaxProblem(text);
+    throw new Error(`it is not JSON${problem === undefined ? '' : `: ${problem}`}`, { cause: error });
+  }
+}

@@ -1,0 +1,21 @@
+import type { Hcl1SyntaxDetail } from '@steppe/hcl';
+import { parseJsonDocument } from '@steppe/hcl';
+import type { SteppeError } from '@steppe/values';
+import { isSteppeError } from '@steppe/values';
+
+/**
+ * Finds the first syntax error in a text that should be a JSON object. The errors of `JSON.parse` have no line, and may
+ * quote secrets.
+ * @returns such as `line 3, column 7: expected ':'`; `undefined` if none is found
+ */
+export function jsonSyntaxProblem(text: string): string | undefined {
+  try {
+    parseJsonDocument(text);
+    return undefined;
+  } catch (error) {
+    // The parser's regular expressions can overflow the stack on strings of many megabytes.
+    if (!isSteppeError(error, 'HCL_SYNTAX')) return undefined;
+    const { at, problem } = (error as SteppeError<Hcl1SyntaxDetail>).detail;
+    return `line ${at.line}, column ${at.column}: ${problem.replace(/, got: ".*$/s, '')}`;
+  }
+}
