@@ -148,6 +148,12 @@ function suite(engine: ContainerEngine): void {
     await eventually(10_000, async () => expect(await engine.run('ps', '-aq')).toBe(''));
   });
 
+  test('a container has the hostname of its group', async () => {
+    const group = { Networks: [{ Mode: 'bridge', Hostname: 'shop' }] };
+    const alloc = await run('named', { command: 'sh', args: ['-c', 'cat /proc/sys/kernel/hostname'] }, { status: 'complete', group });
+    expect(await logs(alloc.ID)).toBe('shop\n');
+  });
+
   test('images that run as any user can write to the folders of the task', async () => {
     const script =
       'id -u; touch /local/a /alloc/data/b /secrets/c && echo written; touch /alloc/logs/d || echo refused';

@@ -137,11 +137,25 @@ export const DIFFERENCES: readonly Difference[] = [
   {
     scenario: 'no-room',
     step: 2,
-    because: 'what is left to place is only known after the plan',
+    because: 'what is left to place is only known after the plan, and the progress deadline runs without a placement',
     writes: [
       [BLOCKED, []],
-      [REGISTERED, [BLOCKED, REGISTERED]],
+      [
+        REGISTERED,
+        [
+          BLOCKED,
+          REGISTERED,
+          'DeploymentStatusUpdate: "Failed due to progress deadline", new evaluation deployment-watcher',
+          `${EVALUATED}, evaluation queued-allocs canceled`,
+        ],
+      ],
     ],
+    state: {
+      'deployments.1.Status': 'failed',
+      'deployments.1.StatusDescription': 'Failed due to progress deadline',
+      'deployments.1.TaskGroups.web.RequireProgressBySet': true,
+      'summary.Summary.web.Queued': undefined,
+    },
   },
   {
     scenario: 'periodic-force-and-launch',
@@ -180,6 +194,18 @@ export const DIFFERENCES: readonly Difference[] = [
       [BLOCKED, []],
       [REGISTERED, [BLOCKED, REGISTERED]],
     ],
+  },
+  {
+    scenario: 'preemption',
+    step: 4,
+    because: 'the progress deadline runs without a placement',
+    state: { 'deployments.0.TaskGroups.web.RequireProgressBySet': true },
+  },
+  {
+    scenario: 'preemption',
+    step: 7,
+    because: 'the progress deadline runs without a placement',
+    state: { 'deployments.1.TaskGroups.web.RequireProgressBySet': true },
   },
   {
     scenario: 'progress-deadline',

@@ -1412,6 +1412,7 @@ export interface JobListStub {
   JobSummary: JobSummary;
   Meta?: Readonly<Record<string, string>>;
   ModifyIndex: number;
+  Multiregion: null;
   Name: string;
   Namespace: string;
   NodePool: string;
@@ -2203,7 +2204,8 @@ export interface RescheduleTracker {
 
 export interface ResourceUsage {
   CpuStats: CpuStats;
-  DeviceStats: null;
+  /** Always empty. */
+  DeviceStats: readonly unknown[] | null;
   MemoryStats: MemoryStats;
 }
 

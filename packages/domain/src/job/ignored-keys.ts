@@ -43,7 +43,7 @@ const PREFERENCES: readonly Rule<Partial<Pick<TaskGroup, 'affinities' | 'spreads
 
 const OF_JOBS: readonly Rule<Job>[] = [
   ...PREFERENCES,
-  ['multiregion without regions', ({ multiregion }) => multiregion?.regions.length === 0],
+  ['a multiregion strategy without regions', ({ multiregion }) => multiregion?.regions.length === 0],
   ['VaultNamespace', ({ vaultNamespace }) => vaultNamespace !== ''],
 ];
 

@@ -1,0 +1,61 @@
+import type { Agent } from '@steppe/agent';
+import { JOB_KEY_LIMITS } from '../settings/job-key-limits.js';
+import { isJobKey, UNSUPPORTED_SETTINGS } from '../settings/table.js';
+
+/** Template functions that Nomad 1.11 parses and Steppe does not. */
+export const MISSING_FUNCTIONS: Readonly<Record<string, readonly string[]>> = {
+  "Consul's catalog": 'datacenters exportedServices importedServices node nodes partitions peerings'.split(' '),
+  "Consul's service mesh": 'caLeaf caRoots connect'.split(' '),
+  Vault: ['pkiCert'],
+  Debugging: 'spew_dump spew_printf spew_sdump spew_sprintf'.split(' '),
+  'Sprig: dates': sprig('ago mustDateModify must_date_modify mustToDate toDate unixEpoch'),
+  'Sprig: random values': sprig('randInt shuffle'),
+  'Sprig: passwords and keys': sprig('bcrypt decryptAES derivePassword encryptAES genPrivateKey htpasswd'),
+  'Sprig: certificates': sprig(
+    'buildCustomCert genCA genCAWithKey genSelfSignedCert genSelfSignedCertWithKey genSignedCert genSignedCertWithKey',
+  ),
+};
+
+function sprig(names: string): readonly string[] {
+  return names.split(' ').map((name) => `sprig_${name}`);
+}
+
+type Route = Agent['routes'][number];
+
+/** Whether a route only stands in for a missing feature. */
+export const isPlaceholder = ({ summary }: Route): boolean =>
+  /^(Not supported|Only in Nomad Enterprise|Find no |Refuse a CSI|Answer that there is no)|Steppe has none/.test(summary);
+
+const code = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(', ');
+
+const table = (head: readonly string[], rows: readonly (readonly string[])[]): string =>
+  [`| ${head.join(' | ')} |`, `|${'---|'.repeat(head.length)}`, ...rows.map((row) => `| ${row.join(' | ')} |`)].join('\n');
+
+const OUTCOMES = ['not placed', 'refused', 'ignored'];
+
+const settingsTable = (isListed: (key: string) => boolean): string =>
+  table(
+    ['Key', 'Outcome', 'Note'],
+    UNSUPPORTED_SETTINGS.filter(({ keys }) => keys.some(isListed))
+      .toSorted((a, b) => OUTCOMES.indexOf(a.outcome) - OUTCOMES.indexOf(b.outcome))
+      .map(({ keys, outcome, note }) => [code(keys.filter(isListed)), outcome, note]),
+  );
+
+function routeTable(routes: readonly Route[]): string {
+  const paths = new Map<string, readonly string[]>();
+  for (const { summary, path } of routes.filter(isPlaceholder)) paths.set(summary, [...(paths.get(summary) ?? []), path]);
+  const rows = [...paths].toSorted(([a], [b]) => (a < b ? -1 : 1));
+  return table(['Path', 'Answer'], rows.map(([summary, each]) => [code(each.toSorted()), summary]));
+}
+
+const isAgentKey = (key: string): boolean => key.startsWith('agent.');
+
+/** The tables of `docs/missing.md`, in their order. */
+export const missingTables = (routes: readonly Route[]): readonly string[] => [
+  settingsTable(isJobKey),
+  table(['Use', 'Outcome'], JOB_KEY_LIMITS.map(({ use, outcome }) => [use, outcome])),
+  settingsTable((key) => !isJobKey(key) && !isAgentKey(key)),
+  table(['Subject', 'Functions'], Object.entries(MISSING_FUNCTIONS).map(([subject, names]) => [subject, code(names)])),
+  settingsTable(isAgentKey),
+  routeTable(routes),
+];

@@ -1,0 +1,109 @@
+import type { JobParts } from './job-api.js';
+import { block } from './job-api.js';
+import type { UnsupportedSettings } from './setting-row.js';
+
+/** A use of a supported key that has no effect. */
+export interface KeyLimit {
+  /** For `docs/missing.md`. */
+  readonly use: string;
+  readonly outcome: Exclude<UnsupportedSettings['outcome'], 'refused'>;
+  readonly example: JobParts;
+  /** A part of the warning. */
+  readonly warning: string;
+}
+
+const SYSBATCH = 'type = "sysbatch"\n';
+const CSI = ['type = "csi"', 'source = "a"', 'access_mode = "single-node-writer"', 'attachment_mode = "file-system"'];
+
+export const JOB_KEY_LIMITS: readonly KeyLimit[] = [
+  {
+    use: '`volume` with `type = "csi"`',
+    outcome: 'not placed',
+    example: { group: block('volume "v"', ...CSI) },
+    warning: 'uses CSI volume "a"',
+  },
+  {
+    use: '`network` with a `mode` other than `host`, `bridge` and `none`, such as `cni/…`',
+    outcome: 'not placed',
+    example: { group: block('network', 'mode = "cni/overlay"') },
+    warning: 'does not place groups with: network mode',
+  },
+  {
+    use: '`volume` with a `type` other than `host` and `csi`',
+    outcome: 'ignored',
+    example: { group: block('volume "v"', 'type = "nfs"') },
+    warning: 'volume "v" of type "nfs"',
+  },
+  {
+    use: '`volume_mount` without `volume`',
+    outcome: 'ignored',
+    example: { task: block('volume_mount', 'destination = "/data"') },
+    warning: 'volume_mount without a volume',
+  },
+  {
+    use: '`consul` with default values: tasks get no token of Consul',
+    outcome: 'ignored',
+    example: { task: 'consul {}' },
+    warning: 'starts tasks without: consul',
+  },
+  {
+    use: '`dns` for the drivers `raw_exec` and `node`',
+    outcome: 'ignored',
+    example: { group: block('network', block('dns', 'servers = ["192.0.2.53"]')) },
+    warning: 'starts tasks without: dns',
+  },
+  {
+    use: '`mode`, `hostname` and `dns` in a second `network` of a group',
+    outcome: 'ignored',
+    example: { group: block('network') + block('network', 'mode = "bridge"') },
+    warning: 'in a second network',
+  },
+  {
+    use: '`memory_max` without memory oversubscription in the scheduler configuration',
+    outcome: 'ignored',
+    example: { resources: 'memory_max = 1000' },
+    warning: 'memory_max value will be ignored',
+  },
+  {
+    use: '`canary` and `auto_revert` with `max_parallel = 0`',
+    outcome: 'ignored',
+    example: { job: block('update', 'max_parallel = 0', 'canary = 1') },
+    warning: 'with max_parallel = 0',
+  },
+  {
+    use: '`affinity` in a `sysbatch` job',
+    outcome: 'ignored',
+    example: { job: SYSBATCH, task: block('affinity', 'attribute = "${node.class}"', 'value = "a"') },
+    warning: 'affinity in a sysbatch job',
+  },
+  {
+    use: '`spread` in a `sysbatch` job',
+    outcome: 'ignored',
+    example: { job: SYSBATCH + block('spread', 'attribute = "${node.class}"') },
+    warning: 'spread in a sysbatch job',
+  },
+  {
+    use: '`reconcile` of `disconnect` in a `system` or `sysbatch` job',
+    outcome: 'ignored',
+    example: { job: SYSBATCH, group: block('disconnect', 'reconcile = "keep_original"') },
+    warning: 'reconcile of disconnect',
+  },
+  {
+    use: '`sidecar` with `hook = "poststop"`',
+    outcome: 'ignored',
+    example: { task: block('lifecycle', 'hook = "poststop"', 'sidecar = true') },
+    warning: 'sidecar with the hook poststop',
+  },
+  {
+    use: '`dispatch_payload` in a job that is not `parameterized`',
+    outcome: 'ignored',
+    example: { task: block('dispatch_payload', 'file = "input"') },
+    warning: 'dispatch_payload in a job that is not parameterized',
+  },
+  {
+    use: '`aud` of the default `identity`',
+    outcome: 'ignored',
+    example: { task: block('identity', 'aud = ["sts"]') },
+    warning: 'aud of the default identity',
+  },
+];
