@@ -1,13 +1,12 @@
 import type { AssignedAllocation, NodeRegistration } from '@steppe/domain';
 import type { AllocFolders } from '../allocs/alloc-folders.js';
 import type { AllocNetwork } from '../allocs/alloc-network.js';
-import { portVariables } from '../allocs/port-variables.js';
-import { interpolateForGroup, interpolateForTask, nodeReferences } from '../allocs/task-environment.js';
 import type { UntimedEvent } from '../allocs/task-events.js';
 import type { TaskRunner } from '../allocs/task-runner.js';
 import type { TaskStarts } from '../allocs/task-starts.js';
 import { groupOf } from '../allocs/task-starts.js';
 import { clientError } from '../errors.js';
+import { HookInterpolation } from '../interpolation/hook-interpolation.js';
 import type { CurrentAllocation, HookedAllocation, HookedTask } from './allocation-hook.js';
 
 export interface HookedViewsDeps {
@@ -36,12 +35,16 @@ export class HookedViews {
   readonly #deps: HookedViewsDeps;
   readonly #memories: Map<string, unknown>;
   readonly tasks: readonly HookedTask[];
-  /** Cached, because every setting of the group's services is interpolated with them. */
-  #ports: { allocation: object; groupAddress: string; variables: Readonly<Record<string, string>> } | undefined;
+  readonly #interpolation: HookInterpolation;
 
   constructor(deps: HookedViewsDeps) {
     this.#deps = deps;
     this.#memories = new Map(Object.entries(deps.memories));
+    this.#interpolation = new HookInterpolation({
+      current: () => this.#current(),
+      groupAddress: () => deps.network.current?.address ?? '',
+      environment: (task) => deps.starts.environment(task),
+    });
     this.tasks = deps.tasks.map((runner) => this.#viewTask(runner));
   }
 
@@ -59,11 +62,8 @@ export class HookedViews {
       current: () => this.#current(),
       network: () => network.current,
       tasks: () => this.tasks,
-      interpolate: (text) => this.#interpolate(text),
-      references: () => {
-        const { node, job } = this.#current();
-        return nodeReferences(node, job);
-      },
+      interpolate: (text) => this.#interpolation.forGroup(text),
+      references: () => this.#interpolation.references(),
       restartUnhealthy: (cause) => {
         for (const runner of tasks) runner.restartUnhealthy(cause);
       },
@@ -89,16 +89,6 @@ export class HookedViews {
     return { allocation: assigned.allocation, job: assigned.job, group, node: this.#deps.node() };
   }
 
-  #interpolate(text: string): string {
-    const current = this.#current();
-    const groupAddress = this.#deps.network.current?.address ?? '';
-    const { allocation } = current;
-    if (this.#ports?.allocation !== allocation || this.#ports.groupAddress !== groupAddress) {
-      this.#ports = { allocation, groupAddress, variables: portVariables(allocation, { task: '', groupAddress }) };
-    }
-    return interpolateForGroup(text, current, this.#ports.variables);
-  }
-
   #viewTask(runner: TaskRunner): HookedTask {
     const { allocId, folders, starts, tokenOf } = this.#deps;
     const { name } = runner;
@@ -109,7 +99,7 @@ export class HookedViews {
       folders: () => folders.task(allocId, name),
       folderNames: () => starts.folderNames(runner.task, allocId),
       environment: () => starts.environment(name),
-      interpolate: (text) => interpolateForTask(text, this.#current(), starts.environment(name)),
+      interpolate: (text) => this.#interpolation.forTask(name, text),
       token: () => tokenOf(name),
       running: () => runner.running,
       execute: async (command) => {
