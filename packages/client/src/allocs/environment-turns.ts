@@ -1,6 +1,6 @@
 import { FairSemaphore } from '@steppe/runtime';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { TaskEnvironmentInput } from './task-environment.js';
+import type { TaskEnvironmentInput } from '../interpolation/task-environment.js';
 
 /** Variables up to which building an environment takes less than a millisecond. */
 const FEW_VARIABLES = 200;

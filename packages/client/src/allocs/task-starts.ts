@@ -4,11 +4,14 @@ import type { TaskDriver, TaskStart } from '../drivers/task-driver.js';
 import type { DriverAbilities } from '../drivers/task-surroundings.js';
 import { PLAIN_DRIVER } from '../drivers/task-surroundings.js';
 import type { Variables } from '../hooks/allocation-hook.js';
+import type { GroupInput } from '../interpolation/alloc-variables.js';
+import { InterpolationBudget, interpolateText } from '../interpolation/references.js';
+import { scopeOf } from '../interpolation/scope.js';
+import { taskEnvironment } from '../interpolation/task-environment.js';
 import type { AllocFolders, TaskFolders } from './alloc-folders.js';
 import type { AllocNetwork } from './alloc-network.js';
 import { turnForEnvironment } from './environment-turns.js';
 import { reservedCores, withCores } from './reserved-cores.js';
-import { taskEnvironment } from './task-environment.js';
 import { taskMounts } from './volume-mounts.js';
 
 export interface TaskStartsDeps {
@@ -43,6 +46,12 @@ export class TaskStarts {
     return this.#environments.get(name) ?? {};
   }
 
+  /** Values for the variables of the group that depend on the agent. */
+  placement(): Pick<GroupInput, 'allocDir' | 'parentCgroup'> {
+    const { assigned, folders, parentCgroup } = this.#deps;
+    return { allocDir: folders.root(assigned().allocation.id), parentCgroup };
+  }
+
   /** Paths of a task's folders as the task sees them. */
   folderNames(task: Task, allocId: string): Pick<TaskFolders, 'shared' | 'local' | 'secrets'> {
     const isContained = this.abilities(task).fileSystem === 'own';
@@ -75,6 +84,10 @@ export class TaskStarts {
       added,
     });
     this.#environments.set(name, env);
+    const scope = scopeOf({ job, node: node() }, env);
+    const budget = new InterpolationBudget();
+    const interpolate = (text: string): string => interpolateText(text, scope, budget);
+    const dns = abilities.fileSystem === 'own' ? await network.resolver() : undefined;
     return {
       allocId: allocation.id,
       taskName: name,
@@ -104,9 +117,9 @@ export class TaskStarts {
         },
         ports: allocation.allocatedResources?.shared?.ports ?? [],
         taskPorts: portsOfNetworks(allocation.allocatedResources?.tasks[name]?.networks),
-        mounts: taskMounts({ allocation, group, task, node: node() }),
+        mounts: taskMounts({ allocation, group, task, node: node(), interpolate }),
         network: network.current,
-        dns: abilities.fileSystem === 'own' ? await network.resolver() : undefined,
+        dns: dns && { servers: dns.servers.map(interpolate), searches: dns.searches.map(interpolate), options: dns.options.map(interpolate) },
         cores: reservedCores(allocation, name),
         processors: node().resources,
       },

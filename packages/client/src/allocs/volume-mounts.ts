@@ -9,6 +9,8 @@ export interface VolumeMountsInput {
   readonly group: TaskGroup;
   readonly task: Task;
   readonly node: NodeRegistration;
+  /** Replaces references in destinations; default: they stay. */
+  readonly interpolate?: (text: string) => string;
 }
 
 interface Mounted {
@@ -28,7 +30,7 @@ export const taskMounts = (input: VolumeMountsInput): readonly TaskMount[] =>
       : [
           {
             source: volume.path,
-            target: mount.destination,
+            target: input.interpolate?.(mount.destination) ?? mount.destination,
             readOnly: isReadOnly || volume.readOnly,
             propagation: propagationOf(mount),
           },

@@ -1,6 +1,8 @@
-import { portVariables } from '../allocs/port-variables.js';
-import { interpolateForGroup, interpolateForTask, nodeReferences } from '../allocs/task-environment.js';
 import type { CurrentAllocation, Variables } from '../hooks/allocation-hook.js';
+import type { GroupInput } from './alloc-variables.js';
+import { groupScope } from './group-scope.js';
+import type { Resolve } from './references.js';
+import { interpolateSetting, nodeReferences, scopeOf } from './scope.js';
 
 export interface HookInterpolationDeps {
   readonly current: () => CurrentAllocation;
@@ -8,13 +10,15 @@ export interface HookInterpolationDeps {
   readonly groupAddress: () => string;
   /** The latest environment of a task. */
   readonly environment: (task: string) => Variables;
+  /** Must not change. */
+  readonly placement?: () => Pick<GroupInput, 'allocDir' | 'parentCgroup'>;
 }
 
 /** Interpolates the settings that the hooks of one allocation read. */
 export class HookInterpolation {
   readonly #deps: HookInterpolationDeps;
-  /** Cached, because every setting of the group's services is interpolated with them. */
-  #ports: { allocation: object; groupAddress: string; variables: Variables } | undefined;
+  /** Cached with its inputs, because every setting of the group's services is interpolated with it. */
+  #group: { readonly inputs: readonly unknown[]; readonly scope: Resolve } | undefined;
 
   constructor(deps: HookInterpolationDeps) {
     this.#deps = deps;
@@ -23,19 +27,18 @@ export class HookInterpolation {
   forGroup(text: string): string {
     const current = this.#deps.current();
     const groupAddress = this.#deps.groupAddress();
-    const { allocation } = current;
-    if (this.#ports?.allocation !== allocation || this.#ports.groupAddress !== groupAddress) {
-      this.#ports = { allocation, groupAddress, variables: portVariables(allocation, { task: '', groupAddress }) };
+    const inputs = [current.allocation, current.job, current.node.attributes, current.node.meta, groupAddress];
+    if (this.#group?.inputs.every((input, n) => input === inputs[n]) !== true) {
+      this.#group = { inputs, scope: groupScope({ ...current, ...this.#deps.placement?.(), groupAddress }) };
     }
-    return interpolateForGroup(text, current, this.#ports.variables);
+    return interpolateSetting(text, this.#group.scope);
   }
 
   forTask(task: string, text: string): string {
-    return interpolateForTask(text, this.#deps.current(), this.#deps.environment(task));
+    return interpolateSetting(text, scopeOf(this.#deps.current(), this.#deps.environment(task)));
   }
 
   references(): Variables {
-    const { node, job } = this.#deps.current();
-    return nodeReferences(node, job);
+    return nodeReferences(this.#deps.current());
   }
 }

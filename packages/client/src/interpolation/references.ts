@@ -1,4 +1,7 @@
 const REFERENCE = /\$\{([A-Za-z0-9_.-]+)\}/g;
+/** Driver settings are HCL templates: they also have escapes, spaces around a name, and indexes as in `meta["a-b"]`. */
+const TEMPLATE_PART = /\$\$\{|%%\{|\$\{ *([A-Za-z0-9_.-]+(?:\["[^"\\$]*"\][A-Za-z0-9_.-]*){0,16}) *\}/g;
+const INDEX = /\["([^"]*)"\]/g;
 
 /** Maximum number of characters that references may insert, which is more than the environment of a process can hold. */
 const MAX_INSERTED = 4 * 1_024 * 1_024;
@@ -35,10 +38,23 @@ export const interpolateText = (text: string, resolve: Resolve, budget = new Int
     return value ?? reference;
   });
 
-/** Replaces references in all strings of a plain value, recursively; keys stay unchanged. */
-export function interpolate(value: unknown, resolve: Resolve, budget = new InterpolationBudget()): unknown {
-  if (typeof value === 'string') return interpolateText(value, resolve, budget);
-  if (Array.isArray(value)) return value.map((item) => interpolate(item, resolve, budget));
+/** Like {@link interpolateText}, with the syntax of driver settings, for all strings and keys of a plain value. */
+export function interpolateConfig(value: unknown, resolve: Resolve, budget = new InterpolationBudget()): unknown {
+  if (typeof value === 'string') return interpolateTemplate(value, resolve, budget);
+  if (Array.isArray(value)) return value.map((item) => interpolateConfig(item, resolve, budget));
   if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, interpolate(item, resolve, budget)]));
+  return Object.fromEntries(
+    Object.entries(value).map(([key, item]) => [
+      interpolateTemplate(key, resolve, budget),
+      interpolateConfig(item, resolve, budget),
+    ]),
+  );
 }
+
+const interpolateTemplate = (text: string, resolve: Resolve, budget: InterpolationBudget): string =>
+  text.replace(TEMPLATE_PART, (part, path: string | undefined) => {
+    if (path === undefined) return part.slice(1);
+    const value = resolve(path.replace(INDEX, '.$1'));
+    budget.spend(path, value?.length ?? 0);
+    return value ?? part;
+  });

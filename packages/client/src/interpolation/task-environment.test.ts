@@ -4,8 +4,9 @@ import { TASK_RESOURCES_WIRE } from '@steppe/domain';
 import { exampleAlloc, exampleTask } from '../testing/example-alloc.js';
 import type { ExampleOptions } from '../testing/example-alloc.js';
 import { EXAMPLE_NODE } from '../testing/example-node.js';
-import { DiskAllocFolders } from './alloc-folders.js';
-import { taskEnvironment, visibleHostEnvironment } from './task-environment.js';
+import { DiskAllocFolders } from '../allocs/alloc-folders.js';
+import { visibleHostEnvironment } from '../allocs/task-environment.js';
+import { taskEnvironment } from './task-environment.js';
 
 const environment = (
   task: Partial<Task> = {},
@@ -157,4 +158,36 @@ test('hides the secrets and settings of the agent from tasks', () => {
     NODE_OPTIONS: 'x',
   };
   expect(visibleHostEnvironment({ ...host, GONE: undefined })).toEqual({ PATH: '/bin', LANG: 'C' });
+});
+
+const withPorts = (...labels: readonly string[]) => {
+  const ports = labels.map((label, n) => ({ label, value: 9_000 + n, to: 0, hostIp: '10.0.0.1' }));
+  return { allocation: { allocatedResources: { tasks: {}, shared: { diskMb: 0, networks: [], ports } } } };
+};
+
+test('references find labels and meta keys as written, and under the name of their variable', () => {
+  const text = '${NOMAD_PORT_a-b} ${NOMAD_PORT_a_b} ${NOMAD_HOST_IP_a-b} ${NOMAD_META_c-d} ${NOMAD_META_C_D} ${x_y}';
+  const task = { meta: { 'c-d': '${NOMAD_PORT_a-b}' }, env: { TEXT: text, 'x-y': '1' }, config: { text } };
+  const { env, config } = environment(task, withPorts('a-b'));
+  expect([env['TEXT'], config['text']]).toEqual(Array(2).fill('9000 9000 10.0.0.1 9000 9000 ${x_y}'));
+  expect(Object.keys(env).filter((name) => name.includes('-'))).toEqual([
+    'NOMAD_HOST_IP_a-b',
+    'NOMAD_HOST_ADDR_a-b',
+    'NOMAD_ALLOC_PORT_a-b',
+    'x-y',
+  ]);
+});
+
+test('labels that differ only in a hyphen stay apart in env', () => {
+  const { env } = environment({ env: { BOTH: '${NOMAD_PORT_a_b} ${NOMAD_PORT_a-b}' } }, withPorts('a_b', 'a-b'));
+  expect(env['BOTH']).toBe('9000 9001');
+});
+
+test('keys of meta are interpolated', () => {
+  expect(environment({ meta: { 'in_${node.datacenter}': 'v' } }).env).toMatchObject({ NOMAD_META_in_dc1: 'v' });
+});
+
+test('env can pass on the token and the address of the API', () => {
+  const { env } = environment({ env: { ADDRESS: '${NOMAD_UNIX_ADDR}', KEY: '${NOMAD_TOKEN}' } }, {}, 'jwt');
+  expect(env).toMatchObject({ ADDRESS: `unix://${env['NOMAD_SECRETS_DIR']}/api.sock`, KEY: 'jwt' });
 });

@@ -1,0 +1,63 @@
+import type { AllocatedPort, Allocation } from '@steppe/domain';
+import { portsOfNetworks } from '@steppe/domain';
+
+/** The interface of a group in its own network. */
+export const GROUP_INTERFACE = 'eth0';
+
+/**
+ * Variables for the ports of an allocation, by label as the job writes it.
+ * @param groupAddress - address of the group in its own network; empty if it has none
+ */
+export function portVariables(
+  { allocatedResources }: Allocation,
+  { task, groupAddress }: { readonly task: string; readonly groupAddress: string },
+): Readonly<Record<string, string>> {
+  const { tasks = {}, shared } = allocatedResources ?? {};
+  const ofGroup = (shared?.ports ?? []).map((port) => groupPort(port, groupAddress));
+  const ofTasks = Object.entries(tasks).flatMap(([name, { networks }]) =>
+    portsOfNetworks(networks).map((port) => (name === task ? ownPort(port) : portOfOther(name, port))),
+  );
+  return Object.assign({}, ...ofTasks, ...ofGroup) as Readonly<Record<string, string>>;
+}
+
+function groupPort(port: AllocatedPort, groupAddress: string): Readonly<Record<string, string>> {
+  const { label, value, hostIp } = port;
+  const inTask = `${port.to > 0 ? port.to : value}`;
+  const address = joined(hostIp, value);
+  return {
+    [`NOMAD_PORT_${label}`]: inTask,
+    [`NOMAD_HOST_PORT_${label}`]: `${value}`,
+    [`NOMAD_IP_${label}`]: hostIp,
+    [`NOMAD_HOST_IP_${label}`]: hostIp,
+    [`NOMAD_ADDR_${label}`]: address,
+    [`NOMAD_HOST_ADDR_${label}`]: address,
+    [`NOMAD_ALLOC_PORT_${label}`]: inTask,
+    ...(groupAddress !== '' && {
+      [`NOMAD_ALLOC_INTERFACE_${label}`]: GROUP_INTERFACE,
+      [`NOMAD_ALLOC_IP_${label}`]: groupAddress,
+      [`NOMAD_ALLOC_ADDR_${label}`]: joined(groupAddress, inTask),
+    }),
+  };
+}
+
+/** A port of a task's own network, which old jobs have. */
+function ownPort({ label, value, hostIp }: AllocatedPort): Readonly<Record<string, string>> {
+  return {
+    [`NOMAD_PORT_${label}`]: `${value}`,
+    [`NOMAD_HOST_PORT_${label}`]: `${value}`,
+    [`NOMAD_IP_${label}`]: hostIp,
+    [`NOMAD_ADDR_${label}`]: joined(hostIp, value),
+    [`NOMAD_${hostIp.includes(':') ? 'IPv6' : 'IPv4'}_${label}`]: hostIp,
+  };
+}
+
+function portOfOther(task: string, { label, value, hostIp }: AllocatedPort): Readonly<Record<string, string>> {
+  const name = `${task}_${label}`;
+  return {
+    [`NOMAD_PORT_${name}`]: `${value}`,
+    [`NOMAD_IP_${name}`]: hostIp,
+    [`NOMAD_ADDR_${name}`]: joined(hostIp, value),
+  };
+}
+
+const joined = (ip: string, port: number | string): string => (ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`);

@@ -1,0 +1,72 @@
+import type { Task } from '@steppe/domain';
+import { coresText } from '@steppe/domain';
+import type { TaskFolders } from '../allocs/alloc-folders.js';
+import type { Variables } from '../hooks/allocation-hook.js';
+import type { GroupInput } from './alloc-variables.js';
+import { allocVariables, metaVariables } from './alloc-variables.js';
+import { interpolateConfig, InterpolationBudget, interpolateText } from './references.js';
+import { scopeOf } from './scope.js';
+import { processVariables } from './variable-names.js';
+
+export interface TaskEnvironmentInput extends GroupInput {
+  readonly task: Task;
+  /** As the task sees them. */
+  readonly folders: Pick<TaskFolders, 'shared' | 'local' | 'secrets'>;
+  /** Signed identity tokens that the task wants in its environment, by variable name. */
+  readonly tokens: Readonly<Record<string, string>>;
+  /** Part of the agent's environment that tasks may see. */
+  readonly host: Readonly<Record<string, string>>;
+  /** Variables that replace those of the job, such as the ones from templates; default: none. */
+  readonly added?: Readonly<Record<string, string>>;
+}
+
+export interface TaskEnvironment {
+  readonly env: Readonly<Record<string, string>>;
+  /** Driver settings with references replaced. */
+  readonly config: Readonly<Record<string, unknown>>;
+}
+
+/** Variable that holds the token of the default identity. */
+export const TOKEN_VARIABLE = 'NOMAD_TOKEN';
+
+/**
+ * Builds a task's environment in stages, each of which can refer to the node and to the stages before it: Nomad's
+ * variables, `meta`, the task's `env` (which also sees the agent's variables and the tokens), and the driver settings
+ * (which also see the variables of templates).
+ */
+export function taskEnvironment(input: TaskEnvironmentInput): TaskEnvironment {
+  const { job, group, task, folders, tokens, host, added = {} } = input;
+  const budget = new InterpolationBudget();
+  const builtIn = { ...allocVariables(input, task.name), ...taskVariables(input) };
+  const written = { ...builtIn, ...metaVariables({ ...job.meta, ...group.meta, ...task.meta }, input, { builtIn, budget }) };
+  const known = { ...host, ...processVariables(written) };
+  // Labels such as `a-b` and `a_b` share a name in the process, but not in references.
+  const scope = scopeOf(input, { ...known, ...written, ...tokens });
+  const own = Object.entries(task.env).map(([name, value]) => [name, interpolateText(value, scope, budget)] as const);
+  const env = { ...known, ...Object.fromEntries(own), ...added, ...tokens, ...directoryVariables(folders) };
+  // A token in driver settings would show up in logs and process lists.
+  const open = Object.entries(env).filter(([name]) => name !== TOKEN_VARIABLE && !Object.hasOwn(tokens, name));
+  const config = interpolateConfig(task.config, scopeOf(input, Object.fromEntries(open)), budget);
+  return { env, config: config as TaskEnvironment['config'] };
+}
+
+function taskVariables({ allocation, task, folders, tokens }: TaskEnvironmentInput): Variables {
+  const { cores, cpuShares } = allocation.allocatedResources?.tasks[task.name]?.cpu ?? {};
+  const { cpu = 0, memoryMb = 0, memoryMaxMb = 0 } = task.resources ?? {};
+  return {
+    ...directoryVariables(folders),
+    NOMAD_TASK_NAME: task.name,
+    NOMAD_CPU_LIMIT: `${cores === undefined ? cpu : cpuShares}`,
+    ...(cores === undefined ? {} : { NOMAD_CPU_CORES: coresText(cores) }),
+    NOMAD_MEMORY_LIMIT: `${memoryMb}`,
+    ...(memoryMaxMb === 0 ? {} : { NOMAD_MEMORY_MAX_LIMIT: `${memoryMaxMb}` }),
+    // The socket is of no use without a token.
+    ...(Object.hasOwn(tokens, TOKEN_VARIABLE) ? { NOMAD_UNIX_ADDR: `unix://${folders.secrets}/api.sock` } : {}),
+  };
+}
+
+const directoryVariables = ({ shared, local, secrets }: TaskEnvironmentInput['folders']): Variables => ({
+  NOMAD_ALLOC_DIR: shared,
+  NOMAD_TASK_DIR: local,
+  NOMAD_SECRETS_DIR: secrets,
+});
