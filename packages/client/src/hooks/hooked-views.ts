@@ -44,6 +44,7 @@ export class HookedViews {
       current: () => this.#current(),
       groupAddress: () => deps.network.current?.address ?? '',
       environment: (task) => deps.starts.environment(task),
+      placement: () => deps.starts.placement(),
     });
     this.tasks = deps.tasks.map((runner) => this.#viewTask(runner));
   }
