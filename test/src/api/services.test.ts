@@ -11,7 +11,7 @@ interface Instance {
   readonly ServiceName: string;
   readonly Address: string;
   readonly Port: number;
-  readonly Tags: readonly string[] | null;
+  readonly Tags: readonly string[];
   readonly AllocID: string;
 }
 
@@ -47,12 +47,12 @@ test('services of groups and tasks are registered while they run', async () => {
     Services: [{ Name: 'shop-web', PortLabel: 'http', Tags: ['i-${NOMAD_ALLOC_INDEX}', 'v1'] }],
   });
   const found = await instances('shop-web', 2);
-  expect(new Set(found.map(({ Tags }) => Tags?.join()))).toEqual(new Set(['i-0,v1', 'i-1,v1']));
+  expect(new Set(found.map(({ Tags }) => Tags.join()))).toEqual(new Set(['i-0,v1', 'i-1,v1']));
   const [first] = found;
   expect(first?.ID).toBe(`_nomad-task-${first?.AllocID}-group-front-shop-web-http`);
   expect(first?.Port).toBeGreaterThan(0);
   const own = await instances('shop-front-main', 2);
-  expect(own[0]).toMatchObject({ Port: 0, Address: expect.stringMatching(/./), Tags: null, Meta: { a: 'b' } });
+  expect(own[0]).toMatchObject({ Port: 0, Address: expect.stringMatching(/./), Tags: [], Meta: { a: 'b' } });
 
   expect((await get('/v1/services', 'reader')).json()).toEqual([
     {

@@ -13,5 +13,5 @@ test('services register the address of a container only if other machines may re
     address: 'fd00::5',
     isAdvertised: true,
   });
-  expect(network('host', { ipv4: '' })).toBeUndefined();
+  expect(network('host', { ipv4: '' })).toEqual({ address: '', isAdvertised: false, ports: { http: 80 } });
 });

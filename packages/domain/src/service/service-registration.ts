@@ -1,5 +1,12 @@
-import type { WireOf } from '../wire/wire-schema.js';
+import type { WireField, WireOf } from '../wire/wire-schema.js';
 import { integer, text, textList, textMap, wireSchema } from '../wire/wire-schema.js';
+
+/** Written as `[]` if there are none, where other lists are `null`. */
+const TAGS: WireField<readonly string[]> = {
+  ...textList('Tags'),
+  encode: (tags) => [...tags],
+  write: (tags) => JSON.stringify(tags),
+};
 
 /** One instance of a service in the registry of the region, as the HTTP API shows it. */
 export const SERVICE_REGISTRATION_WIRE = wireSchema('ServiceRegistration', {
@@ -10,7 +17,7 @@ export const SERVICE_REGISTRATION_WIRE = wireSchema('ServiceRegistration', {
   datacenter: text('Datacenter'),
   jobId: text('JobID'),
   allocId: text('AllocID'),
-  tags: textList('Tags'),
+  tags: TAGS,
   address: text('Address'),
   port: integer('Port'),
   createIndex: integer('CreateIndex'),

@@ -1,6 +1,7 @@
 import type { HookedAllocation } from '@steppe/client';
 import { TASK_EVENTS } from '@steppe/client';
 import type { Clock, Timer } from '@steppe/runtime';
+import { runsOf } from './check-runs.js';
 import type { WatchedCheck } from './watched-check.js';
 
 /** How often the checks are looked at, milliseconds. */
@@ -8,13 +9,20 @@ const LOOK_MS = 1_000;
 
 interface Watched {
   readonly check: WatchedCheck;
+  /** The runs of its tasks for which the grace period began; `undefined` while they start. */
+  runs: string | undefined;
+  /** Whether these runs were told to restart. */
+  isRestarting: boolean;
   /** Start of the grace period, monotonic milliseconds. */
   sinceMs: number;
   /** When the check was first seen unhealthy, monotonic milliseconds; `undefined` while it is healthy. */
   unhealthyMs: number | undefined;
 }
 
-/** Restarts the tasks of an allocation whose checks have `check_restart` and keep failing. */
+/**
+ * Restarts the tasks of an allocation whose checks have `check_restart` and keep failing. The grace period begins with each
+ * start of these tasks, or when the check is added to running ones.
+ */
 export class CheckRestarts {
   readonly #allocation: HookedAllocation;
   readonly #clock: Clock;
@@ -32,7 +40,7 @@ export class CheckRestarts {
     const sinceMs = this.#clock.monotonic();
     this.#watched = checks
       .filter(({ check }) => (check.checkRestart?.limit ?? 0) > 0)
-      .map((check) => before.get(check) ?? { check, sinceMs, unhealthyMs: undefined });
+      .map((check) => before.get(check) ?? { check, runs: runsOf(check, this.#allocation), isRestarting: false, sinceMs, unhealthyMs: undefined });
     this.#arm();
   }
 
@@ -51,9 +59,12 @@ export class CheckRestarts {
   }
 
   #isDue(watched: Watched): boolean {
+    const nowMs = this.#clock.monotonic();
+    const runs = runsOf(watched.check, this.#allocation);
+    if (runs !== watched.runs) Object.assign(watched, { runs, isRestarting: false, sinceMs: nowMs, unhealthyMs: undefined });
+    if (runs === undefined || watched.isRestarting) return false;
     const { check, sinceMs, unhealthyMs } = watched;
     const { limit = 0, graceMs = 0, ignoreWarnings = false } = check.check.checkRestart ?? {};
-    const nowMs = this.#clock.monotonic();
     const isHealthy = check.state === 'passing' || (check.state === 'warning' && ignoreWarnings);
     if (isHealthy || nowMs < sinceMs + graceMs) {
       watched.unhealthyMs = undefined;
@@ -63,7 +74,7 @@ export class CheckRestarts {
     return nowMs >= watched.unhealthyMs + check.check.intervalMs * (limit - 1);
   }
 
-  /** Restarts the task of a check, or all tasks for a service of the group, which then get a new grace period. */
+  /** Restarts the task of a check, or all tasks for a service of the group. */
   #restart({ check, task }: WatchedCheck): void {
     const cause = TASK_EVENTS.restartSignaled(`healthcheck: check "${check.name}" unhealthy`);
     if (task === undefined) this.#allocation.restartUnhealthy(cause);
@@ -72,11 +83,6 @@ export class CheckRestarts {
         .tasks()
         .find(({ name }) => name === task)
         ?.restartUnhealthy(cause);
-    const sinceMs = this.#clock.monotonic();
-    for (const each of this.#watched) {
-      if (task !== undefined && each.check.task !== task) continue;
-      each.sinceMs = sinceMs;
-      each.unhealthyMs = undefined;
-    }
+    for (const each of this.#watched) if (task === undefined || each.check.task === task) each.isRestarting = true;
   }
 }

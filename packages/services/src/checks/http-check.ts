@@ -19,13 +19,15 @@ export async function runHttpCheck(check: ServiceCheck, { host, port, signal }: 
   try {
     let url = new URL(`${protocol}://${isIPv6(host) ? `[${host}]` : host}:${port}${path}`);
     let method = check.method || 'GET';
+    let { body } = check;
     for (let hops = 0; ; hops += 1) {
-      const reply = await send(url, method, check, signal);
+      const reply = await send(url, { method, body }, check, signal);
       const { statusCode = 0, headers } = reply;
       if (!REDIRECTS.has(statusCode) || headers.location === undefined) return await outcomeOf(reply);
       reply.destroy();
       if (hops === MAX_REDIRECTS) return failed(`nomad: stopped after ${MAX_REDIRECTS} redirects`);
       url = new URL(headers.location, url);
+      if (statusCode < 307) body = '';
       if (statusCode === 303 || (method === 'POST' && statusCode < 303)) method = 'GET';
     }
   } catch (error) {
@@ -33,21 +35,23 @@ export async function runHttpCheck(check: ServiceCheck, { host, port, signal }: 
   }
 }
 
-function send(url: URL, method: string, check: ServiceCheck, signal: AbortSignal): Promise<IncomingMessage> {
+function send(url: URL, { method, body }: Pick<ServiceCheck, 'method' | 'body'>, check: ServiceCheck, signal: AbortSignal): Promise<IncomingMessage> {
   const isSecure = url.protocol === 'https:';
+  // Node.js sends no length by itself with GET.
+  const length = body === '' ? {} : { 'Content-Length': Buffer.byteLength(body) };
   const options = {
     method,
     signal,
     // A connection that is kept would hide that new ones fail.
     agent: false,
-    headers: { 'User-Agent': 'Steppe', ...headersOf(check) },
+    headers: { 'User-Agent': 'Steppe', ...headersOf(check), ...length },
     ...(isSecure && { rejectUnauthorized: !check.tlsSkipVerify }),
     ...(isSecure && check.tlsServerName !== '' && { servername: check.tlsServerName }),
   };
   return new Promise((resolve, reject) => {
     const request = (isSecure ? httpsRequest : httpRequest)(url, options, resolve);
     request.on('error', reject);
-    request.end(method === 'GET' || method === 'HEAD' ? undefined : check.body);
+    request.end(body);
   });
 }
 

@@ -7,20 +7,14 @@ import { checkId } from './check-id.js';
 import type { CheckLimiter } from './check-limiter.js';
 import type { CheckOutcome, CheckTarget } from './check-outcome.js';
 import { failed } from './check-outcome.js';
-import { checkAddress, scriptTask } from './check-place.js';
+import type { PlacedCheck } from './check-place.js';
+import { checkAddress, namedTask, scriptTask } from './check-place.js';
 import type { CheckState } from './check-state.js';
 import { CheckStates } from './check-state.js';
 import { runGrpcCheck } from './grpc-check.js';
 import { runHttpCheck } from './http-check.js';
 import { runScriptCheck } from './script-check.js';
 import { runTcpCheck } from './tcp-check.js';
-
-export interface ScheduledCheckOptions {
-  readonly offered: OfferedService;
-  readonly check: ServiceCheck;
-  /** The check as the job has it. */
-  readonly source: ServiceCheck;
-}
 
 interface ScheduledCheckDeps {
   readonly allocation: HookedAllocation;
@@ -43,6 +37,8 @@ export class ScheduledCheck {
   readonly check: ServiceCheck;
   /** The task whose service this is; `undefined` for a service of the group. */
   readonly task: string | undefined;
+  readonly servedBy: string | undefined;
+  readonly #source: ServiceCheck;
   readonly #offered: OfferedService;
   readonly #deps: ScheduledCheckDeps;
   readonly #states: CheckStates;
@@ -50,13 +46,15 @@ export class ScheduledCheck {
   #result: CheckResult;
   #timer: Timer | undefined;
 
-  constructor({ offered, check, source }: ScheduledCheckOptions, deps: ScheduledCheckDeps) {
+  constructor({ offered, check, source }: Omit<PlacedCheck, 'key'>, deps: ScheduledCheckDeps) {
     const { allocation } = deps;
     const current = allocation.current();
     this.id = checkId(source, { allocId: allocation.id, group: current.group.name });
     this.serviceId = offered.id;
     this.task = offered.task;
     this.check = check;
+    this.servedBy = namedTask(offered, check);
+    this.#source = source;
     this.#offered = offered;
     this.#deps = deps;
     this.#states = new CheckStates(check);
@@ -127,7 +125,7 @@ export class ScheduledCheck {
   async #ask(signal: AbortSignal): Promise<CheckOutcome | undefined> {
     if (this.check.type === 'script') {
       const task = scriptTask(this.#offered, this.check, this.#deps.allocation);
-      return task === undefined ? undefined : runScriptCheck(this.check, task, { signal });
+      return task === undefined ? undefined : runScriptCheck(this.#source, task, { signal });
     }
     let target: CheckTarget;
     try {

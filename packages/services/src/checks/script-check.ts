@@ -2,6 +2,7 @@ import type { HookedTask } from '@steppe/client';
 import type { ServiceCheck } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import type { Readable } from 'node:stream';
+import { boundedInterpolation } from '../registration/offered-service.js';
 import type { CheckOutcome } from './check-outcome.js';
 import { failed } from './check-outcome.js';
 
@@ -10,14 +11,18 @@ const MAX_OUTPUT = 4_096;
 /** Bytes of output at which a script is killed, because the agent has to read them all. */
 const MAX_READ = 4 * 1_024 * 1_024;
 
-/** Runs the command of a check beside its task: 0 is a success, 1 a warning, everything else a failure. */
+/**
+ * Runs the command of a check beside its task: 0 is a success, 1 a warning, everything else a failure.
+ * @param check - as the job has it: the command sees the variables of that task, also in a service of the group
+ */
 export async function runScriptCheck(
   check: ServiceCheck,
   task: HookedTask,
   { signal }: { readonly signal: AbortSignal },
 ): Promise<CheckOutcome> {
   try {
-    const running = await task.execute({ command: [check.command, ...check.args], hasTerminal: false });
+    const command = [check.command, ...check.args].map(boundedInterpolation(task));
+    const running = await task.execute({ command, hasTerminal: false });
     const kill = (): void => void running.kill().catch(() => undefined);
     signal.addEventListener('abort', kill, { once: true });
     if (signal.aborted) kill();

@@ -1,9 +1,10 @@
 import type { HookedAllocation } from '@steppe/client';
-import type { CheckResult, ServiceCheck } from '@steppe/domain';
+import type { CheckResult } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import type { OfferedService } from '../registration/offered-service.js';
 import type { FollowedServices, ServiceFollower } from '../registration/service-follower.js';
 import { CheckLimiter } from './check-limiter.js';
+import { checksOf } from './check-place.js';
 import { CheckRestarts } from './check-restarts.js';
 import type { CheckState } from './check-state.js';
 import { ScheduledCheck } from './scheduled-check.js';
@@ -62,23 +63,18 @@ class AllocationChecks implements FollowedServices {
       this.#restarts.watch([]);
       return;
     }
-    const wanted = new Map(
-      services
-        .filter((offered) => this.#deps.holds(offered))
-        .flatMap((offered) =>
-          offered.service.checks.map((check, n) => [keyOf(offered, check), { offered, check, n }] as const),
-        ),
-    );
+    const own = services.filter((offered) => this.#deps.holds(offered));
+    const wanted = new Map(own.flatMap(checksOf).map((placed) => [placed.key, placed]));
     for (const [key, check] of this.#checks) {
       if (wanted.has(key)) continue;
       check.stop();
       this.#checks.delete(key);
       this.#states.delete(key);
     }
-    for (const [key, { offered, check, n }] of wanted) {
+    for (const [key, placed] of wanted) {
       if (this.#checks.has(key)) continue;
       const scheduled = new ScheduledCheck(
-        { offered, check, source: offered.source.checks[n] ?? check },
+        placed,
         { ...this.#deps, allocation: this.#allocation, onResult: () => this.#noteResult(key) },
       );
       this.#checks.set(key, scheduled);
@@ -110,7 +106,3 @@ class AllocationChecks implements FollowedServices {
     this.#allocation.changed();
   }
 }
-
-/** A changed check starts anew. */
-const keyOf = ({ id, address, port }: OfferedService, check: ServiceCheck): string =>
-  JSON.stringify([id, address, port, check]);

@@ -6,6 +6,8 @@ export interface WatchedCheck {
   readonly check: ServiceCheck;
   /** The task whose service this is; `undefined` for a service of the group. */
   readonly task: string | undefined;
+  /** The task that the check or its service names; default: none. */
+  readonly servedBy?: string | undefined;
   readonly state: CheckState;
   readonly result: Pick<CheckResult, 'service'>;
 }

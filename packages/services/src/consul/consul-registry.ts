@@ -3,6 +3,8 @@ import type { ServiceCheck } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
 import { CheckLimiter } from '../checks/check-limiter.js';
+import type { PlacedCheck } from '../checks/check-place.js';
+import { checksOf, namedTask } from '../checks/check-place.js';
 import { CheckRestarts } from '../checks/check-restarts.js';
 import type { WatchedCheck } from '../checks/watched-check.js';
 import type { OfferedService } from '../registration/offered-service.js';
@@ -97,21 +99,21 @@ class ServicesInConsul implements FollowedServices {
   /** Keeps checks that have not changed, because their times go on. */
   #follow(services: readonly OfferedService[], { isStopping }: { readonly isStopping: boolean }): void {
     const before = this.#checks;
-    const entries = services.flatMap((offered) =>
-      offered.service.checks.map((check) => {
-        const id = consulCheckId(offered.id, check);
-        return [id, before.get(id) ?? new CheckInConsul(id, { check, offered }, this.#deps.sync)] as const;
-      }),
-    );
+    const entries = services.flatMap(checksOf).map((placed) => {
+      const id = consulCheckId(placed.offered.id, placed.check);
+      const known = before.get(id);
+      // The id leaves out settings that Consul does not know, such as `check_restart` and `task`.
+      return [id, known?.placed.key === placed.key ? known : new CheckInConsul(id, placed, this.#deps.sync)] as const;
+    });
     this.#checks = new Map(entries);
     for (const [id, script] of this.#scripts) {
-      if (this.#checks.has(id)) continue;
+      if (this.#checks.get(id) === before.get(id)) continue;
       script.stop();
       this.#scripts.delete(id);
     }
-    for (const [id, { check, offered }] of this.#checks) {
+    for (const [id, { check, placed }] of this.#checks) {
       if (check.type !== 'script' || this.#scripts.has(id)) continue;
-      const script = new ScriptReport(id, { check, offered }, { allocation: this.#allocation, ...this.#deps });
+      const script = new ScriptReport(id, placed, { allocation: this.#allocation, ...this.#deps });
       this.#scripts.set(id, script);
       script.start();
     }
@@ -129,22 +131,24 @@ class ServicesInConsul implements FollowedServices {
 /** A check whose state Consul knows. */
 class CheckInConsul implements WatchedCheck {
   readonly check: ServiceCheck;
-  readonly offered: OfferedService;
+  readonly placed: PlacedCheck;
   readonly ofRestarts: WatchedCheck;
   readonly #state: () => WatchedCheck['state'];
 
   constructor(
     id: string,
-    { check, offered }: { readonly check: ServiceCheck; readonly offered: OfferedService },
+    placed: PlacedCheck,
     sync: Pick<ConsulSync, 'stateOf'>,
   ) {
+    const { check, offered } = placed;
     this.check = check;
-    this.offered = offered;
+    this.placed = placed;
     this.#state = () => sync.stateOf(id);
     const { result, task } = this;
     this.ofRestarts = {
       check,
       task,
+      servedBy: namedTask(offered, check),
       result,
       // Tasks do not restart because Consul is away.
       get state() {
@@ -155,11 +159,11 @@ class CheckInConsul implements WatchedCheck {
   }
 
   get task(): string | undefined {
-    return this.offered.task;
+    return this.placed.offered.task;
   }
 
   get result(): WatchedCheck['result'] {
-    return { service: this.offered.service.name };
+    return { service: this.placed.offered.service.name };
   }
 
   get state(): WatchedCheck['state'] {

@@ -4,6 +4,7 @@ import type { Clock } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
 import type { CheckLimiter } from '../checks/check-limiter.js';
 import type { CheckOutcome } from '../checks/check-outcome.js';
+import type { PlacedCheck } from '../checks/check-place.js';
 import { scriptTask } from '../checks/check-place.js';
 import { runScriptCheck } from '../checks/script-check.js';
 import type { OfferedService } from '../registration/offered-service.js';
@@ -31,11 +32,11 @@ export class ScriptReport {
   /** @param id - of the check in Consul */
   constructor(
     id: string,
-    { check, offered }: { check: ServiceCheck; offered: OfferedService },
+    { source, offered }: Pick<PlacedCheck, 'source' | 'offered'>,
     deps: ScriptReportDeps,
   ) {
     this.#id = id;
-    this.#check = check;
+    this.#check = source;
     this.#offered = offered;
     this.#deps = deps;
   }

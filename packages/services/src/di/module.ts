@@ -72,12 +72,13 @@ export const servicesModule = new ContainerModule(({ bind }) => {
     .inSingletonScope();
   bind(AllocHealth)
     .toResolvedValue(
-      (clock: Clock, checks: ServiceChecks, consul: Consul) =>
+      (clock: Clock, checks: ServiceChecks, consul: Consul, services: ServicesHook) =>
         new AllocHealth({
           clock,
+          unregistered: (id) => services.unregistered(id),
           checks: { of: (id) => [...checks.of(id), ...(consul?.registry.of(id) ?? [])] },
         }),
-      [Clock, ServiceChecks, Consul],
+      [Clock, ServiceChecks, Consul, ServicesHook],
     )
     .inSingletonScope();
   for (const hook of [ServicesHook, AllocHealth]) bind(AllocationHook).toService(hook);

@@ -9,6 +9,8 @@ export interface AllocHealthDeps {
   readonly clock: Clock;
   /** The checks of an allocation, whoever runs them. */
   readonly checks: { of(allocId: string): readonly WatchedCheck[] };
+  /** Names of services whose checks are still missing there; default: none. */
+  readonly unregistered?: (allocId: string) => readonly string[];
 }
 
 /** How often tasks and checks are looked at, milliseconds. */
@@ -52,6 +54,7 @@ class WatchedHealth implements AttachedHook {
   readonly #allocation: HookedAllocation;
   readonly #clock: Clock;
   readonly #checks: AllocHealthDeps['checks'];
+  readonly #unregistered: AllocHealthDeps['unregistered'];
   #verdict: Verdict | undefined;
   #deploymentId: string;
   #rules: HealthRules | undefined;
@@ -61,10 +64,11 @@ class WatchedHealth implements AttachedHook {
   #goodMs: number | undefined;
   #starts = '';
 
-  constructor(allocation: HookedAllocation, { checks, clock }: AllocHealthDeps) {
+  constructor(allocation: HookedAllocation, { checks, clock, unregistered }: AllocHealthDeps) {
     this.#allocation = allocation;
     this.#clock = clock;
     this.#checks = checks;
+    this.#unregistered = unregistered;
     this.#deploymentId = allocation.current().allocation.deploymentId;
     const verdict = allocation.recall() as Verdict | undefined;
     // The allocation may have joined another deployment while the agent was stopped.
@@ -125,16 +129,22 @@ class WatchedHealth implements AttachedHook {
     const nowMs = this.#clock.monotonic();
     const starts = tasks.map((task) => task.state().startedAtMs).join();
     const isRunning = tasks.every((task) => task.state().startedAtMs > 0 && task.state().state !== 'pending');
-    const checks = rules.withChecks ? this.#checks.of(this.#allocation.id) : [];
-    const isGood = isRunning && checks.every(isAcceptable);
+    const bad = rules.withChecks ? this.#unhealthyServices() : [];
+    const isGood = isRunning && bad.length === 0;
     // A restart begins the time anew.
     if (!isGood || starts !== this.#starts) this.#goodMs = undefined;
     this.#starts = starts;
     if (isGood) this.#goodMs ??= nowMs;
     if (this.#goodMs !== undefined && nowMs >= this.#goodMs + rules.minHealthyTimeMs) return this.#decide(true);
-    if (nowMs >= this.#deadlineMs) return this.#decide(false, lateTasks(tasks, checks, rules));
+    if (nowMs >= this.#deadlineMs) return this.#decide(false, lateTasks(tasks, bad, rules));
     this.#arm();
     return undefined;
+  }
+
+  #unhealthyServices(): readonly string[] {
+    const { id } = this.#allocation;
+    const failing = this.#checks.of(id).filter((check) => !isAcceptable(check));
+    return [...new Set([...failing.map(({ result }) => result.service), ...(this.#unregistered?.(id) ?? [])])];
   }
 
   /** @param faults - tasks that get an event with the reason */
@@ -179,10 +189,10 @@ function isAcceptable({ check, state }: WatchedCheck): boolean {
   return state === 'passing' || (state === 'warning' && check.onUpdate === 'ignore_warnings');
 }
 
-/** What kept an allocation from becoming healthy in time. */
+/** The reasons why an allocation was not healthy in time. @param bad - names of unhealthy services */
 function lateTasks(
   tasks: readonly HookedTask[],
-  checks: readonly WatchedCheck[],
+  bad: readonly string[],
   { healthyDeadlineMs, minHealthyTimeMs }: HealthRules,
 ): readonly Fault[] {
   const deadline = durationText(healthyDeadlineMs);
@@ -190,7 +200,6 @@ function lateTasks(
   if (pending.length > 0) {
     return pending.map((task) => ({ task, fault: `Task not running by healthy_deadline of ${deadline}` }));
   }
-  const bad = [...new Set(checks.filter((check) => !isAcceptable(check)).map(({ result }) => result.service))];
   const fault =
     bad.length > 0
       ? `Services not healthy by deadline: ${bad.join(', ')}`

@@ -8,6 +8,7 @@ import { serviceAddress } from './service-address.js';
 export interface OfferedService extends ServiceAddress {
   /** Id of the registration. */
   readonly id: string;
+  /** `tags` and `meta` are those to register: of a canary, until it is promoted. */
   readonly service: Service;
   /** The service as the job has it. */
   readonly source: Service;
@@ -35,7 +36,8 @@ export function servicesOfTask(allocation: HookedAllocation, task: HookedTask): 
 /** Maximum number of characters that references add to the services of a group or a task, which servers store. */
 const MAX_GROWTH = 256 * 1_024;
 
-function boundedInterpolation(owner: Pick<HookedTask, 'interpolate'>): (text: string) => string {
+/** Interpolates related settings, which share one limit. */
+export function boundedInterpolation(owner: Pick<HookedTask, 'interpolate'>): (text: string) => string {
   let growth = 0;
   return (text) => {
     if (!text.includes('${')) return text;
@@ -54,8 +56,8 @@ interface Surroundings {
 }
 
 function offer(source: Service, { allocation, task, places, interpolate }: Surroundings): OfferedService {
-  const service = interpolated(source, interpolate);
-  const { group } = allocation.current();
+  const { allocation: current, group } = allocation.current();
+  const service = interpolated(current.deploymentStatus?.canary === true ? ofCanary(source) : source, interpolate);
   const owner = task === undefined ? `group-${group.name}` : task.name;
   return {
     ...serviceAddress(service, places),
@@ -66,6 +68,13 @@ function offer(source: Service, { allocation, task, places, interpolate }: Surro
     places,
   };
 }
+
+/** Empty canary settings leave the ordinary ones in place; others replace them as a whole. */
+const ofCanary = (service: Service): Service => ({
+  ...service,
+  tags: service.canaryTags.length > 0 ? service.canaryTags : service.tags,
+  meta: Object.keys(service.canaryMeta).length > 0 ? service.canaryMeta : service.meta,
+});
 
 function interpolated(service: Service, replace: (text: string) => string): Service {
   return {

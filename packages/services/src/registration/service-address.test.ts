@@ -12,6 +12,8 @@ const places: ServicePlaces = {
   driverNetwork: undefined,
 };
 const driverNetwork = { address: '172.17.0.2', isAdvertised: false, ports: { metrics: 9100 } };
+const portMap = { ...driverNetwork, ports: { admin: 80 } };
+const shared = { address: '', isAdvertised: false, ports: {} };
 const bare = { ...places, ports: [], hostAddress: '', groupAddress: '' };
 
 const find = (wanted: object, at: Partial<ServicePlaces> = {}): string => {
@@ -33,6 +35,13 @@ test.each([
   [{ addressMode: 'alloc', portLabel: 'admin' }, {}, '172.26.64.4:24011'],
   [{ addressMode: 'driver', portLabel: 'http' }, { driverNetwork }, '172.17.0.2:8080'],
   [{ addressMode: 'driver', portLabel: 'metrics' }, { driverNetwork }, '172.17.0.2:9100'],
+  [{ addressMode: 'driver', portLabel: 'admin' }, { driverNetwork }, '172.17.0.2:24011'],
+  [{ addressMode: 'driver', portLabel: 'admin' }, { driverNetwork: portMap }, '172.17.0.2:80'],
+  [{ portLabel: 'admin' }, { driverNetwork: { ...portMap, isAdvertised: true } }, '172.17.0.2:80'],
+  [{ addressMode: 'host', portLabel: 'admin' }, { driverNetwork: portMap }, '10.0.0.6:24011'],
+  [{ addressMode: 'driver', portLabel: 'http' }, { driverNetwork: shared }, '172.26.64.4:8080'],
+  [{ addressMode: 'driver', portLabel: 'admin' }, { driverNetwork: shared, groupAddress: '' }, '10.0.0.6:24011'],
+  [{ addressMode: 'driver', portLabel: '9090' }, { driverNetwork: shared, groupAddress: '' }, ':9090'],
   [{ portLabel: 'http' }, { driverNetwork }, '10.0.0.5:24010'],
   [{ portLabel: 'http' }, { driverNetwork: { ...driverNetwork, isAdvertised: true } }, '172.17.0.2:8080'],
 ])('%j with %j is at %s', (wanted, at, expected) => {

@@ -54,7 +54,9 @@ function addressOf({ address, mode, label }: Wanted, places: ServicePlaces): Ser
       const network = places.driverNetwork;
       if (network === undefined) throw new Error('cannot use address_mode="driver": no driver network exists');
       const mapped = Object.hasOwn(network.ports, label) ? network.ports[label] : undefined;
-      return { address: network.address, port: insidePort(label, port, mapped) };
+      // A container without an address of its own uses the network of its group, or the node's.
+      const shared = places.groupAddress || (port?.hostIp ?? '');
+      return { address: network.address || shared, port: insidePort(label, port, mapped) };
     }
     case 'alloc':
     case 'alloc_ipv6':
@@ -73,7 +75,7 @@ function addressOf({ address, mode, label }: Wanted, places: ServicePlaces): Ser
 /** The port inside of a network, which is the host's unless the job maps it. */
 function insidePort(label: string, port: AllocatedPort | undefined, mapped: number | undefined): number {
   if (label === '') return 0;
-  const inside = port === undefined ? (mapped ?? numberOf(label)) : port.to > 0 ? port.to : port.value;
+  const inside = port !== undefined && port.to > 0 ? port.to : (mapped ?? port?.value ?? numberOf(label));
   if (inside === undefined) throw new Error(`invalid port "${label}": port label not found`);
   return inside;
 }

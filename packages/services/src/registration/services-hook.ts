@@ -1,6 +1,6 @@
 import type { AllocationHook, AttachedHook, HookedAllocation, HookedTask, TaskHook } from '@steppe/client';
 import { HOOK_ORDER, TASK_EVENTS } from '@steppe/client';
-import type { AllocReport, CheckResult } from '@steppe/domain';
+import type { AllocReport, CheckResult, Service } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import type { OfferedService } from './offered-service.js';
 import { servicesOfGroup, servicesOfTask } from './offered-service.js';
@@ -11,55 +11,81 @@ export class ServicesHook implements AllocationHook {
   readonly name = 'group_services';
   readonly order = HOOK_ORDER.services;
   readonly #followers: readonly ServiceFollower[];
+  readonly #allocations = new Map<string, AllocationServices>();
 
   constructor({ followers }: { readonly followers: readonly ServiceFollower[] }) {
     this.#followers = followers;
   }
 
   attach(allocation: HookedAllocation): AttachedHook {
-    return new AllocationServices(
-      allocation,
-      this.#followers.map((follower) => follower.follow(allocation)),
-    );
+    const { id } = allocation;
+    const followers = this.#followers.map((follower) => follower.follow(allocation));
+    const services = new AllocationServices(allocation, followers, () => {
+      if (this.#allocations.get(id) === services) this.#allocations.delete(id);
+    });
+    this.#allocations.set(id, services);
+    return services;
+  }
+
+  /** Names of services with checks that the job has now, but that could not be registered, or not yet. */
+  unregistered(allocId: string): readonly string[] {
+    return this.#allocations.get(allocId)?.unregistered ?? [];
   }
 }
+
+/** Stands for the group among the names of tasks. */
+const GROUP = Symbol('group');
+type Owner = string | typeof GROUP;
 
 class AllocationServices implements AttachedHook {
   readonly #allocation: HookedAllocation;
   readonly #followers: readonly FollowedServices[];
-  #ofGroup: readonly OfferedService[] = [];
-  readonly #ofTasks = new Map<string, readonly OfferedService[]>();
-  #isOffered = false;
+  readonly #forget: () => void;
+  /** The group once it is prepared, and the tasks that run, with or without services. */
+  readonly #offered = new Map<Owner, readonly OfferedService[]>();
+  /** Owners whose services in {@link #offered} are not those of the current job. */
+  readonly #outdated = new Set<Owner>();
+  /** Whether a follower has refused the latest services. */
+  #isRefused = false;
 
-  constructor(allocation: HookedAllocation, followers: readonly FollowedServices[]) {
+  constructor(allocation: HookedAllocation, followers: readonly FollowedServices[], forget: () => void) {
     this.#allocation = allocation;
     this.#followers = followers;
+    this.#forget = forget;
+  }
+
+  get unregistered(): readonly string[] {
+    const running = this.#allocation.tasks().filter((task) => task.state().state === 'running');
+    const owners: readonly (readonly [Owner, readonly Service[]])[] = [
+      [GROUP, this.#allocation.current().group.services],
+      ...running.map((task) => [task.name, task.task().services] as const),
+    ];
+    return owners
+      .filter(([owner]) => this.#isRefused || this.#outdated.has(owner) || !this.#offered.has(owner))
+      .flatMap(([, services]) => services.filter(({ checks }) => checks.length > 0).map(({ name }) => name));
   }
 
   async prepare(): Promise<void> {
-    this.#ofGroup = servicesOfGroup(this.#allocation);
-    this.#isOffered = true;
+    this.#read();
     await this.#tell();
   }
 
   updated(): void {
-    if (!this.#isOffered) return;
-    try {
-      this.#ofGroup = servicesOfGroup(this.#allocation);
-      for (const task of this.#allocation.tasks()) {
-        if (this.#ofTasks.has(task.name)) this.#ofTasks.set(task.name, servicesOfTask(this.#allocation, task));
+    // The allocation is stopping, or reads all services when it is prepared.
+    if (!this.#offered.has(GROUP)) return;
+    const tasks = this.#allocation.tasks().filter(({ name }) => this.#offered.has(name));
+    for (const task of [undefined, ...tasks]) {
+      try {
+        this.#read(task);
+      } catch (error) {
+        this.#note(error, task);
       }
-    } catch (error) {
-      // The earlier services stay.
-      this.#note(error);
-      return;
     }
     this.#tell().catch((error: unknown) => this.#note(error));
   }
 
   async stopping(): Promise<void> {
-    this.#ofGroup = [];
-    this.#isOffered = false;
+    this.#offered.delete(GROUP);
     await this.#tell({ isStopping: true });
   }
 
@@ -68,12 +94,14 @@ class AllocationServices implements AttachedHook {
   }
 
   async ended(): Promise<void> {
-    this.#ofTasks.clear();
+    this.#forget();
+    this.#offered.clear();
     await this.stopping();
     this.killing();
   }
 
   release(): void {
+    this.#forget();
     for (const follower of this.#followers) follower.release?.();
   }
 
@@ -85,32 +113,52 @@ class AllocationServices implements AttachedHook {
     return Object.assign({}, ...this.#followers.map((follower) => follower.report?.())) as Partial<AllocReport>;
   }
 
-  forTask(task: HookedTask): TaskHook | undefined {
-    if (task.task().services.length === 0) return undefined;
+  /** Also for a task without services, because an update in place can add the first. */
+  forTask(task: HookedTask): TaskHook {
     return {
       started: async () => {
         try {
-          this.#ofTasks.set(task.name, servicesOfTask(this.#allocation, task));
+          if (this.#read(task).length === 0) return;
         } catch (error) {
-          task.note(TASK_EVENTS.hookFailed(SERVICES, errorMessage(error)));
+          this.#note(error, task);
           return;
         }
         await this.#tell();
       },
       stopping: async () => {
-        if (this.#ofTasks.delete(task.name)) await this.#tell();
+        const services = this.#offered.get(task.name) ?? [];
+        this.#offered.delete(task.name);
+        if (services.length > 0) await this.#tell();
       },
     };
   }
 
-  #note(error: unknown): void {
+  /** Reads the services of a task, or of the group, from the current job. If that throws, the earlier ones stay. */
+  #read(task?: HookedTask): readonly OfferedService[] {
+    const owner = task?.name ?? GROUP;
+    this.#offered.set(owner, this.#offered.get(owner) ?? []);
+    this.#outdated.add(owner);
+    const services = task === undefined ? servicesOfGroup(this.#allocation) : servicesOfTask(this.#allocation, task);
+    this.#offered.set(owner, services);
+    this.#outdated.delete(owner);
+    return services;
+  }
+
+  /** @param task - default: all */
+  #note(error: unknown, task?: HookedTask): void {
     const event = TASK_EVENTS.hookFailed(SERVICES, errorMessage(error));
-    for (const task of this.#allocation.tasks()) task.note(event);
+    for (const each of task === undefined ? this.#allocation.tasks() : [task]) each.note(event);
   }
 
   async #tell({ isStopping = false } = {}): Promise<void> {
-    const services = [...this.#ofGroup, ...[...this.#ofTasks.values()].flat()];
-    await Promise.all(this.#followers.map((follower) => follower.offer(services, { isStopping })));
+    const services = [...this.#offered.values()].flat();
+    this.#isRefused = false;
+    try {
+      await Promise.all(this.#followers.map((follower) => follower.offer(services, { isStopping })));
+    } catch (error) {
+      this.#isRefused = true;
+      throw error;
+    }
   }
 }
 

@@ -1,5 +1,5 @@
 import type { HookedAllocation, HookedTask, RunningCommand, RunningTask } from '@steppe/client';
-import type { Allocation, Job, NodeRegistration } from '@steppe/domain';
+import type { Allocation, Job, NodeRegistration, TaskState } from '@steppe/domain';
 import { ALLOCATION_WIRE, canonicalJob, parseJobHcl } from '@steppe/domain';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -40,6 +40,7 @@ export function exampleAllocation(
       const example: Partial<HookedTask> = {
         name: task.name,
         task: () => groupOf().tasks.find(({ name }) => name === task.name) ?? task,
+        state: () => ({ state: 'running', failed: false, startedAtMs: 1 }) as TaskState,
         interpolate: (text) => replace(text, { NOMAD_TASK_NAME: task.name }),
         running: () => ({ execute }) as Partial<RunningTask> as RunningTask,
         execute,
