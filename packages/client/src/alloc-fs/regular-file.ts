@@ -8,6 +8,7 @@ import { hasCode, ifPresent, systemError, using } from './directory.js';
 
 const { O_APPEND, O_CREAT, O_EXCL, O_NONBLOCK, O_RDONLY, O_WRONLY } = constants;
 const OTHERS_READ = 0o004;
+const OWNER_WRITE = 0o200;
 /** Without setuid and setgid: a job chooses the content, the mode and the owner of its templates. */
 const PERMISSION_BITS = 0o777;
 
@@ -80,25 +81,68 @@ export async function replaceFile(
   }
 }
 
-/** Like {@link replaceFile}, but a file with the same content only gets the mode. @returns whether the content is new */
+/**
+ * Like {@link replaceFile}, but a file with the same content only gets the attributes.
+ * @param options - `keepInode`: overwrites a regular file in place, so readers may see a mix of both contents
+ * @returns whether the content is new
+ */
 export async function updateFile(
   directory: Directory,
   name: string,
   content: Uint8Array,
-  attributes: FileAttributes,
+  { keepInode = false, ...attributes }: FileAttributes & { readonly keepInode?: boolean },
 ): Promise<boolean> {
   const present = ifPresent(() => directory.entry(name));
-  const isSame = present !== undefined && (await using(present, (file) => keepIfSame(file, content, attributes)));
-  if (!isSame) await replaceFile(directory, name, content, attributes);
-  return !isSame;
+  try {
+    if (present !== undefined && (await keepIfSame(present, content, attributes))) return false;
+    const isWritten =
+      keepInode && present !== undefined && isOnlyName(directory, name, present) && (await overwrite(present, content, attributes));
+    if (!isWritten) await replaceFile(directory, name, content, attributes);
+    return true;
+  } finally {
+    present?.close();
+  }
 }
 
-async function keepIfSame(file: Entry, content: Uint8Array, { mode }: FileAttributes): Promise<boolean> {
+/** Looks at the name again, because a task may have removed its hard link to a foreign file while that was pinned. */
+function isOnlyName(directory: Directory, name: string, { stats, isLink }: Entry): boolean {
+  const now = directory.lstat(name);
+  return stats.isFile() && !isLink && now?.ino === stats.ino && now.dev === stats.dev && now.nlink === 1;
+}
+
+/** @returns `false` if the file cannot be opened, for example because a task executes it or holds a lease on it */
+async function overwrite(entry: Entry, content: Uint8Array, attributes: FileAttributes): Promise<boolean> {
+  // An agent without root cannot write to its own read-only files.
+  if (process.getuid?.() === entry.stats.uid && entry.stats.uid !== 0) entry.chmod(entry.stats.mode | OWNER_WRITE);
+  const file = await open(entry.pinnedPath, O_WRONLY | O_NONBLOCK).catch(() => undefined);
+  if (file === undefined) return false;
+  try {
+    // First, so that the new content never has rights that a task has chosen.
+    await file.chmod(attributes.mode & PERMISSION_BITS);
+    applyOwner(entry, attributes);
+    // Truncated last, so that it is never empty in between.
+    await file.writeFile(content);
+    await file.truncate(content.length);
+    return true;
+  } catch (error) {
+    throw entry.explain(error);
+  } finally {
+    await file.close();
+  }
+}
+
+function applyOwner(file: Entry, { uid = file.stats.uid, gid = file.stats.gid }: FileAttributes): void {
+  if (uid !== file.stats.uid || gid !== file.stats.gid) file.chown({ uid, gid });
+}
+
+async function keepIfSame(file: Entry, content: Uint8Array, attributes: FileAttributes): Promise<boolean> {
+  const { mode } = attributes;
   if (!file.stats.isFile() || file.isLink || file.stats.size !== content.length) return false;
   // An agent without root may be unable to read a file that it has written.
   const present = await readRegular(file, content.length).catch(() => undefined);
   if (present?.equals(content) !== true) return false;
   if ((file.stats.mode & 0o7777) !== (mode & PERMISSION_BITS)) file.chmod(mode & PERMISSION_BITS);
+  applyOwner(file, attributes);
   return true;
 }
 

@@ -12,18 +12,19 @@ export class FileTooLarge extends Error {}
 
 /**
  * Writes a file of a task: a new one beside the old one, which it then replaces. A file with the same content stays.
+ * With `keepInode`, the old file is overwritten.
  * @param owner - gets new directories, and the file unless its attributes name another user
  * @returns whether the content is new
  */
 export async function writeTaskFile(
   place: TaskPlace,
   content: Uint8Array,
-  { mode, uid, gid }: FileAttributes,
+  { uid, gid, ...rest }: FileAttributes & { readonly keepInode?: boolean },
   owner?: FileOwner,
 ): Promise<boolean> {
   const { name } = splitPlace(place);
   if (name === '') throw new Error('the destination is a folder');
-  const attributes = { mode, uid: uid ?? owner?.uid, gid: gid ?? owner?.gid };
+  const attributes = { ...rest, uid: uid ?? owner?.uid, gid: gid ?? owner?.gid };
   return using(openParent(place, { create: true, owner }), (parent) => updateFile(parent, name, content, attributes));
 }
 

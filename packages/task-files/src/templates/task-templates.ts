@@ -47,6 +47,7 @@ const MISSING_AFTER_MS = 3_000;
 
 /** Renders the templates of one task before it starts, and again when their data changes. */
 export class TaskTemplates implements TaskHook {
+  readonly #allocation: TemplatedAllocation;
   readonly #task: HookedTask;
   readonly #deps: TaskTemplatesDeps;
   readonly #data: TaskData<TemplateFile>;
@@ -57,6 +58,7 @@ export class TaskTemplates implements TaskHook {
   readonly #changes: CollectedChanges<TemplateFile>;
   readonly #notices: ChangeNotices;
   #files: readonly TemplateFile[] = [];
+  /** Values of the `env` function, as of the latest start. */
   #env: Variables = {};
   /** Files whose data has arrived since they were rendered for the start. */
   readonly #fresh = new Set<TemplateFile>();
@@ -86,7 +88,7 @@ export class TaskTemplates implements TaskHook {
     const { namespace, region } = job;
     this.#home = { namespace, region };
     this.#sandbox = deps.settings.disableFileSandbox ? 'off' : 'on';
-    const references = allocation.references();
+    this.#allocation = allocation;
     this.#isRestored = allocation.isRestored;
     const { consul } = deps;
     this.#data = new TaskData({
@@ -110,14 +112,14 @@ export class TaskTemplates implements TaskHook {
       task,
       data: this.#data,
       hasConsul: consul !== undefined,
-      env: () => ({ ...references, ...this.#env }),
+      env: () => this.#env,
     });
     this.#notices = new ChangeNotices({ ...deps, task, memory: allocation });
     this.#changes = new CollectedChanges({ clock: deps.clock, onQuiet: (files) => void this.#update(files) });
   }
 
   async prepare({ env, signal }: HookedStart): Promise<Variables> {
-    this.#env = env;
+    this.#env = { ...this.#allocation.references(), ...env };
     if (this.#isUnseen || (this.#isResumed && (await this.#hasLostFiles()))) this.release();
     this.#isResumed = false;
     if (this.#end.signal.aborted) this.#end = new AbortController();
@@ -143,7 +145,7 @@ export class TaskTemplates implements TaskHook {
   }
 
   async resume({ env }: HookedStart): Promise<Variables> {
-    this.#env = env;
+    this.#env = { ...this.#allocation.references(), ...env };
     await this.#open();
     for (const file of this.#files.filter(({ block }) => block.env)) {
       await this.#blaming(file, async () => this.#renderer.hold(file, await file.written()));

@@ -1,8 +1,9 @@
 import type { HookedTask } from '@steppe/client';
 import { OWN_FOLDER } from '@steppe/client';
 import type { FileOwner } from '@steppe/client/files';
-import { taskOwner } from '@steppe/client/files';
+import { isMountedFile, taskOwner } from '@steppe/client/files';
 import type { Template as TemplateBlock } from '@steppe/domain';
+import { join } from 'node:path';
 import { FileTooLarge, readTaskFile, writeTaskFile } from '../files/task-file.js';
 import type { TaskPlace } from '../files/task-place.js';
 import { taskPlace } from '../files/task-place.js';
@@ -25,17 +26,19 @@ export class TemplateFile {
   /** The newest complete output, while it is needed. */
   content: Uint8Array | undefined;
   readonly #owner: FileOwner | undefined;
+  readonly #taskDirectory: string;
 
   private constructor(
     block: TemplateBlock,
     destination: TaskPlace,
     source: string | Buffer,
-    owner: FileOwner | undefined,
+    { owner, taskDirectory }: { readonly owner: FileOwner | undefined; readonly taskDirectory: string },
   ) {
     this.block = block;
     this.destination = destination;
     this.source = source;
     this.#owner = owner;
+    this.#taskDirectory = taskDirectory;
   }
 
   /** Reads the template. @throws TemplatePlaceError */
@@ -46,9 +49,10 @@ export class TemplateFile {
       const reserved = block.destination.includes(OWN_FOLDER) ? `, or is in the reserved ${OWN_FOLDER}` : '';
       throw new TemplatePlaceError(`template destination path escapes alloc directory${reserved}`);
     }
+    const taskDirectory = task.folders().root;
     // Files outside of the allocation stay the agent's.
-    const owner = destination.root === '/' ? undefined : taskOwner(task.folders().root);
-    return new TemplateFile(block, destination, await sourceOf(block, deps), owner);
+    const owner = destination.root === '/' ? undefined : taskOwner(taskDirectory);
+    return new TemplateFile(block, destination, await sourceOf(block, deps), { owner, taskDirectory });
   }
 
   /** How errors name the template. */
@@ -60,7 +64,8 @@ export class TemplateFile {
   write(): Promise<boolean> {
     const { gid, perms, uid } = this.block;
     const given = (id: number | undefined): number | undefined => (id !== undefined && id >= 0 ? id : undefined);
-    const attributes = { mode: Number.parseInt(perms || '0644', 8), uid: given(uid), gid: given(gid) };
+    const keepInode = isMountedFile(this.#taskDirectory, join(this.destination.root, this.destination.path));
+    const attributes = { keepInode, mode: Number.parseInt(perms || '0644', 8), uid: given(uid), gid: given(gid) };
     const { buffer, byteOffset, length } = this.content ?? new Uint8Array();
     return writeTaskFile(this.destination, Buffer.from(buffer, byteOffset, length), attributes, this.#owner);
   }
