@@ -1,5 +1,5 @@
 import type { TaskMount, TaskSurroundings } from '@steppe/client';
-import { namesBelow } from '@steppe/client/files';
+import { namesBelow, recordMountedFile } from '@steppe/client/files';
 import { dirname, join, resolve } from 'node:path';
 import { startRefused } from '../errors.js';
 import type { MountSettings, TaskSettings } from '../settings/task-settings.js';
@@ -134,6 +134,7 @@ export const devices = (blocks: TaskSettings['devices']): readonly object[] =>
 /** Resolves a path relative to the task's folder. */
 function hostPath(source: MountSource, { taskFolder, sources, volumes }: FileContext): string {
   const path = resolve(taskFolder, source.path);
+  recordMountedFile(taskFolder, path);
   return volumes.enabled ? path : sources.resolve({ ...source, path });
 }
 
