@@ -148,6 +148,62 @@ function suite(engine: ContainerEngine): void {
     await eventually(10_000, async () => expect(await engine.run('ps', '-aq')).toBe(''));
   });
 
+  test('services and checks find a container in every address mode', async () => {
+    const serve = (port: number) => ({ image, command: 'httpd', args: ['-f', '-p', `${port}`] });
+    const service = (AddressMode: string, Name = AddressMode, PortLabel = 'http') => ({
+      Name,
+      Provider: 'nomad',
+      PortLabel,
+      AddressMode,
+      Checks: [{ Name, Type: 'tcp', AddressMode, Interval: 1e9, Timeout: 5e9 }],
+    });
+    const Resources = { CPU: 20, MemoryMB: 32 };
+    const task = (Name: string, Config: object, rest: object) => ({ Name, Driver: 'docker', Config, Resources, KillTimeout: 1e9, ...rest });
+    const Tasks = [
+      task('main', serve(8_080), { Services: [service('driver', 'in-group')] }),
+      task('mapped', { ...serve(81), network_mode: network, port_map: [{ old: 81 }] }, {
+        Resources: { ...Resources, Networks: [{ DynamicPorts: [{ Label: 'old' }] }] },
+        Services: [service('driver', 'mapped', 'old')],
+      }),
+      task('on-node', { network_mode: 'host', image, command: 'sleep', args: ['600'] }, { Services: [{ ...service('driver', 'on-node', '9090'), Checks: [] }] }),
+    ];
+    const Networks = [{ Mode: 'bridge', DynamicPorts: [{ Label: 'http', To: 8_080 }] }];
+    const [inGroup, ...apart] = Tasks;
+    const grouped = await run('addresses', {}, { group: { Networks, Tasks: [inGroup], Services: [service('alloc'), service('host')] } });
+    const alone = await run('own-networks', {}, { group: { Tasks: apart } });
+    const [port] = grouped.AllocatedResources?.Shared.Ports ?? [];
+    const inside = { Address: expect.stringMatching(/^172\.26\./), Port: 8_080 };
+    const expected = {
+      alloc: inside,
+      'in-group': inside,
+      host: { Address: port?.HostIP, Port: port?.Value },
+      mapped: { Address: expect.not.stringContaining(port?.HostIP ?? ''), Port: 81 },
+      'on-node': { Address: port?.HostIP, Port: 9_090 },
+    };
+    await eventually(30_000, async () => {
+      for (const [name, instance] of Object.entries(expected)) expect(await ask(`/v1/service/${name}`)).toMatchObject([instance]);
+      const results = await Promise.all([grouped, alone].map(({ ID }) => ask<object>(`/v1/client/allocation/${ID}/checks`)));
+      expect(results.flatMap(Object.values)).toMatchObject(Array(4).fill({ Status: 'success' }));
+    });
+    for (const job of ['addresses', 'own-networks']) await request(`${agent.url}/v1/job/${job}`, { method: 'DELETE' });
+    for (const job of ['addresses', 'own-networks']) await allocOf(job, 'complete');
+  });
+
+  test('a template that is mounted as a single file gets its new content, and name servers are interpolated', async () => {
+    const set = (text: string) =>
+      request(`${agent.url}/v1/var/nomad/jobs/mounted`, { method: 'PUT', body: { Items: { text } } });
+    await set('the first');
+    const EmbeddedTmpl = '{{ with nomadVar "nomad/jobs/mounted" }}{{ .text }}{{ end }}\n';
+    const Templates = [{ EmbeddedTmpl, DestPath: 'local/conf', ChangeMode: 'noop', Wait: { Min: 1e6, Max: 1e9 } }];
+    const script = 'grep search /etc/resolv.conf; cat /conf; until [ "$(cat /conf)" = next ]; do sleep 0.1; done';
+    const group = { Networks: [{ DNS: { Searches: ['${NOMAD_TASK_NAME}.${node.datacenter}'] } }] };
+    const config = { command: 'sh', args: ['-c', script], volumes: ['local/conf:/conf:ro'], network_mode: network };
+    const { ID } = await run('mounted', config, { group, task: { Templates } });
+    await eventually(30_000, async () => expect(await logs(ID)).toBe('search main.dc1\nthe first\n'));
+    await set('next');
+    await allocOf('mounted', 'complete');
+  });
+
   test('images that run as any user can write to the folders of the task', async () => {
     const script =
       'id -u; touch /local/a /alloc/data/b /secrets/c && echo written; touch /alloc/logs/d || echo refused';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { spawnSync } from 'node:child_process';
-import { linkSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { linkSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Directory, using } from './directory.js';
@@ -56,4 +56,26 @@ test('a job cannot have a setuid program written', async () => {
     expect(await updateFile(directory, 'program', Buffer.from('code'), { mode: 0o6755 })).toBe(isNew);
     expect(statSync(join(path, 'program')).mode & 0o7777).toBe(0o755);
   }
+});
+
+test.each([true, false])('a file keeps its inode only on request (%p), and loses bits that a task has set', async (keepInode) => {
+  const file = join(path, 'file');
+  writeFileSync(file, 'a longer text', { mode: 0o4555 });
+  const { ino } = statSync(file);
+  expect(await updateFile(directory, 'file', Buffer.from('new'), { mode: 0o400, keepInode })).toBe(true);
+  const after = statSync(file);
+  expect([readFileSync(file, 'utf8'), after.mode & 0o7777, after.ino === ino]).toEqual(['new', 0o400, keepInode]);
+});
+
+test.each([linkSync, symlinkSync])('keeping the inode never writes through a link (%#)', async (link) => {
+  writeFileSync(join(path, 'foreign'), 'kept');
+  link(join(path, 'foreign'), join(path, 'file'));
+  await updateFile(directory, 'file', Buffer.from('new'), { mode: 0o644, keepInode: true });
+  expect(['foreign', 'file'].map((name) => readFileSync(join(path, name), 'utf8'))).toEqual(['kept', 'new']);
+});
+
+testAsRoot('a file with the same content gets its new owner', async () => {
+  writeFileSync(join(path, 'file'), 'same');
+  expect(await updateFile(directory, 'file', Buffer.from('same'), { mode: 0o644, uid: 12 })).toBe(false);
+  expect(statSync(join(path, 'file'))).toMatchObject({ uid: 12, gid: 0 });
 });

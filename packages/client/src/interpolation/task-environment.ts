@@ -31,14 +31,14 @@ export const TOKEN_VARIABLE = 'NOMAD_TOKEN';
 
 /**
  * Builds a task's environment in stages, each of which can refer to the node and to the stages before it: Nomad's
- * variables, `meta`, the task's `env` (which also sees the agent's variables and the tokens), and the driver settings
+ * variables and the tokens, `meta`, the task's `env` (which also sees the agent's variables), and the driver settings
  * (which also see the variables of templates).
  */
 export function taskEnvironment(input: TaskEnvironmentInput): TaskEnvironment {
   const { job, group, task, folders, tokens, host, added = {} } = input;
   const budget = new InterpolationBudget();
   const builtIn = { ...allocVariables(input, task.name), ...taskVariables(input) };
-  const written = { ...builtIn, ...metaVariables({ ...job.meta, ...group.meta, ...task.meta }, input, { builtIn, budget }) };
+  const written = { ...builtIn, ...metaVariables({ ...job.meta, ...group.meta, ...task.meta }, input, { builtIn: { ...builtIn, ...tokens }, budget }) };
   const known = { ...host, ...processVariables(written) };
   // Labels such as `a-b` and `a_b` share a name in the process, but not in references.
   const scope = scopeOf(input, { ...known, ...written, ...tokens });

@@ -1,0 +1,150 @@
+import type { Program } from '@steppe/testing';
+import { eventually, removeDirectory } from '@steppe/testing';
+import { once } from 'node:events';
+import { chmodSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { interpolationJob } from './interpolation-job.js';
+
+export type Values = Readonly<Record<string, string>>;
+
+/** The result of the job, without the ids and paths that differ between runs. */
+export interface Interpolated {
+  /** By place, the values of the names that were resolved there. */
+  readonly places: Readonly<Record<string, Values>>;
+  /** Nomad's variables in the environment of the process. */
+  readonly process: Values;
+  /** Results in places with a few references. */
+  readonly texts: Values;
+}
+
+export interface InterpolationRun {
+  readonly startAgent: (args: readonly string[], environment: Values) => Program;
+  readonly busybox: string;
+  readonly configNames: readonly string[];
+}
+
+const URL_OF_AGENT = 'http://127.0.0.1:14646';
+/** Of the server that checks and artifacts ask. */
+const PORT = 29_000;
+const WAIT_MS = 50_000;
+
+/** Runs the job with references in every place on a new agent. */
+export async function runInterpolationJob({ startAgent, busybox, configNames }: InterpolationRun): Promise<Interpolated> {
+  const directory = mkdtempSync(join(tmpdir(), 'steppe-interpolation-'));
+  chmodSync(directory, 0o755);
+  mkdirSync(join(directory, 'volume'));
+  writeFileSync(join(directory, 'agent.hcl'), configuration(directory, busybox));
+  const requests = new Map<string, string>();
+  const server = createServer(({ url = '', headers }, response) => {
+    requests.set(url, String(headers['x-values']));
+    response.end('content');
+  });
+  await once(server.listen(PORT, '127.0.0.1'), 'listening');
+  const agent = startAgent(['agent', `-config=${join(directory, 'agent.hcl')}`], { OF_AGENT: 'agent' });
+  try {
+    const Job = interpolationJob({ port: PORT, configNames });
+    await eventually(WAIT_MS, () => ask('/v1/jobs', { method: 'PUT', body: JSON.stringify({ Job }) }));
+    const result = await eventually(WAIT_MS, () => collect(requests));
+    await ask('/v1/job/every?purge=true', { method: 'DELETE' });
+    await eventually(WAIT_MS, async () => {
+      await ask('/v1/client/gc');
+      if (readFileSync('/proc/self/mounts', 'utf8').includes(directory)) throw new Error('the tasks still have mounts');
+    });
+    return result;
+  } finally {
+    agent.kill('SIGINT');
+    await agent.exit;
+    server.close();
+    await removeDirectory(directory);
+  }
+}
+
+async function ask(path: string, init?: RequestInit): Promise<string> {
+  const reply = await fetch(`${URL_OF_AGENT}${path}`, init);
+  const text = await reply.text();
+  if (!reply.ok) throw new Error(`${path}: ${text}`);
+  return text;
+}
+
+async function collect(requests: ReadonlyMap<string, string>): Promise<Interpolated> {
+  const allocations = await ask('/v1/job/every/allocations');
+  const [{ ID = '', NodeID = '', ClientStatus = '' } = {}] = JSON.parse(allocations) as readonly Values[];
+  if (ClientStatus !== 'running') throw new Error(allocations);
+  const comparable = (text: string): string =>
+    text
+      .replaceAll(new RegExp(`/[\\w/.-]*/${ID}`, 'g'), 'DIRECTORY')
+      .replaceAll(ID, 'ALLOCATION')
+      .replaceAll(ID.slice(0, 8), 'SHORT')
+      .replaceAll(NodeID, 'NODE')
+      .replace(/eyJ[\w.-]+/g, 'TOKEN');
+  const file = async (name: string): Promise<string> =>
+    comparable(await ask(`/v1/client/fs/cat/${ID}?path=alloc/data/${name}`));
+  const tags = async (name: string): Promise<string> => {
+    const [instance] = JSON.parse(await ask(`/v1/service/${name}-dc1`)) as readonly { Tags: readonly string[] }[];
+    return required(instance?.Tags.join('|'), `service ${name}`);
+  };
+  await file('main-done');
+  const variables = resolved((await file('process')).split('\n'));
+  const artifact = required([...requests.keys()].find((path) => path.startsWith('/artifact/')), 'download');
+  const places = {
+    env: variables['IN_ENV'],
+    meta: variables['NOMAD_META_all'],
+    config: await file('config'),
+    template: await file('template'),
+    artifact: requests.get(artifact),
+    'service of the group': await tags('group'),
+    'service of the task': await tags('task'),
+    'check of the group': requests.get('/check/group'),
+    'check of the task': requests.get('/check/task'),
+  };
+  const isolated = await file('isolated');
+  if (!isolated.includes('/mount')) throw new Error(`the isolated task has written only ${isolated}`);
+  return {
+    places: Object.fromEntries(
+      Object.entries(places).map(([place, text]) => [place, resolved(comparable(required(text, place)).split('|'))]),
+    ),
+    process: Object.fromEntries(Object.entries(variables).filter(([name]) => /^NOMAD_(?!META_all$)/i.test(name))),
+    texts: { artifact, isolated, syntax: await file('syntax'), files: await file('files') },
+  };
+}
+
+function required(text: string | undefined, what: string): string {
+  if (text === undefined) throw new Error(`there is no ${what} yet`);
+  return text;
+}
+
+/** Reads `name=value` pairs, without those whose reference was left as it is or is empty. */
+function resolved(pairs: readonly string[]): Values {
+  const entries = pairs.map((pair) => [pair.slice(0, pair.indexOf('=')), pair.slice(pair.indexOf('=') + 1)] as const);
+  return Object.fromEntries(entries.filter(([name, value]) => value.trim() !== '' && value !== `\${${name}}`));
+}
+
+const configuration = (directory: string, busybox: string): string => `
+  name = "compared"
+  data_dir = "${join(directory, 'data')}"
+  bind_addr = "127.0.0.1"
+  disable_update_check = true
+  ports { http = 14646 rpc = 14647 serf = 14648 }
+  advertise { http = "127.0.0.1" rpc = "127.0.0.1" serf = "127.0.0.1" }
+  server { enabled = true bootstrap_expect = 1 }
+  client {
+    enabled = true
+    servers = ["127.0.0.1:14647"]
+    node_class = "class"
+    network_interface = "lo"
+    cpu_total_compute = 4000
+    gc_disk_usage_threshold = 99
+    meta { "r-k" = "rack" address = "127.0.0.1" network = "loopback" }
+    host_network "loopback" { cidr = "127.0.0.1/32" }
+    host_volume "volume" { path = "${join(directory, 'volume')}" }
+    chroot_env { "${busybox}" = "/bin/sh" }
+    options = {
+      "driver.allowlist" = "raw_exec,exec"
+      "fingerprint.denylist" = "consul,vault,env_aws,env_azure,env_digitalocean,env_gce"
+    }
+  }
+  plugin "raw_exec" { config { enabled = true } }
+  consul { auto_advertise = false server_auto_join = false client_auto_join = false }
+`;
