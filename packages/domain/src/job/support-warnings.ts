@@ -1,4 +1,5 @@
 import { ignoredKeys } from './ignored-keys.js';
+import { ignoredServiceKeys } from './ignored-service-keys.js';
 import type { Job } from './job.js';
 import { csiWarnings, unsupportedParts } from './unsupported-parts.js';
 
@@ -9,5 +10,5 @@ import { csiWarnings, unsupportedParts } from './unsupported-parts.js';
  */
 export function supportWarnings(given: Job, canonical: Job): readonly string[] {
   const unsupported = unsupportedParts(canonical);
-  return [...ignoredKeys(given), ...csiWarnings(canonical), ...(unsupported === '' ? [] : [unsupported])];
+  return [...ignoredKeys(given), ...ignoredServiceKeys(given), ...csiWarnings(canonical), ...(unsupported === '' ? [] : [unsupported])];
 }

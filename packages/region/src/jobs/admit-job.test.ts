@@ -30,6 +30,10 @@ test('a job with services for Consul has a warning while no node has Consul', as
   await region.addNode('n1');
   expect(warningsOf({})).toContain(WARNING);
   expect(warningsOf({ Provider: 'nomad' })).not.toContain(WARNING);
+  const ofConsul = { Weights: { Passing: 2 }, EnableTagOverride: true };
+  const ignored = 'without Consul, these settings of services are ignored: weights, enable_tag_override';
+  expect(warningsOf(ofConsul)).toContain(ignored);
   await region.addNode('n2', { attributes: { 'consul.configured': 'true' } });
   expect(warningsOf({})).not.toContain(WARNING);
+  expect(warningsOf(ofConsul)).not.toContain(ignored);
 });

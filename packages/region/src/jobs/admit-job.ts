@@ -13,10 +13,10 @@ import {
   supportWarnings,
 } from '@steppe/domain';
 import type { StateReader } from '@steppe/state';
-import { NODES } from '@steppe/state';
 import { regionError } from '../errors.js';
 import { readJob } from '../scheduling/job-rows.js';
 import { schedulerConfiguration } from '../scheduling/scheduling-state-view.js';
+import { consulWarnings } from './consul-warnings.js';
 import { deliveryProblems } from './job-delivery.js';
 import type { JobSettings } from './job-settings.js';
 import { hasNodePool } from './node-pools.js';
@@ -64,14 +64,6 @@ function checkJob(reader: StateReader, given: Job, settings: JobSettings): Exami
       ...supportWarnings(given, job),
     ],
   };
-}
-
-/** Most job files mean Consul without naming it, so that they also run without it. */
-function consulWarnings(reader: StateReader, { taskGroups }: Job): readonly string[] {
-  const services = taskGroups.flatMap((group) => [...group.services, ...group.tasks.flatMap((task) => task.services)]);
-  if (services.every(({ provider }) => provider !== 'consul')) return [];
-  const hasConsul = reader.rows(NODES).some(({ attributes }) => attributes['consul.configured'] === 'true');
-  return hasConsul ? [] : ['no Consul is configured: services of this job are registered with Steppe itself'];
 }
 
 /** Returns a valid job as it is stored, with warnings. @throws JOB_INVALID listing every problem of the job */
