@@ -73,6 +73,7 @@ test('network checks send the request that the job describes', () =>
       http('untrusted', { ...tls, Protocol: 'https', TLSSkipVerify: false }),
       checkOf('grpc', { ...tls, Type: 'grpc', GRPCUseTLS: true, GRPCService: `shop.${place}` }),
       checkOf('tcp', { Type: 'tcp' }),
+      checkOf('inside', { Type: 'tcp', AddressMode: UNAVAILABLE[place] }),
     ];
     await job.submit([{ Address: '127.0.0.1', PortLabel: 'plain', Checks }], { ports: targets.ports });
     await until(async () =>
@@ -85,6 +86,7 @@ test('network checks send the request that the job describes', () =>
         untrusted: { Status: 'failure', Output: expect.stringContaining('certificate') },
         grpc: { Status: 'success' },
         tcp: { Output: 'nomad: tcp ok' },
+        inside: { Output: expect.stringContaining(`address_mode="${UNAVAILABLE[place]}"`) },
       }),
     );
     const seen = (name: string) => targets.requests.find(({ path }) => path === `/${place}/${name}`);

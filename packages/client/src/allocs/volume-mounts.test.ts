@@ -42,6 +42,11 @@ test.each([
   expect(volumeProblem(input, driverWith('own'))).toBeUndefined();
 });
 
+test('interpolates the destination', () => {
+  const input = mounting({ Source: 'data' }, { Destination: '/${A}' });
+  expect(taskMounts({ ...input, interpolate: (text) => text.replace('${A}', 'a') })).toMatchObject([{ target: '/a' }]);
+});
+
 test('gives each allocation its own volume with per_alloc', () => {
   const own = { 'data[3]': { path: '/srv/3', readOnly: false } };
   expect(taskMounts(mounting({ Source: 'data', PerAlloc: true }, {}, own))).toMatchObject([{ source: '/srv/3' }]);
