@@ -31,6 +31,8 @@ const code = (names: readonly string[]): string => names.map((name) => `\`${name
 const table = (head: readonly string[], rows: readonly (readonly string[])[]): string =>
   [`| ${head.join(' | ')} |`, `|${'---|'.repeat(head.length)}`, ...rows.map((row) => `| ${row.join(' | ')} |`)].join('\n');
 
+const asSentence = (note: string): string => `${note.charAt(0).toUpperCase()}${note.slice(1).replace(/\.$/, '')}.`;
+
 const OUTCOMES = ['not placed', 'refused', 'ignored'];
 
 const settingsTable = (isListed: (key: string) => boolean): string =>
@@ -38,7 +40,7 @@ const settingsTable = (isListed: (key: string) => boolean): string =>
     ['Key', 'Outcome', 'Note'],
     UNSUPPORTED_SETTINGS.filter(({ keys }) => keys.some(isListed))
       .toSorted((a, b) => OUTCOMES.indexOf(a.outcome) - OUTCOMES.indexOf(b.outcome))
-      .map(({ keys, outcome, note }) => [code(keys.filter(isListed)), outcome, note]),
+      .map(({ keys, outcome, note }) => [code(keys.filter(isListed)), outcome, asSentence(note)]),
   );
 
 function routeTable(routes: readonly Route[]): string {

@@ -106,4 +106,22 @@ export const JOB_KEY_LIMITS: readonly KeyLimit[] = [
     example: { task: block('identity', 'aud = ["sts"]') },
     warning: 'aud of the default identity',
   },
+  {
+    use: '`meta`, `canary_meta`, `tagged_addresses`, `weights`, `enable_tag_override` and `kind` of a service with `provider = "nomad"`',
+    outcome: 'ignored',
+    example: { group: block('service', 'provider = "nomad"', 'meta { a = "1" }') },
+    warning: 'meta of a service',
+  },
+  {
+    use: '`tagged_addresses`, `weights`, `enable_tag_override` and `kind` of a service if no node has Consul',
+    outcome: 'ignored',
+    example: { group: block('service', 'weights { passing = 2 }') },
+    warning: 'without Consul, these settings of services are ignored: weights',
+  },
+  {
+    use: '`address_mode = "alloc_ipv6"`: the IPv4 address is used',
+    outcome: 'ignored',
+    example: { group: block('service', 'provider = "nomad"', 'port = "80"', 'address_mode = "alloc_ipv6"') },
+    warning: 'IPv6 in address_mode',
+  },
 ];

@@ -6,7 +6,7 @@ import { finished, steppe } from '../e2e/built-agent.js';
 import type { Evaluation } from './job-api.js';
 import { block, JobApi, jobFile, WAIT_MS } from './job-api.js';
 import { JOB_KEY_LIMITS } from './job-key-limits.js';
-import { JSON_VALUES, sampleJobFile } from './job-samples.js';
+import { sampleJobFile, withJsonKey } from './job-samples.js';
 import { expandJobKey } from './job-schema.js';
 import type { UnsupportedSettings } from './setting-row.js';
 import { isJobKey, UNSUPPORTED_SETTINGS } from './table.js';
@@ -18,8 +18,11 @@ const api = new JobApi(() => agent.url);
 beforeAll(async () => {
   agent = await startSchedulingAgent({ settings: { server: { enabled: true, bootstrapExpect: 1, numSchedulers: 1 } } });
   const node = nodeOf(uuidOf(1));
-  const attributes = { ...node.attributes, 'nomad.service_discovery': 'true', 'os.signals': 'SIGHUP' };
-  const resources = { ...node.resources, cpuShares: 1e6, memoryMb: 1e6, diskMb: 1e6 };
+  const plugins = ['bridge', 'firewall', 'host-local', 'loopback', 'portmap'].map((name) => [`plugins.cni.version.${name}`, '1.0.0']);
+  const attributes = { ...node.attributes, 'nomad.service_discovery': 'true', ...Object.fromEntries(plugins) };
+  const addresses = [{ family: 'ipv4', alias: 'default', address: '10.0.0.1', reservedPorts: '' } as const];
+  const interfaces = ['host', 'bridge'].map((mode) => ({ mode, device: 'eth0', macAddress: '', speedMbits: 1, addresses }));
+  const resources = { ...node.resources, cpuShares: 1e6, memoryMb: 1e6, diskMb: 1e6, interfaces };
   await agent.state.transact((tx) => tx.put(NODES, { ...node, attributes, resources }));
 });
 afterAll(() => agent.stop());
@@ -61,16 +64,18 @@ test('a job without unsupported keys gets no warning', async () => {
 test.each(ENTRIES)('%s is %s, and named in the reply', async (entry, outcome) => {
   const name = nameOf(entry);
   let valid: Job | undefined;
+  let lastError = '';
   for (const key of expandJobKey(entry)) {
-    const Job = { ...(await api.parse(sampleJobFile(api.newId(), key))), ...JSON_VALUES[key] };
+    const Job = withJsonKey(await api.parse(sampleJobFile(api.newId(), key)), key);
     const { Error: error, Warnings } = await validate(Job);
     expect([key, outcome === 'refused' ? error : Warnings]).toEqual([key, expect.stringMatching(name)]);
     if (outcome === 'refused') await expect(api.register(Job)).rejects.toThrow(name);
     else if (error === '') valid ??= Job;
+    lastError = error;
   }
   if (outcome === 'refused') return;
   // Most keys of a large block are valid only together with others.
-  if (valid === undefined) throw new Error(`no sample of ${entry} is valid`);
+  if (valid === undefined) throw new Error(`no sample of ${entry} is valid: ${lastError}`);
   await expectOutcome(valid, outcome, name);
 });
 

@@ -1,0 +1,44 @@
+import type { CurrentAllocation, Variables } from '../hooks/allocation-hook.js';
+import type { GroupInput } from './alloc-variables.js';
+import { groupScope } from './group-scope.js';
+import type { Resolve } from './references.js';
+import { interpolateSetting, nodeReferences, scopeOf } from './scope.js';
+
+export interface HookInterpolationDeps {
+  readonly current: () => CurrentAllocation;
+  /** Address of the group in its own network; empty without one. */
+  readonly groupAddress: () => string;
+  /** The latest environment of a task. */
+  readonly environment: (task: string) => Variables;
+  /** Must not change. */
+  readonly placement?: () => Pick<GroupInput, 'allocDir' | 'parentCgroup'>;
+}
+
+/** Interpolates the settings that the hooks of one allocation read. */
+export class HookInterpolation {
+  readonly #deps: HookInterpolationDeps;
+  /** Cached with its inputs, because every setting of the group's services is interpolated with it. */
+  #group: { readonly inputs: readonly unknown[]; readonly scope: Resolve } | undefined;
+
+  constructor(deps: HookInterpolationDeps) {
+    this.#deps = deps;
+  }
+
+  forGroup(text: string): string {
+    const current = this.#deps.current();
+    const groupAddress = this.#deps.groupAddress();
+    const inputs = [current.allocation, current.job, current.node.attributes, current.node.meta, groupAddress];
+    if (this.#group?.inputs.every((input, n) => input === inputs[n]) !== true) {
+      this.#group = { inputs, scope: groupScope({ ...current, ...this.#deps.placement?.(), groupAddress }) };
+    }
+    return interpolateSetting(text, this.#group.scope);
+  }
+
+  forTask(task: string, text: string): string {
+    return interpolateSetting(text, scopeOf(this.#deps.current(), this.#deps.environment(task)));
+  }
+
+  references(): Variables {
+    return nodeReferences(this.#deps.current());
+  }
+}
