@@ -29,6 +29,7 @@ import type { TaskSettings } from './settings/task-settings.js';
 import { ContainerCores } from './tasks/container-cores.js';
 import type { ContainerNote } from './tasks/container-notes.js';
 import { ContainerNotes } from './tasks/container-notes.js';
+import { inspectRecovered } from './tasks/inspect-recovered.js';
 import { ContainerStarter } from './tasks/container-starter.js';
 import { ContainerTask } from './tasks/container-task.js';
 import { DanglingContainers } from './tasks/dangling-containers.js';
@@ -57,6 +58,7 @@ export interface ContainerDriverDeps {
 interface StartedTask extends ContainerNote {
   readonly task: TaskStart;
   readonly network: DriverNetwork | undefined;
+  readonly hasEnded?: boolean;
 }
 
 /** Runs tasks in containers of an engine that offers Docker's API. */
@@ -209,8 +211,7 @@ export class ContainerDriver implements TaskDriver {
       if (this.#options.plugin.gc.container) await this.#remove(containerId);
       return endedTask(containerId, note.exit);
     }
-    // While the engine does not answer, the container may still run.
-    const container = await engine.inspect(containerId).catch(() => 'unknown' as const);
+    const container = await inspectRecovered(containerId, task, this.#deps);
     if (container === undefined) return undefined;
     if (container !== 'unknown' && container.status === 'created') {
       await engine.remove(containerId);
@@ -220,7 +221,8 @@ export class ContainerDriver implements TaskDriver {
     this.#collector.use(imageId, name);
     const settings = this.#options.readSettings(task.config, task);
     const network = container === 'unknown' ? found.network : (found.network ?? networkOf(container, task, settings));
-    return this.#follow({ ...found, task, network }, this.#logs(task, containerId, settings.tty));
+    const hasEnded = container !== 'unknown' && !container.isRunning;
+    return this.#follow({ ...found, task, network, hasEnded }, this.#logs(task, containerId, settings.tty));
   }
 
   /** @param sharedCores - cores of the container, unless it has reserved some; empty if unknown */
@@ -333,6 +335,7 @@ function networkOf(
 /** A task whose end an earlier agent recorded. */
 const endedTask = (containerId: string, exit: TaskExit): RunningTask => ({
   handle: { containerId },
+  hasEnded: true,
   exit: Promise.resolve(exit),
   signal: () => Promise.resolve(),
   stop: () => Promise.resolve(),

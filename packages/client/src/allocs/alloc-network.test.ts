@@ -18,7 +18,7 @@ function create(
     networks = new FakeGroupNetworks(),
     ...rest
   }: { networks?: FakeGroupNetworks } & NonNullable<
-    Pick<NonNullable<Parameters<typeof createRunner>[1]>, 'record' | 'driver' | 'files'>
+    Pick<NonNullable<Parameters<typeof createRunner>[1]>, 'record' | 'driver' | 'files' | 'boot'>
   > = {},
 ) {
   const clock = new SimClock();
@@ -89,6 +89,33 @@ describe('a group with a network of its own', () => {
     expect(second.runner.report.clientStatus).toBe('running');
     expect(second.driver.history.filter((entry) => entry.startsWith('start'))).toHaveLength(1);
     await second.runner.stop();
+  });
+
+  test('does not trust its record after a reboot', async () => {
+    const first = create({ Mode: 'bridge' });
+    await first.start();
+    await first.runner.detach();
+    first.driver.processes.clear();
+    const network = { namespace: '/proc/77/ns/net', address: '172.26.72.99', hostname: '' };
+    const record = { ...first.runner.record, network, acknowledged: '' };
+    const second = create({ Mode: 'bridge' }, {}, { driver: first.driver, record, boot: 'second' });
+    expect(second.runner.report.networkStatus).toBeUndefined();
+    await second.start();
+    expect(second.driver.tasks.get('main')?.start.surroundings?.network?.address).toBe('172.26.72.2');
+  });
+
+  test('moves all tasks to a new network when the container that held the old one has died', async () => {
+    const networks = new FakeGroupNetworks();
+    let holder = { namespace: '/proc/77/ns/net', containerId: 'c', address: '172.26.64.2', hostname: '' };
+    networks.create = async () => holder;
+    const tasks = [exampleTask('main'), exampleTask('other')];
+    const { clock, driver, runner, start } = create({ Mode: 'bridge' }, { tasks }, { networks });
+    await start();
+    holder = { ...holder, namespace: '/proc/88/ns/net', address: '172.26.64.3' };
+    await runner.restart({ task: 'main', allTasks: false });
+    await clock.advance(0);
+    expect([...driver.processes.values()].map((task) => task.start.surroundings?.network)).toEqual([holder, holder]);
+    expect(runner.report.networkStatus?.address).toBe('172.26.64.3');
   });
 
   test('removes what an agent left behind that was killed after the last task', async () => {

@@ -1,10 +1,11 @@
-import type { AssignedAllocation, JobNetwork, NetworkStatus, NodeRegistration, TaskGroup } from '@steppe/domain';
+import type { JobNetwork, NetworkStatus, TaskGroup } from '@steppe/domain';
 import { errorMessage, goQuote } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import type { GroupNetworks } from '../drivers/group-networks.js';
 import type { TaskDriver } from '../drivers/task-driver.js';
 import type { DnsSettings, GroupNetwork } from '../drivers/task-surroundings.js';
 import { PLAIN_DRIVER } from '../drivers/task-surroundings.js';
+import type { CurrentAllocation } from '../hooks/allocation-hook.js';
 import type { TextReader } from '../host/text-reader.js';
 import type { BridgeOptions } from '../networks/bridge-options.js';
 import { bridgesOf } from '../networks/bridge-options.js';
@@ -26,7 +27,6 @@ export interface NodeNetworks {
 export interface AllocNetworkDeps {
   readonly drivers: Drivers;
   readonly networks: NodeNetworks;
-  readonly node: () => NodeRegistration;
   /** Reads files of the node. */
   readonly read: TextReader;
   readonly logger: Logger;
@@ -49,9 +49,10 @@ export class AllocNetwork {
   readonly #dns: DnsSettings | undefined;
   readonly #creator: GroupNetworks | undefined;
   #network: GroupNetwork | undefined;
-  #creation: Promise<unknown> | undefined;
+  #creation: { readonly abort: AbortController; readonly done: Promise<void> } | undefined;
   #mayExist: boolean;
-  readonly #abort = new AbortController();
+  /** Whether this agent has seen the network, and not only its record. */
+  #isVerified = false;
 
   constructor({ allocId, group, before, mayExist = false }: AllocNetworkOptions, deps: AllocNetworkDeps) {
     this.#allocId = allocId;
@@ -82,26 +83,37 @@ export class AllocNetwork {
 
   /** Whether something may have to be removed. */
   get isPresent(): boolean {
-    return this.#network !== undefined || this.#creation !== undefined || this.#mayExist;
+    return this.#network !== undefined || this.#mayExist;
   }
 
-  /** Stops waiting for the creation, for example while an image is being pulled. The next agent creates the network. */
+  /** Stops waiting for the creation in progress, for example while an image is being pulled. */
   cancel(): void {
-    this.#abort.abort(new Error('the network is no longer needed'));
+    this.#creation?.abort.abort(new Error('the network is no longer needed'));
   }
 
-  /** Creates the network, or finds the one from before the agent restarted. */
-  async create(assigned: AssignedAllocation, group: TaskGroup): Promise<void> {
-    if (this.#mode === 'host') return;
-    const creation = this.#create(this.#mode, assigned, group);
-    this.#creation = creation.catch(() => undefined);
-    await creation;
+  /** Creates the network, or makes sure that the known one still exists. One of concurrent callers hears of a change. */
+  async ensure(current: CurrentAllocation): Promise<'unchanged' | 'created' | 'replaced'> {
+    // The container that holds a network may die at any time, and a namespace of the agent only with the machine.
+    if (this.#mode === 'host' || (this.#isVerified && this.#network?.containerId === undefined)) return 'unchanged';
+    if (this.#creation !== undefined) return this.#creation.done.then(() => 'unchanged');
+    const before = this.#network;
+    const abort = new AbortController();
+    this.#mayExist = true;
+    this.#creation = { abort, done: this.#create(this.#mode, current, abort.signal) };
+    try {
+      await this.#creation.done;
+    } finally {
+      this.#creation = undefined;
+    }
+    if (before === undefined) return 'created';
+    const { namespace, address } = this.#network ?? before;
+    return namespace === before.namespace && address === before.address ? 'unchanged' : 'replaced';
   }
 
   /** Removes the network. Never rejects. */
   async remove(): Promise<void> {
     this.cancel();
-    await this.#creation;
+    await this.#creation?.done.catch(() => undefined);
     try {
       await this.#creator?.remove(this.#allocId);
     } catch (error) {
@@ -111,15 +123,14 @@ export class AllocNetwork {
       });
     }
     this.#network = undefined;
-    this.#creation = undefined;
     this.#mayExist = false;
   }
 
-  async #create(mode: 'bridge' | 'none', { allocation, job }: AssignedAllocation, group: TaskGroup): Promise<void> {
+  async #create(mode: 'bridge' | 'none', current: CurrentAllocation, signal: AbortSignal): Promise<void> {
     const { networks } = this.#deps;
+    const { allocation, group, node } = current;
     if (this.#creator === undefined) throw new Error(`this node cannot create a network with the mode "${mode}"`);
-    const node = this.#deps.node();
-    const hostname = interpolateForGroup(group.networks[0]?.hostname ?? '', { allocation, job, group, node });
+    const hostname = interpolateForGroup(group.networks[0]?.hostname ?? '', current);
     if (hostname !== '' && !HOSTNAME.test(hostname)) {
       throw new Error(`network hostname ${goQuote(hostname)} is not a valid DNS name`);
     }
@@ -134,18 +145,10 @@ export class AllocNetwork {
       hostname,
       ports: isEverywhere ? ports.map((port) => ({ ...port, hostIp: '' })) : ports,
       bridge: this.#creator === networks.own ? ofAgent : ofEngine,
-      signal: this.#abort.signal,
+      signal,
     };
-    try {
-      this.#network = await this.#creator.create(request, this.#network);
-    } catch (error) {
-      if (this.#network === undefined) throw error;
-      // Tasks that kept running while the agent restarted still use it, even if the engine does not answer now.
-      this.#deps.logger.warn('failed to check the network of an allocation', {
-        alloc_id: this.#allocId,
-        error: errorMessage(error),
-      });
-    }
+    this.#network = await this.#creator.create(request, this.#network);
+    this.#isVerified = true;
   }
 }
 

@@ -21,6 +21,8 @@ export interface AllocRecord {
   readonly network?: GroupNetwork;
   /** Data that hooks have stored, by name of the hook; missing if there is none. */
   readonly hooks?: Readonly<Record<string, unknown>>;
+  /** Id of the machine's boot in which the tasks were started; missing in records of earlier releases. */
+  readonly boot?: string;
   /** Digest of the last report that a server accepted; empty if there was none. */
   readonly acknowledged: string;
 }

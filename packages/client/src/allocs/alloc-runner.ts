@@ -1,78 +1,43 @@
-import type {
-  Allocation,
-  AllocReport,
-  AssignedAllocation,
-  CheckResult,
-  NodeRegistration,
-  SignedIdentity,
-  Task,
-  TaskGroup,
-} from '@steppe/domain';
-import { DEFAULT_IDENTITY, errorMessage, isServerTerminal, wasSetUp } from '@steppe/domain';
-import type { Clock, Logger, Random } from '@steppe/runtime';
-import { Deferred, sleep } from '@steppe/runtime';
-import type { TaskDriver, TaskStart, TaskUsage } from '../drivers/task-driver.js';
+import type { AllocReport, AssignedAllocation, CheckResult, TaskGroup } from '@steppe/domain';
+import { isServerTerminal } from '@steppe/domain';
+import type { Timer } from '@steppe/runtime';
+import { isDeepStrictEqual } from 'node:util';
+import type { TaskUsage } from '../drivers/task-driver.js';
 import type { ClientError } from '../errors.js';
 import { clientError, taskUnknown } from '../errors.js';
 import type { Handovers } from '../handover/handovers.js';
-import type { AllocationHook } from '../hooks/allocation-hook.js';
-import { AttachedHooks } from '../hooks/attached-hooks.js';
-import { hookFailure } from '../hooks/hook-failure.js';
-import { HookedViews } from '../hooks/hooked-views.js';
-import type { TaskHooks } from '../hooks/task-hooks.js';
-import type { TextReader } from '../host/text-reader.js';
-import { admitUsers } from './admit-users.js';
-import type { AllocFolders } from './alloc-folders.js';
-import type { NodeNetworks } from './alloc-network.js';
-import { AllocNetwork, networkProblem } from './alloc-network.js';
+import { directoryFailure } from '../hooks/directories-hook.js';
+import { isHookFailure } from '../hooks/hook-failure.js';
+import type { Boot } from '../host/boot.js';
+import { isRebooted } from '../host/boot.js';
+import { StateMachine } from '../task/state-machine.js';
+import type { TaskRunner } from '../task/task-runner.js';
+import type { NodeDeps } from './alloc-parts.js';
+import { AllocParts } from './alloc-parts.js';
+import type { AllocContext, AllocEffect, AllocInput, AllocMachine, AllocStop, TaskView } from './alloc-phase.js';
+import { canRestart, restartOf } from './alloc-phase.js';
 import type { AllocRecord } from './alloc-record.js';
+import { allocTransition } from './alloc-transition.js';
 import { clientStatusOf } from './client-status.js';
-import type { DeniedUsers } from './denied-users.js';
-import { TASK_EVENTS } from './task-events.js';
-import type { UntimedEvent } from './task-events.js';
 import type { HostedTask } from './hosted-task.js';
-import { restartPolicyOf, restartsOnSuccess } from './task-lifecycle.js';
-import { TaskRunner } from './task-runner.js';
-import { TaskSequence } from './task-sequence.js';
-import { groupOf, taskOf, TaskStarts } from './task-starts.js';
-import type { IdentityName } from './task-tokens.js';
-import { TaskTokens } from './task-tokens.js';
-import { TokenDelivery } from './token-delivery.js';
-import { volumeProblem } from './volume-mounts.js';
+import type { UntimedEvent } from './task-events.js';
+import { TASK_EVENTS } from './task-events.js';
+import { taskKind } from './task-lifecycle.js';
+import { groupOf } from './task-starts.js';
 
-export interface AllocRunnerDeps {
-  readonly drivers: ReadonlyMap<string, TaskDriver>;
-  /** Work around the tasks, in its order; default: none. */
-  readonly hooks?: readonly AllocationHook[];
-  /** Users that tasks must not run as; default: none. */
-  readonly deniedUsers?: DeniedUsers;
-  readonly folders: AllocFolders;
+export interface AllocRunnerDeps extends NodeDeps {
   /** Holds the allocation back until its predecessors have ended and there is room. */
   readonly handovers: Pick<Handovers, 'receive'>;
-  readonly networks: NodeNetworks;
-  /** Reads files of the node. */
-  readonly read: TextReader;
-  /** The node's registration. */
-  readonly node: () => NodeRegistration;
-  /** Part of the agent's environment that tasks may see. */
-  readonly host: Readonly<Record<string, string>>;
-  /** The cgroup that contains those of all tasks; default `nomad.slice`. */
-  readonly parentCgroup?: string | undefined;
-  /** Requests new identity tokens for an allocation's tasks. */
-  readonly signIdentities: (
-    allocation: Allocation,
-    names: readonly IdentityName[],
-  ) => Promise<readonly SignedIdentity[]>;
+  /** Without it, no reboot is noticed. */
+  readonly boot?: Boot | undefined;
   /** Called on every change; resolves when the change is stored. */
   readonly onChange: (runner: AllocRunner) => Promise<void>;
   /** Resolves once the servers know the services of the allocation, or after a timeout; default: at once. */
   readonly reported?: (runner: AllocRunner, timeoutMs: number) => Promise<void>;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: Logger;
 }
 
 export interface AllocRunnerOptions {
+  /** `client.max_kill_timeout`. Also limits the poststop tasks of an allocation that the servers have deleted. */
   readonly maxKillTimeoutMs: number;
   /** The record stored before the agent restarted. */
   readonly record?: AllocRecord;
@@ -92,115 +57,49 @@ export interface TaskSignal {
   readonly signal: string;
 }
 
-/** Runs one allocation: the tasks of its group in their order, until all of them are dead. */
+/** Performs the effects of one allocation's state machine, and feeds their results back. */
 export class AllocRunner {
   readonly id: string;
+  /** Resolves when all its tasks are dead and their network is removed. */
+  readonly ended: Promise<void>;
+  readonly #maxKillTimeoutMs: number;
   readonly #deps: AllocRunnerDeps;
+  readonly #parts: AllocParts;
   readonly #tasks: readonly TaskRunner[];
-  readonly #sequence: TaskSequence;
-  readonly #confirmed = new Deferred<void>();
-  /** Ends the wait for predecessors and for room. */
-  readonly #waiting = new AbortController();
-  readonly #detached = new Deferred<void>();
-  readonly #ended = new Deferred<void>();
-  readonly #tokens: TaskTokens;
-  readonly #delivery: TokenDelivery;
-  readonly #network: AllocNetwork;
-  readonly #starts: TaskStarts;
-  readonly #views: HookedViews;
-  readonly #hooks: AttachedHooks;
-  readonly #taskHooks: ReadonlyMap<string, TaskHooks>;
-  /** Why the allocation cannot run on this node; empty if it can. */
-  readonly #refusal: string;
+  readonly #machine: StateMachine<AllocMachine, AllocInput, AllocEffect>;
   #assigned: AssignedAllocation;
-  #isReady = false;
-  #isDetached = false;
-  #stopping: Promise<void> | undefined;
-  #isFinishing = false;
-  #setUpDone: Promise<void> = Promise.resolve();
+  #boot: string | undefined;
+  #room: Promise<void> | undefined;
+  /** The latest wait or preparation. */
+  #attempt: { readonly abort: AbortController; readonly done: Promise<unknown> } | undefined;
+  #timer: Timer | undefined;
+  #isTasksChangedQueued = false;
 
-  constructor(assigned: AssignedAllocation, options: AllocRunnerOptions, deps: AllocRunnerDeps) {
-    const { maxKillTimeoutMs, record } = options;
+  constructor(assigned: AssignedAllocation, { maxKillTimeoutMs, record }: AllocRunnerOptions, deps: AllocRunnerDeps) {
     this.id = assigned.allocation.id;
+    this.#maxKillTimeoutMs = maxKillTimeoutMs;
     this.#deps = deps;
     this.#assigned = assigned;
-    const group = groupOf(assigned);
-    const mayExist = Object.values(record?.tasks ?? {}).some(({ state }) => state.state !== 'dead');
-    this.#network = new AllocNetwork({ allocId: this.id, group, before: record?.network, mayExist }, deps);
-    // Tasks of an earlier agent may still run.
-    const problem = group === undefined || record !== undefined ? undefined : networkProblem(group, deps.drivers);
-    this.#refusal =
-      problem === undefined
-        ? ''
-        : `Unable to add allocation due to error: failed to configure network manager: ${problem}`;
-    this.#tasks = (problem === undefined ? (group?.tasks ?? []) : []).map(
-      (task) =>
-        new TaskRunner(
-          { ...settingsOf(task, assigned), maxKillTimeoutMs, record: record?.tasks[task.name] },
-          {
-            ...deps,
-            logger: deps.logger.named('alloc_runner.task_runner').with({ alloc_id: this.id }),
-            driver: deps.drivers.get(task.driver),
-            prepare: (options) => this.#prepare(task.name, options),
-            resume: (options) => this.#resume(task.name, options),
-            confirmed: this.#confirmed.promise,
-            onChange: () => deps.onChange(this),
-            onRunning: () => {
-              void this.#delivery.started(task.name);
-              void this.#hooksOf(task.name).started();
-            },
-            onStopping: () => {
-              const hooks = this.#hooksOf(task.name);
-              return hooks.isEmpty ? undefined : hooks.stopping();
-            },
-            onRelease: () => this.#hooksOf(task.name).release(),
-          },
-        ),
-    );
-    this.#sequence = new TaskSequence(this.#tasks);
-    this.#delivery = new TokenDelivery(this.id, {
-      ...deps,
-      tasks: () => this.#tasks,
-      tokenOf: (task, identity) => this.#tokens.of(task, identity),
+    const rebooted = record !== undefined && deps.boot !== undefined && isRebooted(record, deps.boot);
+    this.#boot = rebooted ? (record.boot ?? EARLIER_BOOT) : deps.boot?.id;
+    const initial: AllocMachine = { phase: { kind: 'new' }, stop: undefined, isConfirmed: false, isRebooted: rebooted };
+    this.#machine = new StateMachine(initial, {
+      transition: (machine, input) => allocTransition(machine, input, this.#context()),
+      perform: (effect) => this.#perform(effect),
     });
-    this.#tokens = new TaskTokens(
-      { allocId: this.id, renewals: record?.renewals },
+    this.#parts = new AllocParts(
+      { maxKillTimeoutMs, record, isRebooted: rebooted },
       {
         ...deps,
-        tasks: () => this.#tasks.filter(({ isDead }) => !isDead).map(({ task }) => task),
-        sign: (names) => deps.signIdentities(this.#assigned.allocation, names),
-        deliver: (task, renewed) => this.#delivery.renewed(task, renewed),
+        assigned: () => this.#assigned,
+        request: (input) => this.#machine.dispatch(input),
+        onChange: () => deps.onChange(this),
+        onPhase: () => this.#queueTasksChanged(),
+        reported: async (timeoutMs) => deps.reported?.(this, timeoutMs),
       },
     );
-    this.#starts = new TaskStarts({
-      ...deps,
-      assigned: () => this.#assigned,
-      network: this.#network,
-      tokens: (task) => this.#delivery.begin(task),
-    });
-    this.#views = new HookedViews({
-      ...deps,
-      allocId: this.id,
-      isRestored: record !== undefined,
-      assigned: () => this.#assigned,
-      network: this.#network,
-      starts: this.#starts,
-      tasks: this.#tasks,
-      tokenOf: (task) => this.#tokens.of(task, DEFAULT_IDENTITY),
-      memories: record?.hooks ?? {},
-      end: (cause) => this.#end(cause),
-      onChange: () => deps.onChange(this),
-      reported: async (timeoutMs) => deps.reported?.(this, timeoutMs),
-    });
-    this.#hooks = new AttachedHooks({
-      hooks: this.#tasks.length === 0 ? [] : (deps.hooks ?? []),
-      allocation: (hook) => this.#views.allocation(hook),
-      logger: deps.logger.named('alloc_runner').with({ alloc_id: this.id }),
-    });
-    this.#taskHooks = new Map(this.#views.tasks.map((task) => [task.name, this.#hooks.forTask(task)]));
-    this.#tokens.take(assigned.identities);
-    void this.ended.then(() => this.#tokens.stop());
-    this.#follow(this.#tasks);
+    this.#tasks = [...this.#parts.tasks.values()];
+    this.ended = this.#machine.until(({ phase }) => phase.kind === 'ended');
   }
 
   get assigned(): AssignedAllocation {
@@ -213,25 +112,17 @@ export class AllocRunner {
 
   /** Current status, as reported to the servers. */
   get report(): AllocReport {
+    const { id } = this;
+    const { hooks, refusal } = this.#parts;
     const taskStates = Object.fromEntries(this.#tasks.map(({ name, state }) => [name, state]));
-    // Servers never place an allocation without tasks, but if one did, it would otherwise never end.
-    if (this.#tasks.length === 0) {
-      const clientDescription = this.#refusal || 'The job has no such task group';
-      return { id: this.id, clientStatus: 'failed', clientDescription, taskStates };
-    }
-    const networkStatus = this.#network.status;
-    return {
-      id: this.id,
-      ...clientStatusOf(Object.values(taskStates)),
-      taskStates,
-      ...(networkStatus === undefined ? {} : { networkStatus }),
-      ...this.#hooks.report(),
-    };
+    return refusal === undefined
+      ? { id, ...clientStatusOf(Object.values(taskStates)), taskStates, ...hooks.report() }
+      : { id, clientStatus: 'failed', clientDescription: refusal, taskStates };
   }
 
   /** The latest results of its health checks. */
   get checks(): readonly CheckResult[] {
-    return this.#hooks.checks();
+    return this.#parts.hooks.checks();
   }
 
   /** Whether all its tasks are dead. */
@@ -239,19 +130,19 @@ export class AllocRunner {
     return this.#tasks.every(({ isDead }) => isDead);
   }
 
-  /** Whether it has been told to end, or was deleted. */
+  /** Whether its tasks are being killed, or will be. */
   get isEnding(): boolean {
-    return this.#stopping !== undefined || isServerTerminal(this.#assigned.allocation);
+    return this.#machine.state.stop !== undefined || isServerTerminal(this.#assigned.allocation);
+  }
+
+  /** Whether it waits only for its poststop tasks. */
+  get isInPoststop(): boolean {
+    return this.#machine.state.phase.kind === 'poststop';
   }
 
   /** When its last task ended, in Unix milliseconds; 0 if none has. */
   get endedAtMs(): number {
     return Math.max(0, ...this.#tasks.map(({ state }) => state.finishedAtMs));
-  }
-
-  /** Resolves when all its tasks are dead and their network is removed. */
-  get ended(): Promise<void> {
-    return this.#ended.promise;
   }
 
   /** How long it may take to kill the tasks one after the other, in milliseconds. */
@@ -261,53 +152,42 @@ export class AllocRunner {
 
   get record(): Omit<AllocRecord, 'acknowledged'> {
     const { allocation, job } = this.#assigned;
-    const tasks = Object.fromEntries(this.#tasks.map(({ name, record }) => [name, record]));
-    const network = this.#network.current;
-    const hooks = this.#views.memories;
+    const network = this.#parts.network.current;
+    const hooks = this.#parts.views.memories;
     return {
       allocation,
       job,
-      tasks,
-      renewals: this.#tokens.renewals,
+      tasks: Object.fromEntries(this.#tasks.map(({ name, machine }) => [name, machine.record])),
+      renewals: this.#parts.identity.tokens.renewals,
       ...(network === undefined ? {} : { network }),
       ...(hooks === undefined ? {} : { hooks }),
+      ...(this.#boot === undefined ? {} : { boot: this.#boot }),
     };
   }
 
   /** Runs the allocation in the background. @param options - `room`: resolves when the node has room for it */
   start({ room }: { readonly room?: Promise<void> | undefined } = {}): void {
+    this.#room = room;
     // Without tasks, nothing else would report the end.
     if (this.#tasks.length === 0) void this.#deps.onChange(this);
-    this.#tokens.start();
-    this.#setUpDone = this.#setUp(room);
+    if (this.#tasks.every(({ state }) => state.events.length === 0)) this.#note(TASK_EVENTS.received());
+    this.#parts.identity.start();
+    this.#followDesiredStatus();
+    this.#machine.dispatch({ kind: 'start' });
   }
 
   /** Called when the servers confirm the allocation: tasks that could not be recovered may now be started again. */
   confirm(): void {
-    this.#confirmed.resolve();
+    this.#machine.dispatch({ kind: 'confirm' });
   }
 
-  /**
-   * Applies a change from the servers. The set of tasks never changes: a job version with other tasks gets a new
-   * allocation.
-   */
+  /** Applies a change from the servers. */
   update(assigned: AssignedAllocation): void {
+    const isNewJob = !isDeepStrictEqual(assigned.job, this.#assigned.job);
     this.#assigned = assigned;
-    const tasks = new Map(this.group?.tasks.map((task) => [task.name, task]));
-    for (const runner of this.#tasks) {
-      const task = tasks.get(runner.name);
-      if (task !== undefined) runner.update(settingsOf(task, assigned));
-    }
+    this.#parts.update({ isNewJob });
+    this.#followDesiredStatus();
     this.confirm();
-    const { allocation } = assigned;
-    this.#tokens.take(assigned.identities);
-    void this.#delivery.replace();
-    this.#hooks.updated();
-    if (isServerTerminal(allocation)) {
-      // Servers no longer sign tokens for a stopped allocation.
-      this.#tokens.stop();
-      void this.stop({ noShutdownDelay: allocation.desiredTransition?.noShutdownDelay ?? false });
-    }
     void this.#deps.onChange(this);
   }
 
@@ -316,29 +196,21 @@ export class AllocRunner {
    * when all tasks are dead or the runner is detached.
    */
   stop({ noShutdownDelay = false, withoutPoststop = false } = {}): Promise<void> {
-    this.#waiting.abort();
-    this.#stopping ??= this.#stop(noShutdownDelay);
-    if (withoutPoststop) for (const task of this.#sequence.of('poststop')) void task.kill();
-    return Promise.race([this.ended, this.#detached.promise]);
+    return this.#stop({ noShutdownDelay, poststop: withoutPoststop ? 'skip' : 'run' });
   }
 
   /** Stops all tasks, because the servers have deleted the allocation. */
   abandon(): Promise<void> {
     // Servers sign no tokens for a deleted allocation.
-    this.#tokens.stop();
-    return this.stop();
+    this.#parts.identity.release();
+    // Nobody can see or stop its poststop tasks any more.
+    return this.#stop({ noShutdownDelay: false, poststop: 'limit' });
   }
 
   /** Detaches from the tasks, which keep running when the agent stops. */
   async detach(): Promise<void> {
-    this.#isDetached = true;
-    this.#waiting.abort();
-    this.#tokens.stop();
-    this.#detached.resolve();
-    this.#network.cancel();
-    for (const task of this.#tasks) task.detach();
-    this.#hooks.release();
-    await Promise.all([this.#setUpDone, this.#sequence.settled()]);
+    this.#machine.dispatch({ kind: 'detach' });
+    await Promise.all([this.#attempt?.done, ...this.#tasks.map((task) => task.settled())]);
   }
 
   /** Current resource usage of running tasks, by name. */
@@ -349,19 +221,19 @@ export class AllocRunner {
 
   /**
    * Restarts the named task, or all running tasks, regardless of their restart policies. With `allTasks`, tasks that
-   * have ended run again too, in lifecycle order. Resolves when the running tasks have ended.
+   * have ended run again too. Resolves when the running tasks have ended.
    * @throws CLIENT_ALLOC_NOT_RUNNING, CLIENT_TASK_UNKNOWN, CLIENT_TASK_NOT_RUNNING
    */
   async restart({ task, allTasks }: TaskRestart): Promise<void> {
-    if (allTasks) return this.#restartAll(TASK_EVENTS.restartSignaled('User requested all tasks to restart'));
-    const who = task === '' ? 'running tasks' : 'task';
+    const who = allTasks ? 'all tasks' : task === '' ? 'running tasks' : 'task';
     const cause = TASK_EVENTS.restartSignaled(`User requested ${who} to restart`);
-    const runners = this.#demandRunning(task);
-    const isWhole = task === '' && this.#isNoticed;
-    if (isWhole) await this.#withdraw();
-    if (this.#isDetached) return;
-    await Promise.all(runners.map((runner) => runner.restart(cause)));
-    if (isWhole) await this.#runHooks();
+    if (!allTasks && task !== '') return this.#parts.views.task(task).restart(cause);
+    if (!allTasks) this.#select(task);
+    if (!canRestart(this.#machine.state)) throw this.#notRunning();
+    this.#machine.dispatch({ kind: 'restart', restart: { cause, allTasks, isFailure: false } });
+    await this.#machine.until(({ phase }) => restartOf(phase) === undefined && phase.kind !== 'preparing');
+    // The tasks have ended by themselves in the meantime.
+    if (this.#machine.state.stop?.cause !== undefined) throw this.#notRunning();
   }
 
   /**
@@ -369,39 +241,22 @@ export class AllocRunner {
    * @throws CLIENT_ALLOC_NOT_RUNNING, CLIENT_TASK_UNKNOWN, CLIENT_TASK_NOT_RUNNING, DRIVER_SIGNAL_INVALID
    */
   async signal({ task, signal }: TaskSignal): Promise<void> {
-    await Promise.all(this.#demandRunning(task).map((runner) => runner.signal(signal)));
+    await Promise.all(this.#select(task).map((runner) => runner.signal(signal)));
   }
 
   /** @throws CLIENT_TASK_UNKNOWN */
   task(name: string): HostedTask {
-    const task = this.#views.tasks.find((each) => each.name === name);
-    if (task === undefined) throw taskUnknown(name);
+    const task = this.#parts.views.task(name);
     const definition = task.task();
-    const hasOwnFiles = this.#starts.abilities(definition).fileSystem === 'own';
+    const hasOwnFiles = this.#parts.starts.abilities(definition).fileSystem === 'own';
     return { definition, hasOwnFiles, state: task.state(), execute: (command) => task.execute(command) };
   }
 
   /** Returns the named task, running or not; without a name, all running tasks. */
-  #demandRunning(name: string): readonly TaskRunner[] {
-    const named = this.#tasks.filter((task) => task.name === name);
-    if (name !== '' && named.length === 0) throw taskUnknown(name);
-    const tasks = name === '' ? this.#tasks.filter(({ isRunning }) => isRunning) : named;
-    if (tasks.length === 0) throw this.#notRunning();
+  #select(name: string): readonly TaskRunner[] {
+    const tasks = this.#tasks.filter((task) => (name === '' ? task.running !== undefined : task.name === name));
+    if (tasks.length === 0) throw name === '' ? this.#notRunning() : taskUnknown(name);
     return tasks;
-  }
-
-  async #restartAll(cause: UntimedEvent): Promise<void> {
-    if (!this.#isReady || this.#stopping !== undefined || this.#sequence.isEnding) throw this.#notRunning();
-    // Poststop tasks have not run yet.
-    const tasks = this.#sequence.beforePoststop;
-    // No task may start before all have ended.
-    this.#isReady = false;
-    if (this.#isNoticed) await this.#withdraw();
-    await Promise.all(tasks.map((task) => task.rewind(cause)));
-    this.#isReady = await this.#runHooks();
-    this.#tokens.resume();
-    this.#follow(tasks);
-    this.#advance();
   }
 
   #notRunning(): ClientError {
@@ -411,175 +266,109 @@ export class AllocRunner {
     );
   }
 
-  #follow(tasks: readonly TaskRunner[]): void {
-    for (const { started, ended } of tasks) {
-      void started.then(() => this.#advance());
-      void ended.then(() => this.#advance());
-    }
+  #note(event: UntimedEvent): void {
+    for (const task of this.#tasks) task.note(event);
   }
 
-  async #setUp(room: Promise<void> | undefined): Promise<void> {
-    const { folders, handovers } = this.#deps;
-    const { signal } = this.#waiting;
-    const names = this.#tasks.map(({ name }) => name);
-    const note = (event: UntimedEvent): void => this.#tasks.forEach((task) => task.note(event));
-    if (this.#tasks.every(({ state }) => state.events.length === 0)) note(TASK_EVENTS.received());
-    try {
-      if (!this.isTerminal) await handovers.receive(this, { confirmed: this.#confirmed.promise, room, note, signal });
-      if (signal.aborted || this.isTerminal) return;
-      if (!wasSetUp(this.report)) note(TASK_EVENTS.setup());
-      await folders.make(
-        this.id,
-        names,
-        this.#tasks.map(({ task }) => task.resources?.secretsMb ?? 0),
-      );
-      if (!this.isTerminal) folders.disks?.install(this.id, names);
-      const tasks = this.#tasks.map(({ task }) => ({ task, abilities: this.#starts.abilities(task) }));
-      await admitUsers(folders, this.id, tasks);
-      this.#isReady = (await this.#connect()) && (await this.#runHooks());
-    } catch (error) {
-      if (!signal.aborted) this.#failSetUp(`failed to build task directory: ${errorMessage(error)}`);
-    } finally {
-      this.#advance();
-    }
-  }
-
-  /** Creates the network of the group. @returns whether that succeeded */
-  async #connect(): Promise<boolean> {
-    const { group } = this;
-    if (group === undefined) return true;
-    // The servers may have stopped the allocation in the meantime. Nobody would remove its network.
-    if (this.isTerminal || this.#isDetached) return false;
-    try {
-      await this.#network.create(this.#assigned, group);
-      // Must be stored before a task uses it.
-      if (this.#network.current !== undefined) await this.#deps.onChange(this);
-      return true;
-    } catch (error) {
-      // Nobody waits for it any more.
-      if (this.isTerminal || this.#isDetached) return false;
-      this.#failSetUp(`failed to setup alloc: pre-run hook "network" failed: ${errorMessage(error)}`);
-      return false;
-    }
-  }
-
-  /** Lets the hooks prepare the allocation. @returns whether that succeeded */
-  async #runHooks(): Promise<boolean> {
-    if (this.#hooks.isEmpty) return true;
-    try {
-      await this.#hooks.prepare();
-      return true;
-    } catch (error) {
-      // Tasks that kept running while the agent restarted are worth more than what a hook adds.
-      if (this.#tasks.some(({ state }) => state.state === 'running')) {
-        this.#deps.logger.warn('failed to prepare a running allocation', {
-          alloc_id: this.id,
-          error: errorMessage(error),
-        });
-        return true;
-      }
-      this.#failSetUp(`failed to setup alloc: ${errorMessage(error)}`);
-      return false;
-    }
-  }
-
-  #failSetUp(reason: string): void {
-    this.#deps.logger.warn('failed to set up allocation', { alloc_id: this.id, error: reason });
-    for (const task of this.#tasks) task.fail(TASK_EVENTS.setupFailure(reason));
-  }
-
-  /** Ends the hooks, and removes the network and the secrets, after the last task. */
-  async #finish(): Promise<void> {
-    this.#isFinishing = true;
-    this.#waiting.abort();
-    if (!this.#hooks.isEmpty) await this.#hooks.ended();
-    if (this.#network.isPresent) {
-      await this.#network.remove();
-      void this.#deps.onChange(this);
-    }
-    // Removing the allocation tries again.
-    this.#deps.folders.discardSecrets?.(this.id).catch(() => undefined);
-    this.#ended.resolve();
-  }
-
-  /** Decides the next step after a task has started or ended. */
-  #advance(): void {
-    if (this.#isDetached) return;
-    this.#sequence.advance({ isReady: this.#isReady });
-    if (this.isTerminal && !this.#isFinishing) void this.#finish();
-  }
-
-  /** Kills all tasks at once, including those that would still run afterwards. */
-  #end(cause: UntimedEvent): void {
-    for (const task of this.#sequence.of('poststop')) void task.kill(cause);
-    this.#sequence.endAll(() => cause, { noShutdownDelay: true });
-  }
-
-  async #stop(noShutdownDelay: boolean): Promise<void> {
-    if (this.#isNoticed) await this.#withdraw({ noShutdownDelay });
-    if (!this.#isDetached) {
-      this.#hooks.killing();
-      this.#sequence.endAll(undefined, { noShutdownDelay });
-    }
-    this.#advance();
-  }
-
-  /** Whether others may need time to notice that the tasks will be stopped. */
-  get #isNoticed(): boolean {
-    return !this.#hooks.isEmpty || (this.group?.shutdownDelayMs ?? 0) > 0;
-  }
-
-  /** Withdraws the services of the group, and gives their callers time to notice. */
-  async #withdraw({ noShutdownDelay = false } = {}): Promise<void> {
-    const over = Promise.race([this.ended, this.#detached.promise]);
-    if (!this.#hooks.isEmpty) await Promise.race([this.#hooks.stopping(), over]);
-    const delayMs = noShutdownDelay ? 0 : (this.group?.shutdownDelayMs ?? 0);
-    if (delayMs === 0 || !this.#tasks.some(({ state }) => state.state === 'running')) return;
-    const end = new AbortController();
-    void over.then(() => end.abort());
-    await sleep(this.#deps.clock, delayMs, end).catch(() => undefined);
-  }
-
-  /** Prepares the next start of a task. Rejects with CLIENT_HOOK_FAILED, or with any error to end the task. */
-  async #prepare(name: string, { signal }: { readonly signal: AbortSignal }): Promise<TaskStart> {
-    const { deniedUsers, drivers, node } = this.#deps;
+  #followDesiredStatus(): void {
     const { allocation } = this.#assigned;
-    const { group, task } = taskOf(this.#assigned, name);
-    if (deniedUsers !== undefined && (await deniedUsers.includes(task))) {
-      throw hookFailure(
-        TASK_EVENTS.hookFailed('validate', `running as user ${JSON.stringify(task.user)} is disallowed`),
-        'stop',
-      );
+    const noShutdownDelay = allocation.desiredTransition?.noShutdownDelay ?? false;
+    if (isServerTerminal(allocation)) void this.stop({ noShutdownDelay });
+  }
+
+  #stop(order: Pick<AllocStop, 'noShutdownDelay' | 'poststop'>): Promise<void> {
+    this.#machine.dispatch({ kind: 'stop', stop: { ...order, isFailure: false } });
+    return this.#machine.until(({ phase }) => phase.kind === 'ended' || phase.kind === 'detached');
+  }
+
+  #context(): AllocContext {
+    return {
+      tasks: this.#tasks.map(viewOf),
+      shutdownDelayMs: this.group?.shutdownDelayMs ?? 0,
+      poststopLimitMs: this.#maxKillTimeoutMs,
+      monotonicMs: this.#deps.clock.monotonic(),
+    };
+  }
+
+  /** Changes that happen together cause one transition. */
+  #queueTasksChanged(): void {
+    if (this.#isTasksChangedQueued) return;
+    this.#isTasksChangedQueued = true;
+    queueMicrotask(() => {
+      this.#isTasksChangedQueued = false;
+      this.#machine.dispatch({ kind: 'tasksChanged' });
+    });
+  }
+
+  #perform(effect: AllocEffect): void {
+    const { hooks, tasks } = this.#parts;
+    switch (effect.kind) {
+      case 'task':
+        tasks.get(effect.name)?.dispatch(effect.input);
+        this.#queueTasksChanged();
+        break;
+      case 'wait':
+        this.#try('waiting', (signal) => this.#wait(signal));
+        break;
+      case 'prepare':
+        this.#try('preparing', (signal) => hooks.prepare(signal));
+        break;
+      case 'setTimer':
+        this.#timer = this.#deps.clock.setTimer(effect.ms, () => this.#machine.dispatch({ kind: 'timeout' }));
+        break;
+      case 'abort':
+        this.#timer?.cancel();
+        this.#attempt?.abort.abort();
+        break;
+      case 'recordBoot':
+        this.#boot = this.#deps.boot?.id;
+        void this.#deps.onChange(this);
+        break;
+      case 'withdraw':
+        void hooks.stopping().then(() => this.#machine.dispatch({ kind: 'withdrawn' }));
+        break;
+      case 'killing':
+        hooks.killing();
+        break;
+      case 'release':
+        void hooks.ended().then(() => this.#machine.dispatch({ kind: 'released' }));
+        break;
+      case 'detach':
+        hooks.release();
     }
-    const start = await this.#starts.build(name);
-    const problem = volumeProblem({ allocation, group, task, node: node() }, drivers.get(task.driver));
-    if (problem !== undefined) throw hookFailure(TASK_EVENTS.hookFailed('volumes', problem), 'stop');
-    const hooks = this.#hooksOf(name);
-    if (!hooks.prepares) return start;
-    const added = await hooks.prepare({ env: start.env, signal });
-    // Downloads may have taken long enough for the tokens to be renewed.
-    return this.#starts.build(name, added);
   }
 
-  /** Builds the start parameters of a task that may be running already. */
-  async #resume(name: string, { signal }: { readonly signal: AbortSignal }): Promise<TaskStart> {
-    const start = await this.#starts.build(name);
-    const hooks = this.#hooksOf(name);
-    return !hooks.prepares ? start : this.#starts.build(name, await hooks.resume({ env: start.env, signal }));
+  #wait(signal: AbortSignal): Promise<void> {
+    const confirmed = this.#machine.until(({ isConfirmed }) => isConfirmed);
+    const note = (event: UntimedEvent): void => this.#note(event);
+    return this.#deps.handovers.receive(this, { confirmed, room: this.#room, note, signal });
   }
 
-  #hooksOf(name: string): TaskHooks {
-    const hooks = this.#taskHooks.get(name);
-    if (hooks === undefined) throw new Error(`the allocation has no task ${JSON.stringify(name)}`);
-    return hooks;
+  #try(during: 'waiting' | 'preparing', work: (signal: AbortSignal) => Promise<void>): void {
+    const abort = new AbortController();
+    const result = work(abort.signal).then(
+      (): AllocInput => ({ kind: during === 'waiting' ? 'admitted' : 'prepared' }),
+      (error: unknown): AllocInput => {
+        const { event } = (isHookFailure(error) ? error : directoryFailure(error)).detail;
+        const fields = { alloc_id: this.id, error: event.displayMessage };
+        if (!abort.signal.aborted) this.#deps.logger.warn('failed to set up allocation', fields);
+        return { kind: 'failed', during, event };
+      },
+    );
+    const done = result.then((input) => this.#machine.dispatch(input));
+    this.#attempt = { abort, done: Promise.all([this.#attempt?.done, done]).then(() => undefined) };
   }
 }
 
-const settingsOf = (task: Task, { allocation, job }: AssignedAllocation) => ({
-  task,
-  restartPolicy: restartPolicyOf(
-    task,
-    job.taskGroups.find(({ name }) => name === allocation.taskGroup),
-  ),
-  onSuccess: restartsOnSuccess(task, job),
+/** Stands for the boot of a record that names none. */
+const EARLIER_BOOT = 'earlier';
+
+const viewOf = ({ name, task, machine, state }: TaskRunner): TaskView => ({
+  name,
+  kind: taskKind(task),
+  isLeader: task.leader,
+  phase: machine.phase,
+  hasStarted: machine.hasStarted,
+  hasRun: state.startedAtMs > 0,
+  hasFailed: state.failed,
 });

@@ -1,25 +1,19 @@
-import type { Allocation, AllocReport, AssignedAllocation, NodeRegistration } from '@steppe/domain';
+import type { Allocation, AllocReport, AssignedAllocation } from '@steppe/domain';
 import { errorMessage, isClientTerminal, isServerTerminal, isUuid } from '@steppe/domain';
-import type { Clock, Logger, Random } from '@steppe/runtime';
-import type { TaskDriver } from '../drivers/task-driver.js';
 import { clientError } from '../errors.js';
 import type { DiskServers } from '../handover/disk-link.js';
 import { Handovers } from '../handover/handovers.js';
-import type { AllocationHook } from '../hooks/allocation-hook.js';
-import type { TextReader } from '../host/text-reader.js';
 import type { RegionGuard } from '../region/region-guard.js';
 import { asOrphan, isRevived, isSameInstance, revivedRecord } from '../region/restored-allocations.js';
 import { AcknowledgementWaits } from './acknowledgement-waits.js';
-import type { AllocFolders } from './alloc-folders.js';
 import type { AllocRecord, AllocStore } from './alloc-record.js';
-import type { NodeNetworks } from './alloc-network.js';
+import type { NodeDeps } from './alloc-parts.js';
 import { AllocReporter } from './alloc-reporter.js';
 import type { AllocRunnerDeps } from './alloc-runner.js';
 import { AllocRunner } from './alloc-runner.js';
 import type { WatchedAllocations } from './alloc-watch.js';
 import type { AllocationUsage } from './allocation-usage.js';
 import { UsageMeter } from './allocation-usage.js';
-import type { DeniedUsers } from './denied-users.js';
 import { DisconnectStop } from './disconnect-stop.js';
 import { EndedAllocations } from './ended-allocations.js';
 import { finalReport, hasEnded } from './final-report.js';
@@ -36,33 +30,14 @@ export interface AllocationsOptions {
   readonly maxAllocs: number;
 }
 
-export interface AllocationsDeps {
-  readonly drivers: ReadonlyMap<string, TaskDriver>;
-  /** Work around the tasks, in its order; default: none. */
-  readonly hooks?: readonly AllocationHook[];
-  /** Users that tasks must not run as; default: none. */
-  readonly deniedUsers?: DeniedUsers;
-  readonly folders: AllocFolders;
-  readonly networks: NodeNetworks;
-  /** Reads files of the node. */
-  readonly read: TextReader;
+export interface AllocationsDeps extends NodeDeps, Pick<AllocRunnerDeps, 'boot'> {
   readonly store: AllocStore;
   /** Without them, only predecessors on this node are waited for and hand over their disks. */
   readonly diskServers?: DiskServers | undefined;
   /** Knows the allocations whose data outlasts a restore; default: none. */
   readonly region?: Pick<RegionGuard, 'isRetained' | 'release'>;
-  readonly node: () => NodeRegistration;
-  /** Part of the agent's environment that tasks may see. */
-  readonly host: Readonly<Record<string, string>>;
-  /** The cgroup that contains those of all tasks; default `nomad.slice`. */
-  readonly parentCgroup?: string | undefined;
   /** Sends reports to the servers; rejects when they are not accepted. */
   readonly send: (reports: readonly AllocReport[]) => Promise<void>;
-  /** Requests new identity tokens for an allocation's tasks. */
-  readonly signIdentities: AllocRunnerDeps['signIdentities'];
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: Logger;
 }
 
 /** An allocation of this node and its status. */
@@ -256,12 +231,14 @@ export class Allocations implements WatchedAllocations {
   }
 
   /**
-   * Removes an allocation that has ended, once the servers have acknowledged its end. Rejects with
-   * CLIENT_ALLOC_UNKNOWN,
-   * CLIENT_ALLOC_NOT_ENDED.
+   * Removes an allocation that has ended, once the servers have acknowledged its end. Kills the poststop tasks of one
+   * that they have stopped. Rejects with CLIENT_ALLOC_UNKNOWN, CLIENT_ALLOC_NOT_ENDED.
    */
   async collect(id: string): Promise<void> {
     const runner = this.get(id);
+    if (runner.isInPoststop && isServerTerminal(runner.assigned.allocation)) {
+      await runner.stop({ noShutdownDelay: true, withoutPoststop: true });
+    }
     if (runner.isTerminal) {
       await this.#waits.until(() => this.#ended.isCollectable(runner), END_ACKNOWLEDGED_WAIT_MS);
     }

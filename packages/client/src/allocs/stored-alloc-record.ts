@@ -35,6 +35,7 @@ const RECORD: AnyWireSchema = wireSchema({
   renewals: optional(decimalMap('')),
   network: object('', NETWORK),
   hooks: optional(anyMap('')),
+  boot: optional(text('')),
   acknowledged: text(''),
 });
 

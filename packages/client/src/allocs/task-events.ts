@@ -14,6 +14,8 @@ const event = (
 
 const goDuration = (ms: number): string => formatGoDuration(msToNanoseconds(Math.round(ms)));
 
+const restartSignaled = (reason: string): UntimedEvent => event('Restart Signaled', reason, { restart_reason: reason });
+
 /** The ordinary reason for a restart, which is not worth showing. */
 export const WITHIN_POLICY = 'Restart within policy';
 
@@ -53,7 +55,7 @@ export const TASK_EVENTS = {
       `${reason === '' || reason === WITHIN_POLICY ? '' : `${reason} - `}Task restarting in ${goDuration(delayMs)}`,
       { restart_reason: reason, start_delay: `${msToNanoseconds(Math.round(delayMs))}` },
     ),
-  restartSignaled: (reason: string) => event('Restart Signaled', reason, { restart_reason: reason }),
+  restartSignaled,
   notRestarting: (reason: string) => event('Not Restarting', reason, { fails_task: 'true', restart_reason: reason }),
   signaling: (signal: string, reason: string) =>
     event('Signaling', `Task being sent signal ${signal}${reason === '' ? '' : `: ${reason}`}`, {
@@ -83,4 +85,12 @@ export const TASK_EVENTS = {
     event('Sibling Task Failed', `Task's sibling "${sibling}" failed`, { failed_sibling: sibling }),
   leaderDead: () => event('Leader Task Dead', 'Leader Task in Group dead'),
   mainDead: () => event('Main Tasks Dead', 'Main tasks in the group died'),
+} as const;
+
+/** Events that only the runners record. */
+export const RUNNER_EVENTS = {
+  rebooted: () => restartSignaled('The node has rebooted'),
+  networkReplaced: () => restartSignaled('The network of the group has been replaced'),
+  poststopLimit: (limitMs: number) =>
+    event('Killing', `The allocation has been deleted, and its poststop tasks have exceeded ${goDuration(limitMs)}`),
 } as const;

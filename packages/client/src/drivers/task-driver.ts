@@ -34,6 +34,11 @@ export interface TaskStart {
    * missing, the task is always started.
    */
   readonly before?: Readonly<Record<string, unknown>> | undefined;
+  /**
+   * Set while a task is recovered after a reboot. The driver should then find out for certain whether it still runs,
+   * and wait for that until `signal` aborts.
+   */
+  readonly afterReboot?: boolean | undefined;
   /** Called while a task is recovered, if the driver cannot read one of its records. The driver keeps a copy. */
   readonly onUnreadableRecord?: ((file: string) => void) | undefined;
 }
@@ -104,6 +109,8 @@ export interface RunningTask {
   readonly notes?: readonly string[];
   /** `undefined` if the task uses the network of the node or of its group. */
   readonly network?: DriverNetwork | undefined;
+  /** Whether a recovered task had already ended when it was found. Default: it may still run. */
+  readonly hasEnded?: boolean;
   /** Resolves when the task has ended; never rejects. */
   readonly exit: Promise<TaskExit>;
   /** @param signal - such as `SIGHUP` @throws DRIVER_SIGNAL_INVALID */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { SimClock } from '@steppe/testing';
-import { exampleTask } from '../testing/example-alloc.js';
+import { exampleAlloc, exampleTask } from '../testing/example-alloc.js';
 import { createRunner, hook as lifecycle } from '../testing/example-runner.js';
 import { TASK_EVENTS } from '../allocs/task-events.js';
 import type {
@@ -187,7 +187,13 @@ describe('the hooks of a task', () => {
     hook.allocation.restartUnhealthy(TASK_EVENTS.restartSignaled('not healthy'));
     await clock.advance(2_000);
     expect(events()?.slice(-4)).toEqual(['Restart Signaled', 'Terminated', 'Restarting', 'Started']);
-    expect(hook.calls.slice(3)).toEqual(['stopping', 'prepare', 'started']);
+    expect(hook.calls.slice(3)).toEqual([
+      'stopping allocation',
+      'stopping',
+      'prepare allocation',
+      'prepare',
+      'started',
+    ]);
     hook.task.restartUnhealthy(TASK_EVENTS.restartSignaled('not healthy'));
     await clock.advance(2_000);
     expect(events()?.at(-1)).toBe('Not Restarting');
@@ -232,5 +238,71 @@ test('an allocation ends when its time is over, without its poststop tasks', asy
     'Killing',
     'Terminated',
     'Killed',
+  ]);
+});
+
+describe('an update in place', () => {
+  /** Has something to do only for tasks with the meta key `watched`. */
+  function choosyHook(level: 'allocation' | 'task') {
+    const calls: string[] = [];
+    const note = (call: string) => async (): Promise<undefined> => void calls.push(call);
+    const isWatched = (task: HookedTask) => 'watched' in task.task().meta;
+    const ofTask = {
+      resume: note('resume'),
+      started: note('started'),
+      updated: note('updated'),
+      stopping: note('stopping'),
+    };
+    const hook: AllocationHook = {
+      name: 'choosy',
+      attach: (allocation) =>
+        level === 'allocation' && !allocation.tasks().some(isWatched)
+          ? undefined
+          : { prepare: note('prepare allocation'), forTask: (task) => (isWatched(task) ? ofTask : undefined) },
+    };
+    return { calls, hook };
+  }
+
+  test.each(['allocation', 'task'] as const)('reaches a hook that had nothing to do for the %s', async (level) => {
+    const { calls, hook } = choosyHook(level);
+    const { clock, driver, runner, start } = createRunner({}, { hooks: [hook] });
+    await start();
+    for (const watched of ['a', 'b']) {
+      runner.update(exampleAlloc({ tasks: [exampleTask('main', { meta: { watched } })] }));
+      await clock.advance(0);
+    }
+    expect(driver.history).toEqual(['start main@0']);
+    await runner.stop();
+    expect(calls).toEqual(['prepare allocation', 'resume', 'started', 'updated', 'stopping']);
+  });
+
+  test.each([
+    [undefined, 4_000],
+    [2_000, 4_000],
+    [60_000, 4_000],
+  ])('changes max_run_duration from %s to %s, counted from the start', async (before, after) => {
+    const clock = new SimClock();
+    const options = (maxRunDurationMs?: number) => ({
+      type: 'batch',
+      group: maxRunDurationMs === undefined ? {} : { maxRunDurationMs },
+    });
+    const { driver, runner, start } = createRunner(options(before), { clock, hooks: [new RunTimeLimit({ clock })] });
+    await start();
+    await clock.advance(1_000);
+    runner.update(exampleAlloc(options(after)));
+    await clock.advance(100_000);
+    expect(driver.history).toEqual(['start main@0', 'stop main default 5000@4000']);
+  });
+});
+
+test('a hook that cannot be attached fails its allocation, not the agent', async () => {
+  const attach = () => {
+    throw new Error('no settings');
+  };
+  const { message, runner, start } = createRunner({}, { hooks: [{ name: 'broken', attach }] });
+  await start();
+  expect([runner.report.clientStatus, message()]).toEqual([
+    'failed',
+    'failed to setup alloc: pre-run hook "broken" failed: no settings',
   ]);
 });

@@ -25,13 +25,14 @@ export type Variables = Readonly<Record<string, string>>;
 export interface AllocationHook extends Contribution {
   readonly name: string;
   /**
-   * Called once for each allocation, also for those from before the agent restarted.
-   * @returns `undefined` if there is nothing to do for this allocation
+   * Called for each allocation, also for those from before the agent restarted.
+   * @returns `undefined` if there is nothing to do for this allocation; it is then asked again when the job changes in
+   * place
    */
   attach(allocation: HookedAllocation): AttachedHook | undefined;
 }
 
-/** The order of the built-in hooks. */
+/** The order of the built-in hooks. Those for validation, tokens, directories and the network always come first. */
 export const HOOK_ORDER = {
   runTimeLimit: -70,
   health: -60,
@@ -45,11 +46,16 @@ export const HOOK_ORDER = {
 /** A hook of one allocation. All methods are optional, and are called in this order, one at a time. */
 export interface AttachedHook {
   /**
+   * Creates what tasks cannot run without, once for each run of the agent. A failure counts as for `prepare`. The signal
+   * aborts when the allocation has to end; `prepare` is then skipped, but poststop tasks may still run.
+   */
+  setUp?(options: Pick<HookedStart, 'signal'>): Promise<void>;
+  /**
    * Called before the first task starts, again before all tasks of the allocation restart, and also when the agent has
    * restarted, while tasks may be running. A failure fails the allocation, unless tasks are running.
    */
   prepare?(): Promise<void>;
-  /** A newer version of the job or of the allocation applies, and the tasks keep running. */
+  /** A newer version of the job or of the allocation applies, or the group has another address. Tasks keep running. */
   updated?(): void;
   /** All tasks will be stopped. Their group's shutdown delay waits until this has settled. */
   stopping?(): Promise<void>;
@@ -57,31 +63,37 @@ export interface AttachedHook {
   killing?(): void;
   /** All tasks are dead. */
   ended?(): Promise<void>;
+  /** Removes what `setUp` has created, after every `ended` and in reverse order. An earlier agent may have set it up. */
+  tearDown?(): Promise<void>;
   /** The agent stops and leaves the tasks running: ends all background work. */
   release?(): void;
   /** Part of what the node reports about the allocation. Call {@link HookedAllocation.changed} when it changes. */
   report?(): Partial<AllocReport>;
   /** The latest results of the health checks that the hook runs. */
   checks?(): readonly CheckResult[];
-  /** @returns `undefined` if there is nothing to do for this task */
+  /** @returns `undefined` if there is nothing to do for this task; it is then asked again when the job changes in place */
   forTask?(task: HookedTask): TaskHook | undefined;
 }
 
 /** A hook of one task. All methods are optional, and are called one at a time. */
 export interface TaskHook {
+  /** Like `prepare`, but before the environment is built: for checks, and for what the environment describes. */
+  setUp?(options: Pick<HookedStart, 'signal'>): Promise<void>;
   /**
    * Called before each start. Rejects with {@link hookFailure}, or with any error to end the task without another
    * attempt. Must settle soon after `start.signal` is aborted.
    * @returns variables for the task, which replace those of the job
    */
   prepare?(start: HookedStart): Promise<Variables | undefined>;
-  /** Called instead of `prepare` for a task that has kept running while the agent restarted. Must be quick. */
+  /** Called instead of `prepare` for a task that was started by an earlier agent, or without this hook. Must be quick. */
   resume?(start: HookedStart): Promise<Variables | undefined>;
   /** The task runs. A failure is an event of the task, which keeps running. */
   started?(): Promise<void>;
+  /** As {@link AttachedHook.updated}, whether the task runs or not. */
+  updated?(): void;
   /** The task will be stopped, which waits until this has settled, or has ended. */
   stopping?(): Promise<void>;
-  /** The task is dead, or the agent stops: ends all background work. `prepare` may follow if all tasks restart. */
+  /** The task is dead or lost, or the agent stops: ends all background work. May be repeated, and `prepare` may follow. */
   release?(): void;
 }
 
@@ -114,7 +126,7 @@ export interface HookedAllocation {
   interpolate(text: string): string;
   /** Facts about the node by the names that job files use: `attr.…`, `meta.…` and `node.…`. */
   references(): Variables;
-  /** Stops all running tasks because they are not healthy; their restart policies decide about the next start. */
+  /** Restarts the allocation because it is not healthy; the restart policies of its tasks decide about the next start. */
   restartUnhealthy(cause: UntimedEvent): void;
   /** Kills all tasks, without shutdown delays. Tasks that would run afterwards (`poststop`) do not run. */
   end(cause: UntimedEvent): void;

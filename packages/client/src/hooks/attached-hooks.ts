@@ -1,8 +1,10 @@
 import type { AllocReport, CheckResult } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
+import { TASK_EVENTS } from '../allocs/task-events.js';
 import type { AllocationHook, AttachedHook, HookedAllocation, HookedTask } from './allocation-hook.js';
-import type { NamedHook } from './task-hooks.js';
+import { hookFailure, isHookFailure } from './hook-failure.js';
+import { SerialQueue } from './serial-queue.js';
 import { TaskHooks } from './task-hooks.js';
 
 export interface AttachedHooksDeps {
@@ -10,57 +12,66 @@ export interface AttachedHooksDeps {
   readonly hooks: readonly AllocationHook[];
   /** The allocation as the named hook sees it. */
   readonly allocation: (hook: string) => HookedAllocation;
+  readonly tasks: readonly HookedTask[];
   readonly logger: Logger;
+}
+
+interface Slot {
+  readonly contribution: AllocationHook;
+  /** `undefined` while the hook has nothing to do. */
+  hook: AttachedHook | undefined;
+  isSetUp: boolean;
 }
 
 /** Calls the hooks of one allocation, in their order and one call at a time. */
 export class AttachedHooks {
-  readonly #hooks: readonly NamedHook<AttachedHook>[];
-  readonly #logger: Logger;
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #deps: AttachedHooksDeps;
+  readonly #slots: readonly Slot[];
+  readonly #tasks: ReadonlyMap<string, TaskHooks>;
+  readonly #queue = new SerialQueue();
+  /** The signal of the latest `prepare`; `undefined` before it and after `stopping`. */
+  #prepared: AbortSignal | undefined;
+  #isReleased = false;
 
-  constructor({ hooks, allocation, logger }: AttachedHooksDeps) {
-    this.#logger = logger;
-    this.#hooks = hooks.flatMap((contribution) => {
-      const { name } = contribution;
-      const hook = contribution.attach(allocation(name));
-      return hook === undefined ? [] : [{ name, hook }];
+  constructor(deps: AttachedHooksDeps) {
+    this.#deps = deps;
+    this.#slots = deps.hooks.map((contribution) => ({ contribution, hook: undefined, isSetUp: false }));
+    for (const slot of this.#slots) this.#attach(slot);
+    const sources = this.#slots.map((slot) => ({
+      name: slot.contribution.name,
+      forTask: (task: HookedTask) => slot.hook?.forTask?.(task),
+    }));
+    this.#tasks = new Map(deps.tasks.map((task) => [task.name, new TaskHooks(task, sources)]));
+  }
+
+  forTask(name: string): TaskHooks {
+    const hooks = this.#tasks.get(name);
+    if (hooks === undefined) throw new Error(`the allocation has no task ${JSON.stringify(name)}`);
+    return hooks;
+  }
+
+  /** Rejects with CLIENT_HOOK_FAILED. */
+  prepare(signal: AbortSignal): Promise<void> {
+    return this.#queue.run(async () => {
+      this.#prepared = signal;
+      await this.#prepare(this.#slots, signal);
     });
   }
 
-  get isEmpty(): boolean {
-    return this.#hooks.length === 0;
-  }
-
-  /** Returns the hooks of one task. */
-  forTask(task: HookedTask): TaskHooks {
-    const hooks = this.#hooks.flatMap(({ name, hook }) => {
-      const ofTask = hook.forTask?.(task);
-      return ofTask === undefined ? [] : [{ name, hook: ofTask }];
-    });
-    return new TaskHooks(task, hooks);
-  }
-
-  /** Rejects with an `Error` that names the hook and the reason. */
-  prepare(): Promise<void> {
-    return this.#inTurn(async () => {
-      for (const { name, hook } of this.#hooks) {
-        try {
-          await hook.prepare?.();
-        } catch (error) {
-          throw new Error(`pre-run hook "${name}" failed: ${errorMessage(error)}`, { cause: error });
-        }
-      }
-    });
-  }
-
-  updated(): void {
+  /** @param options - `isNewJob`: whether hooks that had nothing to do are asked again */
+  updated({ isNewJob }: { readonly isNewJob: boolean }): void {
+    if (this.#isReleased) return;
     this.#tell((hook) => hook.updated?.());
+    for (const hooks of this.#tasks.values()) hooks.updated();
+    if (isNewJob) void this.#queue.run(() => this.#attachLate());
   }
 
   /** Never rejects. */
   stopping(): Promise<void> {
-    return this.#inTurn(() => this.#each((hook) => hook.stopping?.()));
+    return this.#queue.run(async () => {
+      this.#prepared = undefined;
+      await this.#each(this.#slots, (hook) => hook.stopping?.());
+    });
   }
 
   killing(): void {
@@ -69,48 +80,92 @@ export class AttachedHooks {
 
   /** Never rejects. */
   ended(): Promise<void> {
-    return this.#inTurn(() => this.#each((hook) => hook.ended?.()));
+    this.#isReleased = true;
+    return this.#queue.run(async () => {
+      await this.#each(this.#slots, (hook) => hook.ended?.());
+      await this.#each(this.#slots.toReversed(), (hook) => hook.tearDown?.());
+    });
   }
 
   release(): void {
-    this.#tell((hook) => hook.release?.());
+    const release = (): void => this.#tell((hook) => hook.release?.());
+    this.#isReleased = true;
+    release();
+    // A call in progress may still start background work.
+    if (this.#queue.isBusy) void this.#queue.run(async () => release());
   }
 
   report(): Partial<AllocReport> {
-    return Object.assign({}, ...this.#hooks.map(({ hook }) => hook.report?.())) as Partial<AllocReport>;
+    return Object.assign({}, ...this.#slots.map(({ hook }) => hook?.report?.())) as Partial<AllocReport>;
   }
 
   checks(): readonly CheckResult[] {
-    return this.#hooks.flatMap(({ hook }) => hook.checks?.() ?? []);
+    return this.#slots.flatMap(({ hook }) => hook?.checks?.() ?? []);
   }
 
-  #inTurn(work: () => Promise<void>): Promise<void> {
-    const done = this.#last.then(work);
-    this.#last = done.catch(() => undefined);
-    return done;
+  #attach(slot: Slot): void {
+    const { contribution } = slot;
+    try {
+      slot.hook = contribution.attach(this.#deps.allocation(contribution.name));
+    } catch (error) {
+      slot.hook = { setUp: () => Promise.reject(error) };
+    }
   }
 
-  async #each(call: (hook: AttachedHook) => Promise<void> | undefined): Promise<void> {
-    for (const { name, hook } of this.#hooks) {
+  async #attachLate(): Promise<void> {
+    if (this.#isReleased) return;
+    for (const slot of this.#slots.filter(({ hook }) => hook === undefined)) {
+      this.#attach(slot);
       try {
-        await call(hook);
+        if (this.#prepared !== undefined) await this.#prepare([slot], this.#prepared);
       } catch (error) {
-        this.#warn(name, error);
+        const event = TASK_EVENTS.hookFailed(slot.contribution.name, errorMessage(error));
+        for (const task of this.#deps.tasks) task.note(event);
+      }
+    }
+    if (!this.#isReleased) for (const hooks of this.#tasks.values()) hooks.attach();
+  }
+
+  async #prepare(slots: readonly Slot[], signal: AbortSignal): Promise<void> {
+    for (const slot of slots) {
+      if (slot.hook === undefined || slot.isSetUp) continue;
+      await blaming(slot, (hook) => hook.setUp?.({ signal }));
+      slot.isSetUp = true;
+    }
+    for (const slot of slots) if (!signal.aborted) await blaming(slot, (hook) => hook.prepare?.());
+  }
+
+  async #each(slots: readonly Slot[], call: (hook: AttachedHook) => Promise<void> | undefined): Promise<void> {
+    for (const slot of slots) {
+      try {
+        if (slot.hook !== undefined) await call(slot.hook);
+      } catch (error) {
+        this.#warn(slot, error);
       }
     }
   }
 
   #tell(call: (hook: AttachedHook) => void): void {
-    for (const { name, hook } of this.#hooks) {
+    for (const slot of this.#slots) {
       try {
-        call(hook);
+        if (slot.hook !== undefined) call(slot.hook);
       } catch (error) {
-        this.#warn(name, error);
+        this.#warn(slot, error);
       }
     }
   }
 
-  #warn(hook: string, error: unknown): void {
-    this.#logger.warn('hook of allocation failed', { hook, error: errorMessage(error) });
+  #warn({ contribution }: Slot, error: unknown): void {
+    this.#deps.logger.warn('hook of allocation failed', { hook: contribution.name, error: errorMessage(error) });
+  }
+}
+
+async function blaming(slot: Slot, call: (hook: AttachedHook) => Promise<void> | undefined): Promise<void> {
+  try {
+    if (slot.hook !== undefined) await call(slot.hook);
+  } catch (error) {
+    if (isHookFailure(error)) throw error;
+    const reason = `failed to setup alloc: pre-run hook "${slot.contribution.name}" failed: ${errorMessage(error)}`;
+    throw hookFailure(TASK_EVENTS.setupFailure(reason), 'fail', error);
   }
 }

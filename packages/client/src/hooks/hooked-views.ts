@@ -1,12 +1,12 @@
 import type { AssignedAllocation, NodeRegistration } from '@steppe/domain';
 import type { AllocFolders } from '../allocs/alloc-folders.js';
 import type { AllocNetwork } from '../allocs/alloc-network.js';
-import type { UntimedEvent } from '../allocs/task-events.js';
-import type { TaskRunner } from '../allocs/task-runner.js';
+import type { AllocInput } from '../allocs/alloc-phase.js';
 import type { TaskStarts } from '../allocs/task-starts.js';
 import { groupOf } from '../allocs/task-starts.js';
-import { clientError } from '../errors.js';
+import { clientError, taskUnknown } from '../errors.js';
 import { HookInterpolation } from '../interpolation/hook-interpolation.js';
+import type { TaskRunner } from '../task/task-runner.js';
 import type { CurrentAllocation, HookedAllocation, HookedTask } from './allocation-hook.js';
 
 export interface HookedViewsDeps {
@@ -22,8 +22,8 @@ export interface HookedViewsDeps {
   readonly tokenOf: (task: string) => string | undefined;
   /** What the hooks stored before the agent restarted, by name. */
   readonly memories: Readonly<Record<string, unknown>>;
-  /** Kills all tasks. */
-  readonly end: (cause: UntimedEvent) => void;
+  /** Passes a request to the allocation's state machine. */
+  readonly request: (input: AllocInput) => void;
   /** Called on every change; resolves when the change is stored. */
   readonly onChange: () => Promise<void>;
   /** Resolves once the servers know the services of the allocation, or after a timeout. */
@@ -53,9 +53,16 @@ export class HookedViews {
     return this.#memories.size === 0 ? undefined : Object.fromEntries(this.#memories);
   }
 
+  /** @throws CLIENT_TASK_UNKNOWN */
+  task(name: string): HookedTask {
+    const task = this.tasks.find((each) => each.name === name);
+    if (task === undefined) throw taskUnknown(name);
+    return task;
+  }
+
   /** Returns the allocation as the named hook sees it. */
   allocation(hook: string): HookedAllocation {
-    const { allocId, end, isRestored, network, onChange, reported, tasks } = this.#deps;
+    const { allocId, isRestored, network, onChange, reported, request } = this.#deps;
     return {
       id: allocId,
       isRestored,
@@ -64,10 +71,9 @@ export class HookedViews {
       tasks: () => this.tasks,
       interpolate: (text) => this.#interpolation.forGroup(text),
       references: () => this.#interpolation.references(),
-      restartUnhealthy: (cause) => {
-        for (const runner of tasks) runner.restartUnhealthy(cause);
-      },
-      end,
+      restartUnhealthy: (cause) => request({ kind: 'restart', restart: { cause, allTasks: false, isFailure: true } }),
+      end: (cause) =>
+        request({ kind: 'stop', stop: { cause, isFailure: false, noShutdownDelay: true, poststop: 'skip' } }),
       changed: () => void onChange(),
       reported: async (timeoutMs) => {
         void onChange();
@@ -90,7 +96,7 @@ export class HookedViews {
   }
 
   #viewTask(runner: TaskRunner): HookedTask {
-    const { allocId, folders, starts, tokenOf } = this.#deps;
+    const { allocId, folders, request, starts, tokenOf } = this.#deps;
     const { name } = runner;
     return {
       name,
@@ -103,17 +109,22 @@ export class HookedViews {
       token: () => tokenOf(name),
       running: () => runner.running,
       execute: async (command) => {
-        const task = runner.demandRunning();
+        const task = runner.requireRunning();
         if (task.execute !== undefined) return task.execute(command);
         const { driver } = runner.task;
         const message = `the driver ${JSON.stringify(driver)} cannot run commands in its tasks`;
         throw clientError({ code: 'CLIENT_COMMAND_UNSUPPORTED', task: name }, message);
       },
       note: (event) => runner.note(event),
-      restart: (cause) => runner.restart(cause),
-      restartUnhealthy: (cause) => runner.restartUnhealthy(cause),
+      restart: async (cause) => {
+        runner.requireRunning();
+        request({ kind: 'restartTask', name, cause, isFailure: false });
+        await runner.stopped();
+      },
+      restartUnhealthy: (cause) => request({ kind: 'restartTask', name, cause, isFailure: true }),
       signal: (signal, reason) => runner.signal(signal, reason),
-      fail: (cause) => void runner.kill(cause, { isFailure: true }),
+      fail: (cause) =>
+        runner.dispatch({ kind: 'stop', stop: { goal: 'kill', isFailure: true, noShutdownDelay: false }, cause }),
     };
   }
 }

@@ -17,31 +17,36 @@ export class RunTimeLimit implements AllocationHook {
 
   attach(allocation: HookedAllocation): AttachedHook | undefined {
     const { maxRunDurationMs } = allocation.current().group;
-    return maxRunDurationMs === undefined
-      ? undefined
-      : new LimitedAllocation(allocation, maxRunDurationMs, this.#clock);
+    return maxRunDurationMs === undefined ? undefined : new LimitedAllocation(allocation, this.#clock);
   }
 }
 
 class LimitedAllocation implements AttachedHook {
   readonly #allocation: HookedAllocation;
-  readonly #limitMs: number;
   readonly #clock: Clock;
   #timer: Timer | undefined;
   #isOver = false;
 
-  constructor(allocation: HookedAllocation, limitMs: number, clock: Clock) {
+  constructor(allocation: HookedAllocation, clock: Clock) {
     this.#allocation = allocation;
-    this.#limitMs = limitMs;
     this.#clock = clock;
   }
 
   async prepare(): Promise<void> {
-    const before = this.#allocation.recall();
-    const sinceMs = typeof before === 'number' ? before : this.#clock.now();
-    if (sinceMs !== before) await this.#allocation.remember(sinceMs);
+    if (typeof this.#allocation.recall() !== 'number') {
+      // Tasks already run if an update has added the limit.
+      const starts = this.#allocation.tasks().map((task) => task.state().startedAtMs);
+      await this.#allocation.remember(Math.min(this.#clock.now(), ...starts.filter((atMs) => atMs > 0)));
+    }
+    this.updated();
+  }
+
+  updated(): void {
+    const sinceMs = this.#allocation.recall();
+    const { maxRunDurationMs } = this.#allocation.current().group;
     this.#timer?.cancel();
-    this.#timer = this.#clock.setTimer(Math.max(0, sinceMs + this.#limitMs - this.#clock.now()), () => {
+    if (typeof sinceMs !== 'number' || maxRunDurationMs === undefined) return;
+    this.#timer = this.#clock.setTimer(Math.max(0, sinceMs + maxRunDurationMs - this.#clock.now()), () => {
       this.#isOver = true;
       this.#allocation.end(TASK_EVENTS.killingBecause(EXCEEDED));
     });

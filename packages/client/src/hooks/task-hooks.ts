@@ -2,91 +2,150 @@ import { errorMessage } from '@steppe/domain';
 import { TASK_EVENTS } from '../allocs/task-events.js';
 import type { HookedStart, HookedTask, TaskHook, Variables } from './allocation-hook.js';
 import { asHookFailure } from './hook-failure.js';
+import { SerialQueue } from './serial-queue.js';
 
-export interface NamedHook<T> {
+export interface TaskHookSource {
   readonly name: string;
-  readonly hook: T;
+  readonly forTask: (task: HookedTask) => TaskHook | undefined;
+}
+
+interface Slot extends TaskHookSource {
+  /** `undefined` while the hook has nothing to do. */
+  hook: TaskHook | undefined;
+  /** How much the hook knows of the current run. */
+  stage: 'idle' | 'prepared' | 'started';
 }
 
 /** Calls the hooks of one task, in their order and one call at a time. */
 export class TaskHooks {
   readonly #task: HookedTask;
-  readonly #hooks: readonly NamedHook<TaskHook>[];
-  #last: Promise<unknown> = Promise.resolve();
-  /** Whether the hooks know that the task runs. */
+  readonly #slots: readonly Slot[];
+  readonly #queue = new SerialQueue();
+  /** Whether the task runs, as far as the hooks are concerned. */
   #isStarted = false;
 
-  constructor(task: HookedTask, hooks: readonly NamedHook<TaskHook>[]) {
+  constructor(task: HookedTask, sources: readonly TaskHookSource[]) {
     this.#task = task;
-    this.#hooks = hooks;
+    this.#slots = sources.map((source) => ({ ...source, hook: undefined, stage: 'idle' }));
+    this.attach();
   }
 
-  get isEmpty(): boolean {
-    return this.#hooks.length === 0;
-  }
-
-  /** Whether hooks take part in the preparation of a start. */
+  /** Whether hooks can add variables. */
   get prepares(): boolean {
-    return this.#hooks.some(({ hook }) => hook.prepare !== undefined);
+    return this.#slots.some(({ hook }) => hook?.prepare !== undefined || hook?.resume !== undefined);
+  }
+
+  /** Asks the hooks that have had nothing to do, and tells new ones if the task runs. */
+  attach(): void {
+    for (const slot of this.#slots) {
+      try {
+        slot.hook ??= slot.forTask(this.#task);
+      } catch (error) {
+        slot.hook = { setUp: () => Promise.reject(error) };
+      }
+    }
+    if (this.#isStarted) void this.started();
+  }
+
+  /** Rejects with CLIENT_HOOK_FAILED. */
+  setUp({ signal }: Pick<HookedStart, 'signal'>): Promise<void> {
+    return this.#queue.run(() => this.#untilFailure(signal, async (hook) => hook.setUp?.({ signal })));
   }
 
   /** Prepares a start. Rejects with CLIENT_HOOK_FAILED. @returns variables for the task */
   prepare(start: HookedStart): Promise<Variables> {
-    return this.#inTurn(async () => {
+    return this.#queue.run(async () => {
       let added: Variables = {};
-      for (const { name, hook } of this.#hooks) {
-        start.signal.throwIfAborted();
-        try {
-          added = { ...added, ...(await hook.prepare?.({ ...start, env: { ...start.env, ...added } })) };
-        } catch (error) {
-          throw asHookFailure(name, error);
-        }
-      }
+      await this.#untilFailure(start.signal, async (hook, slot) => {
+        added = { ...added, ...(await hook.prepare?.({ ...start, env: { ...start.env, ...added } })) };
+        slot.stage = 'prepared';
+      });
       return added;
     });
   }
 
   /** Prepares for a task that already runs. Never rejects. @returns variables that the task was started with */
   resume(start: HookedStart): Promise<Variables> {
-    return this.#inTurn(async () => {
+    return this.#queue.run(async () => {
       let added: Variables = {};
-      await this.#each(async (hook) => {
+      await this.#each(async (hook, slot) => {
+        slot.stage = 'prepared';
         added = { ...added, ...(await hook.resume?.({ ...start, env: { ...start.env, ...added } })) };
       });
       return added;
     });
   }
 
-  /** Never rejects. */
+  /** Tells each hook once per run. Never rejects. */
   started(): Promise<void> {
     this.#isStarted = true;
-    return this.#inTurn(() => this.#each((hook) => hook.started?.()));
+    return this.#queue.run(() =>
+      this.#each(async (hook, slot) => {
+        const { stage } = slot;
+        if (stage === 'started') return;
+        slot.stage = 'started';
+        // An update has attached the hook after the task was prepared.
+        if (stage === 'idle') await hook.resume?.({ env: this.#task.environment(), signal: NEVER });
+        await hook.started?.();
+      }),
+    );
   }
 
-  /** Has no effect if the hooks already know. Never rejects. */
+  updated(): void {
+    this.#tell((hook) => hook.updated?.());
+  }
+
+  /** Tells the hooks that know of the run, once. Never rejects. */
   stopping(): Promise<void> {
     if (!this.#isStarted) return Promise.resolve();
     this.#isStarted = false;
-    return this.#inTurn(() => this.#each((hook) => hook.stopping?.()));
+    return this.#queue.run(() =>
+      this.#each(async (hook, slot) => {
+        if (slot.stage !== 'started') return;
+        slot.stage = 'idle';
+        await hook.stopping?.();
+      }),
+    );
   }
 
   release(): void {
-    for (const { hook } of this.#hooks) hook.release?.();
+    const release = (): void => this.#tell((hook) => hook.release?.());
+    this.#isStarted = false;
+    release();
+    // A call in progress may still start background work.
+    if (this.#queue.isBusy) void this.#queue.run(async () => release());
   }
 
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.#last.then(work);
-    this.#last = done.catch(() => undefined);
-    return done;
-  }
-
-  async #each(call: (hook: TaskHook) => Promise<void> | undefined): Promise<void> {
-    for (const { name, hook } of this.#hooks) {
+  async #untilFailure(signal: AbortSignal, call: (hook: TaskHook, slot: Slot) => Promise<void>): Promise<void> {
+    for (const slot of this.#slots) {
+      signal.throwIfAborted();
       try {
-        await call(hook);
+        if (slot.hook !== undefined) await call(slot.hook, slot);
+      } catch (error) {
+        throw asHookFailure(slot.name, error);
+      }
+    }
+  }
+
+  async #each(call: (hook: TaskHook, slot: Slot) => Promise<void>): Promise<void> {
+    for (const slot of this.#slots) {
+      try {
+        if (slot.hook !== undefined) await call(slot.hook, slot);
+      } catch (error) {
+        this.#task.note(TASK_EVENTS.hookFailed(slot.name, errorMessage(error)));
+      }
+    }
+  }
+
+  #tell(call: (hook: TaskHook) => void): void {
+    for (const { name, hook } of this.#slots) {
+      try {
+        if (hook !== undefined) call(hook);
       } catch (error) {
         this.#task.note(TASK_EVENTS.hookFailed(name, errorMessage(error)));
       }
     }
   }
 }
+
+const NEVER = new AbortController().signal;

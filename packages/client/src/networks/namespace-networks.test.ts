@@ -110,6 +110,19 @@ const reason = obstacle();
       );
     });
 
+    test('stay if they cannot be repaired, because tasks may use them', async () => {
+      await expect(networks.create(request(other, [port(5_000, 80, '')]))).rejects.toThrow('already forwarded');
+      await expect(onMachine('ip', ['netns', 'list'])).resolves.toContain(other);
+      await networks.remove(other);
+    });
+
+    test('are created anew if only their name has survived a reboot', async () => {
+      await onMachine('touch', [`/run/netns/${other}`]);
+      const { address } = await networks.create(request(other));
+      await expect(inside(other)('ip', ['-o', 'address'])).resolves.toContain(address);
+      await networks.remove(other);
+    });
+
     test('do not take a port of another group', async () => {
       await expect(networks.create(request(other, [port(5_000, 80, '')]))).rejects.toThrow(
         'port 5000 is already forwarded to another group',

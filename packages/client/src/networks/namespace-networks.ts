@@ -9,6 +9,8 @@ import type { RunProgram } from './run-program.js';
 /** Folder in which `ip netns` keeps namespaces. */
 const NAMESPACES = '/run/netns';
 const OWNER = 'steppe';
+/** The error of `ip` for a file in that folder that is no longer a mount point. */
+const DEAD_NAMESPACE = /setting the network namespace .* failed: Invalid argument/;
 
 /** An interface, as `ip -j link` shows it. */
 interface Link {
@@ -39,10 +41,12 @@ export class NamespaceNetworks implements GroupNetworks {
 
   create(request: GroupNetworkRequest): Promise<GroupNetwork> {
     return this.#inTurn(async () => {
+      const isThere = await this.#isUsable(request.allocId);
       try {
-        return await this.#create(request);
+        return await this.#create(request, isThere);
       } catch (error) {
-        await this.#remove(request.allocId).catch(() => undefined);
+        // Tasks may be running in a namespace that was there before.
+        if (!isThere) await this.#remove(request.allocId).catch(() => undefined);
         throw error;
       }
     });
@@ -64,8 +68,21 @@ export class NamespaceNetworks implements GroupNetworks {
     });
   }
 
-  async #create({ allocId, nodeId, mode, hostname, ports, bridge }: GroupNetworkRequest): Promise<GroupNetwork> {
-    const isThere = (await this.#namespaces()).includes(allocId);
+  /** Removes the name of a namespace that has gone, as it remains after a reboot if `/run` is on a disk. */
+  async #isUsable(allocId: string): Promise<boolean> {
+    if (!(await this.#namespaces()).includes(allocId)) return false;
+    try {
+      await this.#links(['-n', allocId], ['dev', 'lo']);
+      return true;
+    } catch (error) {
+      if (!DEAD_NAMESPACE.test(errorMessage(error))) throw error;
+      await this.#remove(allocId);
+      return false;
+    }
+  }
+
+  async #create(request: GroupNetworkRequest, isThere: boolean): Promise<GroupNetwork> {
+    const { allocId, nodeId, mode, hostname, ports, bridge } = request;
     if (!isThere) {
       await this.#ip(['netns', 'add', allocId]);
       await this.#ip(['-n', allocId, 'link', 'set', 'dev', 'lo', 'alias', `${OWNER}:${nodeId}`, 'up']);

@@ -2,7 +2,7 @@ import type { Allocation, AssignedAllocation } from '@steppe/domain';
 import { isServerTerminal, isTerminalAllocation } from '@steppe/domain';
 import type { AllocRecord, TaskRecord } from '../allocs/alloc-record.js';
 import type { AllocRunner } from '../allocs/alloc-runner.js';
-import { NEW_TASK } from '../allocs/task-runner.js';
+import { NEW_TASK } from '../task/task-phase.js';
 
 type Runner = Pick<AllocRunner, 'assigned' | 'report' | 'isTerminal'>;
 

@@ -45,6 +45,7 @@ import type { ContactKind } from '../heartbeat/heartbeat-loop.js';
 import { HeartbeatLoop } from '../heartbeat/heartbeat-loop.js';
 import type { AllocationHook } from '../hooks/allocation-hook.js';
 import type { HostUsage } from '../host/host-meter.js';
+import { currentBoot } from '../host/boot.js';
 import { HostMeter } from '../host/host-meter.js';
 import { readText } from '../host/text-reader.js';
 import type { NodeIdentity } from '../identity/node-identity.js';
@@ -440,6 +441,7 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
           hasHostNetworks: Object.keys(node.hostNetworks ?? {}).length > 0,
         },
         read: readText,
+        boot: currentBoot(this.#deps.clock),
         store:
           this.#isTransient || stateFolder === undefined
             ? noAllocStore

@@ -26,6 +26,7 @@ export const createRunner = (
     files = {},
     hooks = [],
     record,
+    boot = 'first',
   }: {
     clock?: SimClock;
     driver?: FakeTaskDriver;
@@ -34,6 +35,8 @@ export const createRunner = (
     files?: Readonly<Record<string, string>>;
     hooks?: readonly AllocationHook[];
     record?: AllocRecord;
+    /** Id of the machine's boot. */
+    boot?: string;
   } = {},
 ) => {
   const folders = new MemoryAllocFolders();
@@ -46,6 +49,7 @@ export const createRunner = (
     {
       drivers: new Map([['fake', driver]]),
       hooks,
+      boot: { id: boot, startedAtMs: clock.now() },
       folders,
       handovers: new Handovers({
         local: () => undefined,

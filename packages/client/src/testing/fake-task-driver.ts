@@ -16,6 +16,7 @@ export class FakeTask implements RunningTask {
   readonly #end = new Deferred<TaskExit>();
   readonly #driver: FakeTaskDriver;
   isDetached = false;
+  hasEnded = false;
 
   constructor(pid: number, start: TaskStart, driver: FakeTaskDriver) {
     this.handle = { pid };
@@ -30,6 +31,7 @@ export class FakeTask implements RunningTask {
 
   end(exit: TaskExit): void {
     this.#driver.processes.delete(this.handle['pid'] as number);
+    this.hasEnded = true;
     this.#end.resolve(exit);
   }
 
@@ -73,6 +75,8 @@ export class FakeTaskDriver implements TaskDriver {
   /** How long a task takes to stop, milliseconds. */
   stopsAfterMs = 0;
   refusedSignal: string | undefined;
+  /** Whether a task that has ended without the agent can be recovered, with its exit status. */
+  keepsExits = false;
   /** Notes of newly started tasks. */
   notes: readonly string[] = [];
   cpuMs = 0;
@@ -111,7 +115,7 @@ export class FakeTaskDriver implements TaskDriver {
 
   async recover({ pid }: Readonly<Record<string, unknown>>, { taskName }: TaskStart): Promise<RunningTask | undefined> {
     this.note(`recover ${taskName}`);
-    return this.processes.get(pid as number);
+    return this.keepsExits ? this.tasks.get(taskName) : this.processes.get(pid as number);
   }
 
   end(task: string, exit: TaskExit): void {

@@ -1,4 +1,5 @@
 import type { GroupNetwork, GroupNetworkRequest, GroupNetworks } from '@steppe/client';
+import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
 import type { Container, Engine } from '../engine/engine.js';
 import type { ImageCollector } from '../images/image-collector.js';
@@ -36,7 +37,7 @@ export class EngineGroupNetworks implements GroupNetworks {
   async create(request: GroupNetworkRequest, before?: GroupNetwork): Promise<GroupNetwork> {
     const { engine, known, starter } = this.#deps;
     const name = nameOf(request.allocId);
-    const existing = await engine.inspect(before?.containerId ?? name);
+    const existing = await this.#revive(await engine.inspect(before?.containerId ?? name));
     if (existing?.isRunning === true) {
       known.add(existing.id);
       return networkOf(existing, request);
@@ -63,6 +64,19 @@ export class EngineGroupNetworks implements GroupNetworks {
     const imageId = this.#imagesInUse.get(name) ?? container?.imageId;
     this.#imagesInUse.delete(name);
     if (imageId !== undefined) collector.release(imageId, name);
+  }
+
+  /** Starts a container that died with the machine or the engine. Podman cannot replace it while tasks' containers exist. */
+  async #revive(container: Container | undefined): Promise<Container | undefined> {
+    const { engine, logger } = this.#deps;
+    if (container === undefined || container.isRunning) return container;
+    try {
+      await engine.start(container.id);
+    } catch (error) {
+      const fields = { container_id: container.id, error: errorMessage(error) };
+      logger.warn('failed to restart the network container of a group; replacing it', fields);
+    }
+    return engine.inspect(container.id);
   }
 
   async #makeBridge({ name, subnet, gateway }: GroupNetworkRequest['bridge']): Promise<void> {

@@ -14,6 +14,8 @@ export interface ContainerTaskOptions {
   readonly network: DriverNetwork | undefined;
   /** `undefined` if no output is collected. */
   readonly logs: ContainerLogs | undefined;
+  /** See {@link RunningTask.hasEnded}. */
+  readonly hasEnded?: boolean;
 }
 
 export interface ContainerTaskDeps {
@@ -40,6 +42,7 @@ const REMOVED: TaskExit = { exitCode: 137, signal: 0, oomKilled: false, reason: 
 export class ContainerTask implements RunningTask {
   readonly handle: Readonly<Record<string, unknown>>;
   readonly network: DriverNetwork | undefined;
+  readonly hasEnded: boolean;
   readonly #options: ContainerTaskOptions;
   readonly #deps: ContainerTaskDeps;
   readonly #exit = new Deferred<TaskExit>();
@@ -55,6 +58,7 @@ export class ContainerTask implements RunningTask {
     this.#options = options;
     this.#deps = deps;
     this.network = network;
+    this.hasEnded = options.hasEnded === true;
     this.handle = { containerId, imageId, ...(network === undefined ? {} : { network }) };
     logs?.start();
     void this.#follow();

@@ -148,9 +148,9 @@ function guarded(pid: number): ChildProcess {
 async function endOrphan(clock: Clock): Promise<void> {
   let orphan: ProcessId;
   try {
-    const { pid, start } = JSON.parse(readFileSync(PID_FILE, 'utf8')) as Partial<ProcessId>;
+    const { pid, start, boot } = JSON.parse(readFileSync(PID_FILE, 'utf8')) as Partial<ProcessId>;
     if (typeof pid !== 'number' || pid <= 1 || typeof start !== 'string') return;
-    orphan = { pid, start };
+    orphan = { pid, start, boot };
   } catch {
     return;
   }

@@ -9,6 +9,8 @@ export interface ProcessId {
   readonly pid: number;
   /** Start time in ticks since boot, which distinguishes processes that reuse a pid. Empty if the system does not report it. */
   readonly start: string;
+  /** Id of the machine's boot, because pids and ticks repeat after a reboot. Missing if it is unknown. */
+  readonly boot?: string | undefined;
 }
 
 /** Whether a process is running. Zombies do not count. */
@@ -23,10 +25,25 @@ export function isAlive(pid: number): boolean {
 
 const startOf = (pid: number): string => statOf(pid)?.[START] ?? '';
 
-export const processId = (pid: number): ProcessId => ({ pid, start: startOf(pid) });
+let cachedBootId: string | undefined;
+
+function bootId(): string {
+  try {
+    cachedBootId ??= readFileSync(join(PROCESSES, 'sys/kernel/random/boot_id'), 'utf8').trim();
+  } catch {
+    return '';
+  }
+  return cachedBootId;
+}
+
+export function processId(pid: number): ProcessId {
+  const boot = bootId();
+  return { pid, start: startOf(pid), ...(boot === '' ? {} : { boot }) };
+}
 
 /** Whether exactly this process is still running. */
-export function isSameProcess({ pid, start }: ProcessId): boolean {
+export function isSameProcess({ pid, start, boot }: ProcessId): boolean {
+  if (boot !== undefined && bootId() !== '' && boot !== bootId()) return false;
   return isAlive(pid) && startOf(pid) === start;
 }
 

@@ -1,6 +1,7 @@
 import { PROCESSES } from '@steppe/runtime';
 import { spawnSync } from 'node:child_process';
-import { closeSync, constants, fchownSync, fstatSync, openSync, unlinkSync } from 'node:fs';
+import { randomUUID } from 'node:crypto';
+import { closeSync, constants, fchownSync, fstatSync, openSync, readdirSync, rmSync, unlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { TOOL_PATH } from './system-tools.js';
 
@@ -13,6 +14,7 @@ export interface Pipe {
 
 /** Number of pipes created at once, because creating them needs an external program. */
 const BATCH = 64;
+const PREFIX = 'pipe-';
 
 /**
  * Creates pipes for task output. The task's end is open for reading and writing, so the pipe lives as long as the task:
@@ -21,7 +23,6 @@ const BATCH = 64;
 export class PipeStore {
   readonly #folder: string;
   readonly #names: string[] = [];
-  #made = 0;
 
   /** @param folder - where pipes briefly have file names */
   constructor(folder: string) {
@@ -43,16 +44,22 @@ export class PipeStore {
     }
   }
 
+  /** Removes the pipes of a supervisor that was killed. */
+  removeStale(): void {
+    for (const name of readdirSync(this.#folder)) {
+      if (name.startsWith(PREFIX)) rmSync(join(this.#folder, name), { force: true });
+    }
+  }
+
   /** Removes the unused pipes. */
   removeAll(): void {
     for (const name of this.#names.splice(0)) unlinkSync(name);
   }
 
   #make(): string {
-    const names = Array.from({ length: BATCH }, () => {
-      this.#made += 1;
-      return join(this.#folder, `pipe-${process.pid}-${this.#made}`);
-    });
+    // Not named after the pid, which repeats after a reboot.
+    const batch = randomUUID();
+    const names = Array.from({ length: BATCH }, (_, i) => join(this.#folder, `${PREFIX}${batch}-${i}`));
     const { status, stderr, error } = spawnSync('mkfifo', ['-m', '600', ...names], {
       env: { PATH: TOOL_PATH },
       encoding: 'utf8',

@@ -1,4 +1,4 @@
-import type { Clock } from '@steppe/runtime';
+import type { Clock, ProcessId } from '@steppe/runtime';
 import { isSameProcess, sleep } from '@steppe/runtime';
 import { randomUUID } from 'node:crypto';
 import { constants } from 'node:os';
@@ -41,7 +41,7 @@ export interface TaskCommand {
   readonly notes?: readonly string[];
 }
 
-type Handle = Pick<RunRecord, 'run' | 'pid' | 'start'>;
+type Handle = Pick<RunRecord, 'run' | 'pid' | 'start' | 'boot'>;
 
 /** Values that identify a task on disk. */
 type Place = Pick<TaskStart, 'taskFolder' | 'before'> & Partial<Pick<TaskStart, 'logFolder' | 'onUnreadableRecord'>>;
@@ -131,10 +131,10 @@ export class SupervisedTasks {
     await this.find({ taskFolder })?.stop({ signal: '', timeoutMs: KILL_TIMEOUT_MS });
   }
 
-  #taskOf(task: Place, { run, pid, start }: RunRecord, notes?: readonly string[]): RunningTask {
+  #taskOf(task: Place, { run, pid, start, boot }: RunRecord, notes?: readonly string[]): RunningTask {
     const exit = this.#supervisorOf(task).exit(recordsDirectory(task.taskFolder), run);
     return new SupervisedTask(
-      { run, pid, start },
+      { run, pid, start, ...(boot === undefined ? {} : { boot }) },
       {
         clock: this.#clock,
         exit,
@@ -218,10 +218,9 @@ class SupervisedTask implements RunningTask {
   readonly exit: Promise<TaskExit>;
   readonly notes: readonly string[];
   readonly #clock: Clock;
-  readonly #pid: number;
+  readonly #process: ProcessId;
   readonly #keeper: number | undefined;
   readonly #mainProcess: () => number | undefined;
-  #isOver = false;
 
   constructor(
     handle: Handle | EarlierTask,
@@ -229,27 +228,29 @@ class SupervisedTask implements RunningTask {
   ) {
     this.handle = { ...handle };
     this.notes = notes;
-    this.#pid = handle.pid;
+    this.#process = handle;
     this.#clock = clock;
     this.#keeper = keeper;
     this.#mainProcess = mainProcess;
-    this.exit = exit.finally(() => {
-      this.#isOver = true;
-    });
+    this.exit = exit;
+  }
+
+  /** Its pid may then belong to another process. The supervisor kills what is left of its group. */
+  get hasEnded(): boolean {
+    return !isSameProcess(this.#process);
   }
 
   async signal(signal: string): Promise<void> {
     const name = signalOf(signal);
-    if (this.#isOver) return;
+    if (this.hasEnded) return;
     // The programs that a task has started often have no handler, and would end.
     const main = name === 'SIGKILL' ? undefined : this.#mainProcess();
-    if (main === undefined) killGroup(this.#pid, name);
+    if (main === undefined) killGroup(this.#process.pid, name);
     else signalProcess(main, name);
   }
 
   async stop({ signal, timeoutMs }: { readonly signal: string; readonly timeoutMs: number }): Promise<void> {
-    if (this.#isOver) return;
-    killGroup(this.#pid, signalOf(signal === '' ? 'SIGINT' : signal));
+    if (!this.hasEnded) killGroup(this.#process.pid, signalOf(signal === '' ? 'SIGINT' : signal));
     const patience = new AbortController();
     const over = sleep(this.#clock, timeoutMs, { signal: patience.signal }).then(
       () => true,
@@ -257,12 +258,12 @@ class SupervisedTask implements RunningTask {
     );
     const isLate = await Promise.race([over, this.exit.then(() => false)]);
     patience.abort();
-    if (isLate) killGroup(this.#pid, 'SIGKILL');
+    if (isLate && !this.hasEnded) killGroup(this.#process.pid, 'SIGKILL');
     await this.exit;
   }
 
   async usage(): Promise<TaskUsage> {
-    return usageOfGroup(this.#pid, this.#keeper === undefined ? {} : { but: this.#keeper });
+    return usageOfGroup(this.#process.pid, this.#keeper === undefined ? {} : { but: this.#keeper });
   }
 
   async detach(): Promise<void> {

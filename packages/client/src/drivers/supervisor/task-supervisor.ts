@@ -74,5 +74,6 @@ const isTaken = (): Promise<boolean> =>
 
 if (await isTaken()) process.exit(0);
 rmSync(SOCKET_NAME, { force: true });
+pipes.removeStale();
 // The agent that started this process waits for this output.
 createServer(serve).listen(SOCKET_NAME, () => process.stdout.end('ready\n'));

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { SeededRandom, SimClock } from '@steppe/testing';
+import { SeededRandom } from '@steppe/testing';
 import fc from 'fast-check';
-import { RestartTracker } from './restart-tracker.js';
+import { decideRestart } from './restart-policy.js';
 
 const RUNS_MS = fc.array(fc.integer({ min: 0, max: 90_000 }), { minLength: 1, maxLength: 40 });
 const POLICY = fc.record({
@@ -12,22 +12,24 @@ const POLICY = fc.record({
   renderTemplates: fc.constant(false),
 });
 
-test('limits restarts per interval, and never gives up in mode delay', async () => {
-  await fc.assert(
-    fc.asyncProperty(POLICY, RUNS_MS, fc.integer(), async (policy, runs, seed) => {
-      const clock = new SimClock();
-      const tracker = new RestartTracker({ policy, onSuccess: true }, { clock, random: new SeededRandom(seed) });
+test('limits restarts per interval, and never gives up in mode delay', () => {
+  fc.assert(
+    fc.property(POLICY, RUNS_MS, fc.integer(), (policy, runs, seed) => {
+      const random = new SeededRandom(seed);
+      let restarts = { count: 0, intervalStartMs: 0 };
+      let monotonicMs = 0;
       const startedMs: number[] = [];
       for (const runMs of runs) {
-        await clock.advance(runMs);
-        const decision = tracker.ended({ succeeded: false });
+        monotonicMs += runMs;
+        const decision = decideRestart(restarts, { policy, isRecoverable: true, monotonicMs, random: random.next() });
         if (decision.action !== 'restart') {
           expect([decision.action, policy.mode]).toEqual(['fail', 'fail']);
           break;
         }
         expect(decision.delayMs).toBeGreaterThanOrEqual(0);
-        await clock.advance(decision.delayMs);
-        startedMs.push(clock.monotonic());
+        restarts = decision.restarts;
+        monotonicMs += decision.delayMs;
+        startedMs.push(monotonicMs);
       }
       // A window can overlap two intervals, which allows twice the attempts, plus one restart that waited for the
       // interval to end.

@@ -1,0 +1,71 @@
+import type { Task } from '@steppe/domain';
+import { errorMessage, wasSetUp } from '@steppe/domain';
+import type { AllocFolders } from '../allocs/alloc-folders.js';
+import { TASK_EVENTS } from '../allocs/task-events.js';
+import { findUser } from '../drivers/process-user.js';
+import type { DriverAbilities } from '../drivers/task-surroundings.js';
+import type { AttachedHook, HookedAllocation, HookedStart } from './allocation-hook.js';
+import { hookFailure } from './hook-failure.js';
+
+export interface DirectoriesHookDeps {
+  readonly folders: AllocFolders;
+  readonly abilities: (task: Task) => DriverAbilities;
+}
+
+/** Creates the directories of an allocation, with the disk of its predecessor, and discards its secrets at the end. */
+export class DirectoriesHook implements AttachedHook {
+  readonly #allocation: HookedAllocation;
+  readonly #deps: DirectoriesHookDeps;
+
+  constructor(allocation: HookedAllocation, deps: DirectoriesHookDeps) {
+    this.#allocation = allocation;
+    this.#deps = deps;
+  }
+
+  async setUp({ signal }: Pick<HookedStart, 'signal'>): Promise<void> {
+    const { folders } = this.#deps;
+    const { id } = this.#allocation;
+    const hooked = this.#allocation.tasks();
+    const taskStates = Object.fromEntries(hooked.map((task) => [task.name, task.state()]));
+    if (!wasSetUp({ taskStates })) for (const task of hooked) task.note(TASK_EVENTS.setup());
+    const tasks = hooked.map((task) => task.task());
+    const names = tasks.map(({ name }) => name);
+    const secretsMb = tasks.map(({ resources }) => resources?.secretsMb ?? 0);
+    try {
+      await folders.make(id, names, secretsMb);
+      // The disk of an allocation that is ending stays where its successor looks for it.
+      if (!signal.aborted) folders.disks?.install(id, names);
+      await this.#admitUsers(tasks);
+    } catch (error) {
+      throw directoryFailure(error);
+    }
+  }
+
+  async tearDown(): Promise<void> {
+    // Nothing waits for the unmount, and removing the allocation tries again.
+    this.#deps.folders.discardSecrets?.(this.#allocation.id).catch(() => undefined);
+  }
+
+  /** Gives tasks that run as other users access to their directories. */
+  async #admitUsers(tasks: readonly Task[]): Promise<void> {
+    const { abilities, folders } = this.#deps;
+    const { id } = this.#allocation;
+    const isContained = (task: Task): boolean => abilities(task).fileSystem === 'own';
+    const contained = tasks.filter(isContained);
+    const isShared = tasks.some((task) => task.user !== '' && !isContained(task));
+    if (isShared) await folders.share(id);
+    if (contained.length === 0) return;
+    const names = contained.map(({ name }) => name);
+    await folders.open(id, names, { isPrivate: !isShared });
+    for (const task of contained) {
+      const { defaultUser } = abilities(task);
+      if (defaultUser === undefined || process.getuid?.() !== 0) continue;
+      // The driver reports a user who cannot be found.
+      const user = await findUser(task.user || defaultUser).catch(() => undefined);
+      if (user !== undefined) await folders.handOver?.(id, task.name, user);
+    }
+  }
+}
+
+export const directoryFailure = (error: unknown): ReturnType<typeof hookFailure> =>
+  hookFailure(TASK_EVENTS.setupFailure(`failed to build task directory: ${errorMessage(error)}`), 'fail', error);

@@ -1,0 +1,18 @@
+/** Runs asynchronous work one at a time, in the order of the calls. */
+export class SerialQueue {
+  #last: Promise<unknown> = Promise.resolve();
+  #pending = 0;
+
+  get isBusy(): boolean {
+    return this.#pending > 0;
+  }
+
+  run<T>(work: () => Promise<T>): Promise<T> {
+    this.#pending += 1;
+    const done = this.#last.then(work).finally(() => {
+      this.#pending -= 1;
+    });
+    this.#last = done.catch(() => undefined);
+    return done;
+  }
+}

@@ -1,0 +1,27 @@
+import type { DeniedUsers } from '../allocs/denied-users.js';
+import { TASK_EVENTS } from '../allocs/task-events.js';
+import { volumeProblem } from '../allocs/volume-mounts.js';
+import type { TaskDriver } from '../drivers/task-driver.js';
+import type { AttachedHook, HookedAllocation } from './allocation-hook.js';
+import { hookFailure } from './hook-failure.js';
+
+export interface ValidationHookDeps {
+  readonly drivers: ReadonlyMap<string, TaskDriver>;
+  /** Users that tasks must not run as; default: none. */
+  readonly deniedUsers?: DeniedUsers;
+}
+
+/** Refuses to start a task whose user or volumes this node does not allow. */
+export const validationHook = (allocation: HookedAllocation, deps: ValidationHookDeps): AttachedHook => ({
+  forTask: (hooked) => ({
+    setUp: async () => {
+      const task = hooked.task();
+      if ((await deps.deniedUsers?.includes(task)) === true) {
+        const reason = `running as user ${JSON.stringify(task.user)} is disallowed`;
+        throw hookFailure(TASK_EVENTS.hookFailed('validate', reason), 'stop');
+      }
+      const problem = volumeProblem({ ...allocation.current(), task }, deps.drivers.get(task.driver));
+      if (problem !== undefined) throw hookFailure(TASK_EVENTS.hookFailed('volumes', problem), 'stop');
+    },
+  }),
+});

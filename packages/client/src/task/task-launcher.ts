@@ -1,0 +1,114 @@
+import { errorMessage, isSteppeError } from '@steppe/domain';
+import type { Logger } from '@steppe/runtime';
+import type { TaskRecord } from '../allocs/alloc-record.js';
+import { TASK_EVENTS } from '../allocs/task-events.js';
+import type { RunningTask, TaskDriver, TaskStart } from '../drivers/task-driver.js';
+import type { Variables } from '../hooks/allocation-hook.js';
+import { hookFailure, isHookFailure } from '../hooks/hook-failure.js';
+import type { TaskHooks } from '../hooks/task-hooks.js';
+import type { TaskInput } from './task-phase.js';
+
+export interface TaskLauncherDeps {
+  /** `undefined` if this node does not have the driver. */
+  readonly driver: TaskDriver | undefined;
+  readonly hooks: () => TaskHooks;
+  /** Builds the start parameters from the current allocation. @param added - variables of the hooks */
+  readonly build: (added?: Variables) => Promise<TaskStart>;
+  readonly logger: Logger;
+}
+
+export interface RecoveredTask {
+  readonly task: RunningTask;
+  /** Whether the record has this run. */
+  readonly isRecorded: boolean;
+}
+
+/** Driver errors that a retry cannot fix. */
+const UNRECOVERABLE = ['DRIVER_CONFIG_INVALID', 'DRIVER_DISABLED', 'DRIVER_START_REFUSED'] as const;
+
+/** Gets a process for a task through its hooks and its driver: a new one, or that of an earlier agent. */
+export class TaskLauncher {
+  readonly #name: string;
+  readonly #driverName: string;
+  readonly #deps: TaskLauncherDeps;
+
+  constructor({ name, driver }: { readonly name: string; readonly driver: string }, deps: TaskLauncherDeps) {
+    this.#name = name;
+    this.#driverName = driver;
+    this.#deps = deps;
+  }
+
+  /** Rejects with CLIENT_HOOK_FAILED, or with any error to end the task. */
+  async prepare(signal: AbortSignal): Promise<TaskStart> {
+    const { build } = this.#deps;
+    const hooks = this.#deps.hooks();
+    await hooks.setUp({ signal });
+    const start = await build();
+    // Built again, also because downloads may have taken long enough for the tokens to be renewed.
+    return hooks.prepares ? build(await hooks.prepare({ env: start.env, signal })) : start;
+  }
+
+  /** Rejects with CLIENT_HOOK_FAILED, or with the reason of `start.signal`. */
+  async start(start: TaskStart): Promise<RunningTask> {
+    const { driver } = this.#deps;
+    if (driver === undefined) {
+      const reason = `failed to initialize task: this node has no driver ${JSON.stringify(this.#driverName)}`;
+      throw hookFailure(TASK_EVENTS.driverFailure(reason), 'stop');
+    }
+    try {
+      return await driver.start(start);
+    } catch (error) {
+      if (start.signal?.aborted === true && error === start.signal.reason) throw error;
+      const event = TASK_EVENTS[isSteppeError(error, 'DRIVER_CONFIG_INVALID') ? 'validationFailure' : 'driverFailure'];
+      const isFinal = UNRECOVERABLE.some((code) => isSteppeError(error, code));
+      throw hookFailure(event(errorMessage(error)), isFinal ? 'stop' : 'retry', error);
+    }
+  }
+
+  /** Never rejects. @returns `undefined` if neither a process nor an exit status is left */
+  async recover(
+    { handle, before = {} }: TaskRecord,
+    { afterReboot, signal }: { readonly afterReboot: boolean; readonly signal: AbortSignal },
+  ): Promise<RecoveredTask | undefined> {
+    const { build, driver, logger } = this.#deps;
+    const options = { before, afterReboot, signal, onUnreadableRecord: this.#unreadableRecordLog() };
+    try {
+      // Hooks are resumed only for a task that has been started.
+      const start = { ...(await (handle === undefined ? build() : this.#resume(signal))), ...options };
+      const recorded = handle === undefined ? undefined : await driver?.recover(handle, start);
+      if (recorded !== undefined) return { task: recorded, isRecorded: true };
+      // The agent may have been killed before it received or stored a handle.
+      const task = await driver?.find?.(start);
+      if (task === undefined) return undefined;
+      if (handle === undefined) await this.#resume(signal).catch(() => undefined);
+      return { task, isRecorded: false };
+    } catch (error) {
+      logger.warn('failed to recover task', { task: this.#name, error: errorMessage(error) });
+      return undefined;
+    }
+  }
+
+  async #resume(signal: AbortSignal): Promise<TaskStart> {
+    const { build } = this.#deps;
+    const hooks = this.#deps.hooks();
+    const start = await build();
+    return hooks.prepares ? build(await hooks.resume({ env: start.env, signal })) : start;
+  }
+
+  #unreadableRecordLog(): (file: string) => void {
+    const logged = new Set<string>();
+    return (file) => {
+      if (logged.has(file)) return;
+      logged.add(file);
+      this.#deps.logger.error('failed to read task record; a copy is kept', { task: this.#name, file });
+    };
+  }
+}
+
+/** The input for an error of {@link TaskLauncher.prepare} or {@link TaskLauncher.start}. */
+export function notStarted(error: unknown): TaskInput {
+  const { event, effect } = isHookFailure(error)
+    ? error.detail
+    : { event: TASK_EVENTS.setupFailure(errorMessage(error)), effect: 'fail' as const };
+  return { kind: 'notStarted', event, effect };
+}

@@ -1,0 +1,146 @@
+import type { RestartPolicy, TaskState } from '@steppe/domain';
+import { TASK_STATE_WIRE } from '@steppe/domain';
+import type { TaskRecord } from '../allocs/alloc-record.js';
+import type { UntimedEvent } from '../allocs/task-events.js';
+import type { RunningTask, TaskExit } from '../drivers/task-driver.js';
+import type { RestartCount } from './restart-policy.js';
+
+/** Why a task is stopped. Whatever the cause, it passes through `withdrawing`, `delaying` and `killing`. */
+export interface TaskStop {
+  /** `kill` overrides `restart`. */
+  readonly goal: 'restart' | 'kill';
+  /** A restart then counts towards the restart policy, and a kill fails the task. */
+  readonly isFailure: boolean;
+  readonly noShutdownDelay: boolean;
+}
+
+/** A phase in which a process may exist that cannot be stopped yet. Requests are kept until that is known. */
+interface Undecided {
+  readonly stop?: TaskStop;
+  readonly isDetaching?: boolean;
+}
+
+export type TaskPhase =
+  /** An earlier agent may have started it. */
+  | ({ readonly kind: 'unknown' } & Undecided)
+  /** The driver looks for it. */
+  | ({ readonly kind: 'recovering'; readonly afterReboot: boolean } & Undecided)
+  /** It has ended without the agent, and the driver fetches its exit status. */
+  | ({ readonly kind: 'reaping'; readonly afterReboot: boolean } & Undecided)
+  /** Every start begins here, when the allocation allows it. `isUnconfirmed`: it may have been replaced meanwhile. */
+  | { readonly kind: 'waiting'; readonly isUnconfirmed: boolean }
+  /** The hooks prepare the start. */
+  | { readonly kind: 'preparing' }
+  /** The driver starts it. */
+  | ({ readonly kind: 'starting' } & Undecided)
+  | { readonly kind: 'running' }
+  /** The hooks deregister its services. */
+  | { readonly kind: 'withdrawing'; readonly stop: TaskStop }
+  /** Its `shutdown_delay` passes. */
+  | { readonly kind: 'delaying'; readonly stop: TaskStop }
+  /** It has been sent its kill signal. */
+  | { readonly kind: 'killing'; readonly stop: TaskStop }
+  /** The delay of its restart policy passes. */
+  | { readonly kind: 'backoff' }
+  | { readonly kind: 'dead' }
+  /** The agent has stopped, and left the task as it was. */
+  | { readonly kind: 'detached' };
+
+export interface TaskMachine {
+  readonly phase: TaskPhase;
+  /** The part that is stored. */
+  readonly record: TaskRecord;
+  readonly restarts: RestartCount;
+  /** Whether the tasks that follow it in the lifecycle order may start. */
+  readonly hasStarted: boolean;
+}
+
+/** A run as its driver describes it. */
+export type Run = Pick<RunningTask, 'handle' | 'notes'>;
+
+export type TaskInput =
+  // Requests.
+  | { readonly kind: 'recover'; readonly afterReboot: boolean }
+  | { readonly kind: 'start' }
+  | { readonly kind: 'stop'; readonly stop: TaskStop; readonly cause?: UntimedEvent | undefined }
+  /** Puts a task that does not run back before its place in the lifecycle order, even a dead one. */
+  | { readonly kind: 'rewind'; readonly cause: UntimedEvent; readonly isUnconfirmed: boolean }
+  | { readonly kind: 'detach' }
+  | { readonly kind: 'note'; readonly event: UntimedEvent }
+  // Results of effects.
+  /** `isRecorded`: whether the record has this run. */
+  | { readonly kind: 'found'; readonly run: Run; readonly isRecorded: boolean; readonly hasEnded: boolean }
+  | { readonly kind: 'notFound' }
+  | { readonly kind: 'prepared' }
+  | { readonly kind: 'started'; readonly run: Run }
+  /** `effect`: as for `hookFailure`. */
+  | { readonly kind: 'notStarted'; readonly event: UntimedEvent; readonly effect: 'retry' | 'stop' | 'fail' }
+  | { readonly kind: 'aborted' }
+  | { readonly kind: 'withdrawn' }
+  | { readonly kind: 'timeout' }
+  | { readonly kind: 'exited'; readonly exit: TaskExit };
+
+export type TaskEffect =
+  | { readonly kind: 'log'; readonly event: UntimedEvent }
+  | { readonly kind: 'recover'; readonly afterReboot: boolean }
+  | { readonly kind: 'setTimer'; readonly ms: number }
+  | {
+      readonly kind:
+        | 'prepare'
+        | 'start'
+        /** Interrupts `recover`, `prepare`, `start` or the timer. */
+        | 'abort'
+        /** Tells the hooks that the task runs. */
+        | 'announce'
+        /** Tells the hooks that it stops. */
+        | 'withdraw'
+        | 'kill'
+        /** Ends the background work of the hooks. */
+        | 'release'
+        | 'detach';
+    };
+
+/** The settings of the current job version. */
+export interface TaskSettings {
+  readonly restartPolicy: RestartPolicy;
+  /** Whether the task is started again after it succeeded. */
+  readonly restartsOnSuccess: boolean;
+  readonly shutdownDelayMs: number;
+  readonly killTimeoutMs: number;
+}
+
+/** Everything that a transition reads from outside. */
+export interface TaskContext extends TaskSettings {
+  /** Unix milliseconds. */
+  readonly nowMs: number;
+  readonly monotonicMs: number;
+  /** From 0 up to 1. */
+  readonly random: number;
+}
+
+export const NEW_TASK: TaskState = { ...TASK_STATE_WIRE.empty, state: 'pending' };
+
+/** @param record - stored by an earlier agent */
+export function newTaskMachine(record: TaskRecord | undefined, monotonicMs: number): TaskMachine {
+  const restored: TaskPhase = { kind: record?.state.state === 'dead' ? 'dead' : 'unknown' };
+  return {
+    phase: record === undefined ? { kind: 'waiting', isUnconfirmed: false } : restored,
+    record: record ?? { state: NEW_TASK },
+    restarts: { count: 0, intervalStartMs: monotonicMs },
+    hasStarted: false,
+  };
+}
+
+const isIn =
+  (...kinds: readonly TaskPhase['kind'][]) =>
+  ({ kind }: TaskPhase): boolean =>
+    kinds.includes(kind);
+
+/** Whether it is still open if a process of an earlier agent runs. */
+export const isRecovering = isIn('unknown', 'recovering', 'reaping');
+export const isStopping = isIn('withdrawing', 'delaying', 'killing');
+/** Whether the task certainly has no process, and is not dead. */
+export const isIdle = isIn('waiting', 'preparing', 'backoff');
+export const hasProcess = (phase: TaskPhase): boolean => phase.kind === 'running' || isStopping(phase);
+
+export const stopOf = (phase: TaskPhase): TaskStop | undefined => ('stop' in phase ? phase.stop : undefined);

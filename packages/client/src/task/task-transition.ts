@@ -1,0 +1,273 @@
+import type { TaskState } from '@steppe/domain';
+import type { UntimedEvent } from '../allocs/task-events.js';
+import { TASK_EVENTS } from '../allocs/task-events.js';
+import type { TaskExit } from '../drivers/task-driver.js';
+import { decideRestart } from './restart-policy.js';
+import type { Transition } from './state-machine.js';
+import type { Run, TaskContext, TaskEffect, TaskInput, TaskMachine, TaskPhase, TaskStop } from './task-phase.js';
+import { hasProcess, isIdle, stopOf } from './task-phase.js';
+
+/** Number of latest events to keep. */
+const MAX_EVENTS = 10;
+/** Exit codes that engines report for a container that ended with its machine: unknown, SIGKILL, SIGTERM. */
+const SHUTDOWN_CODES = new Set([-1, 255, 137, 143]);
+
+/** The life of a task, as a pure function. An input that means nothing in the current phase is ignored. */
+export function taskTransition(
+  machine: TaskMachine,
+  input: TaskInput,
+  context: TaskContext,
+): Transition<TaskMachine, TaskEffect> {
+  const step = new Step(machine, context);
+  handle(step, input);
+  return { state: step.machine, effects: step.effects };
+}
+
+/** Collects the result of one transition. */
+class Step {
+  machine: TaskMachine;
+  readonly context: TaskContext;
+  readonly effects: TaskEffect[] = [];
+
+  constructor(machine: TaskMachine, context: TaskContext) {
+    this.machine = machine;
+    this.context = context;
+  }
+
+  get phase(): TaskPhase {
+    return this.machine.phase;
+  }
+
+  get state(): TaskState {
+    return this.machine.record.state;
+  }
+
+  set(part: Partial<TaskMachine>): void {
+    this.machine = { ...this.machine, ...part };
+  }
+
+  enter(phase: TaskPhase, ...effects: readonly TaskEffect[]): void {
+    this.set({ phase });
+    this.effects.push(...effects);
+  }
+
+  change(part: Partial<TaskState>): void {
+    this.set({ record: { ...this.machine.record, state: { ...this.state, ...part } } });
+  }
+
+  note(event: UntimedEvent): void {
+    this.change({ events: [...this.state.events, { ...event, timeMs: this.context.nowMs }].slice(-MAX_EVENTS) });
+    this.effects.push({ kind: 'log', event });
+  }
+}
+
+function handle(step: Step, input: TaskInput): void {
+  if (input.kind === 'note') step.note(input.event);
+  else if (input.kind === 'stop') requestStop(step, input.stop, input.cause);
+  else if (input.kind === 'detach') detach(step);
+  else if (input.kind === 'rewind') rewind(step, input.cause, input.isUnconfirmed);
+  else if (input.kind === 'exited') exited(step, input.exit);
+  else if (!whileRecovering(step, input) && !whileStarting(step, input)) whileStopping(step, input);
+}
+
+/** @returns whether the input was handled */
+function whileRecovering(step: Step, input: TaskInput): boolean {
+  const { phase } = step;
+  if (phase.kind === 'unknown' && input.kind === 'recover') {
+    step.enter({ ...phase, kind: 'recovering', afterReboot: input.afterReboot }, input);
+  } else if (phase.kind === 'recovering' && input.kind === 'found') {
+    if (!input.isRecorded) recordRun(step, input.run);
+    if (input.hasEnded && phase.isDetaching !== true) step.enter({ ...phase, kind: 'reaping' });
+    else run(step);
+  } else if (phase.kind === 'recovering' && input.kind === 'notFound') {
+    if (phase.isDetaching === true) step.enter({ kind: 'detached' }, { kind: 'release' });
+    else lose(step);
+  } else return false;
+  return true;
+}
+
+/** @returns whether the input was handled */
+function whileStarting(step: Step, input: TaskInput): boolean {
+  const { kind } = step.phase;
+  if (kind === 'backoff' && input.kind === 'timeout') step.enter({ kind: 'waiting', isUnconfirmed: false });
+  else if (kind === 'waiting' && input.kind === 'start') step.enter({ kind: 'preparing' }, { kind: 'prepare' });
+  else if (kind === 'preparing' && input.kind === 'prepared') step.enter({ kind: 'starting' }, { kind: 'start' });
+  else if (kind === 'starting' && input.kind === 'started') {
+    recordRun(step, input.run);
+    run(step);
+  } else if (kind === 'starting' && input.kind === 'aborted') followRequest(step);
+  else if ((kind === 'preparing' || kind === 'starting') && input.kind === 'notStarted') {
+    step.note(input.event);
+    if (input.effect === 'fail') die(step, { failed: true });
+    else if (!followRequest(step)) applyPolicy(step, { isRecoverable: input.effect === 'retry' });
+  } else return false;
+  return true;
+}
+
+function whileStopping(step: Step, input: TaskInput): void {
+  const { phase } = step;
+  const { shutdownDelayMs } = step.context;
+  if (phase.kind === 'delaying' && input.kind === 'timeout') kill(step, phase.stop);
+  if (phase.kind !== 'withdrawing' || input.kind !== 'withdrawn') return;
+  if (shutdownDelayMs > 0 && !phase.stop.noShutdownDelay) {
+    step.note(TASK_EVENTS.waitingForDelay(shutdownDelayMs));
+    step.enter({ kind: 'delaying', stop: phase.stop }, { kind: 'setTimer', ms: shutdownDelayMs });
+    return;
+  }
+  if (shutdownDelayMs > 0) step.note(TASK_EVENTS.skippingDelay(shutdownDelayMs));
+  kill(step, phase.stop);
+}
+
+function recordRun(step: Step, { handle, notes = [] }: Run): void {
+  step.set({ record: { ...step.machine.record, handle } });
+  step.change({ state: 'running', startedAtMs: step.context.nowMs });
+  for (const text of notes) step.note(TASK_EVENTS.driverNote(text));
+  step.note(TASK_EVENTS.started());
+}
+
+/** The task has a process, so the requests that have waited for this can be carried out. */
+function run(step: Step): void {
+  const { phase } = step;
+  const stop = stopOf(phase);
+  step.set({ phase: { kind: 'running' }, hasStarted: true });
+  if (isDetaching(phase)) detach(step);
+  else if (stop !== undefined) requestStop(step, stop);
+  else step.effects.push({ kind: 'announce' });
+}
+
+function requestStop(step: Step, request: TaskStop, cause?: UntimedEvent): void {
+  const { phase } = step;
+  if (phase.kind === 'dead' || phase.kind === 'detached') return;
+  const earlier = stopOf(phase);
+  if (request.goal === 'restart' && (phase.kind === 'waiting' || earlier?.goal === 'kill')) return;
+  const stop = merge(earlier, request);
+  if (cause !== undefined) step.note(cause);
+  const isNewKill = stop.goal === 'kill' && earlier?.goal !== 'kill' && hasProcess(phase);
+  // The cause may have said so already.
+  if (isNewKill && step.state.events.at(-1)?.type !== 'Killing') {
+    step.note(TASK_EVENTS.killing(step.context.killTimeoutMs));
+  }
+  if (phase.kind === 'waiting' || phase.kind === 'preparing' || phase.kind === 'backoff') {
+    step.effects.push({ kind: 'abort' });
+    stopped(step, stop);
+  } else if (phase.kind === 'running') step.enter({ kind: 'withdrawing', stop }, { kind: 'withdraw' });
+  else if (phase.kind === 'delaying' && stop.noShutdownDelay) kill(step, stop);
+  else if (hasProcess(phase)) step.enter({ ...phase, stop });
+  else step.enter({ ...phase, stop }, { kind: 'abort' });
+}
+
+function merge(earlier: TaskStop | undefined, later: TaskStop): TaskStop {
+  if (earlier === undefined) return later;
+  const noShutdownDelay = earlier.noShutdownDelay || later.noShutdownDelay;
+  if (earlier.goal !== later.goal) return { ...later, noShutdownDelay };
+  // A restart that somebody has asked for happens whatever the policy says.
+  const isFailure = later.goal === 'kill' ? earlier.isFailure || later.isFailure : earlier.isFailure && later.isFailure;
+  return { ...later, isFailure, noShutdownDelay };
+}
+
+function kill(step: Step, stop: TaskStop): void {
+  step.enter({ kind: 'killing', stop }, { kind: 'abort' }, { kind: 'kill' });
+}
+
+function exited(step: Step, exit: TaskExit): void {
+  const { phase } = step;
+  if (phase.kind !== 'reaping' && !hasProcess(phase)) return;
+  const stop = stopOf(phase);
+  forgetRun(step);
+  step.note(TASK_EVENTS.terminated(exit));
+  step.effects.push({ kind: 'abort' }, { kind: 'withdraw' });
+  if (stop?.goal === 'kill' && hasProcess(phase)) step.note(TASK_EVENTS.killed());
+  if (stop !== undefined) stopped(step, stop);
+  else if (phase.kind === 'reaping' && phase.afterReboot && endedWithMachine(exit, step.context)) {
+    step.note(TASK_EVENTS.restoreFailed());
+    awaitConfirmation(step);
+  } else if (succeeded(exit) && !step.context.restartsOnSuccess) die(step, { failed: false });
+  else applyPolicy(step, { isRecoverable: true });
+}
+
+const succeeded = ({ exitCode, signal, reason }: TaskExit): boolean => exitCode === 0 && signal === 0 && reason === '';
+
+/** A task that is meant to end may have done so, well or badly, before the machine went down. */
+const endedWithMachine = ({ exitCode, signal }: TaskExit, { restartsOnSuccess }: TaskContext): boolean =>
+  restartsOnSuccess || signal !== 0 || SHUTDOWN_CODES.has(exitCode);
+
+/** The driver knows neither a process nor an exit status. */
+function lose(step: Step): void {
+  if (step.machine.record.handle !== undefined) {
+    forgetRun(step);
+    step.note(TASK_EVENTS.restoreFailed());
+  }
+  if (!followRequest(step)) awaitConfirmation(step);
+}
+
+function awaitConfirmation(step: Step): void {
+  if (step.state.state !== 'pending') step.change({ state: 'pending' });
+  step.enter({ kind: 'waiting', isUnconfirmed: true }, { kind: 'release' });
+}
+
+function forgetRun(step: Step): void {
+  const { handle, ...record } = step.machine.record;
+  step.set({ record: handle === undefined ? record : { ...record, before: handle } });
+}
+
+/** Carries out the request that has waited for a process, when there is none. @returns whether there was a request */
+function followRequest(step: Step): boolean {
+  const stop = stopOf(step.phase);
+  if (isDetaching(step.phase)) step.enter({ kind: 'detached' }, { kind: 'release' });
+  else if (stop === undefined) return false;
+  else stopped(step, stop);
+  return true;
+}
+
+function stopped(step: Step, { goal, isFailure }: TaskStop): void {
+  if (goal === 'kill') die(step, { failed: isFailure });
+  else if (isFailure) applyPolicy(step, { isRecoverable: true });
+  else {
+    countRestart(step, TASK_EVENTS.restarting(0, ''));
+    step.enter({ kind: 'waiting', isUnconfirmed: false });
+  }
+}
+
+function applyPolicy(step: Step, { isRecoverable }: { readonly isRecoverable: boolean }): void {
+  const { restartPolicy: policy, monotonicMs, random } = step.context;
+  const decision = decideRestart(step.machine.restarts, { policy, isRecoverable, monotonicMs, random });
+  if (decision.action === 'fail') {
+    step.note(TASK_EVENTS.notRestarting(decision.reason));
+    die(step, { failed: true });
+    return;
+  }
+  step.set({ restarts: decision.restarts });
+  countRestart(step, TASK_EVENTS.restarting(decision.delayMs, decision.reason));
+  step.enter({ kind: 'backoff' }, { kind: 'setTimer', ms: decision.delayMs });
+}
+
+function countRestart(step: Step, event: UntimedEvent): void {
+  const restarts = step.state.restarts + 1;
+  step.change({ state: 'pending', failed: false, finishedAtMs: 0, restarts, lastRestartMs: step.context.nowMs });
+  step.note(event);
+}
+
+function rewind(step: Step, cause: UntimedEvent, isUnconfirmed: boolean): void {
+  if (step.phase.kind === 'dead') {
+    step.note(cause);
+    countRestart(step, TASK_EVENTS.restarting(0, ''));
+    step.enter({ kind: 'waiting', isUnconfirmed });
+  }
+  if (isIdle(step.phase)) step.set({ hasStarted: false });
+}
+
+function die(step: Step, { failed }: { readonly failed: boolean }): void {
+  step.change({ state: 'dead', failed, finishedAtMs: step.context.nowMs });
+  step.enter({ kind: 'dead' }, { kind: 'release' });
+}
+
+function detach(step: Step): void {
+  const { phase } = step;
+  if (phase.kind === 'dead' || phase.kind === 'detached') return;
+  // The next agent needs the handle of a start that can no longer be prevented.
+  if (phase.kind === 'recovering' || phase.kind === 'starting') {
+    step.enter({ ...phase, isDetaching: true }, { kind: 'abort' });
+  } else step.enter({ kind: 'detached' }, { kind: 'abort' }, { kind: 'release' }, { kind: 'detach' });
+}
+
+const isDetaching = (phase: TaskPhase): boolean => 'isDetaching' in phase && phase.isDetaching === true;
