@@ -177,7 +177,7 @@ const TASKS: readonly SettingRow[] = [
 
 const UNSUPPORTED: readonly SettingRow[] = [
   notPlaced("Consul's service mesh: sidecars, gateways and native services", at([GROUP, TASK], 'service.connect.*')),
-  notPlaced('no other group of the job is placed either', at([JOB, GROUP, TASK], 'secret.*')),
+  notPlaced('secrets of any provider. The other groups of the job are not placed either', at([JOB, GROUP, TASK], 'secret.*')),
   notPlaced('namespaces of Consul, except `default`', at([GROUP, TASK], 'consul.namespace'), at(JOB, 'ConsulNamespace')),
   notPlaced('partitions of Consul', at([GROUP, TASK], 'consul.partition')),
   notPlaced('devices such as GPUs', at(TASK, 'resources.device.*')),

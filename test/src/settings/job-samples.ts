@@ -61,7 +61,9 @@ function linesFor(key: string, shape: ContentShape, [name, ...rest]: readonly st
   const [inner, attribute] = [shape.blocks[name], shape.attributes[name]];
   if (inner === undefined) return attribute === undefined ? [] : [`${name} = ${JSON.stringify(valueFor(key, attribute))}`];
   const lines = linesFor(key, inner.shape, rest);
-  const required = (REQUIRED[name] ?? []).filter((line) => !line.startsWith(`${rest[0]} =`));
+  // Gateways have blocks named `service`, too.
+  const isOfGateway = key.includes('.gateway.') && !rest.includes('gateway');
+  const required = (isOfGateway ? [] : (REQUIRED[name] ?? [])).filter((line) => !line.startsWith(`${rest[0]} =`));
   const task = name === 'group' && rest[0] !== 'task' ? [PLAIN_TASK] : [];
   const network = name === 'group' && rest.includes('service') ? [BRIDGE] : [];
   return [block(inner.labels === undefined ? name : `${name} "cpu"`, ...required, ...lines, ...network, ...task)];

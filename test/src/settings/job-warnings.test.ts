@@ -36,7 +36,7 @@ const validate = (Job: Job): Promise<Reply> => api.put('validate/job', { Job });
 function nameOf(entry: string): RegExp {
   const name = entry.replace(/\.\*$/, '').split('.').at(-1) ?? '';
   const words = name.replace('SpecType', 'specification_type').split(/_|(?<=[a-z])(?=[A-Z])/);
-  return new RegExp(`(?:\\b|multi|_)${words.join('[_ ]?')}s?(?:\\b|_)`, 'i');
+  return new RegExp(`(?:\\b|multi|_)${words.join('[_ ]?')}[sd]?(?:\\b|_)`, 'i');
 }
 
 /** Plans and registers a valid job, and checks its warning and its placement. */
