@@ -1,6 +1,6 @@
 import type { Transition } from '../task/state-machine.js';
 import type { TaskInput, TaskStop } from '../task/task-phase.js';
-import { hasProcess, isIdle, isRecovering, stopOf } from '../task/task-phase.js';
+import { hasProcess, isIdle, isLaunching, isRecovering, stopOf } from '../task/task-phase.js';
 import type {
   AllocContext,
   AllocEffect,
@@ -235,11 +235,13 @@ function stopTasks(step: Step): void {
 
 function restartTasks(step: Step, restart: AllocRestart, earlier: readonly string[]): void {
   const { allTasks, cause, isFailure } = restart;
-  const tasks = beforePoststop(step.tasks).filter(({ phase }) => allTasks || hasProcess(phase));
+  const tasks = beforePoststop(step.tasks).filter(({ phase }) => allTasks || hasProcess(phase) || isLaunching(phase));
   step.enter({ kind: 'restarting', restart, tasks: [...earlier, ...tasks.map(({ name }) => name)] });
-  // Waiting and dead tasks would ignore the request.
-  const active = tasks.filter((task) => task.phase.kind !== 'waiting' && !isDead(task));
-  step.request(active, { kind: 'stop', stop: { goal: 'restart', isFailure, noShutdownDelay: false }, cause });
+  for (const task of tasks) {
+    // A task that has not run yet only goes back to its place in the order.
+    const stop: TaskStop = { goal: 'restart', isFailure: isFailure && hasProcess(task.phase), noShutdownDelay: false };
+    step.request([task], { kind: 'stop', stop, cause });
+  }
 }
 
 function finishRestart(step: Step, { cause }: AllocRestart, names: readonly string[]): void {
@@ -282,7 +284,7 @@ function advanceStop(step: Step, stop: AllocStop): void {
 
 /** Tasks without a process wait neither for a delay nor for their turn, so that none starts after the order. */
 const idleTasks = (tasks: readonly TaskView[], { poststop }: AllocStop): readonly TaskView[] =>
-  (poststop === 'skip' ? tasks : beforePoststop(tasks)).filter(({ phase }) => isIdle(phase));
+  (poststop === 'skip' ? tasks : beforePoststop(tasks)).filter(({ phase }) => isIdle(phase) || isLaunching(phase));
 
 function advanceKilling(step: Step, stop: AllocStop): void {
   const next = nextToKill(step.tasks);

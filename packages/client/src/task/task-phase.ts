@@ -138,6 +138,7 @@ const isIn =
 
 /** Whether it is still open if a process of an earlier agent runs. */
 export const isRecovering = isIn('unknown', 'recovering', 'reaping');
+export const isLaunching = isIn('preparing', 'starting');
 export const isStopping = isIn('withdrawing', 'delaying', 'killing');
 /** Whether the task certainly has no process, and is not dead. */
 export const isIdle = isIn('waiting', 'preparing', 'backoff');
