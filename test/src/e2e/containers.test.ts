@@ -158,18 +158,37 @@ function suite(engine: ContainerEngine): void {
       Checks: [{ Name, Type: 'tcp', AddressMode, Interval: 1e9, Timeout: 5e9 }],
     });
     const Resources = { CPU: 20, MemoryMB: 32 };
-    const task = (Name: string, Config: object, rest: object) => ({ Name, Driver: 'docker', Config, Resources, KillTimeout: 1e9, ...rest });
+    const task = (Name: string, Config: object, rest: object) => ({
+      Name,
+      Driver: 'docker',
+      Config,
+      Resources,
+      KillTimeout: 1e9,
+      ...rest,
+    });
     const Tasks = [
       task('main', serve(8_080), { Services: [service('driver', 'in-group')] }),
-      task('mapped', { ...serve(81), network_mode: network, port_map: [{ old: 81 }] }, {
-        Resources: { ...Resources, Networks: [{ DynamicPorts: [{ Label: 'old' }] }] },
-        Services: [service('driver', 'mapped', 'old')],
-      }),
-      task('on-node', { network_mode: 'host', image, command: 'sleep', args: ['600'] }, { Services: [{ ...service('driver', 'on-node', '9090'), Checks: [] }] }),
+      task(
+        'mapped',
+        { ...serve(81), network_mode: network, port_map: [{ old: 81 }] },
+        {
+          Resources: { ...Resources, Networks: [{ DynamicPorts: [{ Label: 'old' }] }] },
+          Services: [service('driver', 'mapped', 'old')],
+        },
+      ),
+      task(
+        'on-node',
+        { network_mode: 'host', image, command: 'sleep', args: ['600'] },
+        { Services: [{ ...service('driver', 'on-node', '9090'), Checks: [] }] },
+      ),
     ];
     const Networks = [{ Mode: 'bridge', DynamicPorts: [{ Label: 'http', To: 8_080 }] }];
     const [inGroup, ...apart] = Tasks;
-    const grouped = await run('addresses', {}, { group: { Networks, Tasks: [inGroup], Services: [service('alloc'), service('host')] } });
+    const grouped = await run(
+      'addresses',
+      {},
+      { group: { Networks, Tasks: [inGroup], Services: [service('alloc'), service('host')] } },
+    );
     const alone = await run('own-networks', {}, { group: { Tasks: apart } });
     const [port] = grouped.AllocatedResources?.Shared.Ports ?? [];
     const inside = { Address: expect.stringMatching(/^172\.26\./), Port: 8_080 };
@@ -181,8 +200,11 @@ function suite(engine: ContainerEngine): void {
       'on-node': { Address: port?.HostIP, Port: 9_090 },
     };
     await eventually(30_000, async () => {
-      for (const [name, instance] of Object.entries(expected)) expect(await ask(`/v1/service/${name}`)).toMatchObject([instance]);
-      const results = await Promise.all([grouped, alone].map(({ ID }) => ask<object>(`/v1/client/allocation/${ID}/checks`)));
+      for (const [name, instance] of Object.entries(expected))
+        expect(await ask(`/v1/service/${name}`)).toMatchObject([instance]);
+      const results = await Promise.all(
+        [grouped, alone].map(({ ID }) => ask<object>(`/v1/client/allocation/${ID}/checks`)),
+      );
       expect(results.flatMap(Object.values)).toMatchObject(Array(4).fill({ Status: 'success' }));
     });
     for (const job of ['addresses', 'own-networks']) await request(`${agent.url}/v1/job/${job}`, { method: 'DELETE' });

@@ -1,6 +1,8 @@
 /** Labels, keys and task names have hyphens and dots, and each is referred to in all its spellings. */
 const PORTS = ['a-b', 'a_b', 'c.d', 'o-t_p-q', 'o_t_p_q'].flatMap((label) =>
-  ['PORT', 'HOST_PORT', 'IP', 'HOST_IP', 'ADDR', 'HOST_ADDR', 'ALLOC_PORT', 'ALLOC_IP'].map((kind) => `${kind}_${label}`),
+  ['PORT', 'HOST_PORT', 'IP', 'HOST_IP', 'ADDR', 'HOST_ADDR', 'ALLOC_PORT', 'ALLOC_IP'].map(
+    (kind) => `${kind}_${label}`,
+  ),
 );
 const META = ['j-k', 'J-K', 'j_k', 'J_K', 'g.k', 'G.K', 'task', 'over', 'node', 'in_dc1'].map((key) => `META_${key}`);
 const OF_ALLOCATION = [
@@ -78,7 +80,10 @@ export function interpolationJob({ port, configNames }: InterpolationJobOptions)
       },
     ],
     Templates: [
-      { DestPath: '${NOMAD_ALLOC_DIR}/data/template', EmbeddedTmpl: NAMES.map((name) => `${name}={{env "${name}"}}`).join('|') },
+      {
+        DestPath: '${NOMAD_ALLOC_DIR}/data/template',
+        EmbeddedTmpl: NAMES.map((name) => `${name}={{env "${name}"}}`).join('|'),
+      },
       { DestPath: `local/template-${FEW}`, SourcePath: `local/artifact-${FEW}` },
     ],
     Services: [service('task')],
@@ -86,7 +91,10 @@ export function interpolationJob({ port, configNames }: InterpolationJobOptions)
   const isolated = {
     Name: 'o-t',
     Driver: 'exec',
-    Config: { command: '/bin/sh', args: ['-c', '{ cat /etc/resolv.conf; echo /mount*; } >/alloc/data/isolated; sleep 600'] },
+    Config: {
+      command: '/bin/sh',
+      args: ['-c', '{ cat /etc/resolv.conf; echo /mount*; } >/alloc/data/isolated; sleep 600'],
+    },
     Resources: { ...RESOURCES, Networks: [{ ReservedPorts: [{ Label: 'p-q', Value: 29_003 }] }] },
     Env: OWN,
     VolumeMounts: [{ Volume: 'v', Destination: `/mount-${FEW}` }],

@@ -31,7 +31,11 @@ const PORT = 29_000;
 const WAIT_MS = 50_000;
 
 /** Runs the job with references in every place on a new agent. */
-export async function runInterpolationJob({ startAgent, busybox, configNames }: InterpolationRun): Promise<Interpolated> {
+export async function runInterpolationJob({
+  startAgent,
+  busybox,
+  configNames,
+}: InterpolationRun): Promise<Interpolated> {
   const directory = mkdtempSync(join(tmpdir(), 'steppe-interpolation-'));
   chmodSync(directory, 0o755);
   mkdirSync(join(directory, 'volume'));
@@ -87,7 +91,10 @@ async function collect(requests: ReadonlyMap<string, string>): Promise<Interpola
   };
   await file('main-done');
   const variables = resolved((await file('process')).split('\n'));
-  const artifact = required([...requests.keys()].find((path) => path.startsWith('/artifact/')), 'download');
+  const artifact = required(
+    [...requests.keys()].find((path) => path.startsWith('/artifact/')),
+    'download',
+  );
   const places = {
     env: variables['IN_ENV'],
     meta: variables['NOMAD_META_all'],

@@ -49,7 +49,10 @@ export class CheckTargets {
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  async #answer(request: IncomingMessage | Http2ServerRequest, response: ServerResponse | Http2ServerResponse): Promise<void> {
+  async #answer(
+    request: IncomingMessage | Http2ServerRequest,
+    response: ServerResponse | Http2ServerResponse,
+  ): Promise<void> {
     const { url: path = '', method = '', headers } = request;
     const serverName = (request.socket as TLSSocket).servername;
     const body = String(await buffer(request).catch(() => ''));

@@ -9,7 +9,10 @@ const consul = new FakeConsul();
 let agent: TestAgent;
 beforeAll(async () => {
   const address = await consul.listen();
-  agent = await startDevAgent({ modules: [realTasksModule], settings: { consul: [{ name: 'default', settings: { address } }] } });
+  agent = await startDevAgent({
+    modules: [realTasksModule],
+    settings: { consul: [{ name: 'default', settings: { address } }] },
+  });
 });
 afterAll(async () => {
   await agent.stop();
@@ -28,7 +31,14 @@ test('Consul gets the settings of a service and of its checks', () =>
     const thresholds = { SuccessBeforePassing: 2, FailuresBeforeWarning: 3, FailuresBeforeCritical: 4 };
     const request = { Method: 'POST', Header: { A: ['b'] }, Body: 'c', TLSServerName: 'd', TLSSkipVerify: true };
     const Checks = [
-      checkOf('web', { Type: 'http', Protocol: 'https', Path: '/up', InitialStatus: 'warning', ...request, ...thresholds }),
+      checkOf('web', {
+        Type: 'http',
+        Protocol: 'https',
+        Path: '/up',
+        InitialStatus: 'warning',
+        ...request,
+        ...thresholds,
+      }),
       checkOf('rpc', { Type: 'grpc', PortLabel: 'rpc', GRPCService: 'shop', GRPCUseTLS: true }),
       scriptCheck('script', 'echo ${NOMAD_TASK_NAME}'),
     ];
@@ -41,7 +51,15 @@ test('Consul gets the settings of a service and of its checks', () =>
       Meta: { m: 'n' },
       TaggedAddresses: { wan: { Address: '192.0.2.8', Port: 80 } },
       Checks: [
-        { Name: 'web', HTTP: 'https://192.0.2.7:80/up', Status: 'warning', Interval: '1s', Timeout: '30s', ...request, ...thresholds },
+        {
+          Name: 'web',
+          HTTP: 'https://192.0.2.7:80/up',
+          Status: 'warning',
+          Interval: '1s',
+          Timeout: '30s',
+          ...request,
+          ...thresholds,
+        },
         { Name: 'rpc', GRPC: '192.0.2.7:81/shop', GRPCUseTLS: true },
         { Name: 'script', TTL: '32s' },
       ],
@@ -55,7 +73,10 @@ test('a canary is in Consul with canary_tags and canary_meta until it is promote
   inBothPlaces(async (place) => {
     const job = new ServiceJob(agent, 'canary', place);
     const services = [{ Tags: ['live'], Meta: { role: 'live' }, CanaryTags: ['new'], CanaryMeta: { role: 'new' } }];
-    const version = (VERSION: string) => ({ group: { Update: { MinHealthyTime: 1e6, Canary: 1 } }, task: { Env: { VERSION } } });
+    const version = (VERSION: string) => ({
+      group: { Update: { MinHealthyTime: 1e6, Canary: 1 } },
+      task: { Env: { VERSION } },
+    });
     const as = (role: string) => ({ Tags: [role], Meta: { role } });
     await job.submit(services, version('1'));
     expect(await job.health()).toBe(true);
@@ -81,7 +102,10 @@ test('provider chooses the registry, also in an update in place', () =>
 test('an update in place changes check_restart of a check that Consul runs', () =>
   inBothPlaces(async (place) => {
     const job = new ServiceJob(agent, 'stricter', place);
-    const service = (Grace: number) => ({ ...AT, Checks: [checkOf('up', { Type: 'tcp', CheckRestart: { Limit: 1, Grace } })] });
+    const service = (Grace: number) => ({
+      ...AT,
+      Checks: [checkOf('up', { Type: 'tcp', CheckRestart: { Limit: 1, Grace } })],
+    });
     await job.submit([service(HOUR)], PORTS);
     await until(() => expect(inConsul(job)).toHaveLength(1));
     await job.submit([service(0)], PORTS);

@@ -38,9 +38,23 @@ const IMPATIENT = { MinHealthyTime: 1e6, HealthyDeadline: 2e9 };
 test('a service is registered with its name, address, port, tags and meta', () =>
   inBothPlaces(async (place) => {
     const job = jobOf('plain', place);
-    const service = { Name: `named-${place}`, Address: '192.0.2.7', PortLabel: 'web', Meta: { a: '${NOMAD_META_a-b}' } };
-    await job.submit([{ ...service, Tags: ['${NOMAD_META_a_b}'] }], { group: { Meta: { 'a-b': 'c' } }, ports: { web: 8_443 } });
-    const expected = { ServiceName: `named-${place}`, Address: '192.0.2.7', Port: 8_443, Tags: ['c'], Meta: { a: 'c' } };
+    const service = {
+      Name: `named-${place}`,
+      Address: '192.0.2.7',
+      PortLabel: 'web',
+      Meta: { a: '${NOMAD_META_a-b}' },
+    };
+    await job.submit([{ ...service, Tags: ['${NOMAD_META_a_b}'] }], {
+      group: { Meta: { 'a-b': 'c' } },
+      ports: { web: 8_443 },
+    });
+    const expected = {
+      ServiceName: `named-${place}`,
+      Address: '192.0.2.7',
+      Port: 8_443,
+      Tags: ['c'],
+      Meta: { a: 'c' },
+    };
     await until(async () => expect(await job.instances()).toMatchObject([expected]));
   }));
 
@@ -62,7 +76,8 @@ test('a canary is registered with canary_tags and canary_meta until it is promot
 test('network checks send the request that the job describes', () =>
   inBothPlaces(async (place) => {
     const job = jobOf('requests', place);
-    const http = (name: string, fields: object) => checkOf(name, { Type: 'http', Path: `/${place}/${name}`, ...fields });
+    const http = (name: string, fields: object) =>
+      checkOf(name, { Type: 'http', Path: `/${place}/${name}`, ...fields });
     const tls = { PortLabel: 'secure', TLSSkipVerify: true };
     const Checks = [
       http('post', { Method: 'POST', Header: { 'X-Check': ['yes'] }, Body: 'posted' }),
@@ -122,7 +137,11 @@ test('the status of a service follows initial_status and the thresholds of its c
       ['e', { ...failing, FailuresBeforeCritical: 1_000, FailuresBeforeWarning: 1 }, 'warning'],
     ] as const;
     await job.submit(
-      cases.map(([Name, fields]) => ({ Name, Address: '127.0.0.1', Checks: [checkOf(Name, { Type: 'http', Path: '/', ...fields })] })),
+      cases.map(([Name, fields]) => ({
+        Name,
+        Address: '127.0.0.1',
+        Checks: [checkOf(Name, { Type: 'http', Path: '/', ...fields })],
+      })),
       { ports: targets.ports },
     );
     await until(async () => {
@@ -150,7 +169,11 @@ test('on_update decides which results of a check a deployment accepts', () =>
 test('check_restart restarts a task after its limit and grace, unless it ignores the warning', () =>
   inBothPlaces(async (place) => {
     const restarted = { Limit: 1, Grace: 0 };
-    const spared = [{ Limit: 1_000, Grace: 0 }, { Limit: 1, Grace: HOUR }, { ...restarted, IgnoreWarnings: true }];
+    const spared = [
+      { Limit: 1_000, Grace: 0 },
+      { Limit: 1, Grace: HOUR },
+      { ...restarted, IgnoreWarnings: true },
+    ];
     const warning = (fields: object = {}) => [scriptCheck('c', 'exit 1', { InitialStatus: 'warning', ...fields })];
     const ofService = (CheckRestart: object, n = 0) => ({ Name: `service-${n}`, CheckRestart, Checks: warning() });
     const ofCheck = (CheckRestart: object, n = 0) => ({ Name: `check-${n}`, Checks: warning({ CheckRestart }) });
@@ -170,7 +193,9 @@ test('updates in place add the first service, repair it, change it and remove th
     await job.submit([]);
     await until(async () => expect((await job.allocation()).ClientStatus).toBe('running'));
     await job.submit([{ AddressMode: UNAVAILABLE[place] }]);
-    await until(async () => expect(await job.events()).toContainEqual(expect.stringContaining('unable to get address')));
+    await until(async () =>
+      expect(await job.events()).toContainEqual(expect.stringContaining('unable to get address')),
+    );
     for (const Tags of [['first'], []]) {
       await job.submit([{ Tags, Checks: Tags.map((name) => scriptCheck(name, 'true')) }]);
       await until(async () => expect([await tags(), Object.keys(await job.checks())]).toEqual([[Tags], Tags]));

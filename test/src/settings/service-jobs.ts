@@ -54,7 +54,10 @@ export class ServiceJob {
   }
 
   /** Registers the next version. @param services - named like the job by default */
-  async submit(services: readonly object[], { group, task, otherTasks = [], ports = {} }: JobChanges = {}): Promise<void> {
+  async submit(
+    services: readonly object[],
+    { group, task, otherTasks = [], ports = {} }: JobChanges = {},
+  ): Promise<void> {
     const Services = services.map((service) => ({ Name: this.id, ...service }));
     const main = shellTask('main', 'exec sleep 600', { ...(this.#place === 'task' && { Services }), ...task });
     const ReservedPorts = Object.entries(ports).map(([Label, Value]) => ({ Label, Value, IgnoreCollision: true }));

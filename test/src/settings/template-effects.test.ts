@@ -14,7 +14,12 @@ afterAll(() => agent.stop());
 
 const until = (check: () => Promise<void> | void): Promise<void> => eventually(WAIT_MS, check);
 const SLEEP = 'exec sleep 600';
-const template = (EmbeddedTmpl: string, DestPath: string, rest: object = {}): object => ({ EmbeddedTmpl, DestPath, Splay: 0, ...rest });
+const template = (EmbeddedTmpl: string, DestPath: string, rest: object = {}): object => ({
+  EmbeddedTmpl,
+  DestPath,
+  Splay: 0,
+  ...rest,
+});
 const variableOf = ({ id }: ServiceJob): string => `{{ with nomadVar "nomad/jobs/${id}" }}{{ .text }}{{ end }}`;
 
 async function setVariable({ id }: ServiceJob, text: string): Promise<void> {
@@ -35,7 +40,9 @@ async function start(job: ServiceJob, otherTasks: readonly object[]): Promise<vo
 test('a template is written with its content, delimiters, mode and owner, or read as variables', async () => {
   const job = new ServiceJob(agent, 'files', 'task');
   const [Uid, Gid] = process.getuid?.() === 0 ? [1_234, 2_345] : [process.getuid?.(), process.getgid?.()];
-  const first = shellTask('first', 'echo "{{ 1 | add 2 }}" > "$NOMAD_ALLOC_DIR/source"', { Lifecycle: { Hook: 'prestart' } });
+  const first = shellTask('first', 'echo "{{ 1 | add 2 }}" > "$NOMAD_ALLOC_DIR/source"', {
+    Lifecycle: { Hook: 'prestart' },
+  });
   const Templates = [
     template('[[ "a" ]] {{ b }}', 'local/delimiters', { LeftDelim: '[[', RightDelim: ']]', Perms: '640', Uid, Gid }),
     template('', 'local/sum', { SourcePath: '${NOMAD_ALLOC_DIR}/source' }),
@@ -54,7 +61,9 @@ test('error_on_missing_key fails the task where the template would print no valu
     shellTask('t', SLEEP, { Templates: [template('{{ (parseJSON "{}").x }}', 'local/x', { ErrMissingKey })] });
   await Promise.all([start(lenient, [task(false)]), start(strict, [task(true)])]);
   await until(async () => expect(await read(lenient, 't/local/x')).toBe('<no value>'));
-  await until(async () => expect(await strict.events('t')).toContainEqual(expect.stringContaining('no entry for key "x"')));
+  await until(async () =>
+    expect(await strict.events('t')).toContainEqual(expect.stringContaining('no entry for key "x"')),
+  );
   await lenient.stop();
 });
 
@@ -96,14 +105,21 @@ test('change_script runs its command, also after the first render, and can time 
   const [tolerant, fatal] = [new ServiceJob(agent, 'tolerant', 'task'), new ServiceJob(agent, 'fatal', 'task')];
   const task = (job: ServiceJob, name: string, script: string, fields: object) => {
     const ChangeScript = { Command: '/bin/sh', Args: ['-c', script], Timeout: HOUR, RunOnFirstRender: true, ...fields };
-    return shellTask(name, SLEEP, { Templates: [template(variableOf(job), 'local/x', { ChangeMode: 'script', ChangeScript })] });
+    return shellTask(name, SLEEP, {
+      Templates: [template(variableOf(job), 'local/x', { ChangeMode: 'script', ChangeScript })],
+    });
   };
-  await start(tolerant, [task(tolerant, 't', 'cat local/x >> local/seen', {}), task(tolerant, 'slow', SLEEP, { Timeout: 1e8 })]);
+  await start(tolerant, [
+    task(tolerant, 't', 'cat local/x >> local/seen', {}),
+    task(tolerant, 'slow', SLEEP, { Timeout: 1e8 }),
+  ]);
   await start(fatal, [task(fatal, 't', 'exit 3', { FailOnError: true })]);
   await until(async () => expect(await read(tolerant, 't/local/seen')).toBe('one'));
   await setVariable(tolerant, 'two');
   await until(async () => expect(await read(tolerant, 't/local/seen')).toBe('onetwo'));
-  await until(async () => expect(await tolerant.events('slow')).toContainEqual(expect.stringContaining('took too long')));
+  await until(async () =>
+    expect(await tolerant.events('slow')).toContainEqual(expect.stringContaining('took too long')),
+  );
   await until(async () => expect((await fatal.allocation()).ClientStatus).toBe('failed'));
   expect((await tolerant.allocation()).ClientStatus).toBe('running');
   await tolerant.stop();

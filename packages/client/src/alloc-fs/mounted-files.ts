@@ -41,4 +41,7 @@ function regularFileAt(allocation: string, path: string): readonly string[] | un
 }
 
 const recordOf = (taskDirectory: string, names: readonly string[]): string =>
-  join(dirname(recordsDirectory(taskDirectory)), `mounted-${createHash('sha256').update(names.join('/')).digest('hex')}`);
+  join(
+    dirname(recordsDirectory(taskDirectory)),
+    `mounted-${createHash('sha256').update(names.join('/')).digest('hex')}`,
+  );

@@ -1,6 +1,15 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { spawnSync } from 'node:child_process';
-import { linkSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  linkSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Directory, using } from './directory.js';
@@ -58,14 +67,17 @@ test('a job cannot have a setuid program written', async () => {
   }
 });
 
-test.each([true, false])('a file keeps its inode only on request (%p), and loses bits that a task has set', async (keepInode) => {
-  const file = join(path, 'file');
-  writeFileSync(file, 'a longer text', { mode: 0o4555 });
-  const { ino } = statSync(file);
-  expect(await updateFile(directory, 'file', Buffer.from('new'), { mode: 0o400, keepInode })).toBe(true);
-  const after = statSync(file);
-  expect([readFileSync(file, 'utf8'), after.mode & 0o7777, after.ino === ino]).toEqual(['new', 0o400, keepInode]);
-});
+test.each([true, false])(
+  'a file keeps its inode only on request (%p), and loses bits that a task has set',
+  async (keepInode) => {
+    const file = join(path, 'file');
+    writeFileSync(file, 'a longer text', { mode: 0o4555 });
+    const { ino } = statSync(file);
+    expect(await updateFile(directory, 'file', Buffer.from('new'), { mode: 0o400, keepInode })).toBe(true);
+    const after = statSync(file);
+    expect([readFileSync(file, 'utf8'), after.mode & 0o7777, after.ino === ino]).toEqual(['new', 0o400, keepInode]);
+  },
+);
 
 test.each([linkSync, symlinkSync])('keeping the inode never writes through a link (%#)', async (link) => {
   writeFileSync(join(path, 'foreign'), 'kept');

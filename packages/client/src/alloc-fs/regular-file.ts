@@ -96,7 +96,10 @@ export async function updateFile(
   try {
     if (present !== undefined && (await keepIfSame(present, content, attributes))) return false;
     const isWritten =
-      keepInode && present !== undefined && isOnlyName(directory, name, present) && (await overwrite(present, content, attributes));
+      keepInode &&
+      present !== undefined &&
+      isOnlyName(directory, name, present) &&
+      (await overwrite(present, content, attributes));
     if (!isWritten) await replaceFile(directory, name, content, attributes);
     return true;
   } finally {

@@ -119,7 +119,11 @@ export class TaskStarts {
         taskPorts: portsOfNetworks(allocation.allocatedResources?.tasks[name]?.networks),
         mounts: taskMounts({ allocation, group, task, node: node(), interpolate }),
         network: network.current,
-        dns: dns && { servers: dns.servers.map(interpolate), searches: dns.searches.map(interpolate), options: dns.options.map(interpolate) },
+        dns: dns && {
+          servers: dns.servers.map(interpolate),
+          searches: dns.searches.map(interpolate),
+          options: dns.options.map(interpolate),
+        },
         cores: reservedCores(allocation, name),
         processors: node().resources,
       },

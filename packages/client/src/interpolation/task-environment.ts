@@ -38,7 +38,13 @@ export function taskEnvironment(input: TaskEnvironmentInput): TaskEnvironment {
   const { job, group, task, folders, tokens, host, added = {} } = input;
   const budget = new InterpolationBudget();
   const builtIn = { ...allocVariables(input, task.name), ...taskVariables(input) };
-  const written = { ...builtIn, ...metaVariables({ ...job.meta, ...group.meta, ...task.meta }, input, { builtIn: { ...builtIn, ...tokens }, budget }) };
+  const written = {
+    ...builtIn,
+    ...metaVariables({ ...job.meta, ...group.meta, ...task.meta }, input, {
+      builtIn: { ...builtIn, ...tokens },
+      budget,
+    }),
+  };
   const known = { ...host, ...processVariables(written) };
   // Labels such as `a-b` and `a_b` share a name in the process, but not in references.
   const scope = scopeOf(input, { ...known, ...written, ...tokens });

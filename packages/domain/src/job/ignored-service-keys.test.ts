@@ -4,7 +4,9 @@ import { JOB_WIRE } from './job.js';
 
 const warningsOf = (service: object, template: object = {}): readonly string[] => {
   const Tasks = [{ Name: 't', Services: [service], Templates: [template] }];
-  return ignoredServiceKeys(JOB_WIRE.decode({ Namespace: 'own', TaskGroups: [{ Name: 'g', Services: [service], Tasks }] }, 'Job'));
+  return ignoredServiceKeys(
+    JOB_WIRE.decode({ Namespace: 'own', TaskGroups: [{ Name: 'g', Services: [service], Tasks }] }, 'Job'),
+  );
 };
 const inBoth = (what: string): readonly unknown[] =>
   ['group "g"', 'task "t"'].map((place) => expect.stringContaining(`${place} has ${what}`));

@@ -10,5 +10,10 @@ import { csiWarnings, unsupportedParts } from './unsupported-parts.js';
  */
 export function supportWarnings(given: Job, canonical: Job): readonly string[] {
   const unsupported = unsupportedParts(canonical);
-  return [...ignoredKeys(given), ...ignoredServiceKeys(given), ...csiWarnings(canonical), ...(unsupported === '' ? [] : [unsupported])];
+  return [
+    ...ignoredKeys(given),
+    ...ignoredServiceKeys(given),
+    ...csiWarnings(canonical),
+    ...(unsupported === '' ? [] : [unsupported]),
+  ];
 }

@@ -129,7 +129,10 @@ describe('a deployment that can place nothing', () => {
     await work(2);
     await region.state.transact((tx) => {
       for (const row of tx.rows(DEPLOYMENTS)) {
-        const groups = Object.entries(row.taskGroups).map(([name, group]) => [name, { ...group, requireProgressByMs: 0 }]);
+        const groups = Object.entries(row.taskGroups).map(([name, group]) => [
+          name,
+          { ...group, requireProgressByMs: 0 },
+        ]);
         tx.put(DEPLOYMENTS, { ...row, taskGroups: Object.fromEntries(groups) });
       }
     });

@@ -33,7 +33,9 @@ export interface ExaminedJob {
 /** Fills in the defaults of a job, and finds every reason for which it cannot be registered. */
 export function examineJob(reader: StateReader, given: Job, settings: JobSettings): ExaminedJob {
   const { job, problems, warnings } = checkJob(reader, given, settings);
-  const others = [changeProblemOf(reader, job) ?? dispatchedProblem(reader, job), scalingProblem(job)].filter((problem) => problem !== undefined);
+  const others = [changeProblemOf(reader, job) ?? dispatchedProblem(reader, job), scalingProblem(job)].filter(
+    (problem) => problem !== undefined,
+  );
   return { job, problems: [...problems, ...others], warnings };
 }
 
@@ -76,7 +78,11 @@ export function admitJob(reader: StateReader, given: Job, settings: JobSettings)
 }
 
 /** Admits a job that a caller has sent, as opposed to one that is scaled or reverted. @throws JOB_INVALID */
-export function admitSubmittedJob(reader: StateReader, given: Job, settings: JobSettings): Omit<ExaminedJob, 'problems'> {
+export function admitSubmittedJob(
+  reader: StateReader,
+  given: Job,
+  settings: JobSettings,
+): Omit<ExaminedJob, 'problems'> {
   const admitted = admitJob(reader, given, settings);
   const problem = dispatchedProblem(reader, admitted.job);
   if (problem !== undefined) throw regionError('JOB_INVALID', problem);

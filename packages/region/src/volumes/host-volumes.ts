@@ -155,7 +155,8 @@ export class HostVolumes {
       const volume = state.snapshot().get(HOST_VOLUMES, id);
       const isOpen = volume !== undefined && volume.step !== 'keep' && volume.problem === '';
       const timeoutMs = deadline - clock.monotonic();
-      if (!isOpen || !isUp(state.snapshot().get(NODES, volume.nodeId)) || timeoutMs <= 0 || signal.aborted) return volume;
+      if (!isOpen || !isUp(state.snapshot().get(NODES, volume.nodeId)) || timeoutMs <= 0 || signal.aborted)
+        return volume;
       await state.waitBeyond({ table: HOST_VOLUMES }, index, { timeoutMs, signal });
     }
   }

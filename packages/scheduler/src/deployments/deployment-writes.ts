@@ -89,6 +89,7 @@ function countedGroup(group: GroupDeployment, placed: readonly Allocation[], now
     placedAllocs: placedAllocs + placed.length,
     placedCanaries: [...placedCanaries, ...canaries],
     // The first allocation gets the full time, however long it had to wait for a node.
-    requireProgressByMs: placedAllocs === 0 && progressDeadlineMs > 0 ? nowMs + progressDeadlineMs : requireProgressByMs,
+    requireProgressByMs:
+      placedAllocs === 0 && progressDeadlineMs > 0 ? nowMs + progressDeadlineMs : requireProgressByMs,
   };
 }

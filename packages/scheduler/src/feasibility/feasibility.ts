@@ -66,10 +66,7 @@ export class Feasibility {
       this.#classProblem(
         node,
         this.#classesOf(group),
-        () =>
-          driverProblem(node, group) ??
-          this.#conditionProblem(node, scope.shared) ??
-          networkProblem(node, group),
+        () => driverProblem(node, group) ?? this.#conditionProblem(node, scope.shared) ?? networkProblem(node, group),
       ) ??
       this.#conditionProblem(node, scope.escaped) ??
       hostNetworkProblem(node, group) ??

@@ -19,7 +19,11 @@ function create({ task, startedAtMs = 1 }: { readonly task?: string; readonly st
     tasks: () => [
       { name: 'web', ...restart('web'), state: () => state, task: () => ({}) },
       { name: 'proxy', state: () => sidecar, task: () => ({ lifecycle: { hook: 'prestart', sidecar: true } }) },
-      { name: 'clean', state: () => ({ state: 'pending', startedAtMs: 0 }), task: () => ({ lifecycle: { hook: 'poststop' } }) },
+      {
+        name: 'clean',
+        state: () => ({ state: 'pending', startedAtMs: 0 }),
+        task: () => ({ lifecycle: { hook: 'poststop' } }),
+      },
     ],
   } as unknown as HookedAllocation;
   const checkRestart = { limit: 3, graceMs: 5_000, ignoreWarnings: false };

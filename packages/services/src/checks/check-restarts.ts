@@ -40,7 +40,16 @@ export class CheckRestarts {
     const sinceMs = this.#clock.monotonic();
     this.#watched = checks
       .filter(({ check }) => (check.checkRestart?.limit ?? 0) > 0)
-      .map((check) => before.get(check) ?? { check, runs: runsOf(check, this.#allocation), isRestarting: false, sinceMs, unhealthyMs: undefined });
+      .map(
+        (check) =>
+          before.get(check) ?? {
+            check,
+            runs: runsOf(check, this.#allocation),
+            isRestarting: false,
+            sinceMs,
+            unhealthyMs: undefined,
+          },
+      );
     this.#arm();
   }
 
@@ -61,7 +70,8 @@ export class CheckRestarts {
   #isDue(watched: Watched): boolean {
     const nowMs = this.#clock.monotonic();
     const runs = runsOf(watched.check, this.#allocation);
-    if (runs !== watched.runs) Object.assign(watched, { runs, isRestarting: false, sinceMs: nowMs, unhealthyMs: undefined });
+    if (runs !== watched.runs)
+      Object.assign(watched, { runs, isRestarting: false, sinceMs: nowMs, unhealthyMs: undefined });
     if (runs === undefined || watched.isRestarting) return false;
     const { check, sinceMs, unhealthyMs } = watched;
     const { limit = 0, graceMs = 0, ignoreWarnings = false } = check.check.checkRestart ?? {};

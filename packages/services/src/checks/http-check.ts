@@ -35,7 +35,12 @@ export async function runHttpCheck(check: ServiceCheck, { host, port, signal }: 
   }
 }
 
-function send(url: URL, { method, body }: Pick<ServiceCheck, 'method' | 'body'>, check: ServiceCheck, signal: AbortSignal): Promise<IncomingMessage> {
+function send(
+  url: URL,
+  { method, body }: Pick<ServiceCheck, 'method' | 'body'>,
+  check: ServiceCheck,
+  signal: AbortSignal,
+): Promise<IncomingMessage> {
   const isSecure = url.protocol === 'https:';
   // Node.js sends no length by itself with GET.
   const length = body === '' ? {} : { 'Content-Length': Buffer.byteLength(body) };

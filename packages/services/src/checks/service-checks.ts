@@ -73,10 +73,11 @@ class AllocationChecks implements FollowedServices {
     }
     for (const [key, placed] of wanted) {
       if (this.#checks.has(key)) continue;
-      const scheduled = new ScheduledCheck(
-        placed,
-        { ...this.#deps, allocation: this.#allocation, onResult: () => this.#noteResult(key) },
-      );
+      const scheduled = new ScheduledCheck(placed, {
+        ...this.#deps,
+        allocation: this.#allocation,
+        onResult: () => this.#noteResult(key),
+      });
       this.#checks.set(key, scheduled);
       scheduled.start();
     }

@@ -135,11 +135,7 @@ class CheckInConsul implements WatchedCheck {
   readonly ofRestarts: WatchedCheck;
   readonly #state: () => WatchedCheck['state'];
 
-  constructor(
-    id: string,
-    placed: PlacedCheck,
-    sync: Pick<ConsulSync, 'stateOf'>,
-  ) {
+  constructor(id: string, placed: PlacedCheck, sync: Pick<ConsulSync, 'stateOf'>) {
     const { check, offered } = placed;
     this.check = check;
     this.placed = placed;

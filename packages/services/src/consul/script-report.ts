@@ -30,11 +30,7 @@ export class ScriptReport {
   readonly #end = new AbortController();
 
   /** @param id - of the check in Consul */
-  constructor(
-    id: string,
-    { source, offered }: Pick<PlacedCheck, 'source' | 'offered'>,
-    deps: ScriptReportDeps,
-  ) {
+  constructor(id: string, { source, offered }: Pick<PlacedCheck, 'source' | 'offered'>, deps: ScriptReportDeps) {
     this.#id = id;
     this.#check = source;
     this.#offered = offered;

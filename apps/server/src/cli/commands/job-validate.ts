@@ -57,7 +57,8 @@ export const jobValidate = defineCommand({
 
 /** Whether no server of the job's region has seen the request. */
 const isUnreachable = (error: unknown): boolean =>
-  error instanceof ConnectionFailed || (error instanceof UnexpectedResponse && error.body.includes('No path to region'));
+  error instanceof ConnectionFailed ||
+  (error instanceof UnexpectedResponse && error.body.includes('No path to region'));
 
 /** Validates a job without servers, so without the limits of the cluster. */
 function validated(document: JobDocument): ValidationWire {

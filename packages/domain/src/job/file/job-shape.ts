@@ -51,7 +51,10 @@ const CHANGES = new Map<AnyWireSchema, ShapeChange>([
       const { scaling } = shape.blocks;
       return scaling === undefined
         ? shape
-        : { ...shape, blocks: { ...shape.blocks, scaling: { ...scaling, shape: shapes.of(SCALING_WIRE), isRepeated: false } } };
+        : {
+            ...shape,
+            blocks: { ...shape.blocks, scaling: { ...scaling, shape: shapes.of(SCALING_WIRE), isRepeated: false } },
+          };
     },
   ],
   [
