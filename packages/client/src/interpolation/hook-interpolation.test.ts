@@ -37,4 +37,6 @@ test('hooks see a new job and a new address of the group', () => {
   address = '172.26.64.3';
   expect(shown()).toBe('2 172.26.64.3:80');
   expect(interpolation.forTask('main', '${NOMAD_PORT_a-b} ${node.class}')).toBe('81 big');
+  const network = { address: '172.17.0.2', isAdvertised: false, ports: { 'a-b': 82 } };
+  expect(interpolation.forTask('main', '${NOMAD_PORT_a_b}', network)).toBe('82');
 });

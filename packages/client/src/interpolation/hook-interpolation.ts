@@ -1,8 +1,10 @@
+import type { DriverNetwork } from '../drivers/task-surroundings.js';
 import type { CurrentAllocation, Variables } from '../hooks/allocation-hook.js';
 import type { GroupInput } from './alloc-variables.js';
 import { groupScope } from './group-scope.js';
 import type { Resolve } from './references.js';
 import { interpolateSetting, nodeReferences, scopeOf } from './scope.js';
+import { processVariables } from './variable-names.js';
 
 export interface HookInterpolationDeps {
   readonly current: () => CurrentAllocation;
@@ -19,6 +21,7 @@ export class HookInterpolation {
   readonly #deps: HookInterpolationDeps;
   /** Cached with its inputs, because every setting of the group's services is interpolated with it. */
   #group: { readonly inputs: readonly unknown[]; readonly scope: Resolve } | undefined;
+  readonly #mapped = new WeakMap<DriverNetwork, { readonly environment: Variables; readonly variables: Variables }>();
 
   constructor(deps: HookInterpolationDeps) {
     this.#deps = deps;
@@ -34,11 +37,23 @@ export class HookInterpolation {
     return interpolateSetting(text, this.#group.scope);
   }
 
-  forTask(task: string, text: string): string {
-    return interpolateSetting(text, scopeOf(this.#deps.current(), this.#deps.environment(task)));
+  /** @param network - of the running task, whose `port_map` replaces the ports of the node in `NOMAD_PORT_…` */
+  forTask(task: string, text: string, network?: DriverNetwork): string {
+    const environment = this.#deps.environment(task);
+    const variables = network === undefined ? environment : this.#withMappedPorts(environment, network);
+    return interpolateSetting(text, scopeOf(this.#deps.current(), variables));
   }
 
   references(): Variables {
     return nodeReferences(this.#deps.current());
+  }
+
+  #withMappedPorts(environment: Variables, network: DriverNetwork): Variables {
+    const known = this.#mapped.get(network);
+    if (known?.environment === environment) return known.variables;
+    const ports = Object.entries(network.ports).map(([label, port]) => [`NOMAD_PORT_${label}`, `${port}`] as const);
+    const variables = { ...environment, ...processVariables(Object.fromEntries(ports)) };
+    this.#mapped.set(network, { environment, variables });
+    return variables;
   }
 }
