@@ -100,7 +100,7 @@ export class HookedViews {
       folders: () => folders.task(allocId, name),
       folderNames: () => starts.folderNames(runner.task, allocId),
       environment: () => starts.environment(name),
-      interpolate: (text) => this.#interpolation.forTask(name, text),
+      interpolate: (text) => this.#interpolation.forTask(name, text, runner.running?.network),
       token: () => tokenOf(name),
       running: () => runner.running,
       execute: async (command) => {
