@@ -148,6 +148,12 @@ function suite(engine: ContainerEngine): void {
     await eventually(10_000, async () => expect(await engine.run('ps', '-aq')).toBe(''));
   });
 
+  test('a container has the hostname of its group', async () => {
+    const group = { Networks: [{ Mode: 'bridge', Hostname: 'shop' }] };
+    const alloc = await run('named', { command: 'sh', args: ['-c', 'cat /proc/sys/kernel/hostname'] }, { status: 'complete', group });
+    expect(await logs(alloc.ID)).toBe('shop\n');
+  });
+
   test('services and checks find a container in every address mode', async () => {
     const serve = (port: number) => ({ image, command: 'httpd', args: ['-f', '-p', `${port}`] });
     const service = (AddressMode: string, Name = AddressMode, PortLabel = 'http') => ({
