@@ -920,6 +920,9 @@ importers:
       '@steppe/gossip':
         specifier: workspace:*
         version: link:../packages/gossip
+      '@steppe/hcl':
+        specifier: workspace:*
+        version: link:../packages/hcl
       '@steppe/log-stream':
         specifier: workspace:*
         version: link:../packages/log-stream
@@ -947,6 +950,9 @@ importers:
       '@steppe/state':
         specifier: workspace:*
         version: link:../packages/state
+      '@steppe/template':
+        specifier: workspace:*
+        version: link:../packages/template
       '@steppe/testing':
         specifier: workspace:*
         version: link:../packages/testing
