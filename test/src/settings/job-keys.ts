@@ -22,7 +22,11 @@ const tasks = testedIn('settings/job-tasks');
 
 const withOutcome =
   (outcome: UnsupportedSettings['outcome']) =>
-  (note: string, ...keys: readonly (readonly string[])[]): UnsupportedSettings => ({ keys: keys.flat(), outcome, note });
+  (note: string, ...keys: readonly (readonly string[])[]): UnsupportedSettings => ({
+    keys: keys.flat(),
+    outcome,
+    note,
+  });
 const ignored = withOutcome('ignored');
 const notPlaced = withOutcome('not placed');
 const refused = withOutcome('refused');
@@ -176,9 +180,16 @@ const TASKS: readonly SettingRow[] = [
 ];
 
 const UNSUPPORTED: readonly SettingRow[] = [
-  notPlaced("Consul's service mesh: sidecars, gateways and native services", at([GROUP, TASK], 'service.connect.*')),
-  notPlaced('secrets of any provider. The other groups of the job are not placed either', at([JOB, GROUP, TASK], 'secret.*')),
-  notPlaced('namespaces of Consul, except `default`', at([GROUP, TASK], 'consul.namespace'), at(JOB, 'ConsulNamespace')),
+  notPlaced("Consul's service mesh: sidecars, gateways and native services", at(GROUP, 'service.connect.*')),
+  notPlaced(
+    'secrets of any provider. The other groups of the job are not placed either',
+    at([JOB, GROUP, TASK], 'secret.*'),
+  ),
+  notPlaced(
+    'namespaces of Consul, except `default`',
+    at([GROUP, TASK], 'consul.namespace'),
+    at(JOB, 'ConsulNamespace'),
+  ),
   notPlaced('partitions of Consul', at([GROUP, TASK], 'consul.partition')),
   notPlaced('devices such as GPUs', at(TASK, 'resources.device.*')),
   notPlaced('CSI plugins', at(TASK, 'csi_plugin.*')),
@@ -189,11 +200,15 @@ const UNSUPPORTED: readonly SettingRow[] = [
   refused('only in Nomad Enterprise, except for the affinity `none`', at(TASK, 'resources.numa.*')),
   refused('only CSI volumes have them', at(GROUP, 'volume.mount_options.*')),
   refused('only in jobs and groups', at(`${TASK}.constraint`, 'distinct_hosts distinct_property')),
+  refused('only in services of groups', at(TASK, 'service.connect.*')),
   refused('set by dispatching', at(JOB, 'Dispatched Payload')),
   refused('except for the value `cron`', at(JOB, 'periodic.SpecType')),
 
   ignored('use `min_healthy_time`. The default value gets no warning', at(UPDATE, 'stagger')),
-  ignored('use `disconnect`', at(GROUP, 'stop_after_client_disconnect max_client_disconnect prevent_reschedule_on_lost')),
+  ignored(
+    'use `disconnect`',
+    at(GROUP, 'stop_after_client_disconnect max_client_disconnect prevent_reschedule_on_lost'),
+  ),
   ignored('use `host_network` of a port', at([`${GROUP}.network`, TASK_NETWORK], 'device cidr ip')),
   ignored('there are no CNI plugins', at([`${GROUP}.network`, TASK_NETWORK], 'cni.*')),
   ignored(

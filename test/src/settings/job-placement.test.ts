@@ -17,7 +17,7 @@ const CAPABILITIES = [{ accessMode: 'single-node-multi-writer', attachmentMode: 
 const NODE_SETTINGS: Readonly<Record<string, Partial<Node>>> = {
   a: {
     meta: { version: '1.0.0', tags: 'x', rack: '1', only: 'a' },
-    hostVolumes: { 'data': { path: '/srv', readOnly: true }, 'own[0]': { path: '/own', readOnly: false } },
+    hostVolumes: { data: { path: '/srv', readOnly: true }, 'own[0]': { path: '/own', readOnly: false } },
   },
   b: {
     meta: { version: '2.0.0', tags: 'x,y,z', rack: '1' },
@@ -128,6 +128,10 @@ test('type, count, datacenters, node pool and driver decide where a job runs', a
   expect(await suitable({ driver: 'exec' })).toBe('');
 });
 
+test('a node without host volumes has an empty map of them, as in Nomad', async () => {
+  expect((await api.get<Record<string, unknown>>(`node/${uuidOf(3)}`))['HostVolumes']).toEqual({});
+});
+
 test('a job is registered only in its region', async () => {
   await expect(api.run({ job: 'region = "far"' })).rejects.toThrow('is for region "far"');
 });
@@ -154,7 +158,8 @@ test('host volumes select the nodes that offer them as requested', async () => {
 
 test('ports need a free number in their host network', async () => {
   const network = (...lines: readonly string[]): string => block('network', block('port "p"', ...lines));
-  const twice = (...lines: readonly string[]) => placed({ group: `count = 2\n${network('host_network = "lan"', ...lines)}` });
+  const twice = (...lines: readonly string[]) =>
+    placed({ group: `count = 2\n${network('host_network = "lan"', ...lines)}` });
   expect(await twice()).toBe('bb');
   expect(await twice('static = 81')).toBe('b');
   expect(await twice('static = 82', 'ignore_collision = true')).toBe('bb');

@@ -803,6 +803,12 @@ describe('request bodies', () => {
     expect(answer.text).toMatch(/^invalid JSON: /);
   });
 
+  test('invalid JSON is located, also if text follows it', async () => {
+    const { port } = await startFrame();
+    const answer = await send(port, '/v1/body', { method: 'PUT', payload: '{\n  "num": x\n}\n{}' });
+    expect([answer.status, answer.text]).toEqual([400, 'invalid JSON: line 2, column 10: expected a value']);
+  });
+
   test('a body over the limit is a 413', async () => {
     const { port } = await startFrame();
     const answer = await send(port, '/v1/body', { method: 'PUT', payload: `"${'x'.repeat(1024 * 1024)}"` });
