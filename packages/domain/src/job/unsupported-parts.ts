@@ -65,9 +65,8 @@ export function unplaceableReason(job: Job, group: TaskGroup): string | undefine
 export function unsupportedParts(job: Job): string {
   const partsOf = <T extends { readonly name: string }>(parts: readonly Part<T>[], owner: T, kind: string) =>
     parts.filter(([, isIn]) => isIn(owner, job)).map(([name]) => `${name} (${kind} ${goQuote(owner.name)})`);
-  const leftOut = job.taskGroups
-    .filter((group) => unplaceableReason(job, group) === undefined)
-    .flatMap((group) => [
+  const placed = job.taskGroups.filter((group) => unplaceableReason(job, group) === undefined);
+  const leftOut = placed.flatMap((group) => [
       ...partsOf(LEFT_OUT_OF_GROUPS, group, 'group'),
       ...group.tasks.flatMap((task) => partsOf(LEFT_OUT_OF_TASKS, task, 'task')),
     ]);
