@@ -62,7 +62,12 @@ export class ClusterAgents {
 
   /** Starts a client agent in region `one`. */
   async worker(name: string, host: string, servers: readonly string[], rest = ''): Promise<RunningAgent> {
-    const path = this.#file(
+    return this.#launched(name, host, steppeWorker(`-config=${this.workerFile(name, host, servers, rest)}`));
+  }
+
+  /** Writes the configuration of a client agent. @returns its path */
+  workerFile(name: string, host: string, servers: readonly string[], rest = ''): string {
+    return this.#file(
       name,
       host,
       `region = "one"
@@ -72,7 +77,6 @@ export class ClusterAgents {
        }
        ${rest}`,
     );
-    return this.#launched(name, host, steppeWorker(`-config=${path}`));
   }
 
   /** Sends a signal and waits for the exit, except when pausing the agent. */

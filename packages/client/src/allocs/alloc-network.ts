@@ -10,8 +10,8 @@ import type { TextReader } from '../host/text-reader.js';
 import type { BridgeOptions } from '../networks/bridge-options.js';
 import { bridgesOf } from '../networks/bridge-options.js';
 import { resolverSettings } from '../networks/resolver-settings.js';
-import { GROUP_INTERFACE } from './port-variables.js';
-import { interpolateForGroup } from './task-environment.js';
+import { GROUP_INTERFACE } from '../interpolation/port-variables.js';
+import { interpolateForGroup } from '../interpolation/group-scope.js';
 
 type Drivers = ReadonlyMap<string, TaskDriver>;
 

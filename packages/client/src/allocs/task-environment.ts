@@ -1,8 +1,5 @@
 import { isSecretName } from '@steppe/domain';
 
-export { interpolateForGroup } from '../interpolation/group-scope.js';
-export { TOKEN_VARIABLE } from '../interpolation/task-environment.js';
-
 /** Settings of the agent's own process. */
 const isOfAgent = (name: string): boolean => name === 'NODE_OPTIONS' || /^(NOMAD|STEPPE)_/.test(name);
 

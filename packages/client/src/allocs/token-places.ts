@@ -1,7 +1,7 @@
 import type { TaskIdentity } from '@steppe/domain';
 import { DEFAULT_IDENTITY } from '@steppe/domain';
 import { SECRETS_FOLDER } from '../alloc-fs/secrets-mounts.js';
-import { TOKEN_VARIABLE } from './task-environment.js';
+import { TOKEN_VARIABLE } from '../interpolation/task-environment.js';
 
 /** Environment variable for the identity's token, if the task wants one. */
 export const tokenVariable = ({ name }: TaskIdentity): string =>

@@ -46,10 +46,13 @@ test('a container holds the network of a group and publishes its ports', async (
   await expect(driver.groupNetworks.remove(EXAMPLE_ALLOC)).resolves.toBeUndefined();
 });
 
-test('the network of an earlier agent is used again, unless its container has ended', async () => {
+test('the network of an earlier agent is used again, and replaced only if its container cannot be started', async () => {
   const before = await driver.groupNetworks.create(REQUEST);
   await expect(driver.groupNetworks.create(REQUEST, before)).resolves.toEqual(NETWORK);
   engine.end('container1', 0);
+  await expect(driver.groupNetworks.create(REQUEST, before)).resolves.toEqual(NETWORK);
+  engine.end('container1', 0);
+  engine.plan('POST /containers/container1/start', { status: 500 });
   await expect(driver.groupNetworks.create(REQUEST, before)).resolves.toMatchObject({ containerId: 'container2' });
   expect([...engine.containers.keys()]).toEqual(['container2']);
 });

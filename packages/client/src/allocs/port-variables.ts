@@ -1,1 +1,0 @@
-export { GROUP_INTERFACE } from '../interpolation/port-variables.js';
