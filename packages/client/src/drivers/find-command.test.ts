@@ -16,9 +16,11 @@ beforeEach(() => {
     'own/tool',
     'machine/tool',
     'machine/go',
+    'own/ls',
   ]) {
     writeFileSync(join(folder, file), '');
   }
+  writeFileSync(join(folder, 'machine/ls'), '', { mode: 0o755 });
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
@@ -26,6 +28,9 @@ test.each([
   ['run', 'task/local/run'],
   ['local/run', 'task/local/run'],
   ['bin/run', 'task/local/bin/run'],
+  ['/bin/run', 'task/local/bin/run'],
+  ['/local/run', 'task/local/run'],
+  ['ls', 'machine/ls'],
   ['tool', 'own/tool'],
   ['go', 'machine/go'],
 ])('resolves %s to %s', (command, file) => {

@@ -1,10 +1,10 @@
-import { statSync } from 'node:fs';
+import { accessSync, constants, statSync } from 'node:fs';
 import { delimiter, isAbsolute, join } from 'node:path';
 import type { TaskStart } from './task-driver.js';
 
 /**
- * Finds the file of a command like Nomad: files in the task's folder take precedence over the machine's. Returns the
- * command unchanged if there is none, so that the system reports the error.
+ * Finds the file of a command like Nomad: files in the task's folder take precedence over the machine's, even for an
+ * absolute path. Returns the command unchanged if there is none, so that the system reports the error.
  * @param searchPath - the agent's `PATH`, searched after the task's own
  */
 export function findCommand(
@@ -12,10 +12,21 @@ export function findCommand(
   { taskFolder, env }: Pick<TaskStart, 'taskFolder' | 'env'>,
   searchPath = process.env['PATH'] ?? '',
 ): string {
-  if (isAbsolute(command)) return command;
+  const ofTask = [join(taskFolder, 'local', command), join(taskFolder, command)].find(isFile);
+  if (ofTask !== undefined || command.includes('/')) return ofTask ?? command;
   const ofMachine = [env['PATH'] ?? '', searchPath].flatMap((path) => path.split(delimiter)).filter(isAbsolute);
-  const folders = [join(taskFolder, 'local'), taskFolder, ...(command.includes('/') ? [] : ofMachine)];
-  return folders.map((folder) => join(folder, command)).find(isFile) ?? command;
+  const files = ofMachine.map((folder) => join(folder, command)).filter(isFile);
+  // A file without the execute bit does not hide a program, but it may be one of the task that gets the bit.
+  return files.find(isExecutable) ?? files[0] ?? command;
+}
+
+function isExecutable(path: string): boolean {
+  try {
+    accessSync(path, constants.X_OK);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** Follows symlinks, so it only suits programs that run without isolation. */

@@ -1,5 +1,6 @@
 import type { DriverInfo } from '@steppe/domain';
 import { isAbsolute } from 'node:path';
+import { makeExecutable } from '../alloc-fs/make-executable.js';
 import type { TaskCgroups } from '../cgroups/task-cgroups.js';
 import { limitsOf } from '../cgroups/task-cgroups.js';
 import { clientError } from '../errors.js';
@@ -95,6 +96,7 @@ export class RawExecDriver extends ProcessDriver implements TaskDriver {
       heartbeatMs: 0,
       notes: CGROUP_SETTINGS.filter((name) => config.has(name)).map((name) => `Started without ${name}: not supported`),
     };
+    makeExecutable(task.taskFolder, command.command);
     return this.withCommands(await this.tasks.start(task, command), task);
   }
 

@@ -5,6 +5,7 @@ import { execFile } from 'node:child_process';
 import { dirname, isAbsolute, join } from 'node:path';
 import { promisify } from 'node:util';
 import { Directory, openBelow, using } from '../../alloc-fs/directory.js';
+import { makeExecutable } from '../../alloc-fs/make-executable.js';
 import { recordsDirectory } from '../../alloc-fs/records.js';
 import { replaceFile } from '../../alloc-fs/regular-file.js';
 import { namesBelow } from '../../alloc-fs/resolve-path.js';
@@ -107,11 +108,9 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
     });
     const namespaces = createNamespaces({ rootScript, pidMode, ipcMode, network: surroundings.network?.namespace });
     const { launcher, prefix } = this.#confine(confinement);
-    const [program = '', ...args] = [
-      ...prefix,
-      findInRoot(command, { system, binds }, task.taskName),
-      ...config.texts('args'),
-    ];
+    const { path, source } = findInRoot(command, { system, binds }, task.taskName);
+    if (source !== undefined) makeExecutable(taskFolder, source);
+    const [program = '', ...args] = [...prefix, path, ...config.texts('args')];
     const keepsChroot =
       confinement.innerSetpriv === undefined && !hasCapability(confinement.capabilities, 'sys_chroot');
     const running = await this.tasks.start(task, {

@@ -9,25 +9,36 @@ const PROGRAM_FOLDERS = ['/usr/local/bin', '/usr/bin', '/bin'];
 /** The command is looked for in every volume. */
 const MAX_STEPS = 64;
 
+export interface FoundCommand {
+  /** In the root of the task. */
+  readonly path: string;
+  /** On the node; `undefined` for a program of the system. */
+  readonly source: string | undefined;
+}
+
 /**
- * Finds the file of a command in the root folder of a task. @returns its path there
+ * Finds the file of a command in the root folder of a task. As in Nomad, `local` comes first, even for an absolute path.
  * @throws DRIVER_START_FAILED if there is none
  */
 export function findInRoot(
   command: string,
   { system, binds }: { readonly system: SystemView; readonly binds: readonly Bind[] },
   task: string,
-): string {
+): FoundCommand {
   const ofTask = ['/local', '/', ...binds.map(({ target }) => target)];
   const candidates = isAbsolute(command)
-    ? [posix.resolve(command)]
+    ? [posix.join('/local', posix.resolve(command)), posix.resolve(command)]
     : [...ofTask, ...(command.includes('/') ? [] : PROGRAM_FOLDERS)].map((folder) => posix.join(folder, command));
-  const found = candidates.find((candidate) => {
+  for (const candidate of candidates) {
     const path = system.resolve(candidate);
     const bind = binds.findLast(({ target }) => isAtOrBelow(target, path));
-    return bind === undefined ? system.hasFile(path) : mayBeFile(bind.source, posix.relative(bind.target, path));
-  });
-  if (found !== undefined) return found;
+    if (bind === undefined) {
+      if (system.hasFile(path)) return { path: candidate, source: undefined };
+      continue;
+    }
+    const below = posix.relative(bind.target, path);
+    if (mayBeFile(bind.source, below)) return { path: candidate, source: posix.join(bind.source, below) };
+  }
   throw clientError({ code: 'DRIVER_START_FAILED', task }, `file ${command} not found under path`);
 }
 

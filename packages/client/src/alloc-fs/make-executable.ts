@@ -1,0 +1,33 @@
+import { basename, dirname } from 'node:path';
+import { Directory, systemError, using } from './directory.js';
+import { OWN_FOLDER, SHARED_FOLDER } from './records.js';
+import { namesBelow, resolvePath } from './resolve-path.js';
+
+const READ = 0o444;
+const OWNER_READ_EXECUTE = 0o500;
+/** Without setuid and setgid, which the execute bit would activate. */
+const PERMISSION_BITS = 0o777;
+
+/**
+ * Lets everybody who can read a command execute it, because artifacts and templates come without that bit. Only regular
+ * files with one name in the task's own or the shared directory are changed. Never throws: the start of the command
+ * reports what is wrong with it.
+ */
+export function makeExecutable(taskFolder: string, path: string): void {
+  const allocation = dirname(taskFolder);
+  const names = namesBelow(allocation, path);
+  if (names === undefined) return;
+  const check = ([top, second]: readonly string[]): void => {
+    const isOwn = top === SHARED_FOLDER || (top === basename(taskFolder) && second !== OWN_FOLDER);
+    if (!isOwn) throw systemError('EXDEV', `${path} is not a file of the task`);
+  };
+  try {
+    const { entry } = using(Directory.open(allocation), (root) => resolvePath(root, names.join('/'), { check }));
+    using(entry, ({ isLink, stats }) => {
+      const wanted = stats.mode | OWNER_READ_EXECUTE | ((stats.mode & READ) >> 2);
+      if (stats.isFile() && !isLink && wanted !== stats.mode) entry.chmod(wanted & PERMISSION_BITS);
+    });
+  } catch {
+    // Missing, outside of these directories, or owned by another user.
+  }
+}
