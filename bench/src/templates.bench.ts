@@ -92,7 +92,7 @@ async function measure(count: number): Promise<Costs> {
       Array.from({ length: CHANGES }, async (_, i) => (await api<{ ID: string }[]>(`/v1/service/bench-${i}`))[0]?.ID),
     );
     const files = (task: number): string =>
-      join(folder, 'client', 'client', 'alloc', allocation?.ID ?? '', `task-${task}`, 'local');
+      join(folder, 'client', 'alloc', allocation?.ID ?? '', `task-${task}`, 'local');
     const all = (): ReadonlyMap<string, number> =>
       new Map(
         Array.from({ length: TASKS }, (_, task) =>

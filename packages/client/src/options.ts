@@ -77,15 +77,15 @@ export interface ClientRuntimeOptions {
   readonly devMode?: boolean;
   /** Folder for the node's identity and records, which survive restarts; without it, the node is new each time. */
   readonly stateFolder?: string;
-  /** The agent's data folder, if `stateFolder` is inside it. */
+  /** The agent's data directory, which usually contains `stateFolder`. */
   readonly dataFolder?: string;
   /** How long a call is retried while the region has no leader, milliseconds; default 5000, like `rpc_hold_timeout`. */
   readonly rpcHoldTimeoutMs?: number;
   /** Timeout of one fingerprinter, milliseconds; default 10 000. Keeps a broken one from blocking the start. */
   readonly fingerprintTimeoutMs?: number;
   /**
-   * Parent of the allocation folders; default: `alloc` in `stateFolder`, or without that a temporary folder that is
-   * removed at stop.
+   * Parent of the allocation folders; default: `alloc` in `dataFolder`, or else in `stateFolder`. Without
+   * `stateFolder`, it is a temporary folder that is removed at stop.
    */
   readonly allocFolder?: string;
   /** Contains the volumes that are created on the node; default: a temporary folder. */

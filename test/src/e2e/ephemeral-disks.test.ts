@@ -126,6 +126,6 @@ test('a disk survives a drain without room, garbage collection and the shutdown 
   await startWorker(from.name);
   await eventually(WITHIN_MS, async () => {
     await put(`/v1/client/gc?node_id=${old.NodeID}`);
-    expect(existsSync(join(agents.folder, from.name, 'client', 'alloc', old.ID))).toBe(false);
+    expect(existsSync(join(agents.folder, from.name, 'alloc', old.ID))).toBe(false);
   });
 }, 120_000);

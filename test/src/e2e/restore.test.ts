@@ -94,7 +94,7 @@ class Region {
     return eventually(WITHIN_MS, async () => {
       const [alloc] = await this.get<Alloc[]>(`/v1/job/${job}/allocations`);
       expect([alloc?.ClientStatus, await this.get(`/v1/service/${job}`)]).toEqual(['running', [expect.anything()]]);
-      const root = join(agents.folder, this.worker.name, 'client', 'alloc', alloc?.ID ?? '');
+      const root = join(agents.folder, this.worker.name, 'alloc', alloc?.ID ?? '');
       const pids = () => readFileSync(join(root, 'alloc/data/pids'), 'utf8').trim().split('\n').map(Number);
       expect(pids()).toEqual([expect.any(Number)]);
       const isRunning = () => existsSync(`/proc/${pids().at(-1)}/cwd`);

@@ -96,7 +96,7 @@ interface Alloc {
     const output = async () =>
       (await request(`${url}/v1/client/fs/logs/${alloc.ID}?task=t&type=stdout&plain=true`)).text;
     const events = alloc.TaskStates['t']?.Events.map(({ DisplayMessage }) => DisplayMessage);
-    return { id: alloc.ID, output, events, folder: join(agents.folder, 'one/client/alloc', alloc.ID) };
+    return { id: alloc.ID, output, events, folder: join(agents.folder, 'one/alloc', alloc.ID) };
   }
 
   test.each([

@@ -32,7 +32,7 @@ const submit = (ID: string) => {
 };
 const idOf = (job: string): string => tasks.get(job)?.id ?? '';
 const outputOf = (id: string): string =>
-  readFileSync(join(region.directory, 'a/client/alloc', id, 'alloc/logs/main.stdout.0'), 'utf8');
+  readFileSync(join(region.directory, 'a/alloc', id, 'alloc/logs/main.stdout.0'), 'utf8');
 const statusWith = async (token: string): Promise<number> => (await ask(region, '/v1/jobs', { token })).status;
 const logged = (): string => region.programs.get('a')?.output ?? '';
 

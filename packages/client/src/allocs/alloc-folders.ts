@@ -1,5 +1,6 @@
 import { isUuid } from '@steppe/domain';
 import { basename, dirname, join } from 'node:path';
+import { AllocParents, directoriesIn } from '../alloc-fs/alloc-parents.js';
 import { chownTree } from '../alloc-fs/chown-tree.js';
 import type { FileOwner } from '../alloc-fs/directory.js';
 import { Directory, hasCode, ifPresent, openBelow, using } from '../alloc-fs/directory.js';
@@ -91,14 +92,14 @@ export interface DiskAllocFoldersOptions {
  */
 export class DiskAllocFolders implements AllocFolders {
   readonly disks: EphemeralDisks;
-  readonly #folder: string;
+  readonly #parents: AllocParents;
   readonly #above: readonly string[];
   readonly #secrets: SecretsMounts | undefined;
 
-  constructor(folder: string, { above = [], secrets }: DiskAllocFoldersOptions = {}) {
-    this.disks = new EphemeralDisks(folder);
-    this.#folder = folder;
-    this.#above = above.filter((each) => namesBelow(each, folder) !== undefined);
+  constructor(folder: string | AllocParents, { above = [], secrets }: DiskAllocFoldersOptions = {}) {
+    this.#parents = typeof folder === 'string' ? new AllocParents(folder) : folder;
+    this.disks = new EphemeralDisks((allocId) => this.#parents.of(allocId));
+    this.#above = above;
     this.#secrets = secrets;
   }
 
@@ -108,7 +109,7 @@ export class DiskAllocFolders implements AllocFolders {
 
   root(allocId: string): string {
     if (!isUuid(allocId)) throw nameInvalid('the id of an allocation', allocId);
-    return join(this.#folder, allocId);
+    return join(this.#parents.of(allocId), allocId);
   }
 
   task(allocId: string, task: string): TaskFolders {
@@ -128,7 +129,9 @@ export class DiskAllocFolders implements AllocFolders {
 
   async make(allocId: string, tasks: readonly string[], secretsMb: readonly number[] = []): Promise<void> {
     for (const task of tasks) this.task(allocId, task);
-    await using(Directory.open(this.root(allocId), { createWithMode: 0o777 }), async (allocation) => {
+    const root = this.root(allocId);
+    this.#parents.claim(allocId);
+    await using(Directory.open(root, { createWithMode: 0o777 }), async (allocation) => {
       using(allocation.descend([SHARED_FOLDER], { create: true }), (shared) => {
         for (const name of ['logs', 'data', 'tmp']) shared.mkdir(name);
       });
@@ -146,7 +149,8 @@ export class DiskAllocFolders implements AllocFolders {
   async share(allocId: string): Promise<void> {
     // Only an agent running as root starts tasks as other users; any other may not even own all these folders.
     if (process.getuid?.() !== 0) return;
-    for (const folder of [...this.#above, this.#folder]) {
+    const parent = this.#parents.of(allocId);
+    for (const folder of [...this.#above.filter((each) => namesBelow(each, parent) !== undefined), parent]) {
       using(Directory.open(folder), (directory) => {
         const { mode } = directory.stats;
         // Adds only the right to traverse; who can list the folder stays the same.
@@ -209,17 +213,19 @@ export class DiskAllocFolders implements AllocFolders {
 
   async #remove(allocId: string): Promise<void> {
     const root = this.root(allocId);
-    const records = join(recordsRoot(this.#folder), allocId);
+    const records = this.#records(allocId);
     await Promise.all([this.discardSecrets(allocId), this.#secrets?.flush()]);
     for (const task of directoriesIn(records)) await new PinnedMounts(join(root, task)).release();
     for (const path of [root, records]) await removePath(path);
+    this.#parents.forget(allocId);
   }
 
   async list(): Promise<readonly LeftFolder[]> {
-    if (!(await isOnlyUser(join(privateDirectory(this.#folder), 'agents')))) return [];
-    return this.#ids().map((allocId) => {
+    this.#parents.create();
+    if (!(await isOnlyUser(join(privateDirectory(this.#parents.current), 'agents')))) return [];
+    return this.#parents.ids().map((allocId) => {
       const root = this.root(allocId);
-      const names = new Set([root, join(recordsRoot(this.#folder), allocId)].flatMap(directoriesIn));
+      const names = new Set([root, this.#records(allocId)].flatMap(directoriesIn));
       names.delete(SHARED_FOLDER);
       return { allocId, tasks: [...names].map((name) => join(root, name)) };
     });
@@ -227,13 +233,12 @@ export class DiskAllocFolders implements AllocFolders {
 
   /** Removes the folders of all allocations. */
   async removeAll(): Promise<void> {
-    await Promise.all(this.#ids().map((allocId) => this.remove(allocId)));
-    await removePath(this.#folder);
+    await Promise.all(this.#parents.ids().map((allocId) => this.remove(allocId)));
+    await removePath(this.#parents.current);
   }
 
-  /** Allocations that have a directory or records. */
-  #ids(): readonly string[] {
-    return [...new Set([this.#folder, recordsRoot(this.#folder)].flatMap(directoriesIn))].filter(isUuid);
+  #records(allocId: string): string {
+    return join(recordsRoot(this.#parents.of(allocId)), allocId);
   }
 
   #shareData(allocId: string): void {
@@ -247,14 +252,6 @@ export class DiskAllocFolders implements AllocFolders {
     ifPresent(() => using(openBelow(this.root(allocId), names), (directory) => directory.chmod(mode)));
   }
 }
-
-/** @param path - a directory that no task can write to */
-const directoriesIn = (path: string): readonly string[] =>
-  ifPresent(() =>
-    using(Directory.open(path), (directory) =>
-      [...directory.names()].map(String).filter((name) => directory.lstat(name)?.isDirectory() === true),
-    ),
-  ) ?? [];
 
 async function removePath(path: string): Promise<void> {
   const parent = ifPresent(() => Directory.open(dirname(path)));

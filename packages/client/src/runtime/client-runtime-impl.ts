@@ -15,6 +15,7 @@ import { collectByKey, Deferred } from '@steppe/runtime';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { AllocParents } from '../alloc-fs/alloc-parents.js';
 import { SecretsMounts } from '../alloc-fs/secrets-mounts.js';
 import { DiskAllocFolders } from '../allocs/alloc-folders.js';
 import type { TaskRestart, TaskSignal } from '../allocs/alloc-runner.js';
@@ -160,13 +161,14 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     this.#drivers = collectByKey('TaskDriver', drivers, ({ name }) => name);
     const { fingerprintTimeoutMs: timeoutMs = DEFAULT_FINGERPRINT_TIMEOUT_MS } = options;
     this.#driverWatch = new DriverWatch(this.#drivers.values(), { nodeId: this.nodeId, timeoutMs }, deps);
-    const allocFolder = this.#allocFolder();
+    const parents = this.#allocParents();
+    const allocFolder = parents.current;
     const above = [options.dataFolder, stateFolder].filter((folder) => folder !== undefined);
     this.#secrets = new SecretsMounts(
       { allocations: allocFolder, isEnabled: lists['alloc_dir.mounts'] !== 'false' },
       deps,
     );
-    this.#folders = new DiskAllocFolders(allocFolder, { above, secrets: this.#secrets });
+    this.#folders = new DiskAllocFolders(parents, { above, secrets: this.#secrets });
     this.#region = this.#createRegionGuard();
     this.#allocations = this.#createAllocations();
     this.#host = new HostMeter({ allocFolder }, deps);
@@ -391,13 +393,23 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     return devMode || stateFolder === undefined;
   }
 
-  #allocFolder(): string {
-    const { allocFolder, stateFolder } = this.#options;
-    if (allocFolder !== undefined) return allocFolder;
-    return this.#isTransient || stateFolder === undefined
-      ? // Short, because the path of a socket in it has at most 107 bytes.
-        join(tmpdir(), `steppe-${this.nodeId.slice(0, 8)}`)
-      : join(stateFolder, 'alloc');
+  #allocParents(): AllocParents {
+    const { allocFolder, dataFolder, stateFolder } = this.#options;
+    if (allocFolder !== undefined) return new AllocParents(allocFolder);
+    if (this.#isTransient || stateFolder === undefined) {
+      // Short, because the path of a socket in it has at most 107 bytes.
+      return new AllocParents(join(tmpdir(), `steppe-${this.nodeId.slice(0, 8)}`));
+    }
+    const [wanted, legacy] = [join(dataFolder ?? stateFolder, 'alloc'), join(stateFolder, 'alloc')];
+    const parents = new AllocParents(wanted, { legacy, mayHaveForeign: true });
+    if (parents.isHeldBack) {
+      this.#deps.logger.warn('allocations stay in the directory of an earlier release', {
+        directory: legacy,
+        reason: `ephemeral disks cannot be moved to ${wanted}`,
+        fix: 'set client.alloc_dir to it, or drain the node, collect its allocations and restart the agent',
+      });
+    }
+    return parents;
   }
 
   #createRegionGuard(): RegionGuard {

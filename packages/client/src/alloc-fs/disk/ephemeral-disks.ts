@@ -38,17 +38,20 @@ export interface DownloadOptions {
  * the agent is killed, and whoever needs the disk next completes the remaining steps.
  */
 export class EphemeralDisks {
-  readonly #allocations: string;
+  readonly #parentOf: (allocId: string) => string;
   readonly #removing = new Set<string>();
   readonly #flush: (path: string) => Promise<void>;
 
   /**
-   * @param allocations - the directory that contains all allocations
+   * @param allocations - the directory that contains all allocations, or the one for each allocation
    * @param flush - writes the file system of a path to its device
    */
-  constructor(allocations: string, flush: (path: string) => Promise<void> = syncFileSystem) {
+  constructor(
+    allocations: string | ((allocId: string) => string),
+    flush: (path: string) => Promise<void> = syncFileSystem,
+  ) {
     this.#flush = flush;
-    this.#allocations = allocations;
+    this.#parentOf = typeof allocations === 'string' ? () => allocations : allocations;
   }
 
   /** Whether an allocation has taken over the disk of a predecessor. Completes a move that was interrupted. */
@@ -240,12 +243,12 @@ export class EphemeralDisks {
   }
 
   #root(allocId: string): string {
-    return join(this.#allocations, requireUuid(allocId));
+    return join(this.#parentOf(allocId), requireUuid(allocId));
   }
 
   /** Beside the records of the tasks, under the one name that no task can have. */
   #staging(allocId: string): string {
-    return join(recordsRoot(this.#allocations), requireUuid(allocId), SHARED_FOLDER);
+    return join(recordsRoot(this.#parentOf(allocId)), requireUuid(allocId), SHARED_FOLDER);
   }
 }
 
