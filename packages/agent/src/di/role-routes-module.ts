@@ -107,9 +107,13 @@ export const roleRoutesModule = new ContainerModule(({ bind }) => {
     [maybe(ClientRuntime)],
   );
   bind(CommandRoutes).toResolvedValue(
-    (client: ClientRuntime | undefined, logger: Logger) =>
-      new CommandRoutes({ client: ofRole(client), logger: logger.named('http') }),
-    [maybe(ClientRuntime), Logger],
+    (config: AgentConfig, client: ClientRuntime | undefined, logger: Logger) =>
+      new CommandRoutes({
+        client: ofRole(client),
+        logger: logger.named('http'),
+        isDisabled: config.client.disableRemoteExec,
+      }),
+    [AgentConfig, maybe(ClientRuntime), Logger],
   );
   bind(ClientNodeRoutes).toResolvedValue(
     (client: ClientRuntime | undefined) => new ClientNodeRoutes(client),

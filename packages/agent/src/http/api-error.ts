@@ -211,6 +211,7 @@ export const API_ERRORS = {
     text: "failed to choose services: Parameter for choose must be in form '<number>|<key>'",
   },
   WEB_SOCKET_MISSING: { status: 400, text: 'this needs a WebSocket: the request must ask for an upgrade' },
+  REMOTE_EXEC_DISABLED: { status: 403, text: 'Permission denied: this node has disable_remote_exec' },
   COMMAND_INVALID: { status: 400, text: (reason: string) => reason },
   SEARCH_FUZZY_DISABLED: { status: 400, text: 'fuzzy search is not enabled' },
   SEARCH_TERM_SHORT: {

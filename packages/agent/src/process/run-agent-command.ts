@@ -35,8 +35,14 @@ export async function runAgentCommand(
     agentProcess.writeError(`==> ${errorMessage(error)}\n`);
     return 1;
   }
-  for (const warning of loaded.warnings) agentProcess.writeOut(`==> ${warning}\n`);
-  const host = nodeHost(process, async () => load().config);
+  let shown: readonly string[] = [];
+  const warnAbout = ({ config, warnings }: LoadedConfig): AgentConfig => {
+    for (const warning of warnings) if (!shown.includes(warning)) agentProcess.writeOut(`==> ${warning}\n`);
+    shown = warnings;
+    return config;
+  };
+  warnAbout(loaded);
+  const host = nodeHost(process, async () => warnAbout(load()));
   let release: () => void;
   try {
     release = claimFolders(stateFolders(loaded.config));

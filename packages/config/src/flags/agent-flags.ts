@@ -140,7 +140,7 @@ export function flagsLayer(flags: AgentFlags): Layer {
       key: secretOf(flags['client-key']),
     }),
     acl: defined({ enabled: flags['acl-enabled'], replicationToken: secretOf(flags['acl-replication-token']) }),
-    eventlog: defined({ enabled: flags.eventlog, level: flags['eventlog-level'] }),
+    eventlog: ifAny(defined({ enabled: flags.eventlog, level: flags['eventlog-level'] })),
     vault: named(integrationSettings('vault', flags)),
     consul: named(integrationSettings('consul', flags)),
   });
@@ -201,6 +201,8 @@ function metaOf(pairs: readonly string[] | undefined): Readonly<Record<string, s
       }),
   );
 }
+
+const ifAny = (layer: Layer): Layer | undefined => (Object.keys(layer).length === 0 ? undefined : layer);
 
 /** Removes settings that were not given. */
 function defined(settings: Readonly<Record<string, unknown>>): Layer {

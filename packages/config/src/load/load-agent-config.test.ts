@@ -238,7 +238,7 @@ describe('existing configuration files', () => {
     expect(consulSettings(load(setting).config)?.address).toBe(address);
   });
 
-  test('one warning lists the changed settings that have no effect', () => {
+  test('one warning lists the settings that have no effect', () => {
     const text = `${SERVER}client {
       host_volume "data" { path = "/srv" }
       cni_path = "/opt/cni"
@@ -249,7 +249,7 @@ describe('existing configuration files', () => {
     consul { address = "127.0.0.1:8501" tags = ["a"] }
     vault { address = "https://vault:8200" }`;
     expect(load({ files: { '/x.hcl': text } }).warnings).toContain(
-      'WARNING: These settings have no effect in Steppe: client.cni_path, client.node_max_allocs, telemetry.statsd_address, consul.tags, vault',
+      'WARNING: These settings have no effect in Steppe: client.gc_parallel_destroys, client.cni_path, client.node_max_allocs, telemetry.statsd_address, consul.tags, vault',
     );
   });
 

@@ -53,19 +53,20 @@ export function loadAgentConfig(
 ): LoadedConfig {
   const { sources, warnings } = readSources(flags.config ?? [], files);
   const devMode = flags.dev === true;
+  const ofFlags = flagsLayer(flags);
   const layers = [
     ...(devMode ? [DEV_LAYER] : []),
     // A file with a `consul` block wants Consul, even if the block does not say where it is.
     ...(sources.some(({ layer }) => hasConsul(layer)) ? [CONSUL_LAYER] : []),
     environmentLayer(environment),
     ...sources.map(({ layer }) => layer),
-    flagsLayer(flags),
+    ofFlags,
     overridingEnvironmentLayer(environment),
   ];
   const merged = layers.reduce(withSettings, defaultAgentConfig());
   const config = resolveAddresses({ ...merged, devMode, files: sources.map(({ file }) => file) }, interfaces);
   validateConfig(config, { cpuCount });
-  const idle = [...new Set(sources.flatMap(({ layer }) => idleSettings(layer)))];
+  const idle = [...new Set([...sources.map(({ layer }) => layer), ofFlags].flatMap(idleSettings))];
   const idleWarning = idle.length === 0 ? [] : [`WARNING: These settings have no effect in Steppe: ${idle.join(', ')}`];
   return { config, warnings: [...warnings, ...configWarnings(config), ...idleWarning] };
 }

@@ -27,7 +27,7 @@ export function readSources(paths: readonly string[], files: ConfigFiles): ReadS
   const sources = paths.flatMap((path) => {
     const found = filesOf(path, files);
     if (found.length === 0) warnings.push(`No configuration loaded from ${path}`);
-    return found.map((file) => ({ file, layer: readFile(path, file, files) }));
+    return found.map((file) => ({ file, layer: readFile(path, file, files, warnings) }));
   });
   return { sources, warnings };
 }
@@ -52,9 +52,10 @@ function filesOf(path: string, files: ConfigFiles): readonly string[] {
 /** Temporary files of editors: `x~` of Vim, `.#x` and `#x#` of Emacs. */
 const isLeftover = (name: string): boolean => name.endsWith('~') || name.startsWith('.#') || /^#.*#$/.test(name);
 
-function readFile(path: string, file: string, files: ConfigFiles): Layer {
+function readFile(path: string, file: string, files: ConfigFiles, warnings: string[]): Layer {
+  const warn = (problem: string): void => void warnings.push(`WARNING: Ignoring a setting of ${file}: ${problem}`);
   try {
-    return decodeDocument(parseHcl(files.readFile(file)), AGENT_SCHEMA, file);
+    return decodeDocument(parseHcl(files.readFile(file)), AGENT_SCHEMA, file, warn);
   } catch (error) {
     const message = `Error loading configuration from ${path}: Error loading ${file}: ${errorMessage(error)}`;
     throw configError({ code: 'CONFIG_FILE_INVALID', path, file }, message, error);

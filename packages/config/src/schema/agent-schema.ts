@@ -28,6 +28,8 @@ const TLS_VERSIONS = ['tls12', 'tls13'];
 const LIMIT_DURATION = { wireText: true, min: -Infinity, zeroCounts: true };
 const LIMIT_COUNT = { min: -Infinity, zeroCounts: true };
 const PORT = { min: 1, max: 65_535 };
+const OPEN = { isOpen: true };
+const FRACTIONAL = { isFractional: true };
 
 /** Maximum number of concurrent streams of a kind, per token and in total. */
 const streamLimits = { max_per_token: int(64, { min: 1 }), max_total: int(512, { min: 1 }) };
@@ -94,7 +96,7 @@ const server = {
   rejoin_after_leave: bool(),
   heartbeat_grace: duration('10s'),
   min_heartbeat_ttl: duration('10s'),
-  max_heartbeats_per_second: int(50, { min: 1 }),
+  max_heartbeats_per_second: int(50, { ...FRACTIONAL, min: 1 }),
   failover_heartbeat_ttl: duration('5m'),
   node_gc_threshold: duration('24h', { wireText: true }),
   job_gc_interval: noEffect(duration('5m', { wireText: true })),
@@ -115,20 +117,20 @@ const server = {
   event_buffer_size: noEffect(int(100)),
   search: block(
     { fuzzy_enabled: nullableBool(true), limit_query: int(20), limit_results: int(100), min_term_length: int(2) },
-    { merge: 'whole' },
+    { ...OPEN, merge: 'whole' },
   ),
   job_default_priority: int(50, { min: 1, max: 32_766, nullByDefault: true }),
   job_max_priority: int(100, { min: 100, max: 32_766, nullByDefault: true }),
   job_max_count: int(50_000, { nullByDefault: true }),
   job_max_source_size: size('1M'),
   job_tracked_versions: int(6),
-  deploy_query_rate_limit: int(100, { wire: 'DeploymentQueryRateLimit' }),
+  deploy_query_rate_limit: int(100, { ...FRACTIONAL, wire: 'DeploymentQueryRateLimit' }),
   start_timeout: noEffect(duration('30s', { wireText: true })),
   oidc_issuer: string(),
   raft_logstore: noEffect(
     block(
       { backend: string('boltdb', { oneOf: ['boltdb', 'wal'] }) },
-      { wire: 'RaftLogStoreConfig', nullByDefault: true },
+      { ...OPEN, wire: 'RaftLogStoreConfig', nullByDefault: true },
     ),
   ),
   raft_boltdb: noEffect(free({ wire: 'RaftBoltConfig' })),
@@ -157,7 +159,7 @@ const server = {
         service_scheduler_enabled: bool(),
       }),
     },
-    { nullByDefault: true },
+    { ...OPEN, nullByDefault: true },
   ),
   license_path: noEffect(string()),
   license_env: noEffect(secret()),
@@ -182,7 +184,13 @@ const client = {
   alloc_dir: string(),
   alloc_mounts_dir: noEffect(string()),
   servers: strings('append'),
-  server_join: block(serverJoin),
+  /** Clients try their servers until one answers. */
+  server_join: block({
+    start_join: noEffect(serverJoin.start_join),
+    retry_join: serverJoin.retry_join,
+    retry_max: noEffect(serverJoin.retry_max),
+    retry_interval: noEffect(serverJoin.retry_interval),
+  }),
   node_class: string(),
   node_pool: string('default'),
   meta: stringMap(),
@@ -211,33 +219,33 @@ const client = {
   }),
   gc_interval: duration('1m'),
   gc_parallel_destroys: noEffect(int(2)),
-  gc_disk_usage_threshold: int(80, { max: 100 }),
-  gc_inode_usage_threshold: int(70, { max: 100 }),
+  gc_disk_usage_threshold: int(80, FRACTIONAL),
+  gc_inode_usage_threshold: int(70, FRACTIONAL),
   gc_max_allocs: int(50),
   gc_volumes_on_node_gc: noEffect(bool()),
-  no_host_uuid: nullableBool(true),
+  no_host_uuid: noEffect(nullableBool(true)),
   default_ineligible: noEffect(bool()),
   disable_remote_exec: bool(),
-  template: free({ wire: 'TemplateConfig', shown: TEMPLATE, contents: TEMPLATE_SETTINGS }),
-  artifact: free({ shown: ARTIFACT, contents: ARTIFACT_SETTINGS }),
+  template: free({ ...OPEN, wire: 'TemplateConfig', shown: TEMPLATE, contents: TEMPLATE_SETTINGS }),
+  artifact: free({ ...OPEN, shown: ARTIFACT, contents: ARTIFACT_SETTINGS }),
   host_volume: namedBlocks({ path: string(), read_only: bool() }, { wire: 'HostVolumes' }),
   host_volumes_dir: string(),
   host_volume_plugin_dir: noEffect(string()),
   host_network: namedBlocks(
     { cidr: string('', { wire: 'CIDR' }), interface: string(), reserved_ports: string() },
-    { wire: 'HostNetworks', nullByDefault: true },
+    { ...OPEN, wire: 'HostNetworks', nullByDefault: true },
   ),
   cni_path: noEffect(string()),
   cni_config_dir: noEffect(string()),
   bridge_network_name: string(),
   bridge_network_subnet: string(),
   bridge_network_subnet_ipv6: noEffect(string('', { wire: 'BridgeNetworkSubnetIPv6' })),
-  bridge_network_hairpin_mode: bool(),
+  bridge_network_hairpin_mode: noEffect(bool()),
   cgroup_parent: string(),
   bind_wildcard_default_host_network: nullableBool(true),
   nomad_service_discovery: nullableBool(true),
-  drain_on_shutdown: free({ wire: 'Drain', contents: DRAIN_SETTINGS }),
-  fingerprint: free({ wire: 'Fingerprinters', reload: true }),
+  drain_on_shutdown: free({ ...OPEN, wire: 'Drain', contents: DRAIN_SETTINGS }),
+  fingerprint: noEffect(free({ wire: 'Fingerprinters', reload: true })),
   node_max_allocs: noEffect(int()),
   common_plugin_dir: noEffect(string()),
   intro_token: noEffect(secret()),
@@ -246,10 +254,13 @@ const client = {
   /** From older files. */
   stats: noEffect(block({ data_points: int(), collection_interval: duration() }, { wire: false })),
   users: noEffect(
-    block({
-      dynamic_user_min: int(80_000, { wire: 'MinDynamicUser' }),
-      dynamic_user_max: int(89_999, { wire: 'MaxDynamicUser' }),
-    }),
+    block(
+      {
+        dynamic_user_min: int(80_000, { wire: 'MinDynamicUser' }),
+        dynamic_user_max: int(89_999, { wire: 'MaxDynamicUser' }),
+      },
+      OPEN,
+    ),
   ),
 };
 
@@ -270,16 +281,16 @@ const tls = {
 const telemetry = {
   collection_interval: duration('1s', { wireText: true, min: 1 }),
   in_memory_collection_interval: duration('10s', { wireText: true, min: 1 }),
-  in_memory_retention_period: duration('1m', { wireText: true, min: 1 }),
+  in_memory_retention_period: noEffect(duration('1m', { wireText: true, min: 1 })),
   prometheus_metrics: bool(),
   publish_allocation_metrics: bool(),
   publish_node_metrics: bool(),
   disable_hostname: bool(),
   use_node_name: bool(),
   disable_dispatched_job_summary_metrics: bool(),
-  disable_quota_utilization_metrics: bool(),
-  disable_rpc_rate_metrics_labels: bool({ wire: 'DisableRPCRateMetricsLabels' }),
-  disable_allocation_hook_metrics: nullableBool(false),
+  disable_quota_utilization_metrics: noEffect(bool()),
+  disable_rpc_rate_metrics_labels: noEffect(bool({ wire: 'DisableRPCRateMetricsLabels' })),
+  disable_allocation_hook_metrics: noEffect(nullableBool(false)),
   include_alloc_metadata_in_metrics: noEffect(bool()),
   allowed_metadata_keys_in_metrics: noEffect(strings('append')),
   filter_default: nullableBool(true, { nullByDefault: true }),
@@ -379,8 +390,8 @@ export const AGENT_SCHEMA = {
   enable_debug: bool(),
   leave_on_interrupt: bool({ wire: 'LeaveOnInt' }),
   leave_on_terminate: bool({ wire: 'LeaveOnTerm' }),
-  disable_update_check: nullableBool(false),
-  disable_anonymous_signature: bool(),
+  disable_update_check: noEffect(nullableBool(false)),
+  disable_anonymous_signature: noEffect(bool()),
   http_api_response_headers: stringMap({ wire: 'HTTPAPIResponseHeaders' }),
   /** Steppe only: allows unauthenticated traffic between agents on different machines. */
   insecure: bool({ wire: false }),
@@ -396,16 +407,19 @@ export const AGENT_SCHEMA = {
     token_max_expiration_ttl: duration('24h'),
   }),
   tls: block(tls, { wire: 'TLSConfig' }),
-  limits: block({
-    https_handshake_timeout: duration('5s', {
-      ...LIMIT_DURATION,
-      parseError: 'error parsing https_handshake_timeout',
-      wire: 'HTTPSHandshakeTimeout',
-    }),
-    http_max_conns_per_client: int(100, { ...LIMIT_COUNT, wire: 'HTTPMaxConnsPerClient' }),
-    rpc_handshake_timeout: duration('5s', { ...LIMIT_DURATION, parseError: 'error parsing rpc_handshake_timeout' }),
-    rpc_max_conns_per_client: int(100, { ...LIMIT_COUNT, wire: 'RPCMaxConnsPerClient' }),
-  }),
+  limits: block(
+    {
+      https_handshake_timeout: duration('5s', {
+        ...LIMIT_DURATION,
+        parseError: 'error parsing https_handshake_timeout',
+        wire: 'HTTPSHandshakeTimeout',
+      }),
+      http_max_conns_per_client: int(100, { ...LIMIT_COUNT, wire: 'HTTPMaxConnsPerClient' }),
+      rpc_handshake_timeout: duration('5s', { ...LIMIT_DURATION, parseError: 'error parsing rpc_handshake_timeout' }),
+      rpc_max_conns_per_client: int(100, { ...LIMIT_COUNT, wire: 'RPCMaxConnsPerClient' }),
+    },
+    OPEN,
+  ),
   telemetry: block(telemetry),
   autopilot: block({
     cleanup_dead_servers: nullableBool(true, { nullByDefault: true }),
@@ -419,27 +433,31 @@ export const AGENT_SCHEMA = {
   }),
   rpc: block(
     {
-      accept_backlog: int(256),
+      accept_backlog: noEffect(int(256)),
       keep_alive_interval: duration('30s'),
       connection_write_timeout: duration('10s'),
-      stream_open_timeout: duration('75s'),
-      stream_close_timeout: duration('5m'),
+      stream_open_timeout: noEffect(duration('75s')),
+      stream_close_timeout: noEffect(duration('5m')),
       dial_timeout: duration('10s'),
     },
-    { wire: 'RPC' },
+    { ...OPEN, wire: 'RPC' },
   ),
   ui: block(UI, {
+    ...OPEN,
     // Nomad: a `ui` block without `enabled = true` turns the UI off.
     implied: { enabled: false },
   }),
-  eventlog: noEffect(block({ enabled: bool(), level: string('info') })),
-  consul: namedBlocks(CONSUL_SETTINGS, { defaultName: 'default', wire: 'Consuls' }),
-  vault: noEffect(namedBlocks(vault, { defaultName: 'default', wire: 'Vaults' })),
-  plugin: namedBlocks({ args: strings('replace'), config: free() }, { wire: 'Plugins', contents: DRIVER_SETTINGS }),
+  eventlog: noEffect(block({ enabled: bool(), level: string('info') }, OPEN)),
+  consul: namedBlocks(CONSUL_SETTINGS, { ...OPEN, defaultName: 'default', wire: 'Consuls' }),
+  vault: noEffect(namedBlocks(vault, { ...OPEN, defaultName: 'default', wire: 'Vaults' })),
+  plugin: namedBlocks(
+    { args: noEffect(strings('replace')), config: free() },
+    { ...OPEN, wire: 'Plugins', contents: DRIVER_SETTINGS, aliases: { 'nomad-driver-podman': 'podman' } },
+  ),
   keyring: noEffect(
     namedBlocks(
       { active: bool(), config: free({ wire: false }) },
-      { wire: 'KEKProviders', isOpen: true, nullByDefault: true },
+      { ...OPEN, wire: 'KEKProviders', nullByDefault: true },
     ),
   ),
   audit: noEffect(free({ shown: { Enabled: null, Filters: null, Sinks: null } })),

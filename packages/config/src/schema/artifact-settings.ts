@@ -1,14 +1,14 @@
 import type { ConfigOf, FreeForm } from './field.js';
-import { bool, duration, int, size, string, strings } from './field.js';
+import { bool, duration, int, noEffect, size, string, strings } from './field.js';
 import { formSettings } from './form-settings.js';
 
 /** What `client { artifact { … } }` may contain. */
 export const ARTIFACT_SETTINGS = {
   http_read_timeout: duration('30m'),
   http_max_size: size('100GB'),
-  gcs_timeout: duration('30m'),
+  gcs_timeout: noEffect(duration('30m')),
   git_timeout: duration('30m'),
-  hg_timeout: duration('30m'),
+  hg_timeout: noEffect(duration('30m')),
   s3_timeout: duration('30m'),
   /** 0: any number. */
   decompression_file_count_limit: int(4_096, { zeroCounts: true }),

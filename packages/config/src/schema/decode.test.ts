@@ -30,13 +30,6 @@ describe('rejects unknown keys', () => {
     ],
     ['{\n "ports": {"htp": 1}\n}', 2, 'ports.htp', 'ports unexpected keys htp (line 2)'],
     [
-      'client {\n  artifact {\n    git_timout = "1m" } }',
-      3,
-      'client.artifact.git_timout',
-      'artifact client unexpected keys git_timout (line 3)',
-    ],
-    ['consul {\n  adress = "x"\n}', 2, 'consul.adress', 'consul unexpected keys adress (line 2)'],
-    [
       'plugin "docker" {\n  config {\n    gc { image = true\n imag = 1 }\n  }\n}',
       4,
       'plugin.docker.config.gc.imag',

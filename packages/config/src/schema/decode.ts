@@ -1,9 +1,19 @@
 import type { HclEntry, HclObject, HclValue, Position } from '@steppe/domain';
-import { goQuote, isSteppeError, parseByteSize, parseGoDuration, Secret, shorten, shortenQuoted } from '@steppe/domain';
+import {
+  errorMessage,
+  goQuote,
+  isSteppeError,
+  parseByteSize,
+  parseGoDuration,
+  Secret,
+  shorten,
+  shortenQuoted,
+} from '@steppe/domain';
 import { parseLogLevel } from '@steppe/runtime';
 import { configError } from '../errors.js';
-import type { Block, Field, FreeForm, NamedBlocksField, StringField } from './field.js';
+import type { Block, Field, NamedBlocksField, StringField } from './field.js';
 import { block, fieldName } from './field.js';
+import { freeForm, labelled, withKnownKeys } from './free-form.js';
 import type { Layer, NamedLayer } from './layer.js';
 import { mergeLayers } from './merge.js';
 
@@ -11,29 +21,51 @@ import { mergeLayers } from './merge.js';
 interface Place {
   readonly file: string;
   readonly path: readonly string[];
+  readonly warn: (warning: string) => void;
+  /** Whether unknown keys are warnings. */
+  readonly isOpen?: boolean;
+  /** Whether the case of keys matters, as it does for drivers. */
+  readonly isExact?: boolean;
 }
+
+const silent = (): void => undefined;
 
 /**
  * Decodes a parsed document into the settings it contains.
+ * @param warn - called for what is skipped
  * @throws CONFIG_KEY_UNKNOWN, CONFIG_VALUE_INVALID naming file, line and key
  */
-export function decodeDocument(document: HclObject, schema: Block, file: string): Layer {
-  return decodeBlock(document, schema, { file, path: [] });
+export function decodeDocument(document: HclObject, schema: Block, file: string, warn: Place['warn'] = silent): Layer {
+  return decodeBlock(document, schema, { file, path: [], warn });
 }
 
-function decodeBlock(object: HclObject, schema: Block, place: Place, isOpen = false): Layer {
-  const unknown = object.entries.filter(({ key }) => !Object.hasOwn(schema, key));
-  if (unknown[0] !== undefined && !isOpen) throw unknownKeys(unknown, unknown[0].at, place);
+function decodeBlock(object: HclObject, schema: Block, place: Place): Layer {
+  const entries = object.entries.map((entry) => {
+    const key = entry.key.toLowerCase();
+    return place.isExact !== true && Object.hasOwn(schema, key) ? { ...entry, key } : entry;
+  });
+  const unknown = entries.filter(({ key }) => !Object.hasOwn(schema, key));
+  if (unknown[0] !== undefined && place.isOpen !== true) throw unknownKeys(unknown, unknown[0].at, place);
+  for (const { key, at } of unknown)
+    place.warn(`${shorten([...place.path, key].join('.'))} is not known (line ${at.line})`);
   let layer: Layer = {};
-  for (const entry of object.entries) {
+  for (const entry of entries) {
     const field = Object.hasOwn(schema, entry.key) ? schema[entry.key] : undefined;
     if (field === undefined) continue;
-    const value = decodeEntry(entry, field, { ...place, path: [...place.path, entry.key] });
+    const value = decodeEntry(entry, field, enter(place, entry.key, field));
     if (value !== undefined)
       layer = mergeLayers(layer, { [fieldName(entry.key, field)]: value }, { [entry.key]: field });
   }
   return layer;
 }
+
+const enter = (place: Place, key: string, { hasNoEffect, isOpen }: Field): Place => ({
+  ...place,
+  path: [...place.path, key],
+  ...(isOpen === true && { isOpen }),
+  // Another warning names the whole block.
+  ...(hasNoEffect === true && { warn: silent }),
+});
 
 function unknownKeys(entries: readonly HclEntry[], at: Position, { file, path }: Place): Error {
   const keys = [...new Set(entries.map(({ key }) => key))];
@@ -49,8 +81,9 @@ function decodeEntry(entry: HclEntry, field: Field, place: Place): unknown {
   if (value.kind === 'null') return undefined;
   if (field.kind === 'namedBlocks') return decodeNamedBlocks(labels, value, field, place);
   if (field.kind === 'free') {
-    if (field.contents !== undefined) decodeEntry(entry, block(field.contents), place);
-    return freeForm(labelled(labels, value));
+    if (field.contents === undefined) return freeForm(labelled(labels, value));
+    decodeEntry(entry, block(field.contents), place);
+    return freeForm(withKnownKeys(value, field.contents));
   }
   if (labels.length > 0) throw invalid(value.at, place, `takes no label, got ${goQuote(labels[0] ?? '')}`);
   if (field.kind !== 'block') return decodeScalar(value, field, place);
@@ -99,8 +132,41 @@ function named(label: string, object: HclObject, field: NamedBlocksField, place:
     ? object
     : { ...object, entries: object.entries.filter((entry) => entry !== nameEntry) };
   const name = label || own || field.defaultName;
+  const { aliases = {} } = field;
+  const meant = Object.hasOwn(aliases, name) ? aliases[name] : undefined;
+  if (meant !== undefined) return named(meant, withoutMistakes(meant, rest, field, place), field, place);
   checkContents(name, object, field, place);
-  return { name, settings: decodeBlock(rest, field.block, place, field.isOpen) };
+  const inner = field.defaultName === '' ? { ...place, warn: warnAbout(name, place) } : place;
+  return { name, settings: decodeBlock(rest, field.block, inner) };
+}
+
+const warnAbout = (name: string, { path, warn }: Place): Place['warn'] => {
+  return (warning) => warn(`${warning}, in ${path.at(-1)} ${goQuote(shorten(name))}`);
+};
+
+/** Leaves out the settings of `config` that {@link checkContents} would refuse, with a warning. */
+function withoutMistakes(name: string, object: HclObject, field: NamedBlocksField, place: Place): HclObject {
+  const entries = object.entries.flatMap((config) => {
+    if (config.key !== 'config') return [config];
+    const parts = config.value.kind === 'list' ? config.value.items : [config.value];
+    const settings = parts.flatMap((part) => (part.kind === 'object' ? part.entries : []));
+    const configOf = (some: readonly HclEntry[]): HclEntry => ({
+      ...config,
+      labels: [],
+      value: { kind: 'object', at: config.at, entries: some },
+    });
+    const valid = settings.filter((setting) => {
+      try {
+        checkContents(name, { ...object, entries: [configOf([setting])] }, field, place);
+        return true;
+      } catch (error) {
+        place.warn(errorMessage(error));
+        return false;
+      }
+    });
+    return [configOf(valid)];
+  });
+  return { ...object, entries };
 }
 
 /** @throws CONFIG_KEY_UNKNOWN, CONFIG_VALUE_INVALID for mistakes in `config` */
@@ -108,12 +174,13 @@ function checkContents(
   name: string,
   { entries }: HclObject,
   { contents = {} }: NamedBlocksField,
-  { file, path }: Place,
+  { file, path, warn }: Place,
 ): void {
   const known = Object.hasOwn(contents, name) ? contents[name] : undefined;
   if (known === undefined) return;
   for (const entry of entries) {
-    if (entry.key === 'config') decodeEntry(entry, block(known), { file, path: [...path, name, 'config'] });
+    if (entry.key.toLowerCase() !== 'config') continue;
+    decodeEntry(entry, block(known), { file, path: [...path, name, 'config'], warn, isExact: true });
   }
 }
 
@@ -132,6 +199,12 @@ function decodeScalar(
     case 'nullableBool':
       return boolOf(value, place);
     case 'int':
+      return inRange(
+        field.isFractional === true && value.kind === 'number' ? value.value : integerOf(value, place),
+        field,
+        value,
+        place,
+      );
     case 'nullableInt':
       return inRange(integerOf(value, place), field, value, place);
     case 'duration':
@@ -179,8 +252,8 @@ function matching(
 function boolOf(value: HclValue, place: Place, isStrict = false): boolean {
   if (value.kind === 'bool') return value.value;
   const text = value.kind === 'string' || (value.kind === 'number' && !isStrict) ? value.text : '';
-  if (text === 'true' || text === '1') return true;
-  if (text === 'false' || text === '0') return false;
+  if ((isStrict ? /^(true|1)$/ : /^(true|True|TRUE|t|T|1)$/).test(text)) return true;
+  if ((isStrict ? /^(false|0)$/ : /^(false|False|FALSE|f|F|0)$/).test(text)) return false;
   throw invalid(value.at, place, `must be true or false, got ${describe(value)}`);
 }
 
@@ -258,36 +331,6 @@ function stringMapOf(value: HclValue, place: Place): Readonly<Record<string, str
       item.kind === 'bool' ? `${item.value}` : textOf(item, { ...place, path: [...place.path, key] }),
     ]),
   );
-}
-
-const labelled = (labels: readonly string[], value: HclValue): HclValue =>
-  labels.reduceRight<HclValue>(
-    (inner, key) => ({ kind: 'object', at: value.at, entries: [{ key, labels: [], value: inner, at: value.at }] }),
-    value,
-  );
-
-/** Converts the value to its JSON form; a repeated key becomes a list. */
-function freeForm(value: HclValue): FreeForm {
-  switch (value.kind) {
-    case 'string':
-      return value.text;
-    case 'number':
-    case 'bool':
-      return value.value;
-    case 'null':
-      return null;
-    case 'list':
-      return value.items.map(freeForm);
-    case 'object': {
-      const byKey = new Map<string, FreeForm[]>();
-      for (const entry of value.entries) {
-        byKey.set(entry.key, [...(byKey.get(entry.key) ?? []), freeForm(labelled(entry.labels, entry.value))]);
-      }
-      return Object.fromEntries(
-        [...byKey].map(([key, values]) => [key, values.length === 1 ? (values[0] ?? null) : values]),
-      );
-    }
-  }
 }
 
 function describe(value: HclValue): string {

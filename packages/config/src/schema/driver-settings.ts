@@ -1,5 +1,5 @@
 import type { Block } from './field.js';
-import { block, bool, duration, int, string, stringMap, strings } from './field.js';
+import { block, bool, duration, int, noEffect, string, stringMap, strings } from './field.js';
 
 /** Drivers accept no numbers for these. */
 const flag = () => bool({ isStrict: true });
@@ -24,12 +24,13 @@ const namespaceMode = () => string('private', { pattern: /^(private|host)$/, pro
  * their lines: the drivers read the settings themselves and know the defaults.
  */
 export const DRIVER_SETTINGS: Readonly<Record<string, Block>> = {
-  raw_exec: { enabled: flag(), denied_envvars: texts(), ...deniedIds, no_cgroups: flag() },
+  raw_exec: { enabled: flag(), denied_envvars: texts(), ...deniedIds, no_cgroups: noEffect(flag()) },
   exec: {
     allow_caps: texts(),
     default_pid_mode: namespaceMode(),
     default_ipc_mode: namespaceMode(),
-    no_pivot_root: flag(),
+    allowed_modes: block({ pid: texts(), ipc: texts() }),
+    no_pivot_root: noEffect(flag()),
     ...deniedIds,
   },
   docker: {
@@ -42,6 +43,7 @@ export const DRIVER_SETTINGS: Readonly<Record<string, Block>> = {
     allow_privileged: flag(),
     volumes,
     allow_caps: texts(),
+    allow_devices: texts(),
     allow_runtimes: texts(),
     gc: block({
       image: flag(),
@@ -66,8 +68,8 @@ export const DRIVER_SETTINGS: Readonly<Record<string, Block>> = {
     oom_score_adj: int(0, { min: -1_000, max: 1_000 }),
     disable_log_collection: flag(),
     allowed_modes: block({ pid: texts(), ipc: texts(), userns: texts(), uts: texts() }),
-    nvidia_runtime: string(),
-    windows_allow_insecure_container_admin: flag(),
+    nvidia_runtime: noEffect(string()),
+    windows_allow_insecure_container_admin: noEffect(flag()),
   },
   podman: {
     socket_path: string('', {
@@ -75,7 +77,10 @@ export const DRIVER_SETTINGS: Readonly<Record<string, Block>> = {
       problem: 'must be a path, or start with unix://, tcp:// or http://',
     }),
     client_http_timeout: duration(),
-    recover_stopped: flag(),
+    recover_stopped: noEffect(flag()),
+    allow_privileged: flag(),
+    allow_caps: texts(),
+    allow_devices: texts(),
     volumes,
     auth: credentials,
     extra_labels: texts(),

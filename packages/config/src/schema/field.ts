@@ -12,6 +12,8 @@ interface FieldBase {
   readonly reload?: boolean;
   /** Whether agents accept the setting but ignore it; a warning lists such settings. */
   readonly hasNoEffect?: boolean;
+  /** Whether unknown keys in this block and below it are warnings instead of errors, because Nomad ignores them. */
+  readonly isOpen?: boolean;
   /** Whether the API shows the default value as `null`. */
   readonly nullByDefault?: boolean;
 }
@@ -34,7 +36,7 @@ export interface SecretField extends FieldBase {
 export interface BoolField extends FieldBase {
   readonly kind: 'bool';
   readonly default: boolean;
-  /** Whether 0 and 1 are accepted only as texts. */
+  /** Whether the only other spellings are the texts `true`, `false`, `1` and `0`. */
   readonly isStrict?: boolean;
 }
 /** A boolean that later sources can set either way. */
@@ -47,6 +49,8 @@ export interface IntField extends FieldBase {
   readonly default: number;
   readonly min: number;
   readonly max: number;
+  /** Whether it may have a fraction. */
+  readonly isFractional?: boolean;
   /** Whether a later source can override another value with zero. Default false: zero counts as not set. */
   readonly zeroCounts?: boolean;
 }
@@ -106,8 +110,8 @@ export interface NamedBlocksField<B extends Block = Block> extends FieldBase {
   readonly block: B;
   /** Name of a block without one; if not empty, a block of that name always exists. */
   readonly defaultName: string;
-  /** Whether a block may have unknown keys, which are ignored. */
-  readonly isOpen?: boolean;
+  /** Other names of blocks. Mistakes in their `config` are warnings, because earlier releases did not read it. */
+  readonly aliases?: Readonly<Record<string, string>>;
   /** What the setting `config` of a block may contain, by the block's name. Without an entry, it may contain anything. */
   readonly contents?: Readonly<Record<string, Block>>;
 }

@@ -2,6 +2,7 @@ import { parseHcl } from '@steppe/domain';
 import { decodeDocument } from './decode.js';
 import type { Block, ConfigOf, FreeForm } from './field.js';
 import { defaultsOf } from './field.js';
+import type { Layer } from './layer.js';
 import { mergeLayers } from './merge.js';
 
 /**
@@ -10,7 +11,12 @@ import { mergeLayers } from './merge.js';
  * @throws CONFIG_KEY_UNKNOWN, CONFIG_VALUE_INVALID for mistakes in a configuration that a program has put together
  */
 export function formSettings<B extends Block>(form: FreeForm, settings: B, key: string): ConfigOf<B> {
-  const [given] = [form].flat();
-  const layer = decodeDocument(parseHcl(JSON.stringify(given ?? {})), settings, key);
-  return mergeLayers(defaultsOf(settings), layer, settings);
+  return mergeLayers(defaultsOf(settings), formLayer(form, settings, key), settings);
 }
+
+/** The settings that such a block contains. */
+export const formLayer = (form: FreeForm, settings: Block, key: string): Layer =>
+  [form]
+    .flat()
+    .map((part) => decodeDocument(parseHcl(JSON.stringify(part ?? {})), settings, key))
+    .reduce((merged, layer) => mergeLayers(merged, layer, settings), {});

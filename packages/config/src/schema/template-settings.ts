@@ -21,6 +21,8 @@ export const TEMPLATE_SETTINGS = {
   /** What templates may ask for. */
   wait_bounds: block({ min: duration(), max: duration() }),
   block_query_wait_time: duration('5m'),
+  /** Nomad's name of `block_query_wait_time`, which it overrides. */
+  block_query_wait: duration(),
   nomad_retry: block(retry),
   consul_retry: noEffect(block(retry)),
   vault_retry: noEffect(block(retry)),
@@ -36,5 +38,7 @@ export type TemplateSettings = ConfigOf<typeof TEMPLATE_SETTINGS>;
  * Returns the settings for templates with all defaults. @param form - `client.template` of a configuration
  * @throws CONFIG_KEY_UNKNOWN, CONFIG_VALUE_INVALID for mistakes in a configuration that a program has put together
  */
-export const templateSettings = (form: FreeForm): TemplateSettings =>
-  formSettings(form, TEMPLATE_SETTINGS, 'client.template');
+export function templateSettings(form: FreeForm): TemplateSettings {
+  const settings = formSettings(form, TEMPLATE_SETTINGS, 'client.template');
+  return { ...settings, blockQueryWaitTimeMs: settings.blockQueryWaitMs || settings.blockQueryWaitTimeMs };
+}

@@ -1,27 +1,47 @@
 import { AGENT_SCHEMA } from '../schema/agent-schema.js';
-import type { Block } from '../schema/field.js';
-import { defaultsOf, fieldName } from '../schema/field.js';
+import type { Block, Field, FreeForm, NamedBlocksField } from '../schema/field.js';
+import { fieldName } from '../schema/field.js';
+import { formLayer } from '../schema/form-settings.js';
 import type { Layer, NamedLayer } from '../schema/layer.js';
-import { isDeepStrictEqual } from 'node:util';
 
 /**
- * Keys of the settings in a source that agents ignore, such as `client.gc_parallel_destroys`. Settings with default values are
- * omitted.
+ * Keys of the settings in a source that agents ignore, such as `client.gc_parallel_destroys`. A default value counts too:
+ * `consul { auto_advertise = true }` asks for something that does not happen.
  */
 export const idleSettings = (layer: Layer): readonly string[] => idleIn(layer, AGENT_SCHEMA, '');
 
 function idleIn(layer: Layer, schema: Block, path: string): readonly string[] {
-  const defaults: Layer = defaultsOf(schema);
   return Object.entries(schema).flatMap(([key, field]) => {
-    const name = fieldName(key, field);
-    const value = layer[name];
-    if (value === undefined || isDeepStrictEqual(value, defaults[name])) return [];
-    if (field.hasNoEffect === true) return [`${path}${key}`];
-    if (field.kind === 'namedBlocks') {
-      return (value as readonly NamedLayer[]).flatMap(({ settings }) =>
-        idleIn(settings, field.block, `${path}${key}.`),
-      );
-    }
-    return field.kind === 'block' ? idleIn(value as Layer, field.block, `${path}${key}.`) : [];
+    const value = layer[fieldName(key, field)];
+    return value === undefined ? [] : idleOf(value, field, `${path}${key}`);
   });
 }
+
+function idleOf(value: unknown, field: Field, key: string): readonly string[] {
+  if (field.hasNoEffect === true) return [key];
+  switch (field.kind) {
+    case 'block':
+      return idleIn(value as Layer, field.block, `${key}.`);
+    case 'free':
+      return idleInForm(value, field.contents, key);
+    case 'namedBlocks':
+      return (value as readonly NamedLayer[]).flatMap((named) => idleInNamed(named, field, key));
+    default:
+      return [];
+  }
+}
+
+function idleInNamed({ name, settings }: NamedLayer, field: NamedBlocksField, key: string): readonly string[] {
+  if (field.defaultName !== '' && name !== field.defaultName) return [`${key}.${name}`];
+  const { contents = {} } = field;
+  const known = Object.hasOwn(contents, name) ? contents[name] : undefined;
+  return [
+    ...idleIn(settings, field.block, `${key}.`),
+    ...idleInForm(settings['config'], known, `${key}.${name}.config`),
+  ];
+}
+
+const idleInForm = (form: unknown, contents: Block | undefined, key: string): readonly string[] =>
+  contents === undefined || form === undefined
+    ? []
+    : idleIn(formLayer(form as FreeForm, contents, key), contents, `${key}.`);

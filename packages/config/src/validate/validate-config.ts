@@ -8,6 +8,7 @@ import { consulSettings, consulUrl } from '../schema/consul-settings.js';
 import { unknownCipher } from './cipher-suites.js';
 import { clientKeyProblem, clientKeyWarning } from './client-key.js';
 import { taskOptionWarnings } from './task-option-warnings.js';
+import { unreadSettingWarnings } from './unread-settings.js';
 
 export interface ValidationOptions {
   /** Number of logical CPUs of the machine, the maximum number of scheduler workers. */
@@ -143,7 +144,7 @@ export function configWarnings(config: AgentConfig): readonly string[] {
   if (config.client.drainOnShutdown !== null && !config.leaveOnInterrupt && !config.leaveOnTerminate) {
     warnings.push('WARNING: client.drain_on_shutdown needs leave_on_interrupt or leave_on_terminate to take effect.');
   }
-  warnings.push(...taskOptionWarnings(config));
+  warnings.push(...taskOptionWarnings(config), ...unreadSettingWarnings(config));
   const ofKeys = clientKeyWarning(config);
   return ofKeys === undefined ? warnings : [...warnings, ofKeys];
 }

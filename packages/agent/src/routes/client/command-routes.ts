@@ -20,6 +20,8 @@ import { demandAllocation } from './demand-allocation.js';
 export interface CommandRoutesDeps {
   readonly client: () => ClientRuntime;
   readonly logger: Logger;
+  /** Whether the node refuses all commands, like `client.disable_remote_exec`. */
+  readonly isDisabled?: boolean;
 }
 
 interface Wanted {
@@ -95,6 +97,7 @@ export class CommandRoutes implements HttpRouteContribution {
     const client = this.#deps.client();
     const { hasTerminal, jobId, task: name } = request.parameters;
     const { id, namespace, jobId: ownJobId } = await demandAllocation(client, request, ['alloc-exec']);
+    if (this.#deps.isDisabled === true) throw apiError('REMOTE_EXEC_DISABLED');
     if (jobId !== undefined && jobId !== ownJobId) {
       throw apiError('COMMAND_INVALID', `job ${jobId} does not have allocation ${id}`);
     }

@@ -1,0 +1,46 @@
+import type { HclValue } from '@steppe/domain';
+import type { Block, FreeForm } from './field.js';
+
+/** Turns labels into nested keys. */
+export const labelled = (labels: readonly string[], value: HclValue): HclValue =>
+  labels.reduceRight<HclValue>(
+    (inner, key) => ({ kind: 'object', at: value.at, entries: [{ key, labels: [], value: inner, at: value.at }] }),
+    value,
+  );
+
+/** Converts the value to its JSON form; a repeated key becomes a list. */
+export function freeForm(value: HclValue): FreeForm {
+  switch (value.kind) {
+    case 'string':
+      return value.text;
+    case 'number':
+    case 'bool':
+      return value.value;
+    case 'null':
+      return null;
+    case 'list':
+      return value.items.map(freeForm);
+    case 'object': {
+      const byKey = new Map<string, FreeForm[]>();
+      for (const entry of value.entries) {
+        byKey.set(entry.key, [...(byKey.get(entry.key) ?? []), freeForm(labelled(entry.labels, entry.value))]);
+      }
+      return Object.fromEntries(
+        [...byKey].map(([key, values]) => [key, values.length === 1 ? (values[0] ?? null) : values]),
+      );
+    }
+  }
+}
+
+/** Leaves out the keys that a schema does not have, and writes the others in lower case. */
+export function withKnownKeys(value: HclValue, schema: Block): HclValue {
+  if (value.kind === 'list') return { ...value, items: value.items.map((item) => withKnownKeys(item, schema)) };
+  if (value.kind !== 'object') return value;
+  const entries = value.entries.flatMap((entry) => {
+    const key = entry.key.toLowerCase();
+    const field = Object.hasOwn(schema, key) ? schema[key] : undefined;
+    if (field === undefined) return [];
+    return [{ ...entry, key, value: field.kind === 'block' ? withKnownKeys(entry.value, field.block) : entry.value }];
+  });
+  return { ...value, entries };
+}
