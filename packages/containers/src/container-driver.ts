@@ -306,7 +306,10 @@ export class ContainerDriver implements TaskDriver {
         machine,
         sources,
       });
-      for (const problem of request.warnings) logger.warn(problem, { alloc_id: task.allocId, task: task.taskName });
+      for (const problem of request.warnings) {
+        logger.warn(problem, { alloc_id: task.allocId, task: task.taskName });
+        task.report?.(problem);
+      }
       return request;
     } catch (error) {
       const what = `image ${JSON.stringify(settings.image)} (${JSON.stringify(imageId)})`;

@@ -304,7 +304,9 @@ describe('jobs recorded with Nomad', () => {
       expect(created.slice(0, 1).map(({ body }) => comparable(body, task, job.tasks.length === 1))).toEqual(
         expected.map(({ body }) => comparable(body, task, job.tasks.length === 1)),
       );
-      expect(reports).toEqual(textsOf(job, task.Name, 'Driver').slice(0, 1));
+      // Nomad ignores such settings without an event.
+      const progress = reports.filter((report) => !/ has no effect; |: ignoring /.test(report));
+      expect(progress).toEqual(textsOf(job, task.Name, 'Driver').slice(0, 1));
       if (started instanceof Error) {
         expect(sorted(started.message)).toEqual(sorted(failures[0] ?? 'no failure'));
       } else {

@@ -132,8 +132,8 @@ export class EngineClient {
       path: `${version}${path}${search}`,
       agent: false,
       headers: {
-        // Go programs refuse requests without a host, also on a socket.
-        host: 'docker',
+        // Go programs refuse requests without a host, also on a socket. With TLS, the certificate must have that name.
+        ...(tls === undefined || 'socketPath' in target ? { host: 'docker' } : {}),
         ...(content === undefined
           ? {}
           : { 'content-type': 'application/json', 'content-length': `${Buffer.byteLength(content)}` }),

@@ -20,9 +20,9 @@ const UNSUPPORTED = ['init_path', 'socket'];
  * forms. @throws DRIVER_CONFIG_INVALID with all problems
  */
 export function readPodmanTaskSettings(config: Fields, context: PodmanTaskContext): TaskSettings {
-  const unsupported = UNSUPPORTED.find((name) => config[name] !== undefined);
-  if (unsupported !== undefined) throw invalid(`setting ${JSON.stringify(unsupported)} is not supported`);
   const reader = new SettingsReader(config);
+  const unsupported = UNSUPPORTED.find((name) => reader.has(name));
+  if (unsupported !== undefined) throw invalid(`setting ${JSON.stringify(unsupported)} is not supported`);
   const settings = settingsFrom(reader, context);
   demandValid('podman', reader.problems());
   return settings;

@@ -10,6 +10,7 @@ import { capabilities } from './capabilities.js';
 import type { FileContext } from './files.js';
 import { bindMount, binds, devices, mounts, requireFewMounts, volumeMounts, withoutSeparators } from './files.js';
 import { requireHostAccess } from './host-access.js';
+import { ignoredSettings } from './ignored-settings.js';
 import { taskLabels } from './labels.js';
 import type { Machine } from './limits.js';
 import { cpuLimits, memoryLimits, pidsLimit, ulimits } from './limits.js';
@@ -111,7 +112,7 @@ export function containerRequest(input: ContainerRequestInput): ContainerRequest
     network,
     warnings: [
       ...names.warnings,
-      ...(settings.cpusetCpus === '' ? [] : ['cpuset_cpus has no effect; use resources { cores } instead']),
+      ...ignoredSettings(settings, { isOfGroup: network.isOfGroup, hasDns: surroundings.dns !== undefined }),
     ],
   };
 }
