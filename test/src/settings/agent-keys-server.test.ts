@@ -1,0 +1,298 @@
+import { afterAll, afterEach, expect, jest, test } from '@jest/globals';
+import { DEPLOYMENT_WIRE, EVALUATION_WIRE } from '@steppe/domain';
+import { DEPLOYMENTS, EVALUATIONS, NODES } from '@steppe/state';
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { jobOf, nodeOf, uuidOf } from '../api/scheduling-agent.js';
+import type { ConfiguredAgent } from './configured-agents.js';
+import { ConfiguredAgents, SERVER_ROLE, soon } from './configured-agents.js';
+import { HOUR_MS, ObservedClock } from './observed-clock.js';
+
+const agents = new ConfiguredAgents();
+afterEach(() => agents.stopAll());
+afterAll(() => agents.removeFiles());
+
+const COLLECTION_MS = 5 * 60_000;
+const LMDB = 'state { engine = "lmdb" }';
+
+const evaluation =
+  (type: string) =>
+  async ({ state, clock }: ConfiguredAgent) => {
+    const row = {
+      ...EVALUATION_WIRE.empty,
+      id: uuidOf(1),
+      namespace: 'default',
+      jobId: 'gone',
+      type,
+      status: 'complete',
+      priority: 50,
+      triggeredBy: 'job-register',
+    };
+    await state().transact((tx) => tx.put(EVALUATIONS, { ...row, modifyTimeMs: Math.floor(clock.now()) }));
+    return `/v1/evaluation/${row.id}`;
+  };
+
+const deploymentOf = (n: number, status: string, modifyTimeMs: number) => ({
+  ...DEPLOYMENT_WIRE.empty,
+  id: uuidOf(n),
+  namespace: 'default',
+  jobId: `gone-${n}`,
+  status,
+  modifyTimeMs: Math.floor(modifyTimeMs),
+});
+
+/** Each creates something that has just ended, and returns its path. */
+const GARBAGE: Readonly<Record<string, (server: ConfiguredAgent) => Promise<string>>> = {
+  eval_gc_threshold: evaluation('service'),
+  batch_eval_gc_threshold: evaluation('batch'),
+  job_gc_threshold: async ({ json }) => {
+    await json('/v1/jobs', { Job: jobOf('stopped', { Stop: true }) });
+    return '/v1/job/stopped';
+  },
+  node_gc_threshold: async ({ state, clock }) => {
+    const statusUpdatedAt = Math.floor(clock.now() / 1_000);
+    await state().transact((tx) => tx.put(NODES, nodeOf(uuidOf(1), { status: 'down', statusUpdatedAt })));
+    return `/v1/node/${uuidOf(1)}`;
+  },
+  deployment_gc_threshold: async ({ state, clock }) => {
+    await state().transact((tx) => tx.put(DEPLOYMENTS, deploymentOf(1, 'successful', clock.now())));
+    return `/v1/deployment/${uuidOf(1)}`;
+  },
+};
+
+test.each(Object.entries(GARBAGE))(
+  'a short %s collects what the default would keep for an hour or more',
+  async (key, create) => {
+    const server = await agents.server(`server { ${key} = "1ms" }`);
+    const path = await create(server);
+    expect((await server.ask(path)).status).toBe(200);
+    await soon(async () => {
+      await server.clock.fire(COLLECTION_MS);
+      expect((await server.ask(path)).status).toBe(404);
+    });
+  },
+);
+
+test('tokens expire within the configured limits, and are collected after acl_token_gc_threshold', async () => {
+  const { ask, clock, json } = await agents.server(`server { acl_token_gc_threshold = "1ms" }
+    acl { enabled = true token_min_expiration_ttl = "2ms" token_max_expiration_ttl = "1h" }`);
+  const { SecretID: root } = await json<{ SecretID: string }>('/v1/acl/bootstrap', {});
+  const create = (ExpirationTTL: string) =>
+    ask('/v1/acl/token', { Name: 'brief', Type: 'management', ExpirationTTL }, root);
+  expect([(await create('1ms')).status, (await create('2h')).status, (await create('1m')).status]).toEqual([
+    400, 400, 200,
+  ]);
+  expect((await create('30s')).status).toBe(200);
+  clock.shift(2 * 60_000);
+  await soon(async () => {
+    await clock.fire(COLLECTION_MS);
+    expect(await json('/v1/acl/tokens', undefined, root)).toHaveLength(1);
+  });
+});
+
+test('root keys are rotated and deleted at their thresholds, every root_key_gc_interval', async () => {
+  const { clock, json } = await agents.server(
+    'server { root_key_gc_interval = "7h" root_key_rotation_threshold = "1ms" root_key_gc_threshold = "1ms" }',
+  );
+  const ids = async () => (await json<{ KeyID: string }[]>('/v1/operator/keyring/keys')).map(({ KeyID }) => KeyID);
+  const [first] = await soon(async () => {
+    const found = await ids();
+    expect(found).not.toEqual([]);
+    return found;
+  });
+  await soon(async () => {
+    await clock.fireHours(7);
+    expect(await ids()).not.toContain(first);
+  });
+});
+
+test('jobs get and obey the configured priorities, count, size of the source and number of versions', async () => {
+  const { ask, json } = await agents.server(`server {
+    job_default_priority = 7
+    job_max_priority = 200
+    job_max_count = 3
+    job_max_source_size = "10B"
+    job_tracked_versions = 2
+  }`);
+  const Submission = { Source: 'more than ten bytes', Format: 'hcl2' };
+  expect(await json('/v1/jobs', { Job: jobOf('web', { Priority: 0 }), Submission })).toMatchObject({
+    Warnings: expect.stringMatching(/exceeds/),
+  });
+  expect(await json('/v1/job/web')).toMatchObject({ Priority: 7 });
+  for (const Priority of [199, 200]) await json('/v1/jobs', { Job: jobOf('web', { Priority }) });
+  expect(await json('/v1/job/web/versions')).toMatchObject({ Versions: [{ Priority: 200 }, { Priority: 199 }] });
+  const TaskGroups = jobOf('web').TaskGroups.map((group) => ({ ...group, Count: 4 }));
+  expect((await ask('/v1/jobs', { Job: jobOf('web', { TaskGroups }) })).text).toContain('job_max_count: 4 > 3');
+});
+
+const LATE_GROUP = {
+  autoRevert: false,
+  autoPromote: false,
+  promoted: false,
+  placedCanaries: [],
+  desiredCanaries: 0,
+  desiredTotal: 2,
+  placedAllocs: 0,
+  healthyAllocs: 0,
+  unhealthyAllocs: 0,
+  progressDeadlineMs: 1,
+  requireProgressByMs: 1,
+};
+
+test('deploy_query_rate_limit spaces the looks at deployments', async () => {
+  const gapMs = 800;
+  const { clock, json, state } = await agents.server(
+    `server { deploy_query_rate_limit = ${1_000 / gapMs} enabled_schedulers = ["batch"] }`,
+    {
+      clock: new ObservedClock([gapMs]),
+    },
+  );
+  const statuses = async () =>
+    (await json<{ Status: string }[]>('/v1/deployments')).map(({ Status }) => Status).toSorted();
+  const overdue = await Promise.all(
+    [1, 2].map(async (n) => {
+      const deployment = deploymentOf(n, 'running', clock.now());
+      await json('/v1/jobs', { Job: jobOf(deployment.jobId) });
+      const { CreateIndex } = await json<{ CreateIndex: number }>(`/v1/job/${deployment.jobId}`);
+      return { ...deployment, jobCreateIndex: CreateIndex, taskGroups: { front: LATE_GROUP } };
+    }),
+  );
+  await state().transact((tx) => overdue.map((deployment) => tx.put(DEPLOYMENTS, deployment)));
+  await soon(async () => expect(await statuses()).toEqual(['failed', 'running']));
+  await clock.fire(gapMs);
+  await soon(async () => expect(await statuses()).toEqual(['failed', 'failed']));
+});
+
+test('a new region starts with default_scheduler_config and autopilot', async () => {
+  const { json } = await agents.server(`
+    server {
+      default_scheduler_config {
+        scheduler_algorithm = "spread"
+        memory_oversubscription_enabled = true
+        reject_job_registration = true
+        pause_eval_broker = true
+        node_limit_for_feasibility_checks = 7
+        preemption_config {
+          system_scheduler_enabled = false
+          sysbatch_scheduler_enabled = true
+          batch_scheduler_enabled = true
+          service_scheduler_enabled = true
+        }
+      }
+    }
+    autopilot {
+      cleanup_dead_servers = false
+      server_stabilization_time = "7s"
+      last_contact_threshold = "8s"
+      max_trailing_logs = 9
+      min_quorum = 5
+    }`);
+  expect(await json('/v1/operator/scheduler/configuration')).toMatchObject({
+    SchedulerConfig: {
+      SchedulerAlgorithm: 'spread',
+      MemoryOversubscriptionEnabled: true,
+      RejectJobRegistration: true,
+      PauseEvalBroker: true,
+      NodeLimitForFeasibilityChecks: 7,
+      PreemptionConfig: {
+        SystemSchedulerEnabled: false,
+        SysBatchSchedulerEnabled: true,
+        BatchSchedulerEnabled: true,
+        ServiceSchedulerEnabled: true,
+      },
+    },
+  });
+  await soon(async () => {
+    expect(await json('/v1/operator/autopilot/configuration')).toMatchObject({
+      CleanupDeadServers: false,
+      ServerStabilizationTime: '7s',
+      LastContactThreshold: '8s',
+      MaxTrailingLogs: 9,
+      MinQuorum: 5,
+    });
+  });
+});
+
+test.each([true, false])('scheduler_threads = %s decides whether evaluations ask for a thread', async (isOn) => {
+  const spawnSchedulerThread = jest.fn((): never => {
+    throw new Error('no threads here');
+  });
+  const { json } = await agents.server(`server { scheduler_threads = ${isOn} }`, { machine: { spawnSchedulerThread } });
+  const { EvalID } = await json<{ EvalID: string }>('/v1/jobs', { Job: jobOf('web') });
+  await soon(async () => {
+    const { Status } = await json<{ Status: string }>(`/v1/evaluation/${EvalID}`);
+    expect(Status === 'complete' || spawnSchedulerThread.mock.calls.length > 0).toBe(true);
+  });
+  expect(spawnSchedulerThread.mock.calls.length > 0).toBe(isOn);
+});
+
+test('only the enabled_schedulers work', async () => {
+  const { json } = await agents.server('server { enabled_schedulers = ["batch"] }');
+  for (const Type of ['service', 'batch']) await json('/v1/jobs', { Job: jobOf(Type, { Type }) });
+  await soon(async () =>
+    expect(await json('/v1/job/batch/evaluations')).toContainEqual(expect.objectContaining({ Status: 'complete' })),
+  );
+  expect(await json('/v1/job/service/evaluations')).toMatchObject([{ Status: 'pending' }]);
+});
+
+const statusOfNode = async ({ json }: ConfiguredAgent) => (await json<{ Status: string }[]>('/v1/nodes'))[0]?.Status;
+
+async function heartbeatTtlOf({ json }: ConfiguredAgent): Promise<string> {
+  return (await json<{ stats: { client: { heartbeat_ttl: string } } }>('/v1/agent/self')).stats.client.heartbeat_ttl;
+}
+
+test('a node is down after min_heartbeat_ttl and heartbeat_grace', async () => {
+  const server = await agents.server('server { min_heartbeat_ttl = "1h" heartbeat_grace = "100h" }');
+  const worker = await agents.worker(`client { servers = ["${server.host}"] }`);
+  await soon(async () => expect(await heartbeatTtlOf(worker)).toMatch(/^1h/));
+  await worker.agent.stop();
+  await server.clock.fireHours(101);
+  await soon(async () => expect(await statusOfNode(server)).toBe('down'));
+});
+
+test('max_heartbeats_per_second lengthens the time between heartbeats', async () => {
+  const server = await agents.both('server { min_heartbeat_ttl = "10ms" max_heartbeats_per_second = 1 }');
+  await soon(async () => expect(await heartbeatTtlOf(server)).toMatch(/^[12](\.\d+)?s$/));
+});
+
+test('a new leader gives nodes failover_heartbeat_ttl, and finds its state in server.data_dir', async () => {
+  const directory = join(agents.directory, 'own');
+  const text = `server { failover_heartbeat_ttl = "7h" data_dir = "${directory}" ${LMDB} }`;
+  const first = await agents.server(text);
+  await first.state().transact((tx) => tx.put(NODES, nodeOf(uuidOf(1))));
+  await first.agent.stop();
+  const second = await agents.server(text);
+  expect([await statusOfNode(second), existsSync(join(second.dataDir, 'server'))]).toEqual(['ready', false]);
+  await second.clock.fireHours(7);
+  await soon(async () => expect(await statusOfNode(second)).toBe('down'));
+});
+
+test('variables can only be read with the secret_file that they were written with', async () => {
+  const secret = join(agents.directory, 'secret');
+  const text = `server { ${LMDB} state { secret_file = "${secret}" } }`;
+  writeFileSync(secret, 'a'.repeat(32));
+  const first = await agents.server(text);
+  await soon(() => first.json('/v1/var/a', { Items: { k: 'v' } }));
+  await first.agent.stop();
+  writeFileSync(secret, 'b'.repeat(32));
+  const read = agents.start([SERVER_ROLE, text], undefined, { host: first.host }).then(({ json }) => json('/v1/var/a'));
+  await expect(read).rejects.toThrow(/secret/);
+});
+
+test('backups are saved at their interval, and only so many are kept', async () => {
+  const { agent, clock, dataDir, json } = await agents.server(
+    `server { ${LMDB} state { backups { interval = "7h" keep = 1 } } }`,
+  );
+  const saved = () => readdirSync(join(dataDir, 'server', 'backups')).filter((name) => name.endsWith('.snap'));
+  // The first is saved after a minute.
+  await soon(async () => {
+    if (!clock.has(7 * HOUR_MS)) await clock.fire(60_000);
+    expect(saved()).toHaveLength(1);
+  });
+  const [first] = saved();
+  await json('/v1/jobs', { Job: jobOf('web') });
+  await clock.fireHours(7);
+  await soon(() => expect(saved()).not.toContain(first));
+  await agent.stop();
+  expect(saved()).toHaveLength(1);
+});
