@@ -148,14 +148,15 @@ function suite(engine: ContainerEngine): void {
     await eventually(10_000, async () => expect(await engine.run('ps', '-aq')).toBe(''));
   });
 
-  test('a container has the hostname of its group', async () => {
+  test('a container resolves the hostname of its group', async () => {
     const group = { Networks: [{ Mode: 'bridge', Hostname: 'shop' }] };
     const alloc = await run(
       'named',
-      { command: 'sh', args: ['-c', 'cat /proc/sys/kernel/hostname'] },
+      { command: 'sh', args: ['-c', 'cat /etc/hosts'] },
       { status: 'complete', group },
     );
-    expect(await logs(alloc.ID)).toBe('shop\n');
+    expect(await logs(alloc.ID)).toMatch(/^172\.26\.\d+\.\d+\s+shop$/m);
+    await eventually(30_000, async () => expect(await engine.run('ps', '-aq')).toBe(''));
   });
 
   test('services and checks find a container in every address mode', async () => {

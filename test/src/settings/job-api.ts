@@ -4,7 +4,7 @@ import { getJson, request } from '../e2e/cluster-agents.js';
 /** Generous, because the machine may be overloaded. */
 export const WAIT_MS = 60_000;
 
-export interface TaskState {
+interface TaskState {
   readonly State: string;
   readonly Restarts: number;
   readonly StartedAt: string;

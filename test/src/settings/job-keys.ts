@@ -163,7 +163,7 @@ const TASKS: readonly SettingRow[] = [
     'connects the tasks of a group, forwards its ports, survives the agent and goes with the job',
     at(`${GROUP}.network`, 'mode port.to'),
   ),
-  testedIn('e2e/containers')('a container has the hostname of its group', at(GROUP, 'network.hostname')),
+  testedIn('e2e/containers')('a container resolves the hostname of its group', at(GROUP, 'network.hostname')),
   testedIn('e2e/reserved-cores')(
     'a task has its cores for itself, and all others share the rest',
     at(TASK, 'resources.cores'),
