@@ -150,7 +150,11 @@ function suite(engine: ContainerEngine): void {
 
   test('a container has the hostname of its group', async () => {
     const group = { Networks: [{ Mode: 'bridge', Hostname: 'shop' }] };
-    const alloc = await run('named', { command: 'sh', args: ['-c', 'cat /proc/sys/kernel/hostname'] }, { status: 'complete', group });
+    const alloc = await run(
+      'named',
+      { command: 'sh', args: ['-c', 'cat /proc/sys/kernel/hostname'] },
+      { status: 'complete', group },
+    );
     expect(await logs(alloc.ID)).toBe('shop\n');
   });
 
@@ -211,7 +215,7 @@ function suite(engine: ContainerEngine): void {
       const results = await Promise.all(
         [grouped, alone].map(({ ID }) => ask<object>(`/v1/client/allocation/${ID}/checks`)),
       );
-      expect(results.flatMap(Object.values)).toMatchObject(Array(4).fill({ Status: 'success' }));
+      expect(results.flatMap(Object.values)).toMatchObject(Array.from({ length: 4 }, () => ({ Status: 'success' })));
     });
     for (const job of ['addresses', 'own-networks']) await request(`${agent.url}/v1/job/${job}`, { method: 'DELETE' });
     for (const job of ['addresses', 'own-networks']) await allocOf(job, 'complete');

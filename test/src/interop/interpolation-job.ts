@@ -6,9 +6,27 @@ const PORTS = ['a-b', 'a_b', 'c.d', 'o-t_p-q', 'o_t_p_q'].flatMap((label) =>
 );
 const META = ['j-k', 'J-K', 'j_k', 'J_K', 'g.k', 'G.K', 'task', 'over', 'node', 'in_dc1'].map((key) => `META_${key}`);
 const OF_ALLOCATION = [
-  ...['ALLOC_ID', 'SHORT_ALLOC_ID', 'ALLOC_NAME', 'ALLOC_INDEX', 'ALLOC_DIR', 'TASK_DIR', 'SECRETS_DIR', 'TASK_NAME'],
-  ...['GROUP_NAME', 'JOB_ID', 'JOB_NAME', 'JOB_PARENT_ID', 'NAMESPACE', 'REGION', 'DC', 'PARENT_CGROUP', 'UNIX_ADDR'],
-  ...['CPU_LIMIT', 'MEMORY_LIMIT', 'MEMORY_MAX_LIMIT', 'TOKEN'],
+  'ALLOC_ID',
+  'SHORT_ALLOC_ID',
+  'ALLOC_NAME',
+  'ALLOC_INDEX',
+  'ALLOC_DIR',
+  'TASK_DIR',
+  'SECRETS_DIR',
+  'TASK_NAME',
+  'GROUP_NAME',
+  'JOB_ID',
+  'JOB_NAME',
+  'JOB_PARENT_ID',
+  'NAMESPACE',
+  'REGION',
+  'DC',
+  'PARENT_CGROUP',
+  'UNIX_ADDR',
+  'CPU_LIMIT',
+  'MEMORY_LIMIT',
+  'MEMORY_MAX_LIMIT',
+  'TOKEN',
 ];
 const OF_NODE = ['unique.id', 'unique.name', 'region', 'datacenter', 'class', 'pool'].map((name) => `node.${name}`);
 
@@ -19,7 +37,12 @@ export const NAMES: readonly string[] = [
   ...[...OF_ALLOCATION, ...PORTS, ...META].map((name) => `NOMAD_${name}`),
   ...OF_NODE,
   ...Object.keys(OWN),
-  ...['attr.kernel.name', 'meta.r-k', 'meta.none', 'own_h', 'OF_AGENT', 'UNKNOWN'],
+  'attr.kernel.name',
+  'meta.r-k',
+  'meta.none',
+  'own_h',
+  'OF_AGENT',
+  'UNKNOWN',
 ];
 
 /** Nomad fails a task whose driver settings have an unknown name. Tokens are left out of them by Steppe. */

@@ -61,7 +61,7 @@ export async function runInterpolationJob({
     agent.kill('SIGINT');
     await agent.exit;
     server.close();
-    await removeDirectory(directory);
+    removeDirectory(directory);
   }
 }
 
