@@ -2548,7 +2548,7 @@ export interface ServiceRegistration {
   Port: number;
   ServiceName: string;
   Status?: string;
-  Tags: readonly string[] | null;
+  Tags: readonly string[];
 }
 
 export interface ServiceRegistrationListStub {
