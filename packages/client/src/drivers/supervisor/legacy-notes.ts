@@ -1,5 +1,5 @@
 import type { ProcessId } from '@steppe/runtime';
-import { isSameProcess } from '@steppe/runtime';
+import { isSameProcess, processId } from '@steppe/runtime';
 import { basename, dirname, join, normalize } from 'node:path';
 import { Directory, ifPresent, using } from '../../alloc-fs/directory.js';
 import { openLegacyRecords, readLegacyRecord } from '../../alloc-fs/legacy-records.js';
@@ -53,8 +53,8 @@ export function importLegacyNotes(task: LegacyTask, notes: RunNotes): void {
   notes.write({
     run,
     isImported: true,
-    ...(isKeeper && isSameProcess(keeper) ? keeper : NO_PROCESS),
-    supervisor: isSupervisor && isSameProcess(supervisor) ? supervisor : NO_PROCESS,
+    ...(isKeeper && isSameProcess(keeper) ? processId(keeper.pid) : NO_PROCESS),
+    supervisor: isSupervisor && isSameProcess(supervisor) ? processId(supervisor.pid) : NO_PROCESS,
     logs: logsOf(fieldsOf(claimed['logs']), task),
     user: userOf(fieldsOf(claimed['user'])),
     cgroup: cgroupOf(fieldsOf(claimed['cgroup']), `${basename(allocation)}.${basename(task.taskFolder)}`),
