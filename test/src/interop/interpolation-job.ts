@@ -31,9 +31,9 @@ const OF_ALLOCATION = [
 const OF_NODE = ['unique.id', 'unique.name', 'region', 'datacenter', 'class', 'pool'].map((name) => `node.${name}`);
 
 /** Variables of the task's `env`. */
-export const OWN = { OWN: 'own', 'own-h': 'hyphen', 'own.d': 'dot' } as const;
+const OWN = { OWN: 'own', 'own-h': 'hyphen', 'own.d': 'dot' } as const;
 
-export const NAMES: readonly string[] = [
+const NAMES: readonly string[] = [
   ...[...OF_ALLOCATION, ...PORTS, ...META].map((name) => `NOMAD_${name}`),
   ...OF_NODE,
   ...Object.keys(OWN),

@@ -135,7 +135,7 @@ export const groupOf = ({ allocation, job }: AssignedAllocation): TaskGroup | un
   job.taskGroups.find(({ name }) => name === allocation.taskGroup);
 
 /** @throws an `Error` if the job no longer has the task */
-export function taskOf(assigned: AssignedAllocation, name: string): { readonly group: TaskGroup; readonly task: Task } {
+function taskOf(assigned: AssignedAllocation, name: string): { readonly group: TaskGroup; readonly task: Task } {
   const group = groupOf(assigned);
   const task = group?.tasks.find((each) => each.name === name);
   if (group === undefined || task === undefined) throw new Error(`job has no task ${JSON.stringify(name)} any more`);
