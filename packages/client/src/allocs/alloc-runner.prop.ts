@@ -146,8 +146,8 @@ class World {
       restartAgent: () => undefined,
     };
     if (action === 'restartAgent') await this.#restartAgent();
-    Promise.resolve(actions[action]()).catch((error: { code?: string }) => {
-      if (!/^CLIENT_(TASK|ALLOC)_NOT_RUNNING$/.test(error.code ?? '')) this.violations.push(String(error));
+    Promise.resolve(actions[action]()).catch((error: Error & { code?: string }) => {
+      if (!/^CLIENT_(TASK|ALLOC)_NOT_RUNNING$/.test(error.code ?? '')) this.violations.push(error.message);
     });
   }
 

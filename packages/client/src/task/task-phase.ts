@@ -101,7 +101,7 @@ export type TaskEffect =
     };
 
 /** The settings of the current job version. */
-export interface TaskSettings {
+interface TaskSettings {
   readonly restartPolicy: RestartPolicy;
   /** Whether the task is started again after it succeeded. */
   readonly restartsOnSuccess: boolean;

@@ -270,4 +270,4 @@ function detach(step: Step): void {
   } else step.enter({ kind: 'detached' }, { kind: 'abort' }, { kind: 'release' }, { kind: 'detach' });
 }
 
-const isDetaching = (phase: TaskPhase): boolean => 'isDetaching' in phase && phase.isDetaching === true;
+const isDetaching = (phase: TaskPhase): boolean => 'isDetaching' in phase && phase.isDetaching;

@@ -39,12 +39,14 @@ test('a check that keeps failing restarts its task after the grace period and it
   expect(restarts).toEqual([]);
   await clock.advance(1_000);
   expect(restarts).toEqual(['web@9000 healthcheck: check "bad" unhealthy']);
-  // The task takes long to stop.
-  await clock.advance(30_000);
-  expect(restarts).toHaveLength(1);
-  state.startedAtMs = 2;
-  await clock.advance(10_000);
+  // The request had no effect.
+  await clock.advance(1_000);
   expect(restarts).toHaveLength(2);
+  state.startedAtMs = 2;
+  await clock.advance(9_000);
+  expect(restarts).toHaveLength(2);
+  await clock.advance(1_000);
+  expect(restarts).toHaveLength(3);
   watch.watch([]);
   expect(clock.pending).toBe(0);
 });

@@ -11,8 +11,6 @@ interface Watched {
   readonly check: WatchedCheck;
   /** The runs of its tasks for which the grace period began; `undefined` while they start. */
   runs: string | undefined;
-  /** Whether these runs were told to restart. */
-  isRestarting: boolean;
   /** Start of the grace period, monotonic milliseconds. */
   sinceMs: number;
   /** When the check was first seen unhealthy, monotonic milliseconds; `undefined` while it is healthy. */
@@ -45,7 +43,6 @@ export class CheckRestarts {
           before.get(check) ?? {
             check,
             runs: runsOf(check, this.#allocation),
-            isRestarting: false,
             sinceMs,
             unhealthyMs: undefined,
           },
@@ -59,20 +56,16 @@ export class CheckRestarts {
   }
 
   #look(): void {
-    for (const each of this.#watched) {
-      if (!this.#isDue(each)) continue;
-      this.#restart(each.check);
-      break;
-    }
+    // Repeated until the tasks have started anew, because an allocation that is being recovered ignores the request.
+    for (const each of this.#watched) if (this.#isDue(each)) this.#restart(each.check);
     this.#arm();
   }
 
   #isDue(watched: Watched): boolean {
     const nowMs = this.#clock.monotonic();
     const runs = runsOf(watched.check, this.#allocation);
-    if (runs !== watched.runs)
-      Object.assign(watched, { runs, isRestarting: false, sinceMs: nowMs, unhealthyMs: undefined });
-    if (runs === undefined || watched.isRestarting) return false;
+    if (runs !== watched.runs) Object.assign(watched, { runs, sinceMs: nowMs, unhealthyMs: undefined });
+    if (runs === undefined) return false;
     const { check, sinceMs, unhealthyMs } = watched;
     const { limit = 0, graceMs = 0, ignoreWarnings = false } = check.check.checkRestart ?? {};
     const isHealthy = check.state === 'passing' || (check.state === 'warning' && ignoreWarnings);
@@ -93,6 +86,5 @@ export class CheckRestarts {
         .tasks()
         .find(({ name }) => name === task)
         ?.restartUnhealthy(cause);
-    for (const each of this.#watched) if (task === undefined || each.check.task === task) each.isRestarting = true;
   }
 }
