@@ -216,7 +216,7 @@ function suite(engine: ContainerEngine): void {
       const results = await Promise.all(
         [grouped, alone].map(({ ID }) => ask<object>(`/v1/client/allocation/${ID}/checks`)),
       );
-      expect(results.flatMap(Object.values)).toMatchObject(Array(4).fill({ Status: 'success' }));
+      expect(results.flatMap(Object.values)).toMatchObject(Array.from({ length: 4 }, () => ({ Status: 'success' })));
     });
     for (const job of ['addresses', 'own-networks']) await request(`${agent.url}/v1/job/${job}`, { method: 'DELETE' });
     for (const job of ['addresses', 'own-networks']) await allocOf(job, 'complete');

@@ -67,9 +67,9 @@ export function unsupportedParts(job: Job): string {
     parts.filter(([, isIn]) => isIn(owner, job)).map(([name]) => `${name} (${kind} ${goQuote(owner.name)})`);
   const placed = job.taskGroups.filter((group) => unplaceableReason(job, group) === undefined);
   const leftOut = placed.flatMap((group) => [
-      ...partsOf(LEFT_OUT_OF_GROUPS, group, 'group'),
-      ...group.tasks.flatMap((task) => partsOf(LEFT_OUT_OF_TASKS, task, 'task')),
-    ]);
+    ...partsOf(LEFT_OUT_OF_GROUPS, group, 'group'),
+    ...group.tasks.flatMap((task) => partsOf(LEFT_OUT_OF_TASKS, task, 'task')),
+  ]);
   const essential = job.taskGroups.flatMap((group) => partsOf(ESSENTIAL, group, 'group'));
   const effects = [
     ...(leftOut.length === 0 ? [] : [`It starts tasks without: ${leftOut.join(', ')}.`]),
