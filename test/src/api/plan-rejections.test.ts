@@ -1,10 +1,12 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { ALLOCATION_WIRE } from '@steppe/domain';
+import { Clock } from '@steppe/runtime/di';
 import type { SchedulerContribution } from '@steppe/scheduler';
 import { ServiceScheduler } from '@steppe/scheduler/di';
 import { NODES } from '@steppe/state';
 import { eventually } from '@steppe/testing';
 import { ContainerModule } from 'inversify';
+import { ObservedClock } from '../settings/observed-clock.js';
 import type { SchedulingAgent } from './scheduling-agent.js';
 import { jobOf, nodeOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
 
@@ -38,6 +40,7 @@ const greedy: SchedulerContribution = {
   },
 };
 
+const clock = new ObservedClock();
 let agent: SchedulingAgent;
 beforeAll(async () => {
   agent = await startSchedulingAgent({
@@ -46,10 +49,15 @@ beforeAll(async () => {
         enabled: true,
         bootstrapExpect: 1,
         numSchedulers: 1,
-        planRejectionTracker: { enabled: true, nodeThreshold: 2, nodeWindowMs: 300_000 },
+        planRejectionTracker: { enabled: true, nodeThreshold: 2, nodeWindowMs: 120_000 },
       },
     },
-    modules: [new ContainerModule(({ rebind }) => void rebind(ServiceScheduler).toConstantValue(greedy))],
+    modules: [
+      new ContainerModule(({ rebind }) => {
+        rebind(ServiceScheduler).toConstantValue(greedy);
+        rebind(Clock).toConstantValue(clock);
+      }),
+    ],
   });
   await agent.state.transact((tx) => tx.put(NODES, nodeOf(NODE)));
 });
@@ -62,6 +70,14 @@ async function register(id: string): Promise<void> {
     expect(await agent.get(`/v1/evaluation/${EvalID}`)).toMatchObject({ Status: 'complete' });
   });
 }
+
+test('rejections that are older than the window do not count', async () => {
+  for (const id of ['old', 'later']) {
+    await register(id);
+    clock.shift(121_000);
+  }
+  expect(await agent.get(`/v1/node/${NODE}`)).toMatchObject({ SchedulingEligibility: 'eligible' });
+});
 
 test('a node that rejects many plans becomes ineligible and shows the reason', async () => {
   await register('first');

@@ -59,6 +59,8 @@ const seenBy = (job: string, expected: string): Promise<void> =>
   agent = await startBuiltAgent(`-config=${config}`);
   await run('shared', { CPU: 10 });
   await seenBy('shared', coresText(cores));
+  const places = [`cpuset/${PARENT}`, `${PARENT}.slice`].map((group) => join('/sys/fs/cgroup', group));
+  expect(places.filter(existsSync)).toHaveLength(1);
   await run('own', { Cores: 1 });
   await seenBy('own', `${first} ${first}`);
   await seenBy('shared', coresText(others));

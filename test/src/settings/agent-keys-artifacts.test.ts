@@ -107,6 +107,6 @@ test('downloads that stall end at the timeouts for HTTP, Git and S3', async () =
     `s3::http://${ORIGIN}/bucket/silent?${keys}`,
   ];
   for (const { events } of await Promise.all(sources.map((source) => download(loose, source)))) {
-    expect(events).toMatch(/time|deadline/i);
+    expect(events).toContain('the download took longer');
   }
 });

@@ -68,11 +68,13 @@ test('a worker offers the configured class, pool, metadata, resources, volumes a
   const address = (Alias: string, rest = {}) => ({
     Addresses: expect.arrayContaining([expect.objectContaining({ Alias, Address: '127.0.0.1', ...rest })]),
   });
-  expect(await nodeOf(server)).toMatchObject({
+  const node = await nodeOf(server);
+  expect(Object.keys(node.Attributes)).not.toContain('nomad.service_discovery');
+  expect(node).toMatchObject({
     NodeClass: 'big',
     NodePool: 'blue',
     Meta: { rack: 'r1' },
-    Attributes: { 'unique.storage.bytestotal': `${7_002 * 2 ** 20}`, 'nomad.service_discovery': 'false' },
+    Attributes: { 'unique.storage.bytestotal': `${7_002 * 2 ** 20}` },
     NodeResources: {
       Cpu: { CpuShares: 7_000 },
       Memory: { MemoryMB: 7_001 },
@@ -95,9 +97,10 @@ test('a worker offers the configured class, pool, metadata, resources, volumes a
 });
 
 test('reservable_cores and reserved.cores limit the cores of a node', async () => {
-  const node = await nodeOf(await agents.both('client { reservable_cores = "0" reserved { cores = "0" } }'));
+  const node = await nodeOf(await agents.both('client { reserved { cores = "0" } }'));
   expect(node).toMatchObject({ ReservedResources: { Cpu: { ReservedCpuCores: [0] } } });
-  expect(Number(node.Attributes['cpu.reservablecores'] ?? 0)).toBeLessThanOrEqual(1);
+  const { Attributes } = await nodeOf(await agents.both('client { reservable_cores = "999" }'));
+  expect(Number(Attributes['cpu.usablecompute'])).toBeLessThan(4_000);
 });
 
 test.each([
@@ -232,7 +235,7 @@ test.each([
 });
 
 test('a template whose query fails retries as nomad_retry says', async () => {
-  const retry = 'nomad_retry { attempts = 3 backoff = "7h" max_backoff = "10h" }';
+  const retry = 'nomad_retry { attempts = 2 backoff = "7h" max_backoff = "10h" }';
   const node = await agents.both(`client { template { ${retry} } } ${(await fakeConsul()).block}`);
   const failed = run(node, 'web', rendering('{{ key "broken" }}'), 'failed');
   await node.clock.fireHours(7);

@@ -1,5 +1,5 @@
 import { afterAll, afterEach, expect, test } from '@jest/globals';
-import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { jobOf } from '../api/scheduling-agent.js';
@@ -142,4 +142,11 @@ test('profiling limits captures to max_duration, and logs stalls above stall_thr
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
     expect(log.join()).toContain('event loop stalled');
   });
+});
+
+test('audit_log records a change in its file', async () => {
+  const path = join(agents.directory, 'audit.log');
+  const { json } = await agents.server(`audit_log { enabled = true path = "${path}" }`);
+  await json('/v1/namespace', { Name: 'team' });
+  await soon(() => expect(readFileSync(path, 'utf8')).toContain('/v1/namespace'));
 });

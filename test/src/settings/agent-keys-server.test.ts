@@ -153,8 +153,13 @@ test('deploy_query_rate_limit spaces the looks at deployments', async () => {
     [1, 2].map(async (n) => {
       const deployment = deploymentOf(n, 'running', clock.now());
       await json('/v1/jobs', { Job: jobOf(deployment.jobId) });
-      const { CreateIndex } = await json<{ CreateIndex: number }>(`/v1/job/${deployment.jobId}`);
-      return { ...deployment, jobCreateIndex: CreateIndex, taskGroups: { front: LATE_GROUP } };
+      const job = await json<{ CreateIndex: number; JobModifyIndex: number }>(`/v1/job/${deployment.jobId}`);
+      return {
+        ...deployment,
+        jobCreateIndex: job.CreateIndex,
+        jobModifyIndex: job.JobModifyIndex,
+        taskGroups: { front: LATE_GROUP },
+      };
     }),
   );
   await state().transact((tx) => overdue.map((deployment) => tx.put(DEPLOYMENTS, deployment)));

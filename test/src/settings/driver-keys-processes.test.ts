@@ -72,7 +72,7 @@ test.concurrent.each([
   ['process', 'true'],
   ['thread', 'false'],
 ])('node runs its module with its args in a %s', async (isolation, isMain) => {
-  const source = `import { isMainThread } from 'node:worker_threads'; console.log(process.argv.at(-1), isMainThread);`;
+  const source = `import { isMainThread } from 'node:worker_threads'; export default ({ args }) => console.log(args[0], isMainThread);`;
   const { output } = await node.run(
     'node',
     { module: 'local/a.mjs', args: ['last'], isolation },

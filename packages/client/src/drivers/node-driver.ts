@@ -1,9 +1,11 @@
 import type { DriverInfo } from '@steppe/domain';
 import { isSteppeError, nanosecondsToMs, parseGoDuration } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
+import { isAbsolute, join } from 'node:path';
 import type { TaskCgroups } from '../cgroups/task-cgroups.js';
 import { limitsOf } from '../cgroups/task-cgroups.js';
 import { DriverConfig } from './driver-config.js';
+import { isFile } from './find-command.js';
 import type { ModuleTask } from './node/module-task.js';
 import { startThread } from './node/thread-runner.js';
 import { demandOwnUser } from './process-user.js';
@@ -66,7 +68,7 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
     const config = new DriverConfig(this.name, start.config, SETTINGS);
     demandOwnUser(start, config);
     const task: ModuleTask = {
-      module: config.text('module'),
+      module: moduleOf(config.text('module'), start),
       args: config.texts('args'),
       from: process.cwd(),
       heartbeatMs: heartbeatOf(config),
@@ -114,6 +116,12 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
     const launcher = network === undefined ? [] : ['nsenter', `--net=${network.namespace}`, '--'];
     return { launcher, env, folder: taskFolder };
   }
+}
+
+/** A file of the task takes precedence over a package, and over a path from the agent's working directory. */
+function moduleOf(name: string, { taskFolder }: TaskStart): string {
+  const own = join(taskFolder, name);
+  return !isAbsolute(name) && isFile(own) ? own : name;
 }
 
 /** Memory of a Node.js process beside its heap. */

@@ -1,0 +1,71 @@
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { DiskAllocFolders } from '../allocs/alloc-folders.js';
+import { AllocParents } from './alloc-parents.js';
+
+const [OLD = '', NEW = '', FOREIGN = ''] = [1, 2, 3].map((n) => `5e8a1f2c-0000-4000-8000-00000000000${n}`);
+const OTHER_DEVICE = '/dev/shm';
+
+let [data, current, legacy] = ['', '', ''];
+beforeEach(async () => {
+  data = mkdtempSync(join(tmpdir(), 'steppe-parents-'));
+  [current, legacy] = [join(data, 'alloc'), join(data, 'client', 'alloc')];
+  mkdirSync(join(data, 'client'), { mode: 0o700 });
+  await new DiskAllocFolders(legacy).make(OLD, ['web']);
+});
+afterEach(() => rmSync(data, { recursive: true }));
+
+const upgraded = (directory = current): DiskAllocFolders =>
+  new DiskAllocFolders(new AllocParents(directory, { legacy, mayHaveForeign: true }), {
+    above: [data, join(data, 'client')],
+  });
+const listed = async (folders: DiskAllocFolders) => (await folders.list()).map(({ allocId }) => allocId).toSorted();
+
+test('old allocations stay, hand their disks to new ones, and are removed', async () => {
+  writeFileSync(join(legacy, OLD, 'web/local/kept'), '');
+  const folders = upgraded();
+  folders.disks.takeOver(OLD, NEW);
+  await folders.make(NEW, ['web']);
+  folders.disks.install(NEW, ['web']);
+  const restarted = upgraded();
+  expect([restarted.root(OLD), restarted.root(NEW)]).toEqual([join(legacy, OLD), join(current, NEW)]);
+  expect([readdirSync(join(current, NEW, 'web/local')), restarted.disks.holderOf(OLD)]).toEqual([['kept'], NEW]);
+  expect(await listed(restarted)).toEqual([OLD, NEW]);
+  await restarted.remove(OLD);
+  expect([await listed(restarted), await listed(upgraded())]).toEqual([[NEW], [NEW]]);
+});
+
+test('other users can pass the new directory, but neither list it nor enter the state', async () => {
+  const folders = upgraded();
+  await folders.make(NEW, ['web']);
+  await folders.share(NEW);
+  const modeOf = (path: string): number => statSync(path).mode & 0o066;
+  expect([modeOf(current), statSync(join(data, 'client')).mode & 0o077]).toEqual([0, 0]);
+  expect(statSync(join(current, '.steppe')).mode & 0o077).toBe(0);
+});
+
+test('allocations that Nomad has left in the new directory are not listed', async () => {
+  mkdirSync(join(current, FOREIGN, 'web'), { recursive: true });
+  expect(await listed(upgraded())).toEqual([OLD]);
+});
+
+test('a symlink from the new directory to the old one changes no path', async () => {
+  symlinkSync(legacy, current);
+  await upgraded().make(NEW, ['web']);
+  expect([OLD, NEW].map((id) => upgraded().root(id))).toEqual([join(legacy, OLD), join(legacy, NEW)]);
+});
+
+const hasOtherDevice = existsSync(OTHER_DEVICE) && statSync(OTHER_DEVICE).dev !== statSync(tmpdir()).dev;
+
+(hasOtherDevice ? test : test.skip)('on another file system, the old directory is used until it is empty', async () => {
+  const far = mkdtempSync(join(OTHER_DEVICE, 'steppe-parents-'));
+  try {
+    expect(upgraded(far).root(NEW)).toBe(join(legacy, NEW));
+    await upgraded(far).remove(OLD);
+    expect(upgraded(far).root(NEW)).toBe(join(far, NEW));
+  } finally {
+    rmSync(far, { recursive: true });
+  }
+});
