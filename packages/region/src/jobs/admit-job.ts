@@ -3,22 +3,20 @@ import {
   canonicalJob,
   canonicalReadJob,
   changeProblem,
-  csiWarnings,
   DEFAULT_NAMESPACE,
   DEFAULT_NODE_POOL,
   goQuote,
-  ignoredKeys,
   jobProblems,
   jobWarnings,
   problemText,
   sameSpecification,
-  unsupportedParts,
+  supportWarnings,
 } from '@steppe/domain';
 import type { StateReader } from '@steppe/state';
-import { NODES } from '@steppe/state';
 import { regionError } from '../errors.js';
 import { readJob } from '../scheduling/job-rows.js';
 import { schedulerConfiguration } from '../scheduling/scheduling-state-view.js';
+import { consulWarnings } from './consul-warnings.js';
 import { deliveryProblems } from './job-delivery.js';
 import type { JobSettings } from './job-settings.js';
 import { hasNodePool } from './node-pools.js';
@@ -35,7 +33,9 @@ export interface ExaminedJob {
 /** Fills in the defaults of a job, and finds every reason for which it cannot be registered. */
 export function examineJob(reader: StateReader, given: Job, settings: JobSettings): ExaminedJob {
   const { job, problems, warnings } = checkJob(reader, given, settings);
-  const others = [changeProblemOf(reader, job), scalingProblem(job)].filter((problem) => problem !== undefined);
+  const others = [changeProblemOf(reader, job) ?? dispatchedProblem(reader, job), scalingProblem(job)].filter(
+    (problem) => problem !== undefined,
+  );
   return { job, problems: [...problems, ...others], warnings };
 }
 
@@ -53,7 +53,6 @@ function checkJob(reader: StateReader, given: Job, settings: JobSettings): Exami
     },
   );
   const { memoryOversubscription } = schedulerConfiguration(reader);
-  const unsupported = unsupportedParts(job);
   return {
     job,
     problems: [
@@ -63,20 +62,10 @@ function checkJob(reader: StateReader, given: Job, settings: JobSettings): Exami
     ],
     warnings: [
       ...jobWarnings(job, { memoryOversubscription }),
-      ...ignoredKeys(given),
       ...consulWarnings(reader, job),
-      ...csiWarnings(job),
-      ...(unsupported === '' ? [] : [unsupported]),
+      ...supportWarnings(given, job),
     ],
   };
-}
-
-/** Most job files mean Consul without naming it, so that they also run without it. */
-function consulWarnings(reader: StateReader, { taskGroups }: Job): readonly string[] {
-  const services = taskGroups.flatMap((group) => [...group.services, ...group.tasks.flatMap((task) => task.services)]);
-  if (services.every(({ provider }) => provider !== 'consul')) return [];
-  const hasConsul = reader.rows(NODES).some(({ attributes }) => attributes['consul.configured'] === 'true');
-  return hasConsul ? [] : ['no Consul is configured: services of this job are registered with Steppe itself'];
 }
 
 /** Returns a valid job as it is stored, with warnings. @throws JOB_INVALID listing every problem of the job */
@@ -86,6 +75,28 @@ export function admitJob(reader: StateReader, given: Job, settings: JobSettings)
   const change = changeProblemOf(reader, job);
   if (change !== undefined) throw regionError('JOB_INVALID', change);
   return { job, warnings };
+}
+
+/** Admits a job that a caller has sent, as opposed to one that is scaled or reverted. @throws JOB_INVALID */
+export function admitSubmittedJob(
+  reader: StateReader,
+  given: Job,
+  settings: JobSettings,
+): Omit<ExaminedJob, 'problems'> {
+  const admitted = admitJob(reader, given, settings);
+  const problem = dispatchedProblem(reader, admitted.job);
+  if (problem !== undefined) throw regionError('JOB_INVALID', problem);
+  return admitted;
+}
+
+/** A dispatched job is a copy of its parent. It is only submitted to start it again after it was stopped. */
+function dispatchedProblem(reader: StateReader, job: Job): string | undefined {
+  const existing = readJob(reader, job);
+  if (existing?.dispatched !== true) return undefined;
+  const isStart = existing.stop && existing.payload === job.payload && isUnchanged({ ...existing, stop: false }, job);
+  return isStart
+    ? undefined
+    : `cannot update dispatched job ${goQuote(job.id)}: update and dispatch its parent ${goQuote(existing.parentId)}`;
 }
 
 function changeProblemOf(reader: StateReader, job: Job): string | undefined {

@@ -5,7 +5,7 @@ import { portsOfNetworks } from '@steppe/domain';
 export const GROUP_INTERFACE = 'eth0';
 
 /**
- * Variables for the ports of an allocation, by label.
+ * Variables for the ports of an allocation, by label as the job writes it.
  * @param groupAddress - address of the group in its own network; empty if it has none
  */
 export function portVariables(
@@ -21,8 +21,7 @@ export function portVariables(
 }
 
 function groupPort(port: AllocatedPort, groupAddress: string): Readonly<Record<string, string>> {
-  const { value, hostIp } = port;
-  const label = variableName(port.label);
+  const { label, value, hostIp } = port;
   const inTask = `${port.to > 0 ? port.to : value}`;
   const address = joined(hostIp, value);
   return {
@@ -43,18 +42,17 @@ function groupPort(port: AllocatedPort, groupAddress: string): Readonly<Record<s
 
 /** A port of a task's own network, which old jobs have. */
 function ownPort({ label, value, hostIp }: AllocatedPort): Readonly<Record<string, string>> {
-  const name = variableName(label);
   return {
-    [`NOMAD_PORT_${name}`]: `${value}`,
-    [`NOMAD_HOST_PORT_${name}`]: `${value}`,
-    [`NOMAD_IP_${name}`]: hostIp,
-    [`NOMAD_ADDR_${name}`]: joined(hostIp, value),
-    [`NOMAD_${hostIp.includes(':') ? 'IPv6' : 'IPv4'}_${name}`]: hostIp,
+    [`NOMAD_PORT_${label}`]: `${value}`,
+    [`NOMAD_HOST_PORT_${label}`]: `${value}`,
+    [`NOMAD_IP_${label}`]: hostIp,
+    [`NOMAD_ADDR_${label}`]: joined(hostIp, value),
+    [`NOMAD_${hostIp.includes(':') ? 'IPv6' : 'IPv4'}_${label}`]: hostIp,
   };
 }
 
 function portOfOther(task: string, { label, value, hostIp }: AllocatedPort): Readonly<Record<string, string>> {
-  const name = variableName(`${task}_${label}`);
+  const name = `${task}_${label}`;
   return {
     [`NOMAD_PORT_${name}`]: `${value}`,
     [`NOMAD_IP_${name}`]: hostIp,
@@ -63,6 +61,3 @@ function portOfOther(task: string, { label, value, hostIp }: AllocatedPort): Rea
 }
 
 const joined = (ip: string, port: number | string): string => (ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`);
-
-/** Variable names contain letters, digits, underscores and, as in Nomad, dots. */
-export const variableName = (text: string): string => text.replace(/[^A-Za-z0-9_.]/g, '_');
