@@ -150,7 +150,11 @@ function suite(engine: ContainerEngine): void {
 
   test('a container has the hostname of its group', async () => {
     const group = { Networks: [{ Mode: 'bridge', Hostname: 'shop' }] };
-    const alloc = await run('named', { command: 'sh', args: ['-c', 'cat /proc/sys/kernel/hostname'] }, { status: 'complete', group });
+    const alloc = await run(
+      'named',
+      { command: 'sh', args: ['-c', 'cat /proc/sys/kernel/hostname'] },
+      { status: 'complete', group },
+    );
     expect(await logs(alloc.ID)).toBe('shop\n');
   });
 

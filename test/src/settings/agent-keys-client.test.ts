@@ -192,16 +192,15 @@ test('drain_on_shutdown drains with its deadline and its choice about system job
   const server = await agents.server('');
   const drain = 'drain_on_shutdown { deadline = "7h" ignore_system_jobs = true }';
   const worker = await agents.worker(`leave_on_terminate = true client { servers = ["${server.host}"] ${drain} }`);
-  await run(server, 'web', shellTask('main', 'until [ -e local/end ]; do sleep 0.1; done')).then(async ({ ID }) => {
-    const drained = worker.agent.drain();
-    await soon(async () => {
-      expect(await nodeOf(server)).toMatchObject({
-        DrainStrategy: { Deadline: 7 * HOUR_MS * 1e6, IgnoreSystemJobs: true },
-      });
+  const { ID } = await run(server, 'web', shellTask('main', 'until [ -e local/end ]; do sleep 0.1; done'));
+  const drained = worker.agent.drain();
+  await soon(async () => {
+    expect(await nodeOf(server)).toMatchObject({
+      DrainStrategy: { Deadline: 7 * HOUR_MS * 1e6, IgnoreSystemJobs: true },
     });
-    writeFileSync(join(worker.dataDir, 'alloc', ID, 'main/local/end'), '');
-    await drained;
   });
+  writeFileSync(join(worker.dataDir, 'alloc', ID, 'main/local/end'), '');
+  await drained;
 });
 
 test.each(['function_denylist', 'function_blacklist'])('%s refuses a function of templates', async (key) => {
@@ -282,8 +281,8 @@ test.each([
   ['verify_ssl = false enabled = false', false],
 ])('with consul { %s }, a Consul with the wrong name is found: %s', async (text, isFound) => {
   const { block } = await fakeConsul('server-wrong-region');
-  const { Attributes } = await nodeOf(await agents.both(`${block} consul { ${text} }`));
-  expect('consul.version' in Attributes).toBe(isFound);
+  const node = await agents.both(`${block} consul { ${text} }`);
+  await soon(async () => expect('consul.version' in (await nodeOf(node)).Attributes).toBe(isFound));
 });
 
 test('only the consul block with the name default is used', async () => {

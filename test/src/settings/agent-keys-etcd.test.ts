@@ -49,7 +49,7 @@ afterAll(() => agents.removeFiles());
     let rounds = 0;
     await soon(async () => {
       // Less than the default of a minute.
-      if ((rounds += 1) % 4 === 0 && rounds <= 12) clock.shift(10_000);
+      if ((rounds += 1) === 4) clock.shift(10_000);
       await json('/v1/jobs', { Job: jobOf(`web-${rounds}`) });
       await clock.fire(10_000);
       expect(JSON.stringify(await call('kv/range', { key: btoa('a'), revision: header.revision }))).toContain(

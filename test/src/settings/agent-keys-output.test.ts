@@ -81,7 +81,7 @@ const gauges = async (text: string): Promise<Metrics['Gauges']> => {
   const { json } = await agents.server(text);
   return soon(async () => {
     const { Gauges } = await json<Metrics>('/v1/metrics');
-    expect(Gauges).not.toEqual([]);
+    expect(Gauges.filter(({ Name }) => Name.includes('runtime'))).not.toEqual([]);
     return Gauges;
   });
 };

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { jobOf, nodeOf, uuidOf } from '../api/scheduling-agent.js';
 import type { ConfiguredAgent } from './configured-agents.js';
 import { ConfiguredAgents, SERVER_ROLE, soon } from './configured-agents.js';
-import { HOUR_MS, ObservedClock } from './observed-clock.js';
+import { ObservedClock } from './observed-clock.js';
 
 const agents = new ConfiguredAgents();
 afterEach(() => agents.stopAll());
@@ -290,10 +290,8 @@ test('backups are saved at their interval, and only so many are kept', async () 
   );
   const saved = () => readdirSync(join(dataDir, 'server', 'backups')).filter((name) => name.endsWith('.snap'));
   // The first is saved after a minute.
-  await soon(async () => {
-    if (!clock.has(7 * HOUR_MS)) await clock.fire(60_000);
-    expect(saved()).toHaveLength(1);
-  });
+  await clock.fire(60_000);
+  await soon(() => expect(saved()).toHaveLength(1));
   const [first] = saved();
   await json('/v1/jobs', { Job: jobOf('web') });
   await clock.fireHours(7);

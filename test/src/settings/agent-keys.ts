@@ -370,7 +370,7 @@ const OPTIONS: readonly SettingRow[] = [
   processes(
     'client.options',
     'driver.raw_exec.enable',
-    'exec has the default modes of the node, and the option of old enables raw_exec',
+    'exec has the default modes of the node, and the older option enables raw_exec',
   ),
   request(
     'client.options.docker',

@@ -121,7 +121,7 @@ test.concurrent('node ends a module that blocks for longer than its heartbeat', 
     },
   );
 
-  test.concurrent('exec has the default modes of the node, and the option of old enables raw_exec', async () => {
+  test.concurrent('exec has the default modes of the node, and the older option enables raw_exec', async () => {
     const other = new BuiltNode();
     try {
       await other.start(`plugin "exec" { config { default_pid_mode = "host" default_ipc_mode = "host" } }

@@ -39,7 +39,7 @@ export const DRIVER_KEYS: readonly SettingRow[] = [
   },
   {
     keys: below('exec.plugin', 'default_pid_mode default_ipc_mode'),
-    effect: processes('exec has the default modes of the node, and the option of old enables raw_exec'),
+    effect: processes('exec has the default modes of the node, and the older option enables raw_exec'),
   },
   {
     keys: below('node.task', 'module args isolation'),

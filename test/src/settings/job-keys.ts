@@ -22,7 +22,11 @@ const tasks = testedIn('settings/job-tasks');
 
 const withOutcome =
   (outcome: UnsupportedSettings['outcome']) =>
-  (note: string, ...keys: readonly (readonly string[])[]): UnsupportedSettings => ({ keys: keys.flat(), outcome, note });
+  (note: string, ...keys: readonly (readonly string[])[]): UnsupportedSettings => ({
+    keys: keys.flat(),
+    outcome,
+    note,
+  });
 const ignored = withOutcome('ignored');
 const notPlaced = withOutcome('not placed');
 const refused = withOutcome('refused');
@@ -178,7 +182,11 @@ const TASKS: readonly SettingRow[] = [
 const UNSUPPORTED: readonly SettingRow[] = [
   notPlaced("Consul's service mesh: sidecars, gateways and native services", at([GROUP, TASK], 'service.connect.*')),
   notPlaced('no other group of the job is placed either', at([JOB, GROUP, TASK], 'secret.*')),
-  notPlaced('namespaces of Consul, except `default`', at([GROUP, TASK], 'consul.namespace'), at(JOB, 'ConsulNamespace')),
+  notPlaced(
+    'namespaces of Consul, except `default`',
+    at([GROUP, TASK], 'consul.namespace'),
+    at(JOB, 'ConsulNamespace'),
+  ),
   notPlaced('partitions of Consul', at([GROUP, TASK], 'consul.partition')),
   notPlaced('devices such as GPUs', at(TASK, 'resources.device.*')),
   notPlaced('CSI plugins', at(TASK, 'csi_plugin.*')),
@@ -193,7 +201,10 @@ const UNSUPPORTED: readonly SettingRow[] = [
   refused('except for the value `cron`', at(JOB, 'periodic.SpecType')),
 
   ignored('use `min_healthy_time`. The default value gets no warning', at(UPDATE, 'stagger')),
-  ignored('use `disconnect`', at(GROUP, 'stop_after_client_disconnect max_client_disconnect prevent_reschedule_on_lost')),
+  ignored(
+    'use `disconnect`',
+    at(GROUP, 'stop_after_client_disconnect max_client_disconnect prevent_reschedule_on_lost'),
+  ),
   ignored('use `host_network` of a port', at([`${GROUP}.network`, TASK_NETWORK], 'device cidr ip')),
   ignored('there are no CNI plugins', at([`${GROUP}.network`, TASK_NETWORK], 'cni.*')),
   ignored(

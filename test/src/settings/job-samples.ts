@@ -59,7 +59,8 @@ function linesFor(key: string, shape: ContentShape, [name, ...rest]: readonly st
   if (!hasKeys(shape)) return [shape === 'free' ? 'a = "x"' : `a = ${JSON.stringify(valueFor(key, shape.each))}`];
   if (name === undefined) return [];
   const [inner, attribute] = [shape.blocks[name], shape.attributes[name]];
-  if (inner === undefined) return attribute === undefined ? [] : [`${name} = ${JSON.stringify(valueFor(key, attribute))}`];
+  if (inner === undefined)
+    return attribute === undefined ? [] : [`${name} = ${JSON.stringify(valueFor(key, attribute))}`];
   const lines = linesFor(key, inner.shape, rest);
   const required = (REQUIRED[name] ?? []).filter((line) => !line.startsWith(`${rest[0]} =`));
   const task = name === 'group' && rest[0] !== 'task' ? [PLAIN_TASK] : [];

@@ -85,24 +85,24 @@ const messages = ({ TaskStates }: Alloc, task = 't'): string =>
 const timesOf = ({ TaskStates }: Alloc, type: string): readonly number[] =>
   (TaskStates?.['t']?.Events ?? []).filter(({ Type }) => Type === type).map(({ Time }) => Time / 1e6);
 
-  /** Runs a task whose check never passes, until its health is decided. */
-  async function judged(scope: string, type: string, ...lines: readonly string[]): Promise<Alloc> {
-    const check = block('check', 'type = "tcp"', 'interval = "1s"', 'timeout = "1s"');
-    // Nothing listens on this port. Without a deployment, the rules of `migrate` apply.
-    const group = [
-      block('network', block('port "p"', 'static = 1', 'ignore_collision = true')),
-      block('service', 'provider = "nomad"', 'port = "p"', check),
-      type === 'migrate' ? block('update', 'max_parallel = 0') : '',
-      smallDisk(),
-    ].join('');
-    const rules = block(type, ...lines);
-    const id = await api.run(scope === 'job' ? { job: rules, group } : { group: group + rules });
-    return eventually(WAIT_MS, async () => {
-      const alloc = await api.reached(id, 'running');
-      expect(alloc.DeploymentStatus?.Healthy).toEqual(expect.any(Boolean));
-      return alloc;
-    });
-  }
+/** Runs a task whose check never passes, until its health is decided. */
+async function judged(scope: string, type: string, ...lines: readonly string[]): Promise<Alloc> {
+  const check = block('check', 'type = "tcp"', 'interval = "1s"', 'timeout = "1s"');
+  // Nothing listens on this port. Without a deployment, the rules of `migrate` apply.
+  const group = [
+    block('network', block('port "p"', 'static = 1', 'ignore_collision = true')),
+    block('service', 'provider = "nomad"', 'port = "p"', check),
+    type === 'migrate' ? block('update', 'max_parallel = 0') : '',
+    smallDisk(),
+  ].join('');
+  const rules = block(type, ...lines);
+  const id = await api.run(scope === 'job' ? { job: rules, group } : { group: group + rules });
+  return eventually(WAIT_MS, async () => {
+    const alloc = await api.reached(id, 'running');
+    expect(alloc.DeploymentStatus?.Healthy).toEqual(expect.any(Boolean));
+    return alloc;
+  });
+}
 
 // The slowest tests come first. Tests in a `describe` would not run at the same time as the others.
 test.concurrent.each([
@@ -111,14 +111,14 @@ test.concurrent.each([
   ['migrate', 'job'],
   ['migrate', 'group'],
 ])('%s in a %s decides when an allocation is healthy', async (type, scope) => {
-    const [patient, late] = await Promise.all([
-      judged(scope, type, 'health_check = "task_states"', 'min_healthy_time = "12s"'),
-      judged(scope, type, 'health_check = "checks"', 'min_healthy_time = "0s"', 'healthy_deadline = "1s"'),
-    ]);
-    expect([patient, late].map(({ DeploymentStatus }) => DeploymentStatus?.Healthy)).toEqual([true, false]);
-    // The default is 10 s.
-    const [startedMs = 0] = timesOf(patient, 'Started');
-    expect(Date.parse(patient.DeploymentStatus?.Timestamp ?? '')).toBeGreaterThan(startedMs + 11_500);
+  const [patient, late] = await Promise.all([
+    judged(scope, type, 'health_check = "task_states"', 'min_healthy_time = "12s"'),
+    judged(scope, type, 'health_check = "checks"', 'min_healthy_time = "0s"', 'healthy_deadline = "1s"'),
+  ]);
+  expect([patient, late].map(({ DeploymentStatus }) => DeploymentStatus?.Healthy)).toEqual([true, false]);
+  // The default is 10 s.
+  const [startedMs = 0] = timesOf(patient, 'Started');
+  expect(Date.parse(patient.DeploymentStatus?.Timestamp ?? '')).toBeGreaterThan(startedMs + 11_500);
 });
 
 test.concurrent('a task gets its command, names, metadata, environment and memory limit', async () => {
@@ -153,7 +153,11 @@ test.concurrent('lifecycle orders tasks, and the leader ends the others', async 
     hooked('after', note('after'), 'hook = "poststop"'),
     taskBlock('follower', {}),
   ].join('');
-  await outputIs(await batch({ group, task: 'leader = true', script: note('main') }), 'before\nmain\nafter\n', 'alloc/data/order');
+  await outputIs(
+    await batch({ group, task: 'leader = true', script: note('main') }),
+    'before\nmain\nafter\n',
+    'alloc/data/order',
+  );
 });
 
 test.concurrent('a task that ignores its kill_signal is killed after kill_timeout', async () => {
@@ -168,35 +172,43 @@ test.concurrent('a task that ignores its kill_signal is killed after kill_timeou
   expect(Date.parse(alloc.TaskStates?.['t']?.FinishedAt ?? '')).toBeGreaterThan(stoppedMs + 6_500);
 });
 
-  test.concurrent.each(['group', 'task'])('shutdown_delay postpones the signal, in a %s', async (scope) => {
-    const service = block('service', 'provider = "nomad"', `name = "delayed-${scope}"`);
-    const id = await api.run({ [scope]: `shutdown_delay = "4s"\n${service}` });
-    await api.reached(id, 'running');
-    const stoppedMs = Date.now();
-    await api.stop(id);
-    const alloc = await api.reached(id, 'complete');
-    expect(Date.parse(alloc.TaskStates?.['t']?.FinishedAt ?? '')).toBeGreaterThan(stoppedMs + 3_500);
-  });
+test.concurrent.each(['group', 'task'])('shutdown_delay postpones the signal, in a %s', async (scope) => {
+  const service = block('service', 'provider = "nomad"', `name = "delayed-${scope}"`);
+  const id = await api.run({ [scope]: `shutdown_delay = "4s"\n${service}` });
+  await api.reached(id, 'running');
+  const stoppedMs = Date.now();
+  await api.stop(id);
+  const alloc = await api.reached(id, 'complete');
+  expect(Date.parse(alloc.TaskStates?.['t']?.FinishedAt ?? '')).toBeGreaterThan(stoppedMs + 3_500);
+});
 
-  test.concurrent.each(['group', 'task'])('restart repeats a task, and renders its templates again, in a %s', async (scope) => {
+test.concurrent.each(['group', 'task'])(
+  'restart repeats a task, and renders its templates again, in a %s',
+  async (scope) => {
     const restart = block('restart', 'attempts = 1', 'interval = "7m"', 'delay = "1s"', 'render_templates = true');
     const template = block('template', 'data = "rendered"', 'destination = "local/file"');
     const script = 'cat local/file; echo changed >local/file; exit 1';
-    const alloc = await batch({ task: template + (scope === 'task' ? restart : ''), ...(scope === 'group' && { group: restart }), script }, 'failed');
+    const alloc = await batch(
+      { task: template + (scope === 'task' ? restart : ''), ...(scope === 'group' && { group: restart }), script },
+      'failed',
+    );
     await outputIs(alloc, 'renderedrendered');
     expect(messages(alloc)).toMatch(/restarting in 1(\.\d+)?s[^]*Exceeded allowed attempts 1 in interval 7m0s/);
     const [first = 0, second = 0] = timesOf(alloc, 'Started');
     expect(second - first).toBeGreaterThan(900);
-  });
+  },
+);
 
-  test.concurrent.each(['group', 'task'])('restart with the mode delay waits for the next interval, in a %s', async (scope) => {
+test.concurrent.each(['group', 'task'])(
+  'restart with the mode delay waits for the next interval, in a %s',
+  async (scope) => {
     const restart = block('restart', 'attempts = 1', 'interval = "1h"', 'delay = "0s"', 'mode = "delay"');
     const id = await api.run({ [scope]: restart, script: 'exit 1' });
     await eventually(WAIT_MS, async () => {
       expect(messages(await api.reached(id, 'pending'))).toMatch(/restarting in 5\dm/);
     });
-  });
-
+  },
+);
 
 test.concurrent('max_run_duration ends a batch allocation', async () => {
   expect((await batch({ group: 'max_run_duration = "1s"' })).ClientDescription).toContain('max_run_duration');
@@ -220,7 +232,10 @@ test.concurrent('logs are rotated, or disabled', async () => {
         .map(({ Name }) => Name)
         .filter((name) => name.startsWith('t.stdout'));
   };
-  const [rotated, disabled] = await Promise.all([names('max_files = 2', 'max_file_size = 1'), names('disabled = true')]);
+  const [rotated, disabled] = await Promise.all([
+    names('max_files = 2', 'max_file_size = 1'),
+    names('disabled = true'),
+  ]);
   await eventually(WAIT_MS, async () => expect(await rotated()).toEqual(['t.stdout.2', 't.stdout.3']));
   expect(await disabled()).toEqual([]);
 });

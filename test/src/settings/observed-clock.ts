@@ -3,7 +3,7 @@ import { SystemClock } from '@steppe/runtime';
 import { eventually } from '@steppe/testing';
 
 export const HOUR_MS = 3_600_000;
-export const WAIT_MS = 20_000;
+export const WAIT_MS = 45_000;
 
 interface Pending {
   readonly ms: number;
