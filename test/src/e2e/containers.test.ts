@@ -150,11 +150,7 @@ function suite(engine: ContainerEngine): void {
 
   test('a container resolves the hostname of its group', async () => {
     const group = { Networks: [{ Mode: 'bridge', Hostname: 'shop' }] };
-    const alloc = await run(
-      'named',
-      { command: 'sh', args: ['-c', 'cat /etc/hosts'] },
-      { status: 'complete', group },
-    );
+    const alloc = await run('named', { command: 'sh', args: ['-c', 'cat /etc/hosts'] }, { status: 'complete', group });
     expect(await logs(alloc.ID)).toMatch(/^172\.26\.\d+\.\d+\s+shop$/m);
     await eventually(30_000, async () => expect(await engine.run('ps', '-aq')).toBe(''));
   });

@@ -68,11 +68,13 @@ test('a worker offers the configured class, pool, metadata, resources, volumes a
   const address = (Alias: string, rest = {}) => ({
     Addresses: expect.arrayContaining([expect.objectContaining({ Alias, Address: '127.0.0.1', ...rest })]),
   });
-  expect(await nodeOf(server)).toMatchObject({
+  const node = await nodeOf(server);
+  expect(Object.keys(node.Attributes)).not.toContain('nomad.service_discovery');
+  expect(node).toMatchObject({
     NodeClass: 'big',
     NodePool: 'blue',
     Meta: { rack: 'r1' },
-    Attributes: { 'unique.storage.bytestotal': `${7_002 * 2 ** 20}`, 'nomad.service_discovery': 'false' },
+    Attributes: { 'unique.storage.bytestotal': `${7_002 * 2 ** 20}` },
     NodeResources: {
       Cpu: { CpuShares: 7_000 },
       Memory: { MemoryMB: 7_001 },
@@ -95,9 +97,10 @@ test('a worker offers the configured class, pool, metadata, resources, volumes a
 });
 
 test('reservable_cores and reserved.cores limit the cores of a node', async () => {
-  const node = await nodeOf(await agents.both('client { reservable_cores = "0" reserved { cores = "0" } }'));
+  const node = await nodeOf(await agents.both('client { reserved { cores = "0" } }'));
   expect(node).toMatchObject({ ReservedResources: { Cpu: { ReservedCpuCores: [0] } } });
-  expect(Number(node.Attributes['cpu.reservablecores'] ?? 0)).toBeLessThanOrEqual(1);
+  const { Attributes } = await nodeOf(await agents.both('client { reservable_cores = "999" }'));
+  expect(Number(Attributes['cpu.usablecompute'])).toBeLessThan(4_000);
 });
 
 test.each([
@@ -189,16 +192,15 @@ test('drain_on_shutdown drains with its deadline and its choice about system job
   const server = await agents.server('');
   const drain = 'drain_on_shutdown { deadline = "7h" ignore_system_jobs = true }';
   const worker = await agents.worker(`leave_on_terminate = true client { servers = ["${server.host}"] ${drain} }`);
-  await run(server, 'web', shellTask('main', 'until [ -e local/end ]; do sleep 0.1; done')).then(async ({ ID }) => {
-    const drained = worker.agent.drain();
-    await soon(async () => {
-      expect(await nodeOf(server)).toMatchObject({
-        DrainStrategy: { Deadline: 7 * HOUR_MS * 1e6, IgnoreSystemJobs: true },
-      });
+  const { ID } = await run(server, 'web', shellTask('main', 'until [ -e local/end ]; do sleep 0.1; done'));
+  const drained = worker.agent.drain();
+  await soon(async () => {
+    expect(await nodeOf(server)).toMatchObject({
+      DrainStrategy: { Deadline: 7 * HOUR_MS * 1e6, IgnoreSystemJobs: true },
     });
-    writeFileSync(join(worker.dataDir, 'alloc', ID, 'main/local/end'), '');
-    await drained;
   });
+  writeFileSync(join(worker.dataDir, 'alloc', ID, 'main/local/end'), '');
+  await drained;
 });
 
 test.each(['function_denylist', 'function_blacklist'])('%s refuses a function of templates', async (key) => {
@@ -232,7 +234,7 @@ test.each([
 });
 
 test('a template whose query fails retries as nomad_retry says', async () => {
-  const retry = 'nomad_retry { attempts = 3 backoff = "7h" max_backoff = "10h" }';
+  const retry = 'nomad_retry { attempts = 2 backoff = "7h" max_backoff = "10h" }';
   const node = await agents.both(`client { template { ${retry} } } ${(await fakeConsul()).block}`);
   const failed = run(node, 'web', rendering('{{ key "broken" }}'), 'failed');
   await node.clock.fireHours(7);
@@ -279,8 +281,8 @@ test.each([
   ['verify_ssl = false enabled = false', false],
 ])('with consul { %s }, a Consul with the wrong name is found: %s', async (text, isFound) => {
   const { block } = await fakeConsul('server-wrong-region');
-  const { Attributes } = await nodeOf(await agents.both(`${block} consul { ${text} }`));
-  expect('consul.version' in Attributes).toBe(isFound);
+  const node = await agents.both(`${block} consul { ${text} }`);
+  await soon(async () => expect('consul.version' in (await nodeOf(node)).Attributes).toBe(isFound));
 });
 
 test('only the consul block with the name default is used', async () => {

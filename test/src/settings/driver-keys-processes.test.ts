@@ -72,7 +72,7 @@ test.concurrent.each([
   ['process', 'true'],
   ['thread', 'false'],
 ])('node runs its module with its args in a %s', async (isolation, isMain) => {
-  const source = `import { isMainThread } from 'node:worker_threads'; console.log(process.argv.at(-1), isMainThread);`;
+  const source = `import { isMainThread } from 'node:worker_threads'; export default ({ args }) => console.log(args[0], isMainThread);`;
   const { output } = await node.run(
     'node',
     { module: 'local/a.mjs', args: ['last'], isolation },
@@ -121,7 +121,7 @@ test.concurrent('node ends a module that blocks for longer than its heartbeat', 
     },
   );
 
-  test.concurrent('exec has the default modes of the node, and the option of old enables raw_exec', async () => {
+  test.concurrent('exec has the default modes of the node, and the older option enables raw_exec', async () => {
     const other = new BuiltNode();
     try {
       await other.start(`plugin "exec" { config { default_pid_mode = "host" default_ipc_mode = "host" } }
