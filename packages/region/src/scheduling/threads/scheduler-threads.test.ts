@@ -72,7 +72,8 @@ test('replaces a thread that dies, and processes its evaluation again', async ()
 });
 
 test('ends a thread that has been idle for ten minutes', async () => {
-  await region.run();
+  // The deadline of a deployment would cause more work.
+  await region.run({}, { Update: { MaxParallel: 0 } });
   await region.settle();
   expect(region.threads.count).toBe(1);
   await region.settle(10 * 60_000);
