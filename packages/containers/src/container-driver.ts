@@ -29,11 +29,11 @@ import type { TaskSettings } from './settings/task-settings.js';
 import { ContainerCores } from './tasks/container-cores.js';
 import type { ContainerNote } from './tasks/container-notes.js';
 import { ContainerNotes } from './tasks/container-notes.js';
-import { inspectRecovered } from './tasks/inspect-recovered.js';
 import { ContainerStarter } from './tasks/container-starter.js';
 import { ContainerTask } from './tasks/container-task.js';
 import { DanglingContainers } from './tasks/dangling-containers.js';
 import { driverNetwork, isDriverNetwork } from './tasks/driver-network.js';
+import { waitForEngine } from './tasks/wait-for-engine.js';
 
 /** What distinguishes the drivers of this package. */
 export interface ContainerDriverOptions {
@@ -155,6 +155,7 @@ export class ContainerDriver implements TaskDriver {
   }
 
   async recover(handle: Readonly<Record<string, unknown>>, task: TaskStart): Promise<RunningTask | undefined> {
+    if (!(await waitForEngine(task, this.#deps))) return undefined;
     const containerId = textAt(handle, 'containerId');
     const network = valueAt(handle, 'network');
     this.#notes(task).importLegacy([containerId, task.before?.['containerId']]);
@@ -167,6 +168,7 @@ export class ContainerDriver implements TaskDriver {
   }
 
   async find(task: TaskStart): Promise<RunningTask | undefined> {
+    if (!(await waitForEngine(task, this.#deps))) return undefined;
     return this.#find(task, this.#notes(task).importLegacy([task.before?.['containerId']]));
   }
 
@@ -211,7 +213,8 @@ export class ContainerDriver implements TaskDriver {
       if (this.#options.plugin.gc.container) await this.#remove(containerId);
       return endedTask(containerId, note.exit);
     }
-    const container = await inspectRecovered(containerId, task, this.#deps);
+    // While the engine does not answer, the container may still run.
+    const container = await engine.inspect(containerId).catch(() => 'unknown' as const);
     if (container === undefined) return undefined;
     if (container !== 'unknown' && container.status === 'created') {
       await engine.remove(containerId);

@@ -118,6 +118,18 @@ describe('a group with a network of its own', () => {
     expect(runner.report.networkStatus?.address).toBe('172.26.64.3');
   });
 
+  test('restarts tasks whose network was replaced while the agent was stopped', async () => {
+    const networks = new FakeGroupNetworks();
+    let holder = { namespace: '/proc/77/ns/net', containerId: 'c', address: '172.26.64.2', hostname: '' };
+    networks.create = async () => holder;
+    const { driver, runner, start } = create({ Mode: 'bridge' }, {}, { networks });
+    await start();
+    await runner.detach();
+    holder = { ...holder, namespace: '/proc/88/ns/net' };
+    await create({ Mode: 'bridge' }, {}, { networks, driver, record: { ...runner.record, acknowledged: '' } }).start();
+    expect([...driver.processes.values()].map((task) => task.start.surroundings?.network)).toEqual([holder]);
+  });
+
   test('removes what an agent left behind that was killed after the last task', async () => {
     const { runner, start, driver, networks } = create({ Mode: 'bridge' }, { type: 'batch' });
     await start();

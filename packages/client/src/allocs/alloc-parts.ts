@@ -107,12 +107,12 @@ export class AllocParts {
     this.hooks.updated({ isNewJob });
   }
 
-  #createRunner(task: Task, { maxKillTimeoutMs, record }: AllocPartsOptions): TaskRunner {
+  #createRunner(task: Task, { record, ...options }: AllocPartsOptions): TaskRunner {
     const { name } = task;
     const { assigned, drivers, logger } = this.#deps;
     const first = definitionOf(task, assigned());
     return new TaskRunner(
-      { maxKillTimeoutMs, record: record?.tasks[name] },
+      { ...options, record: record?.tasks[name] },
       {
         ...this.#deps,
         logger: logger.named('alloc_runner.task_runner').with({ alloc_id: assigned().allocation.id }),

@@ -74,8 +74,9 @@ export type AllocEffect =
       readonly kind:
         | 'wait'
         | 'prepare'
-        /** Interrupts `wait`, `prepare` or the timer. */
+        /** Interrupts `wait` or `prepare`. */
         | 'abort'
+        | 'cancelTimer'
         /** Stores that the tasks belong to the current boot of the machine. */
         | 'recordBoot'
         | 'withdraw'

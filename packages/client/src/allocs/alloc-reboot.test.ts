@@ -86,6 +86,28 @@ describe('after a reboot', () => {
     expect([runner.report.clientStatus, starts()]).toEqual([status, started]);
   });
 
+  test('a batch task that had failed is retried only once the servers confirm it', async () => {
+    const { clock, driver, endAll, next, starts } = await stoppedAgent({ type: 'batch' });
+    driver.keepsExits = true;
+    endAll(BAD_END);
+    const { runner } = await next('second');
+    await clock.advance(600_000);
+    expect(starts()).toEqual([]);
+    runner.confirm();
+    await clock.advance(0);
+    expect(starts()).toEqual(['main']);
+  });
+
+  test('a task whose driver is not ready yet is pending, and can be stopped', async () => {
+    const { driver, next } = await stoppedAgent({});
+    driver.recover = (_, { signal }) =>
+      new Promise((resolve) => signal?.addEventListener('abort', () => resolve(undefined)));
+    const { runner } = await next('second');
+    expect(runner.report.clientStatus).toBe('pending');
+    await runner.stop();
+    expect(runner.report.clientStatus).toBe('complete');
+  });
+
   test('of the container that the agent runs in, tasks outside of it are left alone', async () => {
     const { clock, next, starts } = await stoppedAgent({ tasks: TASKS });
     const { runner } = await next('second');
@@ -104,4 +126,12 @@ test('without a reboot, lost tasks wait for their sidecars, and prestart tasks d
   expect(starts()).toEqual(['proxy']);
   await clock.advance(1);
   expect(starts()).toEqual(['proxy', 'main']);
+});
+
+test('a run that its driver has failed to look for is not declared ended, so that the next start adopts it', async () => {
+  const { clock, driver, next } = await stoppedAgent({});
+  driver.recover = () => Promise.reject(new Error('too many open files'));
+  (await next('first')).runner.confirm();
+  await clock.advance(0);
+  expect([driver.tasks.get('main')?.handle, driver.tasks.get('main')?.start.before]).toEqual([{ pid: 102 }, {}]);
 });

@@ -316,8 +316,10 @@ export class AllocRunner {
       case 'setTimer':
         this.#timer = this.#deps.clock.setTimer(effect.ms, () => this.#machine.dispatch({ kind: 'timeout' }));
         break;
-      case 'abort':
+      case 'cancelTimer':
         this.#timer?.cancel();
+        break;
+      case 'abort':
         this.#attempt?.abort.abort();
         break;
       case 'recordBoot':

@@ -16,6 +16,9 @@ import { beforePoststop, isDead, nextToKill, ofKind, reasonToEnd, startable } fr
 import type { UntimedEvent } from './task-events.js';
 import { RUNNER_EVENTS } from './task-events.js';
 
+/** Delay before the hooks try again to prepare an allocation whose tasks run nevertheless. */
+const PREPARE_RETRY_MS = 30_000;
+
 /**
  * The life of an allocation, as a pure function. It handles the input, and then takes every step that the phases of the
  * tasks allow. After a request to a task, the next step waits for `tasksChanged`.
@@ -104,7 +107,7 @@ function handle(step: Step, input: AllocInput): void {
       restartTask(step, input);
       break;
     case 'detach':
-      step.enter({ kind: 'detached' }, { kind: 'abort' });
+      step.enter({ kind: 'detached' }, { kind: 'abort' }, { kind: 'cancelTimer' });
       step.request(step.tasks, { kind: 'detach' });
       step.effects.push({ kind: 'detach' });
       break;
@@ -120,6 +123,7 @@ function completed(step: Step, result: AllocInput['kind']): void {
   const { phase } = step;
   if (phase.kind === 'waiting' && result === 'admitted') step.enter({ kind: 'preparing' }, { kind: 'prepare' });
   else if (phase.kind === 'preparing' && result === 'prepared') recover(step, { isPrepared: true });
+  else if (phase.kind === 'running' && result === 'timeout') step.enter({ kind: 'preparing' }, { kind: 'prepare' });
   else if (phase.kind === 'withdrawing' && result === 'withdrawn') delay(step, phase.restart);
   else if (phase.kind === 'delaying' && result === 'timeout') stopTasks(step);
   else if (phase.kind === 'poststop' && result === 'timeout') {
@@ -148,12 +152,13 @@ function failed(step: Step, cause: UntimedEvent): void {
 
 function recover(step: Step, { isPrepared }: { readonly isPrepared: boolean }): void {
   if (step.isRecovered) {
-    step.enter({ kind: 'running' });
+    run(step, { isPrepared });
     return;
   }
   step.enter({ kind: 'recovering', isPrepared });
   const unknown = step.tasks.filter(({ phase }) => phase.kind === 'unknown');
   step.request(unknown, { kind: 'recover', afterReboot: step.machine.isRebooted });
+  if (step.machine.stop !== undefined) step.request(unknown, { kind: 'abortRecovery' });
 }
 
 function recovered(step: Step, isPrepared: boolean): void {
@@ -167,7 +172,16 @@ function recovered(step: Step, isPrepared: boolean): void {
   step.effects.push({ kind: 'recordBoot' });
   // The remains of the earlier tasks, such as their containers, may have been in the way.
   if (isStartingOver && !isPrepared) step.enter({ kind: 'waiting' }, { kind: 'wait' });
-  else step.enter({ kind: 'running' });
+  else run(step, { isPrepared });
+}
+
+function run(step: Step, { isPrepared }: { readonly isPrepared: boolean }): void {
+  step.enter({ kind: 'running' });
+  if (!isPrepared) step.effects.push({ kind: 'setTimer', ms: PREPARE_RETRY_MS });
+}
+
+function withdraw(step: Step, order: { readonly restart?: AllocRestart } = {}): void {
+  step.enter({ kind: 'withdrawing', ...order }, { kind: 'cancelTimer' }, { kind: 'withdraw' });
 }
 
 /** The only place where tasks are started. */
@@ -192,9 +206,7 @@ function orderRestart(step: Step, order: AllocRestart): void {
   if (earlier !== undefined && (order.isFailure || earlier.allTasks)) return;
   if (phase.kind === 'withdrawing' || phase.kind === 'delaying') step.enter({ ...phase, restart: order });
   else if (phase.kind === 'restarting') restartTasks(step, order, phase.tasks);
-  else if (order.allTasks || step.hasProcesses) {
-    step.enter({ kind: 'withdrawing', restart: order }, { kind: 'withdraw' });
-  }
+  else if (order.allTasks || step.hasProcesses) withdraw(step, { restart: order });
 }
 
 function orderStop(step: Step, order: AllocStop): void {
@@ -202,6 +214,7 @@ function orderStop(step: Step, order: AllocStop): void {
   const stop = earlier === undefined ? order : merge(earlier, order);
   step.set({ stop });
   if (phase.kind === 'waiting' || phase.kind === 'preparing') step.effects.push({ kind: 'abort' });
+  if (phase.kind === 'recovering') step.request(step.tasks, { kind: 'abortRecovery' });
   if (phase.kind === 'withdrawing' || phase.kind === 'delaying') step.enter({ kind: phase.kind });
   if (phase.kind === 'poststop' && earlier?.poststop === 'run') limitPoststop(step, phase.sinceMs);
 }
@@ -228,7 +241,7 @@ function delay(step: Step, restart: AllocRestart | undefined): void {
 /** The shutdown delay is over. */
 function stopTasks(step: Step): void {
   const restart = restartOf(step.phase);
-  step.effects.push({ kind: 'abort' });
+  step.effects.push({ kind: 'cancelTimer' });
   if (restart === undefined) step.enter({ kind: 'killing' }, { kind: 'killing' });
   else restartTasks(step, restart, []);
 }
@@ -263,7 +276,7 @@ function advanceStop(step: Step, stop: AllocStop): void {
       } else recover(step, { isPrepared: false });
       break;
     case 'running':
-      step.enter({ kind: 'withdrawing' }, { kind: 'withdraw' });
+      withdraw(step);
       break;
     case 'restarting':
       step.enter({ kind: 'killing' }, { kind: 'killing' });
@@ -302,7 +315,7 @@ function limitPoststop(step: Step, sinceMs: number): void {
 
 function advancePoststop(step: Step, stop: AllocStop): void {
   const left = step.tasks.filter((task) => !isDead(task));
-  if (left.length === 0) step.enter({ kind: 'releasing' }, { kind: 'abort' }, { kind: 'release' });
+  if (left.length === 0) step.enter({ kind: 'releasing' }, { kind: 'cancelTimer' }, { kind: 'release' });
   else if (stop.poststop === 'skip') killTasks(step, left, stop);
   // If no task has run, there is nothing to clean up.
   else if (!step.tasks.some(({ hasRun }) => hasRun)) killTasks(step, left, { ...stop, cause: undefined });

@@ -85,6 +85,19 @@ describe('the hooks of an allocation', () => {
     expect(runner.report.clientStatus).toBe('failed');
   });
 
+  test('try again to prepare it while tasks of an earlier agent run', async () => {
+    const { clock, driver, runner: earlier, start } = createRunner();
+    await start();
+    await earlier.detach();
+    const prepare = () => (clock.monotonic() < 40_000 ? Promise.reject(new Error('no servers')) : Promise.resolve());
+    const hook = new RecordingHook({ allocation: { prepare } });
+    const next = createRunner({}, { clock, driver, hooks: [hook], record: { ...earlier.record, acknowledged: '' } });
+    await next.start();
+    await clock.advance(600_000);
+    expect(hook.calls).toEqual(['prepare allocation', 'started', 'prepare allocation', 'prepare allocation']);
+    expect(next.runner.report.clientStatus).toBe('running');
+  });
+
   test('add to what the node reports', async () => {
     const hook = new RecordingHook({ allocation: { report: () => ({ clientDescription: 'from the hook' }) } });
     const { runner, start } = createRunner({}, { hooks: [hook] });

@@ -91,7 +91,9 @@ export class IdentityHook implements AttachedHook {
     this.#tasks.set(hooked.name, hooked);
     return {
       // The tokens of a dead task have not been renewed.
-      setUp: async () => this.tokens.resume(),
+      setUp: async () => {
+        if (hooked.state().restarts > 0) this.tokens.resume();
+      },
       started: async () => {
         const renewed = this.#late.get(hooked.name);
         this.#late.delete(hooked.name);

@@ -3,7 +3,7 @@ import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import type { AllocNetwork } from '../allocs/alloc-network.js';
 import { RUNNER_EVENTS, TASK_EVENTS } from '../allocs/task-events.js';
-import type { AttachedHook, HookedAllocation, HookedStart, TaskHook } from './allocation-hook.js';
+import type { AttachedHook, HookedAllocation, HookedStart, HookedTask, TaskHook } from './allocation-hook.js';
 import { hookFailure } from './hook-failure.js';
 
 export interface NetworkHookDeps {
@@ -19,6 +19,8 @@ export interface NetworkHookDeps {
 export class NetworkHook implements AttachedHook {
   readonly #allocation: HookedAllocation;
   readonly #deps: NetworkHookDeps;
+  /** Tasks whose process, if they have one, is in a namespace that is no longer connected to anything. */
+  readonly #stranded = new Set<HookedTask>();
 
   constructor(allocation: HookedAllocation, deps: NetworkHookDeps) {
     this.#allocation = allocation;
@@ -58,13 +60,23 @@ export class NetworkHook implements AttachedHook {
     return networkStatus === undefined ? {} : { networkStatus };
   }
 
-  forTask(): TaskHook {
+  forTask(task: HookedTask): TaskHook {
     return {
-      setUp: () =>
-        this.#ensure().catch((error: unknown) => {
+      setUp: async () => {
+        try {
+          await this.#ensure();
+        } catch (error) {
           throw hookFailure(TASK_EVENTS.hookFailed('network', errorMessage(error)), 'retry', error);
-        }),
+        }
+        this.#stranded.delete(task);
+      },
+      // It may have been starting, or not yet recovered, when the network was replaced.
+      started: async () => this.#restartIfStranded(task),
     };
+  }
+
+  #restartIfStranded(task: HookedTask): void {
+    if (this.#stranded.has(task) && task.running() !== undefined) void task.restart(RUNNER_EVENTS.networkReplaced());
   }
 
   async #ensure(): Promise<void> {
@@ -73,9 +85,9 @@ export class NetworkHook implements AttachedHook {
     if (outcome === 'unchanged') return;
     if (outcome === 'replaced') {
       onReplaced();
-      // Their namespace is no longer connected to anything.
       for (const task of this.#allocation.tasks()) {
-        if (task.running() !== undefined) void task.restart(RUNNER_EVENTS.networkReplaced());
+        this.#stranded.add(task);
+        this.#restartIfStranded(task);
       }
     }
     // Must be stored before a task uses it.

@@ -68,10 +68,11 @@ export class TaskLauncher {
   /** Never rejects. @returns `undefined` if neither a process nor an exit status is left */
   async recover(
     { handle, before = {} }: TaskRecord,
-    { afterReboot, signal }: { readonly afterReboot: boolean; readonly signal: AbortSignal },
+    given: Pick<TaskStart, 'afterReboot' | 'report'> & { readonly signal: AbortSignal },
   ): Promise<RecoveredTask | undefined> {
     const { build, driver, logger } = this.#deps;
-    const options = { before, afterReboot, signal, onUnreadableRecord: this.#unreadableRecordLog() };
+    const { signal } = given;
+    const options = { ...given, before, onUnreadableRecord: this.#unreadableRecordLog() };
     try {
       // Hooks are resumed only for a task that has been started.
       const start = { ...(await (handle === undefined ? build() : this.#resume(signal))), ...options };

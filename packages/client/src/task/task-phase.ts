@@ -41,7 +41,7 @@ export type TaskPhase =
   /** It has been sent its kill signal. */
   | { readonly kind: 'killing'; readonly stop: TaskStop }
   /** The delay of its restart policy passes. */
-  | { readonly kind: 'backoff' }
+  | { readonly kind: 'backoff'; readonly isUnconfirmed: boolean }
   | { readonly kind: 'dead' }
   /** The agent has stopped, and left the task as it was. */
   | { readonly kind: 'detached' };
@@ -61,6 +61,8 @@ export type Run = Pick<RunningTask, 'handle' | 'notes'>;
 export type TaskInput =
   // Requests.
   | { readonly kind: 'recover'; readonly afterReboot: boolean }
+  /** Lets the driver give up waiting, because the allocation has to end. */
+  | { readonly kind: 'abortRecovery' }
   | { readonly kind: 'start' }
   | { readonly kind: 'stop'; readonly stop: TaskStop; readonly cause?: UntimedEvent | undefined }
   /** Puts a task that does not run back before its place in the lifecycle order, even a dead one. */
@@ -120,15 +122,22 @@ export interface TaskContext extends TaskSettings {
 
 export const NEW_TASK: TaskState = { ...TASK_STATE_WIRE.empty, state: 'pending' };
 
-/** @param record - stored by an earlier agent */
-export function newTaskMachine(record: TaskRecord | undefined, monotonicMs: number): TaskMachine {
-  const restored: TaskPhase = { kind: record?.state.state === 'dead' ? 'dead' : 'unknown' };
-  return {
-    phase: record === undefined ? { kind: 'waiting', isUnconfirmed: false } : restored,
-    record: record ?? { state: NEW_TASK },
-    restarts: { count: 0, intervalStartMs: monotonicMs },
-    hasStarted: false,
-  };
+export interface TaskHistory {
+  /** Stored by an earlier agent. */
+  readonly record: TaskRecord | undefined;
+  /** Whether the machine has rebooted since. */
+  readonly isRebooted: boolean;
+}
+
+export function newTaskMachine({ record, isRebooted }: TaskHistory, monotonicMs: number): TaskMachine {
+  const machine = { restarts: { count: 0, intervalStartMs: monotonicMs }, hasStarted: false };
+  if (record === undefined) {
+    return { ...machine, phase: { kind: 'waiting', isUnconfirmed: false }, record: { state: NEW_TASK } };
+  }
+  if (record.state.state === 'dead') return { ...machine, phase: { kind: 'dead' }, record };
+  // After a reboot, a task counts as running only once it has been found.
+  const state = isRebooted ? { ...record.state, state: 'pending' as const } : record.state;
+  return { ...machine, phase: { kind: 'unknown' }, record: { ...record, state } };
 }
 
 const isIn =

@@ -1,7 +1,6 @@
 import type { RestartPolicy, Task, TaskState } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Random, Timer } from '@steppe/runtime';
-import type { TaskRecord } from '../allocs/alloc-record.js';
 import type { UntimedEvent } from '../allocs/task-events.js';
 import { TASK_EVENTS } from '../allocs/task-events.js';
 import type { RunningTask, TaskExit, TaskStart, TaskUsage } from '../drivers/task-driver.js';
@@ -9,7 +8,7 @@ import { clientError } from '../errors.js';
 import { StateMachine } from './state-machine.js';
 import type { TaskLauncherDeps } from './task-launcher.js';
 import { notStarted, TaskLauncher } from './task-launcher.js';
-import type { TaskContext, TaskEffect, TaskInput, TaskMachine } from './task-phase.js';
+import type { TaskContext, TaskEffect, TaskHistory, TaskInput, TaskMachine } from './task-phase.js';
 import { isStopping, newTaskMachine } from './task-phase.js';
 import { taskTransition } from './task-transition.js';
 
@@ -29,11 +28,9 @@ export interface TaskDefinition {
   readonly restartsOnSuccess: boolean;
 }
 
-export interface TaskRunnerOptions {
+export interface TaskRunnerOptions extends TaskHistory {
   /** `client.max_kill_timeout`. */
   readonly maxKillTimeoutMs: number;
-  /** The record stored before the agent restarted. */
-  readonly record?: TaskRecord | undefined;
 }
 
 /** Performs the effects of one task's state machine, and feeds their results back. */
@@ -43,6 +40,7 @@ export class TaskRunner {
   readonly #deps: TaskRunnerDeps;
   readonly #machine: StateMachine<TaskMachine, TaskInput, TaskEffect>;
   readonly #launcher: TaskLauncher;
+  readonly #report = (progress: string): void => this.note(TASK_EVENTS.driverNote(progress));
   /** Interrupts the recovery or the start in progress. */
   #attempt: AbortController | undefined;
   #timer: Timer | undefined;
@@ -50,13 +48,13 @@ export class TaskRunner {
   #process: RunningTask | undefined;
   #detaching: Promise<void> | undefined;
 
-  constructor({ maxKillTimeoutMs, record }: TaskRunnerOptions, deps: TaskRunnerDeps) {
+  constructor({ maxKillTimeoutMs, ...history }: TaskRunnerOptions, deps: TaskRunnerDeps) {
     const { task } = deps.definition();
     this.name = task.name;
     this.#maxKillTimeoutMs = maxKillTimeoutMs;
     this.#deps = deps;
     this.#launcher = new TaskLauncher(task, deps);
-    this.#machine = new StateMachine(newTaskMachine(record, deps.clock.monotonic()), {
+    this.#machine = new StateMachine(newTaskMachine(history, deps.clock.monotonic()), {
       transition: (machine, input) => taskTransition(machine, input, this.#context()),
       perform: (effect) => this.#perform(effect),
       onTransition: (before, after) => {
@@ -196,7 +194,8 @@ export class TaskRunner {
   }
 
   async #recover(afterReboot: boolean): Promise<void> {
-    const found = await this.#launcher.recover(this.machine.record, { afterReboot, signal: this.#newAttempt() });
+    const options = { afterReboot, report: this.#report, signal: this.#newAttempt() };
+    const found = await this.#launcher.recover(this.machine.record, options);
     if (found === undefined) return this.dispatch({ kind: 'notFound' });
     const { task, isRecorded } = found;
     this.#watch(task);
@@ -209,8 +208,7 @@ export class TaskRunner {
       // The next agent must know everything that has led to this start, such as the end of a prestart task.
       const [prepared] = await Promise.all([this.#launcher.prepare(signal), this.#deps.onChange()]);
       if (signal.aborted) return;
-      const report = (progress: string): void => this.note(TASK_EVENTS.driverNote(progress));
-      this.#prepared = { ...prepared, before: this.machine.record.before ?? {}, report, signal };
+      this.#prepared = { ...prepared, before: this.machine.record.before ?? {}, report: this.#report, signal };
       this.dispatch({ kind: 'prepared' });
     } catch (error) {
       if (!signal.aborted) this.dispatch(notStarted(error));

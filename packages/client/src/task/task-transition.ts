@@ -75,8 +75,10 @@ function whileRecovering(step: Step, input: TaskInput): boolean {
   const { phase } = step;
   if (phase.kind === 'unknown' && input.kind === 'recover') {
     step.enter({ ...phase, kind: 'recovering', afterReboot: input.afterReboot }, input);
-  } else if (phase.kind === 'recovering' && input.kind === 'found') {
+  } else if (phase.kind === 'recovering' && input.kind === 'abortRecovery') step.effects.push({ kind: 'abort' });
+  else if (phase.kind === 'recovering' && input.kind === 'found') {
     if (!input.isRecorded) recordRun(step, input.run);
+    else if (!input.hasEnded && step.state.state !== 'running') step.change({ state: 'running' });
     if (input.hasEnded && phase.isDetaching !== true) step.enter({ ...phase, kind: 'reaping' });
     else run(step);
   } else if (phase.kind === 'recovering' && input.kind === 'notFound') {
@@ -88,8 +90,9 @@ function whileRecovering(step: Step, input: TaskInput): boolean {
 
 /** @returns whether the input was handled */
 function whileStarting(step: Step, input: TaskInput): boolean {
-  const { kind } = step.phase;
-  if (kind === 'backoff' && input.kind === 'timeout') step.enter({ kind: 'waiting', isUnconfirmed: false });
+  const { phase } = step;
+  const { kind } = phase;
+  if (kind === 'backoff' && input.kind === 'timeout') step.enter({ ...phase, kind: 'waiting' });
   else if (kind === 'waiting' && input.kind === 'start') step.enter({ kind: 'preparing' }, { kind: 'prepare' });
   else if (kind === 'preparing' && input.kind === 'prepared') step.enter({ kind: 'starting' }, { kind: 'start' });
   else if (kind === 'starting' && input.kind === 'started') {
@@ -193,8 +196,10 @@ const endedWithMachine = ({ exitCode, signal }: TaskExit, { restartsOnSuccess }:
 
 /** The driver knows neither a process nor an exit status. */
 function lose(step: Step): void {
-  if (step.machine.record.handle !== undefined) {
-    forgetRun(step);
+  const { handle, ...record } = step.machine.record;
+  if (handle !== undefined) {
+    // Not as `before`: if the driver has only failed to look, its next start must adopt the run instead of killing it.
+    step.set({ record });
     step.note(TASK_EVENTS.restoreFailed());
   }
   if (!followRequest(step)) awaitConfirmation(step);
@@ -238,7 +243,8 @@ function applyPolicy(step: Step, { isRecoverable }: { readonly isRecoverable: bo
   }
   step.set({ restarts: decision.restarts });
   countRestart(step, TASK_EVENTS.restarting(decision.delayMs, decision.reason));
-  step.enter({ kind: 'backoff' }, { kind: 'setTimer', ms: decision.delayMs });
+  const isUnconfirmed = step.phase.kind === 'reaping' && step.phase.afterReboot;
+  step.enter({ kind: 'backoff', isUnconfirmed }, { kind: 'setTimer', ms: decision.delayMs });
 }
 
 function countRestart(step: Step, event: UntimedEvent): void {

@@ -14,7 +14,7 @@ const JOB = `job "web" {
 const RUNNING = { state: 'running', failed: false, startedAtMs: 1 } as TaskState;
 
 /** An allocation that can move to another deployment, and remembers what its hook stores. */
-function watched() {
+function watched(state = RUNNING) {
   const clock = new SimClock();
   const example = exampleAllocation('a', JOB, {});
   let deploymentId = 'd1';
@@ -25,7 +25,7 @@ function watched() {
       const current = example.current();
       return { ...current, allocation: { ...current.allocation, desiredStatus: 'run', deploymentId } };
     },
-    tasks: () => example.tasks().map((task): HookedTask => ({ ...task, state: () => RUNNING })),
+    tasks: () => example.tasks().map((task): HookedTask => ({ ...task, state: () => state })),
     recall: () => stored,
     remember: async (value) => void (stored = value),
   };
@@ -75,4 +75,14 @@ test.each(['d1', ''])('an allocation that ends too early is unhealthy (deploymen
   await clock.advance(1_000);
   await hook.ended?.();
   expect(hook.report?.()).toMatchObject({ health: { isHealthy: false, deploymentId } });
+});
+
+test('restarts of the allocation do not postpone its deadline', async () => {
+  const { clock, attach } = watched({ ...RUNNING, state: 'pending' });
+  const hook = attach();
+  for (let restarts = 0; restarts < 3; restarts += 1) {
+    await hook.prepare?.();
+    await clock.advance(120_000);
+  }
+  expect(hook.report?.()).toMatchObject({ health: { isHealthy: false } });
 });

@@ -77,7 +77,8 @@ class WatchedHealth implements AttachedHook {
   }
 
   async prepare(): Promise<void> {
-    if (this.#verdict === undefined) this.#begin();
+    // Restarts of the allocation must not postpone the deadline.
+    if (this.#verdict === undefined && this.#timer === undefined) this.#begin();
   }
 
   updated(): void {
