@@ -24,6 +24,10 @@ export interface NodeDescription {
   readonly tlsEnabled: boolean;
   /** Configured host networks, by name; default: none. */
   readonly hostNetworks?: Readonly<Record<string, HostNetwork>>;
+  /** Whether the node is ineligible when it first registers; default false. */
+  readonly defaultIneligible?: boolean;
+  /** Most allocations that schedulers place on the node; default 0: no limit. */
+  readonly maxAllocs?: number;
 }
 
 /** Options of the built-in fingerprinters, including values that override detected ones. */

@@ -25,6 +25,7 @@ const network = own('network');
 const server = own('server');
 const etcd = own('etcd');
 const client = own('client');
+const node = own('node');
 const artifacts = own('artifacts');
 const machine = own('machine');
 const processes = testedIn('test/src/settings/driver-keys-processes.test.ts');
@@ -273,6 +274,8 @@ const OF_CLIENTS: readonly SettingRow[] = [
     'gc_interval gc_disk_usage_threshold gc_inode_usage_threshold',
     'with %s, an ended allocation is removed at the next gc_interval',
   ),
+  node('client', 'default_ineligible', 'default_ineligible keeps work from a new node, but not after it was enabled'),
+  node('client', 'node_max_allocs', 'node_max_allocs blocks further allocations until one ends or is evicted'),
   client('client', 'gc_max_allocs', 'above gc_max_allocs, the oldest ended allocation is removed'),
   client('client', 'max_kill_timeout', 'max_kill_timeout caps the kill timeout of a task'),
   client('client', 'disable_remote_exec', 'disable_remote_exec refuses commands and actions beside tasks'),
@@ -461,11 +464,6 @@ const UNSUPPORTED: readonly SettingRow[] = [
     'There are no fingerprinters for clouds, and `dmidecode` is never run.',
   ),
   ignored('client', 'preferred_address_family', 'Choose the address with `network_interface` or `host_network`.'),
-  ignored(
-    'client',
-    'default_ineligible node_max_allocs',
-    'A new node is eligible, and only its resources limit its allocations.',
-  ),
   ignored(
     'client',
     'gc_parallel_destroys gc_volumes_on_node_gc',

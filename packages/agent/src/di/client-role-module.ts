@@ -79,6 +79,8 @@ export const clientRoleModule = new ContainerModule(({ bind }) => {
           minDynamicPort: client.minDynamicPort,
           maxDynamicPort: client.maxDynamicPort,
           hostNetworks: Object.fromEntries(client.hostNetwork.map((network) => [network.name, network])),
+          defaultIneligible: client.defaultIneligible,
+          maxAllocs: client.nodeMaxAllocs,
         },
         ...(stateFolder === undefined ? {} : { stateFolder }),
         ...(config.dataDir === '' ? {} : { dataFolder: config.dataDir }),

@@ -104,6 +104,8 @@ export const nodeRegistration: Schema<NodeRegistration> = v.pipe(
       diskMb: amount,
       ports: longText,
     }),
+    defaultIneligible: v.exactOptional(v.boolean()),
+    maxAllocs: v.exactOptional(integer(0, Number.MAX_SAFE_INTEGER)),
     hostNetworks: v.exactOptional(
       record(
         fields<NonNullable<NodeRegistration['hostNetworks']>[string]>({

@@ -242,14 +242,14 @@ describe('existing configuration files', () => {
     const text = `${SERVER}client {
       host_volume "data" { path = "/srv" }
       cni_path = "/opt/cni"
-      node_max_allocs = 5
+      no_host_uuid = false
       gc_parallel_destroys = 2
     }
     telemetry { statsd_address = "127.0.0.1:8125" }
     consul { address = "127.0.0.1:8501" tags = ["a"] }
     vault { address = "https://vault:8200" }`;
     expect(load({ files: { '/x.hcl': text } }).warnings).toContain(
-      'WARNING: These settings have no effect in Steppe: client.gc_parallel_destroys, client.cni_path, client.node_max_allocs, telemetry.statsd_address, consul.tags, vault',
+      'WARNING: These settings have no effect in Steppe: client.gc_parallel_destroys, client.no_host_uuid, client.cni_path, telemetry.statsd_address, consul.tags, vault',
     );
   });
 

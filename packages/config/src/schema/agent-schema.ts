@@ -224,7 +224,7 @@ const client = {
   gc_max_allocs: int(50),
   gc_volumes_on_node_gc: noEffect(bool()),
   no_host_uuid: noEffect(nullableBool(true)),
-  default_ineligible: noEffect(bool()),
+  default_ineligible: bool(),
   disable_remote_exec: bool(),
   template: free({ ...OPEN, wire: 'TemplateConfig', shown: TEMPLATE, contents: TEMPLATE_SETTINGS }),
   artifact: free({ ...OPEN, shown: ARTIFACT, contents: ARTIFACT_SETTINGS }),
@@ -246,7 +246,7 @@ const client = {
   nomad_service_discovery: nullableBool(true),
   drain_on_shutdown: free({ ...OPEN, wire: 'Drain', contents: DRAIN_SETTINGS }),
   fingerprint: noEffect(free({ wire: 'Fingerprinters', reload: true })),
-  node_max_allocs: noEffect(int()),
+  node_max_allocs: int(),
   common_plugin_dir: noEffect(string()),
   intro_token: noEffect(secret()),
   /** Steppe only: authenticates a client agent without TLS. Several keys are separated by commas. */

@@ -162,6 +162,10 @@ export interface NodeRegistration {
   readonly reserved: ReservedResources;
   /** By name; missing without any. */
   readonly hostNetworks?: Readonly<Record<string, HostNetwork>>;
+  /** Whether the node is ineligible when it first registers; default false. */
+  readonly defaultIneligible?: boolean;
+  /** Most allocations that the node runs at a time; missing or 0 for no limit. */
+  readonly maxAllocs?: number;
 }
 
 /** A registered node: its own description and what the servers add to it. */

@@ -211,7 +211,7 @@ export function encodeNode(node: Node) {
     ModifyIndex: node.modifyIndex,
     Name: node.name,
     NodeClass: node.nodeClass,
-    NodeMaxAllocs: 0,
+    NodeMaxAllocs: node.maxAllocs ?? 0,
     NodePool: node.nodePool,
     Reserved: {
       CPU: reserved.cpuShares,

@@ -337,7 +337,7 @@ const asksForEvaluations = (before: NodeStatus, after: NodeStatus): boolean =>
 /** Whether a new registration changes anything that schedulers match on. Resources are not compared. */
 function mattersToSchedulers(before: Node, after: Node): boolean {
   const relevant = (node: Node) => [
-    [node.datacenter, node.name, node.nodeClass, node.nodePool],
+    [node.datacenter, node.name, node.nodeClass, node.nodePool, node.maxAllocs],
     node.attributes,
     node.meta,
     Object.entries(node.drivers).map(([driver, { detected, healthy }]) => [driver, detected, healthy]),

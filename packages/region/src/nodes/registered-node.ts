@@ -6,7 +6,6 @@ import { HOST_VOLUMES } from '@steppe/state';
 const NEW_NODE = {
   status: 'initializing',
   statusDescription: '',
-  schedulingEligibility: 'eligible',
   events: [],
   createIndex: 0,
   modifyIndex: 0,
@@ -20,9 +19,11 @@ export function registeredNode(
 ): Omit<Node, 'statusUpdatedAt' | 'computedClass'> {
   const { id, datacenter, name, nodeClass, nodePool, httpAddress, tlsEnabled } = registration;
   const { attributes, meta, drivers, resources, reserved, hostVolumes, hostNetworks } = registration;
-  const { hostVolumes: _volumes, hostNetworks: _networks, ...stored }: Partial<Node> = known ?? {};
+  const { defaultIneligible = false, maxAllocs = 0 } = registration;
+  const { hostVolumes: _volumes, hostNetworks: _networks, maxAllocs: _max, ...stored }: Partial<Node> = known ?? {};
   return {
     ...NEW_NODE,
+    schedulingEligibility: defaultIneligible ? 'ineligible' : 'eligible',
     ...stored,
     id,
     datacenter,
@@ -38,6 +39,7 @@ export function registeredNode(
     reserved,
     ...(hostVolumes && { hostVolumes: ownVolumes(reader, id, hostVolumes) }),
     ...(hostNetworks && { hostNetworks }),
+    ...(maxAllocs > 0 && { maxAllocs }),
   };
 }
 

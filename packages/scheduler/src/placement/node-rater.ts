@@ -8,7 +8,7 @@ import type { EvaluationRandom } from '../rank/seeded-order.js';
 import type { SpreadPlace } from '../rank/spread-score.js';
 import { spreadPlace } from '../rank/spread-score.js';
 import type { Usage } from '../resources/node-fit.js';
-import { capacityOf, exhaustedDimension, isCoreLeft } from '../resources/node-fit.js';
+import { capacityOf, exceededLimit } from '../resources/node-fit.js';
 import type { PlacementContext, ProposedOnNode } from './placement-context.js';
 import type { Assigned } from './resources-of.js';
 import { resourcesOf } from './resources-of.js';
@@ -58,7 +58,7 @@ export class NodeRater {
     if (typeof assigned === 'string') return assigned;
     const { ports, cores, used } = assigned;
     const capacity = capacityOf(node);
-    const dimension = exhaustedDimension(used, capacity) ?? (isCoreLeft(node, used) ? undefined : 'cores');
+    const dimension = exceededLimit(node, used, capacity);
     if (dimension !== undefined) return dimension;
     const use = { used, capacity, collisions: proposed.own.get(group.name) ?? 0 };
     const { affinities } = this.#ask(group);
@@ -80,7 +80,7 @@ export class NodeRater {
     let ask = this.#asks.get(group);
     if (ask === undefined) {
       const nothing = { ports: NO_PORTS, cores: NO_CORES };
-      const usage = totalsOf(resourcesOf(group, nothing, this.#context.state.configuration));
+      const usage = { ...totalsOf(resourcesOf(group, nothing, this.#context.state.configuration)), allocations: 1 };
       ask = { usage, affinities: affinitiesOf(this.#job, group) };
       this.#asks.set(group, ask);
     }
@@ -105,6 +105,7 @@ export class NodeRater {
       diskMb: others.diskMb + usage.diskMb,
       reservedCores: others.reservedCores + reserved.cores,
       sharingTasks: others.sharingTasks + usage.sharingTasks - reserved.tasks,
+      allocations: others.allocations + usage.allocations,
     };
     return { ports, cores, used };
   }

@@ -3,7 +3,7 @@ import { allPortsOf, isServerTerminal } from '@steppe/domain';
 import { assignPorts } from '../rank/assign-ports.js';
 import { preemptionScore } from '../rank/preemption-score.js';
 import type { EvaluationRandom } from '../rank/seeded-order.js';
-import { capacityOf, exhaustedDimension, isCoreLeft, usedBy, withoutUsage, withUsage } from '../resources/node-fit.js';
+import { capacityOf, exceededLimit, usedBy, withoutUsage, withUsage } from '../resources/node-fit.js';
 import type { Evictable } from './choose-evictions.js';
 import { chooseEvictions } from './choose-evictions.js';
 import type { NodeRater, Rating, RatingOptions } from './node-rater.js';
@@ -68,9 +68,7 @@ export class RoomByEviction {
         asked,
         isEnough: (freed) => {
           const then = withUsage(withoutUsage(used, freed), asked);
-          return (
-            exhaustedDimension(then, capacity) === undefined && isCoreLeft(node, then) && then.reservedCores <= cores
-          );
+          return exceededLimit(node, then, capacity) === undefined && then.reservedCores <= cores;
         },
       },
       held,

@@ -16,6 +16,7 @@ export interface Usage extends Capacity {
   readonly reservedCores: number;
   /** Number of tasks that share the other cores. */
   readonly sharingTasks: number;
+  readonly allocations: number;
 }
 
 /** Resources that a node offers to allocations, without those it reserves. */
@@ -35,7 +36,9 @@ export function usedBy(allocations: Iterable<Allocation>): Usage {
   let diskMb = 0;
   let reservedCores = 0;
   let sharingTasks = 0;
+  let count = 0;
   for (const { allocatedResources } of allocations) {
+    count += 1;
     if (allocatedResources === undefined) continue;
     const totals = totalsOf(allocatedResources);
     cpuShares += totals.cpuShares;
@@ -44,10 +47,17 @@ export function usedBy(allocations: Iterable<Allocation>): Usage {
     reservedCores += totals.reservedCores;
     sharingTasks += totals.sharingTasks;
   }
-  return { cpuShares, memoryMb, diskMb, reservedCores, sharingTasks };
+  return { cpuShares, memoryMb, diskMb, reservedCores, sharingTasks, allocations: count };
 }
 
-export const NO_USAGE: Usage = { cpuShares: 0, memoryMb: 0, diskMb: 0, reservedCores: 0, sharingTasks: 0 };
+export const NO_USAGE: Usage = {
+  cpuShares: 0,
+  memoryMb: 0,
+  diskMb: 0,
+  reservedCores: 0,
+  sharingTasks: 0,
+  allocations: 0,
+};
 
 export const withUsage = (a: Usage, b: Usage): Usage => ({
   cpuShares: a.cpuShares + b.cpuShares,
@@ -55,6 +65,7 @@ export const withUsage = (a: Usage, b: Usage): Usage => ({
   diskMb: a.diskMb + b.diskMb,
   reservedCores: a.reservedCores + b.reservedCores,
   sharingTasks: a.sharingTasks + b.sharingTasks,
+  allocations: a.allocations + b.allocations,
 });
 
 export const withoutUsage = (a: Usage, b: Usage): Usage => ({
@@ -63,6 +74,7 @@ export const withoutUsage = (a: Usage, b: Usage): Usage => ({
   diskMb: a.diskMb - b.diskMb,
   reservedCores: a.reservedCores - b.reservedCores,
   sharingTasks: a.sharingTasks - b.sharingTasks,
+  allocations: a.allocations - b.allocations,
 });
 
 /** The first resource that is insufficient, as named by Nomad; `undefined` if all suffice. */
@@ -73,11 +85,18 @@ export function exhaustedDimension(asked: Capacity, capacity: Capacity): string 
 }
 
 /** Whether a core is left for the tasks that have not reserved any. */
-export function isCoreLeft(
+function isCoreLeft(
   { resources: { totalCores, disabledCores = [] } }: Node,
   { reservedCores, sharingTasks }: Pick<Usage, 'reservedCores' | 'sharingTasks'>,
 ): boolean {
   return reservedCores === 0 || sharingTasks === 0 || reservedCores < totalCores - disabledCores.length;
+}
+
+/** The first limit of a node that the usage exceeds, as named by Nomad; `undefined` if it fits. */
+export function exceededLimit(node: Node, used: Usage, capacity: Capacity): string | undefined {
+  const { maxAllocs = 0 } = node;
+  if (maxAllocs > 0 && used.allocations > maxAllocs) return 'max allocation exceeded';
+  return exhaustedDimension(used, capacity) ?? (isCoreLeft(node, used) ? undefined : 'cores');
 }
 
 /** Why allocations do not fit on a node together; `undefined` if they do. */
@@ -89,6 +108,5 @@ export function fitProblem(node: Node, allocations: readonly Allocation[]): stri
     if (collision !== undefined) return `reserved alloc port collision: ${collision}`;
     if (!cores.takeOf(allocation)) return 'cores';
   }
-  const used = usedBy(allocations);
-  return exhaustedDimension(used, capacityOf(node)) ?? (isCoreLeft(node, used) ? undefined : 'cores');
+  return exceededLimit(node, usedBy(allocations), capacityOf(node));
 }

@@ -78,6 +78,7 @@ export const STORED_NODE: AnyWireSchema = wireSchema({
   drivers: map('', DRIVER),
   hostVolumes: optional(map('', HOST_VOLUME)),
   hostNetworks: optional(map('', wireSchema(fieldsOf(text, 'name', 'cidr', 'interface', 'reservedPorts')))),
+  maxAllocs: optional(decimal('')),
   resources: object('', RESOURCES),
   reserved: object('', RESERVED),
   statusUpdatedAt: decimal(''),
