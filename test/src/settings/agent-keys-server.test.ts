@@ -73,6 +73,32 @@ test.each(Object.entries(GARBAGE))(
   },
 );
 
+test('dead jobs are collected every job_gc_interval', async () => {
+  const { ask, clock, json } = await agents.server('server { job_gc_interval = "7h" job_gc_threshold = "1ms" }');
+  await json('/v1/jobs', { Job: jobOf('stopped', { Stop: true }) });
+  await soon(async () => {
+    await clock.fireHours(7);
+    expect((await ask('/v1/job/stopped')).status).toBe(404);
+  });
+});
+
+test.each([
+  [100, false],
+  [3_000, true],
+])('with event_buffer_size = %i, the event before 2100 writes is replayed: %s', async (size, isKept) => {
+  const { host, json, state } = await agents.server(`server { event_buffer_size = ${size} }`);
+  await json('/v1/jobs', { Job: jobOf('early', { Stop: true }) });
+  for (let i = 0; i < 2_100; i += 1) await state().transact((tx) => tx.put(DEPLOYMENTS, deploymentOf(1, 'failed', i)));
+  await json('/v1/jobs', { Job: jobOf('late', { Stop: true }) });
+  const { body } = await fetch(`http://${host}:4646/v1/event/stream?topic=Job&index=1`);
+  let text = '';
+  for await (const chunk of body?.pipeThrough(new TextDecoderStream()) ?? []) {
+    text += chunk;
+    if (text.includes('"late"')) break;
+  }
+  expect([text.includes('"early"'), text.includes('"late"')]).toEqual([isKept, true]);
+});
+
 test('tokens expire within the configured limits, and are collected after acl_token_gc_threshold', async () => {
   const { ask, clock, json } = await agents.server(`server { acl_token_gc_threshold = "1ms" }
     acl { enabled = true token_min_expiration_ttl = "2ms" token_max_expiration_ttl = "1h" }`);

@@ -223,6 +223,8 @@ const OF_SERVERS: readonly SettingRow[] = [
     'job_default_priority job_max_priority job_max_count job_max_source_size job_tracked_versions',
     'jobs get and obey the configured priorities, count, size of the source and number of versions',
   ),
+  server('server', 'job_gc_interval', 'dead jobs are collected every job_gc_interval'),
+  server('server', 'event_buffer_size', 'with event_buffer_size = %i, the event before 2100 writes is replayed: %s'),
   server('server', 'deploy_query_rate_limit', 'deploy_query_rate_limit spaces the looks at deployments'),
   api('root-keys')('server', 'oidc_issuer', 'an issuer tells clients where its keys are'),
   server(
@@ -438,13 +440,12 @@ const UNSUPPORTED: readonly SettingRow[] = [
     'The state is stored in LMDB or etcd; see `server.state`.',
   ),
   ignored('server', 'protocol_version', 'The version of the gossip protocol is fixed.'),
-  ignored('server', 'job_gc_interval', 'Garbage is collected every 5 minutes.'),
   ignored(
     'server',
     'csi_volume_claim_gc_interval csi_volume_claim_gc_threshold csi_plugin_gc_threshold',
     'There is no CSI.',
   ),
-  ignored('server', 'plan_apply_pipeline event_buffer_size start_timeout', 'These limits cannot be tuned.'),
+  ignored('server', 'plan_apply_pipeline start_timeout', 'These limits cannot be tuned.'),
   ignored('', 'server.client_introduction.* client.intro_token', 'Clients join with a certificate or the client key.'),
   ignored(
     'client.server_join',

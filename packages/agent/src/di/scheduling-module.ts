@@ -5,6 +5,7 @@ import { builtInScheduler, CoreScheduler, PlanRejectionTracker } from '@steppe/s
 import {
   BatchScheduler,
   EvalSource,
+  JobGcInterval,
   PlannerBackend,
   PlanRejections,
   RegionScheduling,
@@ -51,6 +52,7 @@ export const schedulingModule = new ContainerModule(({ bind, rebind }) => {
     [StateStore, Clock],
   );
   bind(SchedulingStore).toService(StateBackedSchedulingStore);
+  bind(JobGcInterval).toResolvedValue(({ server }: AgentConfig) => server.jobGcIntervalMs, [AgentConfig]);
   bind(PlanRejections).toResolvedValue(
     (
       { server: { planRejectionTracker } }: AgentConfig,

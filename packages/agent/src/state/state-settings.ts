@@ -18,7 +18,11 @@ const MIN_HISTORY_MS = 10_000;
  */
 export function stateSettings(config: AgentConfig, storage: StateOptions = storageOf(config)): StateOptions {
   const { secretFile } = config.server.state;
-  return { ...storage, ...(secretFile === '' ? {} : { secret: secretOf(secretFile) }) };
+  return {
+    ...storage,
+    logCommits: config.server.eventBufferSize,
+    ...(secretFile === '' ? {} : { secret: secretOf(secretFile) }),
+  };
 }
 
 /** @throws STATE_SETTINGS_INVALID */

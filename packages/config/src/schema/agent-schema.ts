@@ -99,7 +99,7 @@ const server = {
   max_heartbeats_per_second: int(50, { ...FRACTIONAL, min: 1 }),
   failover_heartbeat_ttl: duration('5m'),
   node_gc_threshold: duration('24h', { wireText: true }),
-  job_gc_interval: noEffect(duration('5m', { wireText: true })),
+  job_gc_interval: duration('5m', { wireText: true }),
   job_gc_threshold: duration('4h', { wireText: true }),
   eval_gc_threshold: duration('1h', { wireText: true }),
   batch_eval_gc_threshold: duration('24h', { wireText: true }),
@@ -114,7 +114,7 @@ const server = {
   plan_rejection_tracker: block({ enabled: bool(), node_threshold: int(100), node_window: duration('5m') }),
   plan_apply_pipeline: noEffect(int(1)),
   enable_event_broker: nullableBool(true),
-  event_buffer_size: noEffect(int(100)),
+  event_buffer_size: int(100),
   search: block(
     { fuzzy_enabled: nullableBool(true), limit_query: int(20), limit_results: int(100), min_term_length: int(2) },
     { ...OPEN, merge: 'whole' },

@@ -39,7 +39,7 @@ export interface CoreSchedulerDeps {
   readonly logger: Logger;
 }
 
-/** Job ids of the core evaluations that the leader creates every five minutes. */
+/** Job ids of the core evaluations that the leader creates periodically. */
 export const CORE_JOBS = ['eval-gc', 'job-gc', 'node-gc', 'deployment-gc'] as const;
 /** Collects everything that has ended, regardless of age. */
 export const FORCE_GC = 'force-gc';

@@ -5,6 +5,7 @@ export {
   DefaultWorkerPool,
   EvalBroker,
   EvalSource,
+  JobGcInterval,
   PlannerBackend,
   PlanRejections,
   RegionScheduling,

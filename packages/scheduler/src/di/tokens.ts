@@ -17,6 +17,9 @@ export const SchedulingStore = token<core.SchedulingStore>('@steppe/scheduler/Sc
 export type PlanRejections = core.PlanRejections;
 export const PlanRejections = token<core.PlanRejections>('@steppe/scheduler/PlanRejections');
 
+/** Time between collections of dead jobs, milliseconds; bound by the assembly, optional. */
+export const JobGcInterval = token<number>('@steppe/scheduler/JobGcInterval');
+
 /** Scheduling duties of a server that may lead. */
 export type RegionScheduling = core.RegionScheduling;
 export const RegionScheduling = token<core.RegionScheduling>('@steppe/scheduler/RegionScheduling');

@@ -15,6 +15,8 @@ export interface RegionSchedulingDeps {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly rejections?: PlanRejections | undefined;
+  /** Time between collections of dead jobs, milliseconds; 5 minutes if missing or 0. */
+  readonly jobGcIntervalMs?: number | undefined;
 }
 
 /** Scheduling on a server that may lead its region: `leader` handles leadership and state changes, `entrance` serves workers. */

@@ -23,6 +23,8 @@ export interface SchedulingLeaderDeps {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly rejections?: PlanRejections | undefined;
+  /** Time between collections of dead jobs, milliseconds; 5 minutes if missing or 0. */
+  readonly jobGcIntervalMs?: number | undefined;
 }
 
 const CANCEL_INTERVAL_MS = 5_000;
@@ -75,7 +77,7 @@ export class SchedulingLeader {
   /** Starts leading, once this server's state includes all earlier writes. Does nothing if already leading. */
   gain(): void {
     if (this.#term !== undefined) return;
-    const { queue, clock, blocked } = this.#deps;
+    const { queue, clock, blocked, jobGcIntervalMs } = this.#deps;
     const ending = new AbortController();
     queue.setEnabled(true);
     // Only one applier runs at a time, even if leadership returns while the last plan of the previous term is being
@@ -85,7 +87,9 @@ export class SchedulingLeader {
       clock.setTicker(CANCEL_INTERVAL_MS, () => void this.#canceled.reap()),
       clock.setTicker(UNBLOCK_FAILED_INTERVAL_MS, () => blocked.unblockFailed()),
       clock.setTicker(GAUGES_INTERVAL_MS, () => this.#report()),
-      clock.setTicker(CORE_INTERVAL_MS, () => this.#keepHouse()),
+      ...CORE_JOBS.map((jobId) =>
+        clock.setTicker((jobId === 'job-gc' && jobGcIntervalMs) || CORE_INTERVAL_MS, () => this.#collect(jobId)),
+      ),
     ];
     this.#term = { ending, timers, serving: undefined };
     this.#resume();
@@ -146,9 +150,9 @@ export class SchedulingLeader {
   }
 
   /** Core evaluations are not stored; the next round replaces any that are lost. */
-  #keepHouse(): void {
+  #collect(jobId: (typeof CORE_JOBS)[number]): void {
     const { broker, store, random } = this.#deps;
-    for (const jobId of CORE_JOBS) broker.enqueue(coreEvaluation(jobId, store.state().index, random));
+    broker.enqueue(coreEvaluation(jobId, store.state().index, random));
   }
 
   #report(): void {

@@ -15,6 +15,8 @@ import type { StateEngine } from './state-engine.js';
 export type StateOptions = StorageOptions & {
   /** Encrypts the region's root keys in the stored state; by default they are not encrypted. */
   readonly secret?: Secret;
+  /** Number of commits that the log keeps at least; values below the default of 1024 do not count. */
+  readonly logCommits?: number | undefined;
 };
 
 type StorageOptions =
@@ -37,13 +39,16 @@ export interface ServerStateDeps {
   readonly random: Random;
   readonly logger: Logger;
   readonly metrics: Metrics;
+  /** As in {@link StateOptions}, for the engine. */
+  readonly logCommits?: number | undefined;
 }
 
 export type CreateState = (server: SingleServerOptions, deps: ServerStateDeps) => ServerState;
 
-export function createState(options: StateOptions, server: SingleServerOptions, deps: ServerStateDeps): ServerState {
+export function createState(options: StateOptions, server: SingleServerOptions, given: ServerStateDeps): ServerState {
+  const deps = { ...given, logCommits: options.logCommits ?? given.logCommits };
   if (options.engine === 'other') return options.create(server, deps);
   if (options.engine === 'etcd') return createEtcdState({ ...options, ...server }, deps);
-  const engine = options.engine === 'lmdb' ? new LmdbEngine(options, deps) : new MemoryEngine();
+  const engine = options.engine === 'lmdb' ? new LmdbEngine(options, deps) : new MemoryEngine(deps);
   return { engine, leadership: new SingleServerLeadership(server, deps) };
 }

@@ -10,6 +10,12 @@ export interface LogTailLimits {
 // The limit in bytes is low because lmdb reads the whole log at startup.
 const LIMITS: LogTailLimits = { commits: 1_024, bytes: 4 * 1_024 * 1_024 };
 
+/** Limits for at least this many commits, and never below the default. The bytes grow in proportion. */
+export function logTailLimits(minCommits = 0): LogTailLimits {
+  const commits = Math.max(LIMITS.commits, minCommits);
+  return { commits, bytes: (commits * LIMITS.bytes) / LIMITS.commits };
+}
+
 /** The newest commits, in memory. */
 export class LogTail {
   readonly #limits: LogTailLimits;

@@ -18,6 +18,8 @@ export interface EtcdStateDeps {
   readonly random: Random;
   readonly logger: Logger;
   readonly metrics: Metrics;
+  /** Number of commits that the log keeps at least; values below the default of 1024 do not count. */
+  readonly logCommits?: number | undefined;
 }
 
 export interface EtcdState {

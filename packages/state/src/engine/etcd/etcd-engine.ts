@@ -6,7 +6,7 @@ import { FIRST_INDEX } from '../../change/commit.js';
 import { packRow } from '../../change/row-envelope.js';
 import { stateError } from '../../errors.js';
 import { STATE_METRICS } from '../../metrics.js';
-import { LogTail } from '../log-tail.js';
+import { LogTail, logTailLimits } from '../log-tail.js';
 import type { EngineSink, EngineTrouble, StateEngine } from '../state-engine.js';
 import { Arrivals } from './arrivals.js';
 import type { CallOptions, EtcdClient } from './etcd-client.js';
@@ -35,6 +35,8 @@ export interface EtcdEngineDeps extends EtcdWriterDeps {
   /** Whether this server knows of a leader. */
   readonly hasLeader: () => boolean;
   readonly space?: EtcdSpaceOptions;
+  /** Number of commits that the log keeps at least; values below the default of 1024 do not count. */
+  readonly logCommits?: number | undefined;
 }
 
 const FORMAT = 'steppe-state 1';
@@ -60,7 +62,7 @@ export class EtcdEngine implements StateEngine {
   readonly #follower: EtcdFollower;
   readonly #housekeeping: EtcdHousekeeping;
   readonly #hold: HistoryHold;
-  readonly #tail = new LogTail(FIRST_INDEX);
+  readonly #tail: LogTail;
   readonly #arrivals: Arrivals;
   readonly #closing = new AbortController();
   #sink: EngineSink | undefined;
@@ -77,6 +79,7 @@ export class EtcdEngine implements StateEngine {
 
   constructor(deps: EtcdEngineDeps) {
     this.#deps = deps;
+    this.#tail = new LogTail(FIRST_INDEX, logTailLimits(deps.logCommits));
     this.#contactAt = deps.clock.monotonic();
     this.#writer = new EtcdWriter(deps);
     this.#arrivals = new Arrivals(deps);

@@ -8,7 +8,7 @@ import { stateError } from '../../errors.js';
 import type { Steps } from '../../steps.js';
 import { inTurns, partsOf } from '../../steps.js';
 import { isKey, isTableName } from '../../table/table.js';
-import { LogTail } from '../log-tail.js';
+import { LogTail, logTailLimits } from '../log-tail.js';
 import type { EngineSink, EngineTrouble, StateEngine } from '../state-engine.js';
 import { readLog } from './lmdb-log.js';
 import type { LmdbStorage } from './lmdb-storage.js';
@@ -32,7 +32,7 @@ export class LmdbEngine implements StateEngine {
   readonly limits = { mutations: 1_000_000, bytes: 256 * 1_024 * 1_024 };
   readonly #options: LmdbEngineOptions;
   readonly #logger: Logger;
-  readonly #tail = new LogTail(FIRST_INDEX);
+  readonly #tail: LogTail;
   #opened: Opened | undefined;
   /** Ends with the running access, if any. */
   #access: Promise<unknown> = Promise.resolve();
@@ -40,7 +40,11 @@ export class LmdbEngine implements StateEngine {
   /** Log entries that the next commit deletes. */
   #expired: readonly number[] = [];
 
-  constructor(options: LmdbEngineOptions, { logger }: { readonly logger: Logger }) {
+  constructor(
+    options: LmdbEngineOptions,
+    { logger, logCommits }: { readonly logger: Logger; readonly logCommits?: number | undefined },
+  ) {
+    this.#tail = new LogTail(FIRST_INDEX, logTailLimits(logCommits));
     this.#options = options;
     this.#logger = logger;
   }

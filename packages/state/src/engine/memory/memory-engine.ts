@@ -1,7 +1,7 @@
 import type { Mutation, StateImage } from '../../change/commit.js';
 import { EMPTY_IMAGE } from '../../change/commit.js';
 import { stateError } from '../../errors.js';
-import { LogTail } from '../log-tail.js';
+import { LogTail, logTailLimits } from '../log-tail.js';
 import type { EngineSink, StateEngine } from '../state-engine.js';
 
 /** State that is lost when the process ends, for tests and for agents that store nothing. */
@@ -9,9 +9,13 @@ export class MemoryEngine implements StateEngine {
   readonly kind = 'memory';
   readonly ageMs = 0;
   readonly limits = { mutations: Number.MAX_SAFE_INTEGER, bytes: Number.MAX_SAFE_INTEGER };
-  readonly #tail = new LogTail(EMPTY_IMAGE.index);
+  readonly #tail: LogTail;
   #sink: EngineSink | undefined;
   #index = EMPTY_IMAGE.index;
+
+  constructor({ logCommits }: { readonly logCommits?: number | undefined } = {}) {
+    this.#tail = new LogTail(EMPTY_IMAGE.index, logTailLimits(logCommits));
+  }
 
   get isWritable(): boolean {
     return this.#sink !== undefined;
