@@ -14,6 +14,8 @@ export interface KeyLimit {
 
 const SYSBATCH = 'type = "sysbatch"\n';
 const CSI = ['type = "csi"', 'source = "a"', 'access_mode = "single-node-writer"', 'attachment_mode = "file-system"'];
+const HOST = ['type = "host"', 'source = "a"'];
+const LABELED_MOUNT = block('volume_mount', 'volume = "v"', 'destination = "/data"', 'selinux_label = "z"');
 
 export const JOB_KEY_LIMITS: readonly KeyLimit[] = [
   {
@@ -39,6 +41,18 @@ export const JOB_KEY_LIMITS: readonly KeyLimit[] = [
     outcome: 'ignored',
     example: { task: block('volume_mount', 'destination = "/data"') },
     warning: 'volume_mount without a volume',
+  },
+  {
+    use: '`selinux_label` of a `volume_mount` for other drivers than `podman`',
+    outcome: 'ignored',
+    example: { group: block('volume "v"', ...HOST), task: LABELED_MOUNT },
+    warning: 'selinux_label of a volume_mount',
+  },
+  {
+    use: '`selinux_label` for a `volume` with `read_only`, because relabeling changes its files',
+    outcome: 'ignored',
+    example: { group: block('volume "v"', ...HOST, 'read_only = true'), task: LABELED_MOUNT },
+    warning: 'selinux_label for a read-only volume',
   },
   {
     use: '`consul` with default values: tasks get no token of Consul',

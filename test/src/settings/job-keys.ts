@@ -159,6 +159,13 @@ const TASKS: readonly SettingRow[] = [
     at(`${GROUP}.network.dns`, 'servers searches options'),
     at(`${TASK}.volume_mount`, 'volume destination read_only propagation_mode'),
   ),
+  {
+    keys: at(TASK, 'volume_mount.selinux_label'),
+    effect: {
+      file: 'packages/containers/src/settings/request-effects.test.ts',
+      name: 'podman relabels a host volume with selinux_label, and docker does not',
+    },
+  },
   testedIn('e2e/group-networks')(
     'connects the tasks of a group, forwards its ports, survives the agent and goes with the job',
     at(`${GROUP}.network`, 'mode port.to'),
@@ -218,7 +225,6 @@ const UNSUPPORTED: readonly SettingRow[] = [
   ignored('deprecated in Nomad', inside('mbits', `${GROUP}.network`, TASK_NETWORK), at(TASK, 'resources.iops')),
   ignored('use `ephemeral_disk`', at(TASK, 'resources.disk')),
   ignored('use `disabled`', at(TASK, 'logs.enabled')),
-  ignored('label the directory on the node', at(TASK, 'volume_mount.selinux_label')),
   ignored('tokens have the standard claims of a task', at(`${TASK}.identity`, 'service_name extra_claims')),
   ignored('only groups have scaling policies', at(TASK, 'scaling.*')),
   ignored('marks tasks of the service mesh', at(TASK, 'kind')),

@@ -18,13 +18,15 @@ interface Mounted {
   /** Name of the volume on the node. */
   readonly name: string;
   readonly isReadOnly: boolean;
+  /** Empty unless the group may write to the volume, because relabeling changes its files. */
+  readonly selinuxLabel: string;
   /** `undefined` if the node does not have it, or no longer. */
   readonly volume: HostVolume | undefined;
 }
 
 /** Volumes of the node that a task mounts; those that the node does not have are left out. */
 export const taskMounts = (input: VolumeMountsInput): readonly TaskMount[] =>
-  mountedVolumes(input).flatMap(({ mount, isReadOnly, volume }) =>
+  mountedVolumes(input).flatMap(({ mount, isReadOnly, selinuxLabel, volume }) =>
     volume === undefined
       ? []
       : [
@@ -33,6 +35,7 @@ export const taskMounts = (input: VolumeMountsInput): readonly TaskMount[] =>
             target: input.interpolate?.(mount.destination) ?? mount.destination,
             readOnly: isReadOnly || volume.readOnly,
             propagation: propagationOf(mount),
+            ...(selinuxLabel === '' || volume.readOnly ? {} : { selinuxLabel }),
           },
         ],
   );
@@ -59,7 +62,8 @@ function mountedVolumes({ allocation, group, task, node }: VolumeMountsInput): r
     if (request?.type !== 'host') return [];
     const name = volumeName(request, allocation);
     const volume = Object.hasOwn(hostVolumes, name) ? hostVolumes[name] : undefined;
-    return [{ mount, name, volume, isReadOnly: request.readOnly || mount.readOnly }];
+    const selinuxLabel = request.readOnly ? '' : mount.selinuxLabel;
+    return [{ mount, name, volume, selinuxLabel, isReadOnly: request.readOnly || mount.readOnly }];
   });
 }
 

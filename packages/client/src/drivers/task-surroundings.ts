@@ -50,6 +50,8 @@ export interface TaskMount {
   readonly readOnly: boolean;
   /** Which mounts below this one appear on the other side. */
   readonly propagation: 'private' | 'host-to-task' | 'bidirectional';
+  /** `z` or `Z` if the driver may relabel the source for SELinux. */
+  readonly selinuxLabel?: string;
 }
 
 /** A network of its own for the tasks of a group. */

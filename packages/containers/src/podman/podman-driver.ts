@@ -67,6 +67,7 @@ function readPodmanPlugin(config: unknown) {
       enabled: block.flag('enabled'),
       selinuxLabel: block.text('selinuxlabel'),
     })),
+    labelsHostVolumes: true,
     auth: reader.block('auth', (block) => ({ config: block.text('config'), helper: block.text('helper') })),
     extraLabels: reader.texts('extra_labels'),
     disableLogCollection: reader.flag('disable_log_collection'),

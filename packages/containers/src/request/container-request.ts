@@ -8,7 +8,16 @@ import type { PluginSettings } from '../settings/plugin-settings.js';
 import type { TaskSettings } from '../settings/task-settings.js';
 import { capabilities } from './capabilities.js';
 import type { FileContext } from './files.js';
-import { bindMount, binds, devices, mounts, requireFewMounts, volumeMounts, withoutSeparators } from './files.js';
+import {
+  bindMount,
+  binds,
+  devices,
+  labeledBinds,
+  mounts,
+  requireFewMounts,
+  volumeMounts,
+  withoutSeparators,
+} from './files.js';
 import { requireHostAccess } from './host-access.js';
 import { ignoredSettings } from './ignored-settings.js';
 import { taskLabels } from './labels.js';
@@ -55,12 +64,13 @@ export function containerRequest(input: ContainerRequestInput): ContainerRequest
   const { add, drop } = capabilities({ add: settings.capAdd, drop: settings.capDrop }, plugin.allowCaps);
   const usesDefaultLogs = settings.logging.type === '' && Object.keys(settings.logging.config).length === 0;
   const { type, config } = usesDefaultLogs ? plugin.logging : settings.logging;
+  const labeled = surroundings.mounts.filter(
+    ({ selinuxLabel }) => plugin.labelsHostVolumes && selinuxLabel !== undefined,
+  );
+  const unlabeled = surroundings.mounts.filter((mount) => !labeled.includes(mount));
   const hostConfig = {
-    Binds: binds(settings, files),
-    Mounts: withoutSeparators(
-      [...mounts(settings.mounts, files), ...volumeMounts(surroundings.mounts), ...names.mounts],
-      files,
-    ),
+    Binds: [...binds(settings, files), ...labeledBinds(labeled)],
+    Mounts: withoutSeparators([...mounts(settings.mounts, files), ...volumeMounts(unlabeled), ...names.mounts], files),
     Tmpfs: settings.tmpfs,
     VolumeDriver: settings.volumeDriver,
     ReadonlyRootfs: settings.readonlyRootfs,

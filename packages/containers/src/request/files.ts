@@ -117,6 +117,18 @@ export const volumeMounts = (volumes: readonly TaskMount[]): readonly object[] =
     BindOptions: { Propagation: PROPAGATION[propagation] },
   }));
 
+/** Volumes of the group with an SELinux label, which only the short form can express. @throws DRIVER_START_REFUSED */
+export const labeledBinds = (volumes: readonly TaskMount[]): readonly string[] =>
+  volumes.map(({ source, target, readOnly, propagation, selinuxLabel }) => {
+    const path = [source, target].find((each) => /[:,"\r\n]/.test(each));
+    if (path !== undefined) {
+      throw startRefused(
+        `a mount with selinux_label cannot contain colons, commas, quotes or line ends: ${JSON.stringify(path)}`,
+      );
+    }
+    return `${source}:${target}:${readOnly ? 'ro' : 'rw'},${PROPAGATION[propagation]},${selinuxLabel}`;
+  });
+
 /** Device files of the node. @throws DRIVER_START_REFUSED */
 export const devices = (blocks: TaskSettings['devices']): readonly object[] =>
   blocks.map(({ hostPath: path, containerPath, permissions }) => {

@@ -59,6 +59,8 @@ function settingsFrom(reader: SettingsReader, problem: (text: string) => void) {
       enabled: block.flag('enabled'),
       selinuxLabel: block.text('selinuxlabel'),
     })),
+    /** Whether `selinux_label` of a `volume_mount` applies. Nomad's `docker` driver ignores it. */
+    labelsHostVolumes: false,
     allowCaps: reader.has('allow_caps') ? reader.texts('allow_caps') : DEFAULT_CAPABILITIES,
     allowDevices: reader.has('allow_devices') ? reader.texts('allow_devices') : DEFAULT_DEVICES,
     allowRuntimes: reader.has('allow_runtimes') ? reader.texts('allow_runtimes') : ['runc', 'nvidia'],

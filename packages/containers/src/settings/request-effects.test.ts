@@ -239,6 +239,22 @@ test.each([
   expect(await created(await control.configure(driver), task)).not.toMatchObject(request);
 });
 
+const LABELED_MOUNT = { source: '/srv/a', target: '/a', readOnly: true, propagation: 'private', selinuxLabel: 'Z' };
+
+test('podman relabels a host volume with selinux_label, and docker does not', async () => {
+  const surroundings = { mounts: [LABELED_MOUNT] };
+  const podman = await created(await subject.configure('podman'), {}, surroundings);
+  expect(podman).toMatchObject(host({ Binds: including('/srv/a:/a:ro,rprivate,Z') }));
+  const asMount = host({ Mounts: including(expect.objectContaining({ Source: '/srv/a' })) });
+  expect(podman).not.toMatchObject(asMount);
+  expect(await created(await control.configure('docker'), {}, surroundings)).toMatchObject(asMount);
+});
+
+test('the target of a labeled volume cannot add options', async () => {
+  const mounts = [{ ...LABELED_MOUNT, target: '/a:U' }];
+  await expect((await subject.configure('podman')).start({}, { mounts })).rejects.toThrow(/cannot contain colons/);
+});
+
 const IN_GROUP = {
   network: { namespace: '/proc/1/ns/net', containerId: 'holder', address: '172.26.64.2', hostname: '' },
 };

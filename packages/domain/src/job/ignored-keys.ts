@@ -18,6 +18,7 @@ export function ignoredKeys(job: Job): readonly string[] {
     ...apply(OF_JOBS, job, 'the job'),
     ...job.taskGroups.flatMap((group) => [
       ...unknownVolumes(group),
+      ...readOnlyLabels(group),
       ...apply(OF_GROUPS, group, `group ${goQuote(group.name)}`),
       ...group.tasks.flatMap((task) => apply(OF_TASKS, task, `task ${goQuote(task.name)}`)),
     ]),
@@ -117,8 +118,8 @@ const OF_TASKS: readonly Rule<Task>[] = [
   ['volume_mount without a volume', ({ volumeMounts }) => volumeMounts.some(({ volume }) => volume === '')],
   [
     'selinux_label of a volume_mount',
-    ({ volumeMounts }) => volumeMounts.some(({ selinuxLabel }) => selinuxLabel !== ''),
-    'label the directory on the node',
+    ({ driver, volumeMounts }) => driver !== 'podman' && volumeMounts.some(({ selinuxLabel }) => selinuxLabel !== ''),
+    'use the podman driver, or label the directory on the node',
   ],
   ['policies of vault', ({ vault }) => (vault?.policies.length ?? 0) > 0, 'use role'],
   ['disk of resources', ({ resources }) => (resources?.diskMb ?? 0) > 0, 'use ephemeral_disk of the group'],
@@ -142,3 +143,12 @@ const OF_TASKS: readonly Rule<Task>[] = [
     'use an identity with a name',
   ],
 ];
+
+/** Relabeling changes the files of a volume, so it needs the right to write. */
+function readOnlyLabels({ name, tasks, volumes }: TaskGroup): readonly string[] {
+  const isIgnored = tasks
+    .flatMap(({ volumeMounts }) => volumeMounts)
+    .some(({ volume, selinuxLabel }) => selinuxLabel !== '' && volumes[volume]?.readOnly === true);
+  const advice = 'set read_only in the volume_mount instead';
+  return isIgnored ? [ignored('selinux_label for a read-only volume', `group ${goQuote(name)}`, advice)] : [];
+}
