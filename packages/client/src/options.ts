@@ -28,6 +28,8 @@ export interface NodeDescription {
   readonly defaultIneligible?: boolean;
   /** Most allocations that schedulers place on the node; default 0: no limit. */
   readonly maxAllocs?: number;
+  /** Whether the servers forget the node's dynamic host volumes when they collect the node; default false. */
+  readonly gcVolumesOnNodeGc?: boolean;
 }
 
 /** Options of the built-in fingerprinters, including values that override detected ones. */
@@ -47,7 +49,9 @@ export interface FingerprintOptions {
    * with an address.
    */
   readonly networkInterface?: string;
-  /** Speed of that interface in Mbit/s; default 0: detected, or 1000 if unknown. */
+  /** Whether IPv6 addresses come before IPv4 ones, so that ports get them; default false. */
+  readonly prefersIpv6?: boolean;
+  /** Speed of the node's interface in Mbit/s; default 0: detected, or 1000 if unknown. */
   readonly networkSpeed?: number;
   /** Names for addresses of the machine, which jobs can select for their ports; default: none. */
   readonly hostNetworks?: readonly HostNetwork[];

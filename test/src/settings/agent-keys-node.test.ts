@@ -1,4 +1,5 @@
 import { afterAll, afterEach, expect, test } from '@jest/globals';
+import { networkInterfaces } from 'node:os';
 import { shellTask } from '../api/running-job.js';
 import type { ConfiguredAgent } from './configured-agents.js';
 import { ConfiguredAgents, soon } from './configured-agents.js';
@@ -55,4 +56,37 @@ test('node_max_allocs blocks further allocations until one ends or is evicted', 
   await submit(node, 'urgent', { Type: 'system', Priority: 90 });
   await running(node, 'urgent');
   expect(await node.json('/v1/job/second/allocations')).toMatchObject([{ DesiredStatus: 'evict' }]);
+});
+
+const hasIpv6 = networkInterfaces()['lo']?.some(({ address }) => address === '::1') === true;
+
+(hasIpv6 ? test : test.skip).each([
+  ['ipv4', '127.0.0.1'],
+  ['ipv6', '::1'],
+])('with preferred_address_family = %s, ports get the address %s', async (family, HostIP) => {
+  const node = await agents.both(`client { preferred_address_family = "${family}" }`);
+  const Networks = [{ DynamicPorts: [{ Label: 'http' }] }];
+  await submit(node, 'web', { TaskGroups: [{ Name: 'g', Networks, Tasks: [shellTask('main', 'exec sleep 600')] }] });
+  await running(node, 'web');
+  expect(await node.json('/v1/allocations?resources=true')).toMatchObject([
+    { AllocatedResources: { Shared: { Ports: [{ HostIP }] } } },
+  ]);
+});
+
+test.each([
+  [true, 0],
+  [false, 1],
+])('with gc_volumes_on_node_gc = %s, a collected node leaves %i volumes', async (isOn, count) => {
+  const server = await agents.server('server { min_heartbeat_ttl = "1h" heartbeat_grace = "100h" }');
+  const worker = await agents.worker(`client { servers = ["${server.host}"] gc_volumes_on_node_gc = ${isOn} }`);
+  const path = `/v1/node/${await readyNode(server)}`;
+  await server.json('/v1/volume/host/create', { Volume: { Name: 'v', PluginID: 'mkdir' } });
+  await soon(async () => expect(await server.json('/v1/volumes?type=host')).toMatchObject([{ State: 'ready' }]));
+  await worker.agent.stop();
+  await server.clock.fireHours(101);
+  await soon(async () => {
+    await server.json('/v1/system/gc', {});
+    expect((await server.ask(path)).status).toBe(404);
+  });
+  expect(await server.json('/v1/volumes?type=host')).toHaveLength(count);
 });

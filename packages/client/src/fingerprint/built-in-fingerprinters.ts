@@ -24,8 +24,8 @@ export const BUILT_IN_FINGERPRINTERS = {
   storage: ({ storageFolder, diskTotalMb = 0, diskFreeMb = 0 }) =>
     new StorageFingerprinter({ folder: storageFolder, diskTotalMb, diskFreeMb }),
   bridge: ({ bridge = {} }) => new BridgeFingerprinter(bridge),
-  network: ({ networkInterface = '', networkSpeed = 0, hostNetworks = [] }) =>
-    new NetworkFingerprinter({ interfaceName: networkInterface, speedMbits: networkSpeed, hostNetworks }),
+  network: ({ networkInterface = '', networkSpeed = 0, hostNetworks = [], prefersIpv6 = false }) =>
+    new NetworkFingerprinter({ interfaceName: networkInterface, speedMbits: networkSpeed, hostNetworks, prefersIpv6 }),
   nomad: (options) => new NomadFingerprinter(options),
   host: () => new HostFingerprinter(),
 } as const satisfies Readonly<Record<string, (options: FingerprintOptions) => Fingerprinter>>;

@@ -9,11 +9,15 @@ export interface InterfaceAddress {
   readonly mac?: string;
 }
 
-/** Routable addresses, or link-local ones if the interface has no others; IPv4 before IPv6. */
-export function usableAddresses(addresses: readonly InterfaceAddress[] = []): readonly InterfaceAddress[] {
+/** Routable addresses, or link-local ones if the interface has no others; the preferred family first. */
+export function usableAddresses(
+  addresses: readonly InterfaceAddress[] = [],
+  prefersIpv6 = false,
+): readonly InterfaceAddress[] {
   const routable = addresses.filter(({ address }) => !/^(169\.254\.|fe[89ab][0-9a-f]:)/i.test(address));
   const usable = routable.length > 0 ? routable : addresses;
-  return usable.toSorted((a, b) => Number(a.family === 'IPv6') - Number(b.family === 'IPv6'));
+  const last = prefersIpv6 ? 'IPv4' : 'IPv6';
+  return usable.toSorted((a, b) => Number(a.family === last) - Number(b.family === last));
 }
 
 /** Pairs each address of an interface with the host networks that it belongs to. */

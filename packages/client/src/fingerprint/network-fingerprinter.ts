@@ -14,6 +14,8 @@ export interface NetworkFingerprinterOptions {
   readonly speedMbits?: number;
   /** Names for the addresses of further interfaces; default: none. */
   readonly hostNetworks?: readonly HostNetwork[];
+  /** Whether IPv6 addresses come first; default false. */
+  readonly prefersIpv6?: boolean;
 }
 
 type Interfaces = Readonly<Record<string, readonly InterfaceAddress[] | undefined>>;
@@ -34,16 +36,18 @@ export class NetworkFingerprinter implements Fingerprinter {
   readonly #interfaceName: string;
   readonly #speedMbits: number;
   readonly #hostNetworks: readonly HostNetwork[];
+  readonly #prefersIpv6: boolean;
   readonly #interfaces: NonNullable<NetworkFingerprinterDeps['interfaces']>;
   readonly #read: TextReader;
 
   constructor(
-    { interfaceName = '', speedMbits = 0, hostNetworks = [] }: NetworkFingerprinterOptions = {},
+    { interfaceName = '', speedMbits = 0, hostNetworks = [], prefersIpv6 = false }: NetworkFingerprinterOptions = {},
     { interfaces = networkInterfaces, read = readText }: NetworkFingerprinterDeps = {},
   ) {
     this.#interfaceName = interfaceName;
     this.#speedMbits = speedMbits;
     this.#hostNetworks = hostNetworks;
+    this.#prefersIpv6 = prefersIpv6;
     this.#interfaces = interfaces;
     this.#read = read;
   }
@@ -51,7 +55,7 @@ export class NetworkFingerprinter implements Fingerprinter {
   async fingerprint(): Promise<Fingerprint> {
     const interfaces = this.#interfaces();
     const device = this.#interfaceName || (await this.#automatic(interfaces));
-    const addresses = usableAddresses(interfaces[device]);
+    const addresses = usableAddresses(interfaces[device], this.#prefersIpv6);
     const [first] = addresses;
     if (first === undefined) {
       throw clientError(
@@ -87,7 +91,7 @@ export class NetworkFingerprinter implements Fingerprinter {
           device,
           macAddress: known[0]?.mac ?? '',
           speedMbits: await this.#mbits(device),
-          addresses: addressesWithAliases(device, usableAddresses(known), options),
+          addresses: addressesWithAliases(device, usableAddresses(known, this.#prefersIpv6), options),
         };
       }),
     );

@@ -46,7 +46,11 @@ export const AGENT_FLAGS = {
   'node-pool': { kind: 'string', value: 'node pool', usage: 'pool of the client node' },
   meta: { kind: 'strings', usage: 'key=value of the client node; may be repeated or comma separated' },
   'network-interface': { kind: 'string', usage: 'interface of the client node' },
-  'preferred-address-family': { kind: 'string', oneOf: ['ipv4', 'ipv6'], usage: 'no effect' },
+  'preferred-address-family': {
+    kind: 'string',
+    oneOf: ['ipv4', 'ipv6'],
+    usage: 'family of the addresses that ports get first',
+  },
   'host-volumes-dir': { kind: 'string', value: 'folder', usage: 'folder of the volumes that the node makes' },
   'host-volume-plugin-dir': { kind: 'string', value: 'folder', usage: 'no effect' },
   'network-speed': { kind: 'int', usage: 'speed of that interface, Mbit/s' },

@@ -166,6 +166,8 @@ export interface NodeRegistration {
   readonly defaultIneligible?: boolean;
   /** Most allocations that the node runs at a time; missing or 0 for no limit. */
   readonly maxAllocs?: number;
+  /** Whether the servers forget the node's dynamic host volumes when they collect the node; default false. */
+  readonly gcVolumesOnNodeGc?: boolean;
 }
 
 /** A registered node: its own description and what the servers add to it. */

@@ -197,7 +197,7 @@ export function encodeNode(node: Node) {
     DrainStrategy: node.drain === undefined ? null : encodeDrainStrategy(node.drain),
     Drivers: encodeDrivers(node),
     Events: node.events.map(encodeEvent),
-    GCVolumesOnNodeGC: false,
+    GCVolumesOnNodeGC: node.gcVolumesOnNodeGc ?? false,
     HTTPAddr: node.httpAddress,
     HostNetworks: encodeHostNetworks(node),
     HostVolumes: encodeHostVolumes(node),

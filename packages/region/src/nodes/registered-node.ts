@@ -19,8 +19,14 @@ export function registeredNode(
 ): Omit<Node, 'statusUpdatedAt' | 'computedClass'> {
   const { id, datacenter, name, nodeClass, nodePool, httpAddress, tlsEnabled } = registration;
   const { attributes, meta, drivers, resources, reserved, hostVolumes, hostNetworks } = registration;
-  const { defaultIneligible = false, maxAllocs = 0 } = registration;
-  const { hostVolumes: _volumes, hostNetworks: _networks, maxAllocs: _max, ...stored }: Partial<Node> = known ?? {};
+  const { defaultIneligible = false, maxAllocs = 0, gcVolumesOnNodeGc = false } = registration;
+  const {
+    hostVolumes: _volumes,
+    hostNetworks: _networks,
+    maxAllocs: _max,
+    gcVolumesOnNodeGc: _gc,
+    ...stored
+  }: Partial<Node> = known ?? {};
   return {
     ...NEW_NODE,
     schedulingEligibility: defaultIneligible ? 'ineligible' : 'eligible',
@@ -40,6 +46,7 @@ export function registeredNode(
     ...(hostVolumes && { hostVolumes: ownVolumes(reader, id, hostVolumes) }),
     ...(hostNetworks && { hostNetworks }),
     ...(maxAllocs > 0 && { maxAllocs }),
+    ...(gcVolumesOnNodeGc && { gcVolumesOnNodeGc }),
   };
 }
 

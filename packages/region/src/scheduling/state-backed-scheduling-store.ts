@@ -13,10 +13,19 @@ import {
   volumeConflicts,
 } from '@steppe/scheduler';
 import type { PreparedRow, StateStore } from '@steppe/state';
-import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, jobKey, NODE_SECRETS, NODES, prepareRow } from '@steppe/state';
+import {
+  ALLOCATIONS,
+  DEPLOYMENTS,
+  EVALUATIONS,
+  HOST_VOLUMES,
+  jobKey,
+  NODE_SECRETS,
+  NODES,
+  prepareRow,
+} from '@steppe/state';
 import { putDeployments } from '../deployments/deployment-rows.js';
 import { requireReadableJob } from '../unreadable/readable-job.js';
-import { claimVolumes } from '../volumes/volume-claims.js';
+import { claimVolumes, deleteVolume } from '../volumes/volume-claims.js';
 import { inParts } from './in-parts.js';
 import { deleteJob, evaluationsOfJob, forgetPurged, readJob } from './job-rows.js';
 import { deleteServices } from '../services/service-writes.js';
@@ -168,7 +177,10 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
     await inParts(ids, async (part) => {
       const { index } = await this.#state.transact((tx) => {
         for (const id of part) {
-          if (tx.get(NODES, id)?.status !== 'down') continue;
+          const node = tx.get(NODES, id);
+          if (node?.status !== 'down') continue;
+          const volumes = node.gcVolumesOnNodeGc === true ? [...tx.find(HOST_VOLUMES, 'node', id)] : [];
+          for (const volume of volumes) deleteVolume(tx, volume.id);
           tx.delete(NODES, id);
           tx.delete(NODE_SECRETS, id);
         }

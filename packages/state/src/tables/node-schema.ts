@@ -79,6 +79,7 @@ export const STORED_NODE: AnyWireSchema = wireSchema({
   hostVolumes: optional(map('', HOST_VOLUME)),
   hostNetworks: optional(map('', wireSchema(fieldsOf(text, 'name', 'cidr', 'interface', 'reservedPorts')))),
   maxAllocs: optional(decimal('')),
+  gcVolumesOnNodeGc: optional(flag('')),
   resources: object('', RESOURCES),
   reserved: object('', RESERVED),
   statusUpdatedAt: decimal(''),
