@@ -90,3 +90,23 @@ test.each([
   });
   expect(await server.json('/v1/volumes?type=host')).toHaveLength(count);
 });
+
+const WITH_META = 'include_alloc_metadata_in_metrics = true';
+
+test.each([
+  ['', {}],
+  [WITH_META, { team_name: 'job', tier: 'task' }],
+  [`${WITH_META} allowed_metadata_keys_in_metrics = ["team-name"]`, { team_name: 'job' }],
+])('with telemetry { %s }, the metrics of a task get the labels %j', async (text, labels) => {
+  const node = await agents.both(`telemetry { publish_allocation_metrics = true disable_hostname = true ${text} }`);
+  await submit(node, 'web', {
+    Meta: { 'team-name': 'job', tier: 'job', job: 'forged', __name__: 'forged' },
+    TaskGroups: [{ Name: 'g', Tasks: [shellTask('main', 'exec sleep 600', { Meta: { tier: 'task' } })] }],
+  });
+  const own = { alloc_id: expect.any(String), job: 'web', namespace: 'default', task: 'main', task_group: 'g' };
+  await soon(async () => {
+    const { Gauges } = await node.json<{ Gauges: { Name: string; Labels: object }[] }>('/v1/metrics');
+    const gauge = Gauges.find(({ Name }) => Name === 'nomad.client.allocs.memory.allocated');
+    expect(gauge?.Labels).toEqual({ ...own, ...labels });
+  });
+});

@@ -280,6 +280,11 @@ const OF_CLIENTS: readonly SettingRow[] = [
   node('client', 'node_max_allocs', 'node_max_allocs blocks further allocations until one ends or is evicted'),
   node('client', 'preferred_address_family', 'with preferred_address_family = %s, ports get the address %s'),
   node('client', 'gc_volumes_on_node_gc', 'with gc_volumes_on_node_gc = %s, a collected node leaves %i volumes'),
+  node(
+    'telemetry',
+    'include_alloc_metadata_in_metrics allowed_metadata_keys_in_metrics',
+    'with telemetry { %s }, the metrics of a task get the labels %j',
+  ),
   client('client', 'gc_max_allocs', 'above gc_max_allocs, the oldest ended allocation is removed'),
   client('client', 'max_kill_timeout', 'max_kill_timeout caps the kill timeout of a task'),
   client('client', 'disable_remote_exec', 'disable_remote_exec refuses commands and actions beside tasks'),
@@ -432,8 +437,7 @@ const UNSUPPORTED: readonly SettingRow[] = [
   ignored('telemetry', 'in_memory_retention_period', 'Only the last interval can be read.'),
   ignored(
     'telemetry',
-    `disable_quota_utilization_metrics disable_rpc_rate_metrics_labels disable_allocation_hook_metrics
-     include_alloc_metadata_in_metrics allowed_metadata_keys_in_metrics`,
+    'disable_quota_utilization_metrics disable_rpc_rate_metrics_labels disable_allocation_hook_metrics',
     'These metrics and labels do not exist.',
   ),
   ignored(

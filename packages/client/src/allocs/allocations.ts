@@ -1,4 +1,4 @@
-import type { Allocation, AllocReport, AssignedAllocation } from '@steppe/domain';
+import type { Allocation, AllocReport, AssignedAllocation, Job } from '@steppe/domain';
 import { errorMessage, isClientTerminal, isServerTerminal, isUuid } from '@steppe/domain';
 import { clientError } from '../errors.js';
 import type { DiskServers } from '../handover/disk-link.js';
@@ -43,6 +43,8 @@ export interface AllocationsDeps extends NodeDeps, Pick<AllocRunnerDeps, 'boot'>
 /** An allocation of this node and its status. */
 export interface AllocationState extends AllocReport {
   readonly allocation: Allocation;
+  /** The version of the job that it runs. */
+  readonly job?: Job;
 }
 
 /** Servers that accept a report do so quickly, so the caller waits no longer than a request may take. */
@@ -213,7 +215,11 @@ export class Allocations implements WatchedAllocations {
   }
 
   list(): readonly AllocationState[] {
-    return this.#runners().map(({ assigned, report }) => ({ ...report, allocation: assigned.allocation }));
+    return this.#runners().map(({ assigned, report }) => ({
+      ...report,
+      allocation: assigned.allocation,
+      job: assigned.job,
+    }));
   }
 
   /** Current resource usage of the allocation's tasks. Rejects with CLIENT_ALLOC_UNKNOWN. */

@@ -1,11 +1,12 @@
-import type { Allocation } from '@steppe/domain';
 import { totalsOf } from '@steppe/domain';
 import type { MetricLabels, Metrics, MetricSource } from '@steppe/runtime';
 import type { AllocationState } from '../allocs/allocations.js';
 import { CLIENT_METRICS } from '../metrics.js';
 import type { ClientRuntime, OwnNode } from './client-runtime.js';
+import type { TaskLabelOptions } from './task-labels.js';
+import { taskLabels } from './task-labels.js';
 
-export interface ClientMetricsOptions {
+export interface ClientMetricsOptions extends TaskLabelOptions {
   /** `telemetry.publish_node_metrics`. */
   readonly publishNodeMetrics: boolean;
   /** `telemetry.publish_allocation_metrics`: adds several metrics for each task. */
@@ -41,14 +42,14 @@ export class ClientMetrics implements MetricSource {
     reportResources(metrics, node, running, labels);
     const { publishAllocationMetrics, publishNodeMetrics } = this.#options;
     if (publishAllocationMetrics) {
-      for (const allocation of allocations) countTasks(metrics, allocation);
-      await Promise.all(running.map(({ allocation }) => this.#reportTasks(metrics, allocation)));
+      for (const allocation of allocations) countTasks(metrics, allocation, this.#options);
+      await Promise.all(running.map((allocation) => this.#reportTasks(metrics, allocation)));
     }
     if (publishNodeMetrics) await this.#reportHost(metrics, node, labels);
   }
 
-  async #reportTasks(metrics: Target, allocation: Allocation): Promise<void> {
-    const { id, allocatedResources } = allocation;
+  async #reportTasks(metrics: Target, state: AllocationState): Promise<void> {
+    const { id, allocatedResources } = state.allocation;
     // The allocation may have been removed in the meantime.
     const usage = await this.#client.usage(id).catch(() => undefined);
     for (const [task, load] of Object.entries(usage?.tasks ?? {})) {
@@ -62,7 +63,7 @@ export class ClientMetrics implements MetricSource {
         taskMemoryAllocated: (memory?.memoryMb ?? 0) * MIB,
         taskMemoryRss: load.memoryBytes,
       };
-      set(metrics, values, taskLabels(allocation, task));
+      set(metrics, values, taskLabels(state, task, this.#options));
     }
   }
 
@@ -110,18 +111,10 @@ const labelsOf = (node: OwnNode): MetricLabels => ({
   node_status: node.status,
 });
 
-const taskLabels = ({ id, jobId, namespace, taskGroup }: Allocation, task: string): MetricLabels => ({
-  alloc_id: id,
-  job: jobId,
-  namespace,
-  task,
-  task_group: taskGroup,
-});
-
 /** Counts how often each task was started, restarted, and ended in either way. */
-function countTasks(metrics: Target, { allocation, taskStates }: AllocationState): void {
-  for (const [task, { state, failed, restarts, startedAtMs }] of Object.entries(taskStates)) {
-    const labels = taskLabels(allocation, task);
+function countTasks(metrics: Target, allocation: AllocationState, options: TaskLabelOptions): void {
+  for (const [task, { state, failed, restarts, startedAtMs }] of Object.entries(allocation.taskStates)) {
+    const labels = taskLabels(allocation, task, options);
     if (startedAtMs > 0) metrics.incrCounter(CLIENT_METRICS.taskRunning, restarts + 1, labels);
     if (restarts > 0) metrics.incrCounter(CLIENT_METRICS.taskRestarted, restarts, labels);
     if (state === 'dead') metrics.incrCounter(CLIENT_METRICS[failed ? 'taskFailed' : 'taskComplete'], 1, labels);
