@@ -106,7 +106,7 @@ describe('parsing policies', () => {
     ['{"operator":[{"policy":"write"}]', 'ok'],
     [
       '{"operator":[{"policy":"write"}',
-      'Failed to parse ACL Policy: At -: unexpected token while parsing list: EOF',
+      'Failed to parse ACL Policy: At 1:32: unexpected token while parsing list: EOF',
       'ok',
     ],
     ['{"namespace":{"dev":[{"policy":"read"}]}}', `Invalid namespace name: ${namespaceDump('', 'read')}`, 'ok'],
@@ -163,12 +163,13 @@ describe('policy language', () => {
       'agent { policy = ["read"] }',
       'Failed to parse ACL Policy: At 1:18: root.agent.Policy: unknown type for string *ast.ListType',
     ],
+    ['{\n  "agent": {\n    "policy" "read"\n  }\n}', `Failed to parse ACL Policy: At 3:14: expected ':', got: "\\""`],
     ['namespace = "a"', 'Failed to parse ACL Policy: At 1:13: unknown slice type: *ast.LiteralType'],
     ['operator { capabilities = "deny" }', 'Failed to parse ACL Policy: At 1:27: unknown slice type: *ast.LiteralType'],
     ['namespace "a" { policy = deny }', 'Failed to parse ACL Policy: At 1:26: Unknown token: 1:26 IDENT deny'],
     [
       '{"agent":"read"}',
-      'Failed to parse ACL Policy: At -: root.agent: not an object type for struct (*ast.LiteralType)',
+      'Failed to parse ACL Policy: At 1:10: root.agent: not an object type for struct (*ast.LiteralType)',
     ],
     ['{"agent":{"policy":null}}', 'Invalid agent policy: &acl.AgentPolicy{Policy:""}'],
     ['{"agent":[{"policy":"read"}]}', 'ok'],

@@ -1,5 +1,5 @@
 import type { HclSyntaxDetail, SteppeError } from '@steppe/domain';
-import { isJsonDocument, isSteppeError } from '@steppe/domain';
+import { isSteppeError } from '@steppe/domain';
 import { policyInvalid } from '../errors.js';
 import { checkRules } from './check-rules.js';
 import { decodePolicy } from './decode-policy.js';
@@ -56,8 +56,7 @@ function read(text: string, isStrict: boolean): { readonly document: PolicyDocum
   } catch (error) {
     if (!isSteppeError(error, 'HCL_SYNTAX')) throw error;
     const { at, problem } = (error as SteppeError<HclSyntaxDetail>).detail;
-    // Nomad: its JSON parser does not report positions.
-    const place = isJsonDocument(text) ? '-' : `${at.line}:${at.column}`;
-    throw policyInvalid(`${prefix}At ${place}: ${problem}`, at);
+    // Differs from Nomad, which prints `At -` for JSON.
+    throw policyInvalid(`${prefix}At ${at.line}:${at.column}: ${problem}`, at);
   }
 }
