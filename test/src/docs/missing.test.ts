@@ -19,7 +19,10 @@ test('docs/missing.md has the unsupported settings, template functions and route
   const tables = missingTables(started.agent.routes);
   if (process.env['UPDATE_DOCS'] === '1') {
     const left = [...tables];
-    writeFileSync(FILE, readFileSync(FILE, 'utf8').replace(TABLE, () => left.shift() ?? ''));
+    writeFileSync(
+      FILE,
+      readFileSync(FILE, 'utf8').replace(TABLE, () => left.shift() ?? ''),
+    );
   }
   expect(readFileSync(FILE, 'utf8').match(TABLE)).toEqual(tables);
 });

@@ -24,12 +24,16 @@ type Route = Agent['routes'][number];
 
 /** Whether a route only stands in for a missing feature. */
 export const isPlaceholder = ({ summary }: Route): boolean =>
-  /^(Not supported|Only in Nomad Enterprise|Find no |Refuse a CSI|Answer that there is no)|Steppe has none/.test(summary);
+  /^(Not supported|Only in Nomad Enterprise|Find no |Refuse a CSI|Answer that there is no)|Steppe has none/.test(
+    summary,
+  );
 
 const code = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(', ');
 
 const table = (head: readonly string[], rows: readonly (readonly string[])[]): string =>
-  [`| ${head.join(' | ')} |`, `|${'---|'.repeat(head.length)}`, ...rows.map((row) => `| ${row.join(' | ')} |`)].join('\n');
+  [`| ${head.join(' | ')} |`, `|${'---|'.repeat(head.length)}`, ...rows.map((row) => `| ${row.join(' | ')} |`)].join(
+    '\n',
+  );
 
 const asSentence = (note: string): string => `${note.charAt(0).toUpperCase()}${note.slice(1).replace(/\.$/, '')}.`;
 
@@ -45,9 +49,13 @@ const settingsTable = (isListed: (key: string) => boolean): string =>
 
 function routeTable(routes: readonly Route[]): string {
   const paths = new Map<string, readonly string[]>();
-  for (const { summary, path } of routes.filter(isPlaceholder)) paths.set(summary, [...(paths.get(summary) ?? []), path]);
+  for (const { summary, path } of routes.filter(isPlaceholder))
+    paths.set(summary, [...(paths.get(summary) ?? []), path]);
   const rows = [...paths].toSorted(([a], [b]) => (a < b ? -1 : 1));
-  return table(['Path', 'Answer'], rows.map(([summary, each]) => [code(each.toSorted()), summary]));
+  return table(
+    ['Path', 'Answer'],
+    rows.map(([summary, each]) => [code(each.toSorted()), summary]),
+  );
 }
 
 const isAgentKey = (key: string): boolean => key.startsWith('agent.');
@@ -55,9 +63,15 @@ const isAgentKey = (key: string): boolean => key.startsWith('agent.');
 /** The tables of `docs/missing.md`, in their order. */
 export const missingTables = (routes: readonly Route[]): readonly string[] => [
   settingsTable(isJobKey),
-  table(['Use', 'Outcome'], JOB_KEY_LIMITS.map(({ use, outcome }) => [use, outcome])),
+  table(
+    ['Use', 'Outcome'],
+    JOB_KEY_LIMITS.map(({ use, outcome }) => [use, outcome]),
+  ),
   settingsTable((key) => !isJobKey(key) && !isAgentKey(key)),
-  table(['Subject', 'Functions'], Object.entries(MISSING_FUNCTIONS).map(([subject, names]) => [subject, code(names)])),
+  table(
+    ['Subject', 'Functions'],
+    Object.entries(MISSING_FUNCTIONS).map(([subject, names]) => [subject, code(names)]),
+  ),
   settingsTable(isAgentKey),
   routeTable(routes),
 ];

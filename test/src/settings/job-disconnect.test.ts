@@ -16,7 +16,8 @@ test(
   async () => {
     const host = ownLoopbackHost();
     const settings = 'bootstrap_expect = 1\nmin_heartbeat_ttl = "2s"\nheartbeat_grace = "5m"';
-    const client = 'client { options { "alloc_dir.mounts" = "false" } }\nplugin "raw_exec" { config { enabled = true } }';
+    const client =
+      'client { options { "alloc_dir.mounts" = "false" } }\nplugin "raw_exec" { config { enabled = true } }';
     const [server] = await Promise.all([
       agents.server({ name: 'server', host, seeds: [], region: 'one', server: settings }),
       agents.worker('worker', ownLoopbackHost(), [host], client),

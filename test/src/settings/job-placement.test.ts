@@ -17,7 +17,7 @@ const CAPABILITIES = [{ accessMode: 'single-node-multi-writer', attachmentMode: 
 const NODE_SETTINGS: Readonly<Record<string, Partial<Node>>> = {
   a: {
     meta: { version: '1.0.0', tags: 'x', rack: '1', only: 'a' },
-    hostVolumes: { 'data': { path: '/srv', readOnly: true }, 'own[0]': { path: '/own', readOnly: false } },
+    hostVolumes: { data: { path: '/srv', readOnly: true }, 'own[0]': { path: '/own', readOnly: false } },
   },
   b: {
     meta: { version: '2.0.0', tags: 'x,y,z', rack: '1' },
@@ -158,7 +158,8 @@ test('host volumes select the nodes that offer them as requested', async () => {
 
 test('ports need a free number in their host network', async () => {
   const network = (...lines: readonly string[]): string => block('network', block('port "p"', ...lines));
-  const twice = (...lines: readonly string[]) => placed({ group: `count = 2\n${network('host_network = "lan"', ...lines)}` });
+  const twice = (...lines: readonly string[]) =>
+    placed({ group: `count = 2\n${network('host_network = "lan"', ...lines)}` });
   expect(await twice()).toBe('bb');
   expect(await twice('static = 81')).toBe('b');
   expect(await twice('static = 82', 'ignore_collision = true')).toBe('bb');

@@ -67,7 +67,13 @@ describe.each(['job', 'group'] as const)('in a %s', (scope) => {
   test('reschedule decides whether and when a failed allocation is replaced', async () => {
     const constant = 'delay_function = "constant"';
     const limited = (attempts: number, interval: string, delay: string) =>
-      delayOf('unlimited = false', `attempts = ${attempts}`, `interval = "${interval}"`, `delay = "${delay}"`, constant);
+      delayOf(
+        'unlimited = false',
+        `attempts = ${attempts}`,
+        `interval = "${interval}"`,
+        `delay = "${delay}"`,
+        constant,
+      );
     expect(await delayOf('delay = "5m"', constant)).toBe(5);
     expect(await delayOf('delay = "1m"', 'delay_function = "exponential"')).toBe(2);
     expect(await delayOf('delay = "1m"', 'delay_function = "exponential"', 'max_delay = "90s"')).toBe(1.5);

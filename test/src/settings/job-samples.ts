@@ -59,7 +59,8 @@ function linesFor(key: string, shape: ContentShape, [name, ...rest]: readonly st
   if (!hasKeys(shape)) return [shape === 'free' ? 'a = "x"' : `a = ${JSON.stringify(valueFor(key, shape.each))}`];
   if (name === undefined) return [];
   const [inner, attribute] = [shape.blocks[name], shape.attributes[name]];
-  if (inner === undefined) return attribute === undefined ? [] : [`${name} = ${JSON.stringify(valueFor(key, attribute))}`];
+  if (inner === undefined)
+    return attribute === undefined ? [] : [`${name} = ${JSON.stringify(valueFor(key, attribute))}`];
   const lines = linesFor(key, inner.shape, rest);
   // Gateways have blocks named `service`, too.
   const isOfGateway = key.includes('.gateway.') && !rest.includes('gateway');

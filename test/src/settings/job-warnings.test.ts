@@ -18,10 +18,19 @@ const api = new JobApi(() => agent.url);
 beforeAll(async () => {
   agent = await startSchedulingAgent({ settings: { server: { enabled: true, bootstrapExpect: 1, numSchedulers: 1 } } });
   const node = nodeOf(uuidOf(1));
-  const plugins = ['bridge', 'firewall', 'host-local', 'loopback', 'portmap'].map((name) => [`plugins.cni.version.${name}`, '1.0.0']);
+  const plugins = ['bridge', 'firewall', 'host-local', 'loopback', 'portmap'].map((name) => [
+    `plugins.cni.version.${name}`,
+    '1.0.0',
+  ]);
   const attributes = { ...node.attributes, 'nomad.service_discovery': 'true', ...Object.fromEntries(plugins) };
   const addresses = [{ family: 'ipv4', alias: 'default', address: '10.0.0.1', reservedPorts: '' } as const];
-  const interfaces = ['host', 'bridge'].map((mode) => ({ mode, device: 'eth0', macAddress: '', speedMbits: 1, addresses }));
+  const interfaces = ['host', 'bridge'].map((mode) => ({
+    mode,
+    device: 'eth0',
+    macAddress: '',
+    speedMbits: 1,
+    addresses,
+  }));
   const resources = { ...node.resources, cpuShares: 1e6, memoryMb: 1e6, diskMb: 1e6, interfaces };
   await agent.state.transact((tx) => tx.put(NODES, { ...node, attributes, resources }));
 });
@@ -58,7 +67,10 @@ const ENTRIES = UNSUPPORTED_SETTINGS.flatMap(({ keys, outcome }) =>
 );
 
 test('a job without unsupported keys gets no warning', async () => {
-  expect(await validate(await api.parse(sampleJobFile('plain', 'job.group.count')))).toMatchObject({ Error: '', Warnings: '' });
+  expect(await validate(await api.parse(sampleJobFile('plain', 'job.group.count')))).toMatchObject({
+    Error: '',
+    Warnings: '',
+  });
 });
 
 test.each(ENTRIES)('%s is %s, and named in the reply', async (entry, outcome) => {

@@ -198,7 +198,7 @@ export class TaskRunner {
     const found = await this.#launcher.recover(this.machine.record, options);
     if (found === undefined) return this.dispatch({ kind: 'notFound' });
     const { task, isRecorded } = found;
-    this.#watch(task);
+    void this.#watch(task);
     this.dispatch({ kind: 'found', run: task, isRecorded, hasEnded: task.hasEnded === true });
   }
 
@@ -221,26 +221,21 @@ export class TaskRunner {
     this.#prepared = undefined;
     try {
       const task = await this.#launcher.start(start);
-      this.#watch(task);
+      void this.#watch(task);
       this.dispatch({ kind: 'started', run: task });
     } catch (error) {
       this.dispatch(error === start.signal?.reason ? { kind: 'aborted' } : notStarted(error));
     }
   }
 
-  #watch(task: RunningTask): void {
+  async #watch(task: RunningTask): Promise<void> {
     this.#process = task;
     // A third-party driver may reject `exit`; that must end its task, not the agent.
-    const failed = (error: unknown): TaskExit => ({
-      exitCode: -1,
-      signal: 0,
-      oomKilled: false,
-      reason: errorMessage(error),
-    });
-    void task.exit.catch(failed).then((exit) => {
-      this.#process = undefined;
-      this.dispatch({ kind: 'exited', exit });
-    });
+    const exit = await task.exit.catch(
+      (error: unknown): TaskExit => ({ exitCode: -1, signal: 0, oomKilled: false, reason: errorMessage(error) }),
+    );
+    this.#process = undefined;
+    this.dispatch({ kind: 'exited', exit });
   }
 
   async #withdraw(): Promise<void> {
