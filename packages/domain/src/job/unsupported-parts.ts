@@ -65,12 +65,11 @@ export function unplaceableReason(job: Job, group: TaskGroup): string | undefine
 export function unsupportedParts(job: Job): string {
   const partsOf = <T extends { readonly name: string }>(parts: readonly Part<T>[], owner: T, kind: string) =>
     parts.filter(([, isIn]) => isIn(owner, job)).map(([name]) => `${name} (${kind} ${goQuote(owner.name)})`);
-  const leftOut = job.taskGroups
-    .filter((group) => unplaceableReason(job, group) === undefined)
-    .flatMap((group) => [
-      ...partsOf(LEFT_OUT_OF_GROUPS, group, 'group'),
-      ...group.tasks.flatMap((task) => partsOf(LEFT_OUT_OF_TASKS, task, 'task')),
-    ]);
+  const placed = job.taskGroups.filter((group) => unplaceableReason(job, group) === undefined);
+  const leftOut = placed.flatMap((group) => [
+    ...partsOf(LEFT_OUT_OF_GROUPS, group, 'group'),
+    ...group.tasks.flatMap((task) => partsOf(LEFT_OUT_OF_TASKS, task, 'task')),
+  ]);
   const essential = job.taskGroups.flatMap((group) => partsOf(ESSENTIAL, group, 'group'));
   const effects = [
     ...(leftOut.length === 0 ? [] : [`It starts tasks without: ${leftOut.join(', ')}.`]),
