@@ -30,6 +30,8 @@ export interface NodeDescription {
   readonly maxAllocs?: number;
   /** Whether the servers forget the node's dynamic host volumes when they collect the node; default false. */
   readonly gcVolumesOnNodeGc?: boolean;
+  /** Whether ports get an IPv6 address where there are both kinds; default false. */
+  readonly prefersIpv6?: boolean;
 }
 
 /** Options of the built-in fingerprinters, including values that override detected ones. */
@@ -49,7 +51,7 @@ export interface FingerprintOptions {
    * with an address.
    */
   readonly networkInterface?: string;
-  /** Whether IPv6 addresses come before IPv4 ones, so that ports get them; default false. */
+  /** Whether IPv6 addresses come before IPv4 ones; default false. */
   readonly prefersIpv6?: boolean;
   /** Speed of the node's interface in Mbit/s; default 0: detected, or 1000 if unknown. */
   readonly networkSpeed?: number;

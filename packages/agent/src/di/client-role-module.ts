@@ -38,6 +38,8 @@ import { AgentAddresses, AgentHost, AgentIdentity, HealthCheck, StatsSection } f
 /** A client that is connected to a dead server is unreachable, so it checks the connection more often. */
 const REVERSE_PING_MS = 5_000;
 
+const prefersIpv6 = ({ client }: AgentConfig): boolean => client.preferredAddressFamily.toLowerCase() === 'ipv6';
+
 /** Services of the client role. */
 export const clientRoleModule = new ContainerModule(({ bind }) => {
   bind(FingerprintOptions).toResolvedValue(
@@ -48,7 +50,7 @@ export const clientRoleModule = new ContainerModule(({ bind }) => {
       memoryTotalMb: config.client.memoryTotalMb,
       storageFolder: config.client.allocDir || config.dataDir || tmpdir(),
       networkInterface: config.client.networkInterface,
-      prefersIpv6: config.client.preferredAddressFamily.toLowerCase() === 'ipv6',
+      prefersIpv6: prefersIpv6(config),
       networkSpeed: config.client.networkSpeed,
       hostNetworks: config.client.hostNetwork,
       bridge: bridgeOf(config),
@@ -83,6 +85,7 @@ export const clientRoleModule = new ContainerModule(({ bind }) => {
           defaultIneligible: client.defaultIneligible,
           maxAllocs: client.nodeMaxAllocs,
           gcVolumesOnNodeGc: client.gcVolumesOnNodeGc,
+          prefersIpv6: prefersIpv6(config),
         },
         ...(stateFolder === undefined ? {} : { stateFolder }),
         ...(config.dataDir === '' ? {} : { dataFolder: config.dataDir }),

@@ -107,6 +107,7 @@ export const nodeRegistration: Schema<NodeRegistration> = v.pipe(
     defaultIneligible: v.exactOptional(v.boolean()),
     maxAllocs: v.exactOptional(integer(0, Number.MAX_SAFE_INTEGER)),
     gcVolumesOnNodeGc: v.exactOptional(v.boolean()),
+    prefersIpv6: v.exactOptional(v.boolean()),
     hostNetworks: v.exactOptional(
       record(
         fields<NonNullable<NodeRegistration['hostNetworks']>[string]>({

@@ -168,6 +168,8 @@ export interface NodeRegistration {
   readonly maxAllocs?: number;
   /** Whether the servers forget the node's dynamic host volumes when they collect the node; default false. */
   readonly gcVolumesOnNodeGc?: boolean;
+  /** Whether ports get an IPv6 address where there are both kinds; default false. */
+  readonly prefersIpv6?: boolean;
 }
 
 /** A registered node: its own description and what the servers add to it. */

@@ -19,12 +19,13 @@ export function registeredNode(
 ): Omit<Node, 'statusUpdatedAt' | 'computedClass'> {
   const { id, datacenter, name, nodeClass, nodePool, httpAddress, tlsEnabled } = registration;
   const { attributes, meta, drivers, resources, reserved, hostVolumes, hostNetworks } = registration;
-  const { defaultIneligible = false, maxAllocs = 0, gcVolumesOnNodeGc = false } = registration;
+  const { defaultIneligible = false, maxAllocs = 0, gcVolumesOnNodeGc = false, prefersIpv6 = false } = registration;
   const {
     hostVolumes: _volumes,
     hostNetworks: _networks,
     maxAllocs: _max,
     gcVolumesOnNodeGc: _gc,
+    prefersIpv6: _ipv6,
     ...stored
   }: Partial<Node> = known ?? {};
   return {
@@ -47,6 +48,7 @@ export function registeredNode(
     ...(hostNetworks && { hostNetworks }),
     ...(maxAllocs > 0 && { maxAllocs }),
     ...(gcVolumesOnNodeGc && { gcVolumesOnNodeGc }),
+    ...(prefersIpv6 && { prefersIpv6 }),
   };
 }
 

@@ -27,7 +27,9 @@ export function assignPorts(
   if (group.networks.length === 0 && tasks.length === 0) return NO_PORTS;
   const used = new PortSet(node);
   for (const allocation of proposed) used.takeOf(allocation);
-  const search = { node, used, random };
+  // Ports are forwarded to the networks of groups over IPv4 only.
+  const isIpv6 = node.prefersIpv6 === true && group.networks.every(({ mode }) => mode === '' || mode === 'host');
+  const search = { node, used, random, isIpv6 };
   const ports = portsOfGroup(group, search);
   if (typeof ports === 'string') return `network: ${ports}`;
   const taskNetworks: Record<string, readonly JobNetwork[]> = {};
@@ -48,6 +50,8 @@ interface PortSearch {
   readonly node: Node;
   readonly used: PortSet;
   readonly random: EvaluationRandom;
+  /** The preferred address family. */
+  readonly isIpv6: boolean;
 }
 
 function portsOfGroup({ networks }: TaskGroup, search: PortSearch): readonly AllocatedPort[] | string {
@@ -58,7 +62,7 @@ function portsOfGroup({ networks }: TaskGroup, search: PortSearch): readonly All
     ...networks.flatMap((each) => each.dynamicPorts),
   ]) {
     const name = resolveTarget(port.hostNetwork || DEFAULT_HOST_NETWORK, search.node) ?? '';
-    const addresses = preferIpv4(hostAddresses(search.node, name), (address) => address);
+    const addresses = ofFamily(hostAddresses(search.node, name), (address) => address, search);
     if (addresses.length === 0) return `no addresses available for ${name} network`;
     const found = assign(port, addresses, search);
     if (typeof found === 'string') return found;
@@ -68,19 +72,19 @@ function portsOfGroup({ networks }: TaskGroup, search: PortSearch): readonly All
 }
 
 /**
- * Leaves out IPv6 unless there is nothing else. Programs usually listen on all addresses, so a port that is in use over
- * IPv4 is of no use over IPv6. Ports are also forwarded to groups over IPv4 only.
+ * Leaves out the other address family unless there is nothing else. Programs usually listen on all addresses, so a port
+ * that is in use in one family is of no use in the other.
  */
-function preferIpv4<T>(places: readonly T[], addressOf: (place: T) => string): readonly T[] {
-  const ipv4 = places.filter((place) => !addressOf(place).includes(':'));
-  return ipv4.length > 0 ? ipv4 : places;
+function ofFamily<T>(places: readonly T[], addressOf: (place: T) => string, { isIpv6 }: PortSearch): readonly T[] {
+  const preferred = places.filter((place) => addressOf(place).includes(':') === isIpv6);
+  return preferred.length > 0 ? preferred : places;
 }
 
 /** Assigns all ports of a task's own network on one address of the node's main interface. */
 function taskNetwork(asked: JobNetwork, search: PortSearch): JobNetwork | string {
   const asksForPorts = asked.reservedPorts.length + asked.dynamicPorts.length > 0;
   let problem = 'no networks available';
-  for (const { ip, device } of preferIpv4(search.node.resources.networks, (network) => network.ip)) {
+  for (const { ip, device } of ofFamily(search.node.resources.networks, (network) => network.ip, search)) {
     const ports = portsOn(ip, asked, search);
     if (typeof ports !== 'string') return { ...withPorts(asked, ports), ip, device };
     problem = ports;

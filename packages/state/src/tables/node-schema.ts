@@ -80,6 +80,7 @@ export const STORED_NODE: AnyWireSchema = wireSchema({
   hostNetworks: optional(map('', wireSchema(fieldsOf(text, 'name', 'cidr', 'interface', 'reservedPorts')))),
   maxAllocs: optional(decimal('')),
   gcVolumesOnNodeGc: optional(flag('')),
+  prefersIpv6: optional(flag('')),
   resources: object('', RESOURCES),
   reserved: object('', RESERVED),
   statusUpdatedAt: decimal(''),
