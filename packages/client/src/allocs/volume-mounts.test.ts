@@ -42,6 +42,14 @@ test.each([
   expect(volumeProblem(input, driverWith('own'))).toBeUndefined();
 });
 
+test('passes on selinux_label only if the group may write to the volume', () => {
+  const labels = (volume: object) =>
+    taskMounts(mounting(volume, { ReadOnly: true, SELinuxLabel: 'z' })).map(({ selinuxLabel }) => selinuxLabel);
+  expect(labels({ Source: 'data' })).toEqual(['z']);
+  expect(labels({ Source: 'data', ReadOnly: true })).toEqual([undefined]);
+  expect(labels({ Source: 'ro' })).toEqual([undefined]);
+});
+
 test('interpolates the destination', () => {
   const input = mounting({ Source: 'data' }, { Destination: '/${A}' });
   expect(taskMounts({ ...input, interpolate: (text) => text.replace('${A}', 'a') })).toMatchObject([{ target: '/a' }]);
