@@ -32,7 +32,8 @@ beforeAll(async () => {
     addresses,
   }));
   const resources = { ...node.resources, cpuShares: 1e6, memoryMb: 1e6, diskMb: 1e6, interfaces };
-  await agent.state.transact((tx) => tx.put(NODES, { ...node, attributes, resources }));
+  const hostVolumes = { a: { path: '/srv', readOnly: false } };
+  await agent.state.transact((tx) => tx.put(NODES, { ...node, attributes, resources, hostVolumes }));
 });
 afterAll(() => agent.stop());
 
