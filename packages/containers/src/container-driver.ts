@@ -99,6 +99,7 @@ export class ContainerDriver implements TaskDriver {
       collector: this.#collector,
       starter: this.#starter,
       known: this.#known,
+      leftovers: this.#leftovers,
     });
   }
 
@@ -155,8 +156,11 @@ export class ContainerDriver implements TaskDriver {
   }
 
   async recover(handle: Readonly<Record<string, unknown>>, task: TaskStart): Promise<RunningTask | undefined> {
-    if (!(await waitForEngine(task, this.#deps))) return undefined;
     const containerId = textAt(handle, 'containerId');
+    if (!(await waitForEngine(task, this.#deps))) {
+      if (this.#options.plugin.gc.container) this.#leftovers.add(containerId);
+      return undefined;
+    }
     const network = valueAt(handle, 'network');
     this.#notes(task).importLegacy([containerId, task.before?.['containerId']]);
     return this.#resume(task, {

@@ -224,6 +224,13 @@ describe('a group whose network does not fit its drivers', () => {
       clientDescription: `Unable to add allocation due to error: failed to configure network manager: ${reason}`,
       taskStates: {},
     });
+    const record = { ...runner.record, acknowledged: '' };
+    for (const restored of [abilities, JOINS]) {
+      driver.abilities = restored;
+      const next = createRunner({ group: { networks } }, { clock, driver, record });
+      await next.start();
+      expect(next.runner.report.clientStatus).toBe('failed');
+    }
     expect(driver.history).toEqual([]);
   });
 });

@@ -64,6 +64,11 @@ export class AllocNetwork {
     this.#mayExist = mayExist && this.#mode !== 'host';
   }
 
+  /** Whether the group uses the node's network. */
+  get isOfNode(): boolean {
+    return this.#mode === 'host';
+  }
+
   /** `undefined` for the node's network, and before it has been created. */
   get current(): GroupNetwork | undefined {
     return this.#network;

@@ -141,13 +141,18 @@ export class AllocParts {
   }
 }
 
+const REFUSED = 'Unable to add allocation due to error';
+
 function refusalOf(assigned: AssignedAllocation, record: AllocRecord | undefined, deps: NodeDeps): string | undefined {
   const group = groupOf(assigned);
   // Servers never place an allocation without tasks, but if one did, it would otherwise never end.
   if (group === undefined || group.tasks.length === 0) return 'The job has no such task group';
   // Tasks of an earlier agent may still run.
-  const problem = record === undefined ? networkProblem(group, deps.drivers) : undefined;
-  return problem && `Unable to add allocation due to error: failed to configure network manager: ${problem}`;
+  if (record !== undefined && Object.keys(record.tasks).length > 0) return undefined;
+  const problem = networkProblem(group, deps.drivers);
+  if (problem !== undefined) return `${REFUSED}: failed to configure network manager: ${problem}`;
+  // The servers have been told that it has failed, and would never stop it.
+  return record && `${REFUSED}: an earlier run of the agent has refused it`;
 }
 
 const definitionOf = (task: Task, assigned: AssignedAllocation): TaskDefinition => ({

@@ -1,5 +1,7 @@
 import type { TaskInput, TaskPhase } from '../task/task-phase.js';
+import type { AllocRecord } from './alloc-record.js';
 import type { UntimedEvent } from './task-events.js';
+import { TASK_EVENTS } from './task-events.js';
 import type { TaskKind } from './task-lifecycle.js';
 
 /** The order to end an allocation. */
@@ -36,7 +38,7 @@ export type AllocPhase =
   | { readonly kind: 'withdrawing'; readonly restart?: AllocRestart }
   /** The `shutdown_delay` of the group passes. */
   | { readonly kind: 'delaying'; readonly restart?: AllocRestart }
-  /** These tasks stop, and none starts before all have. */
+  /** These tasks stop in the same order as for `killing`, and none starts before all have. */
   | { readonly kind: 'restarting'; readonly restart: AllocRestart; readonly tasks: readonly string[] }
   /** Tasks are killed: the leader first, sidecars last. */
   | { readonly kind: 'killing' }
@@ -51,6 +53,8 @@ export interface AllocMachine {
   readonly phase: AllocPhase;
   /** Never taken back, and carried out as soon as the phase allows. */
   readonly stop: AllocStop | undefined;
+  /** A restart that an earlier agent has begun. It goes on once the tasks are recovered. */
+  readonly unfinishedRestart: AllocRestart | undefined;
   /** Whether the servers have said, since this agent started, that the allocation is still wanted. */
   readonly isConfirmed: boolean;
   /** Whether the machine has rebooted since the tasks were started. Cleared once they have been rewound. */
@@ -108,6 +112,25 @@ export interface AllocContext {
   readonly poststopLimitMs: number;
   readonly monotonicMs: number;
 }
+
+/** @param record - stored by an earlier agent */
+export function newAllocMachine(
+  record: AllocRecord | undefined,
+  { isRebooted }: Pick<AllocMachine, 'isRebooted'>,
+): AllocMachine {
+  // A reboot has done more than any restart.
+  const stored = isRebooted ? undefined : record?.restart;
+  const unfinishedRestart = stored && {
+    cause: TASK_EVENTS.restartSignaled(stored.reason),
+    allTasks: stored.allTasks,
+    isFailure: stored.isFailure,
+  };
+  return { phase: { kind: 'new' }, stop: undefined, unfinishedRestart, isConfirmed: false, isRebooted };
+}
+
+/** The restart that a new agent would have to complete. */
+export const pendingRestart = ({ phase, unfinishedRestart }: AllocMachine): AllocRestart | undefined =>
+  restartOf(phase) ?? unfinishedRestart;
 
 export const restartOf = (phase: AllocPhase): AllocRestart | undefined =>
   'restart' in phase ? phase.restart : undefined;

@@ -108,6 +108,17 @@ describe('after a reboot', () => {
     expect(runner.report.clientStatus).toBe('complete');
   });
 
+  test('the services of a group are deregistered while its driver is not ready', async () => {
+    const { clock, driver, record } = await stoppedAgent({});
+    driver.recover = () => new Promise((resolve) => clock.setTimer(60_000, () => resolve(undefined)));
+    const calls: string[] = [];
+    const note = (call: string) => async () => void calls.push(`${call}@${clock.monotonic()}`);
+    const hooks = [{ name: 'services', attach: () => ({ prepare: note('register'), stopping: note('deregister') }) }];
+    await createRunner({}, { clock, driver, hooks, record, boot: 'second' }).start();
+    await clock.advance(120_000);
+    expect(calls).toEqual(['register@1000', 'deregister@6000', 'register@61000']);
+  });
+
   test('of the container that the agent runs in, tasks outside of it are left alone', async () => {
     const { clock, next, starts } = await stoppedAgent({ tasks: TASKS });
     const { runner } = await next('second');

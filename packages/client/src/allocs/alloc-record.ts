@@ -8,6 +8,10 @@ export interface TaskRecord {
   readonly handle?: Readonly<Record<string, unknown>>;
   /** Handle of the latest run whose end has been handled. */
   readonly before?: Readonly<Record<string, unknown>>;
+  /** A stop that has begun, for the next agent to complete. */
+  readonly stop?: { readonly isKill: boolean; readonly isFailure: boolean; readonly noShutdownDelay: boolean };
+  /** Restarts in the current interval of the restart policy, and the end of the latest delay; Unix milliseconds. */
+  readonly restarts?: { readonly count: number; readonly sinceMs: number; readonly delayEndMs: number };
 }
 
 /** Allocation state that survives a restart of the agent. Identity tokens are left out: the servers issue new ones. */
@@ -21,6 +25,8 @@ export interface AllocRecord {
   readonly network?: GroupNetwork;
   /** Data that hooks have stored, by name of the hook; missing if there is none. */
   readonly hooks?: Readonly<Record<string, unknown>>;
+  /** A restart of the allocation that has begun, for the next agent to complete. */
+  readonly restart?: { readonly reason: string; readonly allTasks: boolean; readonly isFailure: boolean };
   /** Id of the machine's boot in which the tasks were started; missing in records of earlier releases. */
   readonly boot?: string;
   /** Digest of the last report that a server accepted; empty if there was none. */

@@ -1,8 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
+import type { ExampleOptions } from '../testing/example-alloc.js';
 import { exampleTask } from '../testing/example-alloc.js';
 import { createRunner, hook } from '../testing/example-runner.js';
 import { BAD_END, GOOD_END } from '../testing/fake-task-driver.js';
 import type { AllocRecord } from './alloc-record.js';
+import { decodeAllocRecord, FORMAT } from './stored-alloc-record.js';
 
 const NO_RESTARTS = {
   restartPolicy: { attempts: 0, intervalMs: 0, delayMs: 0, mode: 'fail', renderTemplates: false },
@@ -166,17 +168,17 @@ describe('restarting all tasks', () => {
     driver.stopsAfterMs = 100;
     const before = driver.history.length;
     const restarted = runner.restart(ALL);
-    await clock.advance(100);
+    await clock.advance(200);
     await restarted;
     expect(driver.history.slice(before)).toEqual([
       'stop main default 5000@0',
-      'stop proxy default 5000@0',
-      'start init@100',
-      'start proxy@100',
+      'stop proxy default 5000@100',
+      'start init@200',
+      'start proxy@200',
     ]);
     driver.end('init', GOOD_END);
     await clock.advance(0);
-    expect(driver.history.slice(before + 4)).toEqual(['start main@100', 'start warm@100']);
+    expect(driver.history.slice(before + 4)).toEqual(['start main@200', 'start warm@200']);
     expect(events('init')?.slice(-4)).toEqual(['Restart Signaled', 'Restarting', 'Started', 'Terminated']);
     expect(events('clean')).toEqual(['Received', 'Task Setup']);
     // The allocation is never reported as ended during the restart.
@@ -242,6 +244,58 @@ describe('restarting all tasks', () => {
     await clock.advance(0);
     expect(again.runner.report.taskStates['main']?.state).toBe('running');
     expect(again.runner.report.taskStates['init']?.state).toBe('dead');
+  });
+});
+
+describe('the next agent', () => {
+  /** Stops the agent after some time, and runs another one for a minute. @returns what that one asks of the driver */
+  async function takeOver(
+    options: ExampleOptions,
+    afterMs: number,
+    act: (first: ReturnType<typeof createRunner>) => unknown,
+  ) {
+    const first = createRunner(options);
+    const { clock, driver, runner } = first;
+    await first.start();
+    driver.end('init', GOOD_END);
+    await clock.advance(0);
+    void act(first);
+    await clock.advance(afterMs);
+    await runner.detach();
+    const stored = JSON.parse(JSON.stringify({ ...runner.record, format: FORMAT, acknowledged: '' })) as unknown;
+    const next = createRunner(options, { clock, driver, record: decodeAllocRecord(stored) });
+    driver.history.length = 0;
+    await next.start();
+    await clock.advance(60_000);
+    return { ...next, calls: driver.history.filter((what) => !what.startsWith('recover')) };
+  }
+
+  test('completes the restart of a task, without announcing the old run again', async () => {
+    const tasks = [exampleTask('main', { shutdownDelayMs: 2_000 })];
+    const { calls, runner } = await takeOver({ tasks }, 1_000, (first) =>
+      first.runner.restart({ task: 'main', allTasks: false }),
+    );
+    expect(calls).toEqual(['stop main default 5000@3000', 'start main@3000']);
+    expect(runner.record.tasks['main']).not.toHaveProperty('stop');
+  });
+
+  test('completes the restart of all tasks', async () => {
+    const tasks = [exampleTask('init', hook('prestart')), exampleTask('main')];
+    const options = { tasks, group: { shutdownDelayMs: 2_000 } };
+    const { calls, runner } = await takeOver(options, 1_000, (first) => first.runner.restart(ALL));
+    expect(calls).toEqual(['stop main default 5000@3000', 'start init@3000']);
+    expect(runner.record).not.toHaveProperty('restart');
+  });
+
+  test('keeps the delay and the attempts of the restart policy', async () => {
+    const restartPolicy = { attempts: 1, intervalMs: 600_000, delayMs: 40_000, mode: 'fail', renderTemplates: false };
+    const { calls, clock, driver, runner } = await takeOver({ group: { restartPolicy } }, 10_000, (first) =>
+      first.driver.end('main', BAD_END),
+    );
+    expect(calls).toEqual(['start main@40000']);
+    driver.end('main', BAD_END);
+    await clock.advance(0);
+    expect(runner.report.clientStatus).toBe('failed');
   });
 });
 

@@ -15,7 +15,7 @@ import type { TaskRunner } from '../task/task-runner.js';
 import type { NodeDeps } from './alloc-parts.js';
 import { AllocParts } from './alloc-parts.js';
 import type { AllocContext, AllocEffect, AllocInput, AllocMachine, AllocStop, TaskView } from './alloc-phase.js';
-import { canRestart, restartOf } from './alloc-phase.js';
+import { canRestart, newAllocMachine, pendingRestart, restartOf } from './alloc-phase.js';
 import type { AllocRecord } from './alloc-record.js';
 import { allocTransition } from './alloc-transition.js';
 import { clientStatusOf } from './client-status.js';
@@ -82,10 +82,12 @@ export class AllocRunner {
     this.#assigned = assigned;
     const rebooted = record !== undefined && deps.boot !== undefined && isRebooted(record, deps.boot);
     this.#boot = rebooted ? (record.boot ?? EARLIER_BOOT) : deps.boot?.id;
-    const initial: AllocMachine = { phase: { kind: 'new' }, stop: undefined, isConfirmed: false, isRebooted: rebooted };
-    this.#machine = new StateMachine(initial, {
+    this.#machine = new StateMachine(newAllocMachine(record, { isRebooted: rebooted }), {
       transition: (machine, input) => allocTransition(machine, input, this.#context()),
       perform: (effect) => this.#perform(effect),
+      onTransition: (before, after) => {
+        if (pendingRestart(before) !== pendingRestart(after)) void deps.onChange(this);
+      },
     });
     this.#parts = new AllocParts(
       { maxKillTimeoutMs, record, isRebooted: rebooted },
@@ -154,6 +156,7 @@ export class AllocRunner {
     const { allocation, job } = this.#assigned;
     const network = this.#parts.network.current;
     const hooks = this.#parts.views.memories;
+    const restart = pendingRestart(this.#machine.state);
     return {
       allocation,
       job,
@@ -161,6 +164,9 @@ export class AllocRunner {
       renewals: this.#parts.identity.tokens.renewals,
       ...(network === undefined ? {} : { network }),
       ...(hooks === undefined ? {} : { hooks }),
+      ...(restart && {
+        restart: { reason: restart.cause.displayMessage, allTasks: restart.allTasks, isFailure: restart.isFailure },
+      }),
       ...(this.#boot === undefined ? {} : { boot: this.#boot }),
     };
   }

@@ -87,3 +87,18 @@ test('a main task restarts while its sidecar waits for a restart of its own', as
   await clock.advance(0);
   expect(driver.history.slice(2)).toEqual(['stop main default 5000@0', 'start main@0']);
 });
+
+test('a poststart task runs to its end after the main task, and only then sidecars are killed', async () => {
+  const tasks = [
+    exampleTask('main'),
+    exampleTask('report', hook('poststart')),
+    exampleTask('proxy', hook('prestart', true)),
+  ];
+  const { clock, driver, runner, start } = createRunner({ type: 'batch', tasks });
+  await start();
+  driver.end('main', GOOD_END);
+  await clock.advance(6_000);
+  driver.end('report', GOOD_END);
+  await runner.ended;
+  expect(driver.history.slice(3)).toEqual(['stop proxy default 5000@6000']);
+});

@@ -11,13 +11,15 @@ import type {
   AllocStop,
   TaskView,
 } from './alloc-phase.js';
-import { canRestart, restartOf } from './alloc-phase.js';
-import { beforePoststop, isDead, nextToKill, ofKind, reasonToEnd, startable } from './lifecycle-order.js';
+import { canRestart, pendingRestart, restartOf } from './alloc-phase.js';
+import { beforePoststop, isDead, nextToStop, ofKind, reasonToEnd, startable } from './lifecycle-order.js';
 import type { UntimedEvent } from './task-events.js';
 import { RUNNER_EVENTS } from './task-events.js';
 
 /** Delay before the hooks try again to prepare an allocation whose tasks run nevertheless. */
 const PREPARE_RETRY_MS = 30_000;
+/** After a reboot, the services of the group are deregistered if its drivers take longer than this to find its tasks. */
+const SLOW_RECOVERY_MS = 5_000;
 
 /**
  * The life of an allocation, as a pure function. It handles the input, and then takes every step that the phases of the
@@ -107,6 +109,7 @@ function handle(step: Step, input: AllocInput): void {
       restartTask(step, input);
       break;
     case 'detach':
+      step.set({ unfinishedRestart: pendingRestart(step.machine) });
       step.enter({ kind: 'detached' }, { kind: 'abort' }, { kind: 'cancelTimer' });
       step.request(step.tasks, { kind: 'detach' });
       step.effects.push({ kind: 'detach' });
@@ -123,6 +126,8 @@ function completed(step: Step, result: AllocInput['kind']): void {
   const { phase } = step;
   if (phase.kind === 'waiting' && result === 'admitted') step.enter({ kind: 'preparing' }, { kind: 'prepare' });
   else if (phase.kind === 'preparing' && result === 'prepared') recover(step, { isPrepared: true });
+  else if (phase.kind === 'recovering' && result === 'timeout')
+    step.enter({ ...phase, isPrepared: false }, { kind: 'withdraw' });
   else if (phase.kind === 'running' && result === 'timeout') step.enter({ kind: 'preparing' }, { kind: 'prepare' });
   else if (phase.kind === 'withdrawing' && result === 'withdrawn') delay(step, phase.restart);
   else if (phase.kind === 'delaying' && result === 'timeout') stopTasks(step);
@@ -134,12 +139,15 @@ function completed(step: Step, result: AllocInput['kind']): void {
 
 /** Takes the next step that needs no input. */
 function advance(step: Step): void {
-  const { phase, stop } = step.machine;
+  const { phase, stop, unfinishedRestart } = step.machine;
   if (phase.kind === 'recovering' && step.isRecovered) recovered(step, phase.isPrepared);
   else if (phase.kind === 'delaying' && (stop?.noShutdownDelay === true || !step.hasProcesses)) stopTasks(step);
   else if (stop !== undefined) advanceStop(step, stop);
-  else if (phase.kind === 'running') startTasks(step, startable(step.tasks));
-  else if (phase.kind === 'restarting') finishRestart(step, phase.restart, phase.tasks);
+  else if (phase.kind === 'running' && unfinishedRestart !== undefined) {
+    step.set({ unfinishedRestart: undefined });
+    withdraw(step, { restart: unfinishedRestart });
+  } else if (phase.kind === 'running') startTasks(step, startable(step.tasks));
+  else if (phase.kind === 'restarting') advanceRestart(step, phase.restart, phase.tasks);
 }
 
 function failed(step: Step, cause: UntimedEvent): void {
@@ -159,17 +167,21 @@ function recover(step: Step, { isPrepared }: { readonly isPrepared: boolean }): 
   const unknown = step.tasks.filter(({ phase }) => phase.kind === 'unknown');
   step.request(unknown, { kind: 'recover', afterReboot: step.machine.isRebooted });
   if (step.machine.stop !== undefined) step.request(unknown, { kind: 'abortRecovery' });
+  else if (step.machine.isRebooted) step.effects.push({ kind: 'setTimer', ms: SLOW_RECOVERY_MS });
 }
 
 function recovered(step: Step, isPrepared: boolean): void {
   const isStartingOver = !step.hasProcesses && step.machine.stop === undefined;
   if (isStartingOver && step.machine.isRebooted) {
     // The results of these tasks, such as files in `secrets`, may have gone with the machine.
-    const done = ofKind(step.tasks, 'prestart', 'prestart sidecar', 'poststart', 'poststart sidecar').filter(isDead);
+    const poststart = ofKind(step.tasks, 'main').every(isDead)
+      ? []
+      : ofKind(step.tasks, 'poststart', 'poststart sidecar');
+    const done = [...ofKind(step.tasks, 'prestart', 'prestart sidecar'), ...poststart].filter(isDead);
     step.request(done, { kind: 'rewind', cause: RUNNER_EVENTS.rebooted(), isUnconfirmed: true });
   }
   step.set({ isRebooted: false });
-  step.effects.push({ kind: 'recordBoot' });
+  step.effects.push({ kind: 'cancelTimer' }, { kind: 'recordBoot' });
   // The remains of the earlier tasks, such as their containers, may have been in the way.
   if (isStartingOver && !isPrepared) step.enter({ kind: 'waiting' }, { kind: 'wait' });
   else run(step, { isPrepared });
@@ -247,20 +259,21 @@ function stopTasks(step: Step): void {
 }
 
 function restartTasks(step: Step, restart: AllocRestart, earlier: readonly string[]): void {
-  const { allTasks, cause, isFailure } = restart;
+  const { allTasks, cause } = restart;
   const tasks = beforePoststop(step.tasks).filter(({ phase }) => allTasks || hasProcess(phase) || isLaunching(phase));
   step.enter({ kind: 'restarting', restart, tasks: [...earlier, ...tasks.map(({ name }) => name)] });
-  for (const task of tasks) {
-    // A task that has not run yet only goes back to its place in the order.
-    const stop: TaskStop = { goal: 'restart', isFailure: isFailure && hasProcess(task.phase), noShutdownDelay: false };
-    step.request([task], { kind: 'stop', stop, cause });
-  }
+  // A task that has not run yet only goes back to its place in the order.
+  const unstarted = tasks.filter(({ phase }) => !hasProcess(phase));
+  step.request(unstarted, { kind: 'stop', stop: { goal: 'restart', isFailure: false, noShutdownDelay: false }, cause });
 }
 
-function finishRestart(step: Step, { cause }: AllocRestart, names: readonly string[]): void {
+function advanceRestart(step: Step, { cause, isFailure }: AllocRestart, names: readonly string[]): void {
   const included = new Set(names);
   const tasks = step.tasks.filter(({ name }) => included.has(name));
-  if (!tasks.every((task) => isIdle(task.phase) || isDead(task))) return;
+  const active = tasks.filter((task) => !isIdle(task.phase) && !isDead(task));
+  const next = nextToStop(active).filter(({ phase }) => phase.kind === 'running');
+  step.request(next, { kind: 'stop', stop: { goal: 'restart', isFailure, noShutdownDelay: false }, cause });
+  if (active.length > 0) return;
   step.request(tasks, { kind: 'rewind', cause, isUnconfirmed: false });
   step.enter({ kind: 'preparing' }, { kind: 'prepare' });
 }
@@ -300,7 +313,7 @@ const idleTasks = (tasks: readonly TaskView[], { poststop }: AllocStop): readonl
   (poststop === 'skip' ? tasks : beforePoststop(tasks)).filter(({ phase }) => isIdle(phase) || isLaunching(phase));
 
 function advanceKilling(step: Step, stop: AllocStop): void {
-  const next = nextToKill(step.tasks);
+  const next = nextToStop(step.tasks);
   killTasks(step, [...new Set([...next, ...idleTasks(step.tasks, stop)])], stop);
   if (next.length > 0) return;
   step.enter({ kind: 'poststop', sinceMs: step.context.monotonicMs });

@@ -21,8 +21,8 @@ export function startable(tasks: Tasks): Tasks {
   return haveStarted(ofKind(tasks, 'main')) ? beforePoststop(tasks) : ofKind(tasks, 'prestart sidecar', 'main');
 }
 
-/** The tasks to kill now: the leader first, sidecars last. Empty when only poststop tasks are left. */
-export function nextToKill(tasks: Tasks): Tasks {
+/** The tasks to stop now: the leader first, sidecars last. Empty when only poststop tasks are left. */
+export function nextToStop(tasks: Tasks): Tasks {
   const alive = beforePoststop(tasks).filter((task) => !isDead(task));
   const waves = [alive.filter(({ isLeader }) => isLeader), ofKind(alive, 'prestart', 'main', 'poststart'), alive];
   return waves.find((wave) => wave.length > 0) ?? [];
@@ -33,5 +33,5 @@ export function reasonToEnd(tasks: Tasks): UntimedEvent | undefined {
   const failed = tasks.find(({ hasFailed }) => hasFailed);
   if (failed !== undefined) return TASK_EVENTS.siblingFailed(failed.name);
   if (tasks.some((task) => task.isLeader && isDead(task))) return TASK_EVENTS.leaderDead();
-  return ofKind(tasks, 'main').every(isDead) ? TASK_EVENTS.mainDead() : undefined;
+  return ofKind(tasks, 'prestart', 'main', 'poststart').every(isDead) ? TASK_EVENTS.mainDead() : undefined;
 }

@@ -3,6 +3,8 @@ import {
   anyMap,
   decimalMap,
   decodeStored,
+  flag,
+  integer,
   JOB_WIRE,
   map,
   object,
@@ -17,10 +19,16 @@ import type { AllocRecord } from './alloc-record.js';
 /** Version of the file format. Adding a field with a default does not change it. */
 export const FORMAT = 1;
 
+const STOP = wireSchema({ isKill: flag(''), isFailure: flag(''), noShutdownDelay: flag('') });
+const RESTARTS = wireSchema({ count: integer(''), sinceMs: integer(''), delayEndMs: integer('') });
+const RESTART = wireSchema({ reason: text(''), allTasks: flag(''), isFailure: flag('') });
+
 const TASK = wireSchema({
   state: object('', TASK_STATE_WIRE),
   handle: optional(anyMap('')),
   before: optional(anyMap('')),
+  stop: object('', STOP),
+  restarts: object('', RESTARTS),
 });
 
 const NETWORK = wireSchema({
@@ -35,6 +43,7 @@ const RECORD: AnyWireSchema = wireSchema({
   renewals: optional(decimalMap('')),
   network: object('', NETWORK),
   hooks: optional(anyMap('')),
+  restart: object('', RESTART),
   boot: optional(text('')),
   acknowledged: text(''),
 });

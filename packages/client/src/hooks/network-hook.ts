@@ -28,7 +28,9 @@ export class NetworkHook implements AttachedHook {
   }
 
   async setUp({ signal }: Pick<HookedStart, 'signal'>): Promise<void> {
-    const { network, logger } = this.#deps;
+    const { network, logger, onChange } = this.#deps;
+    // An agent without a record of the allocation would not know that there is a network to remove.
+    if (!network.isOfNode) await onChange();
     if (signal.aborted) return;
     const cancel = (): void => network.cancel();
     signal.addEventListener('abort', cancel);

@@ -129,15 +129,26 @@ export interface TaskHistory {
   readonly isRebooted: boolean;
 }
 
-export function newTaskMachine({ record, isRebooted }: TaskHistory, monotonicMs: number): TaskMachine {
-  const machine = { restarts: { count: 0, intervalStartMs: monotonicMs }, hasStarted: false };
+export function newTaskMachine(
+  { record, isRebooted }: TaskHistory,
+  { nowMs, monotonicMs }: Pick<TaskContext, 'nowMs' | 'monotonicMs'>,
+): TaskMachine {
+  const { count = 0, sinceMs = nowMs } = record?.restarts ?? {};
+  const restarts = { count, intervalStartMs: monotonicMs - Math.max(0, nowMs - sinceMs) };
+  const machine = { restarts, hasStarted: false };
   if (record === undefined) {
     return { ...machine, phase: { kind: 'waiting', isUnconfirmed: false }, record: { state: NEW_TASK } };
   }
   if (record.state.state === 'dead') return { ...machine, phase: { kind: 'dead' }, record };
   // After a reboot, a task counts as running only once it has been found.
   const state = isRebooted ? { ...record.state, state: 'pending' as const } : record.state;
-  return { ...machine, phase: { kind: 'unknown' }, record: { ...record, state } };
+  return { ...machine, phase: { kind: 'unknown', ...unfinishedStop(record) }, record: { ...record, state } };
+}
+
+function unfinishedStop({ stop }: TaskRecord): Undecided {
+  if (stop === undefined) return {};
+  const { isKill, isFailure, noShutdownDelay } = stop;
+  return { stop: { goal: isKill ? 'kill' : 'restart', isFailure, noShutdownDelay } };
 }
 
 const isIn =

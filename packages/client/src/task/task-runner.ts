@@ -54,7 +54,8 @@ export class TaskRunner {
     this.#maxKillTimeoutMs = maxKillTimeoutMs;
     this.#deps = deps;
     this.#launcher = new TaskLauncher(task, deps);
-    this.#machine = new StateMachine(newTaskMachine(history, deps.clock.monotonic()), {
+    const now = { nowMs: deps.clock.now(), monotonicMs: deps.clock.monotonic() };
+    this.#machine = new StateMachine(newTaskMachine(history, now), {
       transition: (machine, input) => taskTransition(machine, input, this.#context()),
       perform: (effect) => this.#perform(effect),
       onTransition: (before, after) => {

@@ -20,6 +20,7 @@ export function taskTransition(
 ): Transition<TaskMachine, TaskEffect> {
   const step = new Step(machine, context);
   handle(step, input);
+  if (step.phase.kind !== 'detached' && stopOf(step.phase) !== stopOf(machine.phase)) recordStop(step);
   return { state: step.machine, effects: step.effects };
 }
 
@@ -58,6 +59,16 @@ class Step {
   note(event: UntimedEvent): void {
     this.change({ events: [...this.state.events, { ...event, timeMs: this.context.nowMs }].slice(-MAX_EVENTS) });
     this.effects.push({ kind: 'log', event });
+  }
+}
+
+function recordStop(step: Step): void {
+  const { stop: _, ...record } = step.machine.record;
+  const stop = stopOf(step.phase);
+  if (stop === undefined) step.set({ record });
+  else {
+    const { goal, isFailure, noShutdownDelay } = stop;
+    step.set({ record: { ...record, stop: { isKill: goal === 'kill', isFailure, noShutdownDelay } } });
   }
 }
 
@@ -122,7 +133,10 @@ function whileStopping(step: Step, input: TaskInput): void {
 }
 
 function recordRun(step: Step, { handle, notes = [] }: Run): void {
-  step.set({ record: { ...step.machine.record, handle } });
+  const { record } = step.machine;
+  step.set({
+    record: { ...record, handle, ...(record.restarts && { restarts: { ...record.restarts, delayEndMs: 0 } }) },
+  });
   step.change({ state: 'running', startedAtMs: step.context.nowMs });
   for (const text of notes) step.note(TASK_EVENTS.driverNote(text));
   step.note(TASK_EVENTS.started());
@@ -180,8 +194,9 @@ function exited(step: Step, exit: TaskExit): void {
   step.note(TASK_EVENTS.terminated(exit));
   step.effects.push({ kind: 'abort' }, { kind: 'withdraw' });
   if (stop?.goal === 'kill' && hasProcess(phase)) step.note(TASK_EVENTS.killed());
-  if (stop !== undefined) stopped(step, stop);
-  else if (phase.kind === 'reaping' && phase.afterReboot && endedWithMachine(exit, step.context)) {
+  const afterReboot = phase.kind === 'reaping' && phase.afterReboot;
+  if (stop !== undefined && (stop.goal === 'kill' || !afterReboot)) stopped(step, stop);
+  else if (afterReboot && (stop !== undefined || endedWithMachine(exit, step.context))) {
     step.note(TASK_EVENTS.restoreFailed());
     awaitConfirmation(step);
   } else if (succeeded(exit) && !step.context.restartsOnSuccess) die(step, { failed: false });
@@ -202,12 +217,19 @@ function lose(step: Step): void {
     step.set({ record });
     step.note(TASK_EVENTS.restoreFailed());
   }
-  if (!followRequest(step)) awaitConfirmation(step);
+  const stop = stopOf(step.phase);
+  if (stop?.goal === 'kill') stopped(step, stop);
+  else awaitConfirmation(step);
 }
 
 function awaitConfirmation(step: Step): void {
   if (step.state.state !== 'pending') step.change({ state: 'pending' });
-  step.enter({ kind: 'waiting', isUnconfirmed: true }, { kind: 'release' });
+  const { nowMs, restartPolicy } = step.context;
+  // Limited, because the clock may have been set back.
+  const maxMs = restartPolicy.intervalMs + restartPolicy.delayMs;
+  const ms = Math.min((step.machine.record.restarts?.delayEndMs ?? 0) - nowMs, maxMs);
+  step.enter({ kind: ms > 0 ? 'backoff' : 'waiting', isUnconfirmed: true }, { kind: 'release' });
+  if (ms > 0) step.effects.push({ kind: 'setTimer', ms });
 }
 
 function forgetRun(step: Step): void {
@@ -234,14 +256,17 @@ function stopped(step: Step, { goal, isFailure }: TaskStop): void {
 }
 
 function applyPolicy(step: Step, { isRecoverable }: { readonly isRecoverable: boolean }): void {
-  const { restartPolicy: policy, monotonicMs, random } = step.context;
+  const { restartPolicy: policy, nowMs, monotonicMs, random } = step.context;
   const decision = decideRestart(step.machine.restarts, { policy, isRecoverable, monotonicMs, random });
   if (decision.action === 'fail') {
     step.note(TASK_EVENTS.notRestarting(decision.reason));
     die(step, { failed: true });
     return;
   }
-  step.set({ restarts: decision.restarts });
+  const { count, intervalStartMs } = decision.restarts;
+  const sinceMs = Math.round(nowMs - (monotonicMs - intervalStartMs));
+  const stored = { count, sinceMs, delayEndMs: Math.round(nowMs + decision.delayMs) };
+  step.set({ restarts: decision.restarts, record: { ...step.machine.record, restarts: stored } });
   countRestart(step, TASK_EVENTS.restarting(decision.delayMs, decision.reason));
   const isUnconfirmed = step.phase.kind === 'reaping' && step.phase.afterReboot;
   step.enter({ kind: 'backoff', isUnconfirmed }, { kind: 'setTimer', ms: decision.delayMs });

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import type { GroupNetworkRequest } from '@steppe/client';
 import { silentLogger, SystemClock } from '@steppe/runtime';
+import { eventually } from '@steppe/testing';
 import type { ContainerDriver } from '../container-driver.js';
 import { dockerDriver } from '../docker-driver.js';
 import { EXAMPLE_ALLOC } from '../testing/example-task.js';
@@ -62,4 +63,12 @@ test('a group without a network has only its loopback interface', async () => {
   const request = { ...REQUEST, mode: 'none', hostname: '' } as const;
   await expect(driver.groupNetworks.create(request)).resolves.toMatchObject({ address: '', hostname: 'container1' });
   expect(engine.names.some((call) => call.includes('networks'))).toBe(false);
+});
+
+test('a network that the engine has failed to remove goes when the engine is healthy again', async () => {
+  await driver.groupNetworks.create(REQUEST);
+  engine.plan('DELETE /containers/container1?force=1', { status: 500 });
+  await expect(driver.groupNetworks.remove(EXAMPLE_ALLOC)).rejects.toThrow('500');
+  await driver.fingerprint();
+  await eventually(10_000, async () => expect(engine.containers.size).toBe(0));
 });

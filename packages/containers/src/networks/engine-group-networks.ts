@@ -16,6 +16,8 @@ export interface EngineGroupNetworksDeps {
   readonly starter: ContainerStarter;
   /** Ids of containers that must not be cleaned up. */
   readonly known: Set<string>;
+  /** Containers to remove once the engine answers, by id or name. */
+  readonly leftovers: Set<string>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -37,6 +39,7 @@ export class EngineGroupNetworks implements GroupNetworks {
   async create(request: GroupNetworkRequest, before?: GroupNetwork): Promise<GroupNetwork> {
     const { engine, known, starter } = this.#deps;
     const name = nameOf(request.allocId);
+    this.#deps.leftovers.delete(name);
     const existing = await this.#revive(await engine.inspect(before?.containerId ?? name));
     if (existing?.isRunning === true) {
       known.add(existing.id);
@@ -53,8 +56,17 @@ export class EngineGroupNetworks implements GroupNetworks {
   }
 
   async remove(allocId: string): Promise<void> {
-    const { collector, engine, known } = this.#deps;
     const name = nameOf(allocId);
+    try {
+      await this.#remove(name);
+    } catch (error) {
+      this.#deps.leftovers.add(name);
+      throw error;
+    }
+  }
+
+  async #remove(name: string): Promise<void> {
+    const { collector, engine, known } = this.#deps;
     const container = await engine.inspect(name);
     if (container !== undefined) {
       if (container.isRunning) await engine.stop(container.id, STOP_MS).catch(() => undefined);
