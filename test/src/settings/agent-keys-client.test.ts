@@ -115,6 +115,13 @@ test.each([
   expect(['cpu.arch', 'kernel.name', 'os.name'].filter((name) => name in Attributes)).toEqual(['cpu.arch']);
 });
 
+test("fingerprint.denylist takes Nomad's names", async () => {
+  const options = '"driver.allowlist" = "raw_exec" "fingerprint.denylist" = "host,signal,cgroup,host_volume_plugins"';
+  const { Attributes } = await nodeOf(await agents.server(`client { enabled = true options { ${options} } }`));
+  const watched = /^(kernel\.|os\.|plugins\.host_volume\.|unique\.hostname|cpu\.arch)/;
+  expect(Object.keys(Attributes).filter((name) => watched.test(name))).toEqual(['cpu.arch']);
+});
+
 test('state_dir, alloc_dir and host_volumes_dir get the files of the node', async () => {
   const at = (...names: readonly string[]): string => join(agents.directory, ...names);
   const node = await agents.both(

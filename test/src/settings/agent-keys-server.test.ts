@@ -145,6 +145,8 @@ test('jobs get and obey the configured priorities, count, size of the source and
     Warnings: expect.stringMatching(/exceeds/),
   });
   expect(await json('/v1/job/web')).toMatchObject({ Priority: 7 });
+  await json('/v1/jobs', { Job: jobOf('unset', { Priority: undefined }) });
+  expect(await json('/v1/job/unset')).toMatchObject({ Priority: 50 });
   for (const Priority of [199, 200]) await json('/v1/jobs', { Job: jobOf('web', { Priority }) });
   expect(await json('/v1/job/web/versions')).toMatchObject({ Versions: [{ Priority: 200 }, { Priority: 199 }] });
   const TaskGroups = jobOf('web').TaskGroups.map((group) => ({ ...group, Count: 4 }));

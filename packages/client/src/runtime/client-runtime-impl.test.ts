@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, test } from '@jest/globals';
+import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { MetricsRegistry } from '@steppe/runtime';
 import { RecordingLogger, SeededRandom, SimClock } from '@steppe/testing';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -248,6 +248,17 @@ describe('registration and heartbeats', () => {
     await clock.advance(30_000);
     expect(link.registrations).toHaveLength(2);
     expect(link.calls.filter(({ method }) => method === 'updateStatus').length).toBeGreaterThan(beats);
+  });
+
+  test('warns about unknown names in the lists of drivers and fingerprinters', async () => {
+    const lists = { 'driver.allowlist': 'dokcer', 'fingerprint.denylist': 'arch,nosuch,env_aws' };
+    const { logger, start } = create({ lists });
+    const warn = jest.spyOn(logger, 'warn');
+    await start();
+    expect(warn.mock.calls.map(([, fields]) => fields)).toMatchObject([
+      { option: 'fingerprint.denylist', name: 'nosuch' },
+      { option: 'driver.allowlist', name: 'dokcer' },
+    ]);
   });
 
   test('starts even if a fingerprinter hangs', async () => {

@@ -70,7 +70,8 @@ import type { VolumeLink } from '../servers/volume-link.js';
 import { MkdirPlugin } from '../volumes/mkdir-plugin.js';
 import { VolumeKeeper } from '../volumes/volume-keeper.js';
 import type { ClientRuntime, OwnNode } from './client-runtime.js';
-import { denylist, listOption, permittedNames } from './permitted-names.js';
+import { FingerprintLists } from './fingerprint-lists.js';
+import { allowlist, denylist, listOption, permittedNames, warnAboutUnknownNames } from './permitted-names.js';
 
 export interface ClientRuntimeDeps {
   readonly link: ServerLink;
@@ -109,6 +110,7 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
   readonly phase: Phase = 'work';
   readonly #options: ClientRuntimeOptions;
   readonly #deps: ClientRuntimeDeps;
+  readonly #fingerprintLists: FingerprintLists;
   readonly #fingerprinters: readonly Fingerprinter[];
   readonly #identity: NodeIdentity;
   readonly #servers: ServerList;
@@ -139,9 +141,9 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     const { devMode = false, stateFolder, rpcHoldTimeoutMs = DEFAULT_RPC_HOLD_TIMEOUT_MS, lists = {} } = options;
     this.#options = options;
     this.#deps = deps;
-    const mayFingerprint = permittedNames('fingerprint', lists);
+    this.#fingerprintLists = new FingerprintLists(lists);
     const fingerprinters = collectByKey('Fingerprinter', deps.fingerprinters, ({ name }) => name);
-    this.#fingerprinters = [...fingerprinters.values()].filter(({ name }) => mayFingerprint(name));
+    this.#fingerprinters = this.#fingerprintLists.select([...fingerprinters.values()]);
     this.#identity = loadNodeIdentity(stateFolder, deps);
     const servers = new ServerList(deps);
     this.#servers = servers;
@@ -215,6 +217,7 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
       this.#driverWatch.start(),
     ]);
     signal.throwIfAborted();
+    this.#warnAboutUnknownNames();
     this.#warnAboutNodeDriver();
     await this.#volumes?.restore();
     const registration = this.#describe(found);
@@ -339,10 +342,17 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     };
   }
 
+  #warnAboutUnknownNames(): void {
+    const { fingerprinters, drivers = [], logger } = this.#deps;
+    this.#fingerprintLists.warnAboutUnknownNames(fingerprinters, logger);
+    const names = allowlist('driver', this.#options.lists ?? {}) ?? [];
+    warnAboutUnknownNames('driver.allowlist', { names, known: drivers.map(({ name }) => name) }, logger);
+  }
+
   /** Unlike `raw_exec`, this driver is on by default. */
   #warnAboutNodeDriver(): void {
     const { devMode = false, lists = {} } = this.#options;
-    const isChosen = listOption(lists, 'driver.allowlist', 'driver.whitelist')?.has('node') === true;
+    const isChosen = allowlist('driver', lists)?.has('node') === true;
     if (devMode || isChosen || !this.#drivers.has('node') || process.getuid?.() !== 0) return;
     this.#deps.logger.warn('the driver "node" runs the code of every job as root', {
       fix: 'add it to the client option "driver.denylist", or to "driver.allowlist" if all jobs are trusted',
@@ -351,6 +361,7 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
 
   /** Offers groups their own network if a driver can create it, even if the agent cannot. */
   #withBridge(found: NodeFingerprint, drivers: Readonly<Record<string, DriverInfo>>): NodeFingerprint {
+    if (this.#fingerprintLists.denies('bridge')) return found;
     const isOffered = found.resources.interfaces?.some(({ mode }) => mode === 'bridge') === true;
     const canCreate = [...this.#drivers.values()].some(
       ({ name, groupNetworks }) => groupNetworks !== undefined && drivers[name]?.healthy === true,
@@ -363,7 +374,8 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     const { drivers, attributes } = this.#driverWatch.found;
     const offered = this.#withBridge(found, drivers);
     const ofVolumes = this.#volumes?.attributes;
-    const all = { ...offered, drivers, attributes: { ...offered.attributes, ...attributes, ...ofVolumes } };
+    const permitted = this.#fingerprintLists.withoutDenied({ ...offered.attributes, ...attributes, ...ofVolumes });
+    const all = { ...offered, drivers, attributes: permitted };
     const { node } = this.#options;
     const hostVolumes = { ...this.#volumes?.volumes, ...node.hostVolumes };
     this.#registration = nodeRegistration(this.nodeId, { ...node, hostVolumes }, all);
