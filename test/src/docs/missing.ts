@@ -16,6 +16,9 @@ export const MISSING_FUNCTIONS: Readonly<Record<string, readonly string[]>> = {
   ),
 };
 
+/** Template functions that are defined, but fail when they are called. */
+const NEED_VAULT = ['secret', 'secrets'];
+
 function sprig(names: string): readonly string[] {
   return names.split(' ').map((name) => `sprig_${name}`);
 }
@@ -73,7 +76,10 @@ export const missingTables = (routes: readonly Route[]): readonly string[] => [
   settingsTable((key) => !isJobKey(key) && !isAgentKey(key)),
   table(
     ['Subject', 'Functions'],
-    Object.entries(MISSING_FUNCTIONS).map(([subject, names]) => [subject, code(names)]),
+    Object.entries({ 'Secrets of Vault': NEED_VAULT, ...MISSING_FUNCTIONS }).map(([subject, names]) => [
+      subject,
+      code(names),
+    ]),
   ),
   settingsTable(isAgentKey),
   routeTable(routes),

@@ -2,11 +2,11 @@ import type { JobParts } from './job-api.js';
 import { block } from './job-api.js';
 import type { UnsupportedSettings } from './setting-row.js';
 
-/** A use of a supported key that has no effect. */
+/** A use of a supported key that has no effect, or that keeps allocations from running. */
 export interface KeyLimit {
   /** For `docs/missing.md`. */
   readonly use: string;
-  readonly outcome: Exclude<UnsupportedSettings['outcome'], 'refused'>;
+  readonly outcome: Exclude<UnsupportedSettings['outcome'], 'refused'> | 'fails on the node' | 'ends at once';
   readonly example: JobParts;
   /** A part of the warning. */
   readonly warning: string;
@@ -29,6 +29,36 @@ export const JOB_KEY_LIMITS: readonly KeyLimit[] = [
     outcome: 'not placed',
     example: { group: block('network', 'mode = "cni/overlay"') },
     warning: 'does not place groups with: network mode',
+  },
+  {
+    use: '`hostname` of a `network` with the mode `host`',
+    outcome: 'fails on the node',
+    example: { group: block('network', 'hostname = "web"') },
+    warning: 'hostname, which the network mode "host" does not support',
+  },
+  {
+    use: '`hostname` of a `network` in a group with a `raw_exec`, `exec` or `node` task',
+    outcome: 'fails on the node',
+    example: { group: block('network', 'mode = "bridge"', 'hostname = "web"') },
+    warning: 'hostname, which the driver "raw_exec" of task "t" does not support',
+  },
+  {
+    use: '`artifact` with a `source` in Mercurial (`hg::…`)',
+    outcome: 'fails on the node',
+    example: { task: block('artifact', 'source = "hg::https://example.com/repository"') },
+    warning: 'artifact from "hg::", which is not supported',
+  },
+  {
+    use: '`artifact` with a `source` in Google Cloud Storage (`gcs::…`)',
+    outcome: 'fails on the node',
+    example: { task: block('artifact', 'source = "gcs::https://example.com/bucket/file"') },
+    warning: 'artifact from "gcs::", which is not supported',
+  },
+  {
+    use: '`lifecycle` that makes every task of a group a sidecar or a poststop task',
+    outcome: 'ends at once',
+    example: { task: block('lifecycle', 'hook = "prestart"', 'sidecar = true') },
+    warning: 'has only sidecars and poststop tasks',
   },
   {
     use: '`volume` with a `type` other than `host` and `csi`',

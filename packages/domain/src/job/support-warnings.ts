@@ -1,3 +1,4 @@
+import { failingUses } from './failing-uses.js';
 import { ignoredKeys } from './ignored-keys.js';
 import { ignoredServiceKeys } from './ignored-service-keys.js';
 import type { Job } from './job.js';
@@ -13,6 +14,7 @@ export function supportWarnings(given: Job, canonical: Job): readonly string[] {
   return [
     ...ignoredKeys(given),
     ...ignoredServiceKeys(given),
+    ...failingUses(canonical),
     ...csiWarnings(canonical),
     ...(unsupported === '' ? [] : [unsupported]),
   ];

@@ -1,0 +1,40 @@
+import { goQuote } from '@steppe/values';
+import type { Job } from './job.js';
+import type { Task } from './task.js';
+import type { TaskGroup } from './task-group.js';
+
+/** Built-in drivers whose tasks always have the hostname of the node. */
+const WITHOUT_HOSTNAME: ReadonlySet<string> = new Set(['raw_exec', 'exec', 'node']);
+const UNSUPPORTED_SOURCE = /^(?:hg|gcs)::/;
+
+/** Warnings for valid settings that keep an allocation from running on any node. */
+export const failingUses = ({ taskGroups }: Job): readonly string[] =>
+  taskGroups.flatMap((group) => [
+    ...hostnameWarnings(group),
+    ...lifecycleWarnings(group),
+    ...group.tasks.flatMap(artifactWarnings),
+  ]);
+
+function hostnameWarnings({ name, networks: [network], tasks }: TaskGroup): readonly string[] {
+  if (network === undefined || network.hostname === '') return [];
+  const warning = (cause: string): string =>
+    `group ${goQuote(name)} has a hostname, which ${cause} does not support; its allocations will fail`;
+  if (network.mode === '' || network.mode === 'host') return [warning('the network mode "host"')];
+  const task = tasks.find(({ driver }) => WITHOUT_HOSTNAME.has(driver));
+  return task === undefined ? [] : [warning(`the driver ${goQuote(task.driver)} of task ${goQuote(task.name)}`)];
+}
+
+function lifecycleWarnings({ name, tasks }: TaskGroup): readonly string[] {
+  const isAuxiliary = ({ lifecycle }: Task): boolean => lifecycle?.sidecar === true || lifecycle?.hook === 'poststop';
+  return tasks.length > 0 && tasks.every(isAuxiliary)
+    ? [`group ${goQuote(name)} has only sidecars and poststop tasks; its allocations will end at once`]
+    : [];
+}
+
+/** Names only the prefix, because a source can contain credentials. */
+function artifactWarnings({ name, artifacts }: Task): readonly string[] {
+  const prefixes = new Set(artifacts.flatMap(({ source }) => UNSUPPORTED_SOURCE.exec(source)?.[0] ?? []));
+  return [...prefixes].map(
+    (prefix) => `task ${goQuote(name)} has an artifact from ${goQuote(prefix)}, which is not supported; it will fail`,
+  );
+}
