@@ -3,12 +3,12 @@ import { NODES } from '@steppe/state';
 import type { SchedulingAgent } from '../api/scheduling-agent.js';
 import { nodeOf, startSchedulingAgent, uuidOf } from '../api/scheduling-agent.js';
 import { finished, steppe } from '../e2e/built-agent.js';
-import type { Evaluation } from './job-api.js';
+import type { Evaluation, JobParts } from './job-api.js';
 import { block, JobApi, jobFile, WAIT_MS } from './job-api.js';
+import type { KeyLimit } from './job-key-limits.js';
 import { JOB_KEY_LIMITS } from './job-key-limits.js';
 import { sampleJobFile, withJsonKey } from './job-samples.js';
 import { expandJobKey } from './job-schema.js';
-import type { UnsupportedSettings } from './setting-row.js';
 import { isJobKey, UNSUPPORTED_SETTINGS } from './table.js';
 
 jest.setTimeout(2 * WAIT_MS);
@@ -50,14 +50,14 @@ function nameOf(entry: string): RegExp {
 }
 
 /** Plans and registers a valid job, and checks its warning and its placement. */
-async function expectOutcome(Job: Job, outcome: UnsupportedSettings['outcome'], warning: RegExp | string) {
+async function expectOutcome(Job: Job, outcome: KeyLimit['outcome'], warning: RegExp | string) {
   const id = String(Job['ID']);
   const plan = await api.put<Reply>(`job/${id}/plan`, { Job });
   expect(plan.Warnings).toMatch(warning);
   expect((await api.put<Reply>('jobs', { Job })).Warnings).toMatch(warning);
   const evaluation = await api.register(Job);
-  expect(await api.allocs(id)).toHaveLength(outcome === 'ignored' ? 1 : 0);
-  if (outcome === 'ignored') return;
+  expect(await api.allocs(id)).toHaveLength(outcome === 'not placed' ? 0 : 1);
+  if (outcome !== 'not placed') return;
   for (const failures of [plan.FailedTGAllocs, evaluation?.FailedTGAllocs]) {
     expect(JSON.stringify(failures)).toMatch(/"ConstraintFiltered":\{"([\w ]+ is not supported|missing (devices|CSI))/);
   }
@@ -114,6 +114,19 @@ test('job status says why a group is not placed', async () => {
   const id = await api.run(meshed('sidecar_service {}'), 'mesh');
   const { text } = await finished(steppe('job', 'status', `-address=${agent.url}`, id));
   expect(text).toMatch(/Placement Failure\nTask Group "g":\n.*connect is not supported/);
+});
+
+test.each(['system', 'sysbatch'])('job status says why the latest version of a %s job is not placed', async (type) => {
+  const job = `type = "${type}"`;
+  const id = api.newId();
+  const statusWith = async (parts: JobParts): Promise<string> => {
+    await api.run({ job, ...parts }, id);
+    return (await finished(steppe('job', 'status', `-address=${agent.url}`, id))).text;
+  };
+  const reason = /Placement Failure\nTask Group "g":\n.*connect is not supported/;
+  expect(await statusWith(meshed('sidecar_service {}'))).toMatch(reason);
+  expect(await statusWith({})).not.toContain('Placement Failure');
+  expect(await statusWith(meshed('sidecar_service {}'))).toMatch(reason);
 });
 
 test('unknown fields of a JSON job get a warning, but not those that the API returns', async () => {

@@ -55,7 +55,7 @@ export function jobDetails(
   { isVerbose, withEvals, nowMs }: Shown,
 ): string {
   const newestFirst = evals.toSorted((a, b) => (b.CreateIndex ?? 0) - (a.CreateIndex ?? 0));
-  const failed = stillFailing(newestFirst);
+  const failed = stillFailing(newestFirst) ?? unsupportedGroups(job, newestFirst);
   return [
     section('Summary', summaryTable(summary)),
     ...(withEvals || isVerbose ? [section('Evaluations', jobEvalTable(newestFirst, { isVerbose }))] : []),
@@ -83,6 +83,19 @@ function stillFailing(newestFirst: readonly EvalWire[]): FailedGroupsWire | unde
   return (
     newestFirst.find(({ FailedTGAllocs }) => Object.keys(FailedTGAllocs ?? {}).length > 0)?.FailedTGAllocs ?? undefined
   );
+}
+
+/** Placement failures of groups that need a missing feature. */
+const UNSUPPORTED = / is not supported$|^missing (?:devices|CSI)/;
+
+/** Failures of system and sysbatch jobs that no capacity would resolve, so they have no blocked evaluation. */
+function unsupportedGroups({ Type, Stop }: JobWire, newestFirst: readonly EvalWire[]): FailedGroupsWire | undefined {
+  if (Stop === true || (Type !== 'system' && Type !== 'sysbatch')) return undefined;
+  const latest = newestFirst.find(({ Status }) => Status === 'complete');
+  const groups = Object.entries(latest?.FailedTGAllocs ?? {}).filter(([, { ConstraintFiltered }]) =>
+    Object.keys(ConstraintFiltered ?? {}).some((reason) => UNSUPPORTED.test(reason)),
+  );
+  return groups.length === 0 ? undefined : Object.fromEntries(groups);
 }
 
 const summaryTable = ({ Summary }: JobSummaryWire): string =>
