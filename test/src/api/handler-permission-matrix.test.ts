@@ -84,6 +84,7 @@ function cases(): Readonly<Record<string, Case>> {
     'GET /v1/client/fs/stream/:id': { url: `/v1/client/fs/stream/${alloc}?${file}&follow=false` },
     'GET /v1/client/fs/logs/:id': { url: `/v1/client/fs/logs/${alloc}?task=main&type=stdout` },
     'GET /v1/client/allocation/:id/stats': { url: `/v1/client/allocation/${alloc}/stats` },
+    'GET /v1/allocation/:id/checks': { url: `/v1/allocation/${alloc}/checks` },
     'GET /v1/client/allocation/:id/checks': { url: `/v1/client/allocation/${alloc}/checks` },
     // The owner passes the check, and is then told that these need a WebSocket.
     'GET /v1/client/allocation/:id/exec': {

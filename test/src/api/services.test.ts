@@ -94,7 +94,7 @@ test('checks report what they see, and decide about the health of their allocati
     Services: [{ Name: 'agent', Address: '127.0.0.1', PortLabel: port, Provider: 'nomad', Checks: checks }],
   });
   await eventually(20_000, async () => {
-    const found = (await get(`/v1/client/allocation/${ID}/checks`)).json() as Readonly<Record<string, object>>;
+    const found = (await get(`/v1/allocation/${ID}/checks`)).json() as Readonly<Record<string, object>>;
     expect(Object.values(found)).toEqual(
       expect.arrayContaining([
         expect.objectContaining({

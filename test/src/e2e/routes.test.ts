@@ -264,6 +264,7 @@ const rows: readonly Row[] = [
   { path: '/v1/evaluation/none/allocations', type: JSON_TYPE, shows: [] },
   { path: '/v1/allocations', type: JSON_TYPE, shows: /^\[/ },
   { path: '/v1/allocation/none', status: 404, type: TEXT, shows: 'alloc not found' },
+  { path: '/v1/allocation/none/checks', status: 404, type: TEXT, shows: 'Unknown allocation "none"' },
   { method: 'PUT', path: '/v1/allocation/none/stop', status: 404, type: TEXT, shows: 'allocation not found' },
   ...[
     'logs/none?task=main&type=stdout',

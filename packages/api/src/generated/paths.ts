@@ -4087,6 +4087,19 @@ export interface Paths {
       reply: Allocation;
     };
   };
+  '/v1/allocation/{id}/checks': {
+    /** Show the latest results of the health checks of an allocation, by id. */
+    get: {
+      parameters: {
+        id: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+      };
+      reply: Readonly<Record<string, CheckResult>>;
+    };
+  };
   '/v1/allocation/{id}/stop': {
     /** Stop an allocation; requires permission in its namespace. */
     put: {

@@ -63,21 +63,23 @@ export class ClientAllocationRoutes implements HttpRouteContribution {
           });
         },
       }),
-      defineRoute({
-        ...common,
-        path: '/v1/client/allocation/:id/checks',
-        methods: ['GET'],
-        // Results include the output of the checks.
-        confidential: true,
-        summary: 'Show the latest results of the health checks of an allocation, by id.',
-        describes: { reply: mapOf(writtenSparsely(CHECK_RESULT_WIRE)) },
-        acl: READ_JOB,
-        handle: async (request) => {
-          const { id } = await demandAllocation(client(), request, ['read-job']);
-          const results = client().checks(id);
-          return json(Object.fromEntries(results.map((result) => [result.id, encodeCheck(result)])));
-        },
-      }),
+      ...['/v1/client/allocation/:id/checks', '/v1/allocation/:id/checks'].map((path) =>
+        defineRoute({
+          ...common,
+          path,
+          methods: ['GET'],
+          // Results include the output of the checks.
+          confidential: true,
+          summary: 'Show the latest results of the health checks of an allocation, by id.',
+          describes: { reply: mapOf(writtenSparsely(CHECK_RESULT_WIRE)) },
+          acl: READ_JOB,
+          handle: async (request) => {
+            const { id } = await demandAllocation(client(), request, ['read-job']);
+            const results = client().checks(id);
+            return json(Object.fromEntries(results.map((result) => [result.id, encodeCheck(result)])));
+          },
+        }),
+      ),
       defineRoute({
         ...common,
         path: '/v1/client/allocation/:id/gc',
