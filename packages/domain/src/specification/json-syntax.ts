@@ -16,6 +16,20 @@ export function jsonSyntaxProblem(text: string): string | undefined {
     // The parser's regular expressions can overflow the stack on strings of many megabytes.
     if (!isSteppeError(error, 'HCL_SYNTAX')) return undefined;
     const { at, problem } = (error as SteppeError<Hcl1SyntaxDetail>).detail;
-    return `line ${at.line}, column ${at.column}: ${problem.replace(/, got: ".*$/s, '')}`;
+    const [, bracket] = /, got: "([}\]])"$/.exec(problem) ?? [];
+    const cause =
+      bracket !== undefined && followsComma(text, at)
+        ? `JSON allows no comma before '${bracket}'`
+        : problem.replace(/, got: ".*$/s, '');
+    return `line ${at.line}, column ${at.column}: ${cause}`;
   }
+}
+
+function followsComma(text: string, { line, column }: Hcl1SyntaxDetail['at']): boolean {
+  const lines = text.split('\n', line);
+  // Columns count code points.
+  const start = Array.from(lines.pop() ?? '')
+    .slice(0, column - 1)
+    .join('');
+  return [...lines, start].join('').trimEnd().endsWith(',');
 }

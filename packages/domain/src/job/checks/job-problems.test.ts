@@ -81,6 +81,25 @@ describe('an invalid job is reported', () => {
     [withTask({ Name: '..' }), 'Task cannot be named ".."'],
     [withTask({ Name: '.' }), 'Task cannot be named "."'],
     [withTask({ Name: 'alloc' }), 'Task cannot be named "alloc"'],
+    [
+      withTask({
+        Services: [
+          {
+            Name: 'web',
+            Checks: [
+              {
+                Type: 'script',
+                Command: 'true',
+                Interval: 5 * SECOND,
+                Timeout: SECOND,
+                CheckRestart: { Grace: -2 * SECOND },
+              },
+            ],
+          },
+        ],
+      }),
+      'grace period must be greater than or equal to 0 but found -2s',
+    ],
     [withTask({ Identity: { TTL: SECOND / 2 } }), 'ttl must be at least 1s, got 500ms'],
     [withTask({ Identities: [{ Name: 'x', TTL: -SECOND }] }), 'ttl must be >= 0'],
     [

@@ -53,7 +53,7 @@ function commonProblem(check: ServiceCheck, types: readonly string[]): string | 
 function restartProblems({ limit, graceMs }: CheckRestart): readonly string[] {
   const problems: string[] = [];
   if (limit < 0) problems.push(`limit must be greater than or equal to 0 but found ${limit}`);
-  if (graceMs < 0) problems.push(`grace period must be greater than or equal to 0 but found ${graceMs}`);
+  if (graceMs < 0) problems.push(`grace period must be greater than or equal to 0 but found ${shownDuration(graceMs)}`);
   return problems;
 }
 
