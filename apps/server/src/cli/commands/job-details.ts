@@ -90,7 +90,7 @@ const UNSUPPORTED = / is not supported$|^missing (?:devices|CSI)/;
 
 /** Failures of system and sysbatch jobs that no capacity would resolve, so they have no blocked evaluation. */
 function unsupportedGroups({ Type, Stop }: JobWire, newestFirst: readonly EvalWire[]): FailedGroupsWire | undefined {
-  if (Stop === true || (Type !== 'system' && Type !== 'sysbatch')) return undefined;
+  if (Stop || (Type !== 'system' && Type !== 'sysbatch')) return undefined;
   const latest = newestFirst.find(({ Status }) => Status === 'complete');
   const groups = Object.entries(latest?.FailedTGAllocs ?? {}).filter(([, { ConstraintFiltered }]) =>
     Object.keys(ConstraintFiltered ?? {}).some((reason) => UNSUPPORTED.test(reason)),

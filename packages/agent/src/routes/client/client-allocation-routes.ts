@@ -67,6 +67,7 @@ export class ClientAllocationRoutes implements HttpRouteContribution {
         defineRoute({
           ...common,
           path,
+          cors: path.startsWith('/v1/client/'),
           methods: ['GET'],
           // Results include the output of the checks.
           confidential: true,
