@@ -66,7 +66,7 @@ const service = (name: string): object => ({
 });
 
 export interface InterpolationJobOptions {
-  /** Of the server on loopback that checks and artifacts ask. */
+  /** Port of the loopback server for checks and artifact downloads. */
   readonly port: number;
   /** The names to use in driver settings. */
   readonly configNames: readonly string[];

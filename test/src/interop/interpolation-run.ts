@@ -26,7 +26,7 @@ export interface InterpolationRun {
 }
 
 const URL_OF_AGENT = 'http://127.0.0.1:14646';
-/** Of the server that checks and artifacts ask. */
+/** Port of the server for checks and artifact downloads. */
 const PORT = 29_000;
 const WAIT_MS = 50_000;
 

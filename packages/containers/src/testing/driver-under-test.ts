@@ -16,7 +16,7 @@ export class DriverUnderTest {
   readonly engine = new FakeEngine();
   readonly clock = new SimClock();
   readonly logger = new RecordingLogger();
-  /** What the driver has reported as events of its tasks. */
+  /** Task events that the driver has reported. */
   readonly events: string[] = [];
   readonly #running: RunningTask[] = [];
   #driver: ContainerDriver | undefined;
