@@ -67,7 +67,7 @@ describe('steppe operator debug', () => {
     execFileSync('tar', ['-xzf', archive], { cwd: folder });
     rmSync(join(folder, archive));
     expect(text).toMatch(/ Servers: \(1\/1\) \[alder\.global\]\n +Clients: \(1\/1\) \[[0-9a-f-]{36}\]\n/);
-    expect(text).toContain('Capture interval 0001\n');
+    expect(text).toContain('Capture interval 0000\n');
     const files = filesOf(captured());
     const [node = ''] = readdirSync(join(captured(), 'client'));
     for (const target of [`client/${node}`, 'server/alder.global']) {
@@ -82,7 +82,7 @@ describe('steppe operator debug', () => {
     }
     expect(json('cluster/members.json')).toMatchObject({ Members: [{ Name: 'alder.global' }] });
     expect(json('cluster/cli-flags.json')).toMatchObject({ token: '<redacted>' });
-    expect(json('interval/0001/metrics.json')).toHaveProperty('Gauges');
+    expect(json('interval/0000/metrics.json')).toHaveProperty('Gauges');
     for (const line of readFileSync(join(captured(), 'SHA256SUMS'), 'utf8').trimEnd().split('\n')) {
       const [digest, path = ''] = line.split('  ');
       expect(

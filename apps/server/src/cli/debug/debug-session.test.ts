@@ -1,5 +1,5 @@
 import { createClient } from '@steppe/api/node';
-import { afterEach, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,10 +9,14 @@ import { DebugBundle } from './debug-bundle.js';
 import { DebugSession } from './debug-session.js';
 import { Redactor } from './redactor.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'steppe-session-'));
+let folder: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'steppe-session-'));
+});
 let agent: ScriptedAgent | undefined;
 afterEach(async () => {
   await agent?.stop();
+  agent = undefined;
   rmSync(folder, { recursive: true });
 });
 
@@ -31,4 +35,20 @@ test('a report about something unhealthy is kept as it is, and an error as a tex
   expect(read('health.json')).toEqual({ Healthy: false });
   expect(read('jobs.json')).toEqual({ Error: 'Unexpected response code: 500 (No cluster leader)' });
   expect(bundle.failures.map(({ what }) => what)).toEqual(['jobs.json']);
+});
+
+test('numbers its rounds, and repeats them until the capture ends', async () => {
+  const end = new AbortController();
+  const session = new DebugSession({
+    client: createClient({}, {}),
+    bundle: new DebugBundle(folder, new Redactor([])),
+    over: end.signal,
+    query: {},
+    show: () => undefined,
+  });
+  const rounds: string[] = [];
+  await session.repeat(0, async (round) => {
+    if (rounds.push(round) === 3) end.abort();
+  });
+  expect(rounds).toEqual(['0000', '0001', '0002']);
 });
