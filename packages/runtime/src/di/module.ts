@@ -2,6 +2,7 @@ import { ContainerModule } from 'inversify';
 import { SystemClock } from '../clock/system-clock.js';
 import { MetricsRegistry } from '../metrics/metrics-registry.js';
 import { SystemRandom } from '../random/random.js';
+import { provide } from './provide.js';
 import { Clock, DefaultMetrics, Metrics, MetricsReader, Random } from './tokens.js';
 
 /**
@@ -9,15 +10,9 @@ import { Clock, DefaultMetrics, Metrics, MetricsReader, Random } from './tokens.
  * `@steppe/log-stream`.
  */
 export const runtimeModule = new ContainerModule(({ bind }) => {
-  bind(Clock)
-    .toDynamicValue(() => new SystemClock())
-    .inSingletonScope();
-  bind(Random)
-    .toDynamicValue(() => new SystemRandom())
-    .inSingletonScope();
-  bind(DefaultMetrics)
-    .toResolvedValue((clock: Clock) => new MetricsRegistry({ prefix: 'nomad' }, { clock }), [Clock])
-    .inSingletonScope();
+  provide(bind(Clock), {}, () => new SystemClock());
+  provide(bind(Random), {}, () => new SystemRandom());
+  provide(bind(DefaultMetrics), { clock: Clock }, (deps) => new MetricsRegistry({ prefix: 'nomad' }, deps));
   // The class was the token once. It only works for modules that import the same copy of this package.
   bind(MetricsRegistry).toService(DefaultMetrics);
   bind(Metrics).toService(MetricsRegistry);

@@ -1,0 +1,65 @@
+import type { BindToFluentSyntax, ServiceIdentifier } from 'inversify';
+import type { Logger as LoggerType } from '../index.js';
+import { Logger } from './tokens.js';
+
+/** A token with injection options. Create one with `many`, `optional` or `namedLogger`. */
+export interface Injection<T> {
+  readonly serviceIdentifier: ServiceIdentifier;
+  readonly isMultiple?: boolean;
+  readonly optional?: boolean;
+  readonly map: (resolved: never) => T;
+}
+
+/** The dependencies of a binding, by name. */
+export type Dependencies = Readonly<Record<string, ServiceIdentifier | Injection<unknown>>>;
+
+/** The services that the container injects for `D`. */
+export type Injected<D extends Dependencies> = {
+  readonly [Name in keyof D]: D[Name] extends Injection<infer T>
+    ? T
+    : D[Name] extends ServiceIdentifier<infer T>
+      ? T
+      : never;
+};
+
+/**
+ * Completes a binding as a singleton. The types of the factory's dependencies are inferred from their tokens.
+ * @example provide(bind(Variables), { state: StateStore, clock: Clock }, (deps) => new Variables(deps));
+ */
+export function provide<T, const D extends Dependencies>(
+  binding: BindToFluentSyntax<T>,
+  dependencies: D,
+  create: (deps: Injected<D>) => NoInfer<T>,
+): void {
+  const named = Object.entries(dependencies).map(([name, dependency]) => ({ name, ...toInjection(dependency) }));
+  const tokens = named.map(({ serviceIdentifier, isMultiple = false, optional = false }) => ({
+    serviceIdentifier,
+    isMultiple,
+    optional,
+  }));
+  const factory = (...resolved: never[]): T =>
+    create(Object.fromEntries(named.map(({ name, map }, at) => [name, map(resolved[at] as never)])) as Injected<D>);
+  // inversify types its tokens as a tuple, which a record cannot express.
+  binding.toResolvedValue(factory, tokens as never).inSingletonScope();
+}
+
+/** Injects all bindings of a contribution point; there may be none. */
+export function many<T>(serviceIdentifier: ServiceIdentifier<T>): Injection<T[]> {
+  return { serviceIdentifier, isMultiple: true, map: identity };
+}
+
+/** Injects `undefined` if the token is not bound. */
+export function optional<T>(serviceIdentifier: ServiceIdentifier<T>): Injection<T | undefined> {
+  return { serviceIdentifier, optional: true, map: identity };
+}
+
+/** Injects the child of the root logger with this name. */
+export function namedLogger(name: string): Injection<LoggerType> {
+  return { serviceIdentifier: Logger, map: (root: LoggerType) => root.named(name) };
+}
+
+const identity = <T>(value: T): T => value;
+
+function toInjection(dependency: ServiceIdentifier | Injection<unknown>): Injection<unknown> {
+  return typeof dependency === 'object' ? dependency : { serviceIdentifier: dependency, map: identity };
+}
