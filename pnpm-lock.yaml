@@ -157,12 +157,12 @@ importers:
 
   apps/worker:
     devDependencies:
-      '@steppe/acl':
-        specifier: workspace:*
-        version: link:../../packages/acl
       '@steppe/agent':
         specifier: workspace:*
         version: link:../../packages/agent
+      '@steppe/agent-core':
+        specifier: workspace:*
+        version: link:../../packages/agent-core
       '@steppe/artifacts':
         specifier: workspace:*
         version: link:../../packages/artifacts
@@ -181,12 +181,9 @@ importers:
       '@steppe/domain':
         specifier: workspace:*
         version: link:../../packages/domain
-      '@steppe/log-stream':
+      '@steppe/region-api':
         specifier: workspace:*
-        version: link:../../packages/log-stream
-      '@steppe/profiling':
-        specifier: workspace:*
-        version: link:../../packages/profiling
+        version: link:../../packages/region-api
       '@steppe/rpc':
         specifier: workspace:*
         version: link:../../packages/rpc
@@ -379,6 +376,37 @@ importers:
 
   packages/agent:
     dependencies:
+      '@steppe/agent-core':
+        specifier: workspace:*
+        version: link:../agent-core
+      '@steppe/config':
+        specifier: workspace:*
+        version: link:../config
+      '@steppe/domain':
+        specifier: workspace:*
+        version: link:../domain
+      '@steppe/http':
+        specifier: workspace:*
+        version: link:../http
+      '@steppe/region':
+        specifier: workspace:*
+        version: link:../region
+      '@steppe/region-api':
+        specifier: workspace:*
+        version: link:../region-api
+      '@steppe/server-role':
+        specifier: workspace:*
+        version: link:../server-role
+    devDependencies:
+      inversify:
+        specifier: 8.2.3
+        version: 8.2.3(reflect-metadata@0.2.2)
+      reflect-metadata:
+        specifier: 0.2.2
+        version: 0.2.2
+
+  packages/agent-core:
+    dependencies:
       '@steppe/acl':
         specifier: workspace:*
         version: link:../acl
@@ -391,48 +419,27 @@ importers:
       '@steppe/domain':
         specifier: workspace:*
         version: link:../domain
-      '@steppe/etcd-members':
+      '@steppe/http':
         specifier: workspace:*
-        version: link:../etcd-members
-      '@steppe/gossip':
-        specifier: workspace:*
-        version: link:../gossip
+        version: link:../http
       '@steppe/log-stream':
         specifier: workspace:*
         version: link:../log-stream
       '@steppe/profiling':
         specifier: workspace:*
         version: link:../profiling
-      '@steppe/region':
+      '@steppe/region-client':
         specifier: workspace:*
-        version: link:../region
+        version: link:../region-client
       '@steppe/rpc':
         specifier: workspace:*
         version: link:../rpc
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime
-      '@steppe/scheduler':
-        specifier: workspace:*
-        version: link:../scheduler
-      '@steppe/state':
-        specifier: workspace:*
-        version: link:../state
-      '@types/express':
-        specifier: 5.0.6
-        version: 5.0.6
-      '@types/ws':
-        specifier: 8.18.2
-        version: 8.18.2
-      express:
-        specifier: 5.3.0
-        version: 5.3.0(supports-color@8.1.1)
       valibot:
         specifier: 1.6.0
         version: 1.6.0(typescript@7.0.2)
-      ws:
-        specifier: 8.23.4
-        version: 8.23.4
     devDependencies:
       '@steppe/testing':
         specifier: workspace:*
@@ -648,6 +655,37 @@ importers:
         specifier: 2.9.1
         version: 2.9.1
 
+  packages/http:
+    dependencies:
+      '@steppe/acl':
+        specifier: workspace:*
+        version: link:../acl
+      '@steppe/config':
+        specifier: workspace:*
+        version: link:../config
+      '@steppe/domain':
+        specifier: workspace:*
+        version: link:../domain
+      '@steppe/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@types/express':
+        specifier: 5.0.6
+        version: 5.0.6
+      '@types/ws':
+        specifier: 8.18.2
+        version: 8.18.2
+      express:
+        specifier: 5.3.0
+        version: 5.3.0(supports-color@8.1.1)
+      ws:
+        specifier: 8.23.4
+        version: 8.23.4
+    devDependencies:
+      '@steppe/testing':
+        specifier: workspace:*
+        version: link:../testing
+
   packages/log-stream:
     dependencies:
       '@steppe/domain':
@@ -700,6 +738,9 @@ importers:
       '@steppe/domain':
         specifier: workspace:*
         version: link:../domain
+      '@steppe/region-client':
+        specifier: workspace:*
+        version: link:../region-client
       '@steppe/rpc':
         specifier: workspace:*
         version: link:../rpc
@@ -722,6 +763,70 @@ importers:
       '@steppe/testing':
         specifier: workspace:*
         version: link:../testing
+
+  packages/region-api:
+    dependencies:
+      '@steppe/acl':
+        specifier: workspace:*
+        version: link:../acl
+      '@steppe/agent-core':
+        specifier: workspace:*
+        version: link:../agent-core
+      '@steppe/config':
+        specifier: workspace:*
+        version: link:../config
+      '@steppe/domain':
+        specifier: workspace:*
+        version: link:../domain
+      '@steppe/gossip':
+        specifier: workspace:*
+        version: link:../gossip
+      '@steppe/http':
+        specifier: workspace:*
+        version: link:../http
+      '@steppe/region':
+        specifier: workspace:*
+        version: link:../region
+      '@steppe/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@steppe/scheduler':
+        specifier: workspace:*
+        version: link:../scheduler
+      '@steppe/state':
+        specifier: workspace:*
+        version: link:../state
+    devDependencies:
+      '@steppe/testing':
+        specifier: workspace:*
+        version: link:../testing
+      inversify:
+        specifier: 8.2.3
+        version: 8.2.3(reflect-metadata@0.2.2)
+      reflect-metadata:
+        specifier: 0.2.2
+        version: 0.2.2
+
+  packages/region-client:
+    dependencies:
+      '@steppe/acl':
+        specifier: workspace:*
+        version: link:../acl
+      '@steppe/domain':
+        specifier: workspace:*
+        version: link:../domain
+      '@steppe/rpc':
+        specifier: workspace:*
+        version: link:../rpc
+      '@steppe/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      jose:
+        specifier: 6.2.18
+        version: 6.2.18
+      valibot:
+        specifier: 1.6.0
+        version: 1.6.0(typescript@7.0.2)
 
   packages/rpc:
     dependencies:
@@ -759,6 +864,61 @@ importers:
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime
+    devDependencies:
+      '@steppe/testing':
+        specifier: workspace:*
+        version: link:../testing
+      inversify:
+        specifier: 8.2.3
+        version: 8.2.3(reflect-metadata@0.2.2)
+      reflect-metadata:
+        specifier: 0.2.2
+        version: 0.2.2
+
+  packages/server-role:
+    dependencies:
+      '@steppe/acl':
+        specifier: workspace:*
+        version: link:../acl
+      '@steppe/agent-core':
+        specifier: workspace:*
+        version: link:../agent-core
+      '@steppe/client':
+        specifier: workspace:*
+        version: link:../client
+      '@steppe/config':
+        specifier: workspace:*
+        version: link:../config
+      '@steppe/domain':
+        specifier: workspace:*
+        version: link:../domain
+      '@steppe/etcd-members':
+        specifier: workspace:*
+        version: link:../etcd-members
+      '@steppe/gossip':
+        specifier: workspace:*
+        version: link:../gossip
+      '@steppe/http':
+        specifier: workspace:*
+        version: link:../http
+      '@steppe/region':
+        specifier: workspace:*
+        version: link:../region
+      '@steppe/region-api':
+        specifier: workspace:*
+        version: link:../region-api
+      '@steppe/rpc':
+        specifier: workspace:*
+        version: link:../rpc
+      '@steppe/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@steppe/scheduler':
+        specifier: workspace:*
+        version: link:../scheduler
+      '@steppe/state':
+        specifier: workspace:*
+        version: link:../state
     devDependencies:
       '@steppe/testing':
         specifier: workspace:*

@@ -38,7 +38,7 @@ const inputs = { conditions: ['@steppe/source'], plugins: [loadedLater, lmdbBina
 const { metafile } = await build({
   entryPoints: { main: 'src/main.ts', index: 'src/index.ts', ...PROGRAMS },
   // The apps do not import all packages with programs themselves.
-  nodePaths: ['../../packages/agent/node_modules'],
+  nodePaths: ['../../packages/server-role/node_modules'],
   outdir: OUT,
   outExtension: { '.js': '.mjs' },
   bundle: true,

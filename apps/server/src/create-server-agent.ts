@@ -1,20 +1,12 @@
 import 'reflect-metadata';
-import { aclModule } from '@steppe/acl/di';
 import type { Agent, AgentHost } from '@steppe/agent';
 import { nodeHost } from '@steppe/agent';
 import {
-  aclRoutesModule,
-  aclServerModule,
+  baseModules,
   clientOnlyModule,
   clientRoleModule,
-  commonModule,
   composeAgent,
-  hostModule,
-  httpListenerModule,
-  jobsServerModule,
-  roleRoutesModule,
-  schedulingModule,
-  schedulingRoutesModule,
+  contractsModule,
   serverRoleModule,
 } from '@steppe/agent/di';
 import { artifactsModule } from '@steppe/artifacts/di';
@@ -22,15 +14,11 @@ import { taskFilesModule } from '@steppe/task-files/di';
 import { clientModule } from '@steppe/client/di';
 import type { AgentConfig } from '@steppe/config';
 import { checkSettings } from '@steppe/config';
-import { configModule } from '@steppe/config/di';
 import { containersModule } from '@steppe/containers/di';
 import { servicesModule } from '@steppe/services/di';
 import { SteppeError } from '@steppe/domain';
 import { gossipModule } from '@steppe/gossip/di';
-import { logStreamModule } from '@steppe/log-stream/di';
-import { profilingModule } from '@steppe/profiling/di';
-import { reverseLinkModule, rpcClientModule, rpcServerModule, RpcServerOptions } from '@steppe/rpc/di';
-import { runtimeModule } from '@steppe/runtime/di';
+import { reverseLinkModule, rpcServerModule, RpcServerOptions } from '@steppe/rpc/di';
 import { schedulerModule } from '@steppe/scheduler/di';
 import { stateModule } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
@@ -48,6 +36,18 @@ export interface ServerAgentOptions {
    */
   readonly httpListener?: boolean;
 }
+
+const SERVER_MODULES = [stateModule, rpcServerModule, gossipModule, schedulerModule, serverRoleModule];
+
+const CLIENT_MODULES = [
+  clientModule,
+  containersModule,
+  servicesModule,
+  artifactsModule,
+  taskFilesModule,
+  reverseLinkModule,
+  clientRoleModule,
+];
 
 /** Keeps a server from starting if client agents may call a built-in RPC method that has no schema. */
 const requireSchemasModule = new ContainerModule(({ onActivation }) => {
@@ -67,45 +67,12 @@ export function createServerAgent({ config, modules = [], host, httpListener = t
       'the configuration must enable the server or the client role',
     );
   }
-  const ofRoles = [
-    ...(config.server.enabled
-      ? [
-          stateModule,
-          rpcServerModule,
-          gossipModule,
-          schedulerModule,
-          serverRoleModule,
-          schedulingModule,
-          aclServerModule,
-          jobsServerModule,
-        ]
-      : [clientOnlyModule]),
-    ...(config.client.enabled
-      ? [
-          clientModule,
-          containersModule,
-          servicesModule,
-          artifactsModule,
-          taskFilesModule,
-          reverseLinkModule,
-          clientRoleModule,
-        ]
-      : []),
-  ];
+  const fullHost = { ...builtConsole(), ...(host ?? nodeHost(process, () => Promise.resolve(config))) };
   return composeAgent([
-    configModule(config),
-    hostModule({ ...builtConsole(), ...(host ?? nodeHost(process, () => Promise.resolve(config))) }),
-    runtimeModule,
-    logStreamModule,
-    aclModule,
-    profilingModule,
-    rpcClientModule,
-    commonModule,
-    httpListenerModule(httpListener),
-    ...ofRoles,
-    roleRoutesModule,
-    aclRoutesModule,
-    schedulingRoutesModule,
+    ...baseModules({ config, host: fullHost, httpListener }),
+    ...(config.server.enabled ? SERVER_MODULES : [clientOnlyModule]),
+    ...(config.client.enabled ? CLIENT_MODULES : []),
+    contractsModule(),
     ...(modules.length === 0 ? [requireSchemasModule] : modules),
   ]);
 }

@@ -1,31 +1,18 @@
 import 'reflect-metadata';
-import { aclModule } from '@steppe/acl/di';
+// Only types: programs that embed the worker install `@steppe/agent` for them.
 import type { Agent, AgentHost } from '@steppe/agent';
-import { nodeHost } from '@steppe/agent';
-import {
-  aclRoutesModule,
-  clientOnlyModule,
-  clientRoleModule,
-  commonModule,
-  composeAgent,
-  hostModule,
-  httpListenerModule,
-  roleRoutesModule,
-  schedulingRoutesModule,
-} from '@steppe/agent/di';
+import { nodeHost } from '@steppe/agent-core';
+import { baseModules, clientOnlyModule, clientRoleModule, composeAgent } from '@steppe/agent-core/di';
 import { artifactsModule } from '@steppe/artifacts/di';
 import { taskFilesModule } from '@steppe/task-files/di';
 import { clientModule } from '@steppe/client/di';
 import type { AgentConfig } from '@steppe/config';
 import { checkSettings } from '@steppe/config';
-import { configModule } from '@steppe/config/di';
 import { containersModule } from '@steppe/containers/di';
 import { servicesModule } from '@steppe/services/di';
 import { SteppeError } from '@steppe/domain';
-import { logStreamModule } from '@steppe/log-stream/di';
-import { profilingModule } from '@steppe/profiling/di';
-import { reverseLinkModule, rpcClientModule } from '@steppe/rpc/di';
-import { runtimeModule } from '@steppe/runtime/di';
+import { contractsModule } from '@steppe/region-api/contracts';
+import { reverseLinkModule } from '@steppe/rpc/di';
 import type { ContainerModule } from 'inversify';
 
 export interface WorkerAgentOptions {
@@ -56,15 +43,7 @@ export function createWorkerAgent({ config, modules = [], host, httpListener = t
     );
   }
   return composeAgent([
-    configModule(config),
-    hostModule(host ?? nodeHost(process, () => Promise.resolve(config))),
-    runtimeModule,
-    logStreamModule,
-    aclModule,
-    profilingModule,
-    rpcClientModule,
-    commonModule,
-    httpListenerModule(httpListener),
+    ...baseModules({ config, host: host ?? nodeHost(process, () => Promise.resolve(config)), httpListener }),
     clientOnlyModule,
     clientModule,
     containersModule,
@@ -73,9 +52,7 @@ export function createWorkerAgent({ config, modules = [], host, httpListener = t
     taskFilesModule,
     reverseLinkModule,
     clientRoleModule,
-    roleRoutesModule,
-    aclRoutesModule,
-    schedulingRoutesModule,
+    contractsModule(),
     ...modules,
   ]);
 }

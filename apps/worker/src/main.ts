@@ -13,10 +13,10 @@ process.exit(
       help: 'Runs a client agent in the foreground until a signal ends it.',
       flags: CLIENT_AGENT_FLAGS,
       // The agent is loaded on demand, so that help and completion are quick.
-      version: async () => (await import('@steppe/agent')).versionText(),
+      version: async () => (await import('@steppe/agent-core')).versionText(),
       run: async (args) => {
         const [{ runAgentCommand }, { createWorkerAgent }] = await Promise.all([
-          import('@steppe/agent'),
+          import('@steppe/agent-core'),
           import('./create-worker-agent.js'),
         ]);
         // Enables the client role by default, so that `steppe-worker -servers=HOST:PORT -data-dir=DIR` is enough.

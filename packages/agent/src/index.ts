@@ -1,31 +1,27 @@
 /**
- * The role-independent agent: its HTTP API as a table of routes, target resolution, health, statistics, reload, lifecycle.
- * The apps compose it from the modules in `@steppe/agent/di`.
+ * Everything that a program needs to run or extend an agent. `@steppe/agent/di` has the tokens and modules.
  * @packageDocumentation
  */
-export { Agent } from './lifecycle/agent.js';
-export type { AgentDeps } from './lifecycle/agent.js';
-export type { AgentHost } from './lifecycle/agent-host.js';
-export { runAgent } from './process/run-agent.js';
-export type { AgentProcess, AgentSignal } from './process/run-agent.js';
-export { runAgentCommand } from './process/run-agent-command.js';
-export type { AgentFactory } from './process/run-agent-command.js';
-export { nodeHost, nodeProcess } from './process/node-process.js';
+export { Agent } from '@steppe/agent-core';
+export type { AgentDeps } from '@steppe/agent-core';
+export { runAgent } from '@steppe/agent-core';
+export type { AgentProcess, AgentSignal } from '@steppe/agent-core';
+export { nodeProcess } from '@steppe/agent-core';
 
-export type { AgentIdentity } from './identity/agent-identity.js';
-export { memberName } from './identity/agent-identity.js';
-export { AgentAddresses } from './identity/agent-addresses.js';
-export { BUILD, versionText } from './identity/build.js';
+export type { AgentIdentity } from '@steppe/agent-core';
+export { memberName } from '@steppe/agent-core';
+export { AgentAddresses } from '@steppe/agent-core';
+export { BUILD, versionText } from '@steppe/agent-core';
 
-export { defineRoute } from './http/route.js';
-export { requirementOf } from './http/acl-rule.js';
-export { permissionsOf } from './http/route-permissions.js';
-export { apiDocument } from './openapi/api-document.js';
-export type { ApiDocument } from './openapi/api-document.js';
-export type { OtherContent, ParameterDescription, RouteDescription } from './openapi/route-description.js';
+export { defineRoute } from '@steppe/http';
+export { requirementOf } from '@steppe/http';
+export { permissionsOf } from '@steppe/http';
+export { apiDocument } from '@steppe/agent-core';
+export type { ApiDocument } from '@steppe/http';
+export type { OtherContent, ParameterDescription, RouteDescription } from '@steppe/http';
 /** Forms of values for the descriptions of routes. */
-export * as shapes from './openapi/json-schema.js';
-export type { JsonSchema, Shape } from './openapi/json-schema.js';
+export { shapes } from '@steppe/http';
+export type { JsonSchema, Shape } from '@steppe/http/schema';
 export type {
   AclRule,
   RequestRequirement,
@@ -33,26 +29,23 @@ export type {
   Requirement,
   RuleRequirement,
   TokenErrorStyle,
-} from './http/acl-rule.js';
-export type { AnyHttpRoute, HttpMethod, HttpRoute, HttpRouteContribution, RoleRule } from './http/route.js';
-export type { PathParameters } from './http/request/path-parameters.js';
-export { ApiRequest } from './http/request/api-request.js';
-export { Query } from './http/request/query.js';
-export type { CommonParameters } from './http/request/common-parameters.js';
-export { bytes, chunks, empty, json, plainText, stream } from './http/reply/reply.js';
-export type { ByteSink, Reply, ReplyHeaders, StreamWriter } from './http/reply/reply.js';
-export { API_ERRORS, apiError } from './http/api-error.js';
-export type { ApiError, ApiErrorCode, ApiErrorDetail } from './http/api-error.js';
-export { TableErrorMapper } from './http/error-mapper.js';
-export type { HttpErrorMapper, HttpFailure } from './http/error-mapper.js';
-export type { ExpressContribution } from './http/express-host.js';
-export type { RequestHandler } from './http/request-handler.js';
-export type { UpgradeHandler } from './http/socket/upgrade-handler.js';
+} from '@steppe/http';
+export type { AnyHttpRoute, HttpMethod, HttpRoute, HttpRouteContribution, RoleRule } from '@steppe/http';
+export type { PathParameters } from '@steppe/http';
+export { ApiRequest } from '@steppe/http';
+export { Query } from '@steppe/http';
+export type { CommonParameters } from '@steppe/http';
+export { bytes, chunks, empty, json, plainText, stream } from '@steppe/http';
+export type { ByteSink, Reply, ReplyHeaders, StreamWriter } from '@steppe/http';
+export type { HttpErrorMapper, HttpFailure } from '@steppe/http';
+export type { ExpressContribution } from '@steppe/http';
+export type { RequestHandler } from '@steppe/http';
+export type { UpgradeHandler } from '@steppe/http';
 
-export type { HealthCheck, HealthCheckOptions, HealthResult } from './health/health-check.js';
-export { HEALTHY } from './health/health-check.js';
-export type { StatsSection } from './stats/stats-section.js';
-export type { Reloadable } from './reload/reloader.js';
+export type { HealthCheck, HealthCheckOptions, HealthResult } from '@steppe/agent-core';
+export { HEALTHY } from '@steppe/agent-core';
+export type { StatsSection } from '@steppe/agent-core';
+export type { Reloadable } from '@steppe/agent-core';
 
 export type {
   BlockingReadOptions,
@@ -62,10 +55,17 @@ export type {
   ReadOptions,
   StateRead,
   StateServer,
-} from './cluster/cluster-view.js';
-export type { TargetQuery, TargetResolver } from './targets/target-resolver.js';
-export type { Destination } from './targets/destination.js';
-export type { AgentName, AnsweredBy } from './http/answered-by.js';
-export { AGENT_METRICS } from './metrics/agent-metrics.js';
-export { verifyAuditLog } from './audit/verify-audit-log.js';
-export type { AuditVerdict } from './audit/verify-audit-log.js';
+} from '@steppe/region-api';
+export type { TargetQuery, TargetResolver } from '@steppe/http';
+export type { Destination } from '@steppe/http';
+export type { AgentName, AnsweredBy } from '@steppe/http';
+export { AGENT_METRICS } from '@steppe/agent-core';
+export { verifyAuditLog } from '@steppe/agent-core';
+export type { AuditVerdict } from '@steppe/agent-core';
+
+export { API_ERRORS, apiError, TableErrorMapper } from './api-errors.js';
+export type { ApiError, ApiErrorCode, ApiErrorDetail } from './api-errors.js';
+export { nodeHost, runAgentCommand } from './node-host.js';
+export type { AgentFactory } from './node-host.js';
+export type { ServerHost as AgentHost } from '@steppe/region-api';
+export type { ErrorTable } from '@steppe/http';

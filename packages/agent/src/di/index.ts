@@ -1,22 +1,16 @@
-export { aclRoutesModule } from './acl-routes-module.js';
-export { aclServerModule } from './acl-server-module.js';
-export { composeAgent } from './compose-agent.js';
-export { clientOnlyModule } from './client-only-module.js';
-export { clientRoleModule } from './client-role-module.js';
-export { commonModule } from './common-module.js';
-export { jobsServerModule } from './jobs-server-module.js';
-export { roleRoutesModule } from './role-routes-module.js';
-export { schedulingModule } from './scheduling-module.js';
-export { schedulingRoutesModule } from './scheduling-routes-module.js';
-export { serverRoleModule } from './server-role-module.js';
-export { hostModule, httpListenerModule } from './host-module.js';
+export { composeAgent } from '@steppe/agent-core/di';
+export { baseModules } from '@steppe/agent-core/di';
+export { clientOnlyModule } from '@steppe/agent-core/di';
+export { clientRoleModule } from '@steppe/agent-core/di';
+export { commonModule } from '@steppe/agent-core/di';
+export { httpListenerModule } from '@steppe/agent-core/di';
+export { hostModule } from './host-module.js';
 export {
   Agent,
   AgentAddresses,
-  AgentHost,
   AgentIdentity,
-  ClusterView,
   DefaultHttpErrorMapper,
+  ErrorTable,
   ExpressContribution,
   HealthCheck,
   HttpErrorMapper,
@@ -25,4 +19,15 @@ export {
   Reloadable,
   StatsSection,
   TargetResolver,
-} from './tokens.js';
+} from '@steppe/agent-core/di';
+export { ClusterView, ServerHost as AgentHost } from '@steppe/region-api/di';
+export { contractsModule } from '@steppe/region-api/contracts';
+export { serverRoleModule } from '@steppe/server-role/di';
+export {
+  aclRoutesModule,
+  aclServerModule,
+  jobsServerModule,
+  roleRoutesModule,
+  schedulingModule,
+  schedulingRoutesModule,
+} from './deprecated-modules.js';

@@ -1,12 +1,12 @@
 import type { ResolvedCaller, TokenResolver } from '@steppe/acl';
 import { policiesOfWorkload, TokenReference } from '@steppe/acl';
 import { encodeAclPolicy, encodeAclRole, encodeAclToken, Secret } from '@steppe/domain';
+import { AclGetPolicies, AclGetRoles, AclWhoAmI, AclWorkload } from '@steppe/region-client';
 import type { RpcContribution, RpcEndpoint } from '@steppe/rpc';
 import { rpcEndpoint } from '@steppe/rpc';
 import type { StateStore } from '@steppe/state';
 import { ACL_ROLES } from '@steppe/state';
 import { regionError } from '../errors.js';
-import { AclGetPolicies, AclGetRoles, AclWhoAmI, AclWorkload } from './acl-methods.js';
 import { ownPolicyNames, ownRoleIds } from './own-rights.js';
 import { attachablePolicies, policyNamed } from './stored-policies.js';
 

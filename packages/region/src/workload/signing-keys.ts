@@ -1,20 +1,20 @@
 import type { Allocation } from '@steppe/domain';
 import { errorMessage, identitiesOf, isClientTerminal, Secret } from '@steppe/domain';
+import { CLOCK_LEEWAY_MS } from '@steppe/region-client';
 import type { Clock, Logger, Phase, Random, Startable, Timer } from '@steppe/runtime';
 import type { Indexed, Leadership, SigningKey, StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { ALLOCATIONS, SIGNING_KEYS, VARIABLES } from '@steppe/state';
 import { exportJWK, exportPKCS8, generateKeyPair } from 'jose';
 import { regionError } from '../errors.js';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
-import { encryptAgain } from '../variables/encrypt-again.js';
 import { unreadableIn } from '../unreadable/unreadable-rows.js';
+import { encryptAgain } from '../variables/encrypt-again.js';
 import { activeKey } from './active-key.js';
 
 /**
  * Maximum clock difference between servers, milliseconds: extends the validity of tokens in both directions, as in
  * Nomad.
  */
-export const CLOCK_LEEWAY_MS = 60_000;
 
 export interface SigningKeysOptions {
   /** `server.root_key_rotation_threshold`, milliseconds: how long a key is used for signing. */

@@ -2,13 +2,13 @@ import type { WorkloadIdentity, WorkloadVerifier } from '@steppe/acl';
 import { signedTokenInvalid, tokenMalformed } from '@steppe/acl';
 import type { Allocation, Job, Secret, SignedIdentity, TaskIdentity } from '@steppe/domain';
 import { API_AUDIENCE, errorMessage, identitiesOf, isClientTerminal } from '@steppe/domain';
+import { CLOCK_LEEWAY_MS } from '@steppe/region-client';
 import type { Clock, Random } from '@steppe/runtime';
 import type { SigningKey, StateStore } from '@steppe/state';
 import { ALLOCATIONS, SIGNING_KEYS } from '@steppe/state';
 import type { JWTPayload } from 'jose';
 import { decodeProtectedHeader, errors, importJWK, importPKCS8, jwtVerify, SignJWT } from 'jose';
 import { demandKey } from './active-key.js';
-import { CLOCK_LEEWAY_MS } from './signing-keys.js';
 
 export interface WorkloadTokensOptions {
   readonly region: string;

@@ -1,0 +1,165 @@
+import type { AgentConfig } from '@steppe/config';
+import { errorMessage } from '@steppe/domain';
+import type {
+  ExpressContribution,
+  HttpErrorMapper,
+  HttpRouteContribution,
+  MountedRoutes,
+  ReplyHeaders,
+  TargetResolver,
+  UpgradeHandler,
+} from '@steppe/http';
+import type { AclGate, TlsSettings } from '@steppe/http/internal';
+import {
+  ApiDispatcher,
+  createExpressHost,
+  HttpListener,
+  loadTlsOptions,
+  MountedApi,
+  OriginGuard,
+  ParseErrors,
+  RequestPipeline,
+  RouteTable,
+  WebSocketCalls,
+} from '@steppe/http/internal';
+import type { Clock, Logger, Metrics, Phase, Startable } from '@steppe/runtime';
+import { validateHeaderName, validateHeaderValue } from 'node:http';
+import type { AuditLog } from '../audit/audit-log.js';
+import type { AgentIdentity } from '../identity/agent-identity.js';
+import { OperationMeter } from '../metrics/operation-meter.js';
+import type { ApiRelay } from '../relay/api-relay.js';
+import type { RelayedRequestHandler } from '../relay/relayed-request-handler.js';
+import type { Reloadable } from '../reload/reloader.js';
+
+export interface HttpApiOptions {
+  readonly config: AgentConfig;
+  readonly identity: AgentIdentity;
+  /** Whether the agent opens HTTP addresses of its own. */
+  readonly listens: boolean;
+}
+
+export interface HttpApiDeps {
+  readonly routes: readonly HttpRouteContribution[];
+  readonly express: readonly ExpressContribution[];
+  readonly gate: AclGate;
+  readonly errors: HttpErrorMapper;
+  readonly audit: AuditLog;
+  readonly mounted: MountedRoutes;
+  readonly targets: TargetResolver;
+  readonly relay: ApiRelay;
+  /** Receives requests that other agents forward. */
+  readonly entrance: RelayedRequestHandler;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+}
+
+/**
+ * The HTTP API of an agent: the route table, its dispatcher on Express, the agent's own listener, and the handler for
+ * the server of another application.
+ */
+export class HttpApi implements Startable, Reloadable {
+  readonly name = 'http';
+  readonly phase: Phase = 'listen';
+  /** All mounted routes. */
+  readonly table: RouteTable;
+  readonly mounted: MountedApi;
+  /** @param path - where the API is mounted, such as `/cluster` */
+  readonly upgradeHandlerAt: (path: string) => UpgradeHandler;
+  readonly #listener: HttpListener | undefined;
+
+  constructor({ config, identity, listens }: HttpApiOptions, deps: HttpApiDeps) {
+    const { clock, logger, metrics, gate, errors, targets, relay, entrance, audit } = deps;
+    const responseHeaders = validHeaders(config.httpApiResponseHeaders);
+    const options = { responseHeaders, aclEnabled: config.acl.enabled };
+    const meter = new OperationMeter({ metrics, clock });
+    this.table = new RouteTable(deps.routes.map((routes) => meter.measuredRoutes(routes)));
+    const { table } = this;
+    const pipeline = new RequestPipeline(
+      { roles: identity.roles, authoritativeRegion: config.server.authoritativeRegion },
+      { table, gate, targets, relay, errors, audit, logger },
+    );
+    entrance.attach({ table, pipeline });
+    deps.mounted.attach(table);
+    const dispatcher = new ApiDispatcher(options, { table, pipeline, clock, logger, metrics });
+    const handler = createExpressHost(dispatcher, deps.express);
+    const sockets = new WebSocketCalls({ table, pipeline, origins: new OriginGuard(options), clock });
+    this.upgradeHandlerAt = (path) => sockets.handlerAt(path);
+    const onStop = (): void => {
+      dispatcher.stop();
+      sockets.stop();
+    };
+    this.mounted = new MountedApi({ handler, hasRoute: (path) => table.match(path) !== undefined, onStop, clock });
+    deps.mounted.handler = this.mounted.handler;
+    if (!listens) return;
+    const parseErrors = new ParseErrors({ responseHeaders }, { refuseMethod: (path) => dispatcher.refuseMethod(path) });
+    this.#listener = new HttpListener(
+      {
+        hosts: config.addresses.http.split(/\s+/),
+        port: config.ports.http,
+        tls: tlsSettings(config),
+        maxConnectionsPerClient: config.limits.httpMaxConnsPerClient,
+        handshakeTimeoutMs: config.limits.httpsHandshakeTimeoutMs,
+      },
+      {
+        handler,
+        onUpgrade: this.upgradeHandlerAt(''),
+        onParseError: parseErrors.answer,
+        onStop,
+        clock,
+        logger,
+        metrics,
+      },
+    );
+  }
+
+  /** The bound addresses; empty before start, and without a listener. */
+  get addresses(): readonly { readonly host: string; readonly port: number }[] {
+    return this.#listener?.addresses ?? [];
+  }
+
+  async start(): Promise<void> {
+    await this.#listener?.start();
+    this.mounted.start();
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all([this.#listener?.stop(), this.mounted.stop()]);
+  }
+
+  /** @throws if the certificates are unusable */
+  async check(config: AgentConfig): Promise<void> {
+    const settings = tlsSettings(config);
+    if (settings !== undefined && this.#listener !== undefined) await loadTlsOptions(settings);
+  }
+
+  /** Applies new TLS settings to new connections; the ports stay open. */
+  async reload(config: AgentConfig): Promise<void> {
+    await this.#listener?.reloadTls(tlsSettings(config));
+  }
+}
+
+/** @throws if a configured header is invalid, which would otherwise fail every request */
+function validHeaders(headers: ReplyHeaders): ReplyHeaders {
+  try {
+    for (const [name, value] of Object.entries(headers)) {
+      validateHeaderName(name);
+      validateHeaderValue(name, value);
+    }
+    return headers;
+  } catch (error) {
+    throw new Error(`http_api_response_headers: ${errorMessage(error)}`, { cause: error });
+  }
+}
+
+function tlsSettings({ tls }: AgentConfig): TlsSettings | undefined {
+  if (!tls.http) return undefined;
+  return {
+    caFile: tls.caFile,
+    certFile: tls.certFile,
+    keyFile: tls.keyFile,
+    verifyClient: tls.verifyHttpsClient,
+    minVersion: tls.tlsMinVersion,
+    cipherSuites: tls.tlsCipherSuites,
+  };
+}

@@ -1,0 +1,29 @@
+import type { ClientRuntime } from '@steppe/client';
+import type { RpcContribution, RpcEndpoint } from '@steppe/rpc';
+import { rpcStreamEndpoint } from '@steppe/rpc';
+import type { Phase, Startable } from '@steppe/runtime';
+import { DiskSend } from '../rpc/disk-methods.js';
+
+/** Sends the ephemeral disks of this node to servers, and delays a shutdown until replacements have fetched theirs. */
+export class DiskSender implements RpcContribution, Startable {
+  readonly name = 'disk-sender';
+  /** Stops first, while the node is still connected. */
+  readonly phase: Phase = 'listen';
+  readonly stopTimeoutMs = 300_000;
+  readonly endpoints: readonly RpcEndpoint[];
+  readonly #client: ClientRuntime;
+
+  constructor(client: ClientRuntime) {
+    const exportDisk = client.exportDisk?.bind(client);
+    this.#client = client;
+    this.endpoints = exportDisk === undefined ? [] : [rpcStreamEndpoint(DiskSend, (order) => exportDisk(order))];
+  }
+
+  start(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  async stop(options: { readonly signal: AbortSignal }): Promise<void> {
+    await this.#client.deliverDisks?.(options);
+  }
+}

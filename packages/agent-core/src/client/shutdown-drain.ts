@@ -1,0 +1,117 @@
+import type { ClientRuntime } from '@steppe/client';
+import type { DrainSettings } from '@steppe/config';
+import type { DrainStatus } from '@steppe/domain';
+import { errorMessage, formatGoDuration, isSteppeError, msToNanoseconds } from '@steppe/domain';
+import type { RpcClient, RpcMethod } from '@steppe/rpc';
+import type { Clock, Logger } from '@steppe/runtime';
+import { sleep } from '@steppe/runtime';
+import type { NodeProof } from '../rpc/drain-methods.js';
+import { MAX_DRAIN_DEADLINE_MS, NodeDrainSelf, NodeGetDrain } from '../rpc/drain-methods.js';
+
+export interface ShutdownDrainOptions extends DrainSettings {
+  /** How long tasks may take to end after the deadline. */
+  readonly maxKillTimeoutMs: number;
+}
+
+export interface ShutdownDrainDeps {
+  readonly client: Pick<ClientRuntime, 'nodeId' | 'nodeSecret' | 'servers'>;
+  readonly rpc: Pick<RpcClient, 'call'>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+const POLL_MS = 500;
+/** Longer than a server holds a call while there is no leader. */
+const CALL_TIMEOUT_MS = 7_000;
+/** How long the servers may fail to answer, which is enough for an election. */
+const UNREACHABLE_MS = 15_000;
+/** Time for the orders of the servers and the last reports of the node. */
+const GRACE_MS = 5_000;
+
+/** Implements `drain_on_shutdown`: asks the servers to drain this node, and waits until they have. */
+export class ShutdownDrain {
+  /** The longest time that {@link run} takes, milliseconds. */
+  readonly timeoutMs: number;
+  readonly #options: ShutdownDrainOptions;
+  readonly #deps: ShutdownDrainDeps;
+
+  constructor(options: ShutdownDrainOptions, deps: ShutdownDrainDeps) {
+    this.#options = { ...options, deadlineMs: Math.min(Math.ceil(options.deadlineMs), MAX_DRAIN_DEADLINE_MS) };
+    this.#deps = deps;
+    this.timeoutMs = (this.#options.deadlineMs || MAX_DRAIN_DEADLINE_MS) + options.maxKillTimeoutMs + GRACE_MS;
+  }
+
+  /** Never rejects. @returns whether the node was drained */
+  async run({ signal: canceled }: { readonly signal: AbortSignal }): Promise<boolean> {
+    const { clock, logger } = this.#deps;
+    const { deadlineMs, force, ignoreSystemJobs } = this.#options;
+    logger.info('draining the node before shutdown', {
+      deadline: deadlineMs === 0 ? 'none' : goDuration(deadlineMs),
+      force,
+      ignore_system_jobs: ignoreSystemJobs,
+    });
+    const limit = new AbortController();
+    const timer = clock.setTimer(this.timeoutMs, () =>
+      limit.abort(new Error(`not finished within ${goDuration(this.timeoutMs)}`)),
+    );
+    const signal = AbortSignal.any([canceled, limit.signal]);
+    try {
+      await this.#drain(signal);
+      logger.info('node drained; it stays ineligible until "node eligibility -enable"');
+      return true;
+    } catch (error) {
+      const reason: unknown = signal.aborted ? signal.reason : error;
+      logger.error('failed to drain the node before shutdown', { error: errorMessage(reason) });
+      return false;
+    } finally {
+      timer.cancel();
+    }
+  }
+
+  async #drain(signal: AbortSignal): Promise<void> {
+    const { client, clock } = this.#deps;
+    const { deadlineMs, force, ignoreSystemJobs } = this.#options;
+    const proof: NodeProof = { nodeId: client.nodeId, secretId: client.nodeSecret.reveal() };
+    await this.#call(NodeDrainSelf, { ...proof, deadlineMs: force ? -1 : deadlineMs, ignoreSystemJobs }, signal);
+    let status: DrainStatus = 'draining';
+    while (status === 'draining') {
+      await sleep(clock, POLL_MS, { signal });
+      ({ status } = await this.#call(NodeGetDrain, proof, signal));
+    }
+    if (status !== 'complete') throw new Error('the drain was canceled');
+  }
+
+  /** Tries the servers in turn, until one answers or none has for {@link UNREACHABLE_MS}. */
+  async #call<Request, Reply>(
+    method: RpcMethod<Request, Reply>,
+    request: Request,
+    signal: AbortSignal,
+  ): Promise<Reply> {
+    const { client, rpc, clock } = this.#deps;
+    const giveUpAtMs = clock.monotonic() + UNREACHABLE_MS;
+    for (;;) {
+      const errors: unknown[] = [];
+      for (const server of client.servers()) {
+        try {
+          return await rpc.call(server, method, request, { signal, timeoutMs: CALL_TIMEOUT_MS });
+        } catch (error) {
+          if (signal.aborted || isRefusal(error)) throw error;
+          errors.push(error);
+        }
+      }
+      if (errors.length > 0 && errors.every((error) => isSteppeError(error, 'RPC_METHOD_UNKNOWN'))) {
+        throw new Error('the servers are too old for drain_on_shutdown: upgrade them, or use "node drain"');
+      }
+      if (clock.monotonic() >= giveUpAtMs) {
+        const cause = errors.length === 0 ? 'no servers are known' : errorMessage(errors.at(-1));
+        throw new Error(`no server has answered for ${goDuration(UNREACHABLE_MS)}: ${cause}`);
+      }
+      await sleep(clock, POLL_MS, { signal });
+    }
+  }
+}
+
+const isRefusal = (error: unknown): boolean =>
+  isSteppeError(error, 'NODE_NOT_FOUND') || isSteppeError(error, 'NODE_SECRET_MISMATCH');
+
+const goDuration = (ms: number): string => formatGoDuration(msToNanoseconds(ms));

@@ -1,0 +1,72 @@
+import { AgentConfig } from '@steppe/config/di';
+import { MountedRoutes } from '@steppe/http';
+import { LogExporter, LogHub } from '@steppe/log-stream/di';
+import { Profiler } from '@steppe/profiling/di';
+import { Clock, many, namedLogger, optional, provide } from '@steppe/runtime/di';
+import { ContainerModule } from 'inversify';
+import { HealthMonitor } from '../health/health-monitor.js';
+import { readHostData } from '../host/host-data.js';
+import { LogOutput } from '../lifecycle/log-output.js';
+import { Reloader } from '../reload/reloader.js';
+import { DebugPprofRoutes } from '../routes/debug-pprof-routes.js';
+import { HealthRoutes } from '../routes/health-routes.js';
+import { HostRoutes } from '../routes/host-routes.js';
+import { LogLevelRoutes } from '../routes/log-level-routes.js';
+import { MonitorRoutes } from '../routes/monitor-routes.js';
+import { OpenApiRoutes } from '../routes/openapi-routes.js';
+import { PprofRoutes } from '../routes/pprof-routes.js';
+import { ReloadRoutes } from '../routes/reload-routes.js';
+import { SelfRoutes } from '../routes/self-routes.js';
+import { UiRoutes } from '../routes/ui-routes.js';
+import { AgentHost, AgentIdentity, HttpRouteContribution, LocalMember, StatsSection } from './tokens.js';
+
+/** Routes about the agent itself. */
+export const agentRoutesModule = new ContainerModule(({ bind }) => {
+  provide(
+    bind(SelfRoutes),
+    { reloader: Reloader, membership: optional(LocalMember), sections: many(StatsSection) },
+    ({ reloader, membership, sections }) =>
+      new SelfRoutes({ config: () => reloader.config, member: () => membership?.local(), sections }),
+  );
+  bind(HttpRouteContribution).toService(SelfRoutes);
+  provide(
+    bind(HealthRoutes),
+    { identity: AgentIdentity, monitor: HealthMonitor },
+    ({ identity, monitor }) => new HealthRoutes({ region: identity.region }, { monitor }),
+  );
+  bind(HttpRouteContribution).toService(HealthRoutes);
+  provide(
+    bind(HostRoutes),
+    { host: AgentHost },
+    ({ host }) => new HostRoutes({ read: () => readHostData({ environment: host.environment }) }),
+  );
+  bind(HttpRouteContribution).toService(HostRoutes);
+  provide(
+    bind(MonitorRoutes),
+    { config: AgentConfig, hub: LogHub, exporter: LogExporter, output: LogOutput, clock: Clock },
+    ({ config: { logStream }, hub, exporter, output: { history }, clock }) =>
+      new MonitorRoutes(logStream, { hub, exporter, history, clock }),
+  );
+  bind(HttpRouteContribution).toService(MonitorRoutes);
+  provide(bind(LogLevelRoutes), { hub: LogHub, logger: namedLogger('agent') }, (deps) => new LogLevelRoutes(deps));
+  bind(HttpRouteContribution).toService(LogLevelRoutes);
+  provide(bind(PprofRoutes), { profiler: Profiler }, ({ profiler }) => new PprofRoutes({ profiler }));
+  bind(HttpRouteContribution).toService(PprofRoutes);
+  provide(
+    bind(DebugPprofRoutes),
+    { config: AgentConfig, profiler: Profiler },
+    ({ config: { enableDebug }, profiler }) => new DebugPprofRoutes({ enabled: enableDebug }, { profiler }),
+  );
+  bind(HttpRouteContribution).toService(DebugPprofRoutes);
+  provide(bind(OpenApiRoutes), { mounted: MountedRoutes }, ({ mounted }) => new OpenApiRoutes(mounted));
+  bind(HttpRouteContribution).toService(OpenApiRoutes);
+  provide(bind(ReloadRoutes), { reloader: Reloader }, ({ reloader }) => new ReloadRoutes(reloader));
+  bind(HttpRouteContribution).toService(ReloadRoutes);
+  provide(
+    bind(UiRoutes),
+    { config: AgentConfig, host: AgentHost },
+    ({ config: { acl, region, ui }, host: { consoleFolder } }) =>
+      new UiRoutes(ui.enabled ? consoleFolder : undefined, { aclEnabled: acl.enabled, region }),
+  );
+  bind(HttpRouteContribution).toService(UiRoutes);
+});

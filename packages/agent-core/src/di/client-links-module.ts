@@ -1,0 +1,47 @@
+import { namedLogger, provide, Startable } from '@steppe/runtime/di';
+import { ContainerModule } from 'inversify';
+import { AllocLink, ClientRuntime, ServerLink, VolumeLink } from '@steppe/client/di';
+import { AgentConfig } from '@steppe/config/di';
+import { ReverseLinkOptions, ReverseRpcContribution, ReverseSelf, ReverseServers, RpcClient } from '@steppe/rpc/di';
+import { RpcAllocLink } from '../client/rpc-alloc-link.js';
+import { RpcVolumeLink } from '../client/rpc-volume-link.js';
+import { RpcServerLink } from '../client/rpc-server-link.js';
+import { RelayedRequestHandler } from '../relay/relayed-request-handler.js';
+import { DiskSender } from '../client/disk-sender.js';
+import { AgentIdentity } from './tokens.js';
+
+/** A client that is connected to a dead server is unreachable, so it checks the connection more often. */
+const REVERSE_PING_MS = 5_000;
+
+/** The RPC between a client node and its servers, in both directions. */
+export const clientLinksModule = new ContainerModule(({ bind }) => {
+  provide(bind(VolumeLink), { rpc: RpcClient }, ({ rpc }) => new RpcVolumeLink(rpc));
+  provide(
+    bind(AllocLink),
+    { rpc: RpcClient, logger: namedLogger('client') },
+    ({ rpc, logger }) => new RpcAllocLink(rpc, logger),
+  );
+  provide(bind(ServerLink), { rpc: RpcClient }, ({ rpc }) => new RpcServerLink(rpc));
+  provide(
+    bind(ReverseSelf),
+    { identity: AgentIdentity, client: ClientRuntime },
+    ({ identity: { region }, client }) =>
+      () => ({ identity: { role: 'client' as const, region, id: client.nodeId }, secret: client.nodeSecret }),
+  );
+  provide(
+    bind(ReverseServers),
+    { client: ClientRuntime },
+    ({ client }) =>
+      () =>
+        client.servers(),
+  );
+  provide(bind(ReverseLinkOptions), { config: AgentConfig }, ({ config: { rpc } }) => ({
+    dialTimeoutMs: rpc.dialTimeoutMs,
+    keepAliveIntervalMs: Math.min(rpc.keepAliveIntervalMs, REVERSE_PING_MS),
+    keepAliveTimeoutMs: Math.min(rpc.connectionWriteTimeoutMs, REVERSE_PING_MS),
+  }));
+  provide(bind(ReverseRpcContribution), { relayed: RelayedRequestHandler }, ({ relayed: { reverse } }) => reverse);
+  provide(bind(DiskSender), { client: ClientRuntime }, ({ client }) => new DiskSender(client));
+  bind(ReverseRpcContribution).toService(DiskSender);
+  bind(Startable).toService(DiskSender);
+});

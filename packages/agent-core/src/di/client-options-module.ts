@@ -1,0 +1,129 @@
+import { provide } from '@steppe/runtime/di';
+import { ContainerModule } from 'inversify';
+import { execOptions, rawExecOptions } from '@steppe/client';
+import { ClientRuntimeOptions, ExecOptions, FingerprintOptions, RawExecOptions } from '@steppe/client/di';
+import { AgentConfig } from '@steppe/config/di';
+import type { ReservedResources } from '@steppe/domain';
+import { parseCores } from '@steppe/domain';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { clientFolder } from '../identity/create-identity.js';
+import { privatePaths } from '../host/private-paths.js';
+import { BUILD } from '../identity/build.js';
+import { AgentAddresses, AgentHost, AgentIdentity } from './tokens.js';
+
+const prefersIpv6 = ({ client }: AgentConfig): boolean => client.preferredAddressFamily.toLowerCase() === 'ipv6';
+
+/** Translates the configuration into the options of the client's packages. */
+export const clientOptionsModule = new ContainerModule(({ bind }) => {
+  provide(bind(FingerprintOptions), { config: AgentConfig, addresses: AgentAddresses }, ({ config, addresses }) => ({
+    cpuTotalCompute: config.client.cpuTotalCompute,
+    usableCores: coresOf(config.client.reservableCores),
+    reserved: reservedOf(config),
+    memoryTotalMb: config.client.memoryTotalMb,
+    storageFolder: config.client.allocDir || config.dataDir || tmpdir(),
+    networkInterface: config.client.networkInterface,
+    prefersIpv6: prefersIpv6(config),
+    networkSpeed: config.client.networkSpeed,
+    hostNetworks: config.client.hostNetwork,
+    bridge: bridgeOf(config),
+    diskTotalMb: config.client.diskTotalMb,
+    diskFreeMb: config.client.diskFreeMb,
+    version: BUILD.fullVersion,
+    serviceDiscovery: config.client.nomadServiceDiscovery ?? true,
+    httpAddress: addresses.http,
+  }));
+  provide(
+    bind(ClientRuntimeOptions),
+    { config: AgentConfig, identity: AgentIdentity, addresses: AgentAddresses, host: AgentHost },
+    ({ config, identity, addresses, host }) => {
+      const { client, tls, devMode } = config;
+      const stateFolder = clientFolder(config);
+      return {
+        node: {
+          name: identity.nodeName,
+          datacenter: identity.datacenter,
+          nodeClass: client.nodeClass,
+          nodePool: client.nodePool,
+          meta: client.meta,
+          httpAddress: addresses.http,
+          tlsEnabled: tls.http,
+          reserved: reservedOf(config),
+          hostVolumes: Object.fromEntries(
+            client.hostVolume.map(({ name, path, readOnly }) => [name, { path, readOnly }]),
+          ),
+          minDynamicPort: client.minDynamicPort,
+          maxDynamicPort: client.maxDynamicPort,
+          hostNetworks: Object.fromEntries(client.hostNetwork.map((network) => [network.name, network])),
+          defaultIneligible: client.defaultIneligible,
+          maxAllocs: client.nodeMaxAllocs,
+          gcVolumesOnNodeGc: client.gcVolumesOnNodeGc,
+          prefersIpv6: prefersIpv6(config),
+        },
+        ...(stateFolder === undefined ? {} : { stateFolder }),
+        ...(config.dataDir === '' ? {} : { dataFolder: config.dataDir }),
+        // An agent with both roles uses its own server first.
+        seeds: () => [
+          ...(identity.roles.server ? [addresses.rpc] : []),
+          ...client.servers,
+          ...client.serverJoin.retryJoin,
+        ],
+        devMode,
+        ...(client.allocDir === '' ? {} : { allocFolder: client.allocDir }),
+        ...volumesFolderOf(config),
+        ...(client.cgroupParent === '' ? {} : { cgroupParent: client.cgroupParent }),
+        lists: client.options,
+        maxKillTimeoutMs: client.maxKillTimeoutMs,
+        maxAllocs: client.gcMaxAllocs,
+        garbage: {
+          intervalMs: client.gcIntervalMs,
+          maxDiskPercent: client.gcDiskUsageThreshold,
+          maxInodePercent: client.gcInodeUsageThreshold,
+        },
+        environment: host.environment,
+        bridge: bridgeOf(config),
+      };
+    },
+  );
+  provide(bind(RawExecOptions), { config: AgentConfig }, ({ config: { client, plugin, devMode } }) => {
+    const options = rawExecOptions(blockOf(plugin.find(({ name }) => name === 'raw_exec')?.config));
+    // The older form of the setting.
+    const isOn = ['1', 'true'].includes(client.options['driver.raw_exec.enable'] ?? '');
+    return { ...options, enabled: options.enabled || devMode || isOn };
+  });
+  provide(bind(ExecOptions), { config: AgentConfig }, ({ config }) => ({
+    ...execOptions(blockOf(config.plugin.find(({ name }) => name === 'exec')?.config)),
+    chrootEnv: Object.keys(config.client.chrootEnv).length === 0 ? undefined : config.client.chrootEnv,
+    hiddenPaths: privatePaths(config),
+  }));
+});
+
+/** `undefined` if the configuration names none. */
+const coresOf = (text: string): readonly number[] | undefined => (text === '' ? undefined : parseCores(text));
+
+const reservedOf = ({ client: { reserved } }: AgentConfig): ReservedResources => {
+  const cores = coresOf(reserved.cores);
+  return {
+    cpuShares: reserved.cpu,
+    ...(cores === undefined ? {} : { cores }),
+    memoryMb: reserved.memory,
+    diskMb: reserved.disk,
+    ports: reserved.reservedPorts,
+  };
+};
+
+const bridgeOf = ({ client }: AgentConfig) => ({
+  name: client.bridgeNetworkName,
+  subnet: client.bridgeNetworkSubnet,
+  hairpinMode: client.bridgeNetworkHairpinMode,
+  bindsEveryAddress: client.bindWildcardDefaultHostNetwork,
+});
+
+const volumesFolderOf = ({ client, dataDir }: AgentConfig): { readonly volumesFolder?: string } => {
+  const folder = client.hostVolumesDir || (dataDir === '' ? '' : join(dataDir, 'host_volumes'));
+  return folder === '' ? {} : { volumesFolder: folder };
+};
+
+/** In JSON, a block may be a list of objects. */
+const blockOf = (config: unknown): Readonly<Record<string, unknown>> =>
+  Object.assign({}, ...[config].flat()) as Record<string, unknown>;

@@ -1,0 +1,50 @@
+import { ClientRuntime } from '@steppe/client/di';
+import { AgentConfig } from '@steppe/config/di';
+import { apiError } from '@steppe/http';
+import { Clock, namedLogger, optional, provide } from '@steppe/runtime/di';
+import { ContainerModule } from 'inversify';
+import { ClientAllocationRoutes } from '../routes/client/client-allocation-routes.js';
+import { ClientFilesRoutes } from '../routes/client/client-files-routes.js';
+import { ClientNodeRoutes } from '../routes/client/client-node-routes.js';
+import { CommandRoutes } from '../routes/client/command-routes.js';
+import { ServersRoutes } from '../routes/servers-routes.js';
+import { HttpRouteContribution } from './tokens.js';
+
+/** `/v1/client`, on every agent; one without the client role forwards the requests. */
+export const clientRoutesModule = new ContainerModule(({ bind }) => {
+  provide(bind(ServersRoutes), { client: optional(ClientRuntime) }, ({ client }) => new ServersRoutes(ofRole(client)));
+  bind(HttpRouteContribution).toService(ServersRoutes);
+  provide(
+    bind(ClientFilesRoutes),
+    { client: optional(ClientRuntime), clock: Clock },
+    ({ client, clock }) => new ClientFilesRoutes({ client: ofRole(client), clock }),
+  );
+  bind(HttpRouteContribution).toService(ClientFilesRoutes);
+  provide(
+    bind(ClientAllocationRoutes),
+    { client: optional(ClientRuntime) },
+    ({ client }) => new ClientAllocationRoutes(ofRole(client)),
+  );
+  bind(HttpRouteContribution).toService(ClientAllocationRoutes);
+  provide(
+    bind(CommandRoutes),
+    { config: AgentConfig, client: optional(ClientRuntime), logger: namedLogger('http') },
+    ({ config, client, logger }) =>
+      new CommandRoutes({
+        client: ofRole(client),
+        logger,
+        isDisabled: config.client.disableRemoteExec,
+      }),
+  );
+  bind(HttpRouteContribution).toService(CommandRoutes);
+  provide(bind(ClientNodeRoutes), { client: optional(ClientRuntime) }, ({ client }) => new ClientNodeRoutes(client));
+  bind(HttpRouteContribution).toService(ClientNodeRoutes);
+});
+
+/** Wraps a service for routes that are only reached if the agent has its role. */
+function ofRole<T>(service: T | undefined): () => T {
+  return () => {
+    if (service === undefined) throw apiError('ROLE_MISSING');
+    return service;
+  };
+}

@@ -1,0 +1,66 @@
+import { TokenResolver } from '@steppe/acl/di';
+import { ClientMetrics } from '@steppe/client';
+import { ClientRuntime, TaskApi } from '@steppe/client/di';
+import { drainSettings } from '@steppe/config';
+import { AgentConfig } from '@steppe/config/di';
+import { isClientTerminal } from '@steppe/domain';
+import { MountedRoutes } from '@steppe/http';
+import { RpcClient } from '@steppe/rpc/di';
+import { Clock, MetricSource, namedLogger, provide, Random } from '@steppe/runtime/di';
+import { ContainerModule } from 'inversify';
+import { KnownServersCheck, RegionCheck } from '../client/client-checks.js';
+import { ClientStats } from '../client/client-stats.js';
+import { ShutdownDrain } from '../client/shutdown-drain.js';
+import { TaskApiCalls } from '../client/task-api-calls.js';
+import { RelayedRequestHandler } from '../relay/relayed-request-handler.js';
+import { AgentIdentity, HealthCheck, StatsSection } from './tokens.js';
+
+/** The Task API, the drain on shutdown, and the health and metrics of the node. */
+export const clientServicesModule = new ContainerModule(({ bind }) => {
+  bind(TaskApi).toDynamicValue((context) => {
+    const { acl } = context.get(AgentConfig);
+    return new TaskApiCalls({
+      entrance: context.get(RelayedRequestHandler),
+      mounted: context.get(MountedRoutes),
+      // Resolved on use, because the client runtime depends on this service.
+      resolver: () => (acl.enabled ? context.get(TokenResolver) : undefined),
+      isLive: (id) =>
+        context
+          .get(ClientRuntime)
+          .allocations()
+          .some((state) => state.allocation.id === id && !isClientTerminal(state)),
+      regionName: context.get(AgentIdentity).region,
+      region: () => context.get(ClientRuntime).region,
+      clock: context.get(Clock),
+      random: context.get(Random),
+    });
+  });
+  provide(
+    bind<ShutdownDrain | undefined>(ShutdownDrain),
+    { config: AgentConfig, client: ClientRuntime, rpc: RpcClient, clock: Clock, logger: namedLogger('client') },
+    ({
+      config: {
+        client: { drainOnShutdown, maxKillTimeoutMs },
+      },
+      client,
+      rpc,
+      clock,
+      logger,
+    }) => {
+      const settings = drainSettings(drainOnShutdown);
+      const deps = { client, rpc, clock, logger };
+      return settings && new ShutdownDrain({ ...settings, maxKillTimeoutMs }, deps);
+    },
+  );
+  provide(bind(KnownServersCheck), { client: ClientRuntime }, ({ client }) => new KnownServersCheck(client));
+  bind(HealthCheck).toService(KnownServersCheck);
+  provide(bind(HealthCheck), { client: ClientRuntime }, ({ client }) => new RegionCheck(client));
+  provide(
+    bind(ClientMetrics),
+    { config: AgentConfig, client: ClientRuntime },
+    ({ config: { telemetry }, client }) => new ClientMetrics(telemetry, client),
+  );
+  bind(MetricSource).toService(ClientMetrics);
+  provide(bind(ClientStats), { client: ClientRuntime }, ({ client }) => new ClientStats(client));
+  bind(StatsSection).toService(ClientStats);
+});

@@ -1,0 +1,19 @@
+import { combineModules } from './combine-modules.js';
+import { lifecycleModule } from './lifecycle-module.js';
+import { observabilityModule } from './observability-module.js';
+import { metricsModule } from './metrics-module.js';
+import { rpcModule } from './rpc-module.js';
+import { httpModule } from './http-module.js';
+import { agentRoutesModule } from './agent-routes-module.js';
+import { clientRoutesModule } from './client-routes-module.js';
+
+/** Services of every agent, regardless of its roles. The app binds `AgentConfig` and `AgentHost`. */
+export const commonModule = combineModules([
+  lifecycleModule,
+  observabilityModule,
+  metricsModule,
+  rpcModule,
+  httpModule,
+  agentRoutesModule,
+  clientRoutesModule,
+]);

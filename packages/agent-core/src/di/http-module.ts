@@ -1,0 +1,87 @@
+import { CallerWatch } from '@steppe/acl';
+import { TokenResolver, TokenResolverOptions } from '@steppe/acl/di';
+import { ClientRuntime } from '@steppe/client/di';
+import { AgentConfig } from '@steppe/config/di';
+import { MountedRoutes, TableErrorMapper } from '@steppe/http';
+import { AclGate } from '@steppe/http/internal';
+import { ReverseSessions, RpcClient } from '@steppe/rpc/di';
+import { Clock, many, Metrics, namedLogger, optional, provide, Startable } from '@steppe/runtime/di';
+import { ContainerModule } from 'inversify';
+import { HttpApi } from '../api/http-api.js';
+import { AuditLog } from '../audit/audit-log.js';
+import { ApiRelay } from '../relay/api-relay.js';
+import { RelayedRequestHandler } from '../relay/relayed-request-handler.js';
+import { AGENT_ERRORS } from '../routes/errors.js';
+import {
+  AgentIdentity,
+  DefaultHttpErrorMapper,
+  ErrorTable,
+  ExpressContribution,
+  HttpErrorMapper,
+  HttpListenerSwitch,
+  HttpRouteContribution,
+  Reloadable,
+  TargetResolver,
+  TokenSubstitution,
+} from './tokens.js';
+
+/** The HTTP API: authorization, errors, forwarding and the audit log. */
+export const httpModule = new ContainerModule(({ bind }) => {
+  provide(bind(TokenResolverOptions), { config: AgentConfig }, ({ config }) => ({ aclEnabled: config.acl.enabled }));
+  provide(bind(DefaultHttpErrorMapper), { tables: many(ErrorTable) }, ({ tables }) => new TableErrorMapper(tables));
+  bind(ErrorTable).toConstantValue(AGENT_ERRORS);
+  bind(HttpErrorMapper).toService(DefaultHttpErrorMapper);
+  provide(
+    bind(AclGate),
+    { config: AgentConfig, resolver: TokenResolver, clock: Clock, logger: namedLogger('http') },
+    ({ config, resolver, clock, logger }) =>
+      new AclGate(
+        { enableDebug: config.enableDebug },
+        { resolver, watch: new CallerWatch({}, { clock, resolver }), logger },
+      ),
+  );
+  provide(bind(RelayedRequestHandler), {}, () => new RelayedRequestHandler());
+  provide(
+    bind(ApiRelay),
+    {
+      rpc: RpcClient,
+      nodes: optional(ReverseSessions),
+      nodeTokens: optional(TokenSubstitution),
+      client: optional(ClientRuntime),
+    },
+    ({ rpc, nodes, nodeTokens, client }) =>
+      new ApiRelay({ rpc, nodes, nodeTokens, knownServers: () => client?.servers() ?? [] }),
+  );
+  provide(bind(MountedRoutes), {}, () => new MountedRoutes());
+  provide(
+    bind(AuditLog),
+    { config: AgentConfig, clock: Clock },
+    ({ config: { auditLog }, clock }) =>
+      new AuditLog({ path: auditLog.enabled ? auditLog.path : undefined }, { clock }),
+  );
+  bind(Startable).toService(AuditLog);
+  provide(
+    bind(HttpApi),
+    {
+      config: AgentConfig,
+      identity: AgentIdentity,
+      routes: many(HttpRouteContribution),
+      express: many(ExpressContribution),
+      gate: AclGate,
+      errors: HttpErrorMapper,
+      targets: TargetResolver,
+      relay: ApiRelay,
+      entrance: RelayedRequestHandler,
+      audit: AuditLog,
+      mounted: MountedRoutes,
+      listener: optional(HttpListenerSwitch),
+      clock: Clock,
+      logger: namedLogger('http'),
+      metrics: Metrics,
+    },
+    ({ config, identity, listener, ...deps }) =>
+      new HttpApi({ config, identity, listens: listener?.isOn ?? true }, deps),
+  );
+  bind(Startable).toService(HttpApi);
+  bind(Reloadable).toService(HttpApi);
+});

@@ -1,0 +1,58 @@
+import { Clock, many, Metrics, namedLogger, optional, provide, Random, Startable } from '@steppe/runtime/di';
+import { ContainerModule } from 'inversify';
+import { AgentConfig } from '@steppe/config/di';
+import { LogHub } from '@steppe/log-stream/di';
+import { Lifecycle } from '@steppe/runtime';
+import { ShutdownDrain } from '../client/shutdown-drain.js';
+import { HttpApi } from '../api/http-api.js';
+import { AgentAddresses as AgentAddressesImpl } from '../identity/agent-addresses.js';
+import { createIdentity } from '../identity/create-identity.js';
+import { Agent as AgentImpl } from '../lifecycle/agent.js';
+import { FatalErrors } from '../lifecycle/fatal-errors.js';
+import { UncaughtFailures } from '../lifecycle/uncaught-failures.js';
+import { LogOutput } from '../lifecycle/log-output.js';
+import { Reloader } from '../reload/reloader.js';
+import { tlsFiles } from '../reload/tls-files.js';
+import { Agent, AgentAddresses, AgentHost, AgentIdentity, LocalMember, Reloadable } from './tokens.js';
+
+/** The identity of the agent, its start and stop, and reloads. */
+export const lifecycleModule = new ContainerModule(({ bind }) => {
+  provide(bind(AgentIdentity), { config: AgentConfig, host: AgentHost, random: Random }, ({ config, host, random }) =>
+    createIdentity(config, { hostName: host.hostName, random }),
+  );
+  provide(bind(AgentAddresses), { config: AgentConfig }, ({ config }) => new AgentAddressesImpl(config));
+  provide(bind(FatalErrors), {}, () => new FatalErrors());
+  provide(
+    bind(UncaughtFailures),
+    { clock: Clock, logger: namedLogger('agent'), metrics: Metrics },
+    (deps) => new UncaughtFailures(deps),
+  );
+  provide(
+    bind(Reloader),
+    { config: AgentConfig, host: AgentHost, logger: namedLogger('agent') },
+    ({ config, host, logger }) => new Reloader(config, { read: host.readConfig, files: tlsFiles, logger }),
+  );
+  provide(
+    bind(Lifecycle),
+    { parts: many(Startable), clock: Clock, logger: namedLogger('agent') },
+    ({ parts, ...deps }) => new Lifecycle(parts, {}, deps),
+  );
+  provide(
+    bind(Agent),
+    {
+      identity: AgentIdentity,
+      lifecycle: Lifecycle,
+      api: HttpApi,
+      reloader: Reloader,
+      reloadables: many(Reloadable),
+      output: LogOutput,
+      hub: LogHub,
+      fatal: FatalErrors,
+      uncaught: UncaughtFailures,
+      membership: optional(LocalMember),
+      shutdownDrain: optional(ShutdownDrain),
+      logger: namedLogger('agent'),
+    },
+    (deps) => new AgentImpl(deps),
+  );
+});

@@ -1,0 +1,50 @@
+import { Clock, many, Metrics, namedLogger, provide } from '@steppe/runtime/di';
+import { ContainerModule } from 'inversify';
+import { AgentConfig } from '@steppe/config/di';
+import { BoundSinks, LogHub, LogHubOptions, LogSourceOptions } from '@steppe/log-stream/di';
+import { ProcessFacts, ProfilerOptions } from '@steppe/profiling/di';
+import { parseLogLevel } from '@steppe/runtime';
+import { HealthMonitor } from '../health/health-monitor.js';
+import { LogOutput } from '../lifecycle/log-output.js';
+import { LogLevelReload } from '../reload/log-level-reload.js';
+import { RuntimeStats } from '../stats/runtime-stats.js';
+import { AgentHost, AgentIdentity, HealthCheck, Reloadable, StatsSection } from './tokens.js';
+
+/** Logs, profiles, health and statistics. */
+export const observabilityModule = new ContainerModule(({ bind }) => {
+  provide(bind(LogHubOptions), { config: AgentConfig }, ({ config }) => ({
+    level: parseLogLevel(config.logLevel) ?? 'info',
+    json: config.logJson,
+    includeLocation: config.logIncludeLocation,
+  }));
+  provide(bind(LogSourceOptions), { host: AgentHost, output: LogOutput }, ({ host, output }) => ({
+    platform: host.platform,
+    currentPath: () => output.filePath,
+  }));
+  provide(
+    bind(LogOutput),
+    { config: AgentConfig, host: AgentHost, bound: BoundSinks, clock: Clock, metrics: Metrics },
+    ({ config, ...deps }) => new LogOutput(config, deps),
+  );
+  provide(bind(LogLevelReload), { hub: LogHub, logger: namedLogger('agent') }, (deps) => new LogLevelReload(deps));
+  bind(Reloadable).toService(LogLevelReload);
+  provide(
+    bind(ProfilerOptions),
+    { config: AgentConfig, host: AgentHost },
+    ({ config: { profiling }, host: { installFolder = '' } }) => ({
+      installPrefix: installFolder,
+      maxSeconds: profiling.maxDurationMs / 1_000,
+      stallThresholdMs: profiling.stallThresholdMs,
+      historyMs: profiling.historyMs,
+      historyIntervalMs: profiling.historyIntervalMs,
+    }),
+  );
+  provide(bind(ProcessFacts), { host: AgentHost }, ({ host }) => host.process);
+  provide(
+    bind(HealthMonitor),
+    { identity: AgentIdentity, checks: many(HealthCheck), clock: Clock },
+    ({ identity, ...deps }) => new HealthMonitor(identity.roles, deps),
+  );
+  provide(bind(RuntimeStats), {}, () => new RuntimeStats());
+  bind(StatsSection).toService(RuntimeStats);
+});

@@ -1,0 +1,49 @@
+import { namedLogger, optional, provide, Startable } from '@steppe/runtime/di';
+import { AgentConfig } from '@steppe/config/di';
+import { RpcClientOptions, RpcSecurity, RpcSelf } from '@steppe/rpc/di';
+import { ContainerModule } from 'inversify';
+import { ClientKeys } from '../rpc/client-keys.js';
+import { RpcCertificates } from '../rpc/rpc-certificates.js';
+import { SecurityWarnings } from '../rpc/security-warnings.js';
+import { AgentIdentity, LocalMember, Reloadable } from './tokens.js';
+
+/** The identity, credentials and options with which an agent of either role makes and accepts calls. */
+export const rpcModule = new ContainerModule(({ bind }) => {
+  provide(bind(RpcSelf), { identity: AgentIdentity }, ({ identity: { roles, region, serverId = '' } }) => () => ({
+    role: roles.server ? ('server' as const) : ('client' as const),
+    region,
+    id: serverId,
+  }));
+  provide(bind(RpcCertificates), { config: AgentConfig }, ({ config }) => new RpcCertificates(config));
+  bind(Reloadable).toService(RpcCertificates);
+  provide(bind(ClientKeys), { config: AgentConfig }, ({ config }) => new ClientKeys(config));
+  bind(Reloadable).toService(ClientKeys);
+  provide(
+    bind(RpcSecurity),
+    { config: AgentConfig, certificates: RpcCertificates, clientKeys: ClientKeys, membership: optional(LocalMember) },
+    ({ config: { insecure, server }, certificates, clientKeys, membership }) => ({
+      insecure,
+      tls: () => certificates.current,
+      // A server uses the current keys of the gossip pool. Client agents may still have the key in their configuration.
+      clusterKeys: () => membership?.localKeys() ?? (server.encrypt.isEmpty ? [] : [server.encrypt]),
+      clientKeys: () => clientKeys.current,
+    }),
+  );
+  provide(
+    bind(SecurityWarnings),
+    {
+      config: AgentConfig,
+      certificates: RpcCertificates,
+      membership: optional(LocalMember),
+      logger: namedLogger('agent'),
+    },
+    ({ config, ...deps }) => new SecurityWarnings(config, deps),
+  );
+  bind(Startable).toService(SecurityWarnings);
+  bind(Reloadable).toService(SecurityWarnings);
+  provide(bind(RpcClientOptions), { config: AgentConfig }, ({ config: { rpc } }) => ({
+    dialTimeoutMs: rpc.dialTimeoutMs,
+    keepAliveIntervalMs: rpc.keepAliveIntervalMs,
+    keepAliveTimeoutMs: rpc.connectionWriteTimeoutMs,
+  }));
+});

@@ -1,0 +1,31 @@
+/**
+ * Shared with Steppe's other packages. Not a public API: it may change in any release.
+ * @packageDocumentation
+ */
+export { AGENT_ERRORS } from '../routes/errors.js';
+export { combineModules } from '../di/combine-modules.js';
+export { LocalMember, TokenSubstitution } from '../di/tokens.js';
+export { isAuthoritative } from '../identity/agent-identity.js';
+export { serverFolder } from '../identity/create-identity.js';
+export { FatalErrors } from '../lifecycle/fatal-errors.js';
+export { OperationMeter } from '../metrics/operation-meter.js';
+export { ApiRelay } from '../relay/api-relay.js';
+export { RelayedRequestHandler } from '../relay/relayed-request-handler.js';
+export { NAMED_AGENT, NAMED_AGENT_QUERY } from '../routes/named-agent.js';
+export { MEMBER, MEMBER_STATUS } from '../routes/schemas/agent.js';
+export {
+  AllocGetAllocs,
+  AllocSignIdentities,
+  NodeGetClientAllocs,
+  NodeGetVolumes,
+  NodeRegister,
+  NodeUpdateAlloc,
+  NodeUpdateStatus,
+  NodeUpdateVolumes,
+  StatusHasNodeConnection,
+  StatusPing,
+} from '../rpc/cluster-methods.js';
+export { AllocGetPredecessors, DiskGetDemands, DiskRead, DiskSend } from '../rpc/disk-methods.js';
+export { NodeDrainSelf, NodeGetDrain } from '../rpc/drain-methods.js';
+export type { NodeProof } from '../rpc/drain-methods.js';
+export { RpcCertificates } from '../rpc/rpc-certificates.js';

@@ -1,0 +1,163 @@
+import { errorMessage } from '@steppe/domain';
+import type { RequestHandler, UpgradeHandler } from '@steppe/http';
+import type { RouteTable } from '@steppe/http/internal';
+import type { LogHub } from '@steppe/log-stream';
+import type { Lifecycle, Logger } from '@steppe/runtime';
+import type { HttpApi } from '../api/http-api.js';
+import type { ShutdownDrain } from '../client/shutdown-drain.js';
+import type { AgentIdentity } from '../identity/agent-identity.js';
+import type { Reloadable, Reloader } from '../reload/reloader.js';
+import type { FatalErrors } from './fatal-errors.js';
+import type { LocalMember } from './local-member.js';
+import type { LogOutput } from './log-output.js';
+import type { UncaughtFailures } from './uncaught-failures.js';
+
+export interface AgentDeps {
+  readonly identity: AgentIdentity;
+  readonly lifecycle: Lifecycle;
+  readonly api: HttpApi;
+  readonly reloader: Reloader;
+  readonly reloadables: readonly Reloadable[];
+  readonly output: LogOutput;
+  readonly hub: LogHub;
+  readonly fatal: FatalErrors;
+  readonly uncaught: UncaughtFailures;
+  /** `undefined` without the server role. */
+  readonly membership: LocalMember | undefined;
+  /** `undefined` without the client role or without `drain_on_shutdown`. */
+  readonly shutdownDrain?: Pick<ShutdownDrain, 'run' | 'timeoutMs'> | undefined;
+  readonly logger: Logger;
+}
+
+const aborted = (signal: AbortSignal | undefined): Promise<false> =>
+  new Promise((resolve) => {
+    if (signal?.aborted) resolve(false);
+    signal?.addEventListener('abort', () => resolve(false), { once: true });
+  });
+
+/** A composed agent that is ready to start. It can be started and stopped once. */
+export class Agent {
+  readonly #deps: AgentDeps;
+  readonly #stopping = new AbortController();
+  #drained: Promise<boolean> | undefined;
+
+  constructor(deps: AgentDeps) {
+    this.#deps = deps;
+    deps.output.attach(deps.hub);
+    deps.reloader.attach(deps.reloadables);
+  }
+
+  get identity(): AgentIdentity {
+    return this.#deps.identity;
+  }
+
+  /** Bound addresses of the HTTP API; empty before start, and if the agent opens none. */
+  get httpAddresses(): readonly { readonly host: string; readonly port: number }[] {
+    return this.#deps.api.addresses;
+  }
+
+  /**
+   * Serves the HTTP API in another application's server: `app.use('/cluster', agent.requestHandler)` in Express, or
+   * `createServer(agent.requestHandler)`. Answers 503 before the start and after the stop.
+   */
+  get requestHandler(): RequestHandler {
+    return this.#deps.api.mounted.handler;
+  }
+
+  /**
+   * The same for servers that leave the path of the API in the URL of the request, such as Fastify.
+   * @param path - such as `/cluster`
+   */
+  requestHandlerAt(path: string): RequestHandler {
+    return this.#deps.api.mounted.handlerAt(path);
+  }
+
+  /**
+   * Serves the WebSockets of the API, such as those of `alloc exec`, in another application's server:
+   * `server.on('upgrade', agent.upgradeHandlerAt('/cluster'))`. The handler returns whether a request was for the API;
+   * it leaves the others alone.
+   * @param path - where the API is mounted; default: at the root
+   */
+  upgradeHandlerAt(path = ''): UpgradeHandler {
+    return this.#deps.api.upgradeHandlerAt(path);
+  }
+
+  /** The routes of the HTTP API, as data. */
+  get routes(): RouteTable['routes'] {
+    return this.#deps.api.table.routes;
+  }
+
+  /** Resolves when the API accepts requests. On failure, everything that was started is stopped again. */
+  async start(): Promise<void> {
+    try {
+      await this.#deps.lifecycle.start();
+    } catch (error) {
+      await this.#closeLog();
+      throw error;
+    }
+    this.#deps.logger.info('agent started', { node: this.identity.nodeName });
+  }
+
+  /** Stops without leaving the gossip pool, so that other agents consider this one failed. Never rejects. */
+  async stop(): Promise<void> {
+    this.#deps.logger.info('stopping');
+    this.#stopping.abort(new Error('the agent is stopping'));
+    await this.#deps.lifecycle.stop();
+    await this.#closeLog();
+  }
+
+  /** The longest time that {@link drain} takes, milliseconds; 0 without `drain_on_shutdown`. */
+  get drainTimeoutMs(): number {
+    return this.#deps.shutdownDrain?.timeoutMs ?? 0;
+  }
+
+  /**
+   * Drains the node as `drain_on_shutdown` says, once. Never rejects.
+   * @returns false if the drain failed or did not finish in time
+   */
+  drain(): Promise<boolean> {
+    return (this.#drained ??= this.#deps.shutdownDrain?.run(this.#stopping) ?? Promise.resolve(true));
+  }
+
+  /**
+   * Drains the node if `drain_on_shutdown` is set, leaves the gossip pool, then stops. Never rejects.
+   * @param options - `signal`: when it aborts, the agent no longer waits until it has left
+   * @returns whether the node was drained and the agent had left before that
+   */
+  async leave({ signal }: { readonly signal?: AbortSignal } = {}): Promise<boolean> {
+    const { membership, logger } = this.#deps;
+    const isDrained = await Promise.race([this.drain(), aborted(signal)]);
+    logger.info('leaving the cluster');
+    const left = membership?.leave().catch((error: unknown) => {
+      logger.error('failed to leave the gossip pool', { error: errorMessage(error) });
+    });
+    const isOnTime = await Promise.race([Promise.resolve(left).then(() => true), aborted(signal)]);
+    await this.stop();
+    return isDrained && isOnTime;
+  }
+
+  /** Calls back on a fatal error, after which the agent should be stopped. */
+  onFatal(listener: (error: Error) => void): void {
+    this.#deps.fatal.onReport(listener);
+  }
+
+  /**
+   * Logs an uncaught exception or rejection that the process reports.
+   * @param kind - `uncaughtException` or `unhandledRejection`
+   */
+  reportUncaught(error: unknown, kind: string): void {
+    this.#deps.uncaught.report(error, kind);
+  }
+
+  /** Does the same as SIGHUP and `PUT /v1/agent/reload`. */
+  reload(): Promise<void> {
+    return this.#deps.reloader.reload();
+  }
+
+  /** Clears temporary log levels, whose timers would keep the process running for up to a day. */
+  #closeLog(): Promise<void> {
+    const { hub, output } = this.#deps;
+    for (const { logger } of hub.loggerLevels) hub.clearLoggerLevel(logger);
+    return output.close();
+  }
+}

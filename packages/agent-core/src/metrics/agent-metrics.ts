@@ -1,0 +1,25 @@
+import { HTTP_METRICS } from '@steppe/http/internal';
+
+/** Every metric that an agent emits about itself. */
+export const AGENT_METRICS = {
+  ...HTTP_METRICS,
+  /** Gauge: bytes of the V8 heap in use. */
+  heapUsed: 'runtime.alloc_bytes',
+  /** Gauge: resident set size, bytes. */
+  residentSet: 'runtime.sys_bytes',
+  /** Gauge: bytes outside the heap that V8 tracks (array buffers). */
+  external: 'runtime.external_bytes',
+  /** Gauge: 99th percentile of the event loop's delay over the last interval, seconds. */
+  loopDelay: 'runtime.event_loop_delay_p99_seconds',
+  /** Gauge: active handles and requests of the process. */
+  activeResources: 'runtime.num_goroutines',
+  /** Sample: pause of one garbage collection, nanoseconds. */
+  gcPause: 'runtime.gc_pause_ns',
+  /** Gauges: all garbage collections since the start, and their pauses in nanoseconds. */
+  gcRuns: 'runtime.total_gc_runs',
+  gcPauseTotal: 'runtime.total_gc_pause_ns',
+  /** Counter: uncaught exceptions and rejections. */
+  uncaughtFailures: 'runtime.uncaught_failures',
+  /** Gauge: seconds since the agent started. */
+  uptime: 'uptime',
+} as const;

@@ -1,0 +1,137 @@
+import type { Secret } from '@steppe/domain';
+import { errorMessage, isSteppeError } from '@steppe/domain';
+import type { Destination, Reply } from '@steppe/http';
+import { apiError, chunks as chunkedReply, empty } from '@steppe/http';
+import type { ApiCall } from '@steppe/http/internal';
+import { carriedHeaders } from '@steppe/http/internal';
+import type { ReverseSessions, RpcClient } from '@steppe/rpc';
+import { restrictNodeHead } from './node-reply.js';
+import type { RelayHead, RelayRequest } from './relay-method.js';
+import { AgentApi, readRelayReply } from './relay-method.js';
+
+/** Replaces a token before it is sent to a client node, which must not learn its secret. */
+export interface TokenSubstitution {
+  substitute(token: Secret): Promise<Secret>;
+}
+
+export interface ApiRelayDeps {
+  readonly rpc: RpcClient;
+  /** Client nodes connected to this server; `undefined` without the server role. */
+  readonly nodes: ReverseSessions | undefined;
+  /** `undefined` without the server role. */
+  readonly nodeTokens?: TokenSubstitution | undefined;
+  /** RPC addresses of the servers that this client agent knows, best first; empty without the client role. */
+  readonly knownServers: () => readonly string[];
+}
+
+interface RelayOptions {
+  readonly signal: AbortSignal;
+  readonly body?: RelayedBody;
+}
+
+/** The body of a forwarded request. It can be sent to another agent as long as nothing has been read from it. */
+class RelayedBody implements AsyncIterable<Uint8Array> {
+  readonly #call: ApiCall;
+  isBegun = false;
+
+  constructor(call: ApiCall) {
+    this.#call = call;
+  }
+
+  [Symbol.asyncIterator](): AsyncIterator<Uint8Array> {
+    this.isBegun = true;
+    // The answering agent enforces its own limit.
+    return this.#call.bodyStream({ maxBytes: Infinity })[Symbol.asyncIterator]();
+  }
+}
+
+/**
+ * Maximum number of forwards: client, its server, a server of the other region or one connected to the node, the node.
+ */
+const MAX_HOPS = 4;
+
+/** Whether a request has a body. That of a WebSocket are the messages of the client. */
+const hasBody = (call: ApiCall): boolean => !['GET', 'HEAD'].includes(call.method) || call.header('upgrade') !== '';
+
+/** Forwards requests to the agents that answer them. */
+export class ApiRelay {
+  readonly #deps: ApiRelayDeps;
+
+  constructor(deps: ApiRelayDeps) {
+    this.#deps = deps;
+  }
+
+  /**
+   * Resolves when the other agent starts to reply, whatever the reply is.
+   * @throws TOO_MANY_HOPS, NO_SERVERS, NODE_UNREACHABLE, or the reason why the agent could not be reached
+   */
+  async pass(call: ApiCall, to: Exclude<Destination, { readonly kind: 'here' }>): Promise<Reply> {
+    if (call.hops >= MAX_HOPS) throw apiError('TOO_MANY_HOPS');
+    const headers = carriedHeaders(call);
+    const request: RelayRequest = {
+      id: call.id,
+      method: call.method,
+      url: call.url,
+      authToken: call.token?.reveal() ?? null,
+      ...(Object.keys(headers).length === 0 ? {} : { headers }),
+      hops: call.hops + 1,
+    };
+    const options: RelayOptions = {
+      signal: call.signal,
+      ...(hasBody(call) ? { body: new RelayedBody(call) } : {}),
+    };
+    switch (to.kind) {
+      case 'server':
+        return this.#begin(this.#deps.rpc.stream(to.address, AgentApi, request, { region: to.region, ...options }));
+      case 'node': {
+        const token = call.token && (await this.#deps.nodeTokens?.substitute(call.token));
+        return this.#askNode(to.nodeId, { ...request, authToken: token?.reveal() ?? request.authToken }, options);
+      }
+      case 'known-server':
+        return this.#askKnownServers(request, options);
+    }
+  }
+
+  #askNode(nodeId: string, request: RelayRequest, options: RelayOptions): Promise<Reply> {
+    const session = this.#deps.nodes?.get(nodeId);
+    // The node disconnected after it was selected.
+    if (session === undefined) throw apiError('NODE_UNREACHABLE');
+    return this.#begin(session.stream(AgentApi, request, options), restrictNodeHead);
+  }
+
+  async #askKnownServers(request: RelayRequest, options: RelayOptions): Promise<Reply> {
+    let unreachable: unknown;
+    for (const server of this.#deps.knownServers()) {
+      try {
+        return withOrigin(await this.#begin(this.#deps.rpc.stream(server, AgentApi, request, options)));
+      } catch (error) {
+        if (!isSteppeError(error, 'RPC_UNREACHABLE') && !isSteppeError(error, 'RPC_PEER_REFUSED')) throw error;
+        // The part of the body that has already been read cannot be sent again.
+        if (options.body?.isBegun === true) throw new Error(`rpc error: ${errorMessage(error)}`, { cause: error });
+        unreachable = error;
+      }
+    }
+    throw unreachable === undefined ? apiError('NO_SERVERS') : new Error(`rpc error: ${errorMessage(unreachable)}`);
+  }
+
+  async #begin(chunks: AsyncIterable<Uint8Array>, restrict = (head: RelayHead): RelayHead => head): Promise<Reply> {
+    const { head: sent, body } = await readRelayReply(chunks);
+    const head = restrict(sent);
+    if (head.isEmpty !== true) return chunkedReply(body, head.headers, head.status);
+    // Reading to the end detects whether the other agent finished its reply.
+    for await (const _ of body);
+    return empty(head.status, head.headers);
+  }
+}
+
+/** Nomad: a client agent adds `rpc error: ` to errors of its server. */
+function withOrigin(reply: Reply): Reply {
+  if (reply.kind !== 'chunks' || reply.status !== 500) return reply;
+  if (!(reply.headers['Content-Type'] ?? '').startsWith('text/plain')) return reply;
+  return { ...reply, body: prefixed('rpc error: ', reply.body) };
+}
+
+async function* prefixed(text: string, body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  yield Buffer.from(text);
+  yield* body;
+}

@@ -1,0 +1,118 @@
+import { TokenReference } from '@steppe/acl';
+import { Secret } from '@steppe/domain';
+import type { Reply } from '@steppe/http';
+import { apiError, Query } from '@steppe/http';
+import type { ApiCall, EncodedReply, RequestPipeline, RouteTable } from '@steppe/http/internal';
+import { CallBody, collectBody, encodeReply, limitBody, routeFor } from '@steppe/http/internal';
+import type { RpcCallContext, RpcContribution } from '@steppe/rpc';
+import { rpcStreamEndpoint } from '@steppe/rpc';
+import type { RelayRequest } from './relay-method.js';
+import { AgentApi, encodeRelayHead } from './relay-method.js';
+
+interface Api {
+  readonly table: RouteTable;
+  readonly pipeline: RequestPipeline;
+}
+
+type TokenReader = (text: string) => Secret;
+const asSecret: TokenReader = (text) => new Secret(text);
+const asReferenceOrSecret: TokenReader = (text) => TokenReference.orSecret(text);
+
+/** Receives requests that other agents forward, and processes them like those of direct clients. */
+export class RelayedRequestHandler implements RpcContribution {
+  #api: Api | undefined;
+
+  readonly endpoints = [rpcStreamEndpoint(AgentApi, (request, context) => this.#answer(request, context, asSecret))];
+  /** For the reverse session of a node, which is the only way that a reference to a token may arrive. */
+  readonly reverse: RpcContribution = {
+    endpoints: [rpcStreamEndpoint(AgentApi, (request, context) => this.#answer(request, context, asReferenceOrSecret))],
+  };
+
+  /** Sets the API, which is created after the RPC listener. */
+  attach(api: Api): void {
+    this.#api = api;
+  }
+
+  async *#answer(request: RelayRequest, context: RpcCallContext, readToken: TokenReader): AsyncGenerator<Uint8Array> {
+    if (context.peer.role === 'client') this.#requireForwardable(request);
+    const over = new AbortController();
+    try {
+      const signal = AbortSignal.any([context.signal, over.signal]);
+      yield* this.#answerCall(request, callOf(request, { body: context.body, signal }, readToken));
+    } finally {
+      // Ends all work on behalf of the caller.
+      over.abort(new Error('the request has ended'));
+    }
+  }
+
+  /**
+   * Client agents only forward requests that another agent must answer. The others concern this server itself, such as
+   * its keyring, and are only served on its HTTP port.
+   * @throws PERMISSION_DENIED
+   */
+  #requireForwardable({ url, method }: RelayRequest): void {
+    const match = this.#api?.table.match(url.split('?', 1)[0] ?? '');
+    const route = match && routeFor(match, method);
+    if (route === undefined) return;
+    const isLocal = route.role?.needs === 'server' || (route.answeredBy?.kind ?? 'this-agent') === 'this-agent';
+    if (isLocal) throw apiError('PERMISSION_DENIED');
+  }
+
+  /** Answers a request from inside this agent. @param request - `body` is empty */
+  async ask(request: RelayRequest, { signal }: { readonly signal: AbortSignal }): Promise<EncodedReply> {
+    return (await this.#encoded(request, callOf(request, { body: noBody(), signal }, asSecret))).encoded;
+  }
+
+  async *#answerCall(request: RelayRequest, call: ApiCall): AsyncGenerator<Uint8Array> {
+    // Starts a stream before its head is sent, so that the caller misses nothing after the head.
+    const { encoded, isEmpty } = await this.#encoded(request, call);
+    const { status, headers, body } = encoded;
+    yield encodeRelayHead({ status, headers, ...(isEmpty && { isEmpty }) });
+    yield* body;
+  }
+
+  async #encoded(
+    { url }: RelayRequest,
+    call: ApiCall,
+  ): Promise<{ readonly encoded: EncodedReply; readonly isEmpty: boolean }> {
+    const mark = url.indexOf('?');
+    const query = mark === -1 ? Query.EMPTY : new Query(url.slice(mark + 1));
+    const path = mark === -1 ? url : url.slice(0, mark);
+    const reply = await this.#reply(call, path, query);
+    const encoded = encodeReply(reply, { pretty: query.pretty, signal: call.signal });
+    return { encoded, isEmpty: reply.kind === 'empty' };
+  }
+
+  #reply(call: ApiCall, path: string, query: Query): Reply | Promise<Reply> {
+    const match = this.#api?.table.match(path);
+    // Agents of the same version have the same routes; another version may lack some.
+    if (this.#api === undefined || match === undefined) throw apiError('ROUTE_UNKNOWN', path);
+    return this.#api.pipeline.answer(call, match, query);
+  }
+}
+
+async function* noBody(): AsyncGenerator<Uint8Array> {
+  // There is nothing to send.
+}
+
+function callOf(
+  { id, method, url, authToken, headers, hops }: RelayRequest,
+  { signal, body: chunks }: Pick<RpcCallContext, 'signal' | 'body'>,
+  readToken: TokenReader,
+): ApiCall {
+  const body = new CallBody({
+    whole: () => collectBody(chunks),
+    pieces: (limits) => limitBody(chunks, limits),
+  });
+  return {
+    id,
+    method,
+    url,
+    token: authToken === null ? undefined : readToken(authToken),
+    header: (name) => headers?.[name] ?? '',
+    hops,
+    signal,
+    body: () => body.whole(),
+    bodyStream: (limits) => body.pieces(limits),
+  };
+}

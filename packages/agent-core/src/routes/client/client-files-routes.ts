@@ -1,0 +1,229 @@
+import type { AllocFile, AllocFiles, ClientRuntime } from '@steppe/client';
+import { encodeTimestamp, isSteppeError } from '@steppe/domain';
+import type { ApiRequest, HttpRouteContribution, PathParameters, Query } from '@steppe/http';
+import { decidedLater, defineRoute, flagParameter, json } from '@steppe/http';
+import { FLAG, listOf, oneOf, TEXT } from '@steppe/http/schema';
+import type { Clock } from '@steppe/runtime';
+import { agentError } from '../errors.js';
+import { FILE_INFO } from '../schemas/allocation-usage.js';
+import { FRAMES_OR_TEXT } from '../schemas/streams.js';
+import { demandAllocation } from './demand-allocation.js';
+import { byteStream, followed } from './file-stream.js';
+
+export interface ClientFilesRoutesDeps {
+  readonly client: () => ClientRuntime;
+  readonly clock: Clock;
+}
+
+interface OfAllocation {
+  readonly id: string;
+}
+
+const ON_ITS_NODE = { kind: 'allocation', id: ({ id }: OfAllocation): string => id } as const;
+const READ_FS = decidedLater('NsOpAnyOf(namespace of the allocation, read-fs)');
+const READ_LOGS = decidedLater('NsOpAnyOf(namespace of the allocation, read-fs, read-logs)');
+
+const PATH = { path: { ...TEXT, isRequired: true } };
+const COUNT = { type: 'integer', minimum: 0 };
+const PLAIN = { plain: { ...FLAG, description: 'Whether to send the content as text, without frames.' } };
+const RANGE = {
+  origin: { ...oneOf('start', 'end'), description: 'Where `offset` counts from. Default: `start`.' },
+  offset: COUNT,
+};
+const CONTENT = { media: 'text/plain' };
+
+/** `/v1/client/fs/*`: files and logs of an allocation. The client node of the allocation answers. */
+export class ClientFilesRoutes implements HttpRouteContribution {
+  readonly routes;
+  readonly #deps: ClientFilesRoutesDeps;
+
+  constructor(deps: ClientFilesRoutesDeps) {
+    this.#deps = deps;
+    const { clock } = deps;
+    const common = {
+      methods: ['GET'],
+      cors: true,
+      confidential: true,
+      commonParameters: true,
+      answeredBy: ON_ITS_NODE,
+      validateFirst: true,
+    } as const;
+    this.routes = [
+      defineRoute({
+        ...common,
+        path: '/v1/client/fs/logs/:id',
+        summary: 'Read or follow the output of a task.',
+        describes: {
+          query: {
+            task: { ...TEXT, isRequired: true },
+            type: { ...oneOf('stdout', 'stderr'), isRequired: true },
+            follow: FLAG,
+            ...PLAIN,
+            ...RANGE,
+          },
+          reply: FRAMES_OR_TEXT,
+        },
+        acl: READ_LOGS,
+        parameters: (query, path) => ({ ...ofAllocation(path), ...logParameters(query) }),
+        handle: async (request) => {
+          const { id: _, plain, ...wanted } = request.parameters;
+          const files = await this.#demand(request, ['read-fs', 'read-logs']);
+          // Must be checked before the reply begins.
+          if (!files.hasTask(wanted.task)) throw agentError('ALLOC_LOG_TASK_UNKNOWN', wanted.task);
+          return followed((signal) => files.logs(wanted, { signal }), { plain, clock });
+        },
+      }),
+      defineRoute({
+        ...common,
+        path: '/v1/client/fs/stream/:id',
+        summary: 'Read and follow a file of an allocation.',
+        describes: {
+          query: { ...PATH, follow: { ...FLAG, description: 'Default: `true`.' }, ...PLAIN, ...RANGE },
+          reply: FRAMES_OR_TEXT,
+        },
+        acl: READ_FS,
+        parameters: (query, path) => ({
+          ...ofAllocation(path),
+          path: pathParameter(query),
+          follow: flagParameter(query, 'follow', true),
+          plain: flagParameter(query, 'plain'),
+          ...rangeParameters(query),
+        }),
+        handle: async (request) => {
+          const { id: _, plain, ...wanted } = request.parameters;
+          const files = await this.#demand(request, ['read-fs']);
+          await demandFile(files, wanted.path).catch((error: unknown) => {
+            // Only this route answers 400, as in Nomad.
+            throw isSteppeError(error, 'CLIENT_FILE_NOT_FOUND')
+              ? agentError('ALLOC_FILE_MISSING', error.message)
+              : error;
+          });
+          return followed((signal) => files.stream(wanted, { signal }), { plain, clock });
+        },
+      }),
+      defineRoute({
+        ...common,
+        path: '/v1/client/fs/cat/:id',
+        summary: 'Read a file of an allocation.',
+        describes: { query: PATH, reply: CONTENT },
+        acl: READ_FS,
+        parameters: (query, path) => ({ ...ofAllocation(path), path: pathParameter(query) }),
+        handle: async (request) => {
+          const files = await this.#demand(request, ['read-fs']);
+          const { path } = request.parameters;
+          await demandFile(files, path);
+          return byteStream(() => files.read(path));
+        },
+      }),
+      defineRoute({
+        ...common,
+        path: '/v1/client/fs/readat/:id',
+        summary: 'Read part of a file of an allocation.',
+        describes: {
+          query: {
+            ...PATH,
+            offset: COUNT,
+            limit: { ...COUNT, description: 'Number of bytes. Default: up to the end.' },
+          },
+          reply: CONTENT,
+        },
+        acl: READ_FS,
+        parameters: (query, path) => ({
+          ...ofAllocation(path),
+          path: pathParameter(query),
+          offset: countParameter(query, 'offset'),
+          ...limitParameter(query),
+        }),
+        handle: async (request) => {
+          const files = await this.#demand(request, ['read-fs']);
+          const { path, ...range } = request.parameters;
+          await demandFile(files, path);
+          return byteStream(() => files.read(path, range));
+        },
+      }),
+      defineRoute({
+        ...common,
+        path: '/v1/client/fs/stat/:id',
+        summary: 'Read the metadata of a file of an allocation.',
+        describes: { query: PATH, reply: FILE_INFO },
+        acl: READ_FS,
+        parameters: (query, path) => ({ ...ofAllocation(path), path: pathParameter(query) }),
+        handle: async (request) => {
+          const files = await this.#demand(request, ['read-fs']);
+          return json(encodeInfo(await files.stat(request.parameters.path)));
+        },
+      }),
+      defineRoute({
+        ...common,
+        path: '/v1/client/fs/ls/:id',
+        summary: 'List the files in a folder of an allocation.',
+        describes: { query: { path: { ...TEXT, description: 'Default: `/`.' } }, reply: listOf(FILE_INFO) },
+        acl: READ_FS,
+        parameters: (query, path) => ({ ...ofAllocation(path), path: query.get('path') || '/' }),
+        handle: async (request) => {
+          const files = await this.#demand(request, ['read-fs']);
+          return json((await files.list(request.parameters.path)).map(encodeInfo));
+        },
+      }),
+    ];
+  }
+
+  async #demand(request: ApiRequest<OfAllocation>, rights: readonly string[]): Promise<AllocFiles> {
+    const { id } = await demandAllocation(this.#deps.client(), request, rights);
+    return this.#deps.client().files(id);
+  }
+}
+
+/** Must be checked before the first byte is sent, because errors can only interrupt the reply afterwards. */
+async function demandFile(files: AllocFiles, path: string): Promise<void> {
+  if ((await files.stat(path)).isFolder) throw agentError('ALLOC_FILE_IS_FOLDER', path);
+}
+
+function ofAllocation(path: PathParameters): OfAllocation {
+  const id = (path['id'] ?? '').toLowerCase();
+  if (id === '') throw agentError('ALLOC_ID_MISSING');
+  return { id };
+}
+
+function pathParameter(query: Query): string {
+  const path = query.get('path');
+  if (path === '') throw agentError('ALLOC_PATH_MISSING');
+  return path;
+}
+
+function logParameters(query: Query) {
+  const task = query.get('task');
+  if (task === '') throw agentError('ALLOC_TASK_MISSING');
+  const type = query.get('type');
+  if (type !== 'stdout' && type !== 'stderr') throw agentError('ALLOC_LOG_TYPE_INVALID');
+  const follow = flagParameter(query, 'follow');
+  const plain = flagParameter(query, 'plain');
+  return { task, type, follow, plain, ...rangeParameters(query) } as const;
+}
+
+function rangeParameters(query: Query) {
+  const origin = query.get('origin') || 'start';
+  if (origin !== 'start' && origin !== 'end') throw agentError('ALLOC_ORIGIN_INVALID');
+  return { origin, offset: countParameter(query, 'offset') } as const;
+}
+
+function countParameter(query: Query, name: string): number {
+  const text = query.get(name) || '0';
+  if (!/^\d{1,15}$/.test(text)) throw agentError('ALLOC_COUNT_INVALID', name, text);
+  return Number(text);
+}
+
+/** Nomad: a limit of 0 or less reads to the end. */
+function limitParameter(query: Query): { readonly limit?: number } {
+  if (/^(-\d{1,15}|0*)$/.test(query.get('limit'))) return {};
+  return { limit: countParameter(query, 'limit') };
+}
+
+const encodeInfo = ({ name, isFolder, sizeBytes, mode, modifiedAtMs, contentType }: AllocFile) => ({
+  ...(contentType === undefined ? {} : { ContentType: contentType }),
+  FileMode: mode,
+  IsDir: isFolder,
+  ModTime: encodeTimestamp(modifiedAtMs),
+  Name: name,
+  Size: sizeBytes,
+});

@@ -1,0 +1,123 @@
+import type { ClientRuntime, CpuLoad, FileSystemUsage, HostUsage } from '@steppe/client';
+import type { HttpRouteContribution, Query } from '@steppe/http';
+import { apiError, defineRoute, empty, json, NODE_READ, NODE_WRITE } from '@steppe/http';
+import { TEXT } from '@steppe/http/schema';
+import { redactEnvironment } from '../../host/environment-redaction.js';
+import { NODE_METADATA, NODE_USAGE, REGION_ACCEPTED } from '../schemas/node-usage.js';
+
+interface OfNode {
+  readonly nodeId: string;
+}
+
+const parameters = (query: Query): OfNode => ({ nodeId: query.get('node_id') });
+const NODE_ID = { node_id: { ...TEXT, description: 'Default: the node that receives the request.' } };
+const THE_NODE = {
+  kind: 'agent',
+  name: ({ nodeId }: OfNode) => ({ nodeId, serverId: '' }),
+  unnamed: 'this-agent',
+} as const;
+
+/** Routes below `/v1/client` about a whole node: its usage, metadata, garbage and region. */
+export class ClientNodeRoutes implements HttpRouteContribution {
+  readonly routes;
+
+  /** @param client - `undefined` without the client role */
+  constructor(client: ClientRuntime | undefined) {
+    const demandClient = (): ClientRuntime => {
+      if (client === undefined) throw apiError('NODE_ID_MISSING');
+      return client;
+    };
+    this.routes = [
+      defineRoute({
+        path: '/v1/client/stats',
+        methods: ['GET'],
+        cors: true,
+        summary: 'Read the resource usage of a node.',
+        describes: { query: NODE_ID, reply: NODE_USAGE },
+        commonParameters: true,
+        acl: NODE_READ,
+        parameters,
+        answeredBy: THE_NODE,
+        handle: async () => json(encodeHost(await demandClient().hostUsage())),
+      }),
+      defineRoute({
+        path: '/v1/client/metadata',
+        methods: ['GET'],
+        cors: true,
+        confidential: true,
+        summary: 'Read the metadata of a node.',
+        describes: { query: NODE_ID, reply: NODE_METADATA },
+        commonParameters: true,
+        acl: NODE_READ,
+        parameters,
+        answeredBy: THE_NODE,
+        handle: async () => {
+          const configured = redactEnvironment(demandClient().metadata());
+          // Steppe cannot change the metadata of a running node.
+          return json({ Dynamic: {}, Meta: configured, Static: configured });
+        },
+      }),
+      defineRoute({
+        path: '/v1/client/gc',
+        // Nomad's clients use GET.
+        methods: ['GET', 'PUT', 'POST'],
+        mutates: true,
+        summary: 'Remove the data of terminal allocations from a node.',
+        describes: { query: NODE_ID },
+        commonParameters: true,
+        acl: NODE_WRITE,
+        parameters,
+        answeredBy: THE_NODE,
+        handle: async () => {
+          await demandClient().collectAll();
+          return empty();
+        },
+      }),
+      defineRoute({
+        path: '/v1/client/accept-region',
+        methods: ['PUT', 'POST'],
+        summary: 'Make a node follow servers that do not have the state of its region.',
+        describes: { query: NODE_ID, reply: REGION_ACCEPTED },
+        commonParameters: true,
+        acl: NODE_WRITE,
+        parameters,
+        answeredBy: THE_NODE,
+        handle: async () => json({ Changed: (await demandClient().region?.accept()) ?? false }),
+      }),
+    ];
+  }
+}
+
+const encodeHost = ({ atMs, uptimeSeconds, memory, cpus, cpuTicksUsed, disks, allocDisk }: HostUsage) => ({
+  AllocDirStats: encodeDisk(allocDisk),
+  CPU: cpus.map(encodeCpu),
+  CPUTicksConsumed: cpuTicksUsed,
+  DeviceStats: [],
+  DiskStats: disks.map(encodeDisk),
+  Memory: {
+    Available: memory.availableBytes,
+    Free: memory.freeBytes,
+    Total: memory.totalBytes,
+    Used: memory.usedBytes,
+  },
+  Timestamp: atMs * 1_000_000,
+  Uptime: uptimeSeconds,
+});
+
+const encodeCpu = ({ name, userPercent, systemPercent, idlePercent }: CpuLoad) => ({
+  CPU: name,
+  Idle: idlePercent,
+  System: systemPercent,
+  Total: 100 - idlePercent,
+  User: userPercent,
+});
+
+const encodeDisk = (disk: FileSystemUsage) => ({
+  Available: disk.availableBytes,
+  Device: disk.device,
+  InodesUsedPercent: disk.inodesUsedPercent,
+  Mountpoint: disk.mountpoint,
+  Size: disk.sizeBytes,
+  Used: disk.usedBytes,
+  UsedPercent: disk.usedPercent,
+});

@@ -1,0 +1,62 @@
+import type { FileFrame } from '@steppe/client';
+import { encodeJson } from '@steppe/domain';
+import type { ByteSink, Reply } from '@steppe/http';
+import { stream } from '@steppe/http';
+import type { Clock } from '@steppe/runtime';
+
+/** Interval of heartbeats to a waiting reader, milliseconds. */
+const HEARTBEAT_MS = 10_000;
+const HEARTBEAT = Buffer.from('{}');
+
+/** Streams bytes at the speed at which the reader accepts them. */
+export function byteStream(open: (signal: AbortSignal) => AsyncIterable<Uint8Array>): Reply {
+  return stream('text/plain', (sink, { signal }) => pump(open(signal), sink, signal));
+}
+
+/** Streams files, either as frames with heartbeats or as plain content. Nothing separates the frames, as in Nomad. */
+export function followed(
+  open: (signal: AbortSignal) => AsyncIterable<FileFrame>,
+  { plain, clock }: { readonly plain: boolean; readonly clock: Clock },
+): Reply {
+  return plain ? byteStream((signal) => dataOf(open(signal))) : frameStream(open, clock);
+}
+
+function frameStream(open: (signal: AbortSignal) => AsyncIterable<FileFrame>, clock: Clock): Reply {
+  return stream('application/json', async (sink, { signal }) => {
+    const beat = clock.setTicker(HEARTBEAT_MS, () => void sink.write(HEARTBEAT));
+    try {
+      await pump(encoded(open(signal)), sink, signal);
+    } finally {
+      beat.cancel();
+    }
+  });
+}
+
+async function* dataOf(frames: AsyncIterable<FileFrame>): AsyncGenerator<Uint8Array> {
+  for await (const { data } of frames) if (data.length > 0) yield data;
+}
+
+async function* encoded(frames: AsyncIterable<FileFrame>): AsyncGenerator<Uint8Array> {
+  for await (const { file, offset, data, fileEvent } of frames) {
+    const event = fileEvent === '' ? {} : { FileEvent: fileEvent };
+    yield Buffer.from(encodeJson({ Data: data, File: file, ...event, Offset: offset }));
+  }
+}
+
+async function pump(pieces: AsyncIterable<Uint8Array>, sink: ByteSink, signal: AbortSignal): Promise<void> {
+  for await (const piece of pieces) {
+    if (signal.aborted) return;
+    if (!sink.write(piece)) await drained(sink, signal);
+  }
+}
+
+function drained(sink: ByteSink, signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const go = (): void => {
+      signal.removeEventListener('abort', go);
+      resolve();
+    };
+    sink.onDrain(go);
+    signal.addEventListener('abort', go, { once: true });
+  });
+}

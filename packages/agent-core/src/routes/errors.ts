@@ -1,0 +1,49 @@
+import type { ErrorTable } from '@steppe/http';
+import { errorFactory } from '@steppe/http';
+
+/** Errors of `/v1/agent`, `/v1/client` and `/v1/metrics`. */
+export const AGENT_ERRORS = {
+  PROFILE_PARAMETER: { status: 400, text: (parameter: string, what: string) => `${parameter} is not for ${what}` },
+  PROFILE_SINCE_INVALID: { status: 400, text: (reason: string) => `invalid since: ${reason}` },
+  ALLOC_ID_MISSING: { status: 400, text: 'must provide a valid alloc id' },
+  ALLOC_TASK_MISSING: { status: 400, text: 'must provide task name' },
+  ALLOC_TASK_UNKNOWN: { status: 404, text: (task: string) => `unknown task name "${task}"` },
+  ALLOC_LOG_TASK_UNKNOWN: { status: 400, text: (task: string) => `unknown task name "${task}"` },
+  ALLOC_LOG_TYPE_INVALID: { status: 400, text: 'must provide log type (stdout/stderr)' },
+  ALLOC_ORIGIN_INVALID: { status: 400, text: 'origin must be start or end' },
+  ALLOC_PATH_MISSING: { status: 400, text: 'must provide a file name' },
+  ALLOC_FILE_MISSING: { status: 400, text: (reason: string) => reason },
+  ALLOC_FILE_IS_FOLDER: { status: 400, text: (path: string) => `file ${JSON.stringify(path)} is a directory` },
+  ALLOC_COUNT_INVALID: {
+    status: 400,
+    text: (name: string, value: string) => `error parsing ${name}: ${JSON.stringify(value)} is no count of bytes`,
+  },
+  ALLOC_RESTART_CONFLICT: {
+    status: 400,
+    text: (task: string) => `TaskName must be empty with AllTasks, got ${JSON.stringify(task)}`,
+  },
+  ALLOC_SIGNAL_MISSING: { status: 400, text: 'must provide a signal: Signal is empty' },
+  HOST_TARGETS_CONFLICT: { status: 400, text: 'Can only forward to either client node or server' },
+  REMOTE_EXEC_DISABLED: { status: 403, text: 'Permission denied: this node has disable_remote_exec' },
+  COMMAND_INVALID: { status: 400, text: (reason: string) => reason },
+  SERVER_ADDRESS_MISSING: { status: 400, text: 'missing server address' },
+  PPROF_ROOT: { status: 404, text: 'Invalid method' },
+  PROMETHEUS_DISABLED: { status: 415, text: 'Prometheus is not enabled' },
+  LOG_LEVEL_UNKNOWN: { status: 400, text: (level: string) => `Unknown log level: ${level}` },
+  LOG_OPTION_INVALID: {
+    status: 400,
+    text: (option: string, reason: string) => `Unknown option for ${option}: ${reason}`,
+  },
+  LOG_RING_DISABLED: { status: 400, text: 'log_ring is not enabled on the agent: it has no past log to stream' },
+  LOG_LEVEL_BODY_INVALID: { status: 400, text: (reason: string) => reason },
+  EXPORT_OPTION_INVALID: {
+    status: 400,
+    text: (option: string, reason: string) => `Unknown value for ${option}: ${reason}`,
+  },
+  EXPORT_SOURCES_CONFLICT: { status: 400, text: 'Cannot target journald and nomad log file simultaneously' },
+  EXPORT_SOURCE_MISSING: { status: 400, text: 'Either -service-name or -on-disk must be set' },
+  EXPORT_FOLLOW_FILE: { status: 400, text: 'Cannot follow log file' },
+  EXPORT_SERVICE_NAME_INVALID: { status: 422, text: (reason: string) => reason },
+} as const satisfies ErrorTable;
+
+export const agentError = errorFactory(AGENT_ERRORS);

@@ -1,0 +1,79 @@
+import { JsonSnapshot } from '@steppe/domain';
+import type { HttpRouteContribution, Reply } from '@steppe/http';
+import { defineRoute, json, plainText } from '@steppe/http';
+import { listOf, oneOf } from '@steppe/http/schema';
+import { HEALTHY } from '../health/health-check.js';
+import type { HealthMonitor, HealthReport } from '../health/health-monitor.js';
+import { AGENT_HEALTH } from './schemas/agent.js';
+
+type Role = 'client' | 'server';
+const isRole = (text: string): text is Role => text === 'client' || text === 'server';
+
+/** `GET /v1/agent/health`: for probes and load balancers, without a token. */
+export class HealthRoutes implements HttpRouteContribution {
+  readonly routes;
+
+  constructor(options: { readonly region: string }, { monitor }: { readonly monitor: HealthMonitor }) {
+    const replies = new HealthReplies();
+    this.routes = [
+      defineRoute({
+        path: '/v1/agent/health',
+        methods: ['GET'],
+        summary: 'Check the health of the enabled roles: 200 if all are healthy, else 500.',
+        describes: {
+          query: { type: { ...listOf(oneOf('client', 'server')), description: 'Default: the enabled roles.' } },
+          reply: AGENT_HEALTH,
+        },
+        commonParameters: true,
+        acl: undefined,
+        parameters: (query) => ({
+          roles: query.has('type') ? [...new Set(query.all('type').filter(isRole))] : undefined,
+        }),
+        handle: ({ parameters, common }) => {
+          // Nomad: the leader check runs in the requested region, so the server role is unhealthy if the region is
+          // unknown.
+          const elsewhere = common.region !== '' && common.region !== options.region;
+          const answer = (report: HealthReport): Reply =>
+            replies.of(elsewhere && report.server?.ok ? withoutRegion(report) : report);
+          const report = monitor.report({ roles: parameters.roles, stale: common.stale });
+          return report instanceof Promise ? report.then(answer) : answer(report);
+        },
+      }),
+    ];
+  }
+}
+
+const withoutRegion = (report: HealthReport): HealthReport => ({
+  ...report,
+  server: { ok: false, message: 'No path to region' },
+});
+
+/** Creates replies. Healthy agents give the same one each time. */
+class HealthReplies {
+  #last: { readonly report: HealthReport; readonly reply: Reply } | undefined;
+
+  of(report: HealthReport): Reply {
+    const { client = HEALTHY, server = HEALTHY } = report;
+    if (client !== HEALTHY || server !== HEALTHY) return replyTo(report);
+    const last = this.#last;
+    if (last !== undefined && last.report.client === report.client && last.report.server === report.server) {
+      return last.reply;
+    }
+    const reply = replyTo(report);
+    this.#last = { report, reply };
+    return reply;
+  }
+}
+
+function replyTo(report: HealthReport): Reply {
+  const parts = (['client', 'server'] as const).flatMap((role) => {
+    const health = report[role];
+    return health === undefined ? [] : [{ role, health }];
+  });
+  if (parts.every(({ health }) => health.ok)) return json(new JsonSnapshot(report));
+  // Nomad: the reply to an unhealthy check is a 500 of type text, with a JSON body in fixed key order.
+  const body = parts.map(
+    ({ role, health }) => `"${role}":{"ok":${health.ok},"message":${JSON.stringify(health.message)}}`,
+  );
+  return plainText(500, `{${body.join(',')}}`);
+}

@@ -1,0 +1,98 @@
+import { errorMessage, parseGoDuration } from '@steppe/domain';
+import type { HttpRouteContribution, Query } from '@steppe/http';
+import { apiError, defineRoute } from '@steppe/http';
+import { AGENT, oneOf, TEXT } from '@steppe/http/schema';
+import type { ProfileFormat, Profiler } from '@steppe/profiling';
+import { parseProfileFormat, parseProfileInteger, PROFILE_FORMATS } from '@steppe/profiling';
+import { agentError } from './errors.js';
+import { PROFILE_QUERY } from './profile-query.js';
+import { profileReply } from './profile-reply.js';
+import { targetQuery } from './target-query.js';
+
+/** `GET /v1/agent/pprof/*`: runtime profiles of an agent. */
+export class PprofRoutes implements HttpRouteContribution {
+  readonly routes;
+
+  constructor({ profiler }: { readonly profiler: Profiler }) {
+    this.routes = [
+      defineRoute({
+        path: '/v1/agent/pprof/*',
+        methods: 'any',
+        summary: 'Runtime profiles: cmdline, profile, trace, and named ones such as heap.',
+        describes: {
+          path: { '*': oneOf('cmdline', 'profile', 'trace', ...profiler.names) },
+          query: {
+            ...PROFILE_QUERY,
+            format: { ...oneOf(...PROFILE_FORMATS), description: 'Default: `pprof`.' },
+            since: { ...TEXT, description: 'Returns the CPU profile of the past, such as `5m`, instead of a new one.' },
+            ...AGENT,
+          },
+          reply: [{ media: 'application/octet-stream' }, { media: 'text/plain' }, { media: 'text/html' }],
+        },
+        commonParameters: true,
+        // Nomad: the `enable_debug` setting of the profiled agent applies, not that of the agent that receives the
+        // request.
+        acl: {
+          requires: ['AgentWrite', 'AgentDebug'],
+          askedWhereAnswered: ['AgentDebug'],
+          tokenErrors: 'denied',
+        },
+        validateFirst: true,
+        parameters: (query, path) => {
+          const name = path['*'] ?? '';
+          if (name === '') throw agentError('PPROF_ROOT');
+          const target = targetQuery(query);
+          if (target.nodeId !== '' && target.serverId !== '') throw apiError('TARGETS_CONFLICT');
+          return {
+            name,
+            target,
+            // Nomad: these three parameters never fail; an invalid integer counts as 0.
+            seconds: parseProfileInteger(query.get('seconds')),
+            debug: parseProfileInteger(query.get('debug')),
+            gc: parseProfileInteger(query.get('gc')),
+            format: formatOf(query, name),
+            sinceMs: sinceOf(query, name),
+          };
+        },
+        // Nomad: without a target, a client agent forwards the request to a server.
+        answeredBy: { kind: 'agent', name: ({ target }) => target, unnamed: 'server' },
+        handle: async ({ parameters: { name, seconds, debug, gc, format, sinceMs }, signal }) => {
+          switch (name) {
+            case 'cmdline':
+              return profileReply(profiler.cmdline());
+            case 'profile':
+              return profileReply(
+                await (sinceMs === undefined
+                  ? profiler.profile({ seconds, format, signal })
+                  : profiler.past(sinceMs, format)),
+              );
+            case 'trace':
+              return profileReply(await profiler.trace({ seconds, signal }));
+            default:
+              return profileReply(await profiler.lookup(name, { debug, gc, format, signal }));
+          }
+        },
+      }),
+    ];
+  }
+}
+
+/** The profile format, a parameter specific to Steppe. */
+function formatOf(query: Query, name: string): ProfileFormat {
+  const text = query.get('format');
+  if (text === '') return 'pprof';
+  if (name === 'cmdline' || name === 'trace') throw agentError('PROFILE_PARAMETER', 'format', name);
+  return parseProfileFormat(text);
+}
+
+/** The start of a past profile in milliseconds before now, a parameter specific to Steppe. */
+function sinceOf(query: Query, name: string): number | undefined {
+  const text = query.get('since');
+  if (text === '') return undefined;
+  if (name !== 'profile') throw agentError('PROFILE_PARAMETER', 'since', name);
+  try {
+    return Number(parseGoDuration(text)) / 1e6;
+  } catch (error) {
+    throw agentError('PROFILE_SINCE_INVALID', errorMessage(error));
+  }
+}

@@ -1,0 +1,50 @@
+import type { OtherContent } from '@steppe/http';
+import { FLAG, INTEGER, named, objectOf, orNull, TEXT } from '@steppe/http/schema';
+
+/** Files and logs, either in frames or as plain text. */
+export const FRAMES_OR_TEXT: readonly OtherContent[] = [
+  {
+    media: 'application/json',
+    isStream: true,
+    schema: {
+      description: 'Part of a file or log. An empty object shows that the sender is still there.',
+      ...named(
+        'StreamFrame',
+        objectOf(
+          {},
+          { Data: { type: 'string', contentEncoding: 'base64' }, File: TEXT, FileEvent: TEXT, Offset: INTEGER },
+        ),
+      ),
+    },
+  },
+  { media: 'text/plain', isStream: true },
+];
+
+const BYTES = objectOf({}, { close: FLAG, data: { type: 'string', contentEncoding: 'base64' } });
+
+/** What the caller of a command sends. */
+export const COMMAND_INPUT = named(
+  'ExecStreamingInput',
+  objectOf(
+    {},
+    {
+      shown: {
+        ...INTEGER,
+        description:
+          'Bytes of output that the caller has shown since the start. If it tells them, output that is far ahead waits.',
+      },
+      stdin: orNull(BYTES),
+      tty_size: orNull(objectOf({}, { height: INTEGER, width: INTEGER })),
+    },
+  ),
+);
+
+/** What a command sends to its caller. */
+export const COMMAND_OUTPUT: OtherContent = {
+  media: 'application/json',
+  isStream: true,
+  schema: named(
+    'ExecStreamingOutput',
+    objectOf({}, { exited: FLAG, result: objectOf({}, { exit_code: INTEGER }), stderr: BYTES, stdout: BYTES }),
+  ),
+};

@@ -1,0 +1,73 @@
+import type { AgentConfig } from '@steppe/config';
+import { encodeAgentConfig } from '@steppe/config';
+import type { Member } from '@steppe/domain';
+import { encodeMember, JsonSnapshot, ZERO_MEMBER } from '@steppe/domain';
+import type { HttpRouteContribution } from '@steppe/http';
+import { defineRoute, json } from '@steppe/http';
+import { collectByKey } from '@steppe/runtime';
+import { BUILD } from '../identity/build.js';
+import type { StatsSection } from '../stats/stats-section.js';
+import { NAMED_AGENT, NAMED_AGENT_QUERY } from './named-agent.js';
+import { AGENT_SELF } from './schemas/agent.js';
+
+export interface SelfRoutesDeps {
+  /** Returns the current configuration. */
+  readonly config: () => AgentConfig;
+  /** Returns this server's gossip member; `undefined` without the server role. */
+  readonly member: () => Member | undefined;
+  readonly sections: readonly StatsSection[];
+}
+
+/** `GET /v1/agent/self`: an agent's configuration (with redacted secrets), gossip member and statistics. */
+export class SelfRoutes implements HttpRouteContribution {
+  readonly #deps: SelfRoutesDeps;
+  readonly #sections: ReadonlyMap<string, StatsSection>;
+  #shared: JsonSnapshot | undefined;
+  #encoded: { readonly config: AgentConfig; readonly snapshot: JsonSnapshot } | undefined;
+
+  constructor(deps: SelfRoutesDeps) {
+    this.#deps = deps;
+    this.#sections = collectByKey('StatsSection', deps.sections, (section) => section.name);
+  }
+
+  readonly routes = [
+    defineRoute({
+      path: '/v1/agent/self',
+      methods: ['GET'],
+      summary: 'Read the configuration, member and statistics of an agent.',
+      describes: { query: NAMED_AGENT_QUERY, reply: AGENT_SELF },
+      ...NAMED_AGENT,
+      acl: { requires: ['AgentRead'], tokenErrors: 'explained' },
+      handle: () => json(this.#reading()),
+    }),
+  ];
+
+  /** Requests in the same event loop turn share one result, because they are simultaneous. */
+  #reading(): JsonSnapshot {
+    if (this.#shared === undefined) {
+      this.#shared = this.#read();
+      setImmediate(() => (this.#shared = undefined));
+    }
+    return this.#shared;
+  }
+
+  #read(): JsonSnapshot {
+    const member = this.#deps.member();
+    return new JsonSnapshot({
+      config: this.#config(),
+      member: member === undefined ? ZERO_MEMBER : encodeMember(member),
+      stats: Object.fromEntries([...this.#sections].map(([name, section]) => [name, section.read()])),
+    });
+  }
+
+  /** Encoded again only when the configuration changes. */
+  #config(): JsonSnapshot {
+    const config = this.#deps.config();
+    if (this.#encoded?.config === config) return this.#encoded.snapshot;
+    const snapshot = new JsonSnapshot(
+      encodeAgentConfig(config, { version: BUILD.apiVersion, metadata: BUILD.metadata }),
+    );
+    this.#encoded = { config, snapshot };
+    return snapshot;
+  }
+}

@@ -1,0 +1,52 @@
+import type { HttpRouteContribution, RoleRule } from '@steppe/http';
+import { AGENT_READ, AGENT_WRITE, defineRoute, empty, json } from '@steppe/http';
+import { listOf, TEXT } from '@steppe/http/schema';
+import { agentError } from './errors.js';
+
+/** The list of servers that a client uses. */
+export interface KnownServers {
+  /** `ip:port` texts. */
+  servers(): readonly string[];
+  /** Pings all servers and keeps those that answer. Rejects with all causes if none does. */
+  setServers(addresses: readonly string[]): Promise<void>;
+}
+
+const CLIENT_ROLE: RoleRule = { needs: 'client', otherwise: 'ROLE_MISSING' };
+
+/** `GET` and `PUT /v1/agent/servers`: the servers that this client uses. */
+export class ServersRoutes implements HttpRouteContribution {
+  readonly routes;
+
+  constructor(client: () => KnownServers) {
+    this.routes = [
+      defineRoute({
+        path: '/v1/agent/servers',
+        methods: ['GET'],
+        summary: 'List the RPC addresses of the servers that this client uses.',
+        describes: { reply: listOf(TEXT) },
+        role: CLIENT_ROLE,
+        acl: AGENT_READ,
+        handle: () => json(client().servers().toSorted()),
+      }),
+      defineRoute({
+        path: '/v1/agent/servers',
+        methods: ['PUT', 'POST'],
+        summary: 'Replace the servers that this client uses with the given ones that answer.',
+        describes: { query: { address: { ...listOf(TEXT), isRequired: true } } },
+        role: CLIENT_ROLE,
+        acl: AGENT_WRITE,
+        // Nomad: a missing address is reported before the token is checked.
+        validateFirst: true,
+        parameters: (query) => {
+          const addresses = query.all('address');
+          if (addresses.length === 0) throw agentError('SERVER_ADDRESS_MISSING');
+          return { addresses };
+        },
+        handle: async ({ parameters }) => {
+          await client().setServers(parameters.addresses);
+          return empty();
+        },
+      }),
+    ];
+  }
+}

@@ -1,0 +1,60 @@
+import { afterAll, expect, test } from '@jest/globals';
+import type { Reply } from '@steppe/http';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { UiRoutes } from './ui-routes.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'steppe-console-'));
+writeFileSync(
+  join(folder, 'index.html'),
+  '<html data-acl="ACL"><base href="BASE"><link nonce="NONCE"><meta content="REGION">',
+);
+writeFileSync(join(folder, 'main-1.js'), 'start()');
+afterAll(() => rmSync(folder, { recursive: true }));
+
+type Bytes = Extract<Reply, { readonly kind: 'bytes' }>;
+const asked = (routes: UiRoutes, path: string): Bytes =>
+  routes.routes[0]?.handle({ path: { '*': decodeURIComponent(path) }, url: `/ui/${path}?a=/b` } as never) as Bytes;
+const textOf = ({ body }: Bytes): string => Buffer.from(body).toString('utf8');
+
+test.each([
+  ['', '/ui/'],
+  ['jobs', '/ui/jobs'],
+  ['jobs/web@default', '/ui/jobs/web@default'],
+  ['allocations/1.2.3', '/ui/allocations/1.2.3'],
+  ['jobs/mail%2Fdispatch-1@default', '/ui/jobs/mail%2Fdispatch-1@default'],
+])('every address of the console is its page, which finds its files and the API: %j', (path, address) => {
+  const reply = asked(new UiRoutes(folder, { aclEnabled: true }), path);
+  expect(reply.headers).toMatchObject({ 'Content-Type': 'text/html; charset=utf-8', 'Cache-Control': 'no-cache' });
+  expect(reply.headers['Content-Security-Policy']).toMatch(/^default-src 'none'; script-src 'self';/);
+  const [, base = ''] = /<html data-acl="on"><base href="([^"]+)">/.exec(textOf(reply)) ?? [];
+  expect(new URL(base, `http://a/cluster${address}`).pathname).toBe('/cluster/ui/');
+});
+
+test('each reply allows style elements with a nonce of its own', () => {
+  const routes = new UiRoutes(folder);
+  const nonces = [asked(routes, ''), asked(routes, '')].map((reply) => {
+    const [, nonce = 'none'] = /<link nonce="([^"]+)">/.exec(textOf(reply)) ?? [];
+    expect(reply.headers['Content-Security-Policy']).toContain(`; style-src 'self' 'nonce-${nonce}';`);
+    return nonce;
+  });
+  expect(new Set(nonces).size).toBe(2);
+});
+
+test('files may be kept by browsers for ever, and have their type', () => {
+  const reply = asked(new UiRoutes(folder), 'main-1.js');
+  expect([reply.headers['Content-Type'], textOf(reply)]).toEqual(['text/javascript; charset=utf-8', 'start()']);
+  expect(reply.headers['Cache-Control']).toContain('immutable');
+  expect(() => asked(new UiRoutes(folder), 'main-2.js')).toThrow('resource not found');
+});
+
+test('the page names the region, whatever its characters are', () => {
+  expect(textOf(asked(new UiRoutes(folder, { region: `"><b>$&` }), ''))).toMatch(
+    /<meta content="&#34;&gt;&lt;b&gt;\$&amp;">$/,
+  );
+});
+
+test('without the built console, the page says that there is none', () => {
+  expect(textOf(asked(new UiRoutes(), ''))).toBe('<html><p>Nomad UI is disabled</p></html>');
+});

@@ -1,0 +1,123 @@
+import { escapeHtml } from '@steppe/domain';
+import type { HttpRouteContribution, Reply, ReplyHeaders } from '@steppe/http';
+import { apiError, bytes, defineRoute } from '@steppe/http';
+import { randomBytes } from 'node:crypto';
+import { readdirSync, readFileSync } from 'node:fs';
+import { extname, join } from 'node:path';
+
+const HTML = 'text/html; charset=utf-8';
+const NO_UI = '<html><p>Nomad UI is disabled</p></html>';
+const PAGE = 'index.html';
+const ROOT = '/ui/';
+
+/** Media types of the files that the console consists of. */
+const TYPES: Readonly<Record<string, string>> = {
+  '.css': 'text/css; charset=utf-8',
+  '.js': 'text/javascript; charset=utf-8',
+  '.svg': 'image/svg+xml',
+};
+
+/**
+ * The console loads nothing from other servers, and runs no script that is not a file of its own.
+ * @param nonce - marks the style elements that the page creates itself
+ */
+const policy = (nonce: string): string =>
+  [
+    "default-src 'none'",
+    "script-src 'self'",
+    `style-src 'self' 'nonce-${nonce}'`,
+    "img-src 'self'",
+    "connect-src 'self'",
+    "base-uri 'self'",
+    "form-action 'none'",
+    "frame-ancestors 'none'",
+    "require-trusted-types-for 'script'",
+  ].join('; ');
+const GUARDS: ReplyHeaders = { 'X-Content-Type-Options': 'nosniff', 'Referrer-Policy': 'no-referrer' };
+const PAGE_HEADERS: ReplyHeaders = {
+  ...GUARDS,
+  'Content-Type': HTML,
+  'Cache-Control': 'no-cache',
+};
+
+/** What the console knows from its page. */
+export interface ConsoleFacts {
+  /** Whether users sign in. Default: no. */
+  readonly aclEnabled?: boolean;
+  /** Region of the agent. */
+  readonly region?: string;
+}
+
+/**
+ * `/ui/`: the web console. Without its files, or if the configuration turns it off, a page that Nomad's tools recognize says
+ * that there is none.
+ */
+export class UiRoutes implements HttpRouteContribution {
+  readonly #folder: string | undefined;
+  readonly #facts: ConsoleFacts;
+  /** Files by name, read on first use. */
+  #files: ReadonlyMap<string, Uint8Array> | undefined;
+  /** The page by the number of folders in its address. */
+  readonly #pages = new Map<number, string>();
+
+  /** @param folder - the built console */
+  constructor(folder?: string, facts: ConsoleFacts = {}) {
+    this.#folder = folder;
+    this.#facts = facts;
+  }
+
+  readonly routes = [
+    defineRoute({
+      path: '/ui/*',
+      methods: ['GET', 'HEAD'],
+      summary: 'Show the web console.',
+      describes: { reply: [{ media: 'text/html' }, ...Object.values(TYPES).map((type) => ({ media: mediaOf(type) }))] },
+      acl: undefined,
+      handle: ({ path, url }) => this.#reply(path['*'] ?? '', depthOf(url)),
+    }),
+  ];
+
+  #reply(path: string, depth: number): Reply {
+    if (this.#folder === undefined) return bytes(NO_UI, { 'Content-Type': HTML });
+    this.#files ??= filesIn(this.#folder);
+    const type = TYPES[extname(path)];
+    const file = type === undefined ? undefined : this.#files.get(path);
+    if (file !== undefined && type !== undefined) {
+      // The names of these files change with their content.
+      const headers = { ...GUARDS, 'Content-Type': type, 'Cache-Control': 'public, max-age=31536000, immutable' };
+      return { kind: 'bytes', status: 200, body: file, headers, isShared: true };
+    }
+    if (type !== undefined && !path.includes('/')) throw apiError('OBJECT_TYPE_UNKNOWN');
+    const nonce = randomBytes(16).toString('base64');
+    const page = this.#page(depth).replace('NONCE', nonce);
+    return bytes(page, { ...PAGE_HEADERS, 'Content-Security-Policy': policy(nonce) });
+  }
+
+  /** The page refers to its files relative to its own address, so that it also works below a path of another server. */
+  #page(depth: number): string {
+    const known = this.#pages.get(depth);
+    if (known !== undefined) return known;
+    const text = Buffer.from(this.#files?.get(PAGE) ?? '').toString('utf8');
+    const { aclEnabled = false, region = '' } = this.#facts;
+    const page = text
+      .replace('BASE', depth === 0 ? './' : '../'.repeat(depth))
+      .replace('ACL', aclEnabled ? 'on' : 'off')
+      .replace('REGION', () => escapeHtml(region));
+    // Links lead at most two folders deep; longer addresses are mistakes.
+    if (depth <= MAX_DEPTH) this.#pages.set(depth, page);
+    return page;
+  }
+}
+
+const MAX_DEPTH = 4;
+
+/** Number of folders below `/ui/` in an address. Browsers do not count the encoded slashes in the names of jobs. */
+function depthOf(url: string): number {
+  const [path = ''] = url.split('?');
+  return path.slice(path.indexOf(ROOT) + ROOT.length).split('/').length - 1;
+}
+
+const mediaOf = (type: string): string => type.replace(/;.*/, '');
+
+const filesIn = (folder: string): ReadonlyMap<string, Uint8Array> =>
+  new Map(readdirSync(folder).map((name) => [name, readFileSync(join(folder, name))]));

@@ -1,0 +1,62 @@
+import type { AgentConfig } from '@steppe/config';
+import type { Logger, Phase, Startable } from '@steppe/runtime';
+import type { Reloadable } from '../reload/reloader.js';
+import type { RpcCertificates } from './rpc-certificates.js';
+import { certificateProblem } from './rpc-certificates.js';
+import type { LocalMember } from '../lifecycle/local-member.js';
+
+export interface SecurityWarningsDeps {
+  readonly certificates: Pick<RpcCertificates, 'current'>;
+  /** `undefined` without the server role. */
+  readonly membership: Pick<LocalMember, 'localKeys'> | undefined;
+  readonly logger: Logger;
+}
+
+/** Logs credentials that other agents will refuse or that leave the region open, at the start and after each reload. */
+export class SecurityWarnings implements Startable, Reloadable {
+  readonly name = 'security-warnings';
+  /** After membership, which loads the keyring. */
+  readonly phase: Phase = 'work';
+  readonly #config: AgentConfig;
+  readonly #deps: SecurityWarningsDeps;
+
+  constructor(config: AgentConfig, deps: SecurityWarningsDeps) {
+    this.#config = config;
+    this.#deps = deps;
+  }
+
+  async start(): Promise<void> {
+    await this.reload(this.#config);
+  }
+
+  async stop(): Promise<void> {
+    // Nothing runs.
+  }
+
+  async reload(config: AgentConfig): Promise<void> {
+    const { certificates, membership, logger } = this.#deps;
+    const { current } = certificates;
+    if (current !== undefined) this.#checkCertificate(current.cert, config);
+    if (membership === undefined || config.devMode || membership.localKeys().length > 0) return;
+    logger.warn(`${exposure(config)}; set server.encrypt to a key from \`steppe operator gossip keyring generate\``);
+  }
+
+  #checkCertificate(pem: string | Buffer, config: AgentConfig): void {
+    const { server, tls } = config;
+    const { logger } = this.#deps;
+    const refusal = certificateProblem(pem, server.enabled ? 'server' : 'client', config);
+    if (refusal !== undefined) logger.error(`other agents will refuse tls.cert_file ${tls.certFile}: ${refusal}`);
+    else if (!server.enabled && certificateProblem(pem, 'server', config) === undefined) {
+      logger.warn(
+        `tls.cert_file ${tls.certFile} gives this client agent the rights of a server; replace it with one from \`steppe tls cert create -client\``,
+      );
+    }
+  }
+}
+
+/** The consequence of running a server without a cluster key. */
+function exposure({ tls, insecure }: AgentConfig): string {
+  if (tls.rpc) return 'gossip is not authenticated, so whoever reaches its port can add and remove members';
+  const who = insecure ? 'whoever reaches the ports of this server' : 'every process on this machine, including tasks,';
+  return `agents are not authenticated, so ${who} can act as a server, regardless of ACLs`;
+}

@@ -1,0 +1,74 @@
+import { expect, test } from '@jest/globals';
+import { Secret } from '@steppe/domain';
+import type { IncomingHttpHeaders } from 'node:http';
+import { AGENT_READ } from './acl-rule.js';
+import type { BrowserRequest } from './origin-guard.js';
+import { OriginGuard } from './origin-guard.js';
+import type { ReplyHeaders } from '../reply/reply.js';
+
+const ROUTES = {
+  read: { method: 'GET', acl: AGENT_READ },
+  secret: { method: 'GET', acl: AGENT_READ, confidential: true },
+  write: { method: 'POST', acl: AGENT_READ },
+  gc: { method: 'GET', acl: AGENT_READ, mutates: true },
+  open: { method: 'GET', acl: undefined },
+};
+const ALL = 'read secret write gc open';
+const PUBLIC = 'read open';
+
+interface Setting {
+  readonly aclEnabled?: boolean;
+  readonly hasToken?: boolean;
+  readonly responseHeaders?: ReplyHeaders;
+  readonly socket?: BrowserRequest['socket'];
+}
+
+const BROWSER = { 'user-agent': 'Mozilla/5.0' };
+const OTHER = { origin: 'http://other.example' };
+const PROXIED = { origin: 'http://cluster.example' };
+const REBOUND = { ...BROWSER, host: 'other.example:4646' };
+const allow = (origin: string, rest: ReplyHeaders = {}): Setting => ({
+  responseHeaders: { 'Access-Control-Allow-Origin': origin, ...rest },
+});
+
+test.each<[string, IncomingHttpHeaders, Setting, string]>([
+  ['a program', {}, {}, ALL],
+  ['a program with any host name', { host: 'other.example:4646' }, {}, ALL],
+  ['the own page', { origin: 'http://127.0.0.1:4646' }, {}, ALL],
+  ['the own page behind any proxy', { ...PROXIED, 'sec-fetch-site': 'same-origin' }, {}, ALL],
+  ['a proxy that passes Host on', { ...PROXIED, host: 'cluster.example' }, {}, ALL],
+  ['a proxy that names the host', { ...PROXIED, 'x-forwarded-host': 'cluster.example' }, {}, 'read write open'],
+  ['the console behind a proxy that hides it', { ...PROXIED, 'x-requested-with': 'console' }, {}, 'read write open'],
+  ['a typed address', { 'sec-fetch-site': 'none' }, {}, ALL],
+  ['another origin', OTHER, {}, PUBLIC],
+  ['another port', { origin: 'http://127.0.0.1:8080', 'sec-fetch-site': 'same-site' }, {}, PUBLIC],
+  ['a sandboxed page', { origin: 'null' }, {}, PUBLIC],
+  ['an image of another site', { 'sec-fetch-site': 'cross-site' }, {}, PUBLIC],
+  ['an image over plain HTTP', BROWSER, {}, 'read secret write open'],
+  ['a token', OTHER, { aclEnabled: true, hasToken: true }, ALL],
+  ['the anonymous policy', OTHER, { aclEnabled: true }, PUBLIC],
+  ['a token without ACLs', OTHER, { hasToken: true }, PUBLIC],
+  ['a configured origin', OTHER, allow(OTHER.origin), ALL],
+  ['another than the configured origin', OTHER, allow(PROXIED.origin), PUBLIC],
+  ['all origins', OTHER, allow('*'), 'read secret open'],
+  [
+    'all origins with methods',
+    OTHER,
+    allow('*', { 'Access-Control-Allow-Methods': 'GET, POST' }),
+    'read secret write open',
+  ],
+  ['a rebound name', { ...REBOUND, origin: 'http://other.example:4646' }, {}, 'open'],
+  ['a configured name', { ...REBOUND, 'sec-fetch-site': 'none' }, allow('http://other.example:4646'), ALL],
+  ['a private name', { host: 'box.local:4646', origin: 'http://box.local:4646' }, {}, ALL],
+  ['a name on a network', { ...REBOUND, 'sec-fetch-site': 'none' }, { socket: { localAddress: '10.0.0.1' } }, ALL],
+])('%s', (_, given, setting, expected) => {
+  const { aclEnabled = false, hasToken = false, responseHeaders = {} } = setting;
+  const guard = new OriginGuard({ aclEnabled, responseHeaders });
+  const socket = { localAddress: '127.0.0.1', localPort: 4_646, ...setting.socket };
+  const headers = { host: '127.0.0.1:4646', ...given };
+  const call = { token: hasToken ? new Secret('x') : undefined };
+  const allowed = Object.entries(ROUTES).filter(
+    ([, { method, ...route }]) => guard.refusal({ method, headers, socket }, route, call) === undefined,
+  );
+  expect(allowed.map(([name]) => name).join(' ')).toBe(expected);
+});

@@ -1,0 +1,101 @@
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import { isIP } from 'node:net';
+import type { StatusError } from '../errors/error-table.js';
+import { apiError } from '../errors/api-error.js';
+import { isRead } from '../pipeline/blocking-query.js';
+import type { ReplyHeaders } from '../reply/reply.js';
+import type { ApiCall } from '../request/api-call.js';
+import type { AnyHttpRoute } from '../routing/route.js';
+
+export interface OriginGuardOptions {
+  /** Without ACLs any text passes as a token, so tokens prove nothing. */
+  readonly aclEnabled: boolean;
+  /** `http_api_response_headers`, whose CORS headers name the pages that the operator trusts. */
+  readonly responseHeaders: ReplyHeaders;
+}
+
+export interface BrowserRequest extends Pick<IncomingMessage, 'method' | 'headers'> {
+  readonly socket: {
+    readonly localAddress?: string | undefined;
+    readonly localPort?: number | undefined;
+    readonly encrypted?: boolean;
+  };
+}
+
+type GuardedRoute = Pick<AnyHttpRoute, 'acl' | 'mutates' | 'confidential'>;
+
+/** Names that nobody can register in the public DNS: single labels, and those below reserved domains. */
+const PRIVATE_NAME = /^[^.]+\.?$|\.(localhost|localdomain|local|internal|home\.arpa|consul)\.?$/;
+const LOOPBACK = /^(::ffff:)?127\.|^::1$/;
+
+/**
+ * Keeps web pages from using their visitor's network access to an agent. Without a token, a page of another origin can
+ * neither change anything nor read confidential data.
+ */
+export class OriginGuard {
+  readonly #aclEnabled: boolean;
+  readonly #allowedOrigin: string;
+  readonly #allowedMethods: readonly string[];
+
+  constructor({ aclEnabled, responseHeaders }: OriginGuardOptions) {
+    const configured = new Map(Object.entries(responseHeaders).map(([name, value]) => [name.toLowerCase(), value]));
+    this.#aclEnabled = aclEnabled;
+    this.#allowedOrigin = configured.get('access-control-allow-origin')?.trim() ?? '';
+    this.#allowedMethods = configured.get('access-control-allow-methods')?.match(/[^\s,]+/g) ?? [];
+  }
+
+  /** The reason to refuse a request; `undefined` if it may proceed. */
+  refusal(request: BrowserRequest, route: GuardedRoute, call: Pick<ApiCall, 'token'>): StatusError | undefined {
+    const { headers, method } = request;
+    if (!isFromBrowser(headers) || (this.#aclEnabled && call.token !== undefined)) return undefined;
+    const reads = isRead(route, method);
+    const isPublic = reads && route.confidential !== true;
+    if (!(isPublic && route.acl === undefined) && this.#isRebound(request)) return apiError('HOST_REFUSED');
+    if (isPublic || isSameOrigin(request, route) || this.#isTrusted(request, reads)) return undefined;
+    return apiError('ORIGIN_REFUSED');
+  }
+
+  /** A named origin may do everything. `*` opens reads, and the methods in `Access-Control-Allow-Methods`. */
+  #isTrusted({ headers, method = '' }: BrowserRequest, reads: boolean): boolean {
+    if (this.#allowedOrigin !== '*') return headers.origin === this.#allowedOrigin && headers.origin !== '';
+    return reads || (method !== 'GET' && this.#allowedMethods.some((each) => each === '*' || each === method));
+  }
+
+  /**
+   * Detects DNS rebinding: a public name that leads straight to a loopback port. A proxy has a port of its own, and TLS
+   * would fail for a foreign name.
+   */
+  #isRebound({ headers, socket }: BrowserRequest): boolean {
+    if (socket.encrypted === true || !LOOPBACK.test(socket.localAddress ?? '')) return false;
+    const url = urlOf(`http://${headers.host ?? ''}`);
+    if (url === undefined || Number(url.port || 80) !== socket.localPort) return false;
+    const { hostname, origin } = url;
+    const isAddress = hostname.startsWith('[') || isIP(hostname) !== 0;
+    return !isAddress && !PRIVATE_NAME.test(hostname) && origin !== this.#allowedOrigin;
+  }
+}
+
+const isFromBrowser = (headers: IncomingHttpHeaders): boolean =>
+  headers.origin !== undefined ||
+  headers['sec-fetch-site'] !== undefined ||
+  headers['user-agent']?.startsWith('Mozilla/') === true;
+
+function isSameOrigin({ headers, method }: BrowserRequest, { mutates }: GuardedRoute): boolean {
+  const site = headers['sec-fetch-site'];
+  // `none`: the user has typed the address.
+  if (site !== undefined) return site === 'same-origin' || site === 'none';
+  // Browsers send `Sec-Fetch-Site` only over HTTPS and to localhost.
+  const { origin, host, referer } = headers;
+  const isGet = method === 'GET' || method === 'HEAD';
+  // A GET without an origin may come from an `<img>` of any page, which cannot read the reply but causes its effect.
+  if (origin === undefined) return !isGet || mutates !== true || hasHost(referer, host);
+  if (hasHost(origin, host)) return true;
+  // A proxy may have replaced `Host`. Other origins cannot add these headers, because preflights succeed only for GET.
+  const forwardedHost = headers['x-forwarded-host']?.toString().split(',', 1)[0];
+  return !isGet && (headers['x-requested-with'] !== undefined || hasHost(origin, forwardedHost));
+}
+
+const urlOf = (text: string): URL | undefined => (URL.canParse(text) ? new URL(text) : undefined);
+
+const hasHost = (url: string | undefined, host: string | undefined): boolean =>
+  url !== undefined && host !== undefined && urlOf(url)?.host === host.trim().toLowerCase();

@@ -1,0 +1,106 @@
+import type { Acl, ResolvedCaller } from '@steppe/acl';
+import type { AclGate } from './acl-gate.js';
+import type { AclRule, Requirement, RequestTarget } from './acl-rule.js';
+import type { ApiCall } from '../request/api-call.js';
+import type { CallerAccess } from '../request/api-request.js';
+import { callerSignal } from '../request/caller-signal.js';
+import { whenReady } from '../pipeline/when-ready.js';
+
+interface Checked {
+  /** `undefined` if the route has no checks. */
+  readonly rule: AclRule | undefined;
+  readonly call: ApiCall;
+  readonly target: RequestTarget;
+  /** `undefined` if the caller has not been resolved. */
+  readonly caller: ResolvedCaller | undefined;
+}
+
+const VALID_TOKEN: AclRule = { requires: [], tokenErrors: 'plain' };
+
+/** Gives the handler of a route access to the caller's identity and permissions, and records what the handler checks. */
+export class RouteAccess implements CallerAccess {
+  readonly #gate: AclGate;
+  readonly #checked: Checked;
+  /** The handler's additional checks. A stream also ends when the caller fails one of those. */
+  readonly #demanded: Requirement[] = [];
+  /** The rights that the reply is based on. */
+  #caller: ResolvedCaller | undefined;
+  #owesCheck: boolean;
+
+  constructor(gate: AclGate, checked: Checked) {
+    const { rule, caller } = checked;
+    this.#gate = gate;
+    this.#checked = checked;
+    this.#caller = caller;
+    this.#owesCheck = rule?.later !== undefined && rule.requires.length === 0;
+  }
+
+  /** Whether the route leaves all checks to its handler, which has not made any so far. */
+  get owesCheck(): boolean {
+    return this.#owesCheck;
+  }
+
+  caller(): ResolvedCaller | Promise<ResolvedCaller> {
+    const caller = this.#resolved();
+    if (!this.#owesCheck || this.#checked.rule?.strict === true) return caller;
+    return whenReady(caller, (resolved) => observed(resolved, () => this.noteInspection()));
+  }
+
+  noteInspection(): void {
+    if (this.#checked.rule?.strict !== true) this.#owesCheck = false;
+  }
+
+  async permissions(): Promise<Acl> {
+    const { acl } = await this.#resolved();
+    this.#owesCheck = false;
+    return acl;
+  }
+
+  async allows(requirement: Requirement): Promise<boolean> {
+    const isAllowed = await this.#gate.allows(requirement, this.#checked.call);
+    this.#owesCheck = false;
+    return isAllowed;
+  }
+
+  async demand(requirement: Requirement): Promise<void> {
+    const { call, target } = this.#checked;
+    await this.#gate.demand(requirement, call, target);
+    this.#demanded.push(requirement);
+    this.#owesCheck = false;
+  }
+
+  signal(): AbortSignal {
+    const { rule, call, target } = this.#checked;
+    if (rule === undefined && this.#caller === undefined) return call.signal;
+    const { requires, tokenErrors } = rule ?? VALID_TOKEN;
+    const current = (): AclRule => ({ requires: [...requires, ...this.#demanded], tokenErrors });
+    return callerSignal(call.signal, (onEnded) => this.#gate.watch(current, call, target, onEnded));
+  }
+
+  /** Whether the caller's token or rights have changed since the request was authorized. */
+  async isOutdated(): Promise<boolean> {
+    const before = this.#caller;
+    if (before === undefined) return this.#demanded.length > 0;
+    try {
+      const now = await this.#gate.caller(this.#checked.call);
+      // Resolvers share one `Acl` among equal sets of policies.
+      return now.acl !== before.acl || now.token?.modifyIndex !== before.token?.modifyIndex;
+    } catch {
+      return true;
+    }
+  }
+
+  #resolved(): ResolvedCaller | Promise<ResolvedCaller> {
+    return this.#caller ?? whenReady(this.#gate.caller(this.#checked.call), (caller) => (this.#caller ??= caller));
+  }
+}
+
+/** A caller that reports when one of its fields is read. */
+const observed = (caller: ResolvedCaller, onRead: () => void): ResolvedCaller =>
+  new Proxy(caller, {
+    get: (target, field): unknown => {
+      // `await` looks for a field `then`.
+      if (field in target) onRead();
+      return Reflect.get(target, field);
+    },
+  });

@@ -1,0 +1,17 @@
+import type { RuleRequirement } from './acl-rule.js';
+import type { AnyHttpRoute } from '../routing/route.js';
+
+/** The permissions that a route requires, in words; `undefined` if it has no checks. */
+export function permissionsOf({ acl }: Pick<AnyHttpRoute, 'acl'>): string | undefined {
+  if (acl === undefined) return undefined;
+  const rights = [...acl.requires.map(checkText), ...(acl.later === undefined ? [] : [acl.later])];
+  return rights.length === 0 ? 'a valid token, or none' : rights.join(', ');
+}
+
+/** `AgentRead`, or `OperatorOp(snapshot-save)`. */
+function checkText(requirement: RuleRequirement): string {
+  if (typeof requirement === 'string') return requirement;
+  if ('of' in requirement) return requirement.label;
+  const { check, ...values } = requirement;
+  return `${check}(${Object.values(values).join(', ')})`;
+}

@@ -1,0 +1,71 @@
+import type { ErrorTable } from './error-table.js';
+import { errorFactory, inMib } from './error-table.js';
+
+/** Errors of the request pipeline, with the exact texts that Nomad clients match on. */
+export const HTTP_ERRORS = {
+  INVALID_METHOD: { status: 405, text: 'Invalid method' },
+  ROLE_MISSING: { status: 501, text: 'Invalid method' },
+  SERVER_ONLY: { status: 400, text: 'Server only endpoint' },
+  PERMISSION_DENIED: { status: 403, text: 'Permission denied' },
+  TOKEN_REFUSED: { status: 403, text: (reason: string) => reason },
+  PERMISSION_UNCHECKED: {
+    status: 500,
+    text: (path: string) => `the handler of ${path} replied without checking the caller's permissions`,
+  },
+  ORIGIN_REFUSED: {
+    status: 403,
+    text: 'Permission denied: a page of another origin needs an ACL token for this request, unless Access-Control-Allow-Origin in http_api_response_headers names it',
+  },
+  HOST_REFUSED: {
+    status: 403,
+    text: 'Permission denied: a browser has reached a loopback address under a public host name; use localhost, or name this origin as Access-Control-Allow-Origin in http_api_response_headers',
+  },
+  REPLY_UNWRITABLE: { status: 500, text: (reason: string) => `the reply cannot be sent: ${reason}` },
+  AGENT_NOT_RUNNING: { status: 503, text: (obstacle: string) => `the agent ${obstacle}` },
+  BODY_READ_BEFORE: {
+    status: 500,
+    text: 'the application has already read the request body: its body parsers must come after the agent',
+  },
+  BODY_EMPTY: { status: 400, text: 'Request body is empty' },
+  BODY_INVALID: { status: 400, text: (reason: string) => reason },
+  BODY_TOO_LARGE: {
+    status: 413,
+    text: (limit: number) => `the request is too large: its body may have up to ${inMib(limit)}`,
+  },
+  STALE_INVALID: { status: 400, text: 'Expect `true` or `false` for `stale` query string parameter' },
+  PER_PAGE_INVALID: { status: 400, text: 'Expect a number for `per_page` query string parameter' },
+  WAIT_INVALID: { status: 400, text: 'Invalid wait time' },
+  INDEX_INVALID: { status: 400, text: 'Invalid index' },
+  NO_LEADER: { status: 500, text: 'No cluster leader' },
+  /** Starts with the text of `NO_LEADER`, which tells clients that they may retry. */
+  LEADER_UNREACHABLE: {
+    status: 500,
+    text: (reason: string) => `No cluster leader can be reached, and nothing has been done: ${reason}`,
+  },
+  NO_SERVERS: { status: 500, text: 'no servers' },
+  REGION_UNKNOWN: { status: 500, text: 'No path to region' },
+  SERVER_UNKNOWN: { status: 500, text: (server: string) => `unknown Nomad server ${server}` },
+  NODE_ID_LENGTH: { status: 500, text: 'node lookup failed: UUID must be 36 characters' },
+  NODE_UNKNOWN: { status: 404, text: (node: string) => `Unknown node "${node}"` },
+  NODE_ID_MISSING: { status: 400, text: 'No local Node and node_id not provided' },
+  NODE_UNREACHABLE: { status: 404, text: 'No path to node' },
+  NODE_VERSION_UNKNOWN: { status: 400, text: 'Unable to determine Nomad version' },
+  NODE_RPC_UNSUPPORTED: { status: 400, text: 'Node does not support RPC; requires 0.8 or later' },
+  ROUTE_UNKNOWN: { status: 404, text: (path: string) => `the agent that answers has no ${path}` },
+  TOO_MANY_HOPS: { status: 500, text: 'the request was passed on too often: the agents disagree about who answers it' },
+  ALLOC_UNKNOWN: { status: 404, text: (id: string) => `Unknown allocation "${id}"` },
+  TARGET_REFUSED: { status: 400, text: (reason: string) => reason },
+  TARGETS_CONFLICT: { status: 400, text: 'Cannot target node and server simultaneously' },
+  JOB_REQUEST_INVALID: { status: 400, text: (reason: string) => reason },
+  FILTER_CONFLICT: { status: 400, text: 'Filter expression cannot be used with other filter parameters' },
+  CAS_INVALID: { status: 400, text: (reason: string) => `Error parsing cas value: ${reason}` },
+  WEB_SOCKET_MISSING: { status: 400, text: 'this needs a WebSocket: the request must ask for an upgrade' },
+  OBJECT_TYPE_UNKNOWN: { status: 404, text: 'resource not found' },
+  STREAMS_FULL: { status: 429, text: (reason: string) => reason },
+  READER_STALLED: {
+    status: 408,
+    text: (seconds: number) => `the reader of the stream has taken nothing for ${seconds} seconds`,
+  },
+} as const satisfies ErrorTable;
+
+export const apiError = errorFactory(HTTP_ERRORS);

@@ -1,0 +1,31 @@
+import { SteppeError } from '@steppe/domain';
+
+export interface ErrorRow {
+  readonly status: number;
+  /** Absent for errors that another package throws with its own message. */
+  readonly text?: string | ((...values: never[]) => string);
+}
+
+/** Contribution point: HTTP statuses and texts by error code. */
+export type ErrorTable = Readonly<Record<string, ErrorRow>>;
+
+/** An error with an HTTP status. */
+export type StatusError<Code extends string = string> = SteppeError<{ readonly code: Code; readonly status: number }>;
+
+type CodeWithText<Table> = { [Code in keyof Table]: Table[Code] extends { text: unknown } ? Code : never }[keyof Table];
+type ValuesOf<Row> = Row extends { text: (...values: infer Values) => string } ? Values : [];
+
+export type ErrorFactory<Table extends ErrorTable> = <Code extends CodeWithText<Table> & string>(
+  code: Code,
+  ...values: ValuesOf<Table[Code]>
+) => StatusError<Code>;
+
+/** Returns a function that creates the errors of a table and fills values into their texts. */
+export function errorFactory<Table extends ErrorTable>(table: Table): ErrorFactory<Table> {
+  return (code, ...values) => {
+    const { status, text = code } = table[code] as ErrorRow;
+    return new SteppeError({ code, status }, typeof text === 'string' ? text : text(...(values as never[])));
+  };
+}
+
+export const inMib = (bytes: number): string => `${Math.floor(bytes / 1_048_576)} MiB`;

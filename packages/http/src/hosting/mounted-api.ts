@@ -1,0 +1,97 @@
+import type { Clock } from '@steppe/runtime';
+import type { ServerResponse } from 'node:http';
+import { apiError } from '../errors/api-error.js';
+import type { RequestHandler } from './request-handler.js';
+import { mountPath } from './request-handler.js';
+
+export interface MountedApiDeps {
+  readonly handler: RequestHandler;
+  /** Whether the API has a route for a path. */
+  readonly hasRoute: (path: string) => boolean;
+  /** Ends live streams so that their replies can end. */
+  readonly onStop: () => void;
+  readonly clock: Clock;
+}
+
+/** Time that running replies have to finish when the agent stops, milliseconds. */
+const DRAIN_MS = 1_000;
+
+/** Serves the API in the HTTP server of another application, which owns the connections. */
+export class MountedApi {
+  readonly #deps: MountedApiDeps;
+  readonly #running = new Set<ServerResponse>();
+  /** Why there are no answers; `undefined` while the agent is running. */
+  #obstacle: 'has not started yet' | 'has stopped' | undefined = 'has not started yet';
+
+  constructor(deps: MountedApiDeps) {
+    this.#deps = deps;
+  }
+
+  /** For servers that remove the path of the API from the URL, or serve the API at the root. */
+  readonly handler: RequestHandler = (request, response, next) => {
+    // The caller has disconnected while middleware of the application was waiting. No event would end the work for it.
+    if (response.destroyed) return;
+    if (this.#obstacle === undefined) {
+      this.#running.add(response);
+      response.once('close', () => this.#running.delete(response));
+      this.#deps.handler(request, response, next && this.#passOn(response, next));
+      return;
+    }
+    const [path = ''] = (request.url ?? '').split('?');
+    if (next !== undefined && !this.#deps.hasRoute(path)) next();
+    else refuse(response, this.#obstacle);
+  };
+
+  /** For servers that leave the path of the API in the URL. @param path - such as `/cluster` */
+  handlerAt(path: string): RequestHandler {
+    const prefix = path.replace(/\/+$/, '');
+    return (request, response, next) => {
+      const { url = '' } = request;
+      const rest = url.slice(prefix.length);
+      const isBelow = url.startsWith(prefix) && /^([/?]|$)/.test(rest);
+      if (!isBelow) {
+        if (next !== undefined) next();
+        else response.writeHead(404).end();
+        return;
+      }
+      const above = mountPath(request);
+      const moveTo = (baseUrl: string, to: string): void => void Object.assign(request, { baseUrl, url: to });
+      moveTo(above + prefix, rest.startsWith('/') ? rest : `/${rest}`);
+      const passOn = (error?: unknown): void => {
+        moveTo(above, url);
+        next?.(error);
+      };
+      this.handler(request, response, next && passOn);
+    };
+  }
+
+  start(): void {
+    this.#obstacle = undefined;
+  }
+
+  /** Resolves when all running replies have ended. */
+  async stop(): Promise<void> {
+    this.#obstacle = 'has stopped';
+    this.#deps.onStop();
+    const running = Array.from(this.#running);
+    const ended = running.map((response) => new Promise<void>((resolve) => response.once('close', () => resolve())));
+    const drain = this.#deps.clock.setTimer(DRAIN_MS, () => {
+      for (const response of running) response.destroy();
+    });
+    await Promise.all(ended);
+    drain.cancel();
+  }
+
+  /** The application answers requests without a route, so the agent does not wait for them when it stops. */
+  #passOn(response: ServerResponse, next: (error?: unknown) => void): (error?: unknown) => void {
+    return (error) => {
+      this.#running.delete(response);
+      next(error);
+    };
+  }
+}
+
+function refuse(response: ServerResponse, obstacle: string): void {
+  const { detail, message } = apiError('AGENT_NOT_RUNNING', obstacle);
+  response.writeHead(detail.status, { 'Content-Type': 'text/plain; charset=utf-8' }).end(message);
+}

@@ -1,0 +1,73 @@
+/**
+ * The HTTP API of an agent: routes as data, requests, replies and errors.
+ * @packageDocumentation
+ */
+export { errorFactory, inMib } from './errors/error-table.js';
+export { TableErrorMapper } from './errors/error-mapper.js';
+/** Builders of JSON schemas for the descriptions of routes. */
+export * as shapes from './openapi/json-schema.js';
+export { CHOSEN_BY_HANDLER, defineContract, routesOf } from './routing/contracts.js';
+export type { ChoosingHandler, RouteContracts, RouteHandlers } from './routing/contracts.js';
+export type {
+  RouteContract,
+  AnyHttpRoute,
+  HttpMethod,
+  HttpRoute,
+  HttpRouteContribution,
+  RoleRule,
+} from './routing/route.js';
+export {
+  AGENT_READ,
+  AGENT_WRITE,
+  MANAGEMENT,
+  NODE_READ,
+  NODE_WRITE,
+  anyOf,
+  decidedLater,
+  inNamespace,
+  namespaceOf,
+  requirementOf,
+} from './access/acl-rule.js';
+export type {
+  AclRule,
+  RequestRequirement,
+  RequestTarget,
+  Requirement,
+  RuleRequirement,
+  TokenErrorStyle,
+} from './access/acl-rule.js';
+export { permissionsOf } from './access/route-permissions.js';
+export { apiError } from './errors/api-error.js';
+export type { HttpErrorMapper, HttpFailure } from './errors/error-mapper.js';
+export type { ErrorTable } from './errors/error-table.js';
+export type { ExpressContribution } from './hosting/express-host.js';
+export type { RequestHandler } from './hosting/request-handler.js';
+export type { ApiDocument } from './openapi/api-document.js';
+export type { OtherContent, ParameterDescription, RouteDescription } from './openapi/route-description.js';
+export { whenReady } from './pipeline/when-ready.js';
+export type { ByteSink, Reply, ReplyHeaders, StreamWriter } from './reply/reply.js';
+export { JSON_HEADERS, JSON_TYPE, bytes, chunks, empty, json, plainText, stream } from './reply/reply.js';
+export { StreamSlots } from './reply/stream-slots.js';
+export type { StreamSlotsOptions } from './reply/stream-slots.js';
+export { ApiRequest } from './request/api-request.js';
+export { bodyText, decodeJsonObject, fieldsOf } from './request/body.js';
+export type { CommonParameters } from './request/common-parameters.js';
+export { flagParameter } from './request/flag-parameter.js';
+export { jsonBody } from './request/json-body.js';
+export { encodePageToken } from './request/page-token.js';
+export type { PathParameters } from './request/path-parameters.js';
+export { Query } from './request/query.js';
+export {
+  ANY_SERVER,
+  AUTHORITATIVE,
+  LEADER_OF_REGION,
+  ONLY_LEADER_OF_REGION,
+  SERVER_OF_REGION,
+} from './routing/answered-by.js';
+export type { AgentName, AnsweredBy } from './routing/answered-by.js';
+export type { Destination } from './routing/destination.js';
+export { MountedRoutes } from './routing/mounted-routes.js';
+export { defineRoute } from './routing/route.js';
+export type { TargetQuery, TargetResolver } from './routing/target-resolver.js';
+export type { UpgradeHandler } from './socket/upgrade-handler.js';
+export type { ErrorFactory, ErrorRow, StatusError } from './errors/error-table.js';

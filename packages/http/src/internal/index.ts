@@ -1,0 +1,28 @@
+/**
+ * Shared with Steppe's other packages. Not a public API: it may change in any release.
+ * @packageDocumentation
+ */
+export { HTTP_ERRORS } from '../errors/api-error.js';
+export { AclGate, isTokenError } from '../access/acl-gate.js';
+export { OriginGuard } from '../access/origin-guard.js';
+export { createExpressHost } from '../hosting/express-host.js';
+export { MountedApi } from '../hosting/mounted-api.js';
+export { HttpListener } from '../listener/http-listener.js';
+export { ParseErrors } from '../listener/parse-errors.js';
+export type { TlsSettings } from '../listener/tls-settings.js';
+export { demandUsable, loadTlsOptions } from '../listener/tls-settings.js';
+export { HTTP_METRICS } from '../metrics.js';
+export { buildApiDocument } from '../openapi/api-document.js';
+export { ApiDispatcher } from '../pipeline/api-dispatcher.js';
+export type { AuditedRequest } from '../pipeline/ports.js';
+export { RequestPipeline } from '../pipeline/request-pipeline.js';
+export type { EncodedReply } from '../reply/encode-reply.js';
+export { encodeReply } from '../reply/encode-reply.js';
+export type { ApiCall } from '../request/api-call.js';
+export { carriedHeaders } from '../request/api-call.js';
+export { collectBody, limitBody } from '../request/body.js';
+export { CallBody } from '../request/call-body.js';
+export { presentedToken } from '../request/presented-token.js';
+export { RouteTable, routeFor } from '../routing/route-table.js';
+export type { AllocationQuery } from '../routing/target-resolver.js';
+export { WebSocketCalls } from '../socket/web-socket-calls.js';

@@ -1,0 +1,258 @@
+import { errorMessage, SteppeError } from '@steppe/domain';
+import type { Clock, Logger, Metrics, Phase, Startable, Timer } from '@steppe/runtime';
+import { createServer as createHttpServer } from 'node:http';
+import type { IncomingMessage, Server as HttpServer, ServerOptions, ServerResponse } from 'node:http';
+import { createServer as createHttpsServer } from 'node:https';
+import type { Server as HttpsServer } from 'node:https';
+import { createServer as createTcpServer, isIPv6 } from 'node:net';
+import type { AddressInfo, Server as TcpServer, Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { TLSSocket, createSecureContext } from 'node:tls';
+import type { TlsOptions } from 'node:tls';
+import { HTTP_METRICS } from '../metrics.js';
+import type { RequestHandler } from '../hosting/request-handler.js';
+import type { UpgradeHandler } from '../socket/upgrade-handler.js';
+import { answerPlainly } from '../socket/decline-upgrade.js';
+import { ConnectionLimiter } from './connection-limiter.js';
+import { refusalBytes } from './raw-reply.js';
+import type { TlsSettings } from './tls-settings.js';
+import { loadTlsOptions } from './tls-settings.js';
+
+export interface HttpListenerOptions {
+  /** IP addresses, one TCP listener each. */
+  readonly hosts: readonly string[];
+  /** 0 picks a free port per host. */
+  readonly port: number;
+  readonly tls: TlsSettings | undefined;
+  /** `limits.http_max_conns_per_client`; 0 is unlimited. */
+  readonly maxConnectionsPerClient: number;
+  /** `limits.https_handshake_timeout`, milliseconds: covers the handshake and the first request; 0 disables it. */
+  readonly handshakeTimeoutMs: number;
+}
+
+export interface HttpListenerDeps {
+  readonly handler: RequestHandler;
+  /** Takes over requests for a WebSocket; default: none are taken. */
+  readonly onUpgrade?: UpgradeHandler;
+  /** Answers requests that the HTTP parser rejects. */
+  readonly onParseError: (error: Error, socket: Duplex) => void;
+  /** Ends live streams so that their connections can close. */
+  readonly onStop: () => void;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+}
+
+/** Go's default limit for request headers, bytes. */
+const MAX_HEADER_BYTES = 1024 * 1024;
+/** First byte of a TLS handshake record. */
+const TLS_HANDSHAKE = 0x16;
+/** Detects disconnected readers of idle streams. */
+const KEEP_ALIVE_MS = 15_000;
+/** Time that running replies have to finish when the agent stops, milliseconds. */
+const DRAIN_MS = 1_000;
+
+const CONNECTIONS_REFUSED = 'Your IP is issuing too many concurrent connections, please rate limit your calls\n';
+const PLAIN_ON_TLS = 'HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n';
+
+/**
+ * Accepts connections on every configured address. It manages the sockets, their limits and TLS. The HTTP servers
+ * behind it do not listen themselves, so TLS can be reloaded or switched without closing the port.
+ */
+export class HttpListener implements Startable {
+  readonly name = 'http';
+  readonly phase: Phase = 'listen';
+  readonly #options: HttpListenerOptions;
+  readonly #deps: HttpListenerDeps;
+  readonly #limiter: ConnectionLimiter;
+  readonly #listeners: TcpServer[] = [];
+  readonly #sockets = new Set<Socket>();
+  /** Running replies by connection. */
+  readonly #answers = new Map<Socket, Set<ServerResponse>>();
+  readonly #handshakes = new WeakMap<Socket, Timer>();
+  #protocol: HttpServer | HttpsServer | undefined;
+  #tls: TlsOptions | undefined;
+
+  constructor(options: HttpListenerOptions, deps: HttpListenerDeps) {
+    this.#options = options;
+    this.#deps = deps;
+    this.#limiter = new ConnectionLimiter({ limit: options.maxConnectionsPerClient }, deps);
+  }
+
+  /** The bound addresses. */
+  get addresses(): readonly { readonly host: string; readonly port: number }[] {
+    return this.#listeners.map((listener) => {
+      const { address, port } = listener.address() as AddressInfo;
+      return { host: address, port };
+    });
+  }
+
+  async start(): Promise<void> {
+    try {
+      await this.reloadTls(this.#options.tls);
+      for (const host of this.#options.hosts) this.#listeners.push(await this.#listen(host));
+    } catch (error) {
+      throw new SteppeError({ code: 'HTTP_LISTEN_FAILED' }, `Error starting http server: ${errorMessage(error)}`, {
+        cause: error,
+      });
+    }
+  }
+
+  /** Applies TLS settings to new connections; existing ones keep theirs. Nothing changes if a file is unusable. */
+  async reloadTls(settings: TlsSettings | undefined): Promise<void> {
+    const tls = settings === undefined ? undefined : await loadTlsOptions(settings);
+    this.#protocol = this.#createProtocolServer(tls);
+    this.#tls = tls;
+  }
+
+  async stop(): Promise<void> {
+    const closed = this.#listeners.map((listener) => new Promise<void>((resolve) => listener.close(() => resolve())));
+    this.#deps.onStop();
+    const drain = this.#deps.clock.setTimer(DRAIN_MS, () => this.#destroySockets());
+    // Connections without a running request are closed immediately.
+    for (const socket of this.#sockets) if ((this.#answers.get(socket)?.size ?? 0) === 0) socket.destroy();
+    await Promise.all(closed);
+    drain.cancel();
+  }
+
+  #destroySockets(): void {
+    for (const socket of this.#sockets) socket.destroy();
+  }
+
+  #listen(host: string): Promise<TcpServer> {
+    const { port } = this.#options;
+    const listener = createTcpServer({ noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_MS });
+    listener.on('connection', (socket) => this.#accept(socket));
+    return new Promise((resolve, reject) => {
+      listener.once('error', (error: NodeJS.ErrnoException) => {
+        const address = isIPv6(host) ? `[${host}]:${port}` : `${host}:${port}`;
+        const reason = error.code === 'EADDRINUSE' ? 'bind: address already in use' : error.message;
+        reject(new Error(`listen tcp ${address}: ${reason}`, { cause: error }));
+      });
+      listener.listen(port, host, () => resolve(listener));
+    });
+  }
+
+  #accept(socket: Socket): void {
+    // Without an error handler, an error on a socket that is not read yet would end the process.
+    socket.on('error', (error) => this.#deps.logger.trace('connection failed', { error }));
+    const address = socket.remoteAddress ?? '';
+    const admission = this.#limiter.admit(address);
+    if (admission !== 'admitted') {
+      this.#deps.metrics.incrCounter(HTTP_METRICS.httpRefused);
+      this.#refuse(socket, admission === 'refused');
+      return;
+    }
+    this.#sockets.add(socket);
+    this.#countConnections();
+    socket.once('close', () => {
+      this.#sockets.delete(socket);
+      this.#countConnections();
+      this.#answers.delete(socket);
+      this.#limiter.release(address);
+    });
+    if (this.#tls === undefined) this.#protocol?.emit('connection', socket);
+    else this.#acceptTls(socket);
+  }
+
+  #countConnections(): void {
+    this.#deps.metrics.setGauge(HTTP_METRICS.httpConnections, this.#sockets.size);
+  }
+
+  #acceptTls(socket: Socket): void {
+    const { handshakeTimeoutMs } = this.#options;
+    if (handshakeTimeoutMs > 0) {
+      const timer = this.#deps.clock.setTimer(handshakeTimeoutMs, () => socket.destroy());
+      this.#handshakes.set(socket, timer);
+      socket.once('close', () => timer.cancel());
+    }
+    socket.once('readable', () => {
+      const first = socket.read(1) as Buffer | null;
+      if (first === null) return;
+      if (first[0] !== TLS_HANDSHAKE) {
+        socket.end(PLAIN_ON_TLS);
+        return;
+      }
+      socket.unshift(first);
+      this.#protocol?.emit('connection', socket);
+    });
+  }
+
+  #refuse(socket: Socket, withReply: boolean): void {
+    if (!withReply) {
+      socket.destroy();
+      return;
+    }
+    const reply = refusalBytes('429 Too Many Requests', 'text/plain', CONNECTIONS_REFUSED);
+    if (this.#tls === undefined) {
+      socket.end(reply);
+      socket.resume();
+      return;
+    }
+    const secure = new TLSSocket(socket, { isServer: true, secureContext: createSecureContext(this.#tls) });
+    const timer = this.#deps.clock.setTimer(DRAIN_MS, () => socket.destroy());
+    socket.once('close', () => timer.cancel());
+    secure.on('error', () => socket.destroy());
+    secure.once('secure', () => secure.end(reply));
+    secure.resume();
+  }
+
+  #createProtocolServer(tls: TlsOptions | undefined): HttpServer | HttpsServer {
+    const options: ServerOptions = {
+      maxHeaderSize: MAX_HEADER_BYTES,
+      // Blocking queries and streams last as long as their reader stays connected; idle connections are limited per
+      // client.
+      requestTimeout: 0,
+      headersTimeout: 0,
+      keepAliveTimeout: 0,
+    };
+    const handler: RequestHandler = (request, response) => this.#serve(request, response);
+    const server =
+      tls === undefined ? createHttpServer(options, handler) : createHttpsServer({ ...options, ...tls }, handler);
+    server.maxHeadersCount = 0;
+    server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
+      this.#handshakes.get(rawSocket(socket as Socket))?.cancel();
+      if (this.#deps.onUpgrade?.(request, socket, head) !== true) answerPlainly(server, request, socket, head);
+    });
+    server.on('clientError', (error, socket) => this.#refuseUnparsed(error, socket));
+    server.on('connect', (request, socket) => this.#refuseUnparsed(new UnsupportedMethod(request.url ?? ''), socket));
+    server.on('tlsClientError', (error: Error) => this.#deps.logger.debug('tls handshake failed', { error }));
+    return server;
+  }
+
+  #serve(request: IncomingMessage, response: ServerResponse): void {
+    const socket = rawSocket(request.socket);
+    this.#handshakes.get(socket)?.cancel();
+    let answers = this.#answers.get(socket);
+    if (answers === undefined) {
+      answers = new Set();
+      this.#answers.set(socket, answers);
+    }
+    const running = answers.add(response);
+    // Faster than `once`, and there is only one such event.
+    response.on('close', () => running.delete(response));
+    this.#deps.handler(request, response);
+  }
+
+  /** Closes the connection if a reply is being sent, because an error reply would end up in the middle of it. */
+  #refuseUnparsed(error: Error, socket: Duplex): void {
+    const answers = this.#answers.get(rawSocket(socket as Socket)) ?? [];
+    if ([...answers].some(({ headersSent, writableEnded }) => headersSent && !writableEnded)) socket.destroy();
+    else this.#deps.onParseError(error, socket);
+  }
+}
+
+/** Node.js reports `CONNECT` as a separate event instead of a request. */
+export class UnsupportedMethod extends Error {
+  readonly path: string;
+
+  constructor(path: string) {
+    super('method not supported');
+    this.path = path;
+  }
+}
+
+/** The TCP socket below a TLS one. */
+function rawSocket(socket: Socket): Socket {
+  return (socket as Socket & { readonly _parent?: Socket })._parent ?? socket;
+}

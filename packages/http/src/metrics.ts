@@ -1,0 +1,9 @@
+/** Every metric this package emits. */
+export const HTTP_METRICS = {
+  /** Sample: seconds from the arrival of a request to its last byte; label `route`. */
+  httpRequest: 'http.request_seconds',
+  /** Counter: connections refused because of the limit per address. */
+  httpRefused: 'http.connections_refused',
+  /** Gauge: open HTTP connections. */
+  httpConnections: 'nomad.agent.http.connections',
+} as const;

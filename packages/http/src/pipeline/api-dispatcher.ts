@@ -1,0 +1,163 @@
+import { errorMessage } from '@steppe/domain';
+import type { Clock, Logger, Metrics } from '@steppe/runtime';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { HTTP_METRICS } from '../metrics.js';
+import type { RequestPipeline } from './request-pipeline.js';
+import { apiError } from '../errors/api-error.js';
+import { corsHeaders, isPreflight } from '../access/cors.js';
+import { OriginGuard } from '../access/origin-guard.js';
+import { isCanonical, redirectTarget, redirectTo } from '../routing/redirect.js';
+import { mountPath } from '../hosting/request-handler.js';
+import { chooseEncoding } from '../reply/content-encoding.js';
+import type { Reply, ReplyHeaders } from '../reply/reply.js';
+import { empty } from '../reply/reply.js';
+import type { WriteOptions } from '../reply/reply-writer.js';
+import { discardHeaders, setHeaders, writeReply } from '../reply/reply-writer.js';
+import { HttpCall } from '../request/api-call.js';
+import { Query } from '../request/query.js';
+import { RequestSignals } from '../request/request-signals.js';
+import type { PathMatch, RouteTable } from '../routing/route-table.js';
+import { routeFor } from '../routing/route-table.js';
+
+export interface ApiDispatcherOptions {
+  /** `http_api_response_headers`: added to every reply of a route, including errors. */
+  readonly responseHeaders: ReplyHeaders;
+  /** `acl.enabled`. */
+  readonly aclEnabled: boolean;
+}
+
+export interface ApiDispatcherDeps {
+  readonly table: RouteTable;
+  readonly pipeline: RequestPipeline;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+}
+
+/**
+ * Passes HTTP requests to the API and writes the replies. Requests without a matching route are left to the next
+ * handler.
+ */
+export class ApiDispatcher {
+  readonly #options: ApiDispatcherOptions;
+  readonly #deps: ApiDispatcherDeps;
+  readonly #hasResponseHeaders: boolean;
+  readonly #origins: OriginGuard;
+  readonly #signals = new RequestSignals();
+
+  constructor(options: ApiDispatcherOptions, deps: ApiDispatcherDeps) {
+    this.#options = options;
+    this.#hasResponseHeaders = Object.keys(options.responseHeaders).length > 0;
+    this.#origins = new OriginGuard(options);
+    this.#deps = deps;
+  }
+
+  /** Ends all running streams and blocking queries; later requests are aborted immediately. */
+  stop(): void {
+    this.#signals.stop();
+  }
+
+  /** @returns false if no route matches the path; nothing has been written then */
+  handle(incoming: IncomingMessage, res: ServerResponse): boolean {
+    const url = incoming.url ?? '/';
+    const mark = url.indexOf('?');
+    const path = mark === -1 ? url : url.slice(0, mark);
+    const search = mark === -1 ? '' : url.slice(mark + 1);
+    // A path that is not normalized is redirected, even if a subtree would match it.
+    const match = isCanonical(path) ? this.#deps.table.match(path) : undefined;
+    if (match === undefined) {
+      addVary(res, 'Accept-Encoding');
+      const target = redirectTarget(path, (candidate) => this.#deps.table.isSubtreeRoot(candidate));
+      if (target === undefined) return false;
+      const reply = redirectTo(incoming.method ?? '', mountPath(incoming) + target, search);
+      this.#write(incoming, res, { query: Query.EMPTY, headers: {} }, reply);
+      return true;
+    }
+    const started = this.#deps.clock.monotonic();
+    const call = new HttpCall(incoming, { signal: () => this.#signals.of(res) });
+    const route = routeFor(match, call.method);
+    const isCorsPreflight = match.entry.cors && isPreflight(incoming);
+    const refusal = route === undefined || isCorsPreflight ? undefined : this.#origins.refusal(incoming, route, call);
+    const cors = match.entry.cors && refusal === undefined;
+    const headers = this.#commonHeaders(incoming, res, cors);
+    res.on('close', () => this.#complete(incoming, path, search, match, started));
+    if (isCorsPreflight) {
+      this.#write(incoming, res, { query: Query.EMPTY, headers }, empty(204));
+      return true;
+    }
+    const query = search === '' ? Query.EMPTY : new Query(search);
+    const { pipeline } = this.#deps;
+    const reply = refusal === undefined ? pipeline.answer(call, match, query) : pipeline.refuse(call, match, refusal);
+    this.#write(incoming, res, { query, headers }, reply);
+    return true;
+  }
+
+  /** The reply to a request whose method the HTTP parser rejects. */
+  refuseMethod(path: string): Reply | undefined {
+    const match = this.#deps.table.match(path);
+    return match === undefined ? undefined : this.#deps.pipeline.refuseMethod(match);
+  }
+
+  /** The headers of every reply. Those that must be combined with others are set on the response, which is slower. */
+  #commonHeaders(incoming: IncomingMessage, res: ServerResponse, cors: boolean): ReplyHeaders {
+    // Set by middleware of an application that hosts the API.
+    const hasVary = res.hasHeader('Vary');
+    if (!cors && !hasVary && !this.#hasResponseHeaders) return VARY;
+    const { Vary = '', ...headers } = cors ? corsHeaders(incoming) : VARY;
+    addVary(res, Vary);
+    setHeaders(res, headers);
+    // The operator's headers take precedence.
+    setHeaders(res, this.#options.responseHeaders);
+    return {};
+  }
+
+  #write(
+    incoming: IncomingMessage,
+    res: ServerResponse,
+    { query, headers }: { readonly query: Query; readonly headers: ReplyHeaders },
+    reply: Reply | Promise<Reply>,
+  ): void {
+    const options = {
+      headers,
+      pretty: query.pretty,
+      encoding: chooseEncoding(incoming.headers),
+      signal: () => this.#signals.of(res),
+    };
+    if (!('then' in reply)) this.#send(res, reply, options);
+    else void reply.then((settled) => this.#send(res, settled, options));
+  }
+
+  /** Sends a reply, or an error in its place, for example if a header is invalid: the caller must not be left waiting. */
+  #send(res: ServerResponse, reply: Reply, options: WriteOptions): void {
+    const onFailure = (error: unknown): void => {
+      const failure = this.#deps.pipeline.fail(apiError('REPLY_UNWRITABLE', errorMessage(error)));
+      if (res.headersSent) return void res.destroy();
+      discardHeaders(res, reply);
+      void writeReply(res, failure, { ...options, encoding: undefined });
+    };
+    try {
+      void writeReply(res, reply, options)?.catch(onFailure);
+    } catch (error) {
+      onFailure(error);
+    }
+  }
+
+  #complete(incoming: IncomingMessage, path: string, search: string, match: PathMatch, started: number): void {
+    const { clock, logger, metrics } = this.#deps;
+    const seconds = (clock.monotonic() - started) / 1_000;
+    metrics.addSample(HTTP_METRICS.httpRequest, seconds, { route: match.entry.path });
+    if (!logger.isEnabled('debug')) return;
+    logger.debug('request complete', {
+      method: incoming.method,
+      path: search === '' ? path : `${path}?${search}`,
+      duration: `${(seconds * 1_000).toFixed(3)}ms`,
+    });
+  }
+}
+
+const VARY: ReplyHeaders = { Vary: 'Accept-Encoding' };
+
+function addVary(res: ServerResponse, names: string): void {
+  const before = res.getHeader('Vary');
+  res.setHeader('Vary', before === undefined ? names : `${before.toString()}, ${names}`);
+}

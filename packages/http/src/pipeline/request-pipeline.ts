@@ -1,0 +1,284 @@
+import type { ResolvedCaller } from '@steppe/acl';
+import { errorMessage, isSteppeError } from '@steppe/domain';
+import type { Logger } from '@steppe/runtime';
+import type { Destination } from '../routing/destination.js';
+import type { TargetResolver } from '../routing/target-resolver.js';
+import type { AclGate } from '../access/acl-gate.js';
+import type { AclRule, RequestTarget } from '../access/acl-rule.js';
+import type { AnsweredBy, AnsweredByRole } from '../routing/answered-by.js';
+import { THIS_AGENT } from '../routing/answered-by.js';
+import type { StatusError } from '../errors/error-table.js';
+import { apiError } from '../errors/api-error.js';
+import { isBlockingQuery } from './blocking-query.js';
+import type { HttpErrorMapper } from '../errors/error-mapper.js';
+import type { Reply } from '../reply/reply.js';
+import { plainText } from '../reply/reply.js';
+import type { ApiCall } from '../request/api-call.js';
+import { ApiRequest } from '../request/api-request.js';
+import type { CommonParameters } from '../request/common-parameters.js';
+import { parseCommonParameters } from '../request/common-parameters.js';
+import { Query } from '../request/query.js';
+import { RouteAccess } from '../access/route-access.js';
+import type { AnyHttpRoute } from '../routing/route.js';
+import type { PathMatch, RouteTable } from '../routing/route-table.js';
+import { routeFor } from '../routing/route-table.js';
+import { whenReady } from './when-ready.js';
+import type { AuditedRequest, RequestAuditor, RequestForwarder } from './ports.js';
+
+export interface RequestPipelineOptions {
+  readonly roles: { readonly server: boolean; readonly client: boolean };
+  /** The region that owns the data shared by all regions; empty for this agent's region. */
+  readonly authoritativeRegion: string;
+}
+
+export interface RequestPipelineDeps {
+  readonly table: RouteTable;
+  readonly gate: AclGate;
+  readonly targets: TargetResolver;
+  readonly relay: RequestForwarder;
+  readonly errors: HttpErrorMapper;
+  readonly audit: RequestAuditor;
+  readonly logger: Logger;
+}
+
+/** A request on its way to the agent that answers it. */
+interface Exchange {
+  readonly route: AnyHttpRoute;
+  readonly request: ApiRequest<never>;
+  readonly call: ApiCall;
+  readonly access: RouteAccess;
+}
+
+/** Tells programs what went wrong, such as `JOB_NOT_FOUND`; the text is for people. */
+const ERROR_HEADER = 'X-Steppe-Error';
+const DEFAULT_COMMON: CommonParameters = Object.freeze(parseCommonParameters(Query.EMPTY));
+
+/**
+ * Processes every API request, whether received by HTTP or RPC: checks permissions, finds the answering agent, and
+ * handles or forwards the request. Returns synchronously if no step needs a promise.
+ */
+export class RequestPipeline {
+  readonly #options: RequestPipelineOptions;
+  readonly #deps: RequestPipelineDeps;
+
+  constructor(options: RequestPipelineOptions, deps: RequestPipelineDeps) {
+    this.#options = options;
+    this.#deps = deps;
+  }
+
+  /** Returns the reply of a route; errors become replies as well. Never rejects. */
+  answer(call: ApiCall, match: PathMatch, query: Query): Reply | Promise<Reply> {
+    const audited = this.#deps.audit.begin(call, { mutates: routeFor(match, call.method)?.mutates === true });
+    const reply = this.#replyOrError(() => this.#process(call, match, query, audited), call);
+    return audited === undefined ? reply : whenReady(reply, (settled) => ended(audited, settled));
+  }
+
+  #replyOrError(answer: () => Reply | Promise<Reply>, call: ApiCall): Reply | Promise<Reply> {
+    try {
+      const reply = answer();
+      return 'then' in reply ? reply.catch((error: unknown) => this.fail(error, call)) : reply;
+    } catch (error) {
+      return this.fail(error, call);
+    }
+  }
+
+  /** The reply to a request that is refused before its caller is known. */
+  refuse(call: ApiCall, match: PathMatch, error: StatusError): Reply {
+    const audited = this.#deps.audit.begin(call, { mutates: routeFor(match, call.method)?.mutates === true });
+    this.#deps.gate.logDenial(call, '', error.message);
+    const reply = this.fail(error);
+    return audited === undefined ? reply : ended(audited, reply);
+  }
+
+  /** The reply to a request with a method that the path does not support. */
+  refuseMethod(match: PathMatch): Reply {
+    return this.fail(this.#methodError(match));
+  }
+
+  /** The reply for an error. @param call - an error after its caller left is expected */
+  fail(error: unknown, call?: Pick<ApiCall, 'signal'>): Reply {
+    const { status, text } = this.#deps.errors.map(error);
+    if (status >= 500) {
+      this.#deps.logger[call?.signal.aborted === true ? 'debug' : 'error']('request failed', { error, code: status });
+    }
+    const reply = plainText(status, text);
+    return isSteppeError(error) ? { ...reply, headers: { ...reply.headers, [ERROR_HEADER]: error.code } } : reply;
+  }
+
+  /** Finds the route, authorizes the caller, chooses the answering agent, and has the request handled there. */
+  #process(call: ApiCall, match: PathMatch, query: Query, audited: AuditedRequest | undefined): Reply | Promise<Reply> {
+    const route = this.#supportedRoute(match, call);
+    return whenReady(this.#admit(route, call, { path: match.parameters, query }, audited), (exchange) =>
+      whenReady(this.#destination(route, exchange.request, call), (to) => this.#deliver(exchange, to)),
+    );
+  }
+
+  /** Parses the parameters and authorizes the caller. */
+  #admit(
+    route: AnyHttpRoute,
+    call: ApiCall,
+    target: RequestTarget,
+    audited?: AuditedRequest,
+  ): Exchange | Promise<Exchange> {
+    const { query } = target;
+    const early = route.validateFirst === true ? route.parameters?.(query, target.path) : undefined;
+    const common =
+      route.commonParameters !== true || query === Query.EMPTY ? DEFAULT_COMMON : parseCommonParameters(query);
+    return whenReady(this.#authorize(route, call, target, audited), (caller) => {
+      const parameters = route.validateFirst === true ? early : route.parameters?.(query, target.path);
+      const { path } = target;
+      const access = new RouteAccess(this.#deps.gate, { rule: route.acl, call, target, caller });
+      const request = new ApiRequest<never>(call, { path, query, common, parameters, agentId: '' }, access);
+      return { route, request, call, access };
+    });
+  }
+
+  /** @throws INVALID_METHOD, or the error of a route whose role this agent lacks */
+  #supportedRoute(match: PathMatch, call: ApiCall): AnyHttpRoute {
+    const route = routeFor(match, call.method);
+    if (route === undefined) throw this.#methodError(match);
+    const { role } = route;
+    if (role !== undefined && !this.#options.roles[role.needs]) throw apiError(role.otherwise);
+    return route;
+  }
+
+  /** Runs the checks that every agent runs, including those that forward the request. */
+  #authorize(
+    { acl }: AnyHttpRoute,
+    call: ApiCall,
+    target: RequestTarget,
+    audited?: AuditedRequest,
+  ): ResolvedCaller | undefined | Promise<ResolvedCaller | undefined> {
+    return acl && this.#deps.gate.check(askedAnywhere(acl), call, target, audited?.by);
+  }
+
+  /** Handles the request here, or forwards it; if a server cannot be reached, the next one gets it. */
+  #deliver(exchange: Exchange, to: Destination): Reply | Promise<Reply> {
+    const { route, call, request } = exchange;
+    const blocks = isBlockingQuery(route, call, request.query);
+    if (to.kind === 'here')
+      return blocks ? this.#handleBlocking(exchange, to.agentId) : this.#handle(exchange, to.agentId);
+    const passed = this.#deps.relay.pass(call, to);
+    // A server may know of a revoked token before the region that answers does. Client agents only have caches.
+    const reply = blocks && this.#options.roles.server ? this.#authorizedAgain(exchange, passed) : passed;
+    if (to.kind !== 'server' || to.instead === undefined) return reply;
+    const { instead } = to;
+    return reply.catch(async (error: unknown) => this.#deliver(exchange, await instead(error, call.signal)));
+  }
+
+  async #authorizedAgain({ route, call, request }: Exchange, passed: Promise<Reply>): Promise<Reply> {
+    const reply = await passed;
+    await this.#authorize(route, call, request);
+    return reply;
+  }
+
+  /**
+   * Handles a blocking query. If the caller's rights have changed meanwhile, its reply or error is discarded and the
+   * request is handled again without waiting, so that every check and filter applies the rights of this moment.
+   */
+  async #handleBlocking(exchange: Exchange, agentId: string): Promise<Reply> {
+    const { route, call, request, access } = exchange;
+    const handled = (async (): Promise<Reply> => this.#handle(exchange, agentId))();
+    const reply = await handled.catch(() => undefined);
+    // Streams have not waited yet, and stay under observation.
+    if (reply?.kind === 'stream' || !(await access.isOutdated())) return handled;
+    const target = { path: request.path, query: request.query.without('index') };
+    return this.#handle(await this.#admit(route, call, target), agentId);
+  }
+
+  /** Runs the checks that only the answering agent can run, then the handler. */
+  #handle(exchange: Exchange, agentId: string): Reply | Promise<Reply> {
+    const { route, request, call } = exchange;
+    const named = agentId === '' ? request : request.as(agentId);
+    const { acl } = route;
+    if (acl === undefined) return route.handle(named);
+    const handle = (): Reply | Promise<Reply> =>
+      whenReady(route.handle(named), (reply) => whileAllowed(checked(reply, exchange), named, call));
+    const requires = acl.askedWhereAnswered;
+    return requires === undefined
+      ? handle()
+      : whenReady(this.#deps.gate.check({ ...acl, requires }, call, named), handle);
+  }
+
+  #destination(route: AnyHttpRoute, request: ApiRequest<never>, call: ApiCall): Destination | Promise<Destination> {
+    const rule: AnsweredBy = route.answeredBy ?? THIS_AGENT;
+    if (rule.kind === 'this-agent') return HERE;
+    const { common, parameters } = request;
+    if (rule.kind === 'chosen') {
+      // Only servers have the state that the choice depends on.
+      if (!this.#options.roles.server) return this.#unnamed('leader', common);
+      return rule.choose(request).then((kind) => this.#unnamed(kind, common));
+    }
+    if (rule.kind === 'allocation') {
+      const allocationId = rule.id(parameters);
+      const { region } = common;
+      return this.#deps.targets.resolveAllocation({ allocationId, region, isPassedOn: call.hops > 0 });
+    }
+    if (rule.kind !== 'agent') return this.#unnamed(rule.kind, common);
+    const { unnamed, unknownServer } = rule;
+    const query = { region: common.region, ...rule.name(parameters), unnamed };
+    if (unknownServer === undefined) return this.#deps.targets.resolve(query);
+    try {
+      return this.#deps.targets.resolve(query);
+    } catch (error) {
+      if (!SERVER_ERRORS.some((code) => isSteppeError(error, code))) throw error;
+      throw apiError(unknownServer, errorMessage(error));
+    }
+  }
+
+  /** Nomad: `region` is ignored for members of the gossip pool, and for data that all regions share. */
+  #unnamed(
+    kind: Exclude<AnsweredByRole['kind'], 'this-agent'>,
+    { region, stale }: CommonParameters,
+  ): Destination | Promise<Destination> {
+    const regions = { server: '', authoritative: this.#options.authoritativeRegion };
+    const isForLeader = kind === 'authoritative' || kind === 'only-leader' || (kind === 'leader' && !stale);
+    return this.#deps.targets.resolve({
+      serverId: '',
+      nodeId: '',
+      region: kind === 'server' || kind === 'authoritative' ? regions[kind] : region,
+      unnamed: isForLeader ? 'leader' : 'server',
+    });
+  }
+
+  #methodError({ entry }: PathMatch): unknown {
+    for (const { role } of entry.routes) {
+      if (role?.beforeMethod === true && !this.#options.roles[role.needs]) return apiError(role.otherwise);
+    }
+    return apiError('INVALID_METHOD');
+  }
+}
+
+/** A rule without the checks that only the answering agent can run. */
+function askedAnywhere(rule: AclRule): AclRule {
+  const { requires, askedWhereAnswered } = rule;
+  if (askedWhereAnswered === undefined) return rule;
+  return { ...rule, requires: requires.filter((requirement) => !askedWhereAnswered.includes(requirement)) };
+}
+
+const HERE: Destination = Object.freeze({ kind: 'here', agentId: '' });
+const SERVER_ERRORS = ['SERVER_UNKNOWN', 'NO_LEADER', 'REGION_UNKNOWN'];
+
+function ended(audited: AuditedRequest, reply: Reply): Reply {
+  audited.end('status' in reply ? reply.status : 200);
+  return reply;
+}
+
+/** @throws PERMISSION_UNCHECKED for a successful reply of a handler that owes its check */
+function checked(reply: Reply, { route, access }: Exchange): Reply {
+  const isError = 'status' in reply && reply.status >= 400;
+  if (access.owesCheck && !isError) throw apiError('PERMISSION_UNCHECKED', route.path);
+  return reply;
+}
+
+/** Ends a stream when its caller loses permission, and rejects a reply if that has already happened. */
+function whileAllowed(reply: Reply, request: ApiRequest<never>, call: ApiCall): Reply {
+  if (reply.kind === 'stream') {
+    return {
+      ...reply,
+      run: (sink, { signal }) => reply.run(sink, { signal: AbortSignal.any([signal, request.signal]) }),
+    };
+  }
+  if (request.isEnded && !call.signal.aborted) throw request.signal.reason as Error;
+  return reply;
+}

@@ -1,0 +1,129 @@
+import type { Acl, ResolvedCaller } from '@steppe/acl';
+import type { Secret } from '@steppe/domain';
+import type { Requirement } from '../access/acl-rule.js';
+import type { ApiCall, CarriedHeader } from './api-call.js';
+import type { BodyLimits } from './body.js';
+import type { CommonParameters } from './common-parameters.js';
+import type { PathParameters } from './path-parameters.js';
+import type { Query } from './query.js';
+
+interface RequestValues {
+  readonly path: PathParameters;
+  readonly query: Query;
+  readonly common: CommonParameters;
+  readonly parameters: unknown;
+  /** The id that this agent was selected by. */
+  readonly agentId: string;
+}
+
+/** Gives a request access to its caller's identity and permissions. */
+export interface CallerAccess {
+  caller(): ResolvedCaller | Promise<ResolvedCaller>;
+  allows(requirement: Requirement): Promise<boolean>;
+  demand(requirement: Requirement): Promise<void>;
+  permissions?(): Promise<Acl>;
+  /** Records that the handler has looked at the credential. */
+  noteInspection?(): void;
+  /** See {@link ApiRequest.signal}. */
+  signal(): AbortSignal;
+}
+
+/** A request as handlers receive it. */
+export class ApiRequest<Parameters = unknown> {
+  readonly path: PathParameters;
+  readonly query: Query;
+  /** The common parameters; defaults on routes that ignore them. */
+  readonly common: CommonParameters;
+  /** The route's own validated parameters. */
+  readonly parameters: Parameters;
+  readonly #call: ApiCall;
+  readonly #access: CallerAccess;
+  #agentId: string;
+  #signal: AbortSignal | undefined;
+
+  constructor(call: ApiCall, values: RequestValues, access: CallerAccess) {
+    this.path = values.path;
+    this.query = values.query;
+    this.common = values.common;
+    this.parameters = values.parameters as Parameters;
+    this.#agentId = values.agentId;
+    this.#call = call;
+    this.#access = access;
+  }
+
+  /** On routes that target an agent: this agent's member name (server) or node UUID (client). */
+  get agentId(): string {
+    return this.#agentId;
+  }
+
+  /** Sets the id that this agent was selected by. @returns the same request */
+  as(agentId: string): this {
+    this.#agentId = agentId;
+    return this;
+  }
+
+  /** Whether the signal has been used and has aborted. */
+  get isEnded(): boolean {
+    return this.#signal?.aborted === true;
+  }
+
+  get method(): string {
+    return this.#call.method;
+  }
+
+  /** Path and query as the caller wrote them, with their percent-encoding. */
+  get url(): string {
+    return this.#call.url;
+  }
+
+  /** A forwarded header; empty if it is missing. */
+  header(name: CarriedHeader): string {
+    return this.#call.header(name);
+  }
+
+  /** The credential as presented, for services that check it again elsewhere. */
+  get token(): Secret | undefined {
+    this.#access.noteInspection?.();
+    return this.#call.token;
+  }
+
+  /** Aborts when the caller disconnects or loses permission, or when the agent stops. */
+  get signal(): AbortSignal {
+    this.#signal ??= this.#access.signal();
+    return this.#signal;
+  }
+
+  /** Resolves the caller. @throws as `TokenResolver.resolve` */
+  caller(): ResolvedCaller | Promise<ResolvedCaller> {
+    return this.#access.caller();
+  }
+
+  /** The caller's permissions, for a handler that filters its reply by them. @throws as `TokenResolver.resolve` */
+  async permissions(): Promise<Acl> {
+    return this.#access.permissions?.() ?? (await this.caller()).acl;
+  }
+
+  /** Whether the caller passes a check; an invalid credential passes none. */
+  allows(requirement: Requirement): Promise<boolean> {
+    return this.#access.allows(requirement);
+  }
+
+  /** Requires the caller to pass a check. @throws PERMISSION_DENIED, TOKEN_REFUSED */
+  demand(requirement: Requirement): Promise<void> {
+    return this.#access.demand(requirement);
+  }
+
+  /** Reads the complete body. @throws BODY_TOO_LARGE */
+  body(): Promise<Buffer> {
+    return this.#call.body();
+  }
+
+  /**
+   * Reads a large body in chunks, instead of {@link body}. The sender waits while it is not read, even if other agents
+   * forward it.
+   * @throws BODY_TOO_LARGE while it is read
+   */
+  bodyStream(limits: BodyLimits): AsyncIterable<Uint8Array> {
+    return this.#call.bodyStream(limits);
+  }
+}

@@ -1,0 +1,169 @@
+import type { IncomingMessage } from 'node:http';
+import { decodeText, errorMessage, jsonSyntaxProblem } from '@steppe/domain';
+import { apiError } from '../errors/api-error.js';
+import { bodyReadBefore } from './body-read-before.js';
+
+/** Maximum size of a request body that is read completely, bytes. Differs from Nomad, which has no limit. */
+const MAX_BODY_BYTES = 1024 * 1024;
+
+export interface BodyLimits {
+  /** Bytes. */
+  readonly maxBytes: number;
+}
+
+/**
+ * Reads a body in chunks; the sender waits while it is not read. The handler may stop reading early and still reply:
+ * the rest is discarded.
+ * @throws BODY_TOO_LARGE while it is read, BODY_READ_BEFORE
+ */
+export async function* streamBody(request: IncomingMessage, limits: BodyLimits): AsyncGenerator<Uint8Array> {
+  const whole = bodyReadBefore(request);
+  if (whole !== undefined) {
+    yield* limitBody([whole], limits);
+    return;
+  }
+  try {
+    // Destroying the request would close the connection that the reply needs.
+    yield* limitBody(request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>, limits);
+  } finally {
+    request.resume();
+  }
+}
+
+/** Limits the size of a body. @throws BODY_TOO_LARGE while it is read */
+export async function* limitBody(
+  chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  { maxBytes }: BodyLimits,
+): AsyncGenerator<Uint8Array> {
+  let size = 0;
+  for await (const chunk of chunks) {
+    size += chunk.length;
+    if (size > maxBytes) throw apiError('BODY_TOO_LARGE', maxBytes);
+    yield chunk;
+  }
+}
+
+/** Collects a forwarded body, with the same limit as {@link readBody}. @throws BODY_TOO_LARGE */
+export async function collectBody(chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<Buffer> {
+  const whole: Uint8Array[] = [];
+  for await (const chunk of limitBody(chunks, { maxBytes: MAX_BODY_BYTES })) whole.push(chunk);
+  return Buffer.concat(whole);
+}
+
+/** Reads the complete body. @throws BODY_TOO_LARGE, BODY_READ_BEFORE */
+export async function readBody(request: IncomingMessage): Promise<Buffer> {
+  const whole = bodyReadBefore(request);
+  if (whole !== undefined) return collectBody([whole]);
+  return new Promise((resolve, reject) => {
+    const chunks: Buffer[] = [];
+    let size = 0;
+    request.on('data', (chunk: Buffer) => {
+      size += chunk.length;
+      if (size > MAX_BODY_BYTES) reject(apiError('BODY_TOO_LARGE', MAX_BODY_BYTES));
+      else chunks.push(chunk);
+    });
+    request.once('end', () => resolve(Buffer.concat(chunks)));
+    request.once('error', reject);
+  });
+}
+
+/**
+ * Decodes a body as text, without surrounding whitespace and byte order mark.
+ * @throws BODY_INVALID if it is not valid text
+ */
+export function bodyText(body: Buffer): string {
+  try {
+    return decodeText(body).trim();
+  } catch (error) {
+    // Differs from Nomad, which stores replacement characters for invalid bytes.
+    throw apiError('BODY_INVALID', errorMessage(error));
+  }
+}
+
+/**
+ * Decodes a JSON object as leniently as Go: keys match in any case, unknown keys are ignored, `null` means absent, and
+ * text after the first value is ignored.
+ * @returns the object with lower-case keys
+ * @throws BODY_EMPTY, BODY_INVALID
+ */
+export function decodeJsonObject(body: Buffer): ReadonlyMap<string, unknown> {
+  const text = bodyText(body);
+  if (text === '') throw apiError('BODY_EMPTY');
+  const value = parseFirstValue(text);
+  if (value === null) return new Map();
+  const fields = fieldsOf(value);
+  if (fields !== undefined) return fields;
+  throw apiError(
+    'BODY_INVALID',
+    `json: cannot unmarshal ${Array.isArray(value) ? 'array' : typeof value} into an object`,
+  );
+}
+
+/** The fields of a decoded JSON object by lower-case name, without `null` values; `undefined` for other values. */
+export function fieldsOf(value: unknown): ReadonlyMap<string, unknown> | undefined {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return undefined;
+  return new Map(
+    Object.entries(value)
+      .filter(([, field]) => field !== null)
+      .map(([key, field]) => [key.toLowerCase(), field as unknown]),
+  );
+}
+
+/**
+ * Maximum nesting of lists and objects in a body: more than any real request has, and less than recursive code can
+ * handle.
+ */
+const MAX_DEPTH = 200;
+
+/**
+ * Parses the first JSON value of a text; text after an object or list is ignored, as in Go.
+ * @throws BODY_INVALID, also if the value is nested too deeply
+ */
+export function parseFirstValue(text: string): unknown {
+  const value = parseValue(text);
+  if (isDeeper(value, MAX_DEPTH)) {
+    throw apiError('BODY_INVALID', `invalid JSON: lists and objects are nested more than ${MAX_DEPTH} levels deep`);
+  }
+  return value;
+}
+
+function isDeeper(value: unknown, levels: number): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  if (levels === 0) return true;
+  for (const key in value) if (isDeeper((value as Readonly<Record<string, unknown>>)[key], levels - 1)) return true;
+  return false;
+}
+
+/** Longest text in which the line of a syntax error is looked up, which takes a slower parser. */
+const MAX_LOCATED = 256 * 1_024;
+
+function parseValue(text: string): unknown {
+  try {
+    return JSON.parse(text) as unknown;
+  } catch (error) {
+    const end = endOfFirstObject(text);
+    if (end !== undefined && end < text.length) return parseValue(text.slice(0, end));
+    const problem = text[0] === '{' && text.length <= MAX_LOCATED ? jsonSyntaxProblem(text) : undefined;
+    throw apiError('BODY_INVALID', `invalid JSON: ${problem ?? (error as SyntaxError).message}`);
+  }
+}
+
+/** Finds the end of the object or list at the start of the text by counting brackets outside strings. */
+function endOfFirstObject(text: string): number | undefined {
+  if (text[0] !== '{' && text[0] !== '[') return undefined;
+  let depth = 0;
+  let inString = false;
+  for (let i = 0; i < text.length; i += 1) {
+    const char = text[i];
+    if (inString) {
+      if (char === '\\') i += 1;
+      else if (char === '"') inString = false;
+    } else if (char === '"') inString = true;
+    else if (char === '{' || char === '[') depth += 1;
+    else if (char === '}' || char === ']') {
+      depth -= 1;
+      if (depth === 0) return i + 1;
+    }
+  }
+  return undefined;
+}

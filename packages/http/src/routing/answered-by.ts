@@ -1,0 +1,55 @@
+import type { ApiRequest } from '../request/api-request.js';
+
+/** Identifies an agent, without its region. Empty texts are absent. */
+export interface AgentName {
+  /** `leader`, a member name, or a server UUID. */
+  readonly serverId: string;
+  /** A full node UUID. */
+  readonly nodeId: string;
+  /** Its region, on routes that do not parse the common parameters. */
+  readonly region?: string;
+}
+
+/** Selects the answering agent by role if the request does not name one. */
+export interface AnsweredByRole {
+  readonly kind: 'this-agent' | 'server' | 'region' | 'leader' | 'only-leader' | 'authoritative';
+}
+
+/**
+ * Selects the agent that answers a request. Other agents forward the request, and the answering agent checks the token
+ * again.
+ *
+ * - `this-agent`: the agent that receives the request (the default).
+ * - `server`: any server; a client agent asks one of its own.
+ * - `region`: any server of the region in the `region` parameter.
+ * - `leader`: the leader of that region, or any of its servers with `stale`.
+ * - `only-leader`: the leader of that region, also with `stale`.
+ * - `authoritative`: the leader of the authoritative region, regardless of the `region` parameter.
+ * - `chosen`: determined by a server from the request.
+ * - `allocation`: the client node of an allocation.
+ * - `agent`: the agent named in the parameters; `unnamed` selects this agent or a server if there is none.
+ */
+export type AnsweredBy<Parameters = never> =
+  | AnsweredByRole
+  | {
+      readonly kind: 'allocation';
+      /** Full id of the allocation. */
+      readonly id: (parameters: Parameters) => string;
+    }
+  | { readonly kind: 'chosen'; readonly choose: (request: ApiRequest) => Promise<'leader' | 'authoritative'> }
+  | {
+      readonly kind: 'agent';
+      readonly name: (parameters: Parameters) => AgentName;
+      readonly unnamed: 'this-agent' | 'server';
+      /** Nomad: on some routes an unknown server is a bad request. */
+      readonly unknownServer?: 'TARGET_REFUSED';
+    };
+
+export const THIS_AGENT: AnsweredByRole = { kind: 'this-agent' };
+export const ANY_SERVER: AnsweredByRole = { kind: 'server' };
+export const SERVER_OF_REGION: AnsweredByRole = { kind: 'region' };
+export const LEADER_OF_REGION: AnsweredByRole = { kind: 'leader' };
+/** For requests that other servers cannot answer, not even with older data. */
+export const ONLY_LEADER_OF_REGION: AnsweredByRole = { kind: 'only-leader' };
+/** For writes of data that all regions share. */
+export const AUTHORITATIVE: AnsweredByRole = { kind: 'authoritative' };

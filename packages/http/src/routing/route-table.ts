@@ -1,0 +1,157 @@
+import { headRoute } from './head-route.js';
+import type { AnyHttpRoute, HttpRouteContribution } from './route.js';
+import type { PathParameters } from '../request/path-parameters.js';
+
+/** All routes of a path. */
+export interface PathEntry {
+  readonly path: string;
+  readonly byMethod: ReadonlyMap<string, AnyHttpRoute>;
+  /** The route for all methods. */
+  readonly any: AnyHttpRoute | undefined;
+  readonly routes: readonly AnyHttpRoute[];
+  /** Whether one of the routes has `cors`. */
+  readonly cors: boolean;
+}
+
+export interface PathMatch {
+  readonly entry: PathEntry;
+  readonly parameters: PathParameters;
+}
+
+const NO_PARAMETERS: PathParameters = Object.freeze({});
+
+interface MutableEntry {
+  readonly path: string;
+  readonly byMethod: Map<string, AnyHttpRoute>;
+  any: AnyHttpRoute | undefined;
+  readonly routes: AnyHttpRoute[];
+  cors: boolean;
+}
+
+interface Prefix {
+  readonly prefix: string;
+  readonly entry: PathEntry;
+}
+
+interface Segment extends Prefix {
+  /** The path after the last variable part; empty if there is none. */
+  readonly suffix: string;
+  readonly name: string;
+  /** Whether the variable part may contain slashes. */
+  readonly isWide: boolean;
+  /** A second variable part, without slashes, and what lies before it. */
+  readonly second: { readonly between: string; readonly name: string } | undefined;
+}
+
+/** Sorts more specific paths first: variable parts without slashes, then longer prefixes, then longer fixed rests. */
+const bySpecificity = (a: Segment, b: Segment): number =>
+  Number(a.isWide) - Number(b.isWide) || b.prefix.length - a.prefix.length || restLength(b) - restLength(a);
+
+const restLength = ({ second, suffix }: Segment): number => (second?.between.length ?? 0) + suffix.length;
+
+/** The compiled route table: finds exact paths with a map lookup, and the few variable ones by their prefix. */
+export class RouteTable {
+  readonly routes: readonly AnyHttpRoute[];
+  readonly #exact = new Map<string, PathMatch>();
+  readonly #segments: Segment[] = [];
+  readonly #subtrees: Prefix[] = [];
+
+  /** @throws an `Error` naming method and path if two contributions share them */
+  constructor(contributions: readonly HttpRouteContribution[]) {
+    const entries = new Map<string, MutableEntry>();
+    this.routes = contributions.flatMap((contribution) => contribution.routes);
+    for (const route of this.routes) {
+      const entry = entries.get(route.path) ?? emptyEntry(route.path);
+      entries.set(route.path, entry);
+      addToEntry(entry, route);
+    }
+    for (const entry of entries.values()) this.#index(entry);
+    this.#segments.sort(bySpecificity);
+  }
+
+  match(path: string): PathMatch | undefined {
+    const exact = this.#exact.get(path);
+    if (exact !== undefined) return exact;
+    for (const segment of this.#segments) {
+      const { prefix, suffix, entry } = segment;
+      if (!path.startsWith(prefix) || !path.endsWith(suffix)) continue;
+      const parameters = parametersIn(path.slice(prefix.length, path.length - suffix.length), segment);
+      if (parameters !== undefined) return { entry, parameters };
+    }
+    for (const { prefix, entry: candidate } of this.#subtrees) {
+      if (path.startsWith(prefix)) return { entry: candidate, parameters: { '*': decode(path.slice(prefix.length)) } };
+    }
+    return undefined;
+  }
+
+  /** Whether `path` is a subtree without its trailing slash. */
+  isSubtreeRoot(path: string): boolean {
+    return this.#subtrees.some(({ prefix }) => prefix === `${path}/`);
+  }
+
+  #index(entry: PathEntry): void {
+    const subtree = /^(.*\/)\*$/.exec(entry.path);
+    const segment = /^(.*?\/):(\w+)(\+?)(?:(\/.+\/):(\w+))?(\/.+)?$/.exec(entry.path);
+    if (subtree?.[1] !== undefined) this.#subtrees.push({ prefix: subtree[1], entry });
+    else if (segment !== null) {
+      const [, prefix = '', name = '', plus = '', between = '', other, suffix = ''] = segment;
+      const second = other === undefined ? undefined : { between, name: other };
+      this.#segments.push({ prefix, name, suffix, isWide: plus !== '', second, entry });
+    } else this.#exact.set(entry.path, { entry, parameters: NO_PARAMETERS });
+  }
+}
+
+const emptyEntry = (path: string): MutableEntry => ({
+  path,
+  byMethod: new Map(),
+  any: undefined,
+  routes: [],
+  cors: false,
+});
+
+/** The route of a path for a method; `undefined` if the path does not support it. */
+export const routeFor = ({ entry }: PathMatch, method: string): AnyHttpRoute | undefined =>
+  entry.any ?? entry.byMethod.get(method);
+
+function addToEntry(entry: MutableEntry, route: AnyHttpRoute): void {
+  for (const [method, taken] of takenMethods(route)) {
+    if (entry.any !== undefined || entry.byMethod.has(method) || (method === 'any' && entry.byMethod.size > 0)) {
+      throw new Error(`two contributions to HttpRouteContribution declare ${method} ${route.path}`);
+    }
+    if (method === 'any') entry.any = taken;
+    else entry.byMethod.set(method, taken);
+  }
+  entry.routes.push(route);
+  if (route.cors === true) entry.cors = true;
+}
+
+/** The methods that a route accepts, each with the route that handles it. */
+function takenMethods(route: AnyHttpRoute): readonly (readonly [method: string, taken: AnyHttpRoute])[] {
+  const { methods, cors, mutates } = route;
+  if (methods === 'any') return [['any', route]];
+  const named = methods.map((method) => [method, route] as const);
+  // Callers do not expect `HEAD` to change anything.
+  if (cors !== true || mutates === true || !methods.includes('GET') || methods.includes('HEAD')) return named;
+  return [...named, ['HEAD', headRoute(route)]];
+}
+
+/** Reads the variable parts of a path; `undefined` if the path is another one. */
+function parametersIn(text: string, { name, isWide, second }: Segment): PathParameters | undefined {
+  const end = second === undefined ? text.length : text.lastIndexOf(second.between);
+  // Negative if the fixed part is missing.
+  if (end <= 0) return undefined;
+  const value = text.slice(0, end);
+  if (!isWide && value.includes('/')) return undefined;
+  if (second === undefined) return { [name]: decode(value) };
+  const last = text.slice(end + second.between.length);
+  return last === '' || last.includes('/') ? undefined : { [name]: decode(value), [second.name]: decode(last) };
+}
+
+/** Decodes a segment; invalid percent-encoding is kept as it is. */
+function decode(segment: string): string {
+  try {
+    return decodeURIComponent(segment);
+  } catch {
+    return segment;
+  }
+}

@@ -1,0 +1,81 @@
+import type { RouteDescription } from '../openapi/route-description.js';
+import type { AnsweredBy } from './answered-by.js';
+import type { ApiRequest } from '../request/api-request.js';
+import type { AclRule } from '../access/acl-rule.js';
+import type { PathParameters } from '../request/path-parameters.js';
+import type { Query } from '../request/query.js';
+import type { Reply } from '../reply/reply.js';
+
+export type HttpMethod = 'GET' | 'HEAD' | 'POST' | 'PUT' | 'PATCH' | 'DELETE' | 'OPTIONS';
+
+/** The role that a route needs, and the error if it is missing. */
+export interface RoleRule {
+  readonly needs: 'server' | 'client';
+  readonly otherwise: 'ROLE_MISSING' | 'SERVER_ONLY';
+  /** Nomad: on some paths, a missing role is reported before an invalid method. Default false. */
+  readonly beforeMethod?: boolean;
+}
+
+/**
+ * A route without its handler: all that an agent needs to authorize and forward a request. The same table mounts the API, drives the permission tests and documents the API.
+ * The checks run in this order: method, role, common parameters, ACL, own parameters, answering agent. With
+ * `validateFirst`, the own parameters are checked before the common ones and the ACL, as Nomad does on some routes.
+ */
+export interface RouteContract<Parameters = unknown> {
+  /**
+   * An exact path (`/v1/agent/self`), or one with a variable segment (`/v1/node/:id/drain`), a variable part that may
+   * contain slashes (`/v1/job/:id+/plan`), perhaps followed by a variable segment (`/v1/job/:id+/versions/:tag/tag`), or a
+   * subtree (`/v1/agent/pprof/*`).
+   */
+  readonly path: string;
+  /** `any` accepts every method. */
+  readonly methods: readonly HttpMethod[] | 'any';
+  /** Whether the route makes changes although its method is `GET`, so that its requests are audited and guarded like writes. */
+  readonly mutates?: boolean;
+  /**
+   * Whether browsers let pages of any origin read the replies to `GET` (`cors.ts`). The route then accepts `HEAD` as
+   * well, unless it `mutates`. Applies to all routes of the path. Default false.
+   */
+  readonly cors?: boolean;
+  /** Whether replies may contain secrets, so that pages of other origins need an ACL token to read them. Default false. */
+  readonly confidential?: boolean;
+  /**
+   * Whether the route exchanges messages over a WebSocket: the messages of the client are the lines of its body, and each
+   * line of the reply is a message. Default false.
+   */
+  readonly webSocket?: boolean;
+  /** One line of documentation. */
+  readonly summary: string;
+  /** Parameters, body and reply, for the description of the API. Without it, they can be anything. */
+  readonly describes?: RouteDescription;
+  readonly role?: RoleRule;
+  /** Whether to parse the common query parameters. They are ignored by default. */
+  readonly commonParameters?: boolean;
+  /** The agent that answers. Default: the one that receives the request. */
+  readonly answeredBy?: AnsweredBy<Parameters>;
+  /** `undefined` disables the check, even for invalid tokens. */
+  readonly acl: AclRule | undefined;
+  /** Parses and validates this route's own parameters. */
+  readonly parameters?: (query: Query, path: PathParameters) => Parameters;
+  readonly validateFirst?: boolean;
+}
+
+/** A route of the HTTP API: its contract and its handler. */
+export interface HttpRoute<Parameters = unknown> extends RouteContract<Parameters> {
+  readonly handle: (request: ApiRequest<Parameters>) => Reply | Promise<Reply>;
+}
+
+/** A route with any parameter type, as route tables store it. */
+export interface AnyHttpRoute extends Omit<HttpRoute<never>, 'parameters'> {
+  readonly parameters?: (query: Query, path: PathParameters) => unknown;
+}
+
+/** Contribution point: routes of the HTTP API. If two share a method and a path, the agent does not start. */
+export interface HttpRouteContribution {
+  readonly routes: readonly AnyHttpRoute[];
+}
+
+/** Infers the parameter type of a route from its `parameters` function. */
+export function defineRoute<Parameters = undefined>(route: HttpRoute<Parameters>): AnyHttpRoute {
+  return route;
+}

@@ -1,0 +1,32 @@
+import type { AgentName } from './answered-by.js';
+import type { Destination } from './destination.js';
+
+/** The requested target; empty texts count as absent. */
+export interface TargetQuery extends AgentName {
+  readonly region: string;
+  /** The answering agent if no agent is named. */
+  readonly unnamed: 'this-agent' | 'server' | 'leader';
+}
+
+export interface AllocationQuery {
+  /** The complete id. */
+  readonly allocationId: string;
+  readonly region: string;
+  /** Whether another agent forwarded the request because this agent can answer it or find the target. */
+  readonly isPassedOn: boolean;
+}
+
+/** Finds the agent that answers a request. Replace it to route requests differently. */
+export interface TargetResolver {
+  /**
+   * Returns synchronously if possible, because most requests are answered by this agent.
+   * @throws REGION_UNKNOWN, SERVER_UNKNOWN, NO_LEADER, NODE_ID_LENGTH, NODE_UNKNOWN, NODE_UNREACHABLE,
+   *   NODE_VERSION_UNKNOWN, NODE_RPC_UNSUPPORTED
+   */
+  resolve(query: TargetQuery): Destination | Promise<Destination>;
+  /**
+   * Finds the node of an allocation.
+   * @throws ALLOC_UNKNOWN, and as {@link resolve}
+   */
+  resolveAllocation(query: AllocationQuery): Destination | Promise<Destination>;
+}

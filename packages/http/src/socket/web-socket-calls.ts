@@ -1,0 +1,193 @@
+import { errorMessage, Secret } from '@steppe/domain';
+import type { Clock } from '@steppe/runtime';
+import { randomUUID } from 'node:crypto';
+import type { RawData, WebSocket } from 'ws';
+import { WebSocketServer } from 'ws';
+import type { RequestPipeline } from '../pipeline/request-pipeline.js';
+import type { BrowserRequest, OriginGuard } from '../access/origin-guard.js';
+import { encodeReply } from '../reply/encode-reply.js';
+import { limitBody } from '../request/body.js';
+import type { ApiCall } from '../request/api-call.js';
+import { CallBody } from '../request/call-body.js';
+import { presentedToken } from '../request/presented-token.js';
+import { Query } from '../request/query.js';
+import type { PathMatch, RouteTable } from '../routing/route-table.js';
+import { routeFor } from '../routing/route-table.js';
+import { MessageQueue } from './message-queue.js';
+import type { UpgradeHandler } from './upgrade-handler.js';
+
+export interface WebSocketCallsDeps {
+  readonly table: RouteTable;
+  readonly pipeline: RequestPipeline;
+  readonly origins: OriginGuard;
+  readonly clock: Clock;
+}
+
+type Asked = BrowserRequest & { readonly url: string };
+
+/** Bytes of a message from the client, and of a closing reason. */
+const MAX_MESSAGE = 1024 * 1024;
+const MAX_REASON = 123;
+/** How long the first message with the token may take, milliseconds. */
+const HANDSHAKE_MS = 10_000;
+
+const [NORMAL, REFUSED, FAILED] = [1_000, 1_008, 1_011];
+
+/**
+ * Serves routes that exchange messages over a WebSocket. To a route, the messages of the client are the body of its
+ * request, and each line of its reply is a message. So these requests find their agent and their permissions in the same
+ * way as all others.
+ */
+export class WebSocketCalls {
+  readonly #deps: WebSocketCallsDeps;
+  readonly #server = new WebSocketServer({
+    noServer: true,
+    maxPayload: MAX_MESSAGE,
+    perMessageDeflate: false,
+    // Any page can open a WebSocket to any host, and an agent without ACLs would let it run commands.
+    verifyClient: ({ origin, req }, decide) =>
+      decide(isOwnPage(origin, req.headers.host), 403, 'WebSockets are refused to pages of other hosts'),
+  });
+  readonly #open = new Set<AbortController>();
+
+  constructor(deps: WebSocketCallsDeps) {
+    this.#deps = deps;
+  }
+
+  /** @param prefix - where the API is mounted; empty for the root */
+  handlerAt(prefix: string): UpgradeHandler {
+    const mountedAt = prefix.replace(/\/+$/, '');
+    return (request, socket, head) => {
+      const whole = request.url ?? '/';
+      const url = whole.startsWith(`${mountedAt}/`) ? whole.slice(mountedAt.length) : undefined;
+      const match = url === undefined ? undefined : this.#deps.table.match(pathOf(url));
+      const isWanted = request.headers.upgrade?.toLowerCase() === 'websocket';
+      if (url === undefined || match === undefined || !isWanted) return false;
+      if (match.entry.routes.every(({ webSocket = false }) => !webSocket)) return false;
+      const asked = { url, method: 'GET', headers: request.headers, socket: request.socket };
+      this.#server.handleUpgrade(request, socket, head, (client) => void this.#serve(asked, match, client));
+      return true;
+    };
+  }
+
+  stop(): void {
+    for (const end of this.#open) end.abort(new Error('the agent is stopping'));
+  }
+
+  /** Never rejects. */
+  async #serve(asked: Asked, match: PathMatch, client: WebSocket): Promise<void> {
+    const { headers, url } = asked;
+    const { pipeline, origins } = this.#deps;
+    const end = new AbortController();
+    this.#open.add(end);
+    const messages = new MessageQueue();
+    client.on('message', (data) => messages.push(bytesOf(data)));
+    client.on('close', () => {
+      messages.end();
+      end.abort(new Error('the caller disconnected'));
+    });
+    // A close event follows.
+    client.on('error', () => undefined);
+    try {
+      const query = new Query(url.slice(pathOf(url).length + 1));
+      const token = query.get('ws_handshake') === 'true' ? await this.#handshake(messages) : presentedToken(headers);
+      const call = callOf(url, { token, messages, signal: end.signal });
+      const route = routeFor(match, call.method);
+      const refusal = route && origins.refusal(asked, route, call);
+      const reply =
+        refusal === undefined ? await pipeline.answer(call, match, query) : pipeline.refuse(call, match, refusal);
+      const { status, body } = encodeReply(reply, { pretty: false, signal: end.signal });
+      if (status === 200) await sendLines(client, body);
+      close(
+        client,
+        status === 200 ? NORMAL : status < 500 ? REFUSED : FAILED,
+        status === 200 ? '' : await textOf(body),
+      );
+    } catch (error) {
+      close(client, error instanceof HandshakeError ? REFUSED : FAILED, errorMessage(error));
+    } finally {
+      this.#open.delete(end);
+      end.abort(new Error('the request has ended'));
+    }
+  }
+
+  /** Browsers cannot set headers, so they send the token first. */
+  async #handshake(messages: MessageQueue): Promise<Secret | undefined> {
+    const timer = this.#deps.clock.setTimer(HANDSHAKE_MS, () => messages.end());
+    const { value } = await messages.next();
+    timer.cancel();
+    const { auth_token: token, version } = parsed(value ?? new Uint8Array());
+    if (version !== 1) throw new HandshakeError(`unexpected handshake value: ${String(version)}`);
+    return typeof token === 'string' && token !== '' ? new Secret(token) : undefined;
+  }
+}
+
+class HandshakeError extends Error {}
+
+function parsed(message: Uint8Array): Readonly<Record<string, unknown>> {
+  try {
+    return Object(JSON.parse(Buffer.from(message).toString('utf8'))) as Readonly<Record<string, unknown>>;
+  } catch {
+    return {};
+  }
+}
+
+/** Programs other than browsers send no origin. */
+const isOwnPage = (origin: string | undefined, host: string | undefined): boolean =>
+  origin === undefined || (URL.canParse(origin) && new URL(origin).host === host?.toLowerCase());
+
+const pathOf = (url: string): string => url.split('?', 1)[0] ?? '/';
+
+const bytesOf = (data: RawData): Uint8Array =>
+  Buffer.concat([Array.isArray(data) ? data : Buffer.from(data as Buffer)].flat());
+
+function callOf(
+  url: string,
+  given: { readonly token: Secret | undefined; readonly messages: MessageQueue; readonly signal: AbortSignal },
+): ApiCall {
+  const { messages, signal, token } = given;
+  const body = new CallBody({
+    // These routes read their messages one by one.
+    whole: () => Promise.resolve(Buffer.alloc(0)),
+    pieces: (limits) => limitBody(messages, limits),
+  });
+  return {
+    id: randomUUID(),
+    method: 'GET',
+    url,
+    token,
+    header: (name) => (name === 'upgrade' ? 'websocket' : ''),
+    hops: 0,
+    signal,
+    body: () => body.whole(),
+    bodyStream: (limits) => body.pieces(limits),
+  };
+}
+
+/** Sends each line as a message, at the speed of the client. */
+async function sendLines(client: WebSocket, body: AsyncIterable<Uint8Array>): Promise<void> {
+  let rest = Buffer.alloc(0);
+  for await (const chunk of body) {
+    rest = Buffer.concat([rest, chunk]);
+    for (let end = rest.indexOf('\n'); end !== -1; end = rest.indexOf('\n')) {
+      await send(client, rest.subarray(0, end).toString('utf8'));
+      rest = rest.subarray(end + 1);
+    }
+  }
+}
+
+const send = (client: WebSocket, text: string): Promise<void> =>
+  new Promise((resolve, reject) => client.send(text, (error) => (error instanceof Error ? reject(error) : resolve())));
+
+async function textOf(body: AsyncIterable<Uint8Array>): Promise<string> {
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of body) chunks.push(chunk);
+  return Buffer.concat(chunks).toString('utf8').trim();
+}
+
+/** @param reason - cut to what a closing frame can hold */
+function close(client: WebSocket, code: number, reason: string): void {
+  let text = reason.slice(0, MAX_REASON);
+  while (Buffer.byteLength(text) > MAX_REASON) text = text.slice(0, -1);
+  if (client.readyState === client.OPEN) client.close(code, text);
+}

@@ -1,0 +1,190 @@
+import type { AclCheck, Explanation, NamedPolicy, RuleReference } from '@steppe/acl';
+import { explain, parseCheck } from '@steppe/acl';
+import type { HttpRouteContribution, MountedRoutes, Reply, Requirement } from '@steppe/http';
+import { decodeJsonObject, json, LEADER_OF_REGION, Query, requirementOf } from '@steppe/http';
+import { roleByName } from '@steppe/region';
+import type { StateReader, StateStore } from '@steppe/state';
+import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS } from '@steppe/state';
+import type { AclRouteContext } from './acl-route.js';
+import { defineAclRoute } from './acl-route.js';
+import { aclError } from './errors.js';
+import { EXPLAIN_REQUEST, EXPLANATION } from './schemas.js';
+
+export interface AclExplainRoutesOptions extends AclRouteContext {
+  /** The agent's `enable_debug` setting. */
+  readonly enableDebug: boolean;
+}
+
+export interface AclExplainRoutesDeps {
+  readonly state: () => StateStore;
+  readonly mounted: MountedRoutes;
+}
+
+type Fields = ReadonlyMap<string, unknown>;
+
+/** The checks of a request. */
+interface Asked {
+  readonly checks: readonly AclCheck[];
+  /** Checks that depend on the object of the request, in words. */
+  readonly later?: string | undefined;
+}
+
+/** The permissions to explain. */
+interface Subject {
+  readonly isManagement: boolean;
+  readonly policies: readonly NamedPolicy[];
+}
+
+/** `POST /v1/acl/explain`: explains why a token, a role or policies pass a check or not, and what would change that. */
+export class AclExplainRoutes implements HttpRouteContribution {
+  readonly routes;
+  readonly #options: AclExplainRoutesOptions;
+  readonly #deps: AclExplainRoutesDeps;
+
+  constructor(options: AclExplainRoutesOptions, deps: AclExplainRoutesDeps) {
+    this.#options = options;
+    this.#deps = deps;
+    this.routes = [
+      defineAclRoute(options, {
+        path: '/v1/acl/explain',
+        methods: ['PUT', 'POST'],
+        summary: 'Explain why a token, a role or policies pass a check or not.',
+        describes: { body: EXPLAIN_REQUEST, reply: EXPLANATION },
+        answeredBy: LEADER_OF_REGION,
+        acl: { requires: [], later: 'Mgmt, except for the own token', tokenErrors: 'denied' },
+        handle: async (request) => {
+          const fields = decodeJsonObject(await request.body());
+          const { accessorId } = await request.caller();
+          if (!isAbout(accessorId, fields)) await request.demand('Mgmt');
+          return this.#explain(fields);
+        },
+      }),
+    ];
+  }
+
+  #explain(fields: Fields): Reply {
+    const subject = subjectOf(fields, this.#deps.state().snapshot());
+    const { checks, later } = this.#checksOf(fields);
+    const answers = checks.map((check) => ({ check, ...explanationOf(subject, check) }));
+    return json({
+      Allowed: answers.every(({ allowed }) => allowed),
+      AlsoChecks: subject.isManagement ? null : (later ?? null),
+      Checks: answers.map(({ check: { check, ...args }, ...answer }) => ({
+        Allowed: answer.allowed,
+        Arguments: args,
+        Check: check,
+        DecidedBy: answer.decidedBy.map(encodeReference),
+        Grant: answer.grant ?? null,
+        Hides: answer.hides.map(encodeReference),
+        Missing: answer.missing ?? null,
+        Obstacles: answer.obstacles.map(encodeReference),
+        Reason: answer.reason,
+      })),
+    });
+  }
+
+  /** The checks of the given route, or the given check. */
+  #checksOf(fields: Fields): Asked {
+    const check = text(fields, 'Check');
+    const path = text(fields, 'Path');
+    if ((check === '') === (path === '')) throw invalid('either Check or Path must be given');
+    if (check !== '') {
+      const args = fields.get('args') ?? [];
+      if (!Array.isArray(args)) throw invalid(`Args must be a list, got ${JSON.stringify(args)}`);
+      return { checks: [parseCheck(check, args)] };
+    }
+    const method = text(fields, 'Method').toUpperCase() || 'GET';
+    const match = this.#deps.mounted.match(path.replace(/\?.*/s, ''));
+    const entry = match?.entry;
+    const route = entry?.any ?? entry?.byMethod.get(method);
+    if (route === undefined) throw invalid(`there is no operation ${method} ${path}`);
+    const target = { query: new Query(path.replace(/^[^?]*\??/s, '')), path: match?.parameters ?? {} };
+    const checks = (route.acl?.requires ?? []).flatMap((each) => {
+      const requirement = requirementOf(each, target);
+      return requirement === undefined ? [] : [this.#checkOf(requirement)];
+    });
+    return { checks, later: route.acl?.later };
+  }
+
+  #checkOf(requirement: Requirement): AclCheck {
+    if (typeof requirement !== 'string') return requirement;
+    return requirement === 'AgentDebug'
+      ? { check: requirement, enableDebug: this.#options.enableDebug }
+      : { check: requirement };
+  }
+}
+
+/** Whether a caller asks only about its own permissions. Without a subject, a request is about anonymous callers. */
+const isAbout = (accessorId: string, fields: Fields): boolean =>
+  text(fields, 'Role') === '' &&
+  fields.get('policies') === undefined &&
+  (text(fields, 'Token').toLowerCase() || 'anonymous') === accessorId;
+
+function explanationOf(subject: Subject, check: AclCheck): Explanation {
+  if (!subject.isManagement) return explain(subject.policies, check);
+  return {
+    allowed: true,
+    reason: 'a management token passes every check',
+    decidedBy: [],
+    missing: undefined,
+    grant: undefined,
+    hides: [],
+    obstacles: [],
+  };
+}
+
+function subjectOf(fields: Fields, reader: StateReader): Subject {
+  const [token, role, policies] = [text(fields, 'Token'), text(fields, 'Role'), fields.get('policies')];
+  const given = [token !== '', role !== '', policies !== undefined].filter(Boolean).length;
+  if (given > 1) throw invalid('only one of Token, Role and Policies may be given');
+  if (token !== '') return ofToken(token, reader);
+  if (role !== '') {
+    const known = reader.get(ACL_ROLES, role) ?? roleByName(reader, role);
+    if (known === undefined) throw invalid(`there is no role ${role}`);
+    return { isManagement: false, policies: storedPolicies(known.policies, reader) };
+  }
+  // Without a subject, the anonymous caller is used.
+  if (policies === undefined) return { isManagement: false, policies: storedPolicies(['anonymous'], reader) };
+  return { isManagement: false, policies: givenPolicies(policies) };
+}
+
+function ofToken(accessorId: string, reader: StateReader): Subject {
+  const token = reader.get(ACL_TOKENS, accessorId.toLowerCase());
+  if (token === undefined) throw invalid(`there is no token with the accessor ${accessorId}`);
+  const ofRoles = token.roles.flatMap(({ id }) => reader.get(ACL_ROLES, id)?.policies ?? []);
+  return {
+    isManagement: token.type === 'management',
+    policies: storedPolicies([...token.policies, ...ofRoles], reader),
+  };
+}
+
+/** Existing policies with these names; missing ones grant nothing. */
+function storedPolicies(names: readonly string[], reader: StateReader): readonly NamedPolicy[] {
+  return [...new Set(names)].flatMap((name) => {
+    const policy = reader.get(ACL_POLICIES, name);
+    return policy === undefined ? [] : [{ name, rules: policy.rules }];
+  });
+}
+
+/** Policies given as text, named by their position. */
+function givenPolicies(value: unknown): readonly NamedPolicy[] {
+  if (!Array.isArray(value) || !value.every((rules) => typeof rules === 'string')) {
+    throw invalid('Policies must be a list of policy texts');
+  }
+  return value.map((rules, index) => ({ name: `${index}`, rules }));
+}
+
+const encodeReference = ({ policy, line, column, block }: RuleReference) => ({
+  Block: block,
+  Column: column,
+  Line: line,
+  Policy: policy,
+});
+
+function text(fields: Fields, name: string): string {
+  const value = fields.get(name.toLowerCase()) ?? '';
+  if (typeof value === 'string') return value;
+  throw invalid(`${name} must be a string, got ${JSON.stringify(value)}`);
+}
+
+const invalid = (reason: string) => aclError('ACL_EXPLAIN_INVALID', reason);

@@ -1,0 +1,53 @@
+import { AgentIdentity } from '@steppe/agent-core/di';
+import { isAuthoritative, serverFolder } from '@steppe/agent-core/internal';
+import { AgentConfig } from '@steppe/config/di';
+import { msToNanoseconds } from '@steppe/domain';
+import { AclBootstrap, AclPolicies, AclRoles, AclTokenGc, AclTokens, OneTimeTokens } from '@steppe/region';
+import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
+import { Leadership, StateStore } from '@steppe/state/di';
+import { ContainerModule } from 'inversify';
+import { join } from 'node:path';
+
+export const aclModule = new ContainerModule(({ bind }) => {
+  provide(bind(AclPolicies), { state: StateStore }, ({ state }) => new AclPolicies(state));
+  provide(bind(AclRoles), { state: StateStore }, ({ state }) => new AclRoles(state));
+  provide(
+    bind(AclTokens),
+    { config: AgentConfig, state: StateStore, clock: Clock },
+    ({ config: { acl }, ...deps }) =>
+      new AclTokens(
+        {
+          minTtlNs: msToNanoseconds(acl.tokenMinExpirationTtlMs),
+          maxTtlNs: msToNanoseconds(acl.tokenMaxExpirationTtlMs),
+        },
+        deps,
+      ),
+  );
+  provide(bind(OneTimeTokens), { state: StateStore, clock: Clock }, (deps) => new OneTimeTokens(deps));
+  provide(
+    bind(AclBootstrap),
+    { config: AgentConfig, state: StateStore, clock: Clock, logger: namedLogger('nomad.acl') },
+    ({ config, ...deps }) => {
+      const folder = serverFolder(config);
+      const resetFile = folder === undefined ? undefined : join(folder, 'acl-bootstrap-reset');
+      return new AclBootstrap({ resetFile }, deps);
+    },
+  );
+  provide(
+    bind(AclTokenGc),
+    {
+      config: AgentConfig,
+      identity: AgentIdentity,
+      state: StateStore,
+      leadership: Leadership,
+      clock: Clock,
+      logger: namedLogger('nomad.acl'),
+    },
+    ({ config, identity, ...deps }) =>
+      new AclTokenGc(
+        { thresholdMs: config.server.aclTokenGcThresholdMs, isAuthoritative: isAuthoritative(config, identity) },
+        deps,
+      ),
+  );
+  bind(Startable).toService(AclTokenGc);
+});

@@ -1,0 +1,128 @@
+import { ALLOC_METRIC_WIRE, ALLOCATED_RESOURCES_WIRE, ALLOCATION_WIRE, JOB_WIRE, NETWORK_WIRE } from '@steppe/domain';
+import type { Shape } from '@steppe/http/schema';
+import {
+  called,
+  FLAG,
+  INTEGER,
+  listOf,
+  mapOf,
+  named,
+  objectOf,
+  oneOf,
+  orNull,
+  TEXT,
+  withFields,
+  withoutFields,
+  written,
+  writtenSparsely,
+} from '@steppe/http/schema';
+import { CLIENT_STATUS } from '../shared/statuses.js';
+import { TASK_STATE } from './task-state-schemas.js';
+
+const NOTHING = { type: 'null' };
+const MAYBE = orNull(FLAG);
+
+const STATUSES = {
+  ClientStatus: CLIENT_STATUS,
+  DesiredStatus: oneOf('run', 'stop', 'evict'),
+  TaskStates: orNull(mapOf(TASK_STATE)),
+};
+
+const TRANSITION = named(
+  'DesiredTransition',
+  objectOf(
+    {},
+    {
+      ForceReschedule: MAYBE,
+      Migrate: MAYBE,
+      MigrateDisablePlacement: NOTHING,
+      NoShutdownDelay: MAYBE,
+      Reschedule: MAYBE,
+    },
+  ),
+);
+
+const NETWORKS = orNull(listOf(writtenSparsely(NETWORK_WIRE)));
+
+/** Lists omit the fields that are always `null`. */
+const ALLOCATED_RESOURCES = written(
+  ALLOCATED_RESOURCES_WIRE,
+  withFields(
+    'AllocatedResources',
+    {
+      Tasks: mapOf(
+        named(
+          'AllocatedTaskResources',
+          objectOf(
+            {
+              Cpu: objectOf({ CpuShares: INTEGER, ReservedCores: orNull(listOf(INTEGER)) }),
+              Memory: objectOf({ MemoryMB: INTEGER, MemoryMaxMB: INTEGER }),
+              Networks: NETWORKS,
+            },
+            { Devices: NOTHING },
+          ),
+        ),
+      ),
+    },
+    { TaskLifecycles: mapOf(NOTHING) },
+  ),
+);
+
+/** An allocation in lists. */
+export const ALLOCATION_STUB = written(ALLOCATION_WIRE, (schema) =>
+  withFields(
+    'AllocationListStub',
+    { ...STATUSES, DesiredTransition: TRANSITION, PreemptedByAllocation: TEXT },
+    { AllocatedResources: orNull(ALLOCATED_RESOURCES) },
+  )(
+    withoutFields(
+      '',
+      'AllocModifyIndex',
+      'AllocStates',
+      'DeploymentID',
+      'Metrics',
+      'NetworkStatus',
+      'PreviousAllocation',
+    )(schema),
+  ),
+);
+
+/** Resources in the format of older clients. */
+const TOTALS = named(
+  'TotalResources',
+  objectOf({
+    CPU: INTEGER,
+    Cores: INTEGER,
+    Devices: NOTHING,
+    DiskMB: INTEGER,
+    IOPS: INTEGER,
+    MemoryMB: INTEGER,
+    MemoryMaxMB: INTEGER,
+    NUMA: NOTHING,
+    Networks: NETWORKS,
+    SecretsMB: INTEGER,
+  }),
+);
+
+/** Fields that every allocation has, although its JSON omits zero values. */
+const ALWAYS = ['ID', 'EvalID', 'Name', 'Namespace', 'NodeID', 'JobID', 'TaskGroup', 'CreateIndex', 'ModifyIndex'];
+
+/** An allocation without its job, as in events. */
+const fullAllocation = (title: string, more: Readonly<Record<string, Shape>>) =>
+  writtenSparsely(ALLOCATION_WIRE, (schema) =>
+    withFields(title, STATUSES, {
+      AllocatedResources: ALLOCATED_RESOURCES,
+      DesiredTransition: TRANSITION,
+      Metrics: written(ALLOC_METRIC_WIRE),
+      Resources: TOTALS,
+      SharedResources: TOTALS,
+      TaskResources: mapOf(TOTALS),
+      ...more,
+    })(called(title, ...ALWAYS)(schema)),
+  );
+
+/** `GET /v1/allocation/:id`. */
+export const ALLOCATION = fullAllocation('Allocation', { Job: written(JOB_WIRE) });
+
+/** The reply to a request to stop an allocation. */
+export const ALLOCATION_STOPPED = named('AllocStopResponse', objectOf({ EvalID: TEXT, Index: INTEGER }));

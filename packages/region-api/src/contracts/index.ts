@@ -1,0 +1,8 @@
+/**
+ * What an agent needs to authorize and forward requests. Imports neither the region nor its state.
+ * @packageDocumentation
+ */
+export { defineResource } from '../resource.js';
+export type { HandlersOf, ResourceContract } from '../resource.js';
+export { contractsModule } from './contracts-module.js';
+export { RESOURCE_CONTRACTS } from './list.js';

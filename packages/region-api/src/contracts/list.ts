@@ -1,0 +1,44 @@
+// Generated from ../resources.ts by list.test.ts; run it with UPDATE_DOCS=1.
+import { ACL_API } from '../acl/contract.js';
+import { ALLOCATIONS_API } from '../allocations/contract.js';
+import { DEPLOYMENTS_API } from '../deployments/contract.js';
+import { EVALUATIONS_API } from '../evaluations/contract.js';
+import { EVENTS_API } from '../events/contract.js';
+import { JOBS_API } from '../jobs/contract.js';
+import { MEMBERS_API } from '../members/contract.js';
+import { NAMESPACES_API } from '../namespaces/contract.js';
+import { NODE_POOLS_API } from '../node-pools/contract.js';
+import { NODES_API } from '../nodes/contract.js';
+import { ROOT_KEYS_API } from '../root-keys/contract.js';
+import { SCALING_API } from '../scaling/contract.js';
+import { SCHEDULERS_API } from '../schedulers/contract.js';
+import { SEARCH_API } from '../search/contract.js';
+import { SERVERS_API } from '../servers/contract.js';
+import { SERVICES_API } from '../services/contract.js';
+import { SNAPSHOTS_API } from '../snapshots/contract.js';
+import { UNIMPLEMENTED_API } from '../unimplemented/contract.js';
+import { VARIABLES_API } from '../variables/contract.js';
+import { VOLUMES_API } from '../volumes/contract.js';
+
+export const RESOURCE_CONTRACTS = [
+  ACL_API,
+  ALLOCATIONS_API,
+  DEPLOYMENTS_API,
+  EVALUATIONS_API,
+  EVENTS_API,
+  JOBS_API,
+  MEMBERS_API,
+  NAMESPACES_API,
+  NODE_POOLS_API,
+  NODES_API,
+  ROOT_KEYS_API,
+  SCALING_API,
+  SCHEDULERS_API,
+  SEARCH_API,
+  SERVERS_API,
+  SERVICES_API,
+  SNAPSHOTS_API,
+  UNIMPLEMENTED_API,
+  VARIABLES_API,
+  VOLUMES_API,
+] as const;

@@ -1,0 +1,10 @@
+import type { ErrorTable } from '@steppe/http';
+import { errorFactory } from '@steppe/http';
+
+export const DEPLOYMENT_ERRORS = {
+  DEPLOYMENT_NOT_FOUND: { status: 404 },
+  DEPLOYMENT_REFUSED: { status: 400 },
+  DEPLOYMENT_ID_EMPTY: { status: 400, text: 'missing deployment ID' },
+} as const satisfies ErrorTable;
+
+export const deploymentError = errorFactory(DEPLOYMENT_ERRORS);

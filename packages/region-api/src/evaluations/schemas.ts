@@ -1,0 +1,51 @@
+import { EVALUATION_WIRE } from '@steppe/domain';
+import {
+  called,
+  INTEGER,
+  listOf,
+  named,
+  objectOf,
+  oneOf,
+  TEXT,
+  TIME,
+  UNIX_TIME,
+  withFields,
+  writtenSparsely,
+} from '@steppe/http/schema';
+import { READ_META } from '../shared/read-meta.js';
+
+const STATUS = { Status: oneOf('pending', 'blocked', 'complete', 'failed', 'canceled') };
+
+/** An evaluation that is linked to another one. */
+const EVALUATION_STUB = named(
+  'EvaluationStub',
+  objectOf({
+    ...STATUS,
+    BlockedEval: TEXT,
+    CreateIndex: INTEGER,
+    CreateTime: UNIX_TIME,
+    DeploymentID: TEXT,
+    ID: TEXT,
+    JobID: TEXT,
+    ModifyIndex: INTEGER,
+    ModifyTime: UNIX_TIME,
+    Namespace: TEXT,
+    NextEval: TEXT,
+    NodeID: TEXT,
+    PreviousEval: TEXT,
+    Priority: INTEGER,
+    StatusDescription: TEXT,
+    TriggeredBy: TEXT,
+    Type: TEXT,
+    WaitUntil: TIME,
+  }),
+);
+
+export const EVALUATION = writtenSparsely(EVALUATION_WIRE, (schema) =>
+  withFields('Evaluation', STATUS, { RelatedEvals: listOf(EVALUATION_STUB) })(
+    called('', 'ID', 'JobID', 'Namespace', 'Priority', 'TriggeredBy', 'Type')(schema),
+  ),
+);
+
+export const EVALUATIONS_DELETED = named('EvalDeleteResponse', objectOf({ Count: INTEGER, Index: INTEGER }));
+export const EVALUATION_COUNT = named('EvalCountResponse', objectOf({ ...READ_META, Count: INTEGER }));

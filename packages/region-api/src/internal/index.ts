@@ -1,0 +1,7 @@
+/**
+ * Shared with Steppe's other packages. Not a public API: it may change in any release.
+ * @packageDocumentation
+ */
+export { ACL_ERRORS } from '../acl/errors.js';
+export { ServerChanges } from '../servers/server-changes.js';
+export { LocalClusterView } from '../shared/local-cluster-view.js';

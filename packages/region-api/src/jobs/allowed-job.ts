@@ -1,0 +1,47 @@
+import type { Job } from '@steppe/domain';
+import { isSteppeError } from '@steppe/domain';
+import type { ApiRequest } from '@steppe/http';
+import { anyOf } from '@steppe/http';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { jobError } from './errors.js';
+import type { JobPlacement, RegisterRequest } from './job-requests.js';
+import { decodeRegister } from './job-requests.js';
+import { turnFor } from './large-job-body.js';
+
+export interface JobDemands extends JobPlacement {
+  /** The caller needs one of these capabilities in the job's namespace. */
+  readonly rights: readonly string[];
+  /** Throws if the job does not match the request. */
+  readonly check?: (job: Job) => void;
+}
+
+/** Maximum size of a job in JSON, which includes its source, bytes. */
+const MAX_JOB_BYTES = 8 * 1_024 * 1_024;
+/** From this number of groups on, decoding a job takes so long that other requests are answered afterwards. */
+const MANY_GROUPS = 50;
+
+/**
+ * Decodes the job in a request's body and checks the caller's permission.
+ * @throws JOB_TOO_LARGE, PERMISSION_DENIED, TOKEN_REFUSED, and as `decodeRegister`
+ */
+export async function allowedJob(
+  request: ApiRequest,
+  { rights, check, ...placement }: JobDemands,
+): Promise<RegisterRequest> {
+  const body = await largeBody(request).catch((error: unknown) => {
+    throw isSteppeError(error, 'BODY_TOO_LARGE') ? jobError('JOB_TOO_LARGE', MAX_JOB_BYTES) : error;
+  });
+  await turnFor(body);
+  const decoded = decodeRegister(body, request.query, placement);
+  if (decoded.job.taskGroups.length >= MANY_GROUPS) await nextTurn();
+  check?.(decoded.job);
+  await request.demand(anyOf(decoded.job.namespace, rights));
+  return decoded;
+}
+
+/** Reads the body of a request that contains a job. @throws BODY_TOO_LARGE */
+export async function largeBody(request: ApiRequest): Promise<Buffer> {
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of request.bodyStream({ maxBytes: MAX_JOB_BYTES })) chunks.push(chunk);
+  return Buffer.concat(chunks);
+}

@@ -1,0 +1,43 @@
+import type { AclCheck } from '@steppe/acl';
+import { allows } from '@steppe/acl';
+import type { Job } from '@steppe/domain';
+import type { AclRule, ApiRequest } from '@steppe/http';
+import { apiError } from '@steppe/http';
+import type { JobAuthor } from '@steppe/region';
+import { volumeChecks } from './volume-rights.js';
+
+/** Describes the check that {@link asAuthor} adds. */
+export const VOLUME_RIGHTS = 'HvOp(host volumes of the job)';
+
+/** The rule of a route whose handler uses {@link asAuthor}. */
+export const withVolumeRights = (rule: AclRule): AclRule => ({ ...rule, later: VOLUME_RIGHTS });
+
+class MissingRight extends Error {
+  readonly check: AclCheck;
+
+  constructor(check: AclCheck) {
+    super('Permission denied');
+    this.check = check;
+  }
+}
+
+/**
+ * Runs a write that may store a job on behalf of the caller. The job is checked inside the transaction, because only
+ * there is it certain which version is stored.
+ * @throws PERMISSION_DENIED, and what the write throws
+ */
+export async function asAuthor<T>(request: ApiRequest, write: (author: JobAuthor) => Promise<T>): Promise<T> {
+  const { acl } = await request.caller();
+  const authorize = (job: Job): void => {
+    const missing = volumeChecks(job, acl).find((check) => !allows(acl, check));
+    if (missing !== undefined) throw new MissingRight(missing);
+  };
+  try {
+    return await write({ isManagement: acl.isManagement(), authorize });
+  } catch (error) {
+    if (!(error instanceof MissingRight)) throw error;
+    // Logs the denial like any other.
+    await request.demand(error.check);
+    throw apiError('PERMISSION_DENIED');
+  }
+}

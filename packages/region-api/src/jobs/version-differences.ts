@@ -1,0 +1,71 @@
+import type { Job, JobDiff } from '@steppe/domain';
+import { goQuote, jobDiffSteps } from '@steppe/domain';
+import type { Query } from '@steppe/http';
+import { flagParameter } from '@steppe/http';
+import { asKeptToday } from '@steppe/region';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { jobError } from './errors.js';
+import { versionParameter } from './job-requests.js';
+
+/** Which versions of a job to compare. */
+export interface Comparison {
+  /** Without it, nothing is compared. */
+  readonly isWanted: boolean;
+  /** Tag or number of the version to compare all with. Without both, each is compared with the next older one. */
+  readonly tag: string;
+  readonly version: number | undefined;
+}
+
+/** @throws JOB_REQUEST_INVALID */
+export const comparisonOf = (query: Query): Comparison => ({
+  isWanted: flagParameter(query, 'diffs'),
+  tag: query.get('diff_tag'),
+  version: versionParameter(query, 'diff_version'),
+});
+
+/** After this many groups, other requests are answered. */
+const GROUPS_AT_ONCE = 50;
+
+/**
+ * Compares versions of a job, of which the newest comes first.
+ * @throws JOB_COMPARISON_UNKNOWN if the version to compare with does not exist
+ */
+export async function versionDifferences(
+  versions: readonly Job[],
+  comparison: Comparison,
+): Promise<readonly JobDiff[]> {
+  if (!comparison.isWanted) return [];
+  const reference = referenceOf(versions, comparison);
+  const kept = versions.map(asKeptToday);
+  const pairs =
+    reference === undefined
+      ? kept.slice(0, -1).map((each, age) => [kept[age + 1], each] as const)
+      : kept.map((each) => [asKeptToday(reference), each] as const);
+  const differences: JobDiff[] = [];
+  for (const [before, after] of pairs) {
+    differences.push(await difference(before, after));
+    await nextTurn();
+  }
+  return differences;
+}
+
+function referenceOf(versions: readonly Job[], { tag, version }: Comparison): Job | undefined {
+  if (tag !== '') {
+    const tagged = versions.find(({ versionTag }) => versionTag?.name === tag);
+    if (tagged === undefined) throw jobError('JOB_COMPARISON_UNKNOWN', `tag ${goQuote(tag)} not found`);
+    return tagged;
+  }
+  if (version === undefined) return undefined;
+  const numbered = versions.find((each) => each.version === version);
+  if (numbered === undefined) throw jobError('JOB_COMPARISON_UNKNOWN', `version ${version} not found`);
+  return numbered;
+}
+
+async function difference(before: Job | undefined, after: Job): Promise<JobDiff> {
+  const steps = jobDiffSteps(before, after);
+  for (let groups = 1; ; groups += 1) {
+    const step = steps.next();
+    if (step.done === true) return step.value;
+    if (groups % GROUPS_AT_ONCE === 0) await nextTurn();
+  }
+}

@@ -1,0 +1,11 @@
+import type { ErrorTable } from '@steppe/http';
+import { errorFactory } from '@steppe/http';
+
+export const MEMBER_ERRORS = {
+  JOIN_ADDRESS_MISSING: { status: 400, text: 'missing address to join' },
+  FORCE_LEAVE_NODE_MISSING: { status: 400, text: 'missing node to force leave' },
+  PRUNE_INVALID: { status: 400, text: 'invalid prune value' },
+  KEYRING_OPERATION_UNKNOWN: { status: 404, text: 'resource not found' },
+} as const satisfies ErrorTable;
+
+export const memberError = errorFactory(MEMBER_ERRORS);

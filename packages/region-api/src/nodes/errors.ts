@@ -1,0 +1,10 @@
+import type { ErrorTable } from '@steppe/http';
+import { errorFactory } from '@steppe/http';
+
+export const NODE_ERRORS = {
+  NODE_NOT_FOUND: { status: 404 },
+  NODE_DRAINING: { status: 500 },
+  NODE_CHANGE_INVALID: { status: 400, text: (reason: string) => reason },
+} as const satisfies ErrorTable;
+
+export const nodeError = errorFactory(NODE_ERRORS);

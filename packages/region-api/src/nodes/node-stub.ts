@@ -1,0 +1,21 @@
+import type { Node } from '@steppe/domain';
+import { encodeNodeResources, encodeNodeStub, parseGoBool } from '@steppe/domain';
+import type { Query } from '@steppe/http';
+
+export interface NodeStubOptions {
+  /** Includes the name of the operating system. */
+  readonly os: boolean;
+  readonly resources: boolean;
+}
+
+export const nodeStubOptions = (query: Query): NodeStubOptions => ({
+  os: parseGoBool(query.get('os')) ?? false,
+  resources: parseGoBool(query.get('resources')) ?? false,
+});
+
+/** Encodes a node for lists. */
+export const nodeStub = (node: Node, { os, resources }: NodeStubOptions) => ({
+  ...encodeNodeStub(node),
+  ...(resources ? encodeNodeResources(node) : {}),
+  ...(os ? { Attributes: { 'os.name': node.attributes['os.name'] ?? '' } } : {}),
+});

@@ -1,0 +1,10 @@
+import type { ErrorTable } from '@steppe/http';
+import { errorFactory } from '@steppe/http';
+
+export const SCHEDULER_ERRORS = {
+  SCHEDULER_ALGORITHM_INVALID: { status: 400 },
+  SCHEDULERS_BODY_INVALID: { status: 400, text: (reason: string) => `Invalid request: ${reason}` },
+  SCHEDULERS_VALUES_INVALID: { status: 400, text: 'Invalid request' },
+} as const satisfies ErrorTable;
+
+export const schedulerError = errorFactory(SCHEDULER_ERRORS);

@@ -1,0 +1,24 @@
+import { FLAG, listOf, mapOf, named, objectOf, orNull, TEXT } from '@steppe/http/schema';
+import { READ_META } from '../shared/read-meta.js';
+
+const TRUNCATIONS = { Truncations: mapOf(FLAG) };
+
+/** Ids by kind of object. */
+export const FOUND = named(
+  'SearchResponse',
+  objectOf({ ...READ_META, ...TRUNCATIONS, Matches: mapOf(orNull(listOf(TEXT))) }),
+);
+
+const MATCH = named(
+  'FuzzyMatch',
+  objectOf(
+    { ID: TEXT },
+    { Scope: { ...listOf(TEXT), description: 'Where the name is, from the outermost object to the innermost.' } },
+  ),
+);
+
+/** Names by kind of object. */
+export const FOUND_NAMES = named(
+  'FuzzySearchResponse',
+  objectOf({ ...READ_META, ...TRUNCATIONS, Matches: mapOf(orNull(listOf(MATCH))) }),
+);

@@ -1,0 +1,17 @@
+import type { ReplyHeaders } from '@steppe/http';
+import { encodePageToken } from '@steppe/http';
+import type { StateRead } from './cluster-view.js';
+
+/** Headers that every read of the state returns. */
+export function readHeaders(
+  { index, knownLeader, lastContactMs }: Omit<StateRead<unknown>, 'value'>,
+  nextToken?: string,
+): ReplyHeaders {
+  const headers: Record<string, string> = {
+    'X-Nomad-Index': `${index}`,
+    'X-Nomad-KnownLeader': `${knownLeader}`,
+    'X-Nomad-LastContact': `${Math.trunc(lastContactMs)}`,
+  };
+  if (nextToken !== undefined) headers['X-Nomad-NextToken'] = encodePageToken(nextToken);
+  return headers;
+}

@@ -1,0 +1,29 @@
+import { serverFolder } from '@steppe/agent-core/internal';
+import { AgentConfig } from '@steppe/config/di';
+import { StateBackups } from '@steppe/region';
+import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
+import { Leadership, StateStore } from '@steppe/state/di';
+import { ContainerModule } from 'inversify';
+import { join } from 'node:path';
+
+export const snapshotsModule = new ContainerModule(({ bind }) => {
+  provide(
+    bind(StateBackups),
+    {
+      config: AgentConfig,
+      state: StateStore,
+      leadership: Leadership,
+      clock: Clock,
+      logger: namedLogger('nomad.state'),
+    },
+    ({ config, state, leadership, clock, logger }) => {
+      const { intervalMs, keep } = config.server.state.backups;
+      const folder = serverFolder(config);
+      return new StateBackups(
+        { folder: join(folder ?? '', 'backups'), keep, intervalMs: folder === undefined ? 0 : intervalMs },
+        { state, leadership, clock, logger },
+      );
+    },
+  );
+  bind(Startable).toService(StateBackups);
+});

@@ -1,0 +1,60 @@
+import { errorMessage, isSteppeError } from '@steppe/domain';
+import { apiError } from '@steppe/http';
+import { awaitLeader, RPC_HOLD_MS } from '@steppe/region';
+import type { Clock } from '@steppe/runtime';
+import type { Leader, Leadership } from '@steppe/state';
+
+/** Delay before an unreachable leader is tried again, unless leadership changes earlier. */
+const ASK_AGAIN_MS = 500;
+
+/**
+ * Finds the leader again for a single request that did not reach it. A dead leader is only detected when its lease
+ * expires, so requests wait here until then, up to a total time limit.
+ */
+export class LeaderSearch {
+  readonly #leadership: Leadership;
+  readonly #clock: Clock;
+  #giveUpAt: number | undefined;
+
+  constructor(leadership: Leadership, clock: Clock) {
+    this.#leadership = leadership;
+    this.#clock = clock;
+  }
+
+  /**
+   * Returns the next leader to try, which may be the same one or this server.
+   * @param failure - why the last attempt failed
+   * @throws `failure` if the leader may have received the request, because it must not be executed twice
+   * @throws LEADER_UNREACHABLE, NO_LEADER if the time limit is exceeded; nothing has been executed then
+   */
+  async next(failure: unknown, signal: AbortSignal): Promise<Leader> {
+    if (!isUnsent(failure)) throw failure;
+    const now = this.#clock.monotonic();
+    this.#giveUpAt ??= now + RPC_HOLD_MS;
+    const leftMs = this.#giveUpAt - now;
+    if (leftMs <= 0) throw apiError('LEADER_UNREACHABLE', errorMessage(failure));
+    await this.#change(Math.min(ASK_AGAIN_MS, leftMs), signal);
+    const timeoutMs = Math.max(0, this.#giveUpAt - this.#clock.monotonic());
+    return awaitLeader(this.#leadership, { clock: this.#clock, timeoutMs, signal });
+  }
+
+  /** Resolves when leadership changes, when the caller disconnects, or after `ms`. */
+  #change(ms: number, signal: AbortSignal): Promise<void> {
+    return new Promise((resolve) => {
+      const finish = (): void => {
+        timer.cancel();
+        unlisten();
+        signal.removeEventListener('abort', finish);
+        resolve();
+      };
+      const timer = this.#clock.setTimer(ms, finish);
+      const unlisten = this.#leadership.onDidChange(finish);
+      signal.addEventListener('abort', finish, { once: true });
+      if (signal.aborted) finish();
+    });
+  }
+}
+
+/** Whether a request was not sent at all. Errors that the other server reports about its own calls do not count. */
+export const isUnsent = (error: unknown): boolean =>
+  isSteppeError(error, 'RPC_UNREACHABLE') && 'wasSent' in error.detail && error.detail.wasSent === false;

@@ -1,0 +1,78 @@
+import type { AgentIdentity } from '@steppe/agent-core';
+import type { Membership, ServerMember } from '@steppe/gossip';
+import { parseServerMember } from '@steppe/gossip';
+import type { RegionServer } from '@steppe/region';
+import type { Leadership, StoragePeers } from '@steppe/state';
+
+export interface RegionServersDeps {
+  readonly identity: Pick<AgentIdentity, 'region'>;
+  readonly membership: Pick<Membership, 'members'>;
+  readonly leadership: Leadership;
+  /** Absent if the storage is not made up of the servers. */
+  readonly storagePeers: StoragePeers | undefined;
+}
+
+/** Combines what the storage, the leadership and the gossip pool know about the servers of the region. */
+export class RegionServers {
+  readonly #deps: RegionServersDeps;
+
+  constructor(deps: RegionServersDeps) {
+    this.#deps = deps;
+  }
+
+  /** The servers that share the state. One that is down is included if the storage still counts it. */
+  async list(): Promise<readonly RegionServer[]> {
+    const { leadership, storagePeers } = this.#deps;
+    const members = this.#members();
+    const leader = leadership.leader();
+    if (storagePeers === undefined) {
+      return leadership.peers().map((address) =>
+        described(
+          members.find(({ peerAddress }) => peerAddress === address),
+          { id: address, address, isLeader: address === leader?.rpcAddress, isVoter: true },
+        ),
+      );
+    }
+    return (await storagePeers.list()).map(({ serverId, isVoter }) =>
+      described(
+        members.find(({ id }) => id === serverId),
+        { id: serverId, address: '', isLeader: serverId === leader?.id, isVoter },
+      ),
+    );
+  }
+
+  /** Also includes servers that should take part and do not: those that cannot reach the storage, and failed ones. */
+  async listAll(): Promise<readonly RegionServer[]> {
+    const servers = await this.list();
+    const { leadership, storagePeers } = this.#deps;
+    // Where only one server can lead, another member is an earlier name of this server.
+    if (leadership.transfer === undefined) return servers;
+    // A storage that is made up of the servers lists those that have failed until they are removed from it.
+    const wanted = storagePeers === undefined ? ['alive', 'failed'] : ['alive'];
+    const others = this.#members().filter(
+      ({ id, member }) => wanted.includes(member.status) && !servers.some((server) => server.id === id),
+    );
+    return [
+      ...servers,
+      ...others.map((member) => described(member, { id: member.id, address: '', isLeader: false, isVoter: false })),
+    ];
+  }
+
+  /** The server members of the region. Alive ones come first, because a server may have had other names before. */
+  #members(): readonly ServerMember[] {
+    const { identity, membership } = this.#deps;
+    const members = membership.members().flatMap((member) => parseServerMember(member) ?? []);
+    const own = members.filter(({ region }) => region === identity.region);
+    return own.toSorted((a, b) => Number(b.member.status === 'alive') - Number(a.member.status === 'alive'));
+  }
+}
+
+/** @param otherwise - the values that the gossip pool may not know */
+function described(
+  known: ServerMember | undefined,
+  otherwise: Pick<RegionServer, 'id' | 'address' | 'isLeader' | 'isVoter'>,
+): RegionServer {
+  if (known === undefined) return { ...otherwise, name: undefined, status: 'none', version: '' };
+  const { id, member, peerAddress, build } = known;
+  return { ...otherwise, id, address: peerAddress, name: member.name, status: member.status, version: build };
+}

@@ -1,0 +1,97 @@
+import { AgentIdentity, StatsSection } from '@steppe/agent-core/di';
+import { StatusPing } from '@steppe/agent-core/internal';
+import { AgentConfig } from '@steppe/config/di';
+import { Membership } from '@steppe/gossip/di';
+import { HealthWatch, StateReads } from '@steppe/region';
+import { ClusterView } from '@steppe/region-api/di';
+import { LocalClusterView, ServerChanges } from '@steppe/region-api/internal';
+import { RpcClient, RpcContribution } from '@steppe/rpc/di';
+import { Clock, MetricSource, namedLogger, provide, Startable } from '@steppe/runtime/di';
+import { Leadership, ServerState, StateStore } from '@steppe/state/di';
+import { ContainerModule } from 'inversify';
+import { RegionServers } from '../cluster/region-servers.js';
+import { ServerStats, StateStats } from '../cluster/server-stats.js';
+import { askForReport, ServerReports } from '../rpc/server-reports.js';
+
+/** How long a server that is to lead may take to answer, milliseconds. */
+const PING_MS = 2_000;
+
+/** The servers of the region, and their health. */
+export const clusterModule = new ContainerModule(({ bind }) => {
+  provide(
+    bind(LocalClusterView),
+    {
+      identity: AgentIdentity,
+      membership: Membership,
+      leadership: Leadership,
+      state: StateStore,
+      reads: StateReads,
+      servers: RegionServers,
+      clock: Clock,
+    },
+    (deps) => new LocalClusterView(deps),
+  );
+  bind(ClusterView).toService(LocalClusterView);
+  provide(
+    bind(RegionServers),
+    { identity: AgentIdentity, membership: Membership, leadership: Leadership, storage: ServerState },
+    ({ identity, membership, leadership, storage: { peers } }) =>
+      new RegionServers({ identity, membership, leadership, storagePeers: peers }),
+  );
+  provide(
+    bind(ServerReports),
+    { state: StateStore, leadership: Leadership, clock: Clock },
+    (deps) => new ServerReports(deps),
+  );
+  bind(RpcContribution).toService(ServerReports);
+  provide(
+    bind(ServerChanges),
+    { servers: RegionServers, leadership: Leadership, storage: ServerState, rpc: RpcClient },
+    ({ servers, leadership, storage: { peers }, rpc }) =>
+      new ServerChanges({
+        servers,
+        leadership,
+        storagePeers: peers,
+        // Servers of version 0.1.0 answer it, too.
+        ping: (address) => rpc.call(address, StatusPing, null, { timeoutMs: PING_MS }),
+      }),
+  );
+  provide(
+    bind(HealthWatch),
+    {
+      servers: RegionServers,
+      state: StateStore,
+      leadership: Leadership,
+      storage: ServerState,
+      rpc: RpcClient,
+      clock: Clock,
+      logger: namedLogger('nomad.autopilot'),
+    },
+    ({ servers, state, leadership, storage: { peers }, rpc, clock, logger }) =>
+      new HealthWatch(
+        { needsMajority: peers !== undefined },
+        {
+          state,
+          leadership,
+          servers: () => servers.listAll(),
+          ask: (address, options) => askForReport(rpc, address, options),
+          clock,
+          logger,
+        },
+      ),
+  );
+  bind(Startable).toService(HealthWatch);
+  bind(MetricSource).toService(HealthWatch);
+  provide(
+    bind(ServerStats),
+    { config: AgentConfig, leadership: Leadership, view: LocalClusterView },
+    ({ config, leadership, view }) =>
+      new ServerStats(
+        { bootstrapExpect: config.server.bootstrapExpect },
+        { leadership, regions: () => view.knownRegions().length },
+      ),
+  );
+  provide(bind(StateStats), { state: StateStore, leadership: Leadership }, (deps) => new StateStats(deps));
+  bind(StatsSection).toService(ServerStats);
+  bind(StatsSection).toService(StateStats);
+});

@@ -1,0 +1,64 @@
+import { AgentIdentity, TargetResolver } from '@steppe/agent-core/di';
+import { RelayedRequestHandler, TokenSubstitution } from '@steppe/agent-core/internal';
+import { ClientRuntime } from '@steppe/client/di';
+import { awaitLeader, RPC_HOLD_MS } from '@steppe/region';
+import { ReverseSessions, RpcClient, RpcContribution } from '@steppe/rpc/di';
+import { Clock, namedLogger, optional, provide, Random } from '@steppe/runtime/di';
+import { ALLOCATIONS, NODES } from '@steppe/state';
+import { Leadership, StateStore } from '@steppe/state/di';
+import { ContainerModule } from 'inversify';
+import { LeaderSearch } from '../cluster/leader-search.js';
+import { NodeTokens } from '../cluster/node-tokens.js';
+import { ServerPeers } from '../cluster/server-peers.js';
+import { ServerTargets } from '../cluster/server-targets.js';
+import { NodeConnections } from '../rpc/node-connections.js';
+
+/** Finds the agent that answers a request. */
+export const forwardingModule = new ContainerModule(({ bind }) => {
+  provide(
+    bind(NodeConnections),
+    {
+      identity: AgentIdentity,
+      sessions: ReverseSessions,
+      peers: ServerPeers,
+      rpc: RpcClient,
+      logger: namedLogger('nomad'),
+    },
+    ({ identity, sessions, peers, rpc, logger }) =>
+      new NodeConnections({ region: identity.region, sessions, peers, rpc, logger }),
+  );
+  provide(
+    bind(NodeTokens),
+    { identity: AgentIdentity, state: StateStore, peers: ServerPeers, rpc: RpcClient, clock: Clock },
+    ({ identity: { region }, state, peers, rpc, clock }) =>
+      new NodeTokens({ state, rpc, clock, servers: () => peers.alive(region).map(({ peerAddress }) => peerAddress) }),
+  );
+  provide(
+    bind(TargetResolver),
+    {
+      identity: AgentIdentity,
+      client: optional(ClientRuntime),
+      peers: ServerPeers,
+      connections: NodeConnections,
+      leadership: Leadership,
+      state: StateStore,
+      clock: Clock,
+      random: Random,
+    },
+    ({ identity, client, peers, connections, leadership, state, clock, random }) =>
+      new ServerTargets({
+        identity,
+        localNodeId: () => client?.nodeId,
+        peers,
+        connections,
+        leaderId: () => leadership.leader()?.id,
+        leader: () => awaitLeader(leadership, { clock, timeoutMs: RPC_HOLD_MS }),
+        searchLeader: () => new LeaderSearch(leadership, clock),
+        node: (id) => state.snapshot().get(NODES, id),
+        nodeOfAllocation: (id) => state.snapshot().get(ALLOCATIONS, id)?.nodeId,
+        random,
+      }),
+  );
+  bind(RpcContribution).toService(RelayedRequestHandler);
+  bind(TokenSubstitution).toService(NodeTokens);
+});

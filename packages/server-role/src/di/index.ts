@@ -1,0 +1,1 @@
+export { serverRoleModule } from './server-role-module.js';

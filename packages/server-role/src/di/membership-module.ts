@@ -1,0 +1,85 @@
+import { BUILD, memberName } from '@steppe/agent-core';
+import { AgentAddresses, AgentIdentity, StatsSection } from '@steppe/agent-core/di';
+import { FatalErrors, LocalMember, serverFolder } from '@steppe/agent-core/internal';
+import { AgentConfig } from '@steppe/config/di';
+import { JoinKeeper, serverTags } from '@steppe/gossip';
+import { GossipPoolOptions, MemberGuard, Membership } from '@steppe/gossip/di';
+import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
+import { ContainerModule } from 'inversify';
+import { join } from 'node:path';
+import { ServerPeers } from '../cluster/server-peers.js';
+import { GossipStats } from '../cluster/server-stats.js';
+import { gossipTiming, joinSettings } from '../membership/gossip-settings.js';
+import { memberGuard } from '../membership/member-guard.js';
+import { isEmbedded, runsMember } from '../state/member-settings.js';
+
+/** This server in the gossip pool. */
+export const membershipModule = new ContainerModule(({ bind }) => {
+  provide(
+    bind(GossipPoolOptions),
+    { config: AgentConfig, identity: AgentIdentity, addresses: AgentAddresses },
+    ({ config, identity, addresses }) => {
+      const { server, ports } = config;
+      const folder = serverFolder(config);
+      return {
+        name: memberName(identity),
+        host: config.addresses.serf,
+        port: ports.serf,
+        advertiseHost: addresses.gossipHost,
+        tags: () =>
+          serverTags({
+            id: identity.serverId ?? '',
+            region: identity.region,
+            datacenter: identity.datacenter,
+            build: BUILD.fullVersion,
+            rpcAddress: addresses.rpcHost,
+            rpcPort: addresses.rpcPort,
+            bootstrapExpect: server.bootstrapExpect,
+            ...(runsMember(config) ? { etcdPort: server.state.etcd.peerPort } : {}),
+          }),
+        timing: gossipTiming(server.gossipProfile),
+        rejoinAfterLeave: server.rejoinAfterLeave,
+        ...(server.encrypt.isEmpty ? {} : { encryptKey: server.encrypt }),
+        ...(folder === undefined
+          ? {}
+          : { keyringFile: join(folder, 'serf.keyring'), snapshotFile: join(folder, 'serf', 'snapshot') }),
+      };
+    },
+  );
+  provide(bind(MemberGuard), { config: AgentConfig, identity: AgentIdentity }, ({ config, identity }) =>
+    memberGuard({
+      ownName: memberName(identity),
+      region: identity.region,
+      open: config.server.openGossipPool,
+      embedded: isEmbedded(config),
+    }),
+  );
+  provide(
+    bind(JoinKeeper),
+    {
+      config: AgentConfig,
+      membership: Membership,
+      fatal: FatalErrors,
+      clock: Clock,
+      random: Random,
+      logger: namedLogger('agent.joiner'),
+    },
+    ({ config: { server }, membership, fatal, clock, random, logger }) =>
+      new JoinKeeper(joinSettings(server), {
+        membership,
+        clock,
+        random,
+        logger,
+        onExhausted: (error) => fatal.report(error),
+      }),
+  );
+  bind(Startable).toService(JoinKeeper);
+  provide(
+    bind(ServerPeers),
+    { identity: AgentIdentity, membership: Membership },
+    ({ identity, membership }) => new ServerPeers({ ownName: memberName(identity), membership }),
+  );
+  provide(bind(GossipStats), { membership: Membership }, ({ membership }) => new GossipStats(membership));
+  bind(LocalMember).toService(Membership);
+  bind(StatsSection).toService(GossipStats);
+});

@@ -1,0 +1,72 @@
+import { AgentAddresses, AgentIdentity } from '@steppe/agent-core/di';
+import { isAuthoritative } from '@steppe/agent-core/internal';
+import { AgentConfig } from '@steppe/config/di';
+import {
+  AllocReports,
+  NodeAllocations,
+  NodeRegistry,
+  NodeVolumes,
+  RegionMetrics,
+  WorkloadTokens,
+} from '@steppe/region';
+import { Clock, MetricSource, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
+import { Leadership, StateStore } from '@steppe/state/di';
+import { ContainerModule } from 'inversify';
+import { ServerPeers } from '../cluster/server-peers.js';
+
+/** What client nodes report and fetch. */
+export const nodesModule = new ContainerModule(({ bind }) => {
+  provide(
+    bind(NodeRegistry),
+    {
+      config: AgentConfig,
+      identity: AgentIdentity,
+      addresses: AgentAddresses,
+      peers: ServerPeers,
+      state: StateStore,
+      leadership: Leadership,
+      clock: Clock,
+      random: Random,
+      logger: namedLogger('nomad'),
+    },
+    ({ config, identity, addresses, peers, state, leadership, clock, random, logger }) => {
+      const { minHeartbeatTtlMs, maxHeartbeatsPerSecond, heartbeatGraceMs, failoverHeartbeatTtlMs } = config.server;
+      return new NodeRegistry(
+        {
+          minHeartbeatTtlMs,
+          maxHeartbeatsPerSecond,
+          heartbeatGraceMs,
+          failoverHeartbeatTtlMs,
+          createsNodePools: isAuthoritative(config, identity),
+        },
+        {
+          state,
+          leadership,
+          servers: () => [addresses.rpc, ...peers.alive(identity.region).map(({ clientAddress }) => clientAddress)],
+          clock,
+          random,
+          logger,
+        },
+      );
+    },
+  );
+  bind(Startable).toService(NodeRegistry);
+  provide(
+    bind(RegionMetrics),
+    { config: AgentConfig, state: StateStore, leadership: Leadership, nodes: NodeRegistry, clock: Clock },
+    ({ config: { telemetry }, ...deps }) =>
+      new RegionMetrics({ omitDispatched: telemetry.disableDispatchedJobSummaryMetrics }, deps),
+  );
+  bind(MetricSource).toService(RegionMetrics);
+  provide(
+    bind(NodeAllocations),
+    { state: StateStore, clock: Clock, tokens: WorkloadTokens },
+    (deps) => new NodeAllocations(deps),
+  );
+  provide(
+    bind(AllocReports),
+    { state: StateStore, clock: Clock, random: Random, logger: namedLogger('nomad') },
+    (deps) => new AllocReports(deps),
+  );
+  provide(bind(NodeVolumes), { state: StateStore, clock: Clock }, (deps) => new NodeVolumes(deps));
+});

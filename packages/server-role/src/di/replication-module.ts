@@ -1,0 +1,41 @@
+import { AgentIdentity, TargetResolver } from '@steppe/agent-core/di';
+import { ApiRelay, isAuthoritative } from '@steppe/agent-core/internal';
+import { AgentConfig } from '@steppe/config/di';
+import { RegionReplication } from '@steppe/region';
+import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
+import { Leadership, StateStore } from '@steppe/state/di';
+import { ContainerModule } from 'inversify';
+import { ACL_REPLICAS } from '../replication/acl-replicas.js';
+import { JOB_REPLICAS } from '../replication/job-replicas.js';
+import { RegionReads } from '../replication/region-reads.js';
+
+/** Copies shared objects from the authoritative region. */
+export const replicationModule = new ContainerModule(({ bind }) => {
+  provide(
+    bind(RegionReplication),
+    {
+      config: AgentConfig,
+      identity: AgentIdentity,
+      targets: TargetResolver,
+      relay: ApiRelay,
+      state: StateStore,
+      leadership: Leadership,
+      clock: Clock,
+      random: Random,
+      logger: namedLogger('nomad.replication'),
+    },
+    ({ config, identity, state, leadership, clock, logger, ...deps }) => {
+      const shared = [...(config.acl.enabled ? ACL_REPLICAS : []), ...JOB_REPLICAS];
+      const replicas = isAuthoritative(config, identity) ? [] : shared;
+      const options = { region: config.server.authoritativeRegion, token: () => config.acl.replicationToken };
+      return new RegionReplication(replicas, {
+        source: new RegionReads(options, deps),
+        state,
+        leadership,
+        clock,
+        logger,
+      });
+    },
+  );
+  bind(Startable).toService(RegionReplication);
+});

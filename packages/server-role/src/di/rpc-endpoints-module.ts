@@ -1,0 +1,67 @@
+import { AgentAddresses, AgentIdentity } from '@steppe/agent-core/di';
+import { OperationMeter } from '@steppe/agent-core/internal';
+import { AgentConfig } from '@steppe/config/di';
+import { AllocReports, DiskHandovers, NodeAllocations, NodeRegistry, NodeVolumes, SelfDrains } from '@steppe/region';
+import { NodeKeys, ReverseSessions, RpcClient, RpcContribution, RpcServerOptions } from '@steppe/rpc/di';
+import { Clock, Metrics, provide } from '@steppe/runtime/di';
+import { Leadership, StateStore } from '@steppe/state/di';
+import { ContainerModule } from 'inversify';
+import { ClusterEndpoints } from '../rpc/cluster-endpoints.js';
+import { DiskEndpoints } from '../rpc/disk-endpoints.js';
+import { NodeConnections } from '../rpc/node-connections.js';
+import { RegisteredNodeKeys } from '../rpc/registered-node-keys.js';
+
+/** The RPC listener, and the methods that nodes and servers call. */
+export const rpcEndpointsModule = new ContainerModule(({ bind }) => {
+  provide(bind(RpcServerOptions), { config: AgentConfig, addresses: AgentAddresses }, ({ config, addresses }) => ({
+    host: config.addresses.rpc,
+    port: config.ports.rpc,
+    maxSessionsPerAddress: config.limits.rpcMaxConnsPerClient,
+    handshakeTimeoutMs: config.limits.rpcHandshakeTimeoutMs,
+    keepAliveIntervalMs: config.rpc.keepAliveIntervalMs,
+    keepAliveTimeoutMs: config.rpc.connectionWriteTimeoutMs,
+    // Other programs may contribute methods that they defined before schemas existed.
+    withoutSchema: 'warn' as const,
+    onListening: (port: number) => addresses.rpcBound(port),
+  }));
+  provide(bind(NodeKeys), { state: StateStore }, ({ state }) => new RegisteredNodeKeys(state));
+  provide(
+    bind(ClusterEndpoints),
+    {
+      identity: AgentIdentity,
+      nodes: NodeRegistry,
+      allocations: NodeAllocations,
+      reports: AllocReports,
+      volumes: NodeVolumes,
+      state: StateStore,
+      leadership: Leadership,
+      rpc: RpcClient,
+      connections: NodeConnections,
+      clock: Clock,
+    },
+    ({ identity, nodes, allocations, reports, volumes, state, leadership, rpc, connections, clock }) =>
+      new ClusterEndpoints({
+        serverId: identity.serverId ?? '',
+        nodes,
+        allocations,
+        reports,
+        volumes,
+        drains: new SelfDrains({ state, clock }),
+        leadership,
+        rpc,
+        connections,
+        clock,
+      }),
+  );
+  provide(
+    bind(RpcContribution),
+    { endpoints: ClusterEndpoints, metrics: Metrics, clock: Clock },
+    ({ endpoints, ...deps }) => new OperationMeter(deps).measuredEndpoints(endpoints),
+  );
+  provide(
+    bind(RpcContribution),
+    { state: StateStore, sessions: ReverseSessions, connections: NodeConnections, rpc: RpcClient, clock: Clock },
+    ({ sessions, connections, rpc, ...deps }) =>
+      new DiskEndpoints({ handovers: new DiskHandovers(deps), sessions, connections, rpc }),
+  );
+});

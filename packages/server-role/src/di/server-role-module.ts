@@ -1,0 +1,27 @@
+import { combineModules } from '@steppe/agent-core/internal';
+import { RESOURCE_MODULES } from '@steppe/region-api/di';
+import { authenticationModule } from './authentication-module.js';
+import { clusterModule } from './cluster-module.js';
+import { forwardingModule } from './forwarding-module.js';
+import { leaderSchedulingModule } from './leader-scheduling-module.js';
+import { membershipModule } from './membership-module.js';
+import { nodesModule } from './nodes-module.js';
+import { replicationModule } from './replication-module.js';
+import { rpcEndpointsModule } from './rpc-endpoints-module.js';
+import { schedulerWorkersModule } from './scheduler-workers-module.js';
+import { storageModule } from './storage-module.js';
+
+/** Services of the server role, and the handlers of all resources. */
+export const serverRoleModule = combineModules([
+  storageModule,
+  clusterModule,
+  membershipModule,
+  nodesModule,
+  forwardingModule,
+  rpcEndpointsModule,
+  authenticationModule,
+  replicationModule,
+  leaderSchedulingModule,
+  schedulerWorkersModule,
+  ...RESOURCE_MODULES,
+]);

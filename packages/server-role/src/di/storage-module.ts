@@ -1,0 +1,67 @@
+import { AgentAddresses, AgentIdentity, HealthCheck } from '@steppe/agent-core/di';
+import { RpcCertificates } from '@steppe/agent-core/internal';
+import { AgentConfig } from '@steppe/config/di';
+import { Membership } from '@steppe/gossip/di';
+import { StateReads } from '@steppe/region';
+import { ServerHost } from '@steppe/region-api/di';
+import { Clock, provide, Random, Startable } from '@steppe/runtime/di';
+import { Leadership, SingleServerOptions, StateEngine, StateOptions, StateStore } from '@steppe/state/di';
+import { ContainerModule } from 'inversify';
+import { LeaderCheck, StorageCheck } from '../cluster/server-checks.js';
+import { memberSettings, runsMember } from '../state/member-settings.js';
+import { StoredMembershipRules } from '../state/membership-rules.js';
+import { stateSettings } from '../state/state-settings.js';
+
+/** The settings and health of the region's storage, and reads from it. */
+export const storageModule = new ContainerModule(({ bind }) => {
+  provide(
+    bind(SingleServerOptions),
+    { config: AgentConfig, identity: AgentIdentity, addresses: AgentAddresses },
+    ({ config, identity, addresses }) => ({
+      serverId: identity.serverId ?? '',
+      rpcAddress: () => addresses.peer,
+      bootstrapExpect: config.server.bootstrapExpect,
+    }),
+  );
+  provide(
+    bind(StoredMembershipRules),
+    { config: AgentConfig },
+    ({ config: { autopilot } }) =>
+      new StoredMembershipRules({
+        cleanupDeadServers: autopilot.cleanupDeadServers ?? true,
+        minQuorum: autopilot.minQuorum,
+        stabilizationMs: autopilot.serverStabilizationTimeMs,
+      }),
+  );
+  provide(bind(Startable), { rules: StoredMembershipRules, state: StateStore }, ({ rules, state }) =>
+    rules.readFrom(state),
+  );
+  provide(
+    bind(StateOptions),
+    {
+      config: AgentConfig,
+      identity: AgentIdentity,
+      membership: Membership,
+      certificates: RpcCertificates,
+      rules: StoredMembershipRules,
+      host: ServerHost,
+    },
+    ({ config, identity, membership, certificates, rules, host: { environment } }) => {
+      const sources = { identity, membership, certificates, rules, searchPath: environment['PATH'] ?? '' };
+      return stateSettings(config, runsMember(config) ? memberSettings(config, sources) : undefined);
+    },
+  );
+  provide(
+    bind(StateReads),
+    { leadership: Leadership, state: StateStore, clock: Clock, random: Random },
+    (deps) => new StateReads(deps),
+  );
+  provide(
+    bind(LeaderCheck),
+    { leadership: Leadership, engine: StateEngine },
+    ({ leadership, engine }) => new LeaderCheck(leadership, engine),
+  );
+  bind(HealthCheck).toService(LeaderCheck);
+  provide(bind(StorageCheck), { engine: StateEngine }, ({ engine }) => new StorageCheck(engine));
+  bind(HealthCheck).toService(StorageCheck);
+});

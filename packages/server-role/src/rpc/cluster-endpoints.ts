@@ -1,0 +1,127 @@
+import {
+  AllocGetAllocs,
+  AllocSignIdentities,
+  NodeGetClientAllocs,
+  NodeGetVolumes,
+  NodeRegister,
+  NodeUpdateAlloc,
+  NodeUpdateStatus,
+  NodeUpdateVolumes,
+  StatusHasNodeConnection,
+  StatusPing,
+} from '@steppe/agent-core/internal';
+import type { NodeCredentials } from '@steppe/domain';
+import { Secret } from '@steppe/domain';
+import type { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes, SelfDrains } from '@steppe/region';
+import { awaitLeader, RPC_HOLD_MS } from '@steppe/region';
+import type { RpcCallContext, RpcClient, RpcContribution, RpcEndpoint, RpcMethod } from '@steppe/rpc';
+import { rpcEndpoint } from '@steppe/rpc';
+import type { Clock } from '@steppe/runtime';
+import type { Leadership } from '@steppe/state';
+import { LeaderSearch } from '../cluster/leader-search.js';
+import { drainEndpoints } from './drain-endpoints.js';
+import type { NodeConnections } from './node-connections.js';
+
+export interface ClusterEndpointsDeps {
+  readonly serverId: string;
+  readonly nodes: NodeRegistry;
+  readonly allocations: NodeAllocations;
+  readonly reports: AllocReports;
+  readonly volumes: NodeVolumes;
+  readonly drains?: SelfDrains;
+  readonly connections: NodeConnections;
+  readonly leadership: Leadership;
+  readonly rpc: RpcClient;
+  readonly clock: Clock;
+}
+
+/** Answers calls from other servers and client nodes, except forwarded API requests. */
+export class ClusterEndpoints implements RpcContribution {
+  readonly endpoints: readonly RpcEndpoint[];
+
+  constructor(deps: ClusterEndpointsDeps) {
+    const { serverId, nodes, allocations, reports, volumes, connections, leadership, rpc, clock } = deps;
+    const byLeader =
+      <Request, Reply>(
+        method: RpcMethod<Request, Reply>,
+        handle: (request: Request, context: RpcCallContext) => Promise<Reply>,
+      ) =>
+      async (request: Request, context: RpcCallContext): Promise<Reply> => {
+        const { peer, signal } = context;
+        // Calls are forwarded only once, so that two servers that consider each other the leader do not create a loop.
+        const isPassedOn = peer.role === 'server' && peer.id !== serverId;
+        if (leadership.isLeader || isPassedOn) return handle(request, context);
+        const search = new LeaderSearch(leadership, clock);
+        let leader = await awaitLeader(leadership, { clock, timeoutMs: RPC_HOLD_MS, signal });
+        while (leader.id !== serverId) {
+          try {
+            return await rpc.call(leader.rpcAddress, method, request, { signal });
+          } catch (error) {
+            leader = await search.next(error, signal);
+          }
+        }
+        return handle(request, context);
+      };
+    const ofLeader = byLeader(NodeGetClientAllocs, (request, { signal }) =>
+      allocations.indexes(credentials(request), { ...request, signal }),
+    );
+    this.endpoints = [
+      rpcEndpoint(StatusPing, async () => ({ pong: true, resolvesTokenReferences: true }) as const),
+      rpcEndpoint(StatusHasNodeConnection, async ({ nodeId }) => ({
+        establishedMs: connections.establishedMs(nodeId) ?? null,
+      })),
+      rpcEndpoint(
+        NodeRegister,
+        byLeader(NodeRegister, ({ node, secretId }) => nodes.register(node, new Secret(secretId))),
+      ),
+      rpcEndpoint(
+        NodeUpdateStatus,
+        byLeader(NodeUpdateStatus, ({ nodeId, secretId, status, description }) =>
+          nodes.updateStatus(nodeId, new Secret(secretId), status, description),
+        ),
+      ),
+      rpcEndpoint(NodeGetClientAllocs, (request, context) => {
+        // The first list determines which allocations a node keeps, so it must come from the leader and not from a
+        // server that may lag behind.
+        if (request.minIndex === 0) return ofLeader(request, context);
+        return allocations.indexes(credentials(request), { ...request, signal: context.signal });
+      }),
+      rpcEndpoint(AllocGetAllocs, async ({ ids, minIndex, ...proof }, { signal }) => ({
+        allocations: await allocations.allocations(credentials(proof), { ids, minIndex, signal }),
+      })),
+      rpcEndpoint(AllocSignIdentities, async ({ allocId, names, minIndex, ...proof }, { signal }) => ({
+        identities: await allocations.signIdentities(credentials(proof), { allocId, names, minIndex, signal }),
+      })),
+      rpcEndpoint(
+        NodeUpdateAlloc,
+        byLeader(NodeUpdateAlloc, async ({ reports: told, epoch, ...proof }) => {
+          await reports.report(credentials(proof), told, epoch);
+          return null;
+        }),
+      ),
+      rpcEndpoint(
+        NodeGetVolumes,
+        byLeader(NodeGetVolumes, (request, { signal }) => volumes.list(credentials(request), { ...request, signal })),
+      ),
+      rpcEndpoint(
+        NodeUpdateVolumes,
+        byLeader(NodeUpdateVolumes, async ({ reports: told, ...proof }) => {
+          await volumes.report(credentials(proof), told);
+          return null;
+        }),
+      ),
+      ...(deps.drains === undefined ? [] : drainEndpoints(deps.drains, byLeader)),
+    ];
+  }
+}
+
+const credentials = ({
+  nodeId,
+  secretId,
+}: {
+  readonly nodeId: string;
+  readonly secretId: string;
+}): NodeCredentials => ({
+  id: nodeId,
+  secret: new Secret(secretId),
+});

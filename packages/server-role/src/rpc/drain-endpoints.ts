@@ -1,0 +1,36 @@
+import type { NodeProof } from '@steppe/agent-core/internal';
+import { NodeDrainSelf, NodeGetDrain } from '@steppe/agent-core/internal';
+import type { NodeCredentials } from '@steppe/domain';
+import { Secret } from '@steppe/domain';
+import type { SelfDrains } from '@steppe/region';
+import type { RpcCallContext, RpcEndpoint, RpcMethod } from '@steppe/rpc';
+import { rpcEndpoint } from '@steppe/rpc';
+
+type Handler<Request, Reply> = (request: Request, context: RpcCallContext) => Promise<Reply>;
+
+/** Wraps a handler so that it runs on the leader. */
+type ByLeader = <Request, Reply>(
+  method: RpcMethod<Request, Reply>,
+  handle: Handler<Request, Reply>,
+) => Handler<Request, Reply>;
+
+/** Endpoints for nodes that drain themselves. */
+export const drainEndpoints = (drains: SelfDrains, byLeader: ByLeader): readonly RpcEndpoint[] => [
+  rpcEndpoint(
+    NodeDrainSelf,
+    byLeader(NodeDrainSelf, async ({ deadlineMs, ignoreSystemJobs, ...proof }) => {
+      await drains.start(credentials(proof), { deadlineMs, ignoreSystemJobs });
+      return null;
+    }),
+  ),
+  // A server that lags behind would report the end of the previous drain.
+  rpcEndpoint(
+    NodeGetDrain,
+    byLeader(NodeGetDrain, async (proof) => ({ status: drains.status(credentials(proof)) })),
+  ),
+];
+
+const credentials = ({ nodeId, secretId }: NodeProof): NodeCredentials => ({
+  id: nodeId,
+  secret: new Secret(secretId),
+});

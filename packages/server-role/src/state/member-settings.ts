@@ -1,0 +1,119 @@
+import type { AgentIdentity } from '@steppe/agent-core';
+import { memberName } from '@steppe/agent-core';
+import type { RpcCertificates } from '@steppe/agent-core/internal';
+import { serverFolder } from '@steppe/agent-core/internal';
+import type { AgentConfig } from '@steppe/config';
+import { Secret } from '@steppe/domain';
+import type { KnownServer, TunnelTls } from '@steppe/etcd-members';
+import { clusterTls, createMemberState } from '@steppe/etcd-members';
+import type { Membership } from '@steppe/gossip';
+import { parseServerMember } from '@steppe/gossip';
+import type { StateOptions } from '@steppe/state';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { isSteppeServer } from '../cluster/server-peers.js';
+import type { StoredMembershipRules } from './membership-rules.js';
+
+export interface MemberSources {
+  readonly identity: AgentIdentity;
+  readonly membership: Membership;
+  readonly certificates: RpcCertificates;
+  readonly rules: StoredMembershipRules;
+  /** Folders in which programs are searched. */
+  readonly searchPath: string;
+}
+
+/** How long etcd goes on without its agent: long enough for an upgrade. */
+const LINGER_MS = 300_000;
+/** Authenticates nobody, for servers with `insecure = true`. */
+const NO_KEY = new Secret('insecure');
+
+/** Whether a server runs an etcd member itself, or did so the last time and may have to move its state back. */
+export function runsMember(config: AgentConfig): boolean {
+  const { state, bootstrapExpect } = config.server;
+  const folder = serverFolder(config);
+  if (folder === undefined) return false;
+  if (state.engine === 'etcd') return state.etcd.addresses.length === 0;
+  return state.engine === '' && (bootstrapExpect > 1 || existsSync(join(memberFolder(folder), 'member.json')));
+}
+
+/** Whether the state is stored on this server only, so that the region cannot have other servers. */
+export function isEmbedded(config: AgentConfig): boolean {
+  return config.server.state.engine !== 'etcd' && !runsMember(config);
+}
+
+/** Folder of a server's etcd member, within its data folder. */
+const memberFolder = (folder: string): string => join(folder, 'etcd');
+
+/** Settings for a server that stores the state together with the others, in etcd members that they run. */
+export function memberSettings(config: AgentConfig, sources: MemberSources): StateOptions {
+  const { region, addresses, server } = config;
+  const { etcd, engine } = server.state;
+  const folder = serverFolder(config) ?? '';
+  const { identity, membership, rules, searchPath } = sources;
+  return {
+    engine: 'other',
+    create: (single, deps) =>
+      createMemberState(
+        {
+          folder: memberFolder(folder),
+          singleFolder: join(folder, 'state'),
+          staysInEtcd: engine === 'etcd',
+          region,
+          host: addresses.rpc,
+          port: etcd.peerPort,
+          program: etcd.program,
+          forceVersion: etcd.forceVersion,
+          searchPath,
+          lingerMs: LINGER_MS,
+          quotaBytes: etcd.quotaBytes,
+          slowness: server.raftMultiplier,
+          historyMs: etcd.compactAfterMs,
+          prefix: `${etcd.prefix.replace(/\/+$/, '')}/${region}`,
+        },
+        {
+          servers: () => otherServers(membership, identity),
+          onServersChange: (listener) => void membership.onDidChange(listener),
+          isLeaving: () => isLeaving(membership, identity),
+          tls: () => tunnelTls(config, sources),
+          rules: () => rules.current,
+        },
+        single,
+        deps,
+      ),
+  };
+}
+
+const isLeaving = (membership: Membership, identity: AgentIdentity): boolean =>
+  membership.members().some(({ name, status }) => name === memberName(identity) && status !== 'alive');
+
+/** Other Steppe servers of the region. One that was renamed or has returned counts as alive. */
+function otherServers(membership: Membership, { region, serverId }: AgentIdentity): readonly KnownServer[] {
+  const servers = new Map<string, KnownServer>();
+  for (const member of membership.members()) {
+    const server = parseServerMember(member);
+    if (server?.region !== region || server.id === serverId || !isSteppeServer(server)) continue;
+    const status = member.status === 'alive' || member.status === 'failed' ? member.status : 'left';
+    if (servers.get(server.id)?.status === 'alive') continue;
+    const keeper = server.etcdAddress === undefined ? {} : { keeperAddress: server.etcdAddress };
+    servers.set(server.id, { id: server.id, name: member.name, status, ...keeper });
+  }
+  return [...servers.values()];
+}
+
+/** Certificates from the `tls` block, or else from the cluster's key. */
+function tunnelTls(
+  { server, insecure }: AgentConfig,
+  { certificates, membership }: Pick<MemberSources, 'certificates' | 'membership'>,
+): TunnelTls | undefined {
+  const { current } = certificates;
+  if (current !== undefined) {
+    const { ca, cert, key, verifyServerHostname: _, ...rest } = current;
+    // The same CA signs the certificates of clients and users.
+    return { ...rest, ca: String(ca), cert: String(cert), key: String(key), isNameNeeded: true };
+  }
+  const [first, ...others] = membership.localKeys();
+  if (first !== undefined) return clusterTls([first, ...others]);
+  if (!server.encrypt.isEmpty) return clusterTls([server.encrypt]);
+  return insecure ? clusterTls([NO_KEY]) : undefined;
+}
