@@ -15,6 +15,11 @@ export interface ResourceContract<
   readonly handlers: ServiceIdentifier<RouteHandlers<Routes>>;
 }
 
+/** The contract of any resource, as lists hold it. */
+export interface AnyResourceContract extends Omit<ResourceContract, 'handlers'> {
+  readonly handlers: ServiceIdentifier;
+}
+
 /** The handlers that a resource must implement. */
 export type HandlersOf<Contract> = Contract extends ResourceContract<infer Routes> ? RouteHandlers<Routes> : never;
 

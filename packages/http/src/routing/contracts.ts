@@ -29,7 +29,9 @@ function roleMissing(): never {
 export const CHOSEN_BY_HANDLER: AnsweredBy<unknown> = { kind: 'chosen', choose: roleMissing };
 
 /** Infers the parameter type of a contract from its `parameters` function. */
-export function defineContract<Parameters = undefined>(contract: RouteContract<Parameters>): RouteContract<Parameters> {
+export function defineContract<Parameters = undefined>(
+  contract: RouteContract<Parameters>,
+): RouteContract<NoInfer<Parameters>> {
   return contract;
 }
 

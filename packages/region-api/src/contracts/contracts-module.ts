@@ -1,14 +1,15 @@
 import { ErrorTable, HttpRouteContribution } from '@steppe/agent-core/di';
 import { AgentConfig } from '@steppe/config/di';
+import type { RouteContracts, RouteHandlers } from '@steppe/http';
 import { routesOf } from '@steppe/http';
 import { optional, provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { LEGACY } from '../legacy/all.js';
-import type { ResourceContract } from '../resource.js';
+import type { AnyResourceContract } from '../resource.js';
 import { RESOURCE_CONTRACTS } from './list.js';
 
 /** Binds the routes and errors of resources. An agent without their handlers forwards the requests. */
-export function contractsModule(contracts: readonly ResourceContract[] = RESOURCE_CONTRACTS): ContainerModule {
+export function contractsModule(contracts: readonly AnyResourceContract[] = RESOURCE_CONTRACTS): ContainerModule {
   return new ContainerModule((options) => {
     const { bind } = options;
     for (const contract of contracts) {
@@ -17,7 +18,9 @@ export function contractsModule(contracts: readonly ResourceContract[] = RESOURC
       provide(
         bind(HttpRouteContribution),
         { config: AgentConfig, handlers: optional(contract.handlers) },
-        ({ config, handlers }) => ({ routes: routesOf(contract.routes(config), handlers) }),
+        ({ config, handlers }) => ({
+          routes: routesOf(contract.routes(config), handlers as RouteHandlers<RouteContracts> | undefined),
+        }),
       );
     }
   });

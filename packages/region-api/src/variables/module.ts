@@ -1,7 +1,9 @@
+import { StateReads, VariableLocks, Variables } from '@steppe/region';
 import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
-import { ContainerModule } from 'inversify';
 import { Leadership, StateStore } from '@steppe/state/di';
-import { VariableLocks, Variables } from '@steppe/region';
+import { ContainerModule } from 'inversify';
+import { VARIABLES_API } from './contract.js';
+import { VariableHandlers } from './handlers.js';
 
 export const variablesModule = new ContainerModule(({ bind }) => {
   provide(bind(Variables), { state: StateStore, clock: Clock }, (deps) => new Variables(deps));
@@ -11,4 +13,9 @@ export const variablesModule = new ContainerModule(({ bind }) => {
     (deps) => new VariableLocks(deps),
   );
   bind(Startable).toService(VariableLocks);
+  provide(
+    bind(VARIABLES_API.handlers),
+    { reads: StateReads, variables: Variables, locks: VariableLocks },
+    (deps) => new VariableHandlers(deps),
+  );
 });

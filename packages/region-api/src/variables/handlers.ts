@@ -1,133 +1,42 @@
 import type { Acl } from '@steppe/acl';
 import type { Variable, VariableKey, VariableMetadata } from '@steppe/domain';
 import { encodeJson, encodeVariable, VARIABLE_WIRE } from '@steppe/domain';
-import type { ApiRequest, HttpRouteContribution, Query, Reply } from '@steppe/http';
-import {
-  bytes,
-  decidedLater,
-  defineRoute,
-  empty,
-  json,
-  JSON_HEADERS,
-  jsonBody,
-  LEADER_OF_REGION,
-  namespaceOf,
-} from '@steppe/http';
-import { listOf, NAMESPACE, TEXT } from '@steppe/http/schema';
+import type { ApiRequest, Reply } from '@steppe/http';
+import { bytes, empty, json, JSON_HEADERS, jsonBody, namespaceOf } from '@steppe/http';
 import type { StateReads, VariableLocks, VariableObstacle, Variables } from '@steppe/region';
 import { readVariable, variableMetadata } from '@steppe/region';
 import { readList, variableKey, VARIABLES, writtenIndex } from '@steppe/state';
-import { CAS, casParameter } from '../shared/cas-parameter.js';
+import type { HandlersOf } from '../resource.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { blockingReadOptions, listQuery } from '../shared/read-options.js';
+import type { VARIABLES_API, WriteParameters } from './contract.js';
 import { VARIABLE_ERRORS, variableError } from './errors.js';
-import { VARIABLE, VARIABLE_INPUT, VARIABLE_METADATA } from './schemas.js';
 
-export interface VariableRoutesDeps {
-  readonly reads: () => StateReads;
-  readonly variables: () => Variables;
-  readonly locks: () => VariableLocks;
-}
-
-const LOCK_OPERATIONS = ['lock-acquire', 'lock-renew', 'lock-release'] as const;
-
-const LOCKS = Object.fromEntries(
-  LOCK_OPERATIONS.map((name) => [
-    name,
-    { ...TEXT, description: 'Without a value. Only one of them, and not with `cas`.' },
-  ]),
-);
-const CONFLICT = { 409: { description: 'Somebody else has changed or locked the variable.', reply: VARIABLE } };
-
-interface WriteParameters {
-  readonly checkIndex: number | undefined;
-  /** `undefined` for a write of the items. */
-  readonly lockOperation?: (typeof LOCK_OPERATIONS)[number] | undefined;
+interface VariableHandlersDeps {
+  readonly reads: StateReads;
+  readonly variables: Variables;
+  readonly locks: VariableLocks;
 }
 
 type Operation = 'read' | 'write' | 'destroy';
 
-/** `/v1/vars` and `/v1/var/…`: secret texts for jobs and users. */
-export class VariableRoutes implements HttpRouteContribution {
-  readonly routes;
-  readonly #deps: VariableRoutesDeps;
+export class VariableHandlers implements HandlersOf<typeof VARIABLES_API> {
+  readonly #deps: VariableHandlersDeps;
 
-  constructor(deps: VariableRoutesDeps) {
+  constructor(deps: VariableHandlersDeps) {
     this.#deps = deps;
-    const common = { commonParameters: true, answeredBy: LEADER_OF_REGION, cors: true, confidential: true } as const;
-    const one = { ...common, path: '/v1/var/:path+' } as const;
-    this.routes = [
-      defineRoute({
-        ...common,
-        path: '/v1/vars',
-        methods: ['GET'],
-        summary: 'List variables without their items.',
-        describes: { query: NAMESPACE, blocks: true, isPaged: true, reply: listOf(VARIABLE_METADATA) },
-        acl: decidedLater('of each variable Var(namespace, path, list)'),
-        handle: (request) => this.#list(request),
-      }),
-      defineRoute({
-        ...one,
-        methods: ['GET'],
-        summary: 'Read a variable.',
-        describes: { query: NAMESPACE, blocks: true, reply: VARIABLE },
-        acl: decidedLater('Var(namespace, path, read)'),
-        handle: (request) => this.#read(request),
-      }),
-      defineRoute({
-        ...one,
-        methods: ['PUT', 'POST'],
-        summary: 'Create a variable, or replace its items; acquire, renew or release its lock.',
-        describes: {
-          query: { ...NAMESPACE, ...CAS, ...LOCKS },
-          body: VARIABLE_INPUT,
-          reply: VARIABLE,
-          otherReplies: CONFLICT,
-        },
-        acl: decidedLater('Var(namespace of the variable, path, write)'),
-        parameters: writeParameters,
-        handle: (request) => this.#write(request),
-      }),
-      defineRoute({
-        ...one,
-        methods: ['DELETE'],
-        summary: 'Delete a variable.',
-        describes: {
-          query: { ...NAMESPACE, ...CAS },
-          body: VARIABLE_INPUT,
-          bodyIsOptional: true,
-          status: 204,
-          otherReplies: CONFLICT,
-        },
-        acl: decidedLater('Var(namespace, path, destroy)'),
-        parameters: (query) => ({
-          checkIndex: casParameter(query, (reason) => variableError('VARIABLE_CAS_INVALID', reason)),
-        }),
-        handle: (request) => this.#delete(request),
-      }),
-      defineRoute({
-        path: '/v1/var/',
-        methods: ['GET', 'PUT', 'POST', 'DELETE'],
-        cors: true,
-        summary: 'Refuse a request without a path.',
-        describes: { isRefused: true },
-        acl: { requires: [], tokenErrors: 'plain' },
-        handle: () => {
-          throw variableError('VARIABLE_PATH_MISSING');
-        },
-      }),
-    ];
   }
 
-  async #list(request: ApiRequest): Promise<Reply> {
+  async list(request: ApiRequest): Promise<Reply> {
     const { common, query } = request;
     const { workload } = await request.caller();
     const acl = await request.permissions();
     const namespace = namespaceOf(query);
     const prefix = namespace === '*' ? '' : variableKey({ namespace, path: common.prefix });
-    const read = await this.#deps
-      .reads()
-      .read({ table: VARIABLES, prefix }, blockingReadOptions(request), (snapshot) => ({
+    const read = await this.#deps.reads.read(
+      { table: VARIABLES, prefix },
+      blockingReadOptions(request),
+      (snapshot) => ({
         // Nomad: this list is never older than index 1.
         index: Math.max(1, writtenIndex(snapshot, VARIABLES)),
         value: readList(
@@ -145,17 +54,18 @@ export class VariableRoutes implements HttpRouteContribution {
             },
           },
         ),
-      }));
+      }),
+    );
     const { rows, nextToken } = read.value;
     const shown = rows.map((row) => encodeVariable(seenBy(acl, variableMetadata(row))));
     return json(shown, readHeaders(read, nextToken));
   }
 
-  async #read(request: ApiRequest): Promise<Reply> {
+  async read(request: ApiRequest): Promise<Reply> {
     const variable = keyOf(request);
     await demand(request, variable, 'read');
     const key = variableKey(variable);
-    const read = await this.#deps.reads().read({ table: VARIABLES, key }, blockingReadOptions(request), (snapshot) => ({
+    const read = await this.#deps.reads.read({ table: VARIABLES, key }, blockingReadOptions(request), (snapshot) => ({
       index: snapshot.get(VARIABLES, key)?.modifyIndex ?? Math.max(1, writtenIndex(snapshot, VARIABLES)),
       value: snapshot,
     }));
@@ -169,13 +79,13 @@ export class VariableRoutes implements HttpRouteContribution {
     return json(encodeVariable(seenBy(acl, readVariable(read.value, row))), readHeaders(read));
   }
 
-  async #write(request: ApiRequest<WriteParameters>): Promise<Reply> {
+  async write(request: ApiRequest<WriteParameters>): Promise<Reply> {
     const given = VARIABLE_WIRE.decode(jsonBody(await request.body()) ?? {}, 'Variable');
     const variable = { ...keyOf(request), ...(given.namespace === '' ? {} : { namespace: given.namespace }) };
     await demand(request, variable, 'write');
     const { checkIndex, lockOperation } = request.parameters;
     if (lockOperation === 'lock-renew') {
-      return json(encodeVariable(this.#deps.locks().renew(variable, given.lock?.id ?? '')));
+      return json(encodeVariable(this.#deps.locks.renew(variable, given.lock?.id ?? '')));
     }
     const outcome = await this.#change({ ...given, ...variable }, { checkIndex, lockOperation });
     if (outcome.kind !== 'done') return this.#conflict(request, variable, outcome);
@@ -191,24 +101,24 @@ export class VariableRoutes implements HttpRouteContribution {
     const { lock = NO_LOCK, items } = given;
     switch (lockOperation) {
       case 'lock-acquire':
-        return this.#deps.locks().acquire({ ...given, lock });
+        return this.#deps.locks.acquire({ ...given, lock });
       case 'lock-release':
         if (Object.keys(items).length > 0) throw variableError('VARIABLE_RELEASE_INVALID');
-        return this.#deps.locks().release(given, lock.id);
+        return this.#deps.locks.release(given, lock.id);
       default:
         if (lock.id === '' && lock !== NO_LOCK) throw variableError('VARIABLE_LOCK_UNEXPECTED');
-        return this.#deps.variables().put(given, { checkIndex, lockId: lock.id });
+        return this.#deps.variables.put(given, { checkIndex, lockId: lock.id });
     }
   }
 
-  async #delete(request: ApiRequest<WriteParameters>): Promise<Reply> {
+  async delete(request: ApiRequest<WriteParameters>): Promise<Reply> {
     const variable = keyOf(request);
     await demand(request, variable, 'destroy');
     const body = await request.body();
     // The holder of a lock names it, as in a write.
     const { lock = NO_LOCK } = body.length === 0 ? {} : VARIABLE_WIRE.decode(jsonBody(body) ?? {}, 'Variable');
     const { checkIndex } = request.parameters;
-    const outcome = await this.#deps.variables().delete(variable, { checkIndex, lockId: lock.id });
+    const outcome = await this.#deps.variables.delete(variable, { checkIndex, lockId: lock.id });
     if (outcome.kind !== 'done') return this.#conflict(request, variable, outcome);
     return empty(204, indexHeader(outcome.index));
   }
@@ -225,15 +135,6 @@ export class VariableRoutes implements HttpRouteContribution {
 }
 
 const NO_LOCK = { id: '', ttlMs: 0, delayMs: 0 };
-
-/** @throws VARIABLE_CAS_INVALID, VARIABLE_LOCK_CONFLICT, VARIABLE_LOCK_AMBIGUOUS */
-function writeParameters(query: Query): WriteParameters {
-  const operations = LOCK_OPERATIONS.filter((operation) => query.has(operation));
-  const checkIndex = casParameter(query, (reason) => variableError('VARIABLE_CAS_INVALID', reason));
-  if (operations.length > 1) throw variableError('VARIABLE_LOCK_AMBIGUOUS');
-  if (operations.length === 1 && checkIndex !== undefined) throw variableError('VARIABLE_LOCK_CONFLICT');
-  return { checkIndex, lockOperation: operations[0] };
-}
 
 const keyOf = ({ query, path }: ApiRequest): VariableKey => ({
   namespace: namespaceOf(query),
