@@ -787,6 +787,9 @@ importers:
       '@steppe/region':
         specifier: workspace:*
         version: link:../region
+      '@steppe/region-client':
+        specifier: workspace:*
+        version: link:../region-client
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime

@@ -22,6 +22,8 @@ export {
   MANAGEMENT,
   NODE_READ,
   NODE_WRITE,
+  OPERATOR_READ,
+  OPERATOR_WRITE,
   anyOf,
   decidedLater,
   inNamespace,

@@ -20,7 +20,7 @@ export {
   StatsSection,
   TargetResolver,
 } from '@steppe/agent-core/di';
-export { ClusterView, ServerHost as AgentHost } from '@steppe/region-api/di';
+export { ClusterView, EventSource, SearchContext, ServerHost as AgentHost } from '@steppe/region-api/di';
 export { contractsModule } from '@steppe/region-api/contracts';
 export { serverRoleModule } from '@steppe/server-role/di';
 export {

@@ -1,2 +1,2 @@
 export { RESOURCE_MODULES } from '../resources.js';
-export { ClusterView, ServerHost } from '../shared/tokens.js';
+export { ClusterView, EventSource, SearchContext, ServerHost } from '../shared/tokens.js';

@@ -1,8 +1,66 @@
+import type { AclRule, Query } from '@steppe/http';
+import { defineContract, namespaceOf, SERVER_OF_REGION } from '@steppe/http';
+import { listOf, NAMESPACE, TEXT } from '@steppe/http/schema';
+import { EventFilter } from '@steppe/region-client';
 import { defineResource } from '../resource.js';
-import { EVENT_ERRORS } from './errors.js';
+import { EVENT_ERRORS, eventError } from './errors.js';
+import { EVENTS } from './schemas.js';
 
+export const READ_JOB = 'read-job';
+/** The required permissions depend on the requested topics. */
+const BY_TOPIC: AclRule = {
+  requires: [
+    {
+      label: 'NsOp(namespace, read-job) for jobs, evaluations, allocations and deployments',
+      of: ({ query }) =>
+        filterOf(query).hasNamespaced
+          ? { check: 'NsOp', namespace: namespaceOf(query), operation: READ_JOB }
+          : undefined,
+    },
+    {
+      label: 'NodeRead for nodes',
+      of: ({ query }) => (filterOf(query).hasNodes ? { check: 'NodeRead' } : undefined),
+    },
+    {
+      label: 'Mgmt for everything',
+      of: ({ query }) => (filterOf(query).hasOthers ? { check: 'Mgmt' } : undefined),
+    },
+  ],
+  later: 'of each variable Var(namespace, path, list)',
+  tokenErrors: 'denied',
+};
+
+const QUERY = {
+  index: { type: 'integer', minimum: 0, description: 'Starts with the write that has this index.' },
+  topic: { ...listOf(TEXT), description: 'Such as `Job`, or `Job:web` for one object. Default: all.' },
+} as const;
+
+/** `GET /v1/event/stream`: streams state changes. */
 export const EVENTS_API = defineResource({
   name: 'events',
   errors: EVENT_ERRORS,
-  routes: () => ({}),
+  routes: () => ({
+    stream: defineContract({
+      path: '/v1/event/stream',
+      methods: ['GET'],
+      summary: 'Stream changes of jobs, evaluations, allocations, nodes, node pools, variables and ACL objects.',
+      describes: {
+        query: { ...NAMESPACE, ...QUERY },
+        reply: { media: 'application/json', isStream: true, schema: EVENTS },
+      },
+      commonParameters: true,
+      answeredBy: SERVER_OF_REGION,
+      acl: BY_TOPIC,
+    }),
+  }),
 });
+
+/** @throws EVENT_TOPIC_INVALID */
+export function filterOf(query: Query): EventFilter {
+  try {
+    return new EventFilter(query.all('topic'));
+  } catch (error) {
+    if (error instanceof RangeError) throw eventError('EVENT_TOPIC_INVALID', error.message);
+    throw error;
+  }
+}

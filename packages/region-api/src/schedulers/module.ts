@@ -1,11 +1,15 @@
-import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
-import { ContainerModule } from 'inversify';
+import { memberName } from '@steppe/agent-core';
+import { AgentIdentity } from '@steppe/agent-core/di';
 import { AgentConfig } from '@steppe/config/di';
 import type { SchedulerConfiguration } from '@steppe/domain';
 import { DEFAULT_SCHEDULER_CONFIGURATION } from '@steppe/domain';
-import { EvalBroker } from '@steppe/scheduler/di';
+import { ForcedGc, SchedulerSettings, StateReads } from '@steppe/region';
+import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
+import { EvalBroker, WorkerPool } from '@steppe/scheduler/di';
 import { Leadership, StateStore } from '@steppe/state/di';
-import { ForcedGc, SchedulerSettings } from '@steppe/region';
+import { ContainerModule } from 'inversify';
+import { SCHEDULERS_API } from './contract.js';
+import { SchedulerHandlers } from './handlers.js';
 
 export const schedulersModule = new ContainerModule(({ bind }) => {
   provide(
@@ -16,6 +20,11 @@ export const schedulersModule = new ContainerModule(({ bind }) => {
   );
   bind(Startable).toService(SchedulerSettings);
   provide(bind(ForcedGc), { broker: EvalBroker, state: StateStore, random: Random }, (deps) => new ForcedGc(deps));
+  provide(
+    bind(SCHEDULERS_API.handlers),
+    { identity: AgentIdentity, pool: WorkerPool, reads: StateReads, settings: SchedulerSettings, gc: ForcedGc },
+    ({ identity, ...deps }) => new SchedulerHandlers({ serverName: memberName(identity), ...deps }),
+  );
 });
 
 function initialSettings({

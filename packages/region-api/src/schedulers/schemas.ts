@@ -1,4 +1,6 @@
-import { INTEGER, listOf, named, objectOf, oneOf, TEXT, TIME } from '@steppe/http/schema';
+import { SCHEDULER_CONFIGURATION_WIRE } from '@steppe/domain';
+import { FLAG, INTEGER, listOf, named, objectOf, oneOf, TEXT, TIME, written } from '@steppe/http/schema';
+import { READ_META } from '../shared/read-meta.js';
 
 export const WORKERS = named(
   'AgentSchedulerWorkersInfo',
@@ -35,3 +37,9 @@ export const WORKER_CONFIGURATION_REQUEST = named(
   'AgentSchedulerWorkerConfigRequest',
   objectOf({ enabled_schedulers: listOf(TEXT) }, { num_schedulers: INTEGER }),
 );
+
+export const CONFIGURATION = named(
+  'SchedulerConfigurationResponse',
+  objectOf({ ...READ_META, SchedulerConfig: written(SCHEDULER_CONFIGURATION_WIRE) }),
+);
+export const CHANGED = named('SchedulerSetConfigurationResponse', objectOf({ Index: INTEGER, Updated: FLAG }));

@@ -1,4 +1,5 @@
-import { FLAG, listOf, mapOf, named, objectOf, orNull, TEXT } from '@steppe/http/schema';
+import { text, wireSchema } from '@steppe/domain';
+import { accepted, called, FLAG, listOf, mapOf, named, objectOf, orNull, TEXT } from '@steppe/http/schema';
 import { READ_META } from '../shared/read-meta.js';
 
 const TRUNCATIONS = { Truncations: mapOf(FLAG) };
@@ -22,3 +23,9 @@ export const FOUND_NAMES = named(
   'FuzzySearchResponse',
   objectOf({ ...READ_META, ...TRUNCATIONS, Matches: mapOf(orNull(listOf(MATCH))) }),
 );
+
+const common = { context: text('Context'), namespace: text('Namespace') };
+export const PREFIX_WIRE = wireSchema({ ...common, prefix: text('Prefix') });
+export const FUZZY_WIRE = wireSchema({ ...common, text: text('Text') });
+export const PREFIX_REQUEST = accepted(PREFIX_WIRE, called('SearchRequest'));
+export const FUZZY_REQUEST = accepted(FUZZY_WIRE, called('FuzzySearchRequest', 'Text'));

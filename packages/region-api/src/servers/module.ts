@@ -1,10 +1,14 @@
-import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
-import { ContainerModule } from 'inversify';
 import { AgentConfig } from '@steppe/config/di';
 import type { AutopilotConfiguration } from '@steppe/domain';
 import { DEFAULT_AUTOPILOT_CONFIGURATION } from '@steppe/domain';
-import { AutopilotSettings } from '@steppe/region';
+import { AutopilotSettings, HealthWatch, StateReads } from '@steppe/region';
+import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
+import { ContainerModule } from 'inversify';
+import { ClusterView } from '../shared/tokens.js';
+import { SERVERS_API } from './contract.js';
+import { ServerHandlers } from './handlers.js';
+import { ServerChanges } from './server-changes.js';
 
 export const serversModule = new ContainerModule(({ bind }) => {
   provide(
@@ -13,6 +17,11 @@ export const serversModule = new ContainerModule(({ bind }) => {
     ({ config: { autopilot }, ...deps }) => new AutopilotSettings({ initial: initialSettings(autopilot) }, deps),
   );
   bind(Startable).toService(AutopilotSettings);
+  provide(
+    bind(SERVERS_API.handlers),
+    { view: ClusterView, changes: ServerChanges, reads: StateReads, settings: AutopilotSettings, health: HealthWatch },
+    (deps) => new ServerHandlers(deps),
+  );
 });
 
 const initialSettings = (autopilot: AgentConfig['autopilot']): AutopilotConfiguration => ({

@@ -2,6 +2,7 @@ import { errorMessage } from '@steppe/domain';
 import { apiError } from '@steppe/http';
 import type { RegionServer } from '@steppe/region';
 import type { Leadership, StoragePeers } from '@steppe/state';
+import type { ServerChoice } from './contract.js';
 import { serverError } from './errors.js';
 
 export interface ServerChangesDeps {
@@ -11,12 +12,6 @@ export interface ServerChangesDeps {
   readonly storagePeers: StoragePeers | undefined;
   /** Rejects if the server does not answer. */
   readonly ping: (address: string) => Promise<unknown>;
-}
-
-/** Names a server by one of its properties. */
-export interface ServerChoice {
-  readonly by: 'id' | 'address';
-  readonly value: string;
 }
 
 export interface Transfer {

@@ -1,6 +1,6 @@
 import { token } from '@steppe/runtime/di';
 import type * as core from '../index.js';
-import type { JobSettings as RegionJobSettings } from '@steppe/region';
+import type * as region from '@steppe/region';
 
 /** Replaceable: information about the cluster. */
 export type ClusterView = core.ClusterView;
@@ -11,5 +11,13 @@ export type ServerHost = core.ServerHost;
 export const ServerHost = token<core.ServerHost>('@steppe/agent/AgentHost');
 
 /** Job settings from the agent's configuration. */
-export type JobSettings = RegionJobSettings;
-export const JobSettings = token<RegionJobSettings>('@steppe/agent/JobSettings');
+export type JobSettings = region.JobSettings;
+export const JobSettings = token<region.JobSettings>('@steppe/agent/JobSettings');
+
+/** Contribution point: kinds of objects that `/v1/search` finds. */
+export type SearchContext = region.SearchContext;
+export const SearchContext = token<region.SearchContext>('@steppe/agent/SearchContext');
+
+/** Contribution point: tables whose changes appear in `/v1/event/stream`. */
+export type EventSource = region.EventSource;
+export const EventSource = token<region.EventSource>('@steppe/agent/EventSource');

@@ -1,8 +1,63 @@
+import type { AclRule } from '@steppe/http';
+import { defineContract, LEADER_OF_REGION, MANAGEMENT } from '@steppe/http';
+import { listOf, named, objectOf, TEXT } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { SNAPSHOT_ERRORS } from './errors.js';
 
+const SNAPSHOT = { media: 'application/x-gzip' };
+const SAVE_SNAPSHOT: AclRule = {
+  requires: [{ check: 'OperatorOp', capability: 'snapshot-save' }],
+  tokenErrors: 'plain',
+};
+
+const ROW = named('UnreadableRow', objectOf({ Key: TEXT, Reason: TEXT, Table: TEXT }));
+const UNREADABLE = {
+  path: '/v1/operator/state/unreadable',
+  commonParameters: true,
+  answeredBy: LEADER_OF_REGION,
+  acl: MANAGEMENT,
+} as const;
+
+/** Snapshots of the region's state, and stored rows that cannot be decoded. */
 export const SNAPSHOTS_API = defineResource({
   name: 'snapshots',
   errors: SNAPSHOT_ERRORS,
-  routes: () => ({}),
+  routes: () => ({
+    save: defineContract({
+      path: '/v1/operator/snapshot',
+      methods: ['GET'],
+      summary: 'Save a snapshot of the state of the region.',
+      describes: { reply: SNAPSHOT },
+      commonParameters: true,
+      answeredBy: LEADER_OF_REGION,
+      acl: SAVE_SNAPSHOT,
+    }),
+    restore: defineContract({
+      path: '/v1/operator/snapshot',
+      methods: ['PUT', 'POST'],
+      summary: 'Restore the state of the region from a snapshot.',
+      describes: { body: SNAPSHOT },
+      commonParameters: true,
+      answeredBy: LEADER_OF_REGION,
+      acl: MANAGEMENT,
+    }),
+    listUnreadable: defineContract({
+      ...UNREADABLE,
+      methods: ['GET'],
+      summary: 'List the stored rows that cannot be read.',
+      describes: { reply: listOf(ROW) },
+    }),
+    discardUnreadable: defineContract({
+      ...UNREADABLE,
+      methods: ['DELETE'],
+      summary: 'Delete a stored row that cannot be read.',
+      describes: {
+        query: {
+          table: { ...TEXT, description: 'Table of the row.' },
+          key: { ...TEXT, description: 'Key of the row.' },
+        },
+      },
+      parameters: (query) => ({ table: query.get('table'), key: query.get('key') }),
+    }),
+  }),
 });

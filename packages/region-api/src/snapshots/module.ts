@@ -1,10 +1,12 @@
 import { serverFolder } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { StateBackups } from '@steppe/region';
-import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
+import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { join } from 'node:path';
+import { SNAPSHOTS_API } from './contract.js';
+import { SnapshotHandlers } from './handlers.js';
 
 export const snapshotsModule = new ContainerModule(({ bind }) => {
   provide(
@@ -26,4 +28,9 @@ export const snapshotsModule = new ContainerModule(({ bind }) => {
     },
   );
   bind(Startable).toService(StateBackups);
+  provide(
+    bind(SNAPSHOTS_API.handlers),
+    { state: StateStore, leadership: Leadership, clock: Clock, random: Random },
+    (deps) => new SnapshotHandlers(deps),
+  );
 });

@@ -1,8 +1,95 @@
+import type { AnyHttpRoute } from '@steppe/http';
+import { defineContract, defineRoute, empty, LEADER_OF_REGION, NODE_WRITE } from '@steppe/http';
+import { ANYTHING, listOf, oneOf } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
-import { UNIMPLEMENTED_ERRORS } from './errors.js';
+import { UNIMPLEMENTED_ERRORS, unimplementedError } from './errors.js';
 
+type MissingError = 'ENTERPRISE_ONLY' | 'PAUSE_ENTERPRISE_ONLY' | 'PLUGIN_UNKNOWN';
+
+/** Features of Nomad's Enterprise edition. */
+const ENTERPRISE = [
+  '/v1/operator/utilization',
+  '/v1/quota',
+  '/v1/quota/*',
+  '/v1/quotas',
+  '/v1/quota-usages',
+  '/v1/recommendation',
+  '/v1/recommendation/*',
+  '/v1/recommendations',
+  '/v1/recommendations/apply',
+  '/v1/sentinel/policies',
+  '/v1/sentinel/policy/*',
+];
+
+const DYNAMIC_METADATA = 'changes of the metadata of running nodes';
+const READ = { methods: ['GET'], commonParameters: true, answeredBy: LEADER_OF_REGION } as const;
+
+const refuse = (code: MissingError) => (): never => {
+  throw unimplementedError(code);
+};
+
+const ENTERPRISE_ROUTES: Readonly<Record<`/${string}`, AnyHttpRoute>> = Object.fromEntries(
+  ENTERPRISE.map((path) => [
+    path,
+    defineRoute({
+      path,
+      methods: 'any',
+      summary: 'Only in Nomad Enterprise.',
+      describes: { isRefused: true },
+      acl: undefined,
+      handle: refuse('ENTERPRISE_ONLY'),
+    }),
+  ]),
+);
+
+/** Features of Nomad that Steppe lacks. Lists are empty, so that scripts that only read them keep working. */
 export const UNIMPLEMENTED_API = defineResource({
   name: 'unimplemented',
   errors: UNIMPLEMENTED_ERRORS,
-  routes: () => ({}),
+  routes: () => ({
+    listPlugins: defineContract({
+      ...READ,
+      path: '/v1/plugins',
+      summary: 'List plugins; Steppe has none.',
+      describes: { query: { type: oneOf('csi') }, blocks: true, reply: listOf(ANYTHING) },
+      acl: { requires: ['PluginList'], tokenErrors: 'plain' },
+    }),
+    readPlugin: defineRoute({
+      ...READ,
+      path: '/v1/plugin/:id+',
+      summary: 'Find no plugin.',
+      describes: { isRefused: true },
+      acl: { requires: ['PluginRead'], tokenErrors: 'plain' },
+      handle: refuse('PLUGIN_UNKNOWN'),
+    }),
+    license: defineRoute({
+      path: '/v1/operator/license',
+      methods: ['GET'],
+      summary: 'Answer that there is no license.',
+      describes: { status: 204 },
+      acl: undefined,
+      handle: () => empty(204),
+    }),
+    pauseAllocation: defineRoute({
+      path: '/v1/client/allocation/:id/pause',
+      methods: 'any',
+      summary: 'Only in Nomad Enterprise.',
+      describes: { isRefused: true },
+      cors: true,
+      acl: undefined,
+      handle: refuse('PAUSE_ENTERPRISE_ONLY'),
+    }),
+    writeNodeMetadata: defineRoute({
+      path: '/v1/client/metadata',
+      methods: ['PUT', 'POST'],
+      cors: true,
+      acl: NODE_WRITE,
+      summary: `Not supported: ${DYNAMIC_METADATA}.`,
+      describes: { isRefused: true },
+      handle: () => {
+        throw unimplementedError('FEATURE_LATER', DYNAMIC_METADATA);
+      },
+    }),
+    ...ENTERPRISE_ROUTES,
+  }),
 });

@@ -1,7 +1,8 @@
-import { StateReads, VariableLocks, Variables } from '@steppe/region';
+import { EVENT_SOURCES, SEARCH_CONTEXTS, StateReads, VariableLocks, Variables } from '@steppe/region';
 import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
+import { EventSource, SearchContext } from '../shared/tokens.js';
 import { VARIABLES_API } from './contract.js';
 import { VariableHandlers } from './handlers.js';
 
@@ -18,4 +19,6 @@ export const variablesModule = new ContainerModule(({ bind }) => {
     { reads: StateReads, variables: Variables, locks: VariableLocks },
     (deps) => new VariableHandlers(deps),
   );
+  bind(SearchContext).toConstantValue(SEARCH_CONTEXTS.variables);
+  bind(EventSource).toConstantValue(EVENT_SOURCES.variables);
 });

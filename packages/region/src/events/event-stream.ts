@@ -1,11 +1,11 @@
 import type { VariableKey } from '@steppe/domain';
 import { encodeJson } from '@steppe/domain';
+import type { EventFilter } from '@steppe/region-client';
 import type { Clock } from '@steppe/runtime';
 import { Pause, Turns } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
 import { regionError } from '../errors.js';
 import type { ByteSink } from './byte-sink.js';
-import type { EventFilter } from './event-filter.js';
 import type { StateEvent } from './state-event.js';
 import type { StateEvents } from './state-events.js';
 

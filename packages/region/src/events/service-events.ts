@@ -1,12 +1,12 @@
 import type { StoredService } from '@steppe/domain';
 import { SERVICE_REGISTRATION_WIRE } from '@steppe/domain';
 import { SERVICE_INSTANCES } from '@steppe/state';
-import type { PlainObjects } from './plain-events.js';
+import type { EventSource } from './event-source.js';
 import type { StateEvent } from './state-event.js';
 import { writtenRows } from './written-rows.js';
 
 /** The events of services: one for each instance that comes, changes or goes. */
-export const SERVICE_EVENTS: PlainObjects = {
+export const SERVICE_EVENTS: EventSource = {
   table: SERVICE_INSTANCES.name,
   written: (commit) =>
     writtenRows(SERVICE_INSTANCES, commit).map(({ row }) =>

@@ -1,20 +1,7 @@
-/** Types of objects that have events. */
-export type EventTopic =
-  | 'Job'
-  | 'Evaluation'
-  | 'Allocation'
-  | 'Deployment'
-  | 'Node'
-  | 'NodePool'
-  | 'Service'
-  | 'Variable'
-  | 'ACLPolicy'
-  | 'ACLRole'
-  | 'ACLToken';
-
 /** A change of an object. The names are the API's. */
 export interface StateEvent {
-  readonly Topic: EventTopic;
+  /** The kind of object, such as `Job`. */
+  readonly Topic: string;
   /** The write that made the change. */
   readonly Type: string;
   readonly Key: string;

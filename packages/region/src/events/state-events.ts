@@ -4,15 +4,11 @@ import type { Phase, Startable } from '@steppe/runtime';
 import type { Commit, JobRow, Mutation, StateReader, StateStore } from '@steppe/state';
 import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, JOB_VERSIONS, JOBS, jobVersionKey, NODES } from '@steppe/state';
 import { readJob } from '../scheduling/job-rows.js';
-import { PLAIN_OBJECTS } from './plain-events.js';
-import { SERVICE_EVENTS } from './service-events.js';
+import { EVENT_SOURCES } from './built-in-sources.js';
+import type { EventSource } from './event-source.js';
 import type { StateEvent } from './state-event.js';
-import { VARIABLE_EVENTS } from './variable-events.js';
 import { WriteNames } from './write-names.js';
 import { isNew, writtenRows } from './written-rows.js';
-
-/** Objects whose events need nothing but their rows. */
-const SINGLE_OBJECTS = [...PLAIN_OBJECTS, SERVICE_EVENTS, VARIABLE_EVENTS];
 
 /** How many commits' events are kept. */
 const MAX_RESULTS = 64;
@@ -25,6 +21,7 @@ export class StateEvents implements Startable {
   readonly name = 'state-events';
   readonly phase: Phase = 'storage';
   readonly #state: Pick<StateStore, 'snapshot' | 'onDidCommit'>;
+  readonly #sources: readonly EventSource[];
   /** The latest results, because several streams read each commit. */
   readonly #events = new Map<Commit, readonly StateEvent[]>();
   /** Jobs as commits leave them; deleted jobs as they were before. */
@@ -34,8 +31,12 @@ export class StateEvents implements Startable {
   readonly #deleted = new WeakMap<Mutation, StateEvent>();
   #unlisten: (() => void) | undefined;
 
-  constructor(state: Pick<StateStore, 'snapshot' | 'onDidCommit'>) {
+  constructor(
+    state: Pick<StateStore, 'snapshot' | 'onDidCommit'>,
+    sources: readonly EventSource[] = Object.values(EVENT_SOURCES),
+  ) {
     this.#state = state;
+    this.#sources = sources;
   }
 
   async start(): Promise<void> {
@@ -70,7 +71,7 @@ export class StateEvents implements Startable {
       const node = before.get(NODES, key);
       if (node !== undefined) this.#nodes.set(mutation, node);
     } else if (op === 'delete') {
-      const event = SINGLE_OBJECTS.find((each) => each.table === table)?.deleted(mutation, after.index, before);
+      const event = this.#sources.find((each) => each.table === table)?.deleted(mutation, after.index, before);
       if (event !== undefined) this.#deleted.set(mutation, event);
     }
   }
@@ -118,7 +119,7 @@ export class StateEvents implements Startable {
         }),
       ),
       ...this.#nodeEvents(commit),
-      ...SINGLE_OBJECTS.flatMap((each) => each.written(commit)),
+      ...this.#sources.flatMap((each) => each.written(commit)),
       ...commit.mutations.flatMap((mutation) => this.#deleted.get(mutation) ?? []),
     ];
   }

@@ -2,12 +2,12 @@ import { encodeVariable } from '@steppe/domain';
 import type { VariableRow } from '@steppe/state';
 import { VARIABLES } from '@steppe/state';
 import { variableMetadata } from '../variables/change-variable.js';
-import type { PlainObjects } from './plain-events.js';
+import type { EventSource } from './event-source.js';
 import type { StateEvent } from './state-event.js';
 import { writtenRows } from './written-rows.js';
 
 /** Events of variables, without their items. */
-export const VARIABLE_EVENTS: PlainObjects = {
+export const VARIABLE_EVENTS: EventSource = {
   table: VARIABLES.name,
   written: (commit) =>
     writtenRows(VARIABLES, commit)

@@ -1,18 +1,16 @@
-import type { Allocation, Deployment, Evaluation } from '@steppe/domain';
 import type { StateReader, Table } from '@steppe/state';
-import {
-  ALLOCATIONS,
-  DEPLOYMENTS,
-  EVALUATIONS,
-  JOBS,
-  NAMESPACES,
-  NODE_POOLS,
-  NODES,
-  SCALING_POLICIES,
-  VARIABLES,
-} from '@steppe/state';
 import { regionError } from '../errors.js';
+import { SEARCH_CONTEXTS } from './built-in-contexts.js';
 import type { SearchScope } from './search-scope.js';
+
+/** A name in an object, such as that of a task in a job. */
+export interface NamedMatch {
+  /** The key under which the reply lists it. */
+  readonly kind: string;
+  readonly id: string;
+  /** Its location, from the outermost object to the innermost. */
+  readonly scope: readonly string[];
+}
 
 /** A kind of object that can be searched for. */
 export interface SearchContext {
@@ -23,69 +21,9 @@ export interface SearchContext {
   readonly isOpen: (scope: SearchScope) => boolean;
   /** Ids with a prefix that the caller may read, in order; read lazily. */
   readonly ids: (reader: StateReader, prefix: string, scope: SearchScope) => Iterable<string>;
+  /** The names in each object that the caller may read, for fuzzy search. Without it, fuzzy search matches id prefixes. */
+  readonly names?: (reader: StateReader, scope: SearchScope) => Iterable<readonly NamedMatch[]>;
 }
-
-function* jobIds(reader: StateReader, prefix: string, scope: SearchScope): Iterable<string> {
-  const { namespace } = scope;
-  for (const row of reader.range(JOBS, namespace === '*' ? {} : { prefix: `${namespace}/${prefix}` })) {
-    if (scope.isWithin(row.namespace) && row.id.startsWith(prefix)) yield row.id;
-  }
-}
-
-/** Searches tables with lowercase ids, ignoring the prefix's case. */
-const byId = <Row extends Evaluation | Allocation | Deployment>(table: Table<Row>) =>
-  function* ids(reader: StateReader, prefix: string, scope: SearchScope): Iterable<string> {
-    for (const { id, namespace } of reader.range(table, { prefix: prefix.toLowerCase() })) {
-      if (scope.isWithin(namespace)) yield id;
-    }
-  };
-
-function* policyIds(reader: StateReader, prefix: string, scope: SearchScope): Iterable<string> {
-  for (const { id, target } of reader.range(SCALING_POLICIES, { prefix: prefix.toLowerCase() })) {
-    if (scope.coversPoliciesOf(target['Namespace'] ?? '')) yield id;
-  }
-}
-
-function* nodeIds(reader: StateReader, prefix: string): Iterable<string> {
-  for (const { id } of reader.range(NODES, { prefix: prefix.toLowerCase() })) yield id;
-}
-
-const named = (all: readonly { readonly name: string }[], prefix: string): readonly string[] =>
-  all.map(({ name }) => name).filter((name) => name.startsWith(prefix));
-
-const SEARCH_CONTEXTS: readonly SearchContext[] = [
-  { name: 'allocs', table: ALLOCATIONS, isOpen: ({ hasJobs }) => hasJobs, ids: byId(ALLOCATIONS) },
-  { name: 'deployment', table: DEPLOYMENTS, isOpen: ({ hasJobs }) => hasJobs, ids: byId(DEPLOYMENTS) },
-  { name: 'evals', table: EVALUATIONS, isOpen: ({ hasJobs }) => hasJobs, ids: byId(EVALUATIONS) },
-  { name: 'jobs', table: JOBS, isOpen: ({ hasJobs }) => hasJobs, ids: jobIds },
-  {
-    name: 'namespaces',
-    table: NAMESPACES,
-    isOpen: ({ hasNamespaces }) => hasNamespaces,
-    ids: (reader, prefix, scope) => named(scope.namespaces(reader), prefix),
-  },
-  {
-    name: 'node_pools',
-    table: NODE_POOLS,
-    isOpen: ({ hasNodePools }) => hasNodePools,
-    ids: (reader, prefix, scope) => named(scope.nodePools(reader), prefix),
-  },
-  { name: 'nodes', table: NODES, isOpen: ({ hasNodes }) => hasNodes, ids: nodeIds },
-  {
-    name: 'scaling_policy',
-    table: SCALING_POLICIES,
-    isOpen: ({ hasScalingPolicies }) => hasScalingPolicies,
-    ids: policyIds,
-  },
-  {
-    name: 'vars',
-    table: VARIABLES,
-    isOpen: ({ hasVariables }) => hasVariables,
-    *ids(reader, prefix, scope) {
-      for (const { path } of scope.variables(reader, prefix)) yield path;
-    },
-  },
-];
 
 /** Kinds that clients request but Steppe does not have. */
 const ABSENT: readonly string[] = ['host_volumes', 'plugins', 'volumes'];
@@ -94,16 +32,15 @@ const ABSENT: readonly string[] = ['host_volumes', 'plugins', 'volumes'];
  * The contexts of a request that the caller may search; none for kinds that Steppe does not have.
  * @throws SEARCH_CONTEXT_UNKNOWN, PERMISSION_DENIED if the request names a context that the caller may not search
  */
-export function searchContexts(name: string, scope: SearchScope): readonly SearchContext[] {
-  if (ABSENT.includes(name)) return [];
-  if (name === 'all' || name === '') return SEARCH_CONTEXTS.filter(({ isOpen }) => isOpen(scope));
-  const wanted = SEARCH_CONTEXTS.filter((each) => each.name === name);
-  if (wanted.length === 0) {
-    throw regionError(
-      'SEARCH_CONTEXT_UNKNOWN',
-      [...SEARCH_CONTEXTS.map((each) => each.name), ...ABSENT].toSorted(),
-      name,
-    );
+export function searchContexts(
+  name: string,
+  scope: SearchScope,
+  known: readonly SearchContext[] = Object.values(SEARCH_CONTEXTS),
+): readonly SearchContext[] {
+  if (name === 'all' || name === '') return known.filter(({ isOpen }) => isOpen(scope));
+  const wanted = known.filter((each) => each.name === name);
+  if (wanted.length === 0 && !ABSENT.includes(name)) {
+    throw regionError('SEARCH_CONTEXT_UNKNOWN', [...known.map((each) => each.name), ...ABSENT].toSorted(), name);
   }
   if (wanted.some(({ isOpen }) => !isOpen(scope))) throw regionError('PERMISSION_DENIED');
   return wanted;

@@ -9,7 +9,8 @@ const READ_JOB = 'read-job';
 
 /** Limits a search to what the caller may read. */
 export class SearchScope {
-  readonly #acl: Acl;
+  /** The permissions of the caller. */
+  readonly acl: Acl;
   readonly #claim: WorkloadClaim | undefined;
   /** The requested namespace; `*` for all that the caller may read. */
   readonly namespace: string;
@@ -24,14 +25,14 @@ export class SearchScope {
     readonly namespace: string;
     readonly claim?: WorkloadClaim | undefined;
   }) {
-    this.#acl = acl;
+    this.acl = acl;
     this.#claim = claim;
     this.namespace = namespace;
   }
 
   /** Whether the caller may search jobs, evaluations, allocations and deployments. */
   get hasJobs(): boolean {
-    return this.#acl.allowNamespaceOperation(this.namespace, READ_JOB);
+    return this.acl.allowNamespaceOperation(this.namespace, READ_JOB);
   }
 
   get hasScalingPolicies(): boolean {
@@ -39,27 +40,27 @@ export class SearchScope {
   }
 
   get hasNodes(): boolean {
-    return this.#acl.allowNodeRead();
+    return this.acl.allowNodeRead();
   }
 
   get hasNodePools(): boolean {
-    return this.#acl.allowNodePoolSearch();
+    return this.acl.allowNodePoolSearch();
   }
 
   /** Whether the caller has any permission in the requested namespace. */
   get hasNamespaces(): boolean {
-    return this.#acl.allowNamespace(this.namespace);
+    return this.acl.allowNamespace(this.namespace);
   }
 
   /** Whether the caller may search variables; it finds only those that it may list. Nomad: tasks need a policy too. */
   get hasVariables(): boolean {
-    return this.#acl.allowVariableSearch(this.namespace);
+    return this.acl.allowVariableSearch(this.namespace);
   }
 
   /** Whether the search covers a namespace. */
   isWithin(namespace: string): boolean {
     return this.namespace === '*'
-      ? this.#acl.allowNamespaceOperation(namespace, READ_JOB)
+      ? this.acl.allowNamespaceOperation(namespace, READ_JOB)
       : namespace === this.namespace;
   }
 
@@ -70,7 +71,7 @@ export class SearchScope {
 
   /** Nomad accepts one capability, or two others together. */
   #maySeePolicies(namespace: string): boolean {
-    const may = (operation: string): boolean => this.#acl.allowNamespaceOperation(namespace, operation);
+    const may = (operation: string): boolean => this.acl.allowNamespaceOperation(namespace, operation);
     return may('list-scaling-policies') || (may('list-jobs') && may(READ_JOB));
   }
 
@@ -79,15 +80,15 @@ export class SearchScope {
     const { namespace: named } = this;
     for (const row of reader.range(VARIABLES, named === '*' ? {} : { prefix: `${named}/${prefix}` })) {
       const { namespace, path } = row;
-      if (path.startsWith(prefix) && this.#acl.allowVariableOperation(namespace, path, 'list', this.#claim)) yield row;
+      if (path.startsWith(prefix) && this.acl.allowVariableOperation(namespace, path, 'list', this.#claim)) yield row;
     }
   }
 
   namespaces(reader: StateReader): readonly Namespace[] {
-    return namespacesOf(reader).filter(({ name }) => this.#acl.allowNamespace(name));
+    return namespacesOf(reader).filter(({ name }) => this.acl.allowNamespace(name));
   }
 
   nodePools(reader: StateReader): readonly NodePool[] {
-    return nodePoolsOf(reader).filter(({ name }) => this.#acl.allowNodePoolOperation(name, 'read'));
+    return nodePoolsOf(reader).filter(({ name }) => this.acl.allowNodePoolOperation(name, 'read'));
   }
 }

@@ -1,69 +1,41 @@
 import { errorMessage, isSteppeError } from '@steppe/domain';
-import type { AclRule, ApiRequest, HttpRouteContribution, Reply } from '@steppe/http';
-import { chunks, defineRoute, empty, LEADER_OF_REGION, MANAGEMENT } from '@steppe/http';
-import { restoreRegion } from '@steppe/region';
+import type { ApiRequest, Reply } from '@steppe/http';
+import { chunks, empty, json } from '@steppe/http';
+import { discardUnreadableRow, restoreRegion, unreadableRows } from '@steppe/region';
 import type { Clock, Random } from '@steppe/runtime';
 import type { Leadership, StateStore } from '@steppe/state';
 import { saveState } from '@steppe/state';
 import { createHash } from 'node:crypto';
 import { Readable, Writable } from 'node:stream';
+import type { HandlersOf } from '../resource.js';
 import { readHeaders } from '../shared/read-headers.js';
+import type { SNAPSHOTS_API } from './contract.js';
 import { snapshotError } from './errors.js';
 
 /** Maximum size of a snapshot to restore, bytes; well above the commit limit of every engine. */
 const MAX_SNAPSHOT_BYTES = 1_024 * 1_024 * 1_024;
 
-const SNAPSHOT = { media: 'application/x-gzip' };
-const SAVE_SNAPSHOT: AclRule = {
-  requires: [{ check: 'OperatorOp', capability: 'snapshot-save' }],
-  tokenErrors: 'plain',
-};
-
-export interface OperatorRoutesDeps {
-  readonly state: () => StateStore;
-  readonly leadership: () => Leadership;
+interface SnapshotHandlersDeps {
+  readonly state: StateStore;
+  readonly leadership: Leadership;
   readonly clock: Clock;
   readonly random: Random;
 }
 
-/** `/v1/operator/snapshot`: snapshots of the region's state. */
-export class OperatorRoutes implements HttpRouteContribution {
-  readonly routes;
-  readonly #deps: OperatorRoutesDeps;
+export class SnapshotHandlers implements HandlersOf<typeof SNAPSHOTS_API> {
+  readonly #deps: SnapshotHandlersDeps;
   #isRestoring = false;
 
-  constructor(deps: OperatorRoutesDeps) {
+  constructor(deps: SnapshotHandlersDeps) {
     this.#deps = deps;
-    this.routes = [
-      defineRoute({
-        path: '/v1/operator/snapshot',
-        methods: ['GET'],
-        summary: 'Save a snapshot of the state of the region.',
-        describes: { reply: SNAPSHOT },
-        commonParameters: true,
-        answeredBy: LEADER_OF_REGION,
-        acl: SAVE_SNAPSHOT,
-        handle: (request) => this.#save(request),
-      }),
-      defineRoute({
-        path: '/v1/operator/snapshot',
-        methods: ['PUT', 'POST'],
-        summary: 'Restore the state of the region from a snapshot.',
-        describes: { body: SNAPSHOT },
-        commonParameters: true,
-        answeredBy: LEADER_OF_REGION,
-        acl: MANAGEMENT,
-        handle: (request) => this.#restore(request),
-      }),
-    ];
   }
 
   /** The headers contain a digest of the body, so the compressed snapshot is kept in memory until it has been sent. */
-  async #save({ signal }: ApiRequest): Promise<Reply> {
-    const state = this.#deps.state();
+  async save({ signal }: ApiRequest): Promise<Reply> {
+    const { state } = this.#deps;
     const snapshot = state.snapshot();
     const lastContactMs = state.ageMs;
-    const made = { term: this.#deps.leadership().term, createdMs: Math.floor(this.#deps.clock.now()) };
+    const made = { term: this.#deps.leadership.term, createdMs: Math.floor(this.#deps.clock.now()) };
     const hash = createHash('sha256');
     const body: Buffer[] = [];
     const out = new Writable({
@@ -74,7 +46,7 @@ export class OperatorRoutes implements HttpRouteContribution {
       },
     });
     await saveState({ snapshot: () => snapshot }, out, { signal, made });
-    const knownLeader = this.#deps.leadership().leader() !== undefined;
+    const knownLeader = this.#deps.leadership.leader() !== undefined;
     return chunks(Readable.from(body), {
       'Content-Type': 'application/x-gzip',
       Digest: `sha-256=${hash.digest('base64')}`,
@@ -83,8 +55,8 @@ export class OperatorRoutes implements HttpRouteContribution {
   }
 
   /** Restores one snapshot at a time, because each one is kept in memory until it is validated. */
-  async #restore(request: ApiRequest): Promise<Reply> {
-    const state = this.#deps.state();
+  async restore(request: ApiRequest): Promise<Reply> {
+    const { state } = this.#deps;
     if (this.#isRestoring) throw snapshotError('RESTORE_RUNNING');
     this.#isRestoring = true;
     try {
@@ -99,5 +71,22 @@ export class OperatorRoutes implements HttpRouteContribution {
     } finally {
       this.#isRestoring = false;
     }
+  }
+
+  listUnreadable(): Reply {
+    return json(
+      unreadableRows(this.#deps.state.snapshot()).map(({ key, reason, table }) => ({
+        Key: key,
+        Reason: reason,
+        Table: table,
+      })),
+    );
+  }
+
+  async discardUnreadable({
+    parameters: { table, key },
+  }: ApiRequest<{ readonly table: string; readonly key: string }>): Promise<Reply> {
+    const { index } = await discardUnreadableRow(this.#deps.state, table, key);
+    return empty(200, { 'X-Nomad-Index': `${index}` });
   }
 }

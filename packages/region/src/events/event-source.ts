@@ -1,11 +1,9 @@
-import { encodeAclPolicy, encodeAclRole, encodeAclTokenStub, NODE_POOL_WIRE } from '@steppe/domain';
 import type { Commit, Mutation, RowIndexes, StateReader, Table } from '@steppe/state';
-import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS, NODE_POOLS } from '@steppe/state';
-import type { EventTopic, StateEvent } from './state-event.js';
+import type { StateEvent } from './state-event.js';
 import { writtenRows } from './written-rows.js';
 
-/** Objects whose events only tell that they were written or deleted. */
-export interface PlainObjects {
+/** Derives the events of one table from its rows. Only management tokens can subscribe to a new topic. */
+export interface EventSource {
   readonly table: string;
   /** The events of the objects that a commit writes. */
   written(commit: Commit): readonly StateEvent[];
@@ -13,11 +11,12 @@ export interface PlainObjects {
   deleted(mutation: Mutation, index: number, before: StateReader): StateEvent | undefined;
 }
 
-function plainObjects<Row extends RowIndexes>(
-  Topic: EventTopic,
+/** `<Topic>Upserted` and `<Topic>Deleted` events for the rows of a table without namespaces. */
+export function tableEvents<Row extends RowIndexes>(
+  Topic: string,
   table: Table<Row>,
   encode: (row: Row) => object,
-): PlainObjects {
+): EventSource {
   const common = { Topic, Namespace: '', FilterKeys: null } as const;
   return {
     table: table.name,
@@ -36,11 +35,3 @@ function plainObjects<Row extends RowIndexes>(
     },
   };
 }
-
-export const PLAIN_OBJECTS: readonly PlainObjects[] = [
-  plainObjects('NodePool', NODE_POOLS, (pool) => NODE_POOL_WIRE.encode(pool)),
-  plainObjects('ACLPolicy', ACL_POLICIES, encodeAclPolicy),
-  plainObjects('ACLRole', ACL_ROLES, encodeAclRole),
-  // The secrets of tokens are not published.
-  plainObjects('ACLToken', ACL_TOKENS, encodeAclTokenStub),
-];

@@ -1,4 +1,10 @@
-import type { StateEvent } from './state-event.js';
+/** The fields of an event that a filter reads. */
+interface EventKeys {
+  readonly Topic: string;
+  readonly Key: string;
+  readonly Namespace: string;
+  readonly FilterKeys: readonly string[] | null;
+}
 
 /** Topics of objects in a namespace, including those that only Nomad has. */
 const NAMESPACED: ReadonlySet<string> = new Set(['Job', 'Evaluation', 'Allocation', 'Deployment', 'Service']);
@@ -36,7 +42,7 @@ export class EventFilter {
   }
 
   /** @param namespace - `*` for all; events without a namespace always match */
-  matches({ Topic, Key, Namespace, FilterKeys }: StateEvent, namespace: string): boolean {
+  matches({ Topic, Key, Namespace, FilterKeys }: EventKeys, namespace: string): boolean {
     if (Namespace !== '' && namespace !== '*' && Namespace !== namespace) return false;
     const keys = [...(this.#keys.get(Topic) ?? []), ...(this.#keys.get('*') ?? [])];
     return keys.some((key) => key === '*' || key === Key || FilterKeys?.includes(key) === true);

@@ -1,0 +1,54 @@
+import type { VariableKey } from '@steppe/domain';
+import type { ApiRequest, Reply } from '@steppe/http';
+import { namespaceOf, stream, StreamSlots } from '@steppe/http';
+import type { StateEvents } from '@steppe/region';
+import { EventStream, namespacesOf } from '@steppe/region';
+import type { Clock } from '@steppe/runtime';
+import type { StateStore } from '@steppe/state';
+import type { HandlersOf } from '../resource.js';
+import type { EVENTS_API } from './contract.js';
+import { filterOf, READ_JOB } from './contract.js';
+import { eventError } from './errors.js';
+
+interface EventHandlersDeps {
+  /** `server.enable_event_broker`. */
+  readonly isEnabled: boolean;
+  readonly slots: StreamSlots;
+  readonly state: StateStore;
+  readonly events: StateEvents;
+  readonly clock: Clock;
+}
+
+export class EventHandlers implements HandlersOf<typeof EVENTS_API> {
+  readonly #deps: EventHandlersDeps;
+
+  constructor(deps: EventHandlersDeps) {
+    this.#deps = deps;
+  }
+
+  async stream(request: ApiRequest): Promise<Reply> {
+    if (!this.#deps.isEnabled) throw eventError('EVENT_BROKER_DISABLED');
+    const { query, common } = request;
+    const { state } = this.#deps;
+    const filter = filterOf(query);
+    const namespace = namespaceOf(query);
+    const mayRead = (name: string): Promise<boolean> =>
+      request.allows({ check: 'NsOp', namespace: name, operation: READ_JOB });
+    const { workload } = await request.caller();
+    const mayList = (variable: VariableKey): Promise<boolean> =>
+      request.allows({ check: 'Var', ...variable, operation: 'list', claim: workload });
+    if (namespace === '*' && filter.hasNamespaced) {
+      // Nomad: a request for all namespaces requires permission for each existing one.
+      for (const { name } of namespacesOf(state.snapshot())) {
+        await request.demand({ check: 'NsOp', namespace: name, operation: READ_JOB });
+      }
+    }
+    // An index above 2^53 cannot be represented exactly, but no state reaches it.
+    const events = new EventStream(
+      { filter, namespace, fromIndex: Number(common.index) },
+      { state, events: this.#deps.events, clock: this.#deps.clock, mayRead, mayList },
+    );
+    const release = await this.#deps.slots.take(request);
+    return stream('application/json', (sink, options) => events.run(sink, options).finally(release));
+  }
+}

@@ -1,0 +1,119 @@
+import { encodeMember, JsonSnapshot, msToNanoseconds, Secret } from '@steppe/domain';
+import type { KeyringReply, Membership, SuspicionRecord } from '@steppe/gossip';
+import type { ApiRequest, Reply } from '@steppe/http';
+import { apiError, decodeJsonObject, empty, json, whenReady } from '@steppe/http';
+import type { Logger } from '@steppe/runtime';
+import type { HandlersOf } from '../resource.js';
+import type { ClusterView, MembersView } from '../shared/cluster-view.js';
+import { readOptions } from '../shared/read-options.js';
+import type { MEMBERS_API } from './contract.js';
+import { KEY_CHANGES } from './contract.js';
+import { memberError } from './errors.js';
+
+const ANONYMOUS_JOIN = 'anonymous server join is deprecated and will be removed in a future version of Nomad';
+
+interface MemberHandlersDeps {
+  readonly view: ClusterView;
+  readonly membership: Membership;
+  readonly logger: Logger;
+}
+
+export class MemberHandlers implements HandlersOf<typeof MEMBERS_API> {
+  readonly #deps: MemberHandlersDeps;
+  /** Encoded again only when the pool changes. */
+  readonly #encoded = new WeakMap<MembersView, JsonSnapshot>();
+
+  constructor(deps: MemberHandlersDeps) {
+    this.#deps = deps;
+  }
+
+  list(request: ApiRequest): Reply | Promise<Reply> {
+    return whenReady(this.#deps.view.members(readOptions(request)), (view) => json(this.#encode(view)));
+  }
+
+  async join(request: ApiRequest<{ readonly addresses: readonly string[] }>): Promise<Reply> {
+    const mayWrite = await request.allows('AgentWrite');
+    if (!mayWrite) this.#deps.logger.warn(ANONYMOUS_JOIN);
+    const { joined, errors } = await this.#deps.membership.join(request.parameters.addresses, {
+      signal: request.signal,
+    });
+    return json({
+      error: joined > 0 ? '' : errors.join('\n'),
+      num_joined: joined,
+      warning: mayWrite ? '' : ANONYMOUS_JOIN,
+    });
+  }
+
+  async forceLeave({
+    parameters: { node, prune },
+  }: ApiRequest<{ readonly node: string; readonly prune: boolean }>): Promise<Reply> {
+    await this.#deps.membership.forceLeave(node, { prune });
+    return empty();
+  }
+
+  gossip({ parameters: node }: ApiRequest<string>): Reply {
+    const pool = this.#deps.membership;
+    const members = pool.members().filter(({ name }) => node === '' || name === node);
+    return json({
+      HealthScore: Number(pool.stats()['health_score']),
+      Members: members.map(({ name, status }) => ({
+        Name: name,
+        RTT: encodeRtt(pool.rttMs(name)),
+        Status: status,
+        Suspicions: pool.suspicions(name).map(encodeSuspicion),
+      })),
+    });
+  }
+
+  async keyring(request: ApiRequest<string>): Promise<Reply> {
+    const keyring = this.#deps.membership.keyring();
+    const operation = request.parameters;
+    if (operation === 'list') return keyringReply(await keyring.list());
+    if (!isChange(operation)) throw memberError('KEYRING_OPERATION_UNKNOWN');
+    return keyringReply(await keyring[operation](decodeKey(await request.body())));
+  }
+
+  #encode(view: MembersView): JsonSnapshot {
+    const known = this.#encoded.get(view);
+    if (known !== undefined) return known;
+    const snapshot = new JsonSnapshot({
+      Members: view.members.map(encodeMember),
+      ServerDC: view.serverDatacenter,
+      ServerName: view.serverName,
+      ServerRegion: view.serverRegion,
+    });
+    this.#encoded.set(view, snapshot);
+    return snapshot;
+  }
+}
+
+/** Nanoseconds, like all durations of the API; `null` if unknown. */
+const encodeRtt = (ms: number | undefined) => (ms === undefined ? null : msToNanoseconds(ms));
+
+const encodeSuspicion = ({ accusers, incarnation, outcome, since, endedAt }: SuspicionRecord) => ({
+  Accusers: accusers.map(({ name, at }) => ({ At: new Date(at).toISOString(), Name: name })),
+  EndedAt: endedAt === undefined ? null : new Date(endedAt).toISOString(),
+  Incarnation: incarnation,
+  Outcome: outcome,
+  Since: new Date(since).toISOString(),
+});
+
+const isChange = (operation: string): operation is (typeof KEY_CHANGES)[number] =>
+  KEY_CHANGES.some((change) => change === operation);
+
+function decodeKey(body: Buffer): Secret {
+  const key = decodeJsonObject(body).get('key') ?? '';
+  if (typeof key !== 'string') throw apiError('BODY_INVALID', 'Key must be a string');
+  return new Secret(key);
+}
+
+/** The keys are in plain text. */
+function keyringReply({ keys, primaryKeys, messages, numNodes }: KeyringReply): Reply {
+  return json({
+    Keys: Object.fromEntries(keys),
+    Messages: Object.fromEntries(messages),
+    NumNodes: numNodes,
+    // Differs from Nomad: lists also include the primary keys, which show the progress of a rotation.
+    ...(primaryKeys.size === 0 ? {} : { PrimaryKeys: Object.fromEntries(primaryKeys) }),
+  });
+}

@@ -1,0 +1,107 @@
+import { encodeTimestamp, isSteppeError, SCHEDULER_CONFIGURATION_WIRE } from '@steppe/domain';
+import type { ApiRequest, Reply } from '@steppe/http';
+import { decodeJsonObject, empty, json, jsonBody } from '@steppe/http';
+import type { ForcedGc, SchedulerSettings, StateReads } from '@steppe/region';
+import { schedulerConfiguration } from '@steppe/region';
+import type { WorkerPool } from '@steppe/scheduler';
+import { SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY } from '@steppe/state';
+import type { HandlersOf } from '../resource.js';
+import { readHeaders } from '../shared/read-headers.js';
+import { queryMeta, readAround } from '../shared/scheduling-reads.js';
+import type { SCHEDULERS_API } from './contract.js';
+import { schedulerError } from './errors.js';
+
+const SETTINGS = { table: SCHEDULER_CONFIGURATION, key: SCHEDULER_CONFIGURATION_KEY };
+
+interface SchedulerHandlersDeps {
+  /** Gossip name of this server. */
+  readonly serverName: string;
+  readonly pool: WorkerPool;
+  readonly reads: StateReads;
+  readonly settings: SchedulerSettings;
+  readonly gc: ForcedGc;
+}
+
+export class SchedulerHandlers implements HandlersOf<typeof SCHEDULERS_API> {
+  readonly #deps: SchedulerHandlersDeps;
+
+  constructor(deps: SchedulerHandlersDeps) {
+    this.#deps = deps;
+  }
+
+  workers(): Reply {
+    return json({
+      schedulers: this.#deps.pool.workers().map((worker) => ({
+        enabled_schedulers: worker.enabledSchedulers,
+        id: worker.id,
+        started: encodeTimestamp(worker.startedMs),
+        status: worker.status,
+        workload_status: worker.workloadStatus,
+      })),
+      server_id: this.#deps.serverName,
+    });
+  }
+
+  async writeWorkerConfig(request: ApiRequest): Promise<Reply> {
+    const { numSchedulers, enabledSchedulers } = decodeConfiguration(await request.body());
+    try {
+      this.#deps.pool.reconfigure({ numSchedulers, enabledSchedulers });
+    } catch (error) {
+      if (isSteppeError(error, 'SCHEDULER_CONFIG_INVALID')) throw schedulerError('SCHEDULERS_VALUES_INVALID');
+      throw error;
+    }
+    return this.readWorkerConfig();
+  }
+
+  async readConfig(request: ApiRequest): Promise<Reply> {
+    const read = await readAround(this.#deps.reads, request, SETTINGS);
+    const configuration = SCHEDULER_CONFIGURATION_WIRE.encode(schedulerConfiguration(read.value));
+    return json({ SchedulerConfig: configuration, ...queryMeta(read) }, readHeaders(read));
+  }
+
+  async writeConfig(request: ApiRequest<{ readonly cas: number | undefined }>): Promise<Reply> {
+    const configuration = SCHEDULER_CONFIGURATION_WIRE.decode(jsonBody(await request.body()), 'SchedulerConfig');
+    const { index, value } = await this.#deps.settings.set(configuration, request.parameters.cas);
+    return json({ Updated: value, Index: index }, { 'X-Nomad-Index': `${index}` });
+  }
+
+  collectGarbage(): Reply {
+    this.#deps.gc.request();
+    return empty();
+  }
+
+  reconcileSummaries(): Reply {
+    return empty();
+  }
+
+  readWorkerConfig(): Reply {
+    const { numSchedulers, enabledSchedulers } = this.#deps.pool.configuration();
+    return json({
+      enabled_schedulers: enabledSchedulers,
+      num_schedulers: numSchedulers,
+      server_id: this.#deps.serverName,
+    });
+  }
+}
+
+/** @throws SCHEDULERS_BODY_INVALID, SCHEDULERS_VALUES_INVALID */
+function decodeConfiguration(body: Buffer): { numSchedulers: number; enabledSchedulers: readonly string[] } {
+  let fields: ReadonlyMap<string, unknown>;
+  try {
+    fields = decodeJsonObject(body);
+  } catch (error) {
+    if (isSteppeError(error, 'BODY_EMPTY') || isSteppeError(error, 'BODY_INVALID')) {
+      throw schedulerError('SCHEDULERS_BODY_INVALID', error.message);
+    }
+    throw error;
+  }
+  const count = fields.get('num_schedulers') ?? 0;
+  if (typeof count !== 'number' || !Number.isInteger(count)) {
+    throw schedulerError('SCHEDULERS_BODY_INVALID', `num_schedulers must be an integer, got ${JSON.stringify(count)}`);
+  }
+  const types = fields.get('enabled_schedulers') ?? [];
+  if (!Array.isArray(types) || !types.every((type) => typeof type === 'string')) {
+    throw schedulerError('SCHEDULERS_BODY_INVALID', 'enabled_schedulers must be a list of strings');
+  }
+  return { numSchedulers: count, enabledSchedulers: types };
+}

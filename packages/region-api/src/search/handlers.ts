@@ -1,0 +1,75 @@
+import { DEFAULT_NAMESPACE } from '@steppe/domain';
+import type { ApiRequest, Reply } from '@steppe/http';
+import { json, jsonBody } from '@steppe/http';
+import type { Found, FuzzyMatch, FuzzySearchOptions, SearchContext, StateReads } from '@steppe/region';
+import { fuzzySearch, prefixSearch, searchContexts, SearchScope } from '@steppe/region';
+import type { StateSnapshot } from '@steppe/state';
+import type { HandlersOf } from '../resource.js';
+import { readHeaders } from '../shared/read-headers.js';
+import { readOptions } from '../shared/read-options.js';
+import { queryMeta } from '../shared/scheduling-reads.js';
+import type { SEARCH_API } from './contract.js';
+import { searchError } from './errors.js';
+import { FUZZY_WIRE, PREFIX_WIRE } from './schemas.js';
+
+interface SearchOptions extends FuzzySearchOptions {
+  /** `server.search.fuzzy_enabled`. */
+  readonly fuzzyEnabled: boolean;
+  /** `server.search.min_term_length`, characters. */
+  readonly minTermLength: number;
+}
+
+interface SearchHandlersDeps {
+  readonly options: SearchOptions;
+  readonly contexts: readonly SearchContext[];
+  readonly reads: StateReads;
+}
+
+export class SearchHandlers implements HandlersOf<typeof SEARCH_API> {
+  readonly #deps: SearchHandlersDeps;
+
+  constructor(deps: SearchHandlersDeps) {
+    this.#deps = deps;
+  }
+
+  async prefix(request: ApiRequest): Promise<Reply> {
+    const { prefix, ...wanted } = PREFIX_WIRE.decode(jsonBody(await request.body()), 'Search');
+    return this.#search(request, wanted, (snapshot, contexts, scope) =>
+      prefixSearch(snapshot, prefix, contexts, scope),
+    );
+  }
+
+  async fuzzy(request: ApiRequest): Promise<Reply> {
+    const { text: term, ...wanted } = FUZZY_WIRE.decode(jsonBody(await request.body()), 'Search');
+    const { fuzzyEnabled, minTermLength, ...limits } = this.#deps.options;
+    if (!fuzzyEnabled) throw searchError('SEARCH_FUZZY_DISABLED');
+    if (term.length < minTermLength) throw searchError('SEARCH_TERM_SHORT', minTermLength, term);
+    return this.#search(request, wanted, (snapshot, contexts, scope) => {
+      const { matches, truncations } = fuzzySearch(snapshot, term, contexts, scope, limits);
+      const shown = Object.entries(matches).map(([name, all]) => [name, all?.map(encodeMatch) ?? null]);
+      return { matches: Object.fromEntries(shown), truncations };
+    });
+  }
+
+  async #search(
+    request: ApiRequest,
+    { context, namespace }: { readonly context: string; readonly namespace: string },
+    find: (snapshot: StateSnapshot, contexts: readonly SearchContext[], scope: SearchScope) => Found<unknown>,
+  ): Promise<Reply> {
+    const { workload: claim } = await request.caller();
+    const acl = await request.permissions();
+    // Nomad: the namespace in the query takes precedence over the one in the body.
+    const named = request.query.get('namespace') || namespace || DEFAULT_NAMESPACE;
+    const scope = new SearchScope({ acl, claim, namespace: named });
+    const contexts = searchContexts(context, scope, this.#deps.contexts);
+    const read = await this.#deps.reads.read([], readOptions(request), (snapshot) => ({
+      index:
+        contexts.length === 0 ? snapshot.index : Math.max(...contexts.map(({ table }) => snapshot.tableIndex(table))),
+      value: find(snapshot, contexts, scope),
+    }));
+    const { matches, truncations } = read.value;
+    return json({ ...queryMeta(read), Matches: matches, Truncations: truncations }, readHeaders(read));
+  }
+}
+
+const encodeMatch = ({ id, scope }: FuzzyMatch) => ({ ID: id, ...(scope.length === 0 ? {} : { Scope: scope }) });

@@ -1,0 +1,142 @@
+import type { AutopilotConfiguration } from '@steppe/domain';
+import {
+  AUTOPILOT_CONFIGURATION_WIRE,
+  encodeJson,
+  errorMessage,
+  formatGoDuration,
+  msToNanoseconds,
+} from '@steppe/domain';
+import type { ApiRequest, Reply } from '@steppe/http';
+import { bytes, empty, json, JSON_HEADERS, jsonBody } from '@steppe/http';
+import type { AutopilotSettings, HealthWatch, RegionHealth, ServerHealth, StateReads } from '@steppe/region';
+import { autopilotSettings } from '@steppe/region';
+import { AUTOPILOT_CONFIGURATION, AUTOPILOT_CONFIGURATION_KEY } from '@steppe/state';
+import type { HandlersOf } from '../resource.js';
+import type { ClusterView } from '../shared/cluster-view.js';
+import { readHeaders } from '../shared/read-headers.js';
+import { readOptions } from '../shared/read-options.js';
+import { readAround } from '../shared/scheduling-reads.js';
+import type { ServerChoice, SERVERS_API } from './contract.js';
+import { UNHEALTHY } from './contract.js';
+import { serverError } from './errors.js';
+import type { ServerChanges } from './server-changes.js';
+
+const SETTINGS = { table: AUTOPILOT_CONFIGURATION, key: AUTOPILOT_CONFIGURATION_KEY };
+
+interface ServerHandlersDeps {
+  readonly view: ClusterView;
+  readonly changes: ServerChanges;
+  readonly reads: StateReads;
+  readonly settings: AutopilotSettings;
+  readonly health: HealthWatch;
+}
+
+export class ServerHandlers implements HandlersOf<typeof SERVERS_API> {
+  readonly #deps: ServerHandlersDeps;
+
+  constructor(deps: ServerHandlersDeps) {
+    this.#deps = deps;
+  }
+
+  async leader(request: ApiRequest): Promise<Reply> {
+    return json(await this.#deps.view.leader(readOptions(request)));
+  }
+
+  async peers(request: ApiRequest): Promise<Reply> {
+    return json(await this.#deps.view.peers(readOptions(request)));
+  }
+
+  async regions(request: ApiRequest): Promise<Reply> {
+    return json(await this.#deps.view.regions(readOptions(request)));
+  }
+
+  async list(request: ApiRequest): Promise<Reply> {
+    const { index, value: servers } = await this.#deps.view.stateServers(readOptions(request));
+    return json({
+      Index: index,
+      Servers: servers.map(({ address, id, name, isLeader, isVoter = true }) => ({
+        Address: address,
+        ID: id ?? address,
+        Leader: isLeader,
+        // Nomad: only the address of a server is known after it has left the pool.
+        Node: name ?? '(unknown)',
+        // Matches the tags of Steppe servers, which do not use Raft.
+        RaftProtocol: '3',
+        Voter: isVoter,
+      })),
+    });
+  }
+
+  async remove({ parameters: id }: ApiRequest<string>): Promise<Reply> {
+    await this.#deps.changes.remove(id);
+    return empty();
+  }
+
+  async transferLeadership({ parameters: choice }: ApiRequest<ServerChoice>): Promise<Reply> {
+    const { from, to } = await this.#deps.changes.transfer(choice);
+    return json({
+      From: { Address: from.address, ID: from.id },
+      To: { Address: to.address, ID: to.id },
+      Noop: to === from,
+      Err: null,
+    });
+  }
+
+  async readAutopilot(request: ApiRequest): Promise<Reply> {
+    const read = await readAround(this.#deps.reads, request, SETTINGS);
+    return json(AUTOPILOT_CONFIGURATION_WIRE.encode(autopilotSettings(read.value)), readHeaders(read));
+  }
+
+  async writeAutopilot(request: ApiRequest<{ readonly cas: number | undefined }>): Promise<Reply> {
+    const { index, value } = await this.#deps.settings.set(
+      decodeAutopilot(await request.body()),
+      request.parameters.cas,
+    );
+    return json(value, { 'X-Nomad-Index': `${index}` });
+  }
+
+  async health(): Promise<Reply> {
+    const latest = await this.#deps.health.latest();
+    const value = encodeHealth(latest);
+    return latest.isHealthy ? json(value) : bytes(encodeJson(value), JSON_HEADERS, UNHEALTHY);
+  }
+}
+
+/** @throws AUTOPILOT_CONFIG_INVALID */
+function decodeAutopilot(body: Buffer): AutopilotConfiguration {
+  try {
+    return AUTOPILOT_CONFIGURATION_WIRE.decode(jsonBody(body), 'AutopilotConfig');
+  } catch (error) {
+    throw serverError('AUTOPILOT_CONFIG_INVALID', errorMessage(error));
+  }
+}
+
+function encodeHealth({ isHealthy, failureTolerance, servers }: RegionHealth): object {
+  const leader = servers.find((server) => server.isLeader);
+  const voters = servers.filter(({ isVoter }) => isVoter);
+  return {
+    Healthy: isHealthy,
+    FailureTolerance: failureTolerance,
+    Leader: leader?.id ?? '',
+    Voters: [...voters.filter((server) => server.isLeader), ...voters.filter((server) => !server.isLeader)].map(
+      ({ id }) => id,
+    ),
+    Servers: servers.map(encodeServer),
+  };
+}
+
+const encodeServer = (server: ServerHealth): object => ({
+  ID: server.id,
+  Name: server.name ?? '(unknown)',
+  Address: server.address,
+  SerfStatus: server.status,
+  Version: server.version,
+  Leader: server.isLeader,
+  Voter: server.isVoter,
+  Healthy: server.isHealthy,
+  LastContact: formatGoDuration(msToNanoseconds(server.report.ageMs)),
+  LastTerm: server.report.term,
+  LastIndex: server.report.index,
+  // Nomad: whole seconds.
+  StableSince: `${new Date(server.stableSinceMs).toISOString().slice(0, 19)}Z`,
+});
