@@ -437,6 +437,9 @@ importers:
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime
+      '@types/express':
+        specifier: 5.0.6
+        version: 5.0.6
       valibot:
         specifier: 1.6.0
         version: 1.6.0(typescript@7.0.2)
@@ -1086,6 +1089,9 @@ importers:
       '@steppe/hcl':
         specifier: workspace:*
         version: link:../packages/hcl
+      '@steppe/http':
+        specifier: workspace:*
+        version: link:../packages/http
       '@steppe/log-stream':
         specifier: workspace:*
         version: link:../packages/log-stream
@@ -1095,6 +1101,9 @@ importers:
       '@steppe/region':
         specifier: workspace:*
         version: link:../packages/region
+      '@steppe/region-api':
+        specifier: workspace:*
+        version: link:../packages/region-api
       '@steppe/rpc':
         specifier: workspace:*
         version: link:../packages/rpc
@@ -1129,12 +1138,18 @@ importers:
       '@seriousme/openapi-schema-validator':
         specifier: 2.11.0
         version: 2.11.0
+      '@types/express':
+        specifier: 5.0.6
+        version: 5.0.6
       '@types/ws':
         specifier: 8.18.2
         version: 8.18.2
       axe-core:
         specifier: 4.14.0
         version: 4.14.0
+      express:
+        specifier: 5.3.0
+        version: 5.3.0(supports-color@8.1.1)
       fast-check:
         specifier: 4.10.2
         version: 4.10.2

@@ -10,11 +10,15 @@ import { lmdbBinary } from './packaging/lmdb-binary.mjs';
 
 const OUT = 'dist/bundle';
 rmSync(OUT, { recursive: true, force: true });
-/** Programs that agents run in separate threads and processes. */
-const PROGRAMS = {
+const isServer = basename(process.cwd()) === 'server';
+const SERVER_PROGRAMS = {
   'scheduler-thread': '@steppe/region/programs/scheduler-thread',
   'parser-thread': '@steppe/region/programs/parser-thread',
   'etcd-keeper': '@steppe/etcd-members/programs/etcd-keeper',
+};
+/** Programs that agents run in separate threads and processes. */
+const PROGRAMS = {
+  ...(isServer ? SERVER_PROGRAMS : {}),
   'task-supervisor': '@steppe/client/programs/task-supervisor',
   'node-task': '@steppe/client/programs/node-task',
   'thread-task': '@steppe/client/programs/thread-task',
@@ -90,6 +94,5 @@ for (const [name, folder] of later) {
   });
   metafiles.push(library.metafile);
 }
-// Only the server app shows it.
-if (basename(process.cwd()) === 'server') metafiles.push(await bundleConsole(`${OUT}/console`));
+if (isServer) metafiles.push(await bundleConsole(`${OUT}/console`));
 writeLicenses(metafiles, `${OUT}/LICENSES.txt`);

@@ -7,6 +7,7 @@ import {
   clientRoleModule,
   composeAgent,
   contractsModule,
+  expressModule,
   serverRoleModule,
 } from '@steppe/agent/di';
 import { artifactsModule } from '@steppe/artifacts/di';
@@ -70,6 +71,7 @@ export function createServerAgent({ config, modules = [], host, httpListener = t
   const fullHost = { ...builtConsole(), ...(host ?? nodeHost(process, () => Promise.resolve(config))) };
   return composeAgent([
     ...baseModules({ config, host: fullHost, httpListener }),
+    expressModule,
     ...(config.server.enabled ? SERVER_MODULES : [clientOnlyModule]),
     ...(config.client.enabled ? CLIENT_MODULES : []),
     contractsModule(),

@@ -2,6 +2,8 @@
  * The resources of a region in the HTTP API.
  * @packageDocumentation
  */
+export { defineResource } from './resource.js';
+export type { HandlersOf } from './resource.js';
 export type { ServerHost } from './shared/server-host.js';
 export type {
   BlockingReadOptions,

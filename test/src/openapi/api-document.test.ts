@@ -28,13 +28,23 @@ test('every request has a name of its own', () => {
   expect(new Set(ids).size).toBe(ids.length);
 });
 
-test('only requests that always fail have no successful reply', async () => {
-  const refused = Object.entries(apiDocument(agent.agent.routes).paths)
-    .filter(([, { get }]) => get !== undefined && Object.keys(get['responses'] as object).join() === 'default')
-    .map(([path]) => path);
-  expect(refused).toContain('/v1/quotas');
-  for (const path of refused) {
-    const { status } = await agent.request(path.replace(/\{\w+\}/g, 'x'));
-    expect({ path, hasFailed: status >= 400 }).toEqual({ path, hasFailed: true });
+test('every operation has a successful reply', () => {
+  const failing = Object.entries(apiDocument(agent.agent.routes).paths).flatMap(([path, methods]) =>
+    Object.entries(methods)
+      .filter(([, { responses }]) => !Object.keys(responses as object).some((status) => /^[12]/.test(status)))
+      .map(([method]) => `${method} ${path}`),
+  );
+  expect(failing).toEqual([]);
+});
+
+test('the routes that the document omits always fail', async () => {
+  const refused = agent.agent.routes.filter(({ describes }) => describes?.isRefused === true);
+  expect(refused.map(({ path }) => path)).toContain('/v1/quotas');
+  expect(Object.keys(apiDocument(agent.agent.routes).paths)).not.toContain('/v1/quotas');
+  for (const { path, methods } of refused) {
+    for (const method of methods === 'any' ? ['GET', 'PUT'] : methods) {
+      const { status } = await agent.request(path.replace(/:\w+\+?|\*/g, 'x'), { method });
+      expect({ method, path, hasFailed: status >= 400 }).toEqual({ method, path, hasFailed: true });
+    }
   }
 });

@@ -6,13 +6,14 @@ import type {
   HttpRouteContribution,
   MountedRoutes,
   ReplyHeaders,
+  RequestHandler,
   TargetResolver,
   UpgradeHandler,
 } from '@steppe/http';
 import type { AclGate, TlsSettings } from '@steppe/http/internal';
 import {
   ApiDispatcher,
-  createExpressHost,
+  ExpressHost,
   HttpListener,
   loadTlsOptions,
   MountedApi,
@@ -23,6 +24,7 @@ import {
   WebSocketCalls,
 } from '@steppe/http/internal';
 import type { Clock, Logger, Metrics, Phase, Startable } from '@steppe/runtime';
+import type { Express } from 'express';
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import type { AuditLog } from '../audit/audit-log.js';
 import type { AgentIdentity } from '../identity/agent-identity.js';
@@ -40,6 +42,8 @@ export interface HttpApiOptions {
 
 export interface HttpApiDeps {
   readonly routes: readonly HttpRouteContribution[];
+  /** Absent on a client agent, which creates the app on first use. */
+  readonly app?: Express | undefined;
   readonly express: readonly ExpressContribution[];
   readonly gate: AclGate;
   readonly errors: HttpErrorMapper;
@@ -66,6 +70,9 @@ export class HttpApi implements Startable, Reloadable {
   readonly mounted: MountedApi;
   /** @param path - where the API is mounted, such as `/cluster` */
   readonly upgradeHandlerAt: (path: string) => UpgradeHandler;
+  readonly #host: ExpressHost;
+  /** The routes on the Express app, which a program can serve itself while the agent is not running. */
+  readonly #routes: MountedApi;
   readonly #listener: HttpListener | undefined;
 
   constructor({ config, identity, listens }: HttpApiOptions, deps: HttpApiDeps) {
@@ -82,14 +89,25 @@ export class HttpApi implements Startable, Reloadable {
     entrance.attach({ table, pipeline });
     deps.mounted.attach(table);
     const dispatcher = new ApiDispatcher(options, { table, pipeline, clock, logger, metrics });
-    const handler = createExpressHost(dispatcher, deps.express);
     const sockets = new WebSocketCalls({ table, pipeline, origins: new OriginGuard(options), clock });
     this.upgradeHandlerAt = (path) => sockets.handlerAt(path);
     const onStop = (): void => {
       dispatcher.stop();
       sockets.stop();
     };
-    this.mounted = new MountedApi({ handler, hasRoute: (path) => table.match(path) !== undefined, onStop, clock });
+    const guarded = (handler: RequestHandler): MountedApi =>
+      new MountedApi({ handler, hasRoute: (path) => table.match(path) !== undefined, onStop, clock });
+    this.#routes = guarded((request, response, next) => {
+      if (!dispatcher.handle(request, response)) next?.();
+    });
+    this.#host = new ExpressHost({
+      app: deps.app,
+      contributions: deps.express,
+      routes: this.#routes.handler,
+      shortcut: (request, response) => dispatcher.handleRoute(request, response),
+    });
+    const { handler } = this.#host;
+    this.mounted = guarded(handler);
     deps.mounted.handler = this.mounted.handler;
     if (!listens) return;
     const parseErrors = new ParseErrors({ responseHeaders }, { refuseMethod: (path) => dispatcher.refuseMethod(path) });
@@ -113,6 +131,10 @@ export class HttpApi implements Startable, Reloadable {
     );
   }
 
+  get app(): Express {
+    return this.#host.app;
+  }
+
   /** The bound addresses; empty before start, and without a listener. */
   get addresses(): readonly { readonly host: string; readonly port: number }[] {
     return this.#listener?.addresses ?? [];
@@ -120,11 +142,12 @@ export class HttpApi implements Startable, Reloadable {
 
   async start(): Promise<void> {
     await this.#listener?.start();
+    this.#routes.start();
     this.mounted.start();
   }
 
   async stop(): Promise<void> {
-    await Promise.all([this.#listener?.stop(), this.mounted.stop()]);
+    await Promise.all([this.#listener?.stop(), this.#routes.stop(), this.mounted.stop()]);
   }
 
   /** @throws if the certificates are unusable */

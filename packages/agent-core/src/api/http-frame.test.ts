@@ -24,7 +24,7 @@ import type { TlsSettings } from '@steppe/http/internal';
 import {
   AclGate,
   ApiDispatcher,
-  createExpressHost,
+  ExpressHost,
   HttpListener,
   ParseErrors,
   RequestPipeline,
@@ -303,7 +303,12 @@ async function startFrame(options: FrameOptions = {}) {
       handshakeTimeoutMs: options.handshakeTimeoutMs ?? 0,
     },
     {
-      handler: createExpressHost(dispatcher, options.contributions ?? []),
+      handler: new ExpressHost({
+        app: undefined,
+        contributions: options.contributions ?? [],
+        routes: (request, response, next) => void (dispatcher.handle(request, response) || next?.()),
+        shortcut: (request, response) => dispatcher.handleRoute(request, response),
+      }).handler,
       onParseError: parseErrors.answer,
       onStop: () => dispatcher.stop(),
       clock,

@@ -5,6 +5,7 @@ export {
   AgentIdentity,
   DefaultHttpErrorMapper,
   ErrorTable,
+  ExpressApp,
   ExpressContribution,
   HealthCheck,
   HttpErrorMapper,
@@ -20,3 +21,4 @@ export { clientRoleModule } from './client-role-module.js';
 export { commonModule } from './common-module.js';
 export { composeAgent } from './compose-agent.js';
 export { hostModule, httpListenerModule } from './host-module.js';
+export { expressModule } from './express-module.js';

@@ -1,5 +1,6 @@
 import { token } from '@steppe/runtime/di';
 import type * as http from '@steppe/http';
+import type { Express } from 'express';
 import type * as core from '../index.js';
 import type { LocalMember as LocalMemberType } from '../lifecycle/local-member.js';
 import type { TokenSubstitution as TokenSubstitutionType } from '../relay/api-relay.js';
@@ -15,6 +16,10 @@ export const AgentHost = token<core.AgentHost>('@steppe/agent/AgentHost');
 /** Contribution point: routes of the HTTP API. */
 export type HttpRouteContribution = http.HttpRouteContribution;
 export const HttpRouteContribution = token<http.HttpRouteContribution>('@steppe/agent/HttpRouteContribution');
+
+/** Replaceable: the Express application, the same as `agent.app`. Bound by `expressModule`. */
+export type ExpressApp = Express;
+export const ExpressApp = token<Express>('@steppe/agent/ExpressApp');
 
 /** Contribution point: middleware and routes on the Express app. */
 export type ExpressContribution = http.ExpressContribution;

@@ -3,6 +3,7 @@ import type { RequestHandler, UpgradeHandler } from '@steppe/http';
 import type { RouteTable } from '@steppe/http/internal';
 import type { LogHub } from '@steppe/log-stream';
 import type { Lifecycle, Logger } from '@steppe/runtime';
+import type { Express } from 'express';
 import type { HttpApi } from '../api/http-api.js';
 import type { ShutdownDrain } from '../client/shutdown-drain.js';
 import type { AgentIdentity } from '../identity/agent-identity.js';
@@ -54,6 +55,14 @@ export class Agent {
   /** Bound addresses of the HTTP API; empty before start, and if the agent opens none. */
   get httpAddresses(): readonly { readonly host: string; readonly port: number }[] {
     return this.#deps.api.addresses;
+  }
+
+  /**
+   * The Express application, with the API, the console and `/debug/pprof` mounted on it. What is added to it comes after
+   * them; middleware that must see their requests is an `ExpressContribution`. The worker app builds it on first use.
+   */
+  get app(): Express {
+    return this.#deps.api.app;
   }
 
   /**

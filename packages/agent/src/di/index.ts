@@ -3,7 +3,7 @@ export { baseModules } from '@steppe/agent-core/di';
 export { clientOnlyModule } from '@steppe/agent-core/di';
 export { clientRoleModule } from '@steppe/agent-core/di';
 export { commonModule } from '@steppe/agent-core/di';
-export { httpListenerModule } from '@steppe/agent-core/di';
+export { expressModule, httpListenerModule } from '@steppe/agent-core/di';
 export { hostModule } from './host-module.js';
 export {
   Agent,
@@ -11,6 +11,7 @@ export {
   AgentIdentity,
   DefaultHttpErrorMapper,
   ErrorTable,
+  ExpressApp,
   ExpressContribution,
   HealthCheck,
   HttpErrorMapper,

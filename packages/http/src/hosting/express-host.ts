@@ -1,8 +1,7 @@
-import type { ServerResponse } from 'node:http';
-import type { Express } from 'express';
 import type { Contribution } from '@steppe/runtime';
 import { inOrder } from '@steppe/runtime';
-import type { ApiDispatcher } from '../pipeline/api-dispatcher.js';
+import type { Express } from 'express';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import loadExpress from './load-express.cjs';
 import type { RequestHandler } from './request-handler.js';
 
@@ -16,58 +15,83 @@ export interface ExpressContribution extends Contribution {
   mount(app: Express): void;
 }
 
+export interface ExpressHostDeps {
+  /** Without it, an app is created only for contributions or on first use, which saves a client agent its memory. */
+  readonly app: Express | undefined;
+  readonly contributions: readonly ExpressContribution[];
+  /** The route table as middleware: the API, the console and `/debug/pprof`. */
+  readonly routes: RequestHandler;
+  /** Answers a request for a route without Express. @returns false, with no side effect, if none matches */
+  readonly shortcut: (request: IncomingMessage, response: ServerResponse) => boolean;
+}
+
+/** An Express app that adds no headers of its own to the responses of the API. */
+export function createExpressApp(): Express {
+  return loadExpress()().disable('x-powered-by').disable('etag');
+}
+
 /**
- * Hosts the API on an Express app, together with the contributions. Without contributions, Express is not loaded, because
- * it takes much memory. If nothing is mounted before the API, requests go to the API first and only then to Express:
- * Express changes the prototype of each request and response, which costs several times as much as the rest of the
- * processing (docs/design.md).
+ * Mounts the routes, the contributions and the 404 on an Express app. While no middleware precedes the routes, requests
+ * for `/v1` bypass the app: Express changes the prototype of each request and response, which costs several times as
+ * much as the rest of the processing.
  */
-export function createExpressHost(
-  dispatcher: ApiDispatcher,
-  contributions: readonly ExpressContribution[],
-): RequestHandler {
-  if (contributions.length === 0) return withoutExpress(dispatcher);
-  const app = loadExpress()();
-  app.disable('x-powered-by');
-  app.disable('etag');
-  const ordered = inOrder(contributions);
-  const inFront = ordered.filter(({ order = 0 }) => order < 0);
-  for (const contribution of inFront) contribution.mount(app);
-  if (inFront.length > 0) {
-    app.use((request, response, next) => {
-      if (!dispatcher.handle(request, response)) next();
-    });
+export class ExpressHost {
+  readonly #deps: ExpressHostDeps;
+  #app: Express | undefined;
+  #hasShortcut = true;
+  /** By response: whether its request goes on to a host application if nothing matches. */
+  readonly #passesOn = new WeakMap<object, boolean>();
+
+  constructor(deps: ExpressHostDeps) {
+    this.#deps = deps;
+    if (deps.app !== undefined || deps.contributions.length > 0)
+      this.#app = this.#mount(deps.app ?? createExpressApp());
   }
-  for (const contribution of ordered.slice(inFront.length)) contribution.mount(app);
-  /** Responses whose requests go on to a host application if nothing matches. */
-  const passedOn = new WeakSet<object>();
-  app.use((_request, response, next) => {
-    if (passedOn.has(response)) {
-      next();
+
+  get app(): Express {
+    return (this.#app ??= this.#mount(createExpressApp()));
+  }
+
+  readonly handler: RequestHandler = (request, response, next) => {
+    const { shortcut, routes } = this.#deps;
+    if (this.#hasShortcut && request.url?.startsWith('/v1/') === true && shortcut(request, response)) return;
+    if (this.#app === undefined) {
+      routes(request, response, next ?? (() => notFound(response)));
       return;
     }
-    answerNotFound(response);
-  });
-  const toExpress: RequestHandler = (request, response, next) => {
-    if (next !== undefined) passedOn.add(response);
-    handleAsGuest(app, request, response, next);
+    this.#passesOn.set(response, next !== undefined);
+    handleAsGuest(this.#app, request, response, next);
   };
-  if (inFront.length > 0) return toExpress;
-  return (request, response, next) => {
-    if (!dispatcher.handle(request, response)) toExpress(request, response, next);
-  };
+
+  #mount(app: Express): Express {
+    const ordered = inOrder(this.#deps.contributions);
+    const inFront = ordered.filter(({ order = 0 }) => order < 0);
+    for (const contribution of inFront) contribution.mount(app);
+    this.#hasShortcut = app.router.stack.length === 0;
+    app.use(this.#deps.routes);
+    for (const contribution of ordered.slice(inFront.length)) contribution.mount(app);
+    this.#mountNotFound(app);
+    return app;
+  }
+
+  /** Programs can add routes to the app at any time. The 404 then yields to them, and is mounted again behind them. */
+  #mountNotFound(app: Express): void {
+    const { stack } = app.router;
+    const end = stack.length + 1;
+    let isSuperseded = false;
+    app.use((_request, response, next) => {
+      if (!isSuperseded && stack.length > end) {
+        isSuperseded = true;
+        this.#mountNotFound(app);
+      }
+      // Express sets `parent` on an app that another one mounts.
+      if (isSuperseded || (this.#passesOn.get(response) ?? 'parent' in app)) next();
+      else notFound(response);
+    });
+  }
 }
 
-/** Hosts the API alone, which needs no Express. */
-function withoutExpress(dispatcher: ApiDispatcher): RequestHandler {
-  return (request, response, next) => {
-    if (dispatcher.handle(request, response)) return;
-    if (next === undefined) answerNotFound(response);
-    else next();
-  };
-}
-
-function answerNotFound(response: ServerResponse): void {
+function notFound(response: ServerResponse): void {
   response.statusCode = 404;
   response.end();
 }

@@ -5,7 +5,7 @@
 export { HTTP_ERRORS } from '../errors/api-error.js';
 export { AclGate, isTokenError } from '../access/acl-gate.js';
 export { OriginGuard } from '../access/origin-guard.js';
-export { createExpressHost } from '../hosting/express-host.js';
+export { createExpressApp, ExpressHost } from '../hosting/express-host.js';
 export { MountedApi } from '../hosting/mounted-api.js';
 export { HttpListener } from '../listener/http-listener.js';
 export { ParseErrors } from '../listener/parse-errors.js';

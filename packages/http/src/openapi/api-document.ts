@@ -47,7 +47,7 @@ export function buildApiDocument(
 ): ApiDocument {
   const components = new Components();
   const paths: Record<string, Record<string, Operation>> = {};
-  for (const route of withoutShadowed(routes)) {
+  for (const route of withoutShadowed(routes.filter(({ describes }) => describes?.isRefused !== true))) {
     const about = route.describes ?? { reply: ANYTHING };
     const path = templateOf(route.path);
     paths[path] ??= {};
@@ -125,9 +125,7 @@ function operationOf(route: AnyHttpRoute, { method, path, about }: Place, compon
       ? { 'x-web-socket-input': components.plain(about.body as Shape) }
       : {}),
     responses: {
-      ...(about.isRefused === true
-        ? {}
-        : { [route.webSocket === true ? 101 : (about.status ?? 200)]: replyOf(about, components) }),
+      [route.webSocket === true ? 101 : (about.status ?? 200)]: replyOf(about, components),
       ...Object.fromEntries(
         Object.entries(about.otherReplies ?? {}).map(([status, { description, reply }]) => [
           status,

@@ -31,7 +31,7 @@ export interface RouteDescription {
   readonly bodyIsOptional?: boolean;
   /** JSON reply, or the other kinds that the route can return. Default: no content. */
   readonly reply?: Shape | OtherContent | readonly OtherContent[];
-  /** Whether every request gets an error, such as for a feature that Steppe lacks. */
+  /** Whether every request gets an error, such as for a feature that Steppe lacks. The document omits such routes. */
   readonly isRefused?: true;
   /** Status of the reply. Default: 200. */
   readonly status?: 204;

@@ -57,22 +57,24 @@ export class ApiDispatcher {
     this.#signals.stop();
   }
 
-  /** @returns false if no route matches the path; nothing has been written then */
+  /** Answers a request, or redirects its unclean path. @returns false if it is for no route; nothing has been written then */
   handle(incoming: IncomingMessage, res: ServerResponse): boolean {
-    const url = incoming.url ?? '/';
-    const mark = url.indexOf('?');
-    const path = mark === -1 ? url : url.slice(0, mark);
-    const search = mark === -1 ? '' : url.slice(mark + 1);
+    if (this.handleRoute(incoming, res)) return true;
+    const { path, search } = splitUrl(incoming);
+    addVary(res, 'Accept-Encoding');
+    const target = redirectTarget(path, (candidate) => this.#deps.table.isSubtreeRoot(candidate));
+    if (target === undefined) return false;
+    const reply = redirectTo(incoming.method ?? '', mountPath(incoming) + target, search);
+    this.#write(incoming, res, { query: Query.EMPTY, headers: {} }, reply);
+    return true;
+  }
+
+  /** @returns false, with no side effect, if no route matches the path */
+  handleRoute(incoming: IncomingMessage, res: ServerResponse): boolean {
+    const { path, search } = splitUrl(incoming);
     // A path that is not normalized is redirected, even if a subtree would match it.
     const match = isCanonical(path) ? this.#deps.table.match(path) : undefined;
-    if (match === undefined) {
-      addVary(res, 'Accept-Encoding');
-      const target = redirectTarget(path, (candidate) => this.#deps.table.isSubtreeRoot(candidate));
-      if (target === undefined) return false;
-      const reply = redirectTo(incoming.method ?? '', mountPath(incoming) + target, search);
-      this.#write(incoming, res, { query: Query.EMPTY, headers: {} }, reply);
-      return true;
-    }
+    if (match === undefined) return false;
     const started = this.#deps.clock.monotonic();
     const call = new HttpCall(incoming, { signal: () => this.#signals.of(res) });
     const route = routeFor(match, call.method);
@@ -153,6 +155,11 @@ export class ApiDispatcher {
       duration: `${(seconds * 1_000).toFixed(3)}ms`,
     });
   }
+}
+
+function splitUrl({ url = '/' }: IncomingMessage): { readonly path: string; readonly search: string } {
+  const mark = url.indexOf('?');
+  return mark === -1 ? { path: url, search: '' } : { path: url.slice(0, mark), search: url.slice(mark + 1) };
 }
 
 const VARY: ReplyHeaders = { Vary: 'Accept-Encoding' };

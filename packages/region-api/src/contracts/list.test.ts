@@ -1,0 +1,54 @@
+import { expect, test } from '@jest/globals';
+import { HTTP_ERRORS } from '@steppe/http/internal';
+import { AGENT_ERRORS } from '@steppe/agent-core/internal';
+import { REGION_ERRORS } from '@steppe/region';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { RESOURCE_CONTRACTS } from './list.js';
+
+const source = new URL('../', import.meta.url);
+const read = (url: URL): string => readFileSync(url, 'utf8');
+const listed = Array.from(
+  read(new URL('resources.ts', source)).matchAll(/'\.\/([\w-]+)\/module\.js'/g),
+  ([, name]) => `${name}`,
+).toSorted();
+
+test('resources.ts lists every directory with a contract', () => {
+  expect(readdirSync(source).filter((name) => existsSync(new URL(`${name}/contract.ts`, source)))).toEqual(listed);
+});
+
+test('list.ts has the contract of every resource', () => {
+  const constant = (name: string): string => `${name.toUpperCase().replaceAll('-', '_')}_API`;
+  const generated = [
+    '// Generated from ../resources.ts by list.test.ts; run it with UPDATE_DOCS=1.',
+    ...listed.map((name) => `import { ${constant(name)} } from '../${name}/contract.js';`),
+    '\nexport const RESOURCE_CONTRACTS = [',
+    ...listed.map((name) => `  ${constant(name)},`),
+    '] as const;\n',
+  ].join('\n');
+  const file = new URL('contracts/list.ts', source);
+  if (process.env['UPDATE_DOCS'] === '1') writeFileSync(file, generated);
+  expect(read(file)).toBe(generated);
+});
+
+/** The packages that a file imports, also through other files and for types only. */
+function packagesOf(file: URL, seen = new Set<string>()): readonly string[] {
+  if (seen.has(file.href)) return [];
+  seen.add(file.href);
+  return Array.from(read(file).matchAll(/ from '([^']+)';/g), ([, from = '']) =>
+    from.startsWith('.') ? packagesOf(new URL(from.replace(/\.js$/, '.ts'), file), seen) : [from],
+  ).flat();
+}
+
+test('contracts import no package of the server role', () => {
+  const packages = packagesOf(new URL('contracts/index.ts', source));
+  expect(packages).toContain('@steppe/http');
+  expect(packages.filter((name) => /^@steppe\/(region|state|scheduler|gossip|etcd-members)(\/|$)/.test(name))).toEqual(
+    [],
+  );
+});
+
+test('every error code has one status, including those of the region', () => {
+  const codes = [HTTP_ERRORS, AGENT_ERRORS, ...RESOURCE_CONTRACTS.map(({ errors }) => errors)].flatMap(Object.keys);
+  expect(codes.filter((code, at) => codes.indexOf(code) !== at)).toEqual([]);
+  expect(codes).toEqual(expect.arrayContaining(Object.keys(REGION_ERRORS)));
+});
