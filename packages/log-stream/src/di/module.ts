@@ -1,4 +1,4 @@
-import { Clock, Logger, Metrics } from '@steppe/runtime/di';
+import { Clock, Logger, many, Metrics, provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { JournalSource as JournalSourceImpl } from '../export/journal-source.js';
 import { LogExporterImpl } from '../export/log-exporter.js';
@@ -22,44 +22,25 @@ import {
 
 /** Binds the hub, the agent's `Logger` and the exporter; the assembly binds `LogHubOptions` and `LogSourceOptions`. */
 export const logStreamModule = new ContainerModule(({ bind }) => {
-  bind(DefaultLogHub)
-    .toResolvedValue(
-      (options: LogHubOptions, clock: Clock, metrics: Metrics) => new LogHubImpl(options, { clock, metrics }),
-      [LogHubOptions, Clock, Metrics],
-    )
-    .inSingletonScope();
+  provide(
+    bind(DefaultLogHub),
+    { options: LogHubOptions, clock: Clock, metrics: Metrics },
+    ({ options, ...deps }) => new LogHubImpl(options, deps),
+  );
   bind(LogHub).toService(DefaultLogHub);
-  bind(Logger)
-    .toResolvedValue((hub: LogHub) => hub.logger(''), [LogHub])
-    .inSingletonScope();
+  provide(bind(Logger), { hub: LogHub }, ({ hub }) => hub.logger(''));
 
-  bind(BoundSinks)
-    .toResolvedValue(
-      (sinks: LogSink[], recordSinks: RecordSink[], clock: Clock, metrics: Metrics) =>
-        new BoundSinksImpl({ sinks, recordSinks, clock, metrics }),
-      [
-        { serviceIdentifier: LogSink, isMultiple: true },
-        { serviceIdentifier: RecordSink, isMultiple: true },
-        Clock,
-        Metrics,
-      ],
-    )
-    .inSingletonScope();
+  provide(
+    bind(BoundSinks),
+    { sinks: many(LogSink), recordSinks: many(RecordSink), clock: Clock, metrics: Metrics },
+    (deps) => new BoundSinksImpl(deps),
+  );
 
-  bind(LogFileSource)
-    .toResolvedValue((options: LogSourceOptions) => new LogFileSourceImpl(options), [LogSourceOptions])
-    .inSingletonScope();
+  provide(bind(LogFileSource), { options: LogSourceOptions }, ({ options }) => new LogFileSourceImpl(options));
   bind(LogSource).toService(LogFileSource);
-  bind(JournalSource)
-    .toResolvedValue((options: LogSourceOptions) => new JournalSourceImpl(options), [LogSourceOptions])
-    .inSingletonScope();
+  provide(bind(JournalSource), { options: LogSourceOptions }, ({ options }) => new JournalSourceImpl(options));
   bind(LogSource).toService(JournalSource);
 
-  bind(DefaultLogExporter)
-    .toResolvedValue(
-      (clock: Clock, sources: LogSource[]) => new LogExporterImpl({ clock, sources }),
-      [Clock, { serviceIdentifier: LogSource, isMultiple: true }],
-    )
-    .inSingletonScope();
+  provide(bind(DefaultLogExporter), { clock: Clock, sources: many(LogSource) }, (deps) => new LogExporterImpl(deps));
   bind(LogExporter).toService(DefaultLogExporter);
 });

@@ -1,4 +1,5 @@
-import { Clock, Logger, Startable } from '@steppe/runtime/di';
+import { Clock, many, namedLogger, provide, Startable } from '@steppe/runtime/di';
+import type { Bind } from 'inversify';
 import { ContainerModule } from 'inversify';
 import { ContentionProfile } from '../contention/contention-profile.js';
 import { GoroutineProfile as GoroutineProfileImpl } from '../goroutine/goroutine-profile.js';
@@ -32,103 +33,58 @@ import {
 
 /** Binds the profiler and its named profiles; the assembly binds `ProfilerOptions` and `ProcessFacts`. */
 export const profilingModule = new ContainerModule(({ bind }) => {
-  bind(SourcePositions)
-    .toResolvedValue((options: ProfilerOptions) => new SourcePositionsImpl(options), [ProfilerOptions])
-    .inSingletonScope();
-  bind(DefaultTaskRegistry)
-    .toResolvedValue(
-      (clock: Clock, positions: SourcePositions) => new TaskRegistryImpl({}, { clock, positions }),
-      [Clock, SourcePositions],
-    )
-    .inSingletonScope();
+  const logger = namedLogger('agent.profiling');
+  provide(bind(SourcePositions), { options: ProfilerOptions }, ({ options }) => new SourcePositionsImpl(options));
+  provide(
+    bind(DefaultTaskRegistry),
+    { clock: Clock, positions: SourcePositions },
+    (deps) => new TaskRegistryImpl({}, deps),
+  );
   bind(TaskRegistry).toService(DefaultTaskRegistry);
-  bind(HeapSampler)
-    .toResolvedValue(
-      (clock: Clock, logger: Logger) => new HeapSamplerImpl({ clock, logger: logger.named('agent.profiling') }),
-      [Clock, Logger],
-    )
-    .inSingletonScope();
-  const watching = [ProfilerOptions, Clock, Logger, SourcePositions] as const;
-  bind(ProfileHistory)
-    .toResolvedValue(
-      (options: ProfilerOptions, clock: Clock, logger: Logger, positions: SourcePositions) =>
-        new ProfileHistoryImpl(options, { clock, logger: logger.named('agent.profiling'), positions }),
-      [...watching],
-    )
-    .inSingletonScope();
-  bind(StallWatch)
-    .toResolvedValue(
-      (options: ProfilerOptions, clock: Clock, logger: Logger, positions: SourcePositions) =>
-        new StallWatchImpl(options, { clock, logger: logger.named('agent.profiling'), positions }),
-      [...watching],
-    )
-    .inSingletonScope();
-  for (const part of [HeapSampler, ProfileHistory, StallWatch]) bind(Startable).toService(part);
 
-  bind(GoroutineProfile)
-    .toResolvedValue(
-      (tasks: TaskRegistry, process: ProcessFacts, positions: SourcePositions, clock: Clock) =>
-        new GoroutineProfileImpl({ tasks, process, positions, clock }),
-      [TaskRegistry, ProcessFacts, SourcePositions, Clock],
-    )
-    .inSingletonScope();
-  for (const [contribution, name] of [
-    [HeapProfile, 'heap'],
-    [AllocsProfile, 'allocs'],
-  ] as const) {
-    bind(contribution)
-      .toResolvedValue(
-        (sampler: HeapSampler, positions: SourcePositions, process: ProcessFacts, clock: Clock) =>
-          new HeapProfileImpl(name, { sampler, positions, process, clock }),
-        [HeapSampler, SourcePositions, ProcessFacts, Clock],
-      )
-      .inSingletonScope();
-  }
-  bind(ThreadcreateProfile)
-    .toResolvedValue(
-      (process: ProcessFacts, clock: Clock) => new ThreadcreateProfileImpl({ process, clock }),
-      [ProcessFacts, Clock],
-    )
-    .inSingletonScope();
-  bind(BlockProfile)
-    .toResolvedValue(
-      (clock: Clock, contentions: StallWatch) => new ContentionProfile('block', { clock, contentions }),
-      [Clock, StallWatch],
-    )
-    .inSingletonScope();
-  bind(MutexProfile)
-    .toResolvedValue((clock: Clock) => new ContentionProfile('mutex', { clock }), [Clock])
-    .inSingletonScope();
-  for (const builtIn of [
-    GoroutineProfile,
-    HeapProfile,
-    AllocsProfile,
-    ThreadcreateProfile,
-    BlockProfile,
-    MutexProfile,
-  ]) {
-    bind(ProfileContribution).toService(builtIn);
-  }
+  provide(bind(HeapSampler), { clock: Clock, logger }, (deps) => new HeapSamplerImpl(deps));
+  const monitorDeps = { options: ProfilerOptions, clock: Clock, logger, positions: SourcePositions };
+  provide(bind(ProfileHistory), monitorDeps, ({ options, ...deps }) => new ProfileHistoryImpl(options, deps));
+  provide(bind(StallWatch), monitorDeps, ({ options, ...deps }) => new StallWatchImpl(options, deps));
+  for (const service of [HeapSampler, ProfileHistory, StallWatch]) bind(Startable).toService(service);
 
-  bind(DefaultProfiler)
-    .toResolvedValue(
-      (
-        options: ProfilerOptions,
-        clock: Clock,
-        process: ProcessFacts,
-        positions: SourcePositions,
-        history: ProfileHistory,
-        profiles: ProfileContribution[],
-      ) => new ProfilerImpl(options, { clock, process, positions, history, profiles }),
-      [
-        ProfilerOptions,
-        Clock,
-        ProcessFacts,
-        SourcePositions,
-        ProfileHistory,
-        { serviceIdentifier: ProfileContribution, isMultiple: true },
-      ],
-    )
-    .inSingletonScope();
+  bindNamedProfiles(bind);
+
+  provide(
+    bind(DefaultProfiler),
+    {
+      options: ProfilerOptions,
+      clock: Clock,
+      process: ProcessFacts,
+      positions: SourcePositions,
+      history: ProfileHistory,
+      profiles: many(ProfileContribution),
+    },
+    ({ options, ...deps }) => new ProfilerImpl(options, deps),
+  );
   bind(Profiler).toService(DefaultProfiler);
 });
+
+function bindNamedProfiles(bind: Bind): void {
+  provide(
+    bind(GoroutineProfile),
+    { tasks: TaskRegistry, process: ProcessFacts, positions: SourcePositions, clock: Clock },
+    (deps) => new GoroutineProfileImpl(deps),
+  );
+  const heapDeps = { sampler: HeapSampler, positions: SourcePositions, process: ProcessFacts, clock: Clock };
+  provide(bind(HeapProfile), heapDeps, (deps) => new HeapProfileImpl('heap', deps));
+  provide(bind(AllocsProfile), heapDeps, (deps) => new HeapProfileImpl('allocs', deps));
+  provide(
+    bind(ThreadcreateProfile),
+    { process: ProcessFacts, clock: Clock },
+    (deps) => new ThreadcreateProfileImpl(deps),
+  );
+  provide(
+    bind(BlockProfile),
+    { clock: Clock, contentions: StallWatch },
+    (deps) => new ContentionProfile('block', deps),
+  );
+  provide(bind(MutexProfile), { clock: Clock }, (deps) => new ContentionProfile('mutex', deps));
+  const profiles = [GoroutineProfile, HeapProfile, AllocsProfile, ThreadcreateProfile, BlockProfile, MutexProfile];
+  for (const profile of profiles) bind(ProfileContribution).toService(profile);
+}

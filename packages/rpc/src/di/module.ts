@@ -1,4 +1,4 @@
-import { Clock, Logger, Metrics, Random, Startable } from '@steppe/runtime/di';
+import { Clock, many, Metrics, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { ReverseLink as ReverseLinkImpl } from '../client/reverse-link.js';
 import { Http2RpcClient } from '../client/rpc-client.js';
@@ -23,20 +23,19 @@ import {
 
 /** Binds `RpcClient`, which calls servers. The assembly must bind `RpcSelf`, `RpcSecurity` and `RpcClientOptions`. */
 export const rpcClientModule = new ContainerModule(({ bind }) => {
-  bind(Http2RpcClient)
-    .toResolvedValue(
-      (
-        options: RpcClientOptions,
-        self: RpcSelf,
-        security: RpcSecurity,
-        clock: Clock,
-        random: Random,
-        logger: Logger,
-        metrics: Metrics,
-      ) => new Http2RpcClient(options, { self, security, clock, random, logger: logger.named('nomad.rpc'), metrics }),
-      [RpcClientOptions, RpcSelf, RpcSecurity, Clock, Random, Logger, Metrics],
-    )
-    .inSingletonScope();
+  provide(
+    bind(Http2RpcClient),
+    {
+      options: RpcClientOptions,
+      self: RpcSelf,
+      security: RpcSecurity,
+      clock: Clock,
+      random: Random,
+      logger: namedLogger('nomad.rpc'),
+      metrics: Metrics,
+    },
+    ({ options, ...deps }) => new Http2RpcClient(options, deps),
+  );
   bind(RpcClient).toService(Http2RpcClient);
   bind(Startable).toService(Http2RpcClient);
 });
@@ -46,46 +45,24 @@ export const rpcClientModule = new ContainerModule(({ bind }) => {
  * assembly must bind `RpcServerOptions`, `RpcSelf`, `RpcSecurity` and `NodeKeys`.
  */
 export const rpcServerModule = new ContainerModule(({ bind }) => {
-  bind(RpcServer)
-    .toResolvedValue(
-      (
-        options: RpcServerOptions,
-        contributions: RpcContribution[],
-        self: RpcSelf,
-        security: RpcSecurity,
-        nodeKeys: NodeKeys,
-        clock: Clock,
-        logger: Logger,
-        metrics: Metrics,
-        reverseSessions: ReverseSessionTable,
-      ) =>
-        new RpcServerImpl(options, {
-          endpoints: contributions.flatMap(({ endpoints }) => endpoints),
-          reverseSessions,
-          self,
-          security,
-          nodeKeys,
-          clock,
-          logger: logger.named('nomad.rpc'),
-          metrics,
-        }),
-      [
-        RpcServerOptions,
-        { serviceIdentifier: RpcContribution, isMultiple: true },
-        RpcSelf,
-        RpcSecurity,
-        NodeKeys,
-        Clock,
-        Logger,
-        Metrics,
-        ReverseSessionTable,
-      ],
-    )
-    .inSingletonScope();
+  provide(
+    bind(RpcServer),
+    {
+      options: RpcServerOptions,
+      contributions: many(RpcContribution),
+      self: RpcSelf,
+      security: RpcSecurity,
+      nodeKeys: NodeKeys,
+      clock: Clock,
+      logger: namedLogger('nomad.rpc'),
+      metrics: Metrics,
+      reverseSessions: ReverseSessionTable,
+    },
+    ({ options, contributions, ...deps }) =>
+      new RpcServerImpl(options, { ...deps, endpoints: contributions.flatMap(({ endpoints }) => endpoints) }),
+  );
   // Bound separately from the listener, because its endpoints may need to know which agents are connected.
-  bind(ReverseSessionTable)
-    .toResolvedValue(() => new ReverseSessionTable(), [])
-    .inSingletonScope();
+  provide(bind(ReverseSessionTable), {}, () => new ReverseSessionTable());
   bind(ReverseSessions).toService(ReverseSessionTable);
   bind(Startable).toService(RpcServer);
 });
@@ -95,41 +72,21 @@ export const rpcServerModule = new ContainerModule(({ bind }) => {
  * `RpcSecurity` and `ReverseLinkOptions`.
  */
 export const reverseLinkModule = new ContainerModule(({ bind }) => {
-  bind(ReverseLink)
-    .toResolvedValue(
-      (
-        options: ReverseLinkOptions,
-        contributions: ReverseRpcContribution[],
-        self: ReverseSelf,
-        servers: ReverseServers,
-        security: RpcSecurity,
-        clock: Clock,
-        random: Random,
-        logger: Logger,
-        metrics: Metrics,
-      ) =>
-        new ReverseLinkImpl(options, {
-          endpoints: contributions.flatMap(({ endpoints }) => endpoints),
-          self,
-          servers,
-          security,
-          clock,
-          random,
-          logger: logger.named('client.rpc'),
-          metrics,
-        }),
-      [
-        ReverseLinkOptions,
-        { serviceIdentifier: ReverseRpcContribution, isMultiple: true },
-        ReverseSelf,
-        ReverseServers,
-        RpcSecurity,
-        Clock,
-        Random,
-        Logger,
-        Metrics,
-      ],
-    )
-    .inSingletonScope();
+  provide(
+    bind(ReverseLink),
+    {
+      options: ReverseLinkOptions,
+      contributions: many(ReverseRpcContribution),
+      self: ReverseSelf,
+      servers: ReverseServers,
+      security: RpcSecurity,
+      clock: Clock,
+      random: Random,
+      logger: namedLogger('client.rpc'),
+      metrics: Metrics,
+    },
+    ({ options, contributions, ...deps }) =>
+      new ReverseLinkImpl(options, { ...deps, endpoints: contributions.flatMap(({ endpoints }) => endpoints) }),
+  );
   bind(Startable).toService(ReverseLink);
 });
