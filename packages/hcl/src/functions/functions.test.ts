@@ -109,6 +109,8 @@ table('dates', [
 
 table('networks', [
   ['cidrhost("fd00:fd12:3456:7890:00a2::/72", 34)', 'fd00:fd12:3456:7890::22'],
+  ['cidrhost("::1.2.3.4/128", 0)', '::102:304'],
+  ['cidrhost("::ffff:1.2.3.4/128", 0)', '::ffff:102:304'],
   ['cidrhost("10.12.112.0/20", 268)', '10.12.113.12'],
   ['cidrsubnet("fd00:fd12:3456:7890::/56", 16, 162)', 'fd00:fd12:3456:7800:a200::/72'],
   ['cidrsubnet("172.16.5.4/12", 4, 2)', '172.18.0.0/16'],
@@ -173,6 +175,8 @@ describe('functions reject invalid arguments', () => {
     ['timeadd("9999-12-31T23:59:59Z", "1s")', 'the result is after the year 9999'],
     ['cidrhost("10.0.0.0/24", 256)', 'prefix of 24 does not accommodate a host numbered 256'],
     ['cidrhost("10.0.0.0/33", 1)', 'invalid CIDR address: 10.0.0.0/33'],
+    ['cidrhost("010.0.0.0/8", 1)', 'invalid CIDR address: 010.0.0.0/8'],
+    ['cidrhost("10.1/16", 1)', 'invalid CIDR address: 10.1/16'],
     ['cidrhost("10.0.0.0/8", 0.5)', 'a whole number is required'],
     ['cidrsubnet("10.0.0.0/8", 1, 2)', 'prefix extension of 1 does not accommodate a subnet numbered 2'],
     ['cidrsubnet("10.0.0.0/8", -1, 0)', 'a prefix can only be extended'],

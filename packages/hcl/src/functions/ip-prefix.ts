@@ -1,4 +1,5 @@
 import { isIPv4, isIPv6 } from 'node:net';
+import { loadIpaddr } from './libraries.cjs';
 
 /** A range of addresses such as `10.0.0.0/24`. */
 export interface IpPrefix {
@@ -13,6 +14,7 @@ export interface IpPrefix {
 /** Parses a prefix, ignoring the address bits after it; `undefined` for invalid text. */
 export function parsePrefix(source: string): IpPrefix | undefined {
   const [, address = '', digits = ''] = /^([^/%]+)\/(\d{1,3})$/.exec(source) ?? [];
+  // Unlike ipaddr.js, Node and Go reject octal, hexadecimal and short forms of IPv4 addresses.
   const size = isIPv4(address) ? 32 : isIPv6(address) ? 128 : 0;
   const length = Number(digits);
   if (size === 0 || length > size) return undefined;
@@ -23,21 +25,14 @@ export function parsePrefix(source: string): IpPrefix | undefined {
 export const formatPrefix = ({ first, length, size }: IpPrefix): string => `${formatAddress(first, size)}/${length}`;
 
 export function formatAddress(bits: bigint, size: number): string {
-  const [width, radix, separator] = size === 32 ? [8, 10, '.'] : [16, 16, ':'];
-  const parts = Array.from({ length: size / width }, (_, at) =>
-    Number(BigInt.asUintN(width, bits >> BigInt(size - width * (at + 1)))).toString(radix),
-  );
-  return size === 32 ? parts.join(separator) : shortForm(parts.join(separator));
+  const bytes = Buffer.from(bits.toString(16).padStart(size / 4, '0'), 'hex');
+  return loadIpaddr()
+    .fromByteArray([...bytes])
+    .toString();
 }
 
 function addressBits(address: string): bigint {
-  if (isIPv4(address)) return address.split('.').reduce((bits, part) => (bits << 8n) | BigInt(part), 0n);
-  const [start = [], end = []] = shortForm(address)
-    .split('::')
-    .map((half) => half.split(':').filter((part) => part !== ''));
-  const zeros = Array.from({ length: 8 - start.length - end.length }, () => '0');
-  return [...start, ...zeros, ...end].reduce((bits, part) => (bits << 16n) | BigInt(`0x${part}`), 0n);
+  // ipaddr.js would read `::1.2.3.4` as `::ffff:1.2.3.4`.
+  const parsed = loadIpaddr().parse(address.replace(/^::(?=\d+\.)/, '0::'));
+  return BigInt(`0x${Buffer.from(parsed.toByteArray()).toString('hex')}`);
 }
-
-/** URLs use the unique short form of IPv6 addresses. */
-const shortForm = (address: string): string => new URL(`http://[${address}]`).hostname.slice(1, -1);
