@@ -43,7 +43,7 @@ describe('SourceMap', () => {
 
   test('rejects an invalid digit with its position', () => {
     expect(() => mapOf('AA!A')).toThrow('invalid mappings at 2');
-    expect(() => mapOf('gggggggggA')).toThrow('invalid mappings at 6');
+    expect(() => mapOf('gggggggggA')).toThrow('invalid mappings at 0');
   });
 
   test('agrees with the source map support of Node.js for a compiled script', () => {

@@ -1,12 +1,12 @@
+import { decode } from '@jridgewell/sourcemap-codec';
+
 /** The part of a source map that is used; positions are 0-based. */
 export interface SourceMapLookup {
   findEntry(line: number, column: number): object;
 }
 
-const ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
-/** The value of a base64 digit by its character code; -1 for any other character. */
-const DIGITS = Int8Array.from({ length: 128 }, (_, code) => ALPHABET.indexOf(String.fromCharCode(code)));
-const [COMMA, SEMICOLON] = [44, 59];
+/** A character that is not a base64 digit or a separator, or a number of more than six digits. */
+const INVALID = /[^A-Za-z0-9+/,;]|[g-z0-9+/]{6}/;
 const NO_SOURCE = -1;
 
 /** The parts of a source map (revision 3) that are used here. */
@@ -39,7 +39,7 @@ export class SourceMap implements SourceMapLookup {
     }
     const base = new URL(map.sourceRoot ?? '', url);
     this.#sources = map.sources.map((source) => new URL(source ?? '', base).href);
-    this.#entries = decode(map.mappings);
+    this.#entries = decodeEntries(map.mappings);
   }
 
   /** The entry at a 0-based position or the last one before it, possibly in an earlier line; empty if there is none. */
@@ -63,47 +63,37 @@ export class SourceMap implements SourceMapLookup {
   }
 }
 
-/** @throws an `Error` for an invalid base64 digit or a number of more than 32 bits */
-function decode(mappings: string): Entries {
-  // Every entry ends with one of these characters or at the end of the text.
-  const most = mappings.split(/[,;]/).length;
+/**
+ * Decodes one line at a time into typed arrays. The library's arrays for a whole map take eight times the memory.
+ * @throws an `Error` for an invalid base64 digit or a number that is too large
+ */
+function decodeEntries(mappings: string): Entries {
+  const invalidAt = mappings.search(INVALID);
+  if (invalidAt !== -1) throw new Error(`invalid mappings at ${invalidAt}`);
+  const encodedLines = mappings.split(';');
+  let capacity = encodedLines.length;
+  for (let at = mappings.indexOf(','); at !== -1; at = mappings.indexOf(',', at + 1)) capacity += 1;
   const entries = {
     starts: [0],
-    columns: new Int32Array(most),
-    sources: new Int32Array(most).fill(NO_SOURCE),
-    lines: new Int32Array(most),
+    columns: new Int32Array(capacity),
+    sources: new Int32Array(capacity),
+    lines: new Int32Array(capacity),
   };
   let count = 0;
-  let field = 0;
-  let value = 0;
-  let shift = 0;
-  let column = 0;
-  let source = 0;
-  let line = 0;
-  for (let i = 0; i <= mappings.length; i += 1) {
-    const code = i < mappings.length ? mappings.charCodeAt(i) : SEMICOLON;
-    if (code === COMMA || code === SEMICOLON) {
-      if (field > 0) count += 1;
-      field = 0;
-      if (code === SEMICOLON) {
-        entries.starts.push(count);
-        column = 0;
-      }
-      continue;
+  let baseSource = 0;
+  let baseLine = 0;
+  for (const encoded of encodedLines) {
+    // Sources and lines are deltas that continue across lines. The appended segment of zeros yields their sums.
+    const [segments = [], sums] = decode(`${encoded};AAAA`);
+    for (const segment of segments) {
+      entries.columns[count] = segment[0];
+      entries.sources[count] = segment.length === 1 ? NO_SOURCE : baseSource + segment[1];
+      entries.lines[count] = baseLine + (segment[2] ?? 0);
+      count += 1;
     }
-    const digit = DIGITS[code] ?? -1;
-    if (digit === -1 || shift > 25) throw new Error(`invalid mappings at ${i}`);
-    value |= (digit & 31) << shift;
-    shift += 5;
-    if ((digit & 32) !== 0) continue;
-    const step = (value & 1) === 1 ? -(value >>> 1) : value >>> 1;
-    value = 0;
-    shift = 0;
-    // Each value is relative to the previous one.
-    if (field === 0) entries.columns[count] = column += step;
-    else if (field === 1) entries.sources[count] = source += step;
-    else if (field === 2) entries.lines[count] = line += step;
-    field += 1;
+    baseSource += sums?.[0]?.[1] ?? 0;
+    baseLine += sums?.[0]?.[2] ?? 0;
+    entries.starts.push(count);
   }
   return entries;
 }
