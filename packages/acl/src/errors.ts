@@ -39,7 +39,7 @@ export const tokenExpired = (): AclError => failure({ code: 'ACL_TOKEN_EXPIRED' 
 export const tokenMalformed = (reason: string): AclError =>
   failure({ code: 'ACL_TOKEN_MALFORMED' }, `failed to parse signed token: ${reason}`);
 
-/** @param message - the problem with a token that is signed */
+/** @param message - what is wrong with the signed token */
 export const signedTokenInvalid = (message: string): AclError => failure({ code: 'ACL_TOKEN_MALFORMED' }, message);
 
 export const policyUnreadable = (policy: string, cause: Error): AclError =>

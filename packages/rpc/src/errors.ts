@@ -7,8 +7,8 @@ export type RpcErrorDetail =
   /** The address is in use or not local. Message: `listen tcp <address>: …`. */
   | { readonly code: 'RPC_LISTEN_FAILED'; readonly address: string }
   /**
-   * There is no session with the peer: refused, reset, timed out or lost. Message of a failed dial: `dial tcp
-   * <address>: …`. Unless the request `wasSent`, it has had no effect on the peer.
+   * There is no session with the peer: refused, reset, timed out or lost. Message of a failed dial:
+   * `dial tcp <address>: …`. Unless `wasSent` is set, the request has had no effect on the peer.
    */
   | { readonly code: 'RPC_UNREACHABLE'; readonly address: string; readonly wasSent: boolean }
   /** One side rejected the other's credentials, role or region. The message states the reason. */

@@ -4,7 +4,7 @@ export interface RpcSessionOptions {
   readonly maxConcurrentCalls?: number;
   /**
    * Maximum number of open outgoing calls, including those that wait for the peer's limit. Further ones fail with
-   * RPC_TOO_MANY_CALLS, and streams already at 15/16 of it. Default: 8192.
+   * RPC_TOO_MANY_CALLS, streams already at 15/16 of the limit. Default: 8192.
    */
   readonly maxQueuedCalls?: number;
   /** Interval between pings in milliseconds. 0 disables them. Default: 30,000. Nomad's `rpc.keep_alive_interval`. */

@@ -8,7 +8,7 @@ const callers = ['server', 'client'] as const;
 const Echo = defineRpcMethod<number, number>('Test.Echo', { callers });
 const Count = defineRpcStream<null, number>('Test.Count', { callers });
 
-/** Stream ids are odd, so a session is worn after ten calls. */
+/** Stream ids are odd, so a session is exhausted after ten calls. */
 const lastStreamId = 19;
 
 describe('sessions that run out of stream ids', () => {

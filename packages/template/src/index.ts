@@ -1,5 +1,5 @@
 /**
- * The template language of Go, with the functions that templates of tasks use.
+ * Go's template language, with the functions of task templates.
  * @packageDocumentation
  */
 export { Template } from './template.js';

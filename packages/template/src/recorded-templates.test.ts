@@ -146,7 +146,7 @@ class ArrivingData implements TemplateData {
     this.#world = world;
   }
 
-  /** Lets everything arrive that has been requested. @returns whether anything did */
+  /** Delivers all requested data. @returns whether there was any */
   arrive(): boolean {
     const { size } = this.#arrived;
     for (const key of this.#asked) this.#arrived.add(key);

@@ -20,7 +20,7 @@ export interface Rendering {
 
 /**
  * Renders a template with the data that has arrived. While data is missing, the template runs with empty values to find
- * out what else it needs, and its errors do not count.
+ * out what else it needs, and its errors are ignored.
  * @throws TEMPLATE_FAILED, TEMPLATE_TOO_LARGE
  */
 export function renderWithData(template: Template, options: DataRenderOptions): Rendering {

@@ -13,7 +13,7 @@ export interface TemplateOptions {
   readonly hasFunction?: (name: string) => boolean;
 }
 
-/** Characters in the source of a template. */
+/** Maximum length of a template's source, in characters. */
 const MAX_SOURCE = 16_000_000;
 
 /** A parsed template in the language of Go's `text/template`, which can be rendered many times. */
@@ -26,7 +26,7 @@ export class Template {
     if (source.length > MAX_SOURCE) throw tooLarge(`template is longer than ${MAX_SOURCE} characters`);
     this.#source = source;
     this.#templates = parseTemplate(source, {
-      // Empty delimiters stand for the usual ones.
+      // Empty delimiters select the defaults.
       delimiters: { left: delimiters.left || '{{', right: delimiters.right || '}}' },
       hasFunction: (name) => Object.hasOwn(BUILT_IN_FUNCTIONS, name) || hasFunction(name),
     });

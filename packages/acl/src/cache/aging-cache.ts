@@ -1,4 +1,4 @@
-/** A value and the monotonic time at which it was learned, in milliseconds. */
+/** A value and the monotonic time at which it was cached, in milliseconds. */
 export interface Aged<V> {
   readonly value: V;
   readonly atMs: number;

@@ -1,10 +1,10 @@
-/** Shares of the capacity: entries requested only once, and keys remembered after their eviction. */
+/** Shares of the capacity for the recent queue and for the ghost queue of evicted keys. */
 const RECENT_SHARE = 0.25;
 const GHOST_SHARE = 0.5;
 
 /**
- * A bounded cache that a burst of one-time keys cannot flush (2Q). A new key starts in the recent queue and moves to the
- * frequent one when it is requested again, even if it was evicted in between.
+ * A bounded, scan-resistant cache (2Q). A new key starts in the recent queue and moves to the frequent one when it is
+ * requested again, even if it was evicted in between.
  */
 export class TwoQueueCache<K, V> {
   readonly #capacity: number;

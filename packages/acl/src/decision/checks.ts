@@ -26,7 +26,7 @@ export interface VariableCheck {
   readonly claim: WorkloadClaim | undefined;
 }
 
-/** Checks without arguments. */
+/** The checks that take no arguments. */
 const PLAIN_CHECKS = {
   PoolSearch: (acl: Acl) => acl.allowNodePoolSearch(),
   AgentRead: (acl: Acl) => acl.allowAgentRead(),

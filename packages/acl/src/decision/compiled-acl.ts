@@ -5,7 +5,7 @@ import { isUsable } from './rule-table.js';
 /** A coarse level; the empty string means none. */
 export type Level = '' | 'list' | 'read' | 'write' | 'deny';
 
-/** All data that an {@link Acl} decides by. */
+/** All data on which an {@link Acl} bases its decisions. */
 export interface AclContent {
   /** Anything but `none` passes every check that rules decide: management tokens, and every caller while ACLs are off. */
   readonly bypass: 'none' | 'management' | 'disabled';
@@ -144,7 +144,7 @@ export class CompiledAcl implements Acl {
   }
 
   allowOperatorOperation(capability: string): boolean {
-    // Nomad: the level write overrides a deny in the list.
+    // Nomad: the level `write` overrides a deny in the list.
     return this.allowOperatorWrite() || this.content.operatorCapabilities.has(capability);
   }
 
@@ -164,7 +164,7 @@ export class CompiledAcl implements Acl {
   }
 
   allowPluginRead(): boolean {
-    // Nomad: the level write grants nothing.
+    // Nomad: the level `write` grants nothing.
     return this.#isOpen || this.content.plugin === 'read';
   }
 
@@ -189,7 +189,7 @@ export class CompiledAcl implements Acl {
   }
 }
 
-/** Unites the sets. There are few distinct ones, however many rules there are. */
+/** The union of the sets. There are few distinct ones, however many rules there are. */
 function unionOf(sets: ReadonlySet<ReadonlySet<string>>): ReadonlySet<string> {
   const union = new Set<string>();
   for (const set of sets) {

@@ -81,7 +81,7 @@ export class GlobIndex<T> {
     return lists.reduce((found, ranks) => this.#firstMatch(ranks, name, found), best);
   }
 
-  /** Whether the prefix and suffix of a pattern do not overlap in a name that has both. */
+  /** Whether a name that has the pattern's prefix and suffix is long enough that they do not overlap. */
   #fits(rank: number, name: string): boolean {
     const glob = this.#globs[rank];
     return glob !== undefined && glob.prefix.length + glob.suffix.length <= name.length;

@@ -1,7 +1,7 @@
 import { Glob } from './glob.js';
 import { GlobIndex } from './glob-index.js';
 
-/** The combined capabilities of all rules for one label. `deny` is the only one where it takes precedence. */
+/** The combined capabilities of all rules for one label. Where `deny` takes precedence, it is the only member. */
 export interface TableEntry {
   readonly label: string;
   readonly capabilities: ReadonlySet<string>;

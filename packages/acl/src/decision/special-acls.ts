@@ -30,5 +30,5 @@ class AbsentAcl extends CompiledAcl {
   }
 }
 
-/** Stands for a missing ACL: every check is false, so absence never means "allowed". */
+/** Represents a missing ACL: every check is false, so absence never means "allowed". */
 export const ABSENT_ACL: Acl = new AbsentAcl(NOTHING);

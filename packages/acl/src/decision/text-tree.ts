@@ -1,13 +1,13 @@
 interface TextNode<T> {
-  /** Text between the parent and this node, in reading direction. */
+  /** The edge label from the parent to this node, in reading direction. */
   edge: string;
   value: T | undefined;
   children: Map<number, TextNode<T>> | undefined;
 }
 
 /**
- * Stores values by text and finds those whose text is a prefix of a longer one, or a suffix if it reads backward. A step
- * costs the same however many texts there are.
+ * A radix tree that finds the values whose keys are prefixes of a string, or suffixes if it reads backward. The cost of
+ * a step does not depend on the number of keys.
  */
 export class TextTree<T> {
   readonly #root: TextNode<T> = { edge: '', value: undefined, children: undefined };
@@ -17,7 +17,7 @@ export class TextTree<T> {
     this.#isBackward = isBackward;
   }
 
-  /** Returns the value of a text, creating it if necessary. */
+  /** Returns the value of a key, creating it if necessary. */
   at(text: string, make: () => T): T {
     const node = this.#node(this.#isBackward ? reversed(text) : text);
     node.value ??= make();
@@ -25,7 +25,7 @@ export class TextTree<T> {
   }
 
   /**
-   * Appends the values of all texts found at `from`, read in the direction of the tree, shortest first.
+   * Appends the values of all keys found at `from`, read in the direction of the tree, shortest first.
    * @param limit - maximum number of characters to read
    */
   collect(name: string, from: number, limit: number, values: T[]): void {
@@ -66,7 +66,7 @@ export class TextTree<T> {
   }
 }
 
-/** Inserts a node in the middle of an edge. */
+/** Splits an edge. */
 function split<T>(siblings: Map<number, TextNode<T>>, child: TextNode<T>, length: number): TextNode<T> {
   const upper: TextNode<T> = { edge: child.edge.slice(0, length), value: undefined, children: new Map() };
   child.edge = child.edge.slice(length);

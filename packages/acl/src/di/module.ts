@@ -3,7 +3,7 @@ import { ContainerModule } from 'inversify';
 import { StorelessTokenResolver } from '../resolution/storeless-token-resolver.js';
 import { DefaultTokenResolver, TokenResolver, TokenResolverOptions } from './tokens.js';
 
-/** Binds `TokenResolver`; the assembly binds `TokenResolverOptions`. */
+/** Binds `TokenResolver`; the application binds `TokenResolverOptions`. */
 export const aclModule = new ContainerModule(({ bind }) => {
   provide(
     bind(DefaultTokenResolver),

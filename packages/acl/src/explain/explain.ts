@@ -299,7 +299,7 @@ function levelMatter(kind: RuleKind, words: readonly string[], subject: Subject)
     const granting = rules.filter(({ word }) => words.includes(word));
     return { rules: granting, missing: undefined, grants: [], obstacles: [] };
   }
-  // A deny overrides everything; the level write of a plugin grants nothing, but overrides read and list.
+  // A deny overrides everything; the plugin level `write` grants nothing, but overrides read and list.
   const stronger = kind === 'plugin' ? ['deny', 'write'] : ['deny'];
   const obstacles = rules.filter(({ word }) => stronger.includes(word));
   return { rules, missing: needed, grants: [levelGrant(kind, needed)], obstacles };

@@ -13,8 +13,8 @@ export interface PolicyDocument {
 }
 
 /**
- * @param isStrict - follows Nomad. Otherwise, also accepts the JSON that earlier versions of Steppe accepted and may have
- *   stored: lists without an end, and blocks in a list below their label
+ * @param isStrict - follows Nomad. Otherwise, also accepts JSON that earlier releases may have stored: unterminated
+ * lists, and blocks in a list below their label
  * @throws HCL_SYNTAX
  */
 export function readPolicyDocument(text: string, isStrict: boolean): PolicyDocument {

@@ -46,7 +46,7 @@ const FINE = [
   'force-periodic-job',
   'delete-service-registration',
 ];
-/** Words of the Enterprise edition that every edition accepts. */
+/** Enterprise capabilities, which every edition accepts. */
 const ENTERPRISE = ['sentinel-override', 'submit-recommendation'];
 
 export const NAMESPACE_CAPABILITIES: ReadonlySet<string> = new Set([...COARSE, ...FINE, ...ENTERPRISE]);

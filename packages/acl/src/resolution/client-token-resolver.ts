@@ -24,9 +24,9 @@ export interface WorkloadRights {
 }
 
 /**
- * Port of a client agent to the servers. Their answers about a secret fail with an ACL_* error of this package. Only
- * ACL_SERVERS_UNREACHABLE, for a failed transport or a missing leader, lets the client use cached answers; any other error
- * denies access.
+ * A client agent's interface to the servers. Lookups of a secret fail with an ACL_* error of this package. Only
+ * ACL_SERVERS_UNREACHABLE, for a transport failure or a missing leader, lets the client use cached answers; any other
+ * error denies access.
  */
 export interface AclRemote {
   /** The token with this secret; `undefined` for a secret without a token, such as that of a node. */
@@ -58,7 +58,7 @@ const TOKENS = 128;
 const POLICIES = 64;
 const ROLES = 64;
 const COMPILED_SETS = 64;
-/** Number of refused secrets to remember, and for how long, so that a flood of bad requests does not reach the servers. */
+/** Size and TTL of the negative cache, so that a flood of invalid secrets does not reach the servers. */
 const REFUSALS = 128;
 const REFUSAL_TTL_MS = 1_000;
 /** Clients expire tokens this much earlier, so that servers never receive an expired one from them. */
@@ -82,9 +82,9 @@ interface Request {
 }
 
 /**
- * Resolves secrets on a client agent, which asks the servers and caches their answers. Callers with the same secret share
- * one request. While no server can be reached, cached answers, including roles, remain valid; once a server refuses a
- * secret, it is denied.
+ * Resolves secrets on a client agent, which asks the servers and caches their answers. Callers with the same secret
+ * share one request. While no server can be reached, cached answers, including roles, remain valid; once a server
+ * rejects a secret, it is denied.
  */
 export class ClientTokenResolver implements TokenResolver {
   readonly #options: ClientTokenResolverOptions;
@@ -129,7 +129,7 @@ export class ClientTokenResolver implements TokenResolver {
     return callerOfWorkload(workload, this.#compiler.compile(workload, policies));
   }
 
-  /** The answer if the caches have all of it. */
+  /** The result, if it is fully cached. */
   #fromCaches(request: Request): ResolvedCaller | undefined {
     const { digest, secret } = request;
     const refusal = this.#refusals.get(digest);
@@ -155,7 +155,7 @@ export class ClientTokenResolver implements TokenResolver {
       return this.#compiled(token, roles, await this.#loadPolicies(policyNames(token, roles), request));
     } catch (error) {
       if (isRefusal(error)) {
-        // Differs from Nomad: there, a client honors a cached secret that the servers refuse.
+        // Differs from Nomad: there, a client honors a cached secret that the servers reject.
         this.#tokens.delete(request.digest);
         this.#refusals.set(request.digest, error, this.#deps.clock.monotonic());
       }
@@ -289,5 +289,5 @@ const REFUSED: ReadonlySet<string> = new Set<AclErrorDetail['code']>([
   'ACL_TOKEN_MALFORMED',
 ]);
 
-/** Whether the servers refused the secret. */
+/** Whether the servers rejected the secret. */
 const isRefusal = (error: unknown): boolean => isSteppeError(error) && REFUSED.has(error.code);

@@ -42,7 +42,7 @@ export interface AclSource extends PolicySource {
   tokenBySecret(digest: string): AclToken | undefined;
   /** @param digest - computed by `secretDigest` */
   nodeBySecret(digest: string): NodeIdentity | undefined;
-  /** The secret of the leader's own calls, while this server leads. */
+  /** The secret of the leader's own calls, while this server is the leader. */
   leaderSecret(): Secret | undefined;
 }
 

@@ -4,14 +4,14 @@ const PREFIX = 'steppe-token-reference-';
 
 /**
  * Stands in for the secret of a token in a request that a server forwards to a node. The node can look up the token's
- * rights with it, but cannot use them: resolvers only accept an instance of this class, never its text.
+ * rights with it, but cannot use them: resolvers only accept an instance of this class, never its string form.
  */
 export class TokenReference extends Secret {
   static of(secret: Secret): TokenReference {
     return new TokenReference(PREFIX + secretDigest(secret));
   }
 
-  /** Whether a credential has the text of a reference, whoever has sent it. */
+  /** Whether a credential has the string form of a reference, whoever sent it. */
   static matches(text: string): boolean {
     return text.toLowerCase().startsWith(PREFIX);
   }

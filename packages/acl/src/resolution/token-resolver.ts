@@ -13,7 +13,7 @@ export interface ResolveOptions {
 export interface TokenResolver {
   /**
    * @param secret - `undefined` or empty for an anonymous caller
-   * @returns the caller itself if no request is needed, so that hot paths need no extra turn of the event loop
+   * @returns the caller synchronously if no request is needed, which saves hot paths an `await`
    * @throws ACL_PERMISSION_DENIED, ACL_TOKEN_NOT_FOUND, ACL_TOKEN_EXPIRED, ACL_TOKEN_MALFORMED; ACL_POLICY_UNREADABLE;
    * ACL_SERVERS_UNREACHABLE
    */

@@ -43,12 +43,12 @@ const VAULT_FLAGS = {
   'vault-token': { kind: 'string', usage: 'token for Vault' },
 } as const satisfies FlagTable;
 
-/** Flags for other programs that an agent works with. */
+/** Flags for the integrations, Consul and Vault. */
 export const INTEGRATION_FLAGS = { ...CONSUL_FLAGS, ...VAULT_FLAGS } as const;
 
 const SECRETS: ReadonlySet<string> = new Set(['auth', 'token']);
 
-/** The settings of a program's block that flags give, by their TypeScript names. */
+/** The settings that flags give an integration's block, by their TypeScript names. */
 export function integrationSettings(
   program: 'consul' | 'vault',
   flags: FlagValues<typeof INTEGRATION_FLAGS>,

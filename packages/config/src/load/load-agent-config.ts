@@ -56,7 +56,7 @@ export function loadAgentConfig(
   const ofFlags = flagsLayer(flags);
   const layers = [
     ...(devMode ? [DEV_LAYER] : []),
-    // A file with a `consul` block wants Consul, even if the block does not say where it is.
+    // A `consul` block enables Consul, even without an address.
     ...(sources.some(({ layer }) => hasConsul(layer)) ? [CONSUL_LAYER] : []),
     environmentLayer(environment),
     ...sources.map(({ layer }) => layer),

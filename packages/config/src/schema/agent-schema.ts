@@ -54,11 +54,11 @@ const state = {
   etcd: block({
     /** Addresses of an external etcd. Without them, each server runs an etcd member itself. */
     addresses: strings('replace'),
-    /** Name or path of the program that servers run. */
+    /** Name or path of the etcd binary. */
     program: string('etcd'),
-    /** A version of that program, such as `3.6.5`, that is started even if the step to it is unsafe or unknown. */
+    /** An etcd version, such as `3.6.5`, that is started even if the upgrade to it is unsafe or unknown. */
     force_version: string(),
-    /** Where the members of other servers connect. */
+    /** The etcd peer port. */
     peer_port: int(4_649, PORT),
     /** The name of the region is appended, so regions never share keys. */
     prefix: string('/steppe'),
@@ -68,7 +68,7 @@ const state = {
     cert_file: string(),
     key_file: string(),
     lease_ttl: duration('4s'),
-    /** How long changed and deleted data can still be followed; 0 leaves compaction to etcd. */
+    /** How much history watches can replay; 0 leaves compaction to etcd. */
     compact_after: duration('1m'),
     /** The value of etcd's `--quota-backend-bytes`. */
     quota: size('2GiB'),
@@ -81,12 +81,12 @@ const server = {
   data_dir: string(),
   authoritative_region: string(),
   raft_protocol: noEffect(int(3, { min: 3, max: 3 })),
-  /** Slows down how fast a silent leader is replaced, if servers run etcd themselves. */
+  /** Scales the election timeout, if servers run etcd themselves. */
   raft_multiplier: int(1, { min: 1, max: 10, nullByDefault: true }),
   num_schedulers: nullableInt({ reload: true }),
   enabled_schedulers: strings('append', { reload: true }),
   encrypt: secret({ wire: false }),
-  /** From older files; the gossip protocol version cannot be chosen. */
+  /** Legacy setting; the gossip protocol version cannot be chosen. */
   protocol_version: noEffect(int(0, { wire: false })),
   server_join: block(serverJoin),
   start_join: strings('append', { isNeverNull: true }),
@@ -172,7 +172,9 @@ const server = {
   state: block(state, { wire: false }),
   /** Steppe only: timers of the gossip pool. */
   gossip_profile: string('server', { oneOf: ['server', 'lan', 'wan', 'local'], wire: false }),
-  /** Steppe only: with ACLs on, `join` without the `agent:write` right still works and logs a warning, as in Nomad. */
+  /**
+   * Steppe only: with ACLs on, `join` without the `agent:write` permission still works and logs a warning, as in Nomad.
+   */
   allow_anonymous_join: bool({ wire: false }),
   /** Steppe only: whether schedulers run in threads. In dev mode, they never do. */
   scheduler_threads: nullableBool(true, { wire: false }),
@@ -184,7 +186,7 @@ const client = {
   alloc_dir: string(),
   alloc_mounts_dir: noEffect(string()),
   servers: strings('append'),
-  /** Clients try their servers until one answers. */
+  /** Clients retry their servers until one responds. */
   server_join: block({
     start_join: noEffect(serverJoin.start_join),
     retry_join: serverJoin.retry_join,
@@ -251,7 +253,7 @@ const client = {
   intro_token: noEffect(secret()),
   /** Steppe only: authenticates a client agent without TLS. Several keys are separated by commas. */
   key: secret({ wire: false, reload: true }),
-  /** From older files. */
+  /** Legacy setting. */
   stats: noEffect(block({ data_points: int(), collection_interval: duration() }, { wire: false })),
   users: noEffect(
     block(
@@ -330,7 +332,7 @@ const vault = {
   jwt_auth_backend_path: string('jwt-nomad', { wire: 'JWTAuthBackendPath' }),
   connection_retry_interval: duration('30s', { wire: 'ConnectionRetryIntv' }),
   default_identity: free(),
-  // From older files, before tasks had identities.
+  // Legacy setting that predates workload identities.
   allow_unauthenticated: nullableBool(true, { wire: false }),
   create_from_role: string('', { wire: false }),
   task_token_ttl: string('', { wire: false }),
@@ -338,7 +340,7 @@ const vault = {
 
 const UI = {
   enabled: nullableBool(true),
-  // The command line does not mention the console.
+  // The CLI prints no links to the console.
   show_cli_hints: noEffect(nullableBool(false, { wire: 'ShowCLIHints' })),
   content_security_policy: noEffect(free({ shown: CONTENT_SECURITY_POLICY })),
   consul: noEffect(block({ ui_url: string('', { wire: 'BaseUIURL' }) })),
@@ -461,7 +463,7 @@ export const AGENT_SCHEMA = {
     ),
   ),
   audit: noEffect(free({ shown: { Enabled: null, Filters: null, Sinks: null } })),
-  /** Steppe only: a record of every request that would change something. */
+  /** Steppe only: an audit log of all write requests. */
   audit_log: block({ enabled: bool(), path: string() }, { wire: false }),
   /** Steppe only: limits on the overhead of profiling. */
   profiling: block(

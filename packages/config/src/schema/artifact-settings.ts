@@ -10,12 +10,12 @@ export const ARTIFACT_SETTINGS = {
   git_timeout: duration('30m'),
   hg_timeout: noEffect(duration('30m')),
   s3_timeout: duration('30m'),
-  /** 0: any number. */
+  /** 0 means unlimited. */
   decompression_file_count_limit: int(4_096, { zeroCounts: true }),
   decompression_size_limit: size('100GB'),
   disable_filesystem_isolation: bool(),
   disable_artifact_inspection: bool(),
-  /** Each one is `<f or d>:<rights, such as rw>:<path>`. */
+  /** Each one is `<f or d>:<permissions, such as rw>:<path>`. */
   filesystem_isolation_extra_paths: strings('replace'),
   /** Separated by commas. */
   set_environment_variables: string(),
@@ -24,8 +24,9 @@ export const ARTIFACT_SETTINGS = {
 export type ArtifactSettings = ConfigOf<typeof ARTIFACT_SETTINGS>;
 
 /**
- * Returns the settings for downloads with all defaults. @param form - `client.artifact` of a configuration
- * @throws CONFIG_KEY_UNKNOWN, CONFIG_VALUE_INVALID for mistakes in a configuration that a program has put together
+ * Returns the settings for downloads with all defaults.
+ * @param form - `client.artifact` of a configuration
+ * @throws CONFIG_KEY_UNKNOWN, CONFIG_VALUE_INVALID for an invalid configuration built in code
  */
 export const artifactSettings = (form: FreeForm): ArtifactSettings =>
   formSettings(form, ARTIFACT_SETTINGS, 'client.artifact');

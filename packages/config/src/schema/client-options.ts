@@ -1,4 +1,4 @@
-/** Each list has a current and an older name; the first that is set counts. */
+/** Each list has a current and a legacy name; the first that is set wins. */
 const LISTS: readonly (readonly [current: string, older: string])[] = [
   ['driver.allowlist', 'driver.whitelist'],
   ['driver.denylist', 'driver.blacklist'],

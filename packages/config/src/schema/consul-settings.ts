@@ -30,7 +30,7 @@ export const CONSUL_SETTINGS = {
   auto_advertise: noEffect(nullableBool(true)),
   checks_use_advertise: noEffect(nullableBool(false)),
   tags: noEffect(strings('append')),
-  /** How long Consul may take to answer. */
+  /** Timeout of requests to Consul. */
   timeout: duration('5s'),
   server_failures_before_critical: noEffect(int()),
   server_failures_before_warning: noEffect(int()),
@@ -44,11 +44,11 @@ export const CONSUL_SETTINGS = {
 
 export type ConsulSettings = ConfigOf<typeof CONSUL_SETTINGS>;
 
-/** The address of Consul's agent if a `consul` block does not name another. */
+/** Default address of the Consul agent. */
 export const CONSUL_ADDRESS = '127.0.0.1:8500';
 
 /**
- * How to reach Consul; `undefined` if nobody has configured it. The block `default` always exists, but it has an address
+ * How to reach Consul; `undefined` if it is not configured. The block `default` always exists, but it has an address
  * only if a source has the block or names the address.
  */
 export const consulSettings = ({

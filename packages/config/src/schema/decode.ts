@@ -144,7 +144,7 @@ const warnAbout = (name: string, { path, warn }: Place): Place['warn'] => {
   return (warning) => warn(`${warning}, in ${path.at(-1)} ${goQuote(shorten(name))}`);
 };
 
-/** Leaves out the settings of `config` that {@link checkContents} would refuse, with a warning. */
+/** Drops the settings of `config` that {@link checkContents} would reject, with a warning. */
 function withoutMistakes(name: string, object: HclObject, field: NamedBlocksField, place: Place): HclObject {
   const entries = object.entries.flatMap((config) => {
     if (config.key !== 'config') return [config];
@@ -169,7 +169,7 @@ function withoutMistakes(name: string, object: HclObject, field: NamedBlocksFiel
   return { ...object, entries };
 }
 
-/** @throws CONFIG_KEY_UNKNOWN, CONFIG_VALUE_INVALID for mistakes in `config` */
+/** @throws CONFIG_KEY_UNKNOWN, CONFIG_VALUE_INVALID for errors in `config` */
 function checkContents(
   name: string,
   { entries }: HclObject,
@@ -218,7 +218,7 @@ function decodeScalar(
   }
 }
 
-/** Reads a string; a number is accepted as its text. */
+/** Reads a string; a number is converted. */
 function textOf(value: HclValue, place: Place, isSecret = false): string {
   if (value.kind === 'string' || value.kind === 'number') return value.text;
   throw invalid(value.at, place, isSecret ? 'must be a string' : `must be a string, got ${describe(value)}`);

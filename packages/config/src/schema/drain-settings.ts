@@ -14,7 +14,7 @@ export type DrainSettings = ConfigOf<typeof DRAIN_SETTINGS>;
 
 /**
  * Returns the settings of `client.drain_on_shutdown` with their defaults; `undefined` without the block.
- * @throws CONFIG_KEY_UNKNOWN, CONFIG_VALUE_INVALID for mistakes in a configuration that a program has put together
+ * @throws CONFIG_KEY_UNKNOWN, CONFIG_VALUE_INVALID for an invalid configuration built in code
  */
 export const drainSettings = (form: FreeForm): DrainSettings | undefined =>
   form === null ? undefined : formSettings(form, DRAIN_SETTINGS, 'client.drain_on_shutdown');

@@ -4,7 +4,7 @@ import { block, bool, duration, int, noEffect, string, stringMap, strings } from
 /** Drivers accept no numbers for these. */
 const flag = () => bool({ isStrict: true });
 const MINUTE_MS = 60_000;
-/** For grace periods that protect what has just started. */
+/** For startup grace periods. */
 const atLeastMinute = (fallback: string) => duration(fallback, { min: MINUTE_MS });
 
 const texts = () => strings('replace');
@@ -20,8 +20,8 @@ const deniedIds = { denied_host_uids: idRanges(), denied_host_gids: idRanges() }
 const namespaceMode = () => string('private', { pattern: /^(private|host)$/, problem: 'must be private or host' });
 
 /**
- * What `plugin "NAME" { config { … } }` may contain, by the name of a built-in task driver. This only finds mistakes and
- * their lines: the drivers read the settings themselves and know the defaults.
+ * The schema of `plugin "NAME" { config { … } }` for each built-in task driver. It only reports errors with their
+ * lines: the drivers decode the settings and apply the defaults themselves.
  */
 export const DRIVER_SETTINGS: Readonly<Record<string, Block>> = {
   raw_exec: { enabled: flag(), denied_envvars: texts(), ...deniedIds, no_cgroups: noEffect(flag()) },
@@ -62,7 +62,7 @@ export const DRIVER_SETTINGS: Readonly<Record<string, Block>> = {
     infra_image_pull_timeout: duration('5m'),
     extra_labels: texts(),
     logging: block({ type: string(), config: stringMap() }),
-    // Zero and less mean no limit.
+    // Zero or less means no limit.
     pids_limit: int(0, { min: -1 }),
     container_exists_attempts: int(5),
     oom_score_adj: int(0, { min: -1_000, max: 1_000 }),

@@ -23,9 +23,9 @@ export interface StringField extends FieldBase {
   readonly default: string;
   /** The allowed values, in lower case; input is case-insensitive. */
   readonly oneOf?: readonly string[];
-  /** Whether the text may contain a credential; it is then redacted. */
+  /** Whether the value may contain a credential; it is then redacted. */
   readonly secret?: boolean;
-  /** What the text must match, and the error message if it does not. */
+  /** The pattern that the value must match, and the error message if it does not. */
   readonly pattern?: RegExp;
   readonly problem?: string;
 }
@@ -36,7 +36,7 @@ export interface SecretField extends FieldBase {
 export interface BoolField extends FieldBase {
   readonly kind: 'bool';
   readonly default: boolean;
-  /** Whether the only other spellings are the texts `true`, `false`, `1` and `0`. */
+  /** Whether the only other spellings are the strings `true`, `false`, `1` and `0`. */
   readonly isStrict?: boolean;
 }
 /** A boolean that later sources can set either way. */
@@ -65,7 +65,7 @@ export interface DurationField extends FieldBase {
   readonly kind: 'duration';
   readonly default: number;
   readonly min: number;
-  /** Whether the API shows text instead of nanoseconds. */
+  /** Whether the API shows a duration string instead of nanoseconds. */
   readonly wireText?: boolean;
   /** Start of the error message for an invalid duration; default `<key> can't parse time duration <text>`. */
   readonly parseError?: string;
@@ -91,9 +91,9 @@ export interface StringMapField extends FieldBase {
 }
 export interface FreeField extends FieldBase {
   readonly kind: 'free';
-  /** Settings that the API always shows, with their defaults by their names there. */
+  /** Settings that the API always shows, with their defaults, by API name. */
   readonly shown?: Readonly<Record<string, FreeForm>>;
-  /** What the setting may contain. This only finds mistakes and their lines. Default: anything. */
+  /** The schema of the setting, used only to report errors with their lines. Default: anything is accepted. */
   readonly contents?: Block;
 }
 export interface BlockField<B extends Block = Block> extends FieldBase {
@@ -110,7 +110,7 @@ export interface NamedBlocksField<B extends Block = Block> extends FieldBase {
   readonly block: B;
   /** Name of a block without one; if not empty, a block of that name always exists. */
   readonly defaultName: string;
-  /** Other names of blocks. Mistakes in their `config` are warnings, because earlier releases did not read it. */
+  /** Aliases of block names. Errors in their `config` are only warnings, because earlier releases did not read it. */
   readonly aliases?: Readonly<Record<string, string>>;
   /** What the setting `config` of a block may contain, by the block's name. Without an entry, it may contain anything. */
   readonly contents?: Readonly<Record<string, Block>>;

@@ -6,9 +6,9 @@ import type { Layer } from './layer.js';
 import { mergeLayers } from './merge.js';
 
 /**
- * Returns the settings of a block that configurations keep as it was written, with all defaults.
+ * Decodes a block that the configuration stores in raw form, and applies the defaults.
  * @param key - of the block, for messages
- * @throws CONFIG_KEY_UNKNOWN, CONFIG_VALUE_INVALID for mistakes in a configuration that a program has put together
+ * @throws CONFIG_KEY_UNKNOWN, CONFIG_VALUE_INVALID for an invalid configuration built in code
  */
 export function formSettings<B extends Block>(form: FreeForm, settings: B, key: string): ConfigOf<B> {
   return mergeLayers(defaultsOf(settings), formLayer(form, settings, key), settings);

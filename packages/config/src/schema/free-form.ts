@@ -32,7 +32,7 @@ export function freeForm(value: HclValue): FreeForm {
   }
 }
 
-/** Leaves out the keys that a schema does not have, and writes the others in lower case. */
+/** Drops the keys that are not in the schema, and lowercases the others. */
 export function withKnownKeys(value: HclValue, schema: Block): HclValue {
   if (value.kind === 'list') return { ...value, items: value.items.map((item) => withKnownKeys(item, schema)) };
   if (value.kind !== 'object') return value;

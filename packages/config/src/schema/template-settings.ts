@@ -2,7 +2,7 @@ import type { ConfigOf, FreeForm } from './field.js';
 import { block, bool, duration, int, noEffect, strings } from './field.js';
 import { formSettings } from './form-settings.js';
 
-/** Zero attempts: as many as it takes. */
+/** Zero attempts means unlimited. */
 const retry = {
   attempts: int(12, { zeroCounts: true }),
   backoff: duration('250ms'),
@@ -11,14 +11,14 @@ const retry = {
 
 /** What `client { template { … } }` may contain. */
 export const TEMPLATE_SETTINGS = {
-  /** Functions that fail when a template calls them; `*` stands for any characters. */
+  /** Functions that templates may not call; `*` is a wildcard. */
   function_denylist: strings('replace', { default: ['executeTemplate', 'plugin', 'writeToFile'], emptyCounts: true }),
   /** The old name of `function_denylist`. */
   function_blacklist: strings('replace'),
   disable_file_sandbox: bool(),
-  /** How long changes are collected before a file is written again, unless the template says it. */
+  /** How long changes are debounced before a file is rendered again, unless the template overrides it. */
   wait: block({ min: duration('5s'), max: duration('4m') }),
-  /** What templates may ask for. */
+  /** Bounds for the `wait` of templates. */
   wait_bounds: block({ min: duration(), max: duration() }),
   block_query_wait_time: duration('5m'),
   /** Nomad's name of `block_query_wait_time`, which it overrides. */
@@ -35,8 +35,9 @@ export const TEMPLATE_SETTINGS = {
 export type TemplateSettings = ConfigOf<typeof TEMPLATE_SETTINGS>;
 
 /**
- * Returns the settings for templates with all defaults. @param form - `client.template` of a configuration
- * @throws CONFIG_KEY_UNKNOWN, CONFIG_VALUE_INVALID for mistakes in a configuration that a program has put together
+ * Returns the settings for templates with all defaults.
+ * @param form - `client.template` of a configuration
+ * @throws CONFIG_KEY_UNKNOWN, CONFIG_VALUE_INVALID for an invalid configuration built in code
  */
 export function templateSettings(form: FreeForm): TemplateSettings {
   const settings = formSettings(form, TEMPLATE_SETTINGS, 'client.template');

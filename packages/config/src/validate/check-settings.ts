@@ -7,7 +7,7 @@ import type { Block, Field } from '../schema/field.js';
 import { fieldName } from '../schema/field.js';
 
 /**
- * Checks a configuration that a program has put together, where no file has been decoded.
+ * Validates a configuration that was built in code rather than decoded from files.
  * @throws CONFIG_INVALID naming a setting that is missing, has the wrong type or an unknown value
  */
 export function checkSettings(config: unknown): asserts config is AgentConfig {

@@ -2,7 +2,7 @@ import type { AgentConfig } from '../schema/agent-schema.js';
 import { CLIENT_OPTIONS, currentOptionName } from '../schema/client-options.js';
 import { DRIVER_SETTINGS } from '../schema/driver-settings.js';
 
-/** Warns about settings with free names that nothing reads, and about those that another setting overrides. */
+/** Warns about settings with free-form names that nothing reads, and about those that another setting overrides. */
 export function unreadSettingWarnings(config: AgentConfig): readonly string[] {
   const { client, plugin } = config;
   const unknown = [
@@ -34,7 +34,7 @@ function overriddenOptions({ client: { options }, plugin }: AgentConfig): readon
     });
 }
 
-/** The limits of retries apply only to the addresses that stand beside them. */
+/** The retry limits apply only to the addresses in the same block. */
 function ignoredJoinSettings({ server }: AgentConfig): readonly string[] {
   const { serverJoin } = server;
   if (server.startJoin.length + server.retryJoin.length > 0) {

@@ -171,7 +171,7 @@ function encryptKey(key: string): readonly [string, string] | undefined {
   return ['server.encrypt', `Invalid encryption key: key size must be 16, 24 or 32 bytes, got ${length}`];
 }
 
-/** Nomad: older settings beside the `server_join` block are ambiguous and rejected. */
+/** Nomad: legacy settings next to the `server_join` block are ambiguous and rejected. */
 function joinedTwice(server: AgentConfig['server']): readonly [string, string] | undefined {
   const { serverJoin } = server;
   if (serverJoin.startJoin.length + serverJoin.retryJoin.length === 0) return undefined;
@@ -220,7 +220,7 @@ function bridge({
     ];
   }
   const [address = '', bits] = bridgeNetworkSubnet.split('/');
-  // The subnet is divided into two, and each half needs room for a gateway and a group.
+  // The subnet is split in two, and each half needs addresses for a gateway and a group.
   const isValid = isIP(address) === 4 && isAddressRange(bridgeNetworkSubnet) && Number(bits) <= 28;
   return bridgeNetworkSubnet === '' || isValid
     ? undefined
@@ -230,7 +230,7 @@ function bridge({
       ];
 }
 
-/** Whether a text is a range such as `10.0.0.0/8`. */
+/** Whether a string is a CIDR block such as `10.0.0.0/8`. */
 function isAddressRange(text: string): boolean {
   const [, address = '', bits] = /^([^/]+)\/(\d{1,3})$/.exec(text) ?? [];
   const family = isIP(address);

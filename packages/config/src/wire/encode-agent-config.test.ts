@@ -11,7 +11,7 @@ import { encodeAgentConfig } from './encode-agent-config.js';
 const VERSION = { version: '2.0.6', metadata: 'steppe' };
 const encode = (text: string) => encodeAgentConfig(loadText(text).config, VERSION) as Record<string, never>;
 
-/** A layer that sets every secret of the schema to a text naming its location. */
+/** A layer that sets every secret of the schema to a string naming its location. */
 function secretsOf(schema: Block, path: readonly string[] = []): Layer {
   const entries = Object.entries(schema).flatMap(([key, field]): readonly (readonly [string, unknown])[] => {
     const here = [...path, key];

@@ -117,7 +117,7 @@ function redactFree(form: FreeForm): unknown {
 
 const isSet = (value: FreeForm): boolean => value !== null && value !== '';
 
-/** Nomad: each duration of this block is also shown as text. */
+/** Nomad: each duration of this block is also shown as a string. */
 function durationTexts(schema: Block, settings: Settings): Wire {
   return Object.fromEntries(
     Object.entries(schema)

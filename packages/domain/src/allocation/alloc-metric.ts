@@ -7,7 +7,7 @@ const NODE_SCORE_WIRE = wireSchema('NodeScoreMeta', {
   normScore: decimal('NormScore'),
 });
 
-/** Statistics about the search for a node for one allocation. */
+/** Statistics about the placement of one allocation. */
 export const ALLOC_METRIC_WIRE = wireSchema(
   'AllocationMetric',
   {
@@ -25,7 +25,7 @@ export const ALLOC_METRIC_WIRE = wireSchema(
     /** The best scores. */
     scoreMetaData: list('ScoreMetaData', NODE_SCORE_WIRE),
     allocationTimeMs: duration('AllocationTime'),
-    /** Number of further allocations of the group that failed in the same way. */
+    /** Number of further allocations of the group whose failures were coalesced into this one. */
     coalescedFailures: integer('CoalescedFailures'),
   },
   {

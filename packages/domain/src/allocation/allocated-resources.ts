@@ -9,12 +9,12 @@ const TASK_WIRE = wireSchema('AllocatedTaskResources', {
     'Cpu',
     wireSchema({
       cpuShares: integer('CpuShares'),
-      /** Numbers of the cores that only this task may use; missing without any. */
+      /** Ids of the cores reserved for this task; absent if there are none. */
       cores: optional(integerList('ReservedCores')),
     }),
   ),
   memory: object('Memory', wireSchema({ memoryMb: integer('MemoryMB'), memoryMaxMb: integer('MemoryMaxMB') })),
-  /** The task's own network with its assigned ports, for old jobs whose groups have none. */
+  /** The task's own network with its assigned ports, for legacy jobs without a group network. */
   networks: optional(list('Networks', NETWORK_WIRE, { sparse: true })),
 });
 
@@ -29,7 +29,7 @@ const PORT_WIRE = wireSchema('AllocatedPort', {
 });
 export type AllocatedPort = WireOf<typeof PORT_WIRE>;
 
-/** Resources that an allocation has on its node. */
+/** The resources allocated to an allocation on its node. */
 export const ALLOCATED_RESOURCES_WIRE = wireSchema('AllocatedResources', {
   tasks: map('Tasks', TASK_WIRE),
   shared: object(
@@ -72,7 +72,7 @@ export function totalsOf({ tasks, shared }: AllocatedResources): ResourceTotals 
   return { cpuShares, memoryMb, diskMb, reservedCores, sharingTasks, ports };
 }
 
-/** Ports of the networks that a task has for itself. */
+/** Ports of task-level networks. */
 export const portsOfNetworks = (networks: readonly JobNetwork[] = []): readonly AllocatedPort[] =>
   networks.flatMap(({ ip, reservedPorts, dynamicPorts }) =>
     [...dynamicPorts, ...reservedPorts].map(({ label, value, to, ignoreCollision }) => ({

@@ -29,7 +29,7 @@ const RESCHEDULE_EVENT_WIRE = wireSchema('RescheduleEvent', {
 });
 export type RescheduleEvent = WireOf<typeof RESCHEDULE_EVENT_WIRE>;
 
-/** History of the replacements that led to an allocation. */
+/** The reschedule history of an allocation. */
 const RESCHEDULE_TRACKER_WIRE = wireSchema('RescheduleTracker', {
   events: list('Events', RESCHEDULE_EVENT_WIRE),
   /** `ok` or `no placement`. */
@@ -63,7 +63,7 @@ const NETWORK_STATUS_WIRE = wireSchema('AllocNetworkStatus', {
 });
 export type NetworkStatus = WireOf<typeof NETWORK_STATUS_WIRE>;
 
-/** Whether an allocation has become healthy, as its node decided once. */
+/** The deployment health of an allocation, which its node sets once. */
 const DEPLOYMENT_STATUS_WIRE = wireSchema('AllocDeploymentStatus', {
   /** `undefined` until the node has decided. */
   healthy: optional(flag('Healthy')),
@@ -104,9 +104,9 @@ const FIELDS = {
   metrics: object('Metrics', ALLOC_METRIC_WIRE, { sparse: true }),
   deploymentId: text('DeploymentID'),
   deploymentStatus: object('DeploymentStatus', DEPLOYMENT_STATUS_WIRE),
-  /** Allocations of other jobs that made room for this one. */
+  /** The allocations that this one preempted. */
   preemptedAllocations: optional(textList('PreemptedAllocations')),
-  /** The allocation that took the place of this one. */
+  /** The allocation that preempted this one. */
   preemptedByAllocation: optional(text('PreemptedByAllocation')),
   createTimeMs: unixTime('CreateTime'),
   modifyTimeMs: unixTime('ModifyTime'),
@@ -131,11 +131,11 @@ export type Allocation = WireOf<typeof STORED_ALLOCATION_WIRE>;
 
 type Statuses = Pick<Allocation, 'desiredStatus' | 'clientStatus'>;
 
-/** Whether servers have told the allocation to end. */
+/** Whether the desired status is terminal. */
 export const isServerTerminal = ({ desiredStatus }: Pick<Allocation, 'desiredStatus'>): boolean =>
   desiredStatus === 'stop' || desiredStatus === 'evict';
 
-/** Whether the allocation has ended on its node, or is lost. */
+/** Whether the client status is terminal: complete, failed or lost. */
 export const isClientTerminal = ({ clientStatus }: Pick<Allocation, 'clientStatus'>): boolean =>
   clientStatus === 'complete' || clientStatus === 'failed' || clientStatus === 'lost';
 

@@ -9,7 +9,7 @@ export const hasStickyDisk = (group: Pick<TaskGroup, 'ephemeralDisk'> | undefine
 export const wasSetUp = ({ taskStates }: { readonly taskStates: Readonly<Record<string, TaskState>> }): boolean =>
   Object.values(taskStates).some(
     ({ startedAtMs, restarts, events }) =>
-      // Only the newest events are kept, so any that follows the set-up counts.
+      // Only the newest events are kept, so any event that follows task setup counts.
       startedAtMs > 0 || restarts > 0 || events.some(({ type }) => SET_UP_EVENTS.has(type)),
   );
 
@@ -20,28 +20,28 @@ export interface Predecessor {
   readonly id: string;
   readonly nodeId: string;
   readonly nodeName: string;
-  /** Whether tasks of it may run on a node that will report their end. */
+  /** Whether its tasks may still run on a node that will report their exit. */
   readonly isRunning: boolean;
   /** Whether its node is connected, as far as servers know. */
   readonly isReachable: boolean;
   readonly wasSetUp: boolean;
 }
 
-/** Asks for the predecessors of an allocation. */
+/** A query for the predecessors of an allocation. */
 export interface PredecessorsQuery {
   readonly allocId: string;
-  /** Oldest state that may answer. */
+  /** Minimum state index of the response. */
   readonly minIndex: number;
   /** How long to wait for all of them to end, in milliseconds. */
   readonly maxWaitMs: number;
 }
 
-/** Asks for the ephemeral disk of a predecessor on another node. */
+/** A request for the ephemeral disk of a predecessor on another node. */
 export interface DiskQuery {
   /** The allocation that receives the data. */
   readonly allocId: string;
   readonly predecessorId: string;
-  /** Oldest state that may answer. */
+  /** Minimum state index of the response. */
   readonly minIndex: number;
 }
 
@@ -55,7 +55,7 @@ export interface DiskExport {
 }
 
 /**
- * Why the ephemeral disk of an ended allocation must be kept: another node is to `fetch` it, or it is `reserved` for a
- * replacement on the same node or one that is not placed yet.
+ * Why the ephemeral disk of a terminal allocation must be kept: another node is to `fetch` it, or it is `reserved` for
+ * a replacement on the same node or one that is not placed yet.
  */
 export type DiskDemand = 'fetch' | 'reserved';

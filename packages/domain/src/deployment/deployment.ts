@@ -19,7 +19,7 @@ export type DeploymentStatus =
   | 'successful'
   | 'cancelled'
   | 'failed'
-  /** Only for jobs that run in several regions, which Steppe does not have. */
+  /** Only for multiregion jobs, which Steppe does not support. */
   | 'initializing'
   | 'pending'
   | 'blocked'
@@ -31,13 +31,13 @@ const GROUP_DEPLOYMENT_WIRE = wireSchema('DeploymentState', {
   autoPromote: flag('AutoPromote'),
   /** 0 for no deadline: the first unhealthy allocation ends the deployment. */
   progressDeadlineMs: duration('ProgressDeadline'),
-  /** When the next allocation must have become healthy, in Unix milliseconds; 0 before anything was placed. */
+  /** The progress deadline in Unix milliseconds; 0 before the first placement. */
   requireProgressByMs: nullIfZero(timestamp('RequireProgressBy')),
   promoted: flag('Promoted'),
   /** Ids of the allocations that were placed as canaries. */
   placedCanaries: textList('PlacedCanaries'),
   desiredCanaries: integer('DesiredCanaries'),
-  /** Number of allocations that the group has when it is done. */
+  /** Number of allocations that the group has when the deployment completes. */
   desiredTotal: integer('DesiredTotal'),
   placedAllocs: integer('PlacedAllocs'),
   healthyAllocs: integer('HealthyAllocs'),
@@ -49,13 +49,13 @@ const FIELDS = {
   id: text('ID'),
   namespace: text('Namespace'),
   jobId: text('JobID'),
-  /** The version that the deployment brings about. */
+  /** The job version being deployed. */
   jobVersion: integer('JobVersion'),
   /** Index of that version, as in its allocations. */
   jobModifyIndex: integer('JobSpecModifyIndex'),
-  /** The job's `modifyIndex` when the deployment was made. */
+  /** The job's `modifyIndex` when the deployment was created. */
   jobRowIndex: integer('JobModifyIndex'),
-  /** Tells a job from an earlier one of the same name. */
+  /** Distinguishes the job from a purged one with the same name. */
   jobCreateIndex: integer('JobCreateIndex'),
   isMultiregion: flag('IsMultiregion'),
   /** By name. */
@@ -71,10 +71,10 @@ const FIELDS = {
   modifyIndex: integer('ModifyIndex'),
 };
 
-/** The replacement of a job's allocations by those of one version, which stops if they do not become healthy. */
+/** The rollout of one job version, which stops if its allocations do not become healthy. */
 export const DEPLOYMENT_WIRE = wireSchema('Deployment', FIELDS);
 
-/** What a change was, for those who see only its result. */
+/** The kind of a change, for the event stream, which sees only its result. */
 const NAMED_CHANGE_WIRE = wireSchema('NamedChange', {
   /** The type of its events: `DeploymentPromotion`, `DeploymentStatusUpdate` or `DeploymentAllocHealth`. */
   name: text('Name'),
@@ -85,7 +85,7 @@ const NAMED_CHANGE_WIRE = wireSchema('NamedChange', {
 /** A deployment as it is stored. */
 export const STORED_DEPLOYMENT_WIRE = wireSchema('StoredDeployment', {
   ...FIELDS,
-  /** The last change that was neither a plan nor a report of a node. */
+  /** The last change that came from neither a plan nor a node update. */
   namedChange: object('NamedChange', NAMED_CHANGE_WIRE),
 });
 export type Deployment = WireOf<typeof STORED_DEPLOYMENT_WIRE>;
@@ -97,7 +97,7 @@ export interface DeploymentUpdate {
   readonly statusDescription: string;
 }
 
-/** Status descriptions that clients know. */
+/** Status descriptions, in Nomad's wording. */
 export const DEPLOYMENT_TEXTS = {
   running: 'Deployment is running',
   needsPromotion: 'Deployment is running but requires manual promotion',

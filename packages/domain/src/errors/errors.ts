@@ -3,12 +3,12 @@ import type { SteppeError, ValuesErrorDetail } from '@steppe/values';
 
 /** Error codes of this package. */
 export type DomainErrorDetail =
-  /** A text is neither HCL (version 1) nor JSON. */
+  /** A source is neither HCL (version 1) nor JSON. */
   | Hcl1SyntaxDetail
   | ValuesErrorDetail
-  /** A text is not a byte size (`1M`, `512KiB`). */
+  /** A string is not a byte size (`1M`, `512KiB`). */
   | { readonly code: 'BYTE_SIZE_INVALID'; readonly text: string }
-  /** A text is not a cron expression. */
+  /** A string is not a cron expression. */
   | { readonly code: 'CRON_INVALID'; readonly text: string }
   /** A field of an object has a value of the wrong kind. */
   | { readonly code: 'FIELD_INVALID'; readonly path: string }

@@ -41,12 +41,12 @@ export type EvaluationTrigger =
   | 'failed-follow-up'
   | 'scheduled';
 
-/** Core evaluations come before all others. */
+/** Core evaluations have the highest priority. */
 export const CORE_PRIORITY = 32_767;
 /** Namespace of core evaluations. */
 export const CORE_NAMESPACE = '-';
 
-/** An allocation that made room, as it was when the plan was made. */
+/** A preempted allocation, as it was when the plan was made. */
 const PREEMPTED_ALLOC_WIRE = wireSchema('PreemptedAlloc', {
   id: text('ID'),
   evalId: text('EvalID'),
@@ -71,7 +71,7 @@ const PLAN_ANNOTATIONS_WIRE = wireSchema('PlanAnnotations', {
   preemptedAllocs: optional(list('PreemptedAllocs', PREEMPTED_ALLOC_WIRE)),
 });
 
-/** An evaluation: a request to reconsider the allocations of one job. The JSON omits zero values. */
+/** An evaluation: a request to reconcile the allocations of one job. The JSON omits zero values. */
 export const EVALUATION_WIRE = wireSchema('Evaluation', {
   id: text('ID'),
   namespace: text('Namespace'),
@@ -88,7 +88,7 @@ export const EVALUATION_WIRE = wireSchema('Evaluation', {
   /** {@link EvaluationStatus}. */
   status: text('Status'),
   statusDescription: text('StatusDescription'),
-  /** How long the evaluation waits in the broker first. */
+  /** Delay before the broker enqueues the evaluation. */
   waitMs: duration('Wait'),
   /** Unix milliseconds from which it may be delivered; 0 for immediately. */
   waitUntilMs: timestamp('WaitUntil'),
@@ -100,12 +100,12 @@ export const EVALUATION_WIRE = wireSchema('Evaluation', {
   failedTgAllocs: map('FailedTGAllocs', ALLOC_METRIC_WIRE),
   /** Computed node classes that were checked, and whether they are eligible. */
   classEligibility: flagMap('ClassEligibility'),
-  /** Whether a constraint depends on single nodes, so that classes say nothing. */
+  /** Whether a constraint escapes the computed node class, so that class eligibility does not apply. */
   escapedComputedClass: flag('EscapedComputedClass'),
   quotaLimitReached: text('QuotaLimitReached'),
   missingNonNodeResources: textList('MissingNonNodeResources'),
   annotatePlan: flag('AnnotatePlan'),
-  /** Changes that the evaluation has led to, by group. */
+  /** The changes planned by the evaluation, by group. */
   planAnnotations: object('PlanAnnotations', PLAN_ANNOTATIONS_WIRE),
   /** Number of allocations still to be placed, by group. */
   queuedAllocations: integerMap('QueuedAllocations'),
@@ -118,7 +118,7 @@ export const EVALUATION_WIRE = wireSchema('Evaluation', {
 });
 export type Evaluation = WireOf<typeof EVALUATION_WIRE>;
 
-/** Whether the evaluation has ended. */
+/** Whether the evaluation is in a terminal status. */
 export function isTerminalEvaluation({ status }: Pick<Evaluation, 'status'>): boolean {
   return status === 'complete' || status === 'failed' || status === 'canceled';
 }

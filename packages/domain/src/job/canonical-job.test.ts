@@ -8,7 +8,7 @@ import { vectorNames, vectorText, withoutNulls, writtenJob } from './testing/rec
 
 const DEFAULTS = { priority: 50, region: 'global' };
 
-/** Fields that servers set when a job is registered, which the records omit. */
+/** Fields that servers set when a job is registered, which the recordings omit. */
 const NOTED = new Set([
   'CreateIndex',
   'ModifyIndex',

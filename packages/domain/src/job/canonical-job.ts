@@ -16,8 +16,8 @@ export interface JobDefaults {
 }
 
 /**
- * Returns a job in the form that servers check and store: with all defaults filled in, and with values derived from the
- * rest, such as the signals that its nodes must support. Repeating it changes nothing.
+ * Canonicalizes a job for validation and storage: with all defaults filled in, and with values derived from the rest,
+ * such as the signals that its nodes must support. Idempotent.
  */
 export function canonicalJob(job: Job, defaults: JobDefaults): Job {
   const filled = { ...job, ...SPECIFICATION_WIRE.decode(fillJob(documentOf(job)), 'Job') };
@@ -37,8 +37,8 @@ export function canonicalJob(job: Job, defaults: JobDefaults): Job {
 }
 
 /**
- * Does the same for a job that was read from a document with all defaults filled in. An empty name or type was then
- * given explicitly, and is kept for {@link jobProblems} to report.
+ * Canonicalizes a job that was read from a document with all defaults filled in. An empty name or type was then given
+ * explicitly, and is kept for {@link jobProblems} to report.
  */
 export const canonicalReadJob = (job: Job, defaults: JobDefaults): Job => ({
   ...canonicalJob(job, defaults),

@@ -19,7 +19,7 @@ import { LOG_CONFIG_WIRE } from './log-config.js';
 import { TASK_RESOURCES_WIRE } from './resources.js';
 import { VOLUME_MOUNT_WIRE } from './volumes.js';
 
-/** A service that a proxy connects to. */
+/** An upstream of a proxy. */
 const UPSTREAM_WIRE = wireSchema('ConnectUpstream', {
   destinationName: always(text('DestinationName')),
   destinationNamespace: always(text('DestinationNamespace')),

@@ -11,7 +11,7 @@ export const CONSTRAINT_WIRE = wireSchema('Constraint', {
 });
 export type Constraint = WireOf<typeof CONSTRAINT_WIRE>;
 
-/** A preference for nodes; with a negative weight, an aversion. */
+/** A preference for nodes; with a negative weight, an anti-affinity. */
 export const AFFINITY_WIRE = wireSchema('Affinity', {
   left: always(named('attribute', text('LTarget'))),
   right: always(named('value', text('RTarget'))),

@@ -2,7 +2,7 @@ import type { WireOf } from '../wire/wire-schema.js';
 import { duration, flag, text, textList, wireSchema } from '../wire/wire-schema.js';
 import { always, named } from '../wire/written-form.js';
 
-/** A token that identifies a task, and how the task receives it. */
+/** A workload identity, and how the task receives its token. */
 export const IDENTITY_WIRE = wireSchema('WorkloadIdentity', {
   name: always(text('Name')),
   audience: named('aud', textList('Audience')),
@@ -13,7 +13,7 @@ export const IDENTITY_WIRE = wireSchema('WorkloadIdentity', {
   env: always(flag('Env')),
   /** Whether the token is in a file. */
   file: always(flag('File')),
-  /** Path of that file within the task's folder; by default it is in the folder for secrets. */
+  /** Path of that file within the task's folder; by default it is in the secrets directory. */
   filepath: always(text('Filepath')),
   serviceName: always(text('ServiceName')),
   /** How long a token is valid; 0 for the lifetime of its allocation. */

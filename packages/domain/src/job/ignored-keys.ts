@@ -36,7 +36,7 @@ const unknownVolumes = ({ name: group, volumes }: TaskGroup): readonly string[] 
 const hasAdvertise = ({ services }: { readonly services: readonly Service[] }): boolean =>
   services.some(({ checks }) => checks.some(({ advertise }) => advertise !== ''));
 
-/** A sysbatch job runs on every suitable node, so no node is preferred. */
+/** A sysbatch job runs on every feasible node, so no node is preferred. */
 const PREFERENCES: readonly Rule<Partial<Pick<TaskGroup, 'affinities' | 'spreads'>>>[] = [
   ['affinity in a sysbatch job', ({ affinities = [] }, { type }) => type === 'sysbatch' && affinities.length > 0],
   ['spread in a sysbatch job', ({ spreads = [] }, { type }) => type === 'sysbatch' && spreads.length > 0],
@@ -144,7 +144,7 @@ const OF_TASKS: readonly Rule<Task>[] = [
   ],
 ];
 
-/** Relabeling changes the files of a volume, so it needs the right to write. */
+/** Relabeling changes the files of a volume, so it needs write access. */
 function readOnlyLabels({ name, tasks, volumes }: TaskGroup): readonly string[] {
   const isIgnored = tasks
     .flatMap(({ volumeMounts }) => volumeMounts)

@@ -39,7 +39,7 @@ const VERSION_TAG_WIRE = wireSchema('JobVersionTag', {
 });
 export type VersionTag = WireOf<typeof VERSION_TAG_WIRE>;
 
-/** The specification written by the job's owner. Servers maintain the other fields of a {@link Job}. */
+/** The specification written by the job's author. Servers maintain the other fields of a {@link Job}. */
 const SPECIFICATION = {
   region: text('Region'),
   namespace: text('Namespace'),
@@ -49,7 +49,7 @@ const SPECIFICATION = {
   type: text('Type'),
   /** From 1 to the agent's `job_max_priority`; 0 stands for the default. */
   priority: integer('Priority'),
-  /** Whether a plan is applied entirely or not at all. */
+  /** Whether a plan is applied atomically. */
   allAtOnce: flag('AllAtOnce'),
   datacenters: textList('Datacenters'),
   nodePool: text('NodePool'),
@@ -70,7 +70,7 @@ const SPECIFICATION = {
   vaultNamespace: jsonOnly(text('VaultNamespace')),
 };
 
-/** The specification written by the job's owner. */
+/** The specification written by the job's author. */
 export const SPECIFICATION_WIRE = wireSchema(SPECIFICATION);
 
 /** A job in the API's JSON. */

@@ -5,7 +5,7 @@ import { always, jsonOnly, labelled, named } from '../wire/written-form.js';
 /** Schedule of a periodic job. */
 export const PERIODIC_WIRE = wireSchema('PeriodicConfig', {
   enabled: flag('Enabled', true),
-  /** A single cron expression: the old form. */
+  /** A single cron expression; deprecated. */
   spec: named('cron', text('Spec')),
   specs: named('crons', textList('Specs')),
   specType: jsonOnly(text('SpecType', 'cron')),
@@ -46,6 +46,6 @@ interface Launches {
   readonly dispatched?: boolean;
 }
 
-/** Whether the job itself never runs, but only copies of it: periodically, or when it is dispatched. */
+/** Whether the job is periodic or parameterized, so that only its child jobs run. */
 export const isLaunchedOnly = ({ periodic, parameterized, dispatched = false }: Launches): boolean =>
   periodic !== undefined || (parameterized !== undefined && !dispatched);

@@ -7,7 +7,7 @@ export const LOG_CONFIG_WIRE = wireSchema('LogConfig', {
   maxFiles: integer('MaxFiles', 10),
   maxFileSizeMb: named('max_file_size', integer('MaxFileSizeMB', 10)),
   disabled: flag('Disabled'),
-  /** Old field without effect. */
+  /** Deprecated; has no effect. */
   enabled: optional(flag('Enabled')),
 });
 export type TaskLogConfig = Omit<WireOf<typeof LOG_CONFIG_WIRE>, 'enabled'>;

@@ -2,7 +2,7 @@ import type { WireOf } from '../wire/wire-schema.js';
 import { duration, flag, integer, nullIfZero, text, wireSchema } from '../wire/wire-schema.js';
 import { filledLate } from '../wire/written-form.js';
 
-/** Whether and when a task that has ended is restarted on its node. */
+/** Whether and when a task that has exited is restarted on its node. */
 export const RESTART_POLICY_WIRE = wireSchema('RestartPolicy', {
   attempts: integer('Attempts'),
   /** The period in which `attempts` are counted. */
@@ -53,7 +53,7 @@ export type MigrateStrategy = WireOf<typeof MIGRATE_STRATEGY_WIRE>;
 
 /** How allocations on disconnected nodes are handled. */
 export const DISCONNECT_STRATEGY_WIRE = wireSchema('DisconnectStrategy', {
-  /** How long they may return; 0 if they are lost at once. */
+  /** How long until they count as lost; 0 for immediately. */
   lostAfterMs: filledLate(nullIfZero(duration('LostAfter'))),
   /** How long the node itself keeps them running; 0 for no limit. */
   stopOnClientAfterMs: filledLate(nullIfZero(duration('StopOnClientAfter'))),

@@ -5,9 +5,9 @@ import { AFFINITY_WIRE, CONSTRAINT_WIRE } from './constraint.js';
 
 const PORT_WIRE = wireSchema('Port', {
   label: text('Label'),
-  /** Port on the node; 0 to have one assigned. */
+  /** The host port; 0 for a dynamic one. */
   value: always(named('static', integer('Value'))),
-  /** Port on which the task listens; 0 or -1 for the port on the node. */
+  /** Port on which the task listens; 0 or -1 for the host port. */
   to: always(integer('To')),
   hostNetwork: always(text('HostNetwork')),
   /** Whether other allocations on the node may use the port as well. */
@@ -33,7 +33,7 @@ export const NETWORK_WIRE = wireSchema('NetworkResource', {
   mbits: filledLate(named('mbits', integer('MBits'))),
   dns: named('dns', object('DNS', DNS_WIRE)),
   cni: named('cni', object('CNI', CNI_WIRE)),
-  /** Ports with a number. In job files, they are `port` blocks like the others. */
+  /** Static ports. In job files, they are `port` blocks like the others. */
   reservedPorts: labelled('port', list('ReservedPorts', PORT_WIRE, { sparse: true }), 'Label'),
   dynamicPorts: labelled('port', list('DynamicPorts', PORT_WIRE, { sparse: true }), 'Label'),
 });
@@ -61,16 +61,16 @@ export const TASK_RESOURCES_WIRE = wireSchema('Resources', {
   /** Whole cores reserved for the task, instead of `cpu`. */
   cores: integer('Cores'),
   memoryMb: named('memory', integer('MemoryMB', 300)),
-  /** Upper limit for memory use beyond the reservation, if the node has memory left; 0 for none, -1 for no limit. */
+  /** Hard memory limit for oversubscription; 0 for none, -1 for unlimited. */
   memoryMaxMb: filledLate(named('memory_max', integer('MemoryMaxMB'))),
-  /** Size of the folder for secrets, in MB. */
+  /** Size of the secrets directory, in MB. */
   secretsMb: filledLate(named('secrets', integer('SecretsMB'))),
   /** Accepted without effect: `ephemeral_disk` of the group applies. */
   diskMb: filledLate(named('disk', integer('DiskMB'))),
   iops: filledLate(named('iops', integer('IOPS'))),
   devices: labelled('device', list('Devices', DEVICE_WIRE)),
   numa: named('numa', object('NUMA', NUMA_WIRE)),
-  /** Old form: networks belong to groups. */
+  /** Deprecated: networks belong to groups. */
   networks: named('network', list('Networks', NETWORK_WIRE, { sparse: true })),
 });
 export type TaskResources = WireOf<typeof TASK_RESOURCES_WIRE>;

@@ -5,7 +5,7 @@ import { always } from '../wire/written-form.js';
 /** How a task gets a Vault token. */
 export const VAULT_WIRE = wireSchema('Vault', {
   role: always(text('Role')),
-  /** Old form, which servers do not store. */
+  /** Deprecated; servers do not store it. */
   policies: textList('Policies'),
   namespace: text('Namespace'),
   cluster: always(text('Cluster', 'default')),

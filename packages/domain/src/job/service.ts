@@ -58,7 +58,7 @@ const CHECK_WIRE = wireSchema('ServiceCheck', {
 });
 export type ServiceCheck = WireOf<typeof CHECK_WIRE>;
 
-/** A service through which others find a task. */
+/** A service that a task or group registers for discovery. */
 export const SERVICE_WIRE = wireSchema('Service', {
   name: always(text('Name')),
   tags: textList('Tags'),

@@ -52,7 +52,7 @@ export const TASK_GROUP_WIRE = wireSchema('TaskGroup', {
   maxRunDurationMs: optional(duration('MaxRunDuration')),
   scaling: object('Scaling', SCALING_WIRE),
   consul: object('Consul', CONSUL_WIRE),
-  /** Old forms of `disconnect`, accepted without effect. */
+  /** Deprecated forms of `disconnect`, accepted without effect. */
   stopAfterClientDisconnectMs: optional(duration('StopAfterClientDisconnect')),
   maxClientDisconnectMs: optional(duration('MaxClientDisconnect')),
   preventRescheduleOnLost: filledLate(flag('PreventRescheduleOnLost')),

@@ -60,7 +60,7 @@ export const TASK_WIRE = wireSchema('Task', {
   dispatchPayload: object('DispatchPayload', wireSchema({ file: always(text('File')) })),
   volumeMounts: named('volume_mount', list('VolumeMounts', VOLUME_MOUNT_WIRE)),
   csiPlugin: named('csi_plugin', object('CSIPluginConfig', CSI_PLUGIN_WIRE)),
-  /** Whether the other tasks are stopped when this one ends. */
+  /** Whether the other tasks are stopped when this one exits. */
   leader: always(flag('Leader')),
   shutdownDelayMs: always(duration('ShutdownDelay')),
   killSignal: always(text('KillSignal')),

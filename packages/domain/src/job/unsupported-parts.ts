@@ -3,14 +3,14 @@ import type { Job } from './job.js';
 import type { Task } from './task.js';
 import type { TaskGroup } from './task-group.js';
 
-/** A part of a job file, and how to tell whether a job uses it. */
+/** A feature of a job, and a predicate for whether a job uses it. */
 type Part<T> = readonly [name: string, isIn: (owner: T, job: Job) => boolean];
 
-/** Drivers whose tasks see the files of the node, such as the list of name servers. */
+/** Drivers without filesystem isolation, whose tasks use the host's `resolv.conf`. */
 const WITHOUT_FILES: ReadonlySet<string> = new Set(['raw_exec', 'node']);
 const NETWORK_MODES: ReadonlySet<string> = new Set(['', 'host', 'none', 'bridge']);
 
-/** Tasks start without these parts. */
+/** Tasks start without these features. */
 const LEFT_OUT_OF_GROUPS: readonly Part<TaskGroup>[] = [
   ['consul', ({ consul }) => consul !== undefined],
   [
@@ -27,7 +27,7 @@ const LEFT_OUT_OF_TASKS: readonly Part<Task>[] = [
 const consulBlocks = ({ consul, tasks }: TaskGroup) =>
   [consul, ...tasks.map((task) => task.consul)].filter((block) => block !== undefined);
 
-/** A group would misbehave without these parts: it would lack credentials, or be reachable by the wrong peers. */
+/** A group would misbehave without these features: it would lack credentials, or be reachable by the wrong peers. */
 const ESSENTIAL: readonly Part<TaskGroup>[] = [
   [
     'connect',

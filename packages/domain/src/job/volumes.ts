@@ -43,7 +43,7 @@ export const VOLUME_MOUNT_WIRE = wireSchema('VolumeMount', {
 });
 export type VolumeMount = WireOf<typeof VOLUME_MOUNT_WIRE>;
 
-/** A storage plugin that a task provides. */
+/** A CSI plugin that a task provides. */
 export const CSI_PLUGIN_WIRE = wireSchema('TaskCSIPluginConfig', {
   id: always(named('id', text('ID'))),
   /** `controller`, `node` or `monolith`. */

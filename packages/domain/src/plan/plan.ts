@@ -9,11 +9,11 @@ export interface AllocationStop {
   /** Set if a server decides the status: `lost` or `unknown`. */
   readonly clientStatus?: 'lost' | 'unknown';
   readonly followupEvalId?: string;
-  /** The allocation that takes the place of this one, which has a lower priority. */
+  /** The higher-priority allocation that preempts this one. */
   readonly preemptedBy?: string;
 }
 
-/** Changes that a scheduler requests, by node. The leader checks them again, and omits those that no longer fit. */
+/** Changes that a scheduler requests, by node. The leader verifies them again, and omits those that no longer fit. */
 export interface Plan {
   readonly evalId: string;
   /** Proves that this worker still holds the evaluation. */
@@ -21,7 +21,7 @@ export interface Plan {
   readonly priority: number;
   /** Index of the state that the plan is based on. */
   readonly snapshotIndex: number;
-  /** Whether the plan is applied entirely or not at all. */
+  /** Whether the plan is applied atomically. */
   readonly allAtOnce: boolean;
   readonly job: JobKey;
   /** By node id. */
@@ -32,7 +32,7 @@ export interface Plan {
   readonly deployment?: Deployment | undefined;
   /** Deployments that end with this plan. */
   readonly deploymentUpdates?: readonly DeploymentUpdate[] | undefined;
-  /** Allocations of other jobs that make room, by node id. */
+  /** Allocations to preempt, by node id. */
   readonly nodePreemptions?: Readonly<Record<string, readonly AllocationStop[]>> | undefined;
 }
 
@@ -40,7 +40,7 @@ export interface Plan {
 export interface PlanResult
   extends Pick<Plan, 'nodeUpdate' | 'nodeAllocation' | 'deployment' | 'deploymentUpdates' | 'nodePreemptions'> {
   readonly rejectedNodes: readonly string[];
-  /** If not 0, the plan was based on outdated state: wait for this index and try again. */
+  /** If not 0, the plan was based on stale state: wait for this index and retry. */
   readonly refreshIndex: number;
   /** Index of the write; 0 when nothing was written. */
   readonly allocIndex: number;

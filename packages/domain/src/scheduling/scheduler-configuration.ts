@@ -15,7 +15,7 @@ export const SCHEDULER_ALGORITHMS: readonly string[] = ['binpack', 'spread'];
 export const SCHEDULER_CONFIGURATION_WIRE = wireSchema('SchedulerConfiguration', {
   /** One of {@link SCHEDULER_ALGORITHMS}. */
   algorithm: text('SchedulerAlgorithm', 'binpack'),
-  /** Types of jobs that may evict allocations of less important ones. */
+  /** Job types that may preempt allocations of lower priority. */
   preemption: object('PreemptionConfig', PREEMPTION_WIRE),
   memoryOversubscription: flag('MemoryOversubscriptionEnabled'),
   rejectJobRegistration: flag('RejectJobRegistration'),

@@ -4,15 +4,15 @@ import { duration, fieldInvalid, flag, integer, wireSchema } from '../wire/wire-
 
 /** The region's settings for its servers, `/v1/operator/autopilot/configuration`. */
 export const AUTOPILOT_CONFIGURATION_WIRE = wireSchema('AutopilotConfiguration', {
-  /** Whether dead servers are removed from the storage as soon as others replace them. */
+  /** Whether dead servers are removed as soon as others replace them. */
   cleanupDeadServers: flag('CleanupDeadServers'),
-  /** Age of its state at which a server counts as unhealthy, milliseconds. */
+  /** Maximum lag of a healthy server, in milliseconds. */
   lastContactThresholdMs: durationText('LastContactThreshold'),
-  /** Number of changes that a healthy server may be behind the leader. */
+  /** Maximum number of changes that a healthy server may trail the leader by. */
   maxTrailingLogs: count('MaxTrailingLogs'),
-  /** Number of servers that remain when dead ones are removed. */
+  /** Minimum number of servers to keep when dead ones are removed. */
   minQuorum: count('MinQuorum'),
-  /** How long a new server must be healthy before it counts for the majority, milliseconds. */
+  /** How long a new server must be healthy before it becomes a voter, in milliseconds. */
   serverStabilizationTimeMs: durationText('ServerStabilizationTime'),
   // Settings of Nomad Enterprise, kept without effect.
   enableRedundancyZones: flag('EnableRedundancyZones'),
@@ -32,7 +32,7 @@ export const DEFAULT_AUTOPILOT_CONFIGURATION: AutopilotConfiguration = Object.fr
   serverStabilizationTimeMs: 10_000,
 });
 
-/** Milliseconds; a text such as `30s` in JSON. */
+/** Milliseconds; a string such as `30s` in JSON. */
 function durationText(name: string): WireField<number> {
   const field = duration(name);
   const encode = (ms: number): string => formatGoDuration(msToNanoseconds(ms));

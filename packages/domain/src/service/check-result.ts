@@ -10,7 +10,7 @@ export const CHECK_RESULT_WIRE = wireSchema('CheckResult', {
   service: text('Service'),
   /** Empty for services of a group. */
   task: text('Task'),
-  /** `readiness` for checks that do not decide about the health of the allocation, else `healthiness`. */
+  /** `readiness` for checks that do not affect the health of the allocation, else `healthiness`. */
   mode: text('Mode'),
   /** `pending`, `success` or `failure`. */
   status: text('Status'),

@@ -25,7 +25,7 @@ export const SERVICE_REGISTRATION_WIRE = wireSchema('ServiceRegistration', {
 });
 export type ServiceRegistration = WireOf<typeof SERVICE_REGISTRATION_WIRE>;
 
-/** What only instances with the provider `consul` have, because Consul has it too. */
+/** The additional fields of instances with the provider `consul`. */
 export const CONSUL_SERVICE_WIRE = wireSchema('ConsulService', {
   meta: textMap('Meta'),
   /** `passing`, `warning` or `critical`; empty before the first result, and without checks. */
@@ -41,6 +41,6 @@ export interface ReportedService extends Pick<ServiceRegistration, 'id' | 'servi
 
 /** An instance as the state keeps it. */
 export interface StoredService extends ServiceRegistration, Pick<ReportedService, 'consul'> {
-  /** Whether somebody has deleted it while its node still reports it. */
+  /** Whether it was deleted through the API while its node still reports it. */
   readonly isDeleted: boolean;
 }

@@ -14,8 +14,8 @@ export function isSecretName(name: string): boolean {
 
 const USER_INFO = /\b([a-z][a-z0-9+.-]*:\/\/)([^\s/?#@]*)@/gi;
 
-/** Replaces the credentials of every URL in a text: `postgres://user:pw@host/db` keeps everything but `user:pw`. */
+/** Replaces the credentials of every URL in a string: `postgres://user:pw@host/db` keeps everything but `user:pw`. */
 export function redactUrlCredentials(text: string): string {
-  // Almost no text contains credentials, and this check is cheaper than the replacement.
+  // Almost no string contains credentials, and this check is cheaper than the replacement.
   return text.includes('://') && text.includes('@') ? text.replace(USER_INFO, `$1${REDACTED}@`) : text;
 }

@@ -2,8 +2,8 @@ import { hash, timingSafeEqual } from 'node:crypto';
 import type { Secret } from './secret.js';
 
 /**
- * Digest by which a secret is looked up: SHA-256, hexadecimal. The timing of a search among digests does not reveal how
- * much of a guess is correct. UUIDs are case-insensitive.
+ * Digest by which a secret is looked up: SHA-256, hexadecimal. The timing of a search among digests reveals nothing
+ * about the secret. UUIDs are case-insensitive.
  */
 export function secretDigest(secret: Secret): string {
   return hash('sha256', secret.reveal().toLowerCase(), 'hex');

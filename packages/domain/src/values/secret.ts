@@ -5,7 +5,7 @@ import { inspect } from 'node:util';
 export const REDACTED = '<redacted>';
 
 /**
- * A text that must not leave the process by accident. All implicit conversions (`JSON.stringify`, string conversion,
+ * A string that must not leave the process by accident. All implicit conversions (`JSON.stringify`, string conversion,
  * `util.inspect`, structured logging) return {@link REDACTED}; only {@link Secret.reveal} returns the value. An empty
  * secret is shown as an empty string, so that a missing one remains recognizable.
  */

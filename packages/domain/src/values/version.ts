@@ -56,7 +56,7 @@ export type VersionRange = (version: Version) => boolean;
 /**
  * Parses a range: conditions with `=`, `!=`, `>`, `<`, `>=`, `<=` or `~>` (the last part may be newer), separated by
  * commas. Unless `strict` is set, a prerelease is only in ranges that mention a prerelease of the same version.
- * @returns `undefined` if the text is not a range
+ * @returns `undefined` if the string is not a range
  */
 export function parseVersionRange(text: string, { strict }: { readonly strict: boolean }): VersionRange | undefined {
   const conditions = text.split(',').map((part) => parseCondition(part.trim(), strict));

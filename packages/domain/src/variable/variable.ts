@@ -11,7 +11,7 @@ export interface VariableKey {
 
 const goDuration = (ms: number): string => formatGoDuration(msToNanoseconds(ms));
 
-/** Milliseconds; a text such as `15s` in JSON. */
+/** Milliseconds; a string such as `15s` in JSON. */
 const durationText = (name: string): WireField<number> => ({
   ...duration(name),
   encode: goDuration,
@@ -19,11 +19,11 @@ const durationText = (name: string): WireField<number> => ({
 });
 
 const LOCK_WIRE = wireSchema('VariableLock', {
-  /** Whoever knows it holds the lock. */
+  /** The lock id; whoever knows it holds the lock. */
   id: text('ID'),
-  /** The lock ends if it is not renewed for twice this time. */
+  /** The lock expires if it is not renewed within twice this time. */
   ttlMs: durationText('TTL'),
-  /** How long nobody can lock the variable after that. */
+  /** The lock delay: how long the variable cannot be locked after the lock expires. */
   delayMs: durationText('LockDelay'),
 });
 export type VariableLock = WireOf<typeof LOCK_WIRE>;
@@ -52,7 +52,7 @@ export const VARIABLE_WIRE = wireSchema('Variable', {
   modifyIndex: integer('ModifyIndex'),
   createTimeMs: unixTime('CreateTime'),
   modifyTimeMs: unixTime('ModifyTime'),
-  /** Texts by name. */
+  /** Strings by name. */
   items: {
     ...ITEMS,
     decode: (value, path) => {
@@ -62,10 +62,10 @@ export const VARIABLE_WIRE = wireSchema('Variable', {
   } satisfies typeof ITEMS,
   lock: object('Lock', LOCK_WIRE),
 });
-/** Secret texts that jobs and users read by path. */
+/** A set of secret key-value pairs that jobs and users read by path. */
 export type Variable = WireOf<typeof VARIABLE_WIRE>;
 export type VariableItems = Variable['items'];
-/** What may be seen of a variable without the right to read it. */
+/** The metadata of a variable, visible without permission to read it. */
 export type VariableMetadata = Omit<Variable, 'items'>;
 
 /** The JSON form of a variable or of its metadata; without items or a lock, their fields are missing. */

@@ -8,17 +8,17 @@ const CAPABILITY_WIRE = wireSchema('Capability', {
 });
 export type VolumeCapability = WireOf<typeof CAPABILITY_WIRE>;
 
-/** A folder of one node that was created through the API, for the jobs of its namespace. */
+/** A dynamic host volume: a directory on one node, created through the API for the jobs of its namespace. */
 export const DYNAMIC_VOLUME_WIRE = wireSchema('HostVolume', {
   /** UUID. */
   id: text('ID'),
   name: text('Name'),
   namespace: text('Namespace'),
-  /** Creates and deletes the folder; empty if it existed before. */
+  /** The plugin that creates and deletes the directory; empty for a registered volume. */
   pluginId: text('PluginID'),
   nodeId: text('NodeID'),
   nodePool: text('NodePool'),
-  /** Choose the node, if no `nodeId` was given. */
+  /** Constraints that select the node if no `nodeId` is given. */
   constraints: list('Constraints', CONSTRAINT_WIRE),
   requestedCapacityMinBytes: integer('RequestedCapacityMinBytes'),
   requestedCapacityMaxBytes: integer('RequestedCapacityMaxBytes'),
@@ -37,17 +37,17 @@ export const DYNAMIC_VOLUME_WIRE = wireSchema('HostVolume', {
 });
 export type DynamicVolume = WireOf<typeof DYNAMIC_VOLUME_WIRE>;
 
-/** What a node has to do with a volume. `keep`: it has been created. */
+/** The pending operation of a node on a volume. `keep` means that it has been created. */
 export type VolumeStep = 'create' | 'keep' | 'delete';
 
-/** A volume with the work that its node has to do. */
+/** A volume with its pending operation. */
 export interface StoredVolume extends DynamicVolume {
   readonly step: VolumeStep;
-  /** Why the node could not do it; empty if there was no problem. */
+  /** Why the operation failed; empty otherwise. */
   readonly problem: string;
 }
 
-/** A node's answer to {@link VolumeStep}. */
+/** A node's result for a {@link VolumeStep}. */
 export interface VolumeReport {
   readonly id: string;
   readonly step: VolumeStep;
@@ -57,9 +57,9 @@ export interface VolumeReport {
   readonly capacityBytes: number;
 }
 
-/** A node's request for its volumes, which waits for a change. */
+/** A node's blocking query for its volumes. */
 export interface VolumesQuery {
-  /** The index of the last answer; 0 for an answer at once. */
+  /** The index of the last response; 0 returns immediately. */
   readonly minIndex: number;
   readonly maxWaitMs: number;
 }

@@ -40,7 +40,7 @@ const VOLUME_RULE: BlockRule = {
   },
 };
 
-/** A volume of a node, or of another type that Steppe does not have. */
+/** A host volume, or a volume of a type that Steppe does not support. */
 export interface VolumeFile {
   /** `host` unless the file says otherwise. */
   readonly type: string;

@@ -1,14 +1,14 @@
 import type { WireOf } from '../wire/wire-schema.js';
 import { integer, text, wireSchema } from '../wire/wire-schema.js';
 
-/** Reserves a volume for a group that asked for it with `sticky`, until the job is purged. */
+/** Reserves a volume for a group that requested it with `sticky`, until the job is purged. */
 export const VOLUME_CLAIM_WIRE = wireSchema('VolumeClaim', {
   /** UUID. */
   id: text('ID'),
   namespace: text('Namespace'),
   jobId: text('JobID'),
   taskGroup: text('TaskGroupName'),
-  /** The last allocation that was placed on the volume; it may have ended. */
+  /** The last allocation that was placed on the volume; it may be terminal. */
   allocationId: text('AllocID'),
   volumeId: text('VolumeID'),
   volumeName: text('VolumeName'),

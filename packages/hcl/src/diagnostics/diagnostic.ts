@@ -19,7 +19,7 @@ export const errorAt = (range: SourceRange | undefined, summary: string, detail:
 export const warningAt = (range: SourceRange | undefined, summary: string, detail: string): Diagnostic =>
   diagnosticOf('warning', range, summary, detail);
 
-/** Shortens both texts, because they quote the source, where a single word may be megabytes long. */
+/** Truncates summary and detail, because they quote the source, where a single word may be megabytes long. */
 const diagnosticOf = (
   severity: Diagnostic['severity'],
   range: SourceRange | undefined,

@@ -2,9 +2,9 @@
 export interface BudgetLimits {
   /** One step is one node of an expression, or one element that is visited. */
   readonly steps: number;
-  /** Length of one text in UTF-16 units. */
+  /** Length of one string in UTF-16 units. */
   readonly textLength: number;
-  /** Total length of all created texts in UTF-16 units. */
+  /** Total length of all created strings in UTF-16 units. */
   readonly totalTextLength: number;
   /** Elements of one collection. */
   readonly elements: number;
@@ -44,7 +44,7 @@ export class Budget {
     if (this.#steps > this.#limits.steps) throw new BudgetError(`More than ${this.#limits.steps} steps of evaluation.`);
   }
 
-  /** Call before creating a text. @throws {@link BudgetError} */
+  /** Call before creating a string. @throws {@link BudgetError} */
   takeText(length: number): void {
     const { textLength, totalTextLength } = this.#limits;
     if (length > textLength) throw new BudgetError(`A text would be longer than ${textLength} characters.`);

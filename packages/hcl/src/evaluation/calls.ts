@@ -29,7 +29,7 @@ export function callFunction(call: Call, scope: Scope, evaluator: Evaluation): V
   if (special !== undefined) return special(call, scope, evaluator);
   const found = functions.get(name);
   if (found === undefined) {
-    // Problems with the arguments would not help.
+    // Errors in the arguments would only be noise.
     return evaluator.report(
       nameSpan,
       'Call to unknown function',

@@ -13,7 +13,7 @@ export interface EvaluationOptions {
   readonly functions: ReadonlyMap<string, HclFunction> | undefined;
   readonly budget: Budget;
   /**
-   * How to handle names that are not in scope: `text` keeps a reference as the text `${…}` to be resolved later,
+   * How to handle names that are not in scope: `text` keeps a reference as the string `${…}` to be resolved later,
    * `error` rejects it.
    */
   readonly otherNames: 'text' | 'error';
@@ -23,7 +23,7 @@ export interface EvaluationOptions {
 export interface Evaluation {
   readonly options: EvaluationOptions;
   value(expression: Expression, scope: Scope): Value;
-  /** Evaluates an expression and returns its problems instead of reporting them. */
+  /** Evaluates an expression and returns its diagnostics instead of reporting them. */
   attempt(expression: Expression, scope: Scope): { readonly value: Value; readonly diagnostics: readonly Diagnostic[] };
   /** Reports a problem. @returns an unknown value, with which the evaluation continues */
   report(span: Span, summary: string, detail: string): Value;

@@ -242,7 +242,7 @@ export class Evaluator implements Evaluation {
     if (!this.#kept.has(start)) this.#kept.set(start, { name: rootOf(expression) ?? '', start, end });
   }
 
-  /** @returns whether the whole text is known */
+  /** @returns whether the whole string is known */
   #appendParts(parts: readonly TemplatePart[], scope: Scope, pieces: string[]): boolean {
     let isKnown = true;
     for (const part of parts) {
@@ -303,7 +303,7 @@ export class Evaluator implements Evaluation {
     return isKnown ? object(entries) : unknown(ANY);
   }
 
-  /** The text of a key; `undefined` if it is unknown or invalid. */
+  /** A key as a string; `undefined` if it is unknown or invalid. */
   #keyText(key: Expression, scope: Scope): string | undefined {
     if (rootOf(key) !== undefined && key.kind !== 'variable') {
       this.report(

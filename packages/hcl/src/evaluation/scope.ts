@@ -14,7 +14,7 @@ export class Scope {
     return this.#names.get(name) ?? this.#outer?.get(name);
   }
 
-  /** Returns an inner scope with additional names, which hide outer ones. */
+  /** Returns an inner scope with additional names, which shadow outer ones. */
   with(names: Iterable<readonly [string, Value]>): Scope {
     return new Scope(names, this);
   }

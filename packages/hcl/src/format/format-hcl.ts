@@ -67,7 +67,7 @@ function spaced(tokens: readonly FormatToken[]): string {
   return tokens.map((token, index) => (needsSpace(tokens, index) ? ` ${token.text}` : token.text)).join('');
 }
 
-/** Number of brackets that a line opens, less those that it closes. */
+/** Number of brackets that a line opens, minus those that it closes. */
 const openedBy = (tokens: readonly FormatToken[]): number =>
   tokens.reduce((sum, { kind }) => sum + (kind === 'open' ? 1 : kind === 'close' ? -1 : 0), 0);
 

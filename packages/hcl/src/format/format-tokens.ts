@@ -1,7 +1,7 @@
 import { Scanner } from '../syntax/scanner.js';
 
 /**
- * `text` is part of a quoted text or a heredoc, including quotes and markers. `begin` and `end` delimit `${ … }` and
+ * `text` is part of a quoted string or a heredoc, including quotes and markers. `begin` and `end` delimit `${ … }` and
  * `%{ … }` within it.
  */
 export interface FormatToken {
@@ -57,7 +57,7 @@ class Tokenizer {
     else this.#add(OPENING.has(kind) ? 'open' : CLOSING.has(kind) ? 'close' : 'sign', word);
   }
 
-  /** Reads to the end of the current quoted text or heredoc. */
+  /** Reads to the end of the current quoted string or heredoc. */
   #template(ending: RegExp, isQuoted: boolean): void {
     const scanner = this.#scanner;
     const { text } = scanner;

@@ -8,13 +8,13 @@ import type { ListValue, Value } from '../values/value.js';
 import { list, NULL, text, typeOf } from '../values/value.js';
 import { FunctionError } from './hcl-function.js';
 
-/** The text of an argument with a text parameter. */
+/** The value of a string argument. */
 export function textOf(value: Value | undefined): string {
   if (value?.kind !== 'text') throw unconverted(value);
   return value.text;
 }
 
-/** The number of an argument with a number parameter. */
+/** The value of a number argument. */
 export function numberOf(value: Value | undefined): BigFloat {
   if (value?.kind !== 'number') throw unconverted(value);
   return value.number;
@@ -40,7 +40,9 @@ export function integerAt(args: readonly Value[], position: number): bigint {
 /** Like {@link integerAt}, for values that are compared to lengths. Values beyond the safe range of doubles are rounded. */
 export const countAt = (args: readonly Value[], position: number): number => Number(integerAt(args, position));
 
-/** Creates a text that is not much longer than its source. For longer results, check the budget before creating them. */
+/**
+ * Creates a string that is not much longer than its source. For longer results, check the budget before creating them.
+ */
 export function textWithin(budget: Budget, value: string): Value {
   budget.takeText(value.length);
   return text(value);

@@ -10,7 +10,7 @@ import { loadBcrypt } from './libraries.cjs';
 export interface BcryptOptions {
   /** Each step doubles the time; 14 takes seconds. Default 31, the maximum. */
   readonly maxCost?: number;
-  /** Number of calls after which the function refuses. Default: no limit. */
+  /** Maximum number of calls. Default: no limit. */
   readonly maxCalls?: number;
 }
 

@@ -5,7 +5,10 @@ import type { Value } from '../values/value.js';
 import { list, object, text } from '../values/value.js';
 import { FunctionError } from './hcl-function.js';
 
-/** Parses each line after the first into an object of texts, whose names are in the first line. @throws {@link FunctionError} */
+/**
+ * Parses each line after the first into an object of strings, whose names are in the first line.
+ * @throws {@link FunctionError}
+ */
 export function parseCsv(source: string, budget: Budget): Value {
   const [header, ...rows] = new CsvReader(source).rows(budget);
   if (header === undefined) throw new FunctionError('missing header line');

@@ -1,7 +1,7 @@
 import { MONTHS, WEEKDAYS } from '@steppe/values';
 import { FunctionError } from './hcl-function.js';
 
-/** A time as shown by clocks in its own time zone. */
+/** A wall-clock time with its zone offset. */
 export interface ClockTime {
   /** Such as `2024-02-28T23:30:00`. */
   readonly clock: string;
@@ -9,7 +9,7 @@ export interface ClockTime {
   readonly zone: string;
 }
 
-/** Text in quotes, in which two quotes stand for one; a repeated letter; or anything else. */
+/** A quoted literal, in which two quotes stand for one; a repeated letter; or anything else. */
 const PART = /'((?:[^']|'')*)'|([a-zA-Z])\2*|'|[^a-zA-Z']+/g;
 
 /** Formats a time with a pattern such as `EEE, DD MMM YYYY hh:mm ZZZ`. @throws {@link FunctionError} */

@@ -12,7 +12,7 @@ import { parseJson } from './json-value.js';
 import { parseYaml } from './yaml-value.js';
 import { yamlText } from './yaml-text.js';
 
-/** A function that converts one text into another. */
+/** A function that converts one string into another. */
 const encoding = (work: (value: string) => string): HclFunction => ({
   parameters: [{ name: 'str', type: TEXT }],
   returns: TEXT,
@@ -52,7 +52,7 @@ export const ENCODING_FUNCTIONS: Readonly<Record<string, HclFunction>> = {
     return bytes.toString();
   }),
   urlencode: encoding((value) =>
-    // Converted to bytes first, because unpaired surrogates would cause an error.
+    // Converted to bytes first, because lone surrogates would cause an error.
     encodeURIComponent(Buffer.from(value).toString())
       .replaceAll('%20', '+')
       .replace(/[!'()*]/g, (character) => `%${character.charCodeAt(0).toString(16).toUpperCase()}`),

@@ -18,7 +18,7 @@ const DIRECTIVE = /%([-+ #0]*)(\d*)(\.\d*)?(?:\[(\d+)\])?(.?)/gsu;
 const VERBS = 'vsqdboxXfeEgGt';
 const MAX_WIDTH = 10_000;
 
-/** Splits a format string into literal texts and directives. @throws {@link FunctionError} */
+/** Splits a format string into literal strings and directives. @throws {@link FunctionError} */
 export function parseFormat(format: string): readonly (string | Directive)[] {
   const parts: (string | Directive)[] = [];
   let end = 0;

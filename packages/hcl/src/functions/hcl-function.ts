@@ -15,7 +15,10 @@ export interface Parameter {
 
 /** Resources available to functions. */
 export interface FunctionContext {
-  /** Functions must reserve the size of a text or collection here before creating it, if the size depends on their input. */
+  /**
+   * Functions must reserve the size of a string or collection here before creating it, if the size depends on their
+   * input.
+   */
   readonly budget: Budget;
 }
 

@@ -1,17 +1,17 @@
 import { isIPv4, isIPv6 } from 'node:net';
 import { loadIpaddr } from './libraries.cjs';
 
-/** A range of addresses such as `10.0.0.0/24`. */
+/** A CIDR block such as `10.0.0.0/24`. */
 export interface IpPrefix {
   /** Length of an address in bits: 32 or 128. */
   readonly size: number;
-  /** Number of leading bits that all addresses in the range share. */
+  /** The prefix length in bits. */
   readonly length: number;
   /** The first address. */
   readonly first: bigint;
 }
 
-/** Parses a prefix, ignoring the address bits after it; `undefined` for invalid text. */
+/** Parses a CIDR block and clears its host bits; `undefined` if it is invalid. */
 export function parsePrefix(source: string): IpPrefix | undefined {
   const [, address = '', digits = ''] = /^([^/%]+)\/(\d{1,3})$/.exec(source) ?? [];
   // Unlike ipaddr.js, Node and Go reject octal, hexadecimal and short forms of IPv4 addresses.

@@ -74,7 +74,7 @@ class JsonReader {
     return items;
   }
 
-  /** Reads a text: up to the first quote that is not preceded by an odd number of backslashes. */
+  /** Reads a string: up to the first quote that is not preceded by an odd number of backslashes. */
   #text(): string {
     const start = this.#at;
     let end = start;

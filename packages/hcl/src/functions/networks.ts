@@ -63,7 +63,7 @@ export const NETWORK_FUNCTIONS: Readonly<Record<string, HclFunction>> = {
         const length = extended(prefix, countAt(args, at + 1));
         const hostBits = BigInt(prefix.size - length);
         const count = 1n << hostBits;
-        // Each subnet starts at a multiple of its own size.
+        // Each subnet is aligned to its size.
         const first = ((next + count - 1n) >> hostBits) << hostBits;
         next = first + count;
         if (next > end) throw new FunctionError(`no space is left for a subnet with a prefix of ${length}`, at + 1);

@@ -28,7 +28,7 @@ export const PATTERN_FUNCTIONS: Readonly<Record<string, HclFunction>> = {
   },
 };
 
-/** Upper limit for the length of a result, as every reference in the template may insert everything that matches. */
+/** Upper bound for the length of a result, because every reference in the template may insert the whole match. */
 function longestResult(pattern: CompiledPattern, source: string, template: string): number {
   const kept = pattern.replaceAll(source, '').length;
   const matches = pattern.replaceAll(source, '-').length - kept;

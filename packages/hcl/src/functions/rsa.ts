@@ -43,7 +43,10 @@ function readKey(source: string): KeyObject {
   }
 }
 
-/** Removes the padding itself. Node refuses to, because servers that do this for untrusted data can reveal the key. */
+/**
+ * Strips the padding by hand: Node refuses to, because of padding oracle attacks on servers that decrypt untrusted
+ * data.
+ */
 function decrypted(encrypted: Buffer, key: KeyObject): Buffer | undefined {
   let padded: Buffer;
   try {
@@ -52,6 +55,6 @@ function decrypted(encrypted: Buffer, key: KeyObject): Buffer | undefined {
     return undefined;
   }
   const end = padded.indexOf(0, 2);
-  // Format: 0, 2, at least eight nonzero bytes, 0, text.
+  // Format: 0, 2, at least eight nonzero bytes, 0, plaintext.
   return padded.readUInt16BE(0) === 2 && end >= 10 ? padded.subarray(end + 1) : undefined;
 }

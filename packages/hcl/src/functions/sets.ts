@@ -54,7 +54,7 @@ function intersection(a: readonly Value[], b: readonly Value[]): readonly Value[
   return common;
 }
 
-/** All combinations of one item from each list; the last list varies fastest. */
+/** The Cartesian product; the last list varies fastest. */
 function product(lists: readonly (readonly Value[])[], budget: Budget): readonly Value[] {
   const count = lists.reduce((total, items) => total * items.length, 1);
   budget.takeElements(count);

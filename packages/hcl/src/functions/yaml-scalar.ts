@@ -33,7 +33,7 @@ function numberFrom(source: string): Value | undefined {
   return number(fromInteger(sign === '-' ? -value : value, 512));
 }
 
-/** Converts dates with or without a time to RFC 3339 text. */
+/** Converts dates with or without a time to RFC 3339 strings. */
 function momentFrom(source: string): Value | undefined {
   const match = MOMENT.exec(source);
   if (match === null) return undefined;

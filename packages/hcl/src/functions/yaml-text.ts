@@ -4,7 +4,9 @@ import { formatNumber } from '../values/format-number.js';
 import type { Value } from '../values/value.js';
 import { entriesOf, itemsOf } from './arguments.js';
 
-/** Writes a value as a YAML document with sorted keys, double-quoted texts and keys, and multi-line texts as blocks. */
+/**
+ * Writes a value as a YAML document with sorted keys, double-quoted strings and keys, and multi-line strings as blocks.
+ */
 export function yamlText(value: Value, budget: Budget): string {
   const writer = new YamlWriter(budget);
   writer.write(value, { head: '', indent: '', isBelowKey: false });

@@ -30,7 +30,7 @@ export function parseYaml(source: string, budget: Budget): Value {
 
 const tooDeep = (): BudgetError => new BudgetError(`YAML may be nested ${MAX_DEPTH} levels deep.`);
 
-/** For unclosed brackets, Nomad reports the number of lines up to the end of the text. */
+/** For unclosed brackets, Nomad reports the number of lines up to the end of the input. */
 function syntaxError(source: string, message: string, offset: number): FunctionError {
   const unclosed = /Flow (sequence|map) .*end with a/.exec(message);
   if (unclosed !== null) {

@@ -30,7 +30,7 @@ export interface Hcl1Entry {
   readonly at: Position;
 }
 
-/** The text is neither HCL version 1 nor JSON. Message: `At <line>:<column>: <problem>`. */
+/** The source is neither HCL version 1 nor JSON. Message: `At <line>:<column>: <problem>`. */
 export interface Hcl1SyntaxDetail {
   readonly code: 'HCL_SYNTAX';
   readonly at: Position;

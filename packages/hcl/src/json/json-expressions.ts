@@ -9,9 +9,9 @@ import type { JsonNode, JsonText } from './json-tree.js';
 
 const HAS_TEMPLATE = /[$%]\{/;
 
-/** Converts JSON values to expressions: texts are templates, and everything else is a literal. */
+/** Converts JSON values to expressions: strings are templates, and everything else is a literal. */
 export class JsonExpressions {
-  /** The source, followed by decoded copies of texts that contain both escapes and templates. */
+  /** The source, followed by decoded copies of strings that contain both escapes and templates. */
   readonly source: SourceText;
   readonly #offsets: ReadonlyMap<JsonText, number>;
 
@@ -58,7 +58,7 @@ export class JsonExpressions {
   }
 }
 
-/** Texts with templates whose escapes must be decoded before parsing. */
+/** Strings with templates whose escapes must be decoded before parsing. */
 function templatesIn(node: JsonNode, source: SourceText): readonly JsonText[] {
   switch (node.kind) {
     case 'text':

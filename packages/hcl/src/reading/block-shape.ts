@@ -26,7 +26,8 @@ export interface NestedShape {
 }
 
 /**
- * `free` permits any arguments and blocks, and returns them as plain JavaScript. A block becomes a list of objects, and
- * so does an argument written as an object. `each` permits arguments with any name, which are all read in the same way.
+ * `free` permits any arguments and blocks, and returns them as plain JavaScript values. A block becomes a list of
+ * objects, and so does an argument written as an object. `each` permits arguments with any name, which are all read in
+ * the same way.
  */
 export type ContentShape = BlockShape | 'free' | { readonly each: AttributeShape };

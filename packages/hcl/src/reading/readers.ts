@@ -30,7 +30,7 @@ export const ofType = (type: Type, allowsNull = true): AttributeShape => ({
 /** An argument whose expression itself is the value, such as the name of a type. */
 export const EXPRESSION: AttributeShape = { isExpression: true, read: (value) => value };
 
-/** An integer with a number of bits. */
+/** An integer of the given bit width. */
 export function integerOfBits(bits: number, allowsNull = true): AttributeShape {
   const limit = 2n ** BigInt(bits - 1);
   return {

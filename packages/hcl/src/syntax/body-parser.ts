@@ -309,7 +309,7 @@ function whyNoBlock(kind: TokenKind): string {
     : 'Either a quoted string block label or an opening brace ("{") is expected here.';
 }
 
-/** Offset after a quoted text, or the end of its line if it is not closed there. */
+/** Offset after a quoted string, or the end of its line if it is not closed there. */
 function endOfQuoted(text: string, from: number): number {
   for (let at = from; at < text.length; at += 1) {
     if (text[at] === '"') return at + 1;

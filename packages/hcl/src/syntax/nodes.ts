@@ -49,15 +49,15 @@ export type Expression =
   | Conditional
   | Parentheses;
 
-/** A number, a boolean, null, or a quoted text without templates. */
+/** A number, a boolean, null, or a quoted string without templates. */
 export interface Literal extends Span {
   readonly kind: 'literal';
   readonly value: Value;
-  /** If set, errors refer to the text between the quotes. */
+  /** If set, errors refer to the string between the quotes. */
   readonly isQuoted?: boolean;
 }
 
-/** A quoted text or a heredoc with interpolations or directives. */
+/** A quoted string or a heredoc with interpolations or directives. */
 export interface Template extends Span {
   readonly kind: 'template';
   readonly parts: readonly TemplatePart[];

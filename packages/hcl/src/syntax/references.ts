@@ -12,7 +12,7 @@ type Inner = readonly [expression: Expression, bound: ReadonlySet<string>];
 /** All names that an expression uses from outside, in source order. */
 export function referencesIn(expression: Expression): readonly Reference[] {
   const found: Reference[] = [];
-  // A list of pending expressions instead of recursion, because long chains of operators are deeply nested.
+  // An explicit stack instead of recursion, because long operator chains are deeply nested.
   const open: Inner[] = [[expression, new Set()]];
   for (let next = open.pop(); next !== undefined; next = open.pop()) {
     const [inner, bound] = next;

@@ -6,19 +6,19 @@ import { flushIndentation, structureOf, trimItems } from './template-structure.j
 import type { TokenReader } from './token-reader.js';
 import { SyntaxProblem } from './token-reader.js';
 
-/** Where the current text ends. */
+/** Where the current string ends. */
 interface Ending {
-  /** Offset of the first character after the text, or `undefined` if the text continues. */
+  /** Offset of the first character after the string, or `undefined` if the string continues. */
   at(offset: number): number | undefined;
   /** For a heredoc: returns the offset after it, for an offset within it. */
   readonly after?: (offset: number) => number;
 }
 
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', '"': '"', '\\': '\\' };
-/** Part of a quoted text without special characters. */
+/** Part of a quoted string without special characters. */
 const PLAIN = /[^"\\$%\n\r]*/y;
 
-/** Parses quoted texts and heredocs, including their interpolations. */
+/** Parses quoted strings and heredocs, including their interpolations. */
 export class TemplateParser {
   readonly #reader: TokenReader;
   readonly #parseExpression: () => Expression;
@@ -29,13 +29,13 @@ export class TemplateParser {
     this.#parseExpression = parseExpression;
   }
 
-  /** Parses a quoted text, starting at its opening quote. */
+  /** Parses a quoted string, starting at its opening quote. */
   quoted(): Literal | Template {
     const { scanner } = this.#reader;
     const { start } = scanner;
     const contentStart = scanner.end;
     const { text } = scanner;
-    // Most texts have neither escapes nor templates.
+    // Most strings have neither escapes nor templates.
     PLAIN.lastIndex = contentStart;
     const plain = PLAIN.exec(text)?.[0] ?? '';
     const plainEnd = contentStart + plain.length;
@@ -87,7 +87,7 @@ export class TemplateParser {
     return this.#template(isFlush ? flushIndentation(items) : items, { start, end }, 'heredoc');
   }
 
-  /** Parses a part of the source as a template without escapes, such as a JSON text. */
+  /** Parses a part of the source as a template without escapes, such as a JSON string. */
   between(start: number, end: number): Literal | Template {
     const { items } = this.#items(start, { at: (offset) => (offset >= end ? offset : undefined) }, false, end);
     return this.#template(items, { start, end }, 'bare');
@@ -132,7 +132,7 @@ export class TemplateParser {
       }
       const character = text[at];
       if (character === undefined) {
-        // The text is not code, so it cannot contain further errors.
+        // The string is not code, so it cannot contain further errors.
         reader.scanner.jump(at);
         throw this.#problem(at, at, 'Unterminated template string', 'No closing marker was found for the string.');
       }
@@ -276,7 +276,7 @@ export class TemplateParser {
     scanner.jump(start + (trimsLeft ? 3 : 2));
     scanner.next();
     const value = parse();
-    // If a quoted text is not closed, that error is more helpful.
+    // If a quoted string is not closed, that error is more helpful.
     if (reader.at('quote')) this.quoted();
     if (!reader.at('}') && !reader.at('~}')) {
       throw reader.unexpected(
@@ -300,7 +300,7 @@ export class TemplateParser {
 function endOfPlain(text: string, from: number, limit: number, isQuoted: boolean): number {
   for (let at = from; at < limit; at += 1) {
     const code = text.charCodeAt(at);
-    // Stops at $ and %; in quoted texts also at ", \ and line endings; in heredocs after each newline, where they may
+    // Stops at $ and %; in quoted strings also at ", \ and line endings; in heredocs after each newline, where they may
     // end.
     if (code === 0x24 || code === 0x25) return at;
     if (isQuoted ? code === 0x22 || code === 0x5c || code === 0x0a || code === 0x0d : text.charCodeAt(at - 1) === 0x0a)

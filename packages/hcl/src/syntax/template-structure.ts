@@ -54,7 +54,7 @@ function forEachLineStart(
       if (number === 0 && !atLineStart) return line;
       const indentation = /^[^\S\n]*/.exec(line)?.[0].length ?? 0;
       const isBlank = indentation === line.length && (!isLast(number) || index === items.length - 1);
-      // If a text ends after a newline, the start of the next line belongs to the following item.
+      // If a string ends after a newline, the start of the next line belongs to the following item.
       if (isBlank || (isLast(number) && line === '')) return line;
       return line.slice(visit(indentation));
     });

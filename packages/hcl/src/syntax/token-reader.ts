@@ -18,9 +18,12 @@ function endOfLine(text: string, from: number): number {
   return end.exec(text)?.index ?? text.length;
 }
 
-/** A quoted text or a heredoc whose interpolation is currently parsed. */
+/** A quoted string or a heredoc whose interpolation is currently parsed. */
 export interface OpenText {
-  /** Returns the offset after a heredoc, for an offset within it; `undefined` for a quoted text, which ends with its line. */
+  /**
+   * Returns the offset after a heredoc, for an offset within it; `undefined` for a quoted string, which ends with its
+   * line.
+   */
   readonly after: ((offset: number) => number) | undefined;
   /** Nesting depth around it. */
   readonly nesting: number;
@@ -110,14 +113,14 @@ export class TokenReader {
     this.#nesting -= 1;
   }
 
-  /** Records a text while its interpolation is parsed. */
+  /** Records a string while its interpolation is parsed. */
   enterText(after: OpenText['after']): void {
     this.#openTexts.push({ after, nesting: this.#nesting });
   }
   leaveText(): void {
     this.#openTexts.pop();
   }
-  /** Returns the texts that an error has left open, outermost first, and clears them. */
+  /** Returns the strings that an error has left open, outermost first, and clears them. */
   takeOpenTexts(): readonly OpenText[] {
     return this.#openTexts.splice(0);
   }
@@ -134,7 +137,7 @@ export class TokenReader {
     return errorAt({ source: this.source, start, end }, summary, detail);
   }
 
-  /** Creates the error for a quoted text that is not closed on its line. @param lineEnd - offset of the newline */
+  /** Creates the error for a quoted string that is not closed on its line. @param lineEnd - offset of the newline */
   openText(lineEnd: number): TokenProblem {
     const { text } = this.scanner;
     const end = text.indexOf('\n', lineEnd) + 1 || text.length;
@@ -162,11 +165,11 @@ export class TokenReader {
   }
 }
 
-/** Ends the current argument or block. Parsing continues after it. */
+/** Aborts the current argument or block. Parsing resumes after it. */
 export class SyntaxProblem extends DiagnosticError {}
 
-/** Does the same for a single token that is invalid in any context. */
+/** Likewise, for a single token that is invalid in any context. */
 export class TokenProblem extends SyntaxProblem {}
 
-/** Ends the parsing of a file. */
+/** Aborts the parsing of a file. */
 export class TooComplexError extends DiagnosticError {}

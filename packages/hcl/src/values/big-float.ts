@@ -2,13 +2,16 @@ import { BudgetError } from '../evaluation/budget.js';
 
 /**
  * A binary floating-point number with a given precision, rounded half to even. Doubles do not suffice, because integers
- * beyond 2^53 must stay exact in text. There are no infinities and no negative zero. Every value has a unique form, and
- * small integers, which most numbers are, need no `bigint`.
+ * beyond 2^53 must stay exact in strings. There are no infinities and no negative zero. Every value has a canonical
+ * form, and small integers, which most numbers are, need no `bigint`.
  */
 export type BigFloat = SmallInteger | WideNumber;
 
 interface Precise {
-  /** Precision in bits: 512 for literals and numbers parsed from text, 64 for counts returned by functions, 53 for doubles. */
+  /**
+   * Precision in bits: 512 for literals and numbers parsed from strings, 64 for counts returned by functions, 53 for
+   * doubles.
+   */
   readonly precision: number;
 }
 /** An integer that a double can represent exactly. */
@@ -22,14 +25,16 @@ interface WideNumber extends Precise {
   readonly exponent: number;
 }
 
-/** Precision of literals and numbers parsed from text, in bits. */
+/** Precision of literals and numbers parsed from strings, in bits. */
 const TEXT_PRECISION = 512;
 /** Precision of counts returned by functions, in bits. */
 const COUNT_PRECISION = 64;
 const DOUBLE_PRECISION = 53;
-/** Maximum absolute decimal exponent of literals and texts. */
+/** Maximum absolute decimal exponent of literals and strings. */
 const MAX_DECIMAL_EXPONENT = 4096;
-/** Maximum distance between the first bit and the binary point, which limits numbers to about 10 000 digits. */
+/**
+ * Maximum distance between the most significant bit and the binary point, which limits numbers to about 10 000 digits.
+ */
 const MAX_BINARY_EXPONENT = 32_768;
 const NUMBER_TEXT = /^([+-]?)(\d*)(?:\.(\d*))?(?:[eE]([+-]?\d+))?$/;
 
@@ -37,7 +42,7 @@ const small = (value: number, precision: number): SmallInteger => ({ small: valu
 
 /**
  * Parses a decimal number with an optional sign, fraction and exponent.
- * @returns `undefined` for any other text
+ * @returns `undefined` for any other string
  * @throws {@link BudgetError} for numbers that are too large, too small or too long
  */
 export function parseNumber(text: string): BigFloat | undefined {
@@ -77,7 +82,7 @@ export function toDouble(value: BigFloat): number {
   const { mantissa, exponent } = value;
   const top = bitLength(mantissa) + exponent;
   if (exponent >= 0) return top > 1024 ? (mantissa < 0n ? -Infinity : Infinity) : Number(mantissa << BigInt(exponent));
-  // The smallest doubles have fewer bits. Counting in units of the smallest one avoids rounding twice.
+  // Subnormal doubles have fewer bits. Counting in units of the smallest one avoids double rounding.
   if (top < -1021 && exponent < -1074) return Number(shiftRounded(mantissa, -1074 - exponent)) * Number.MIN_VALUE;
   const half = Math.trunc(exponent / 2);
   return Number(mantissa) * 2 ** half * 2 ** (exponent - half);
@@ -159,7 +164,7 @@ export function compare(a: BigFloat, b: BigFloat): number {
 
 const mantissaOf = (value: BigFloat): bigint => (value.small === undefined ? value.mantissa : BigInt(value.small));
 const exponentOf = (value: BigFloat): number => (value.small === undefined ? value.exponent : 0);
-/** Position of the first bit: the value is less than 2^top. */
+/** Position of the most significant bit: the value is less than 2^top. */
 const topOf = (value: BigFloat): number =>
   value.small === 0 ? -Infinity : bitLength(mantissaOf(value)) + exponentOf(value);
 
@@ -175,7 +180,7 @@ function aligned(a: BigFloat, b: BigFloat): { left: bigint; right: bigint; expon
 
 /** `numerator / denominator × 2^exponent`, rounded once. */
 function quotient(numerator: bigint, denominator: bigint, exponent: number, precision: number): BigFloat {
-  // Two bits more than the precision suffice for correct rounding. The last one says whether there is a remainder.
+  // Two bits more than the precision suffice for correct rounding. The last one is the sticky bit.
   const shift = Math.max(0, precision + 2 + bitLength(denominator) - bitLength(numerator));
   const scaled = numerator << BigInt(shift);
   const result = scaled / denominator;
@@ -184,7 +189,7 @@ function quotient(numerator: bigint, denominator: bigint, exponent: number, prec
   return round((result << 1n) + rest, exponent - shift - 1, precision);
 }
 
-/** Converts `mantissa × 2^exponent` to its unique form. */
+/** Converts `mantissa × 2^exponent` to canonical form. */
 function round(mantissa: bigint, exponent: number, precision: number): BigFloat {
   if (mantissa === 0n) return small(0, precision);
   const surplus = bitLength(mantissa) - precision;
@@ -214,7 +219,7 @@ export function bitLength(value: bigint): number {
   const magnitude = value < 0n ? -value : value;
   const double = Number(magnitude);
   if (double === Infinity) return 1000 + bitLength(magnitude >> 1000n);
-  // The exponent of a double gives the first bit, unless rounding has increased it.
+  // The exponent of a double gives the most significant bit, unless rounding has increased it.
   DOUBLE.setFloat64(0, double);
   const bits = Math.max(0, (DOUBLE.getUint16(0) >> 4) - 1022);
   return bits > DOUBLE_PRECISION && magnitude >> BigInt(bits - 1) === 0n ? bits - 1 : bits;

@@ -28,7 +28,7 @@ const KINDS: readonly Value['kind'][] = [
   'null',
 ];
 
-/** Sort order of sets: texts by bytes, numbers by value, false before true, collections item by item, null last. */
+/** Sort order of sets: strings by bytes, numbers by value, false before true, collections item by item, null last. */
 export function compareValues(a: Value, b: Value): number {
   if (a === b) return 0;
   switch (a.kind) {

@@ -37,7 +37,7 @@ test('keeps every double exact, and prints the same digits as JavaScript', () =>
       const number = fromDouble(value);
       expect(toDouble(number)).toBe(value);
       expect(Number(formatNumber(number))).toBe(value);
-      // The smallest doubles have fewer bits.
+      // Subnormal doubles have fewer bits.
       if (Math.abs(value) < 2 ** -1022) return;
       const digits = (text: string): string =>
         text

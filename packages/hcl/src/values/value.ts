@@ -47,7 +47,7 @@ interface Nested {
   readonly weight: number;
 }
 /**
- * A list, or a set with distinct, sorted items (texts by bytes, numbers by value, false before true). Created with
+ * A list, or a set with distinct, sorted items (strings by bytes, numbers by value, false before true). Created with
  * {@link list} or `setOfValues`.
  */
 export interface ListValue extends Nested {
@@ -104,7 +104,7 @@ export function object(entries: Iterable<readonly [string, Value]>): ObjectValue
 }
 
 /**
- * Cost of traversing a value, in evaluation steps: one for each value in it, and one more for every 16 units of text.
+ * Cost of traversing a value, in evaluation steps: one for each value in it, and one more for every 16 characters.
  * It must be taken from the budget for every operand and argument that is compared, converted or passed to a function.
  */
 export function weightOf(value: Value): number {
@@ -125,7 +125,7 @@ function measure(items: Iterable<Value>): Nested {
   return { depth, weight };
 }
 
-/** If a key is repeated, the last value applies. */
+/** If a key is repeated, the last value wins. */
 function inKeyOrder(entries: Iterable<readonly [string, Value]>): ReadonlyMap<string, Value> {
   const byKey = new Map(entries);
   let previous: string | undefined;

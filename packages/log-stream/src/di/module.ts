@@ -20,7 +20,9 @@ import {
   RecordSink,
 } from './tokens.js';
 
-/** Binds the hub, the agent's `Logger` and the exporter; the assembly binds `LogHubOptions` and `LogSourceOptions`. */
+/**
+ * Binds the hub, the agent's `Logger` and the exporter; the application binds `LogHubOptions` and `LogSourceOptions`.
+ */
 export const logStreamModule = new ContainerModule(({ bind }) => {
   provide(
     bind(DefaultLogHub),

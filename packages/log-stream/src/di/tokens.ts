@@ -15,7 +15,7 @@ export const LogSink = token<core.LogSink>('@steppe/log-stream/LogSink');
 export type RecordSink = core.RecordSink;
 export const RecordSink = token<core.RecordSink>('@steppe/log-stream/RecordSink');
 
-/** The bound sinks; the assembly attaches them to the hub, and closes them after the agent has stopped. */
+/** The bound sinks; the application attaches them to the hub, and closes them after the agent has stopped. */
 export type BoundSinks = core.BoundSinks;
 export const BoundSinks = token<core.BoundSinks>('@steppe/log-stream/BoundSinks');
 

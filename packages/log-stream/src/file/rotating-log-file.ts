@@ -12,7 +12,7 @@ import { LOG_METRICS } from '../metrics.js';
 const DEFAULT_NAME = 'nomad.log';
 /** Readable by the agent's group only, because logs may contain internal addresses. */
 const MODE = 0o640;
-/** Maximum amount of data buffered while the disk is stuck; further lines are lost and counted. */
+/** Maximum amount of data buffered while the disk is stalled; further lines are lost and counted. */
 const MAX_PENDING_BYTES = 16 * 1024 * 1024;
 
 export interface LogFileOptions {

@@ -4,9 +4,9 @@ import type { FeedGap, FeedItem } from '../hub/record-queue.js';
 import type { ByteSink } from '../monitor/byte-sink.js';
 import { FrameWriter } from '../monitor/frame-writer.js';
 
-/** The format of numbered records in a stream. */
+/** The format of a stream of sequenced records. */
 export type FollowEncoding =
-  /** Frames of the monitor, or its plain lines; numbers are not sent, and a gap is a line. */
+  /** Frames of the monitor, or its plain lines; sequence numbers are not sent, and a gap is a line. */
   | 'frames'
   | 'plain'
   /** Server-sent events. */
@@ -152,6 +152,6 @@ class FramedItems implements ItemWriter {
   }
 }
 
-/** The monitor's line for dropped records, extended by their numbers. */
+/** The monitor's line for dropped records, with their sequence numbers. */
 const gapLine = ({ from, to, lost }: FeedGap): string =>
   `[WARN] Monitor dropped ${lost} logs during monitor request: from=${from} to=${to}\n`;

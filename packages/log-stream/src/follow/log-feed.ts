@@ -16,7 +16,7 @@ export type FeedStart =
   | { readonly kind: 'now' }
   /** The oldest available record. */
   | { readonly kind: 'oldest' }
-  /** The record with this number. */
+  /** The record with this sequence number. */
   | { readonly kind: 'sequence'; readonly sequence: number }
   /** The first record at or after this time, in Unix milliseconds. */
   | { readonly kind: 'time'; readonly unixMs: number };
@@ -25,7 +25,7 @@ export interface FeedOptions extends LineStyle, LogFilterOptions {
   /** Threshold of this reader, independent of the agent's. */
   readonly level: LogLevel;
   readonly start: FeedStart;
-  /** Limits the past records to the last ones, this many. */
+  /** Limits the backlog to this many of the newest records. */
   readonly tail?: number;
   /** Whether to continue with new records; otherwise ends after the existing ones. */
   readonly follow: boolean;
@@ -46,8 +46,8 @@ export interface FeedDeps {
 const BATCH = 256;
 
 /**
- * The past and live records of one reader in order. Each is delivered once or is part of a gap with its numbers. Records
- * that exceed the reader's buffer are read from the history while it still has them.
+ * The past and live records of one reader in order. Each is delivered once or is part of a gap with its sequence
+ * number. Records that exceed the reader's buffer are read from the history while it still has them.
  */
 export class LogFeed {
   readonly #options: FeedOptions;

@@ -32,7 +32,7 @@ export class LogFilter {
     this.#clock = clock;
   }
 
-  /** @returns `unknown` if the reader has used up its time for this second */
+  /** @returns `unknown` if the reader has used up its time budget for this second */
   accepts(record: PublishedRecord): boolean | 'unknown' {
     if (!this.#passes(record)) return false;
     const { pattern } = this.#options;

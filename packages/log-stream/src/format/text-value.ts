@@ -102,7 +102,7 @@ function escapeText(text: string): string {
   return out;
 }
 
-/** Escapes the characters that a terminal would interpret, except for line ends and tabs. */
+/** Escapes the characters that a terminal would interpret, except for line endings and tabs. */
 export const escapeControls = (text: string): string =>
   text.replace(CONTROL, (char) => NAMED[char] ?? escapeChar(char));
 

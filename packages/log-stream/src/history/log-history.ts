@@ -1,26 +1,31 @@
 import type { StoredRecord } from './stored-record.js';
 
-/** Time after which reading past records lets other work run, in milliseconds. */
+/** Time slice for reading past records, in milliseconds. */
 export const TURN_MS = 10;
 
-/** A range of record numbers, both ends inclusive. */
+/** A range of sequence numbers, both ends inclusive. */
 export interface SequenceRange {
   readonly from: number;
   readonly to: number;
 }
 
-/** Past records by number. Numbers have no gaps while an agent runs; see {@link unkept} for missing records. */
+/**
+ * Past records by sequence number. The numbers are contiguous while an agent runs; see {@link unkept} for missing
+ * records.
+ */
 export interface LogHistory {
   /**
-   * Reads records from number `from` up to the newest one at the time of the call, oldest first. Yields batches, so that
-   * other work can run in between. Ends early when the signal aborts.
+   * Reads records from sequence number `from` up to the newest one at the time of the call, oldest first. Yields
+   * batches, so that other work can run in between. Ends early when the signal aborts.
    */
   read(from: number, options: { readonly signal: AbortSignal }): AsyncIterable<readonly StoredRecord[]>;
-  /** Number of the first record at or after this time (Unix milliseconds); the next number if there is none. */
+  /**
+   * Sequence number of the first record at or after this time (Unix milliseconds); the next number if there is none.
+   */
   sequenceAt(unixMs: number, options: { readonly signal: AbortSignal }): Promise<number>;
   /**
-   * Number of the first of the last `count` records in the range that `accepts` matches, or of all if there are fewer; `to`
-   * + 1 if none match.
+   * Sequence number of the first of the last `count` records in the range that `accepts` matches, or of all if there
+   * are fewer; `to` + 1 if none match.
    */
   tail(count: number, query: TailQuery, options: { readonly signal: AbortSignal }): Promise<number>;
   /**

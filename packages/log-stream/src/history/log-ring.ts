@@ -16,14 +16,14 @@ import type { RingSegment } from './ring-segment.js';
 import { encodeStoredRecord } from './stored-record.js';
 import type { StoredRecord } from './stored-record.js';
 
-/** The ring deletes whole files. This number of files keeps the part that is deleted at once small. */
+/** The ring deletes whole segments. With this many, each deletion loses only a small part. */
 const SEGMENTS = 8;
 const MIN_SEGMENT_BYTES = 64 * 1024;
-/** Limit for an agent that is restarted again and again and therefore leaves many small files. */
+/** Limit for an agent in a restart loop, which leaves many small files. */
 const MAX_SEGMENTS = 256;
 /** Maximum delay before a record is written, so that records can be written in batches. */
 const WRITE_DELAY_MS = 50;
-/** Maximum amount of data buffered while the disk is stuck; further records are lost to the ring and counted. */
+/** Maximum amount of data buffered while the disk is stalled; further records are lost to the ring and counted. */
 const MAX_PENDING_BYTES = 8 * 1024 * 1024;
 const FOLDER_MODE = 0o700;
 const FILE_MODE = 0o640;
@@ -52,9 +52,9 @@ interface Pending {
 }
 
 /**
- * Keeps the newest records on disk, limited in bytes and age. Stores everything the hub accepts, so that numbers have no
- * gaps; records that are missing anyway (deleted, or lost to a crash or a full disk) are identified by their numbers.
- * Logging never waits for the disk. A crash loses the records of the last moments, because nothing is synced to the medium.
+ * Keeps the newest records on disk, limited in bytes and age. Stores everything the hub accepts, so that numbers have
+ * no gaps; records that are missing anyway (deleted, or lost to a crash or a full disk) are identified by their
+ * numbers. Logging never waits for the disk. A crash loses the most recent records, because nothing is fsynced.
  */
 export class LogRing implements RecordSink, LogHistory {
   readonly level?: LogLevel;
@@ -65,7 +65,7 @@ export class LogRing implements RecordSink, LogHistory {
   readonly #segmentBytes: number;
   /** Oldest first. */
   readonly #segments: RingSegment[] = [];
-  /** Numbers that no record ever had: those skipped after a graceful stop. */
+  /** Sequence numbers that no record ever had: those skipped after a graceful stop. */
   readonly #unused: SequenceRange[] = [];
   #next: number;
   #pending: Pending[] = [];
@@ -78,7 +78,7 @@ export class LogRing implements RecordSink, LogHistory {
   #closed = false;
 
   /**
-   * Takes over the files of an earlier run.
+   * Recovers the segments of an earlier run.
    * @throws LOG_RING_UNUSABLE
    */
   constructor(options: LogRingOptions, { clock, metrics = noMetrics }: LogRingDeps) {
@@ -218,7 +218,7 @@ export class LogRing implements RecordSink, LogHistory {
     }
   }
 
-  /** Takes a file that cannot be read out of the ring, and keeps it. */
+  /** Removes an unreadable segment from the ring, but keeps its file. */
   #inspect(path: string): RingSegment | undefined {
     try {
       const segment = inspectSegment(path);
@@ -226,7 +226,7 @@ export class LogRing implements RecordSink, LogHistory {
       if (segment.last >= segment.first || segment.endedAt !== undefined) return segment;
       renameSync(path, `${path}.unreadable`);
     } catch {
-      // It stays where it is.
+      // The file stays in place.
     }
     this.#countLoss();
     return undefined;

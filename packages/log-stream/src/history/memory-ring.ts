@@ -40,7 +40,7 @@ export class MemoryRing implements RecordSink, LogHistory {
     this.#options = options;
     this.#clock = clock;
     if (options.level !== undefined) this.level = options.level;
-    // Numbers based on the current time are not reused after a restart.
+    // Sequence numbers based on the current time are not reused after a restart.
     this.firstSequence = Math.floor(clock.now()) * 1_000;
     this.#next = this.firstSequence;
   }
@@ -86,7 +86,7 @@ export class MemoryRing implements RecordSink, LogHistory {
       this.#bytes -= oldest.line.length;
       this.#start += 1;
     }
-    // Moving the remaining records takes time proportional to their number, so it is done for many deletions at once.
+    // Compaction takes linear time, so it is amortized over many deletions.
     if (this.#start * 2 > this.#records.length) {
       this.#records = this.#records.slice(this.#start);
       this.#start = 0;

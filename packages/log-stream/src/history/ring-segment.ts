@@ -5,23 +5,23 @@ import { decodeStoredRecord } from './stored-record.js';
 import type { StoredRecord } from './stored-record.js';
 
 const CHUNK_BYTES = 64 * 1024;
-/** Maximum length of a line, which also limits the search for line ends. */
+/** Maximum length of a line, which also limits the search for line endings. */
 export const MAX_LINE_BYTES = 1024 * 1024;
 const LINE_FEED = 0x0a;
 
-/** One file of the ring with the data needed to avoid reading it again. */
+/** One segment file of the ring, with cached metadata. */
 export interface RingSegment {
   readonly path: string;
-  /** Lower bound for the numbers of its records. */
+  /** Lower bound for the sequence numbers of its records. */
   readonly first: number;
-  /** Number of its last record; `first` - 1 while it is empty. */
+  /** Sequence number of its last record; `first` - 1 while it is empty. */
   last: number;
   /** Creation time in Unix milliseconds. */
   readonly begunAt: number;
   /** Time of its last record in Unix milliseconds. */
   lastTime: number;
   bytes: number;
-  /** Set if the agent stopped gracefully with this file: the next number it would have used. */
+  /** Set if the agent stopped gracefully with this file: the next sequence number it would have used. */
   readonly endedAt?: number;
 }
 
@@ -47,7 +47,7 @@ export function inspectSegment(path: string): RingSegment | undefined {
     const { size: bytes, mtimeMs } = fstatSync(fd);
     let last: StoredRecord | undefined;
     let endedAt: number | undefined;
-    // A crash may have cut off the last line, and a full disk any number of lines.
+    // A crash may have truncated the last line, and a full disk any number of lines.
     for (const line of linesBackwards(fd, bytes)) {
       const end = END.exec(line)?.[1];
       if (end !== undefined) endedAt = Number(end);

@@ -7,7 +7,7 @@ import { CallSite } from '../record/call-site.js';
 import { rankOf } from '../record/log-level.js';
 import type { LogField, LogRecord } from '../record/log-record.js';
 
-/** A stored record with its number. */
+/** A stored record with its sequence number. */
 export interface StoredRecord {
   readonly sequence: number;
   readonly record: LogRecord;
@@ -43,7 +43,7 @@ export function encodeStoredRecord(sequence: number, record: LogRecord): string 
   ])}\n`;
 }
 
-/** Returns `undefined` for an invalid line, such as one cut off by a crash. */
+/** Returns `undefined` for an invalid line, such as one truncated by a crash. */
 export function decodeStoredRecord(line: string): StoredRecord | undefined {
   let value: unknown;
   try {

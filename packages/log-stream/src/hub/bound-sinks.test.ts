@@ -22,7 +22,7 @@ function hubWith(sinks: readonly LogSink[], recordSinks: readonly RecordSink[] =
 /** The line without time and level. */
 const textOf = (line: string): string => line.trim().replace(/^\S+ \[\w+\] +/, '');
 
-/** Lets promises that are already resolved run their callbacks. */
+/** Drains the microtask queue. */
 const settle = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve));
 
 /** A sink that writes each line only when the test allows it. */

@@ -18,12 +18,12 @@ type Report = (message: string, fields: LogFields) => void;
 interface Attached {
   readonly sink: Sink;
   readonly flushed: () => Promise<void>;
-  /** Stops the hub from passing on records. */
+  /** Detaches the sink from the hub. */
   readonly detach: () => void;
   readonly report: Report;
 }
 
-/** Time that a sink has to write its last records and to close, milliseconds. */
+/** Timeout for a sink to flush and close, in milliseconds. */
 const CLOSE_MS = 5_000;
 /** Minimum interval between two log records about the same sink, milliseconds. */
 const REPORT_MS = 60_000;
@@ -50,7 +50,7 @@ export class BoundSinks {
     ];
   }
 
-  /** Resolves when every sink has written its records and is closed, or its time is over. Never rejects. */
+  /** Resolves when every sink has written its records and is closed, or has timed out. Never rejects. */
   async close(): Promise<void> {
     const attached = this.#attached;
     this.#attached = [];
@@ -108,7 +108,7 @@ export class BoundSinks {
       metrics.incrCounter(LOG_METRICS.sinkError, 1, { sink: 'hub' });
       if (clock.monotonic() - reportedAt < REPORT_MS) return;
       reportedAt = clock.monotonic();
-      // Later, because the hub discards what is logged while it passes on a record.
+      // Deferred, because the hub discards records that are logged while it dispatches one.
       queueMicrotask(() => logger.warn(message, { ...named, ...fields }));
     };
   }

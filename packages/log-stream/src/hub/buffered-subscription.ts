@@ -1,7 +1,7 @@
 import { RecordRing } from './record-ring.js';
 import type { LogSubscription, SubscribeOptions } from './subscription.js';
 
-// Nomad keeps 512; a burst logged within one turn of the event loop would lose nearly everything there.
+// Nomad buffers 512 records, which would drop most of a synchronous burst.
 const MAX_RECORDS = 16_384;
 const MAX_BYTES = 4 * 1024 * 1024;
 

@@ -3,7 +3,7 @@ import { rankOf } from '../record/log-level.js';
 import type { LogField } from '../record/log-record.js';
 import { sortBytewise } from '../format/json-value.js';
 
-/** The part of the hub that a logger uses. */
+/** The hub's interface for loggers. */
 export interface RecordIntake {
   /** Records below this rank have no reader. */
   readonly lowestRank: number;
@@ -60,7 +60,8 @@ export class HubLogger implements Logger, RecordSource {
 
   /** Uses the lowest level of the agent and all open streams, so that records behind this check reach the streams too. */
   isEnabled(level: RecordLevel): boolean {
-    // Differs from Nomad: there, only the agent's level counts, so such records never reach a stream with a finer level.
+    // Differs from Nomad: there, only the agent's level counts, so such records never reach a stream with a more
+    // verbose level.
     return rankOf(level) >= this.#hub.lowestRank;
   }
 

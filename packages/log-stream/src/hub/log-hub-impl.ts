@@ -164,7 +164,7 @@ export class LogHubImpl implements LogHub, RecordIntake {
   }
 
   accept(source: RecordSource, level: RecordLevel, message: string, fields: LogFields): void {
-    // An output that logs would call itself forever, so its records are discarded.
+    // An output that logs would recurse forever, so its records are discarded.
     if (this.#publishing) return;
     const rank = rankOf(level);
     const sinkRank = this.#levels.rankFor(source.name) ?? rankOf(this.#level);
@@ -226,7 +226,7 @@ export class LogHubImpl implements LogHub, RecordIntake {
     const { location } = this.#sinkStyle;
     const readers = [
       ...this.#subscribers,
-      // Record sinks keep the callers that outputs print, but cause no others to be captured.
+      // Record sinks get the call sites that outputs print, but do not cause any to be captured.
       ...[...this.#recordSinks].map(({ level }) => ({ rank: level === undefined ? ownRank : rankOf(level), location })),
     ];
     const outputs = [...this.#sinks].map(({ level }) => ({

@@ -28,7 +28,7 @@ export interface LogHubOptions {
  * a bound sink returns a promise, the next line follows when it resolves.
  */
 export interface LogSink {
-  /** A coarser threshold for this sink only; the agent's level always applies, too. Default: the agent's level. */
+  /** A higher threshold for this sink only; the agent's level always applies, too. Default: the agent's level. */
   readonly level?: LogLevel;
   /** @param line - one record as text with its line feed; it may span several lines */
   write(line: string, level: RecordLevel): unknown;
@@ -43,7 +43,7 @@ export interface LogSink {
 export interface RecordSink {
   /** Makes the hub accept records from this level for this sink; default the agent's level. */
   readonly level?: LogLevel;
-  /** The lowest number that this sink accepts for the next record; default any. */
+  /** The lowest sequence number that this sink accepts for the next record; default any. */
   readonly firstSequence?: number;
   write(record: PublishedRecord): unknown;
   /** See {@link LogSink.close}. */
@@ -69,11 +69,11 @@ export interface LogHub {
   addRecordSink(sink: RecordSink): () => void;
   /** Opens a bounded buffer of numbered lines, starting at {@link nextSequence}. The caller must close it. */
   openQueue(options: QueueOptions): RecordQueue;
-  /** Number of the next record. */
+  /** Sequence number of the next record. */
   readonly nextSequence: number;
   /** The line formats, for printing records that do not come from the hub. */
   readonly formats: LineFormats;
-  /** Temporary exceptions to the agent's own threshold. */
+  /** Temporary overrides of the agent's own threshold. */
   readonly loggerLevels: readonly LoggerLevel[];
   /**
    * Temporarily sets a different threshold for a logger and its descendants; streams keep theirs.

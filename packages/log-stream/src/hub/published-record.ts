@@ -4,16 +4,13 @@ import type { LogRecord } from '../record/log-record.js';
 export interface LineStyle {
   readonly json: boolean;
   readonly location: boolean;
-  /** JSON only: includes the record's number in the line as `@seq`; default false. */
+  /** JSON only: includes the record's sequence number in the line as `@seq`; default false. */
   readonly numbered?: boolean;
 }
 
 /** A record that the hub has accepted. */
 export interface PublishedRecord {
-  /**
-   * The number of the previous record plus one. The first one of a run is based on the current time, so that numbers are
-   * never reused.
-   */
+  /** The sequence number. The first one of a run is based on the current time, so that numbers are never reused. */
   readonly sequence: number;
   readonly record: LogRecord;
   /** The formatted line with its line feed. Each format is rendered only once. */

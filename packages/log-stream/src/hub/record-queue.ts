@@ -30,7 +30,7 @@ export interface FeedLine {
   readonly line: Uint8Array;
 }
 
-/** A range of record numbers, both ends inclusive, that will not be delivered. */
+/** A range of sequence numbers, both ends inclusive, that will not be delivered. */
 export interface FeedGap {
   readonly kind: 'gap';
   readonly from: number;

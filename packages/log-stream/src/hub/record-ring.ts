@@ -3,7 +3,7 @@ interface Sized {
   readonly length: number;
 }
 
-/** A first-in, first-out buffer that is limited in items and bytes. */
+/** A FIFO buffer, bounded in items and bytes. */
 export class RecordRing<T extends Sized = Uint8Array> {
   readonly #lines: (T | undefined)[];
   readonly #maxBytes: number;

@@ -14,7 +14,7 @@ export interface LoggerLevel {
   readonly expiresAt: number;
 }
 
-/** Temporary exceptions to the agent's own threshold. */
+/** Temporary overrides of the agent's own threshold. */
 export class LoggerLevels {
   readonly #clock: Clock;
   readonly #onChange: () => void;
@@ -28,7 +28,7 @@ export class LoggerLevels {
     this.#onChange = onChange;
   }
 
-  /** The lowest level of all exceptions; above every record's rank if there are none. */
+  /** The lowest level of all overrides; above every record's rank if there are none. */
   get lowestRank(): number {
     return this.#lowestRank;
   }
@@ -58,7 +58,7 @@ export class LoggerLevels {
     return made;
   }
 
-  /** Removes an exception early. @returns whether there was one */
+  /** Removes an override early. @returns whether there was one */
   clear(logger: string): boolean {
     this.#levels.get(logger)?.timer.cancel();
     const was = this.#levels.delete(logger);
@@ -66,7 +66,7 @@ export class LoggerLevels {
     return was;
   }
 
-  /** The rank of the exception with the longest name that matches a logger, if any. */
+  /** The rank of the override with the longest name that matches a logger, if any. */
   rankFor(name: string): number | undefined {
     if (this.#levels.size === 0) return undefined;
     if (!this.#ranks.has(name)) this.#ranks.set(name, this.#find(name));

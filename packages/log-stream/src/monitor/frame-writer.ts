@@ -14,8 +14,8 @@ export interface FrameWriterOptions {
   /** Event name in each frame; empty for none. */
   readonly fileEvent: string;
   /**
-   * Ends frames between characters, for readers that decode each one separately. Differs from Nomad, which cuts anywhere.
-   * Only for valid UTF-8.
+   * Ends frames at character boundaries, for readers that decode each one separately. Differs from Nomad, which splits
+   * anywhere. Only for valid UTF-8.
    */
   readonly wholeCharacters: boolean;
 }

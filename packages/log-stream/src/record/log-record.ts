@@ -25,6 +25,6 @@ export type LineFormat = (record: LogRecord, options: LineFormatOptions) => stri
 export interface LineFormatOptions {
   /** Whether to print the caller, if the record has one. */
   readonly location: boolean;
-  /** JSON only: prints the record's number as `@seq`. */
+  /** JSON only: prints the record's sequence number as `@seq`. */
   readonly sequence?: number;
 }

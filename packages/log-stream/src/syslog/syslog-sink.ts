@@ -10,7 +10,7 @@ import { LOG_METRICS } from '../metrics.js';
 const COMMAND = 'logger';
 /** The tag of all lines, as in Nomad. */
 const TAG = 'nomad';
-/** Maximum amount of data buffered while the system log is stuck; further lines are lost and counted. */
+/** Maximum amount of data buffered while the system log is stalled; further lines are lost and counted. */
 const MAX_PENDING_BYTES = 1024 * 1024;
 const RESTART_MS = 1_000;
 /** Facilities of RFC 5424 in numeric order. */
@@ -138,7 +138,7 @@ function* partsOf(message: string): Generator<string> {
 /** The system log adds its own time and level. */
 const PREAMBLE = /^\S+ \[[A-Z]+\] {1,2}/;
 
-/** Reduces a message to one line, because a line feed would start another message that could choose its own priority. */
+/** Reduces a message to one line, because a line feed could inject another message with its own priority. */
 function messageOf(line: string): string {
   return line
     .replace(/\n$/, '')

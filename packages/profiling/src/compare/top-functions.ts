@@ -5,7 +5,7 @@ import type { StackProfile } from '../stack/stack-profile.js';
 export interface TopFunction {
   readonly functionName: string;
   readonly file: string;
-  /** Value of the samples with this function as the innermost frame. */
+  /** Value of the samples with this function as the leaf frame. */
   readonly flat: number;
   /** Value of the samples with this function anywhere in the stack, counted once per stack. */
   readonly cumulative: number;

@@ -10,7 +10,7 @@ const TEXT_HEADS = {
 
 const EMPTY = 'JavaScript threads have no locks, so this profile is always empty';
 
-/** Stacks that threads waited in, with the values `[times, nanoseconds]`. */
+/** Stacks that threads waited in, with the values `[count, nanoseconds]`. */
 export interface Contentions {
   /** A comment for readers of the profile. */
   readonly comment: string;

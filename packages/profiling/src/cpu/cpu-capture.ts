@@ -14,7 +14,7 @@ export const MAIN_THREAD = 'main';
 
 export interface CpuCaptureOptions {
   readonly durationMs: number;
-  /** Time between two samples of a thread. */
+  /** The sampling interval. */
   readonly intervalMs: number;
 }
 

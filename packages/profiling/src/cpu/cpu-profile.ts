@@ -3,7 +3,7 @@ import type { StackProfile } from '../stack/stack-profile.js';
 import type { ThreadCpuProfile } from './cpu-capture.js';
 import { cpuSamples } from './cpu-samples.js';
 
-/** Time between two samples. A hundred samples per second is Go's rate and causes almost no overhead. */
+/** The sampling interval. A hundred samples per second is Go's rate and causes almost no overhead. */
 export const CPU_INTERVAL_MS = 10;
 
 const COMMENT =
@@ -14,7 +14,7 @@ export interface CpuProfileFacts {
   /** Start of the capture in Unix milliseconds. */
   readonly timeMs: number;
   readonly durationMs: number;
-  /** Time between two samples of a thread. */
+  /** The sampling interval. */
   readonly intervalMs: number;
 }
 

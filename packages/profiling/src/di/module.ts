@@ -31,7 +31,7 @@ import {
   ThreadcreateProfile,
 } from './tokens.js';
 
-/** Binds the profiler and its named profiles; the assembly binds `ProfilerOptions` and `ProcessFacts`. */
+/** Binds the profiler and its named profiles; the application binds `ProfilerOptions` and `ProcessFacts`. */
 export const profilingModule = new ContainerModule(({ bind }) => {
   const logger = namedLogger('agent.profiling');
   provide(bind(SourcePositions), { options: ProfilerOptions }, ({ options }) => new SourcePositionsImpl(options));

@@ -10,7 +10,7 @@ export type ProfilerOptions = core.ProfilerOptions &
   core.StallWatchOptions;
 export const ProfilerOptions = token<ProfilerOptions>('@steppe/profiling/ProfilerOptions');
 
-/** Port: information about the process for profiles; the assembly binds `factsOf(process)`. */
+/** Port: information about the process for profiles; the application binds `factsOf(process)`. */
 export type ProcessFacts = core.ProcessFacts;
 export const ProcessFacts = token<core.ProcessFacts>('@steppe/profiling/ProcessFacts');
 

@@ -33,7 +33,7 @@ describe('goroutine profile', () => {
   test('shows what the main thread does', async () => {
     const { profiler } = newTestProfiler();
     cleanups.push(keepBusy());
-    // A look at the thread may find it collecting garbage.
+    // A sample may hit a garbage collection.
     await eventually(10_000, async () => {
       const { samples } = decodeProfile((await profiler.lookup('goroutine')).bytes);
       const main = samples.find(({ labels }) => labels['thread'] === 'main');

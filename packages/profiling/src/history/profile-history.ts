@@ -10,11 +10,11 @@ import type { StackProfile } from '../stack/stack-profile.js';
 export interface ProfileHistoryOptions {
   /** Length of the history in milliseconds; 0, the default, disables it. */
   readonly historyMs?: number;
-  /** Time between two samples of a thread; default 50 ms, a fifth of a capture's rate. */
+  /** The sampling interval; default 50 ms, a fifth of a capture's rate. */
   readonly historyIntervalMs?: number;
   /**
-   * Length of the pieces that the history consists of; default 60 s. The event loop may stop for some hundredths of a
-   * second between two pieces.
+   * Length of one segment of the history; default 60 s. The event loop may pause for tens of milliseconds between two
+   * segments.
    */
   readonly historyPieceMs?: number;
 }
@@ -25,7 +25,7 @@ export interface ProfileHistoryDeps {
   readonly positions: SourcePositions;
 }
 
-/** Maximum number of distinct stacks per piece; a busy agent has a few hundred. */
+/** Maximum number of distinct stacks per segment; a busy agent has a few hundred. */
 const MAX_STACKS = 2_000;
 
 /**
@@ -62,8 +62,8 @@ export class ProfileHistory implements Startable {
   }
 
   /**
-   * The profile of the last `ms` milliseconds, as far as it is available. Consists of whole pieces, including the current
-   * one up to now.
+   * The profile of the last `ms` milliseconds, as far as it is available. Consists of whole segments, including the
+   * current one up to now.
    * @throws PROFILE_HISTORY_OFF
    */
   async since(ms: number): Promise<StackProfile> {
@@ -86,7 +86,7 @@ export class ProfileHistory implements Startable {
     };
   }
 
-  /** Ends the current piece and adds it to the history. */
+  /** Ends the current segment and adds it to the history. */
   async #cut(): Promise<void> {
     this.#enough.abort(new Error('asked for'));
     await this.#piece?.catch(() => undefined);

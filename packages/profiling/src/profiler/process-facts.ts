@@ -2,7 +2,9 @@ import { readdir } from 'node:fs/promises';
 
 /** Port: information about the process for profiles. */
 export interface ProcessFacts {
-  /** The complete command line. May contain secrets passed as flags, so only callers with debug rights may see it. */
+  /**
+   * The complete command line. May contain secrets passed as flags, so only callers with debug permission may see it.
+   */
   readonly argv: readonly string[];
   memoryUsage(): NodeJS.MemoryUsage;
   /** Types of the resources that keep the event loop alive, one entry each, such as `TCPSocketWrap`. */

@@ -4,7 +4,7 @@ import { Profile } from 'pprof-format';
 import { profilingError } from '../errors.js';
 import type { Frame, StackProfile, StackSample } from './stack-profile.js';
 
-/** Limit for decompressed files, far above the size of any Steppe profile, to protect the memory. */
+/** Limit for decompressed files, far above the size of any Steppe profile, as a guard against decompression bombs. */
 const MAX_BYTES = 256 * 1_024 * 1_024;
 
 /**

@@ -41,7 +41,7 @@ class PprofEncoder {
         new Mapping({
           id: 1,
           filename: this.#strings.dedup(PROGRAM),
-          // Tells readers not to look up symbols themselves.
+          // Tells readers that the profile is already symbolized.
           hasFunctions: true,
           hasFilenames: true,
           hasLineNumbers: true,

@@ -1,6 +1,6 @@
 import type { StackSample } from './stack-profile.js';
 
-/** Collects the stacks above the limit, so that the totals stay correct. */
+/** The overflow bucket for stacks above the limit, so that the totals stay correct. */
 const OTHER: StackSample = { stack: [{ functionName: '(other)', file: '', line: 0 }], values: [] };
 
 /**

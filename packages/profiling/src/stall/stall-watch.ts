@@ -10,7 +10,7 @@ import { StackTotals } from '../stack/stack-totals.js';
 import { STALL_WORKER } from './stall-worker.js';
 
 export interface StallWatchOptions {
-  /** Minimum duration of a stall in milliseconds; 0, the default, disables the watch. */
+  /** Minimum duration of a stall in milliseconds; 0, the default, disables stall detection. */
   readonly stallThresholdMs?: number;
 }
 
@@ -32,9 +32,9 @@ const MAX_STACKS = 1_000;
 const UNSEEN: Frame = { functionName: '(ended before it was sampled)', file: '', line: 0 };
 
 /**
- * Finds the code that blocks the event loop. A separate thread checks whether the main thread responds and records its
- * stack while it does not: first at the threshold, then each time the stall has doubled in length. Each stall counts once,
- * for the stack that took longest.
+ * Finds the code that blocks the event loop. A watchdog thread checks whether the main thread responds and records its
+ * stack while it does not: first at the threshold, then each time the stall has doubled in length. Each stall counts
+ * once, for the stack that took longest.
  */
 export class StallWatch implements Startable, Contentions {
   readonly name = 'stall watch';

@@ -1,7 +1,7 @@
 /**
- * The code of the thread that watches the event loop of the main thread. It checks whether a counter changes; while it does
- * not, it pauses the main thread briefly to read its stack. A sampling profiler does not work here: V8's does not know the
- * names of functions compiled before the sampling started, and a long loop runs exactly such code.
+ * The source of the watchdog thread for the main thread's event loop. It checks whether a counter changes; while it
+ * does not, it pauses the main thread briefly to read its stack. A sampling profiler does not work here: V8's does not
+ * know the names of functions compiled before the sampling started, and a long loop runs exactly such code.
  *
  * Kept as a string, so that it needs no separate file when the program is bundled.
  */

@@ -130,7 +130,7 @@ export class ReverseLink implements Startable {
     if (this.#isRunning) this.#dialSoon(this.#backoff.next());
   }
 
-  /** Opens a session to replace a worn one. Never rejects. */
+  /** Opens a replacement for a session that is running out of stream ids. Never rejects. */
   async #renew(address: string, worn: ServeSession): Promise<void> {
     const node = this.#deps.self();
     if (this.#isRenewing || this.#current?.session !== worn || node === undefined) return;

@@ -155,7 +155,7 @@ export class Http2RpcClient implements RpcClient, Startable {
     const { session, failure } = target;
     const isBarred = failure !== undefined && this.#deps.clock.monotonic() < failure.untilMs;
     if (session?.isOpen === true) {
-      // It stays in use until its replacement is open.
+      // The old session stays in use until its replacement is open.
       if (session.isWorn && !isBarred) this.#dial(target, address, region).catch(() => undefined);
       return session;
     }

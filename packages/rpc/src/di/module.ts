@@ -21,7 +21,9 @@ import {
   RpcServerOptions,
 } from './tokens.js';
 
-/** Binds `RpcClient`, which calls servers. The assembly must bind `RpcSelf`, `RpcSecurity` and `RpcClientOptions`. */
+/**
+ * Binds `RpcClient`, which calls servers. The application must bind `RpcSelf`, `RpcSecurity` and `RpcClientOptions`.
+ */
 export const rpcClientModule = new ContainerModule(({ bind }) => {
   provide(
     bind(Http2RpcClient),
@@ -42,7 +44,7 @@ export const rpcClientModule = new ContainerModule(({ bind }) => {
 
 /**
  * Binds the RPC listener with all contributed endpoints, and the sessions on which client agents can be called. The
- * assembly must bind `RpcServerOptions`, `RpcSelf`, `RpcSecurity` and `NodeKeys`.
+ * application must bind `RpcServerOptions`, `RpcSelf`, `RpcSecurity` and `NodeKeys`.
  */
 export const rpcServerModule = new ContainerModule(({ bind }) => {
   provide(
@@ -68,8 +70,8 @@ export const rpcServerModule = new ContainerModule(({ bind }) => {
 });
 
 /**
- * Binds the connection on which a server calls a client agent. The assembly must bind `ReverseSelf`, `ReverseServers`,
- * `RpcSecurity` and `ReverseLinkOptions`.
+ * Binds the connection on which a server calls a client agent. The application must bind `ReverseSelf`,
+ * `ReverseServers`, `RpcSecurity` and `ReverseLinkOptions`.
  */
 export const reverseLinkModule = new ContainerModule(({ bind }) => {
   provide(

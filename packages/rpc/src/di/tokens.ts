@@ -1,11 +1,11 @@
 import { token } from '@steppe/runtime/di';
 import type * as core from '../index.js';
 
-/** Contribution point: methods that this agent answers. The key is the method name. */
+/** Contribution point: methods that this agent serves. The key is the method name. */
 export type RpcContribution = core.RpcContribution;
 export const RpcContribution = token<core.RpcContribution>('@steppe/rpc/RpcContribution');
 
-/** Contribution point: methods that a client agent answers on its reverse link. The key is the method name. */
+/** Contribution point: methods that a client agent serves on its reverse link. The key is the method name. */
 export type ReverseRpcContribution = core.RpcContribution;
 export const ReverseRpcContribution = token<core.RpcContribution>('@steppe/rpc/ReverseRpcContribution');
 

@@ -12,7 +12,7 @@ type Side = 'dialler' | 'listener';
 
 /**
  * The data that both proofs of a handshake cover: the exact bytes of both hellos, including nonces, roles, regions, ids
- * and direction. It differs in every handshake, so that recorded proofs are useless.
+ * and direction. It differs in every handshake, which prevents replay attacks.
  */
 export function transcriptOf(dialler: Buffer, listener: Buffer): Buffer {
   const length = Buffer.alloc(4);
@@ -20,7 +20,7 @@ export function transcriptOf(dialler: Buffer, listener: Buffer): Buffer {
   return createHash('sha256').update('steppe-rpc hello 1').update(length).update(dialler).update(listener).digest();
 }
 
-/** Proves that one side has a key. The proof includes the side, so that it cannot be sent back to its sender. */
+/** Proves that one side has a key. The proof includes the side, which prevents reflection attacks. */
 export function prove(key: Secret, side: Side, transcript: Buffer): Buffer {
   // The gossip key encrypts packets, so the proof uses a derived key.
   const derived = hkdfSync('sha256', Buffer.from(key.reveal(), 'base64'), '', 'steppe-rpc challenge 1', NONCE_BYTES);

@@ -13,7 +13,7 @@ const SIGNED_PREFIX = Buffer.from('steppe-rpc listener 1');
 export interface ClientKey {
   /** Shared by clients and servers; proves that a dialler is a client. */
   readonly secret: Secret;
-  /** Verifies the signatures of servers. Clients cannot sign, so they cannot pose as servers to each other. */
+  /** Verifies the signatures of servers. Clients cannot sign, so they cannot impersonate servers to each other. */
   readonly serverPublicKey: KeyObject;
 }
 

@@ -26,7 +26,7 @@ export interface DiallerHandshake {
 
 /**
  * The dialler's part of the handshake: preface and hello; the listener's hello and proofs; the dialler's proofs; the
- * listener's consent. The listener proves its identity first, so an unknown listener only learns that someone
+ * listener's acceptance. The listener proves its identity first, so an unknown listener only learns that someone
  * connected. On a reverse session, the dialler also proves its node id.
  * @throws Refusal, PeerRefusedUs, ConnectionEnded, errors of the socket
  */
@@ -69,7 +69,7 @@ async function greet(
   return { ...identity, authentication, remoteAddress: socket.remoteAddress ?? '' };
 }
 
-/** Both sides must use the same type of authentication, so that a peer cannot negotiate a weaker one. */
+/** Both sides must use the same type of authentication, which prevents downgrade attacks. */
 export function checkAuthentication(hello: Hello, { authentication }: ConnectionSecurity): void {
   if (hello.authentication === authentication) return;
   const hint = authentication === 'none' && hello.authentication === 'cluster-key' ? KEY_HINT : '';

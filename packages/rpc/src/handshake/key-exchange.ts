@@ -8,7 +8,7 @@ import { Refusal } from './refusal.js';
 import type { ConnectionSecurity } from './security.js';
 
 /**
- * The listener's part of the authentication `cluster-key`: proves each of its keys, then verifies the dialler's proof.
+ * The listener's part of `cluster-key` authentication: proves each of its keys, then verifies the dialler's proof.
  * @throws Refusal `key`, `role`, `protocol`
  */
 export async function challengeDialler(

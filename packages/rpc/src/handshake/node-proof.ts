@@ -5,8 +5,8 @@ import { quote, Refusal } from './refusal.js';
 /** Provides the keys with which a listener verifies nodes. */
 export interface NodeKeys {
   /**
-   * Returns {@link nodeKeyOf} the secret that a node has registered with, or `undefined` if it has not. May wait for a
-   * pending registration, but not as long as the handshake timeout.
+   * Returns the {@link nodeKeyOf} digest of a node's secret, or `undefined` if the node is not registered. May wait for
+   * a pending registration, but not as long as the handshake timeout.
    * @param signal - aborts when the node has disconnected
    */
   keyOf(nodeId: string, signal: AbortSignal): Promise<string | undefined>;

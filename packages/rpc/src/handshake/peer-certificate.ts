@@ -15,7 +15,7 @@ interface AgentName {
  * @param subjectAltName - as formatted by `node:tls`: `DNS:server.global.nomad, DNS:localhost, IP Address:127.0.0.1`
  */
 function dnsNames(subjectAltName: string): readonly string[] {
-  // Node.js quotes names with special characters. The quoted text must not be parsed as entries.
+  // Node.js quotes names with special characters. The quoted string must not be parsed as entries.
   const unquoted = subjectAltName.replaceAll(/"(?:[^"\\]|\\.)*"/g, '');
   return unquoted.split(', ').flatMap((entry) => (entry.startsWith('DNS:') ? [entry.slice('DNS:'.length)] : []));
 }
@@ -35,7 +35,7 @@ export function agentNames(subjectAltName: string): readonly AgentName[] {
 export function checkCertificate(socket: TLSSocket, identity: RpcIdentity, tls: RpcTls): void {
   const { subjectaltname = '' } = socket.getPeerCertificate();
   if (!socket.authorized) {
-    // A code, despite its type.
+    // An error code, although it is typed as an `Error`.
     const reason = socket.authorizationError as unknown as string | null;
     throw new Refusal('certificate', `TLS failed: ${reason ?? 'no certificate'}`);
   }

@@ -11,5 +11,5 @@ export class Refusal extends Error {
   }
 }
 
-/** Quotes a name announced by a peer, so that it cannot start a new line in a log. */
+/** Quotes a name announced by a peer, to prevent log injection. */
 export const quote = (name: string): string => JSON.stringify(name);

@@ -12,9 +12,9 @@ export interface RpcTls {
   /** OpenSSL cipher list. Default: that of Node.js. */
   readonly ciphers?: string;
   /**
-   * Nomad's `verify_server_hostname`. A server always needs `server.<region>.nomad` in its certificate. `true`: a client
-   * needs that or `client.<region>.nomad`. `false`: a certificate without such a name is also valid for a client, unless
-   * it is for the command line.
+   * Nomad's `verify_server_hostname`. A server always needs `server.<region>.nomad` in its certificate. `true`: a
+   * client needs that or `client.<region>.nomad`. `false`: a certificate without such a name is also valid for a
+   * client, unless it is a CLI certificate.
    */
   readonly verifyServerHostname: boolean;
 }

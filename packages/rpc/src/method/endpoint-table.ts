@@ -1,7 +1,7 @@
 import { collectByKey } from '@steppe/runtime';
 import type { RpcEndpoint, RpcStreamEndpoint, RpcUnaryEndpoint } from './rpc-endpoint.js';
 
-/** The methods that an agent answers, by name. */
+/** The methods that an agent serves, by name. */
 export type EndpointTable = ReadonlyMap<string, RpcEndpoint>;
 
 /** @throws an `Error` that names the method if two endpoints have the same one */

@@ -7,20 +7,20 @@ export interface RpcCallContext {
   /** The caller. */
   readonly peer: RpcPeerIdentity;
   /**
-   * The body after the request, for a method that takes one; otherwise empty. Can be read once. The caller has to wait
-   * while it is not read. The iteration throws if the caller stops before the end.
+   * The body after the request, for a method that takes one; otherwise empty. Can be read once. The caller is blocked
+   * until it is read. The iteration throws if the caller stops before the end.
    */
   readonly body: AsyncIterable<Uint8Array>;
 }
 
-/** Answers one method. The message and code of a rejection are sent to the caller. */
+/** Serves one method. The message and code of a rejection are sent to the caller. */
 export interface RpcUnaryEndpoint {
   readonly method: RpcMethod<never, unknown>;
   handle(request: never, context: RpcCallContext): Promise<unknown>;
 }
 
 /**
- * Answers one streaming method. The next item is only requested when the caller can receive it. When the caller stops,
+ * Serves one streaming method. The next item is only requested when the caller can receive it. When the caller stops,
  * the context's signal aborts and the iterator is closed. Errors thrown by the iteration are sent to the caller.
  */
 export interface RpcStreamEndpoint {
@@ -31,7 +31,7 @@ export interface RpcStreamEndpoint {
 
 export type RpcEndpoint = RpcUnaryEndpoint | RpcStreamEndpoint;
 
-/** Contribution point: methods that this agent answers. Duplicate names prevent the agent from starting. */
+/** Contribution point: methods that this agent serves. Duplicate names prevent the agent from starting. */
 export interface RpcContribution {
   readonly endpoints: readonly RpcEndpoint[];
 }

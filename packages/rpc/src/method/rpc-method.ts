@@ -16,7 +16,7 @@ type TrustedInput<Request> =
 interface StreamOptions<Items extends RpcItemKind> {
   /** Default: `json`. */
   readonly items?: Items;
-  /** Whether the request is followed by a body of bytes. Default: no. */
+  /** Whether the request is followed by a body of bytes. Default: false. */
   readonly takesBody?: boolean;
 }
 
@@ -34,7 +34,7 @@ export interface RpcMethod<Request, Reply> {
   readonly callers: readonly PeerRole[];
   /** Decodes each request before the handler gets it. */
   readonly schema?: RpcRequestSchema<unknown>;
-  /** Never set; only carries the types. */
+  /** A phantom field that only carries the types. */
   readonly types?: (request: Request) => Reply;
 }
 
@@ -51,7 +51,7 @@ export interface RpcStream<Request, Item> {
   readonly items: RpcItemKind;
   /** Whether the request is followed by a body of any length, sent as fast as the peer accepts it. */
   readonly takesBody: boolean;
-  /** Never set; only carries the types. */
+  /** A phantom field that only carries the types. */
   readonly types?: (request: Request) => Item;
 }
 

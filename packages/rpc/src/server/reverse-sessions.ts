@@ -36,8 +36,7 @@ interface Entry {
 }
 
 /**
- * The newest session of a node wins. The previous one is closed, because no one would use it any more, unless it was
- * worn: then the node has replaced it, and it ends after its calls.
+ * The newest session of a node wins. The previous one is closed, unless it ran out of stream ids: then it is drained.
  */
 export class ReverseSessionTable implements ReverseSessions {
   readonly #sessions = new Map<string, Entry>();
@@ -80,7 +79,7 @@ export class ReverseSessionTable implements ReverseSessions {
     this.#tell({ nodeId, kind: 'disconnected' });
   }
 
-  /** Callers that still use a worn session are redirected to its successor. */
+  /** Callers that still use an exhausted session are redirected to its replacement. */
   #successorOf(session: CallSession): CallSession {
     if (session.isOpen || !session.isWorn) return session;
     return this.#sessions.get(session.peer.id)?.session ?? session;

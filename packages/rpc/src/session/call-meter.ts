@@ -56,7 +56,8 @@ export class CallMeter {
   }
 
   /**
-   * @param method - the name, or `unknown` for a remote name that this agent does not have, because those are unlimited
+   * @param method - the name, or `unknown` for a remote name that this agent does not have, to bound the label's
+   * cardinality
    */
   received(method: string): MeteredCall {
     const labels = this.#labelsOf(method);

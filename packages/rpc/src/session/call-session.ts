@@ -30,7 +30,7 @@ export interface RpcCallOptions {
 
 export interface RpcStreamCallOptions extends RpcCallOptions {
   /**
-   * The body after the request, for a method that takes one. Read in chunks when the peer has room. An error thrown by
+   * The body after the request, for a method that takes one. Read as fast as flow control allows. An error thrown by
    * the iteration fails the call. The iterator is closed if the call ends first.
    */
   readonly body?: AsyncIterable<Uint8Array>;
@@ -100,12 +100,12 @@ export class CallSession implements RpcCaller {
     return !this.#session.closed && !this.#session.destroyed;
   }
 
-  /** Whether another session should take over, because this one is running out of stream ids. */
+  /** Whether the session should be replaced, because it is running out of stream ids. */
   get isWorn(): boolean {
     return this.#isWorn;
   }
 
-  /** Accepts no more calls, and closes the session when the open ones have ended. */
+  /** Drains the session: accepts no more calls, and closes it when the open ones have ended. */
   retire(): void {
     this.#session.close();
   }

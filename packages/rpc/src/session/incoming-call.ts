@@ -47,7 +47,7 @@ class CallerStopped extends Error {
   }
 }
 
-/** The answering side of one stream. */
+/** The server side of one stream. */
 export class IncomingCall implements RpcCallContext {
   readonly peer: RpcPeerIdentity;
   readonly #stream: ServerHttp2Stream;
@@ -62,7 +62,7 @@ export class IncomingCall implements RpcCallContext {
   #abort: AbortController | undefined;
   /** Why the call ended before its reply was complete. */
   #stopped: { readonly reason: unknown } | undefined;
-  /** Holds back the producer until there is room in the stream. */
+  /** Blocks the producer while the stream applies backpressure. */
   readonly #gate = new Gate();
   /** Closes the iterator that produces the items. */
   #closeItems: (() => void) | undefined;
@@ -94,7 +94,7 @@ export class IncomingCall implements RpcCallContext {
     stream.once('close', this.#onStopped);
   }
 
-  /** Only created on request, because most handlers never use it. */
+  /** Created lazily, because most handlers never use it. */
   get signal(): AbortSignal {
     if (this.#abort === undefined) {
       this.#abort = new AbortController();

@@ -42,7 +42,7 @@ export class OutgoingCall {
   #deadline: Timer | undefined;
   #grace: Timer | undefined;
   #isOver = false;
-  /** Holds back the sender of the body until there is room in the stream. */
+  /** Blocks the producer of the body while the stream applies backpressure. */
   readonly #gate = new Gate();
   /** Closes the iterator that produces the body. */
   #closeBody: (() => void) | undefined;

@@ -26,7 +26,7 @@ export interface ServeSessionDeps {
   readonly logger: Logger;
   readonly meter: CallMeter;
   readonly onClose: () => void;
-  /** Called for each call after which another session should take over. */
+  /** Called for each call once the session is running out of stream ids. */
   readonly onWorn?: () => void;
 }
 
@@ -42,7 +42,7 @@ interface Refused {
   readonly error: RpcError;
 }
 
-/** The answering side of an authenticated connection. */
+/** The server side of an authenticated connection. */
 export class ServeSession {
   readonly peer: RpcPeerIdentity;
   readonly #options: ServeSessionOptions;

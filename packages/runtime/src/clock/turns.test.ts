@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { Clock } from './clock.js';
 import { Turns } from './turns.js';
 
-/** A clock that is set manually. Its timers fire as soon as other tasks have run. */
+/** A manual clock whose timers fire on the next event loop iteration. */
 function clockAt() {
   const time = { ms: 0 };
   const clock: Pick<Clock, 'monotonic' | 'setTimer'> = {

@@ -1,4 +1,4 @@
-/** An item that several parties can contribute to one place. */
+/** An item bound to a contribution point. */
 export interface Contribution {
   /** Lower values come first; equal values keep the order in which they were bound. Default: 0. */
   readonly order?: number;

@@ -13,7 +13,8 @@ export const runtimeModule = new ContainerModule(({ bind }) => {
   provide(bind(Clock), {}, () => new SystemClock());
   provide(bind(Random), {}, () => new SystemRandom());
   provide(bind(DefaultMetrics), { clock: Clock }, (deps) => new MetricsRegistry({ prefix: 'nomad' }, deps));
-  // The class was the token once. It only works for modules that import the same copy of this package.
+  // The class is also a token, for compatibility. That works only for modules that import the same copy of this
+  // package.
   bind(MetricsRegistry).toService(DefaultMetrics);
   bind(Metrics).toService(MetricsRegistry);
   bind(MetricsReader).toService(MetricsRegistry);

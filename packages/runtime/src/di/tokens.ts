@@ -18,7 +18,7 @@ export const Metrics = token<core.Metrics>('@steppe/runtime/Metrics');
 export type MetricsReader = core.MetricsReader;
 export const MetricsReader = token<core.MetricsReader>('@steppe/runtime/MetricsReader');
 
-/** The built-in registry, from which `Metrics` and `MetricsReader` come. */
+/** The built-in registry behind `Metrics` and `MetricsReader`. */
 export const DefaultMetrics = token<core.MetricsRegistry>('@steppe/runtime/DefaultMetrics');
 
 /** Contribution point: gauges that are measured when metrics are read. */

@@ -30,7 +30,7 @@ export interface Logger {
   info(message: string, fields?: LogFields): void;
   warn(message: string, fields?: LogFields): void;
   error(message: string, fields?: LogFields): void;
-  /** Whether records of this level are used anywhere. Only needed to avoid expensive computations. */
+  /** Whether any sink consumes records of this level. Only needed to skip expensive computations. */
   isEnabled(level: RecordLevel): boolean;
   /** Returns a logger with `name` appended after a dot. */
   named(name: string): Logger;

@@ -1,4 +1,4 @@
-/** Number of values that an aggregate remembers for quantiles. */
+/** Number of values that an aggregate retains for quantiles. */
 const MAX_VALUES = 256;
 
 /** Distribution of the values of one series within an interval. */
@@ -32,7 +32,7 @@ export class Aggregate {
     return Math.sqrt(Math.max(0, variance));
   }
 
-  /** Some of the values, each with the number of values that it stands for. */
+  /** The sampled values, each with its weight. */
   get weighted(): readonly (readonly [value: number, weight: number])[] {
     return this.#values.map((value) => [value, this.#step]);
   }

@@ -7,6 +7,6 @@ import type { Metrics } from './metrics.js';
 export interface MetricSource {
   /** For log messages. */
   readonly name: string;
-  /** Sets gauges to their current values, and adds to each counter its total. */
+  /** Sets gauges to their current values, and increments each counter by its total. */
   collect(metrics: Omit<Metrics, 'addSample'>): void | Promise<void>;
 }

@@ -11,9 +11,9 @@ import type {
 } from './metrics.js';
 
 export interface MetricsRegistryOptions {
-  /** First part of every metric name. Default: none. */
+  /** Prefix of every metric name. Default: none. */
   readonly prefix?: string;
-  /** Second part of gauge names. Default: none. */
+  /** Added to gauge names after `prefix`. Default: none. */
   readonly gaugePrefix?: string;
   /** Labels of every metric, such as the name of the host. Default: none. */
   readonly labels?: MetricLabels;
@@ -22,8 +22,8 @@ export interface MetricsRegistryOptions {
   /** Number of intervals to keep, including the current one. Default: 6. */
   readonly retainedIntervals?: number;
   /**
-   * Maximum number of series of each kind, so that hostile labels cannot exhaust the memory. A further one replaces
-   * those without a value in the retained intervals, or is dropped. Gauges are never replaced. Default: 10,000.
+   * Maximum number of series of each kind, so that hostile labels cannot exhaust the memory. At the limit, a new series
+   * evicts those without a value in the retained intervals, or is dropped. Gauges are never evicted. Default: 10,000.
    */
   readonly maxSeries?: number;
   /** Whether to keep a metric, given its name with `prefix` but without `gaugePrefix`. Default: all. */
@@ -72,7 +72,7 @@ export class MetricsRegistry implements Metrics, MetricsReader {
   readonly #gauges = new Map<string, Series & { value: number }>();
   readonly #counters = new Map<string, Total>();
   readonly #samples = new Map<string, Total>();
-  /** Complete names by the given ones; `undefined` for metrics that are not kept. */
+  /** Cache of full names by short name; `undefined` for metrics that are filtered out. */
   readonly #names = new Map<string, string | undefined>();
   /** Interval in which idle series were last removed. */
   #tidiedIn = -1;
@@ -187,7 +187,7 @@ export class MetricsRegistry implements Metrics, MetricsReader {
     return interval;
   }
 
-  /** The complete name of a metric; `undefined` if it is not kept. */
+  /** The full name of a metric; `undefined` if it is filtered out. */
   #keptName(name: string): string | undefined {
     if (this.#names.has(name)) return this.#names.get(name);
     const full = this.#fullName(name);

@@ -1,4 +1,4 @@
-/** Dimensions of a metric. Each should have few different values. */
+/** Dimensions of a metric. Keep their cardinality low. */
 export type MetricLabels = Readonly<Record<string, string>>;
 
 /**

@@ -12,7 +12,10 @@ export function makePrivateFolder(folder: string): void {
   throw new Error(`${folder} is accessible to other users: give it to this user, and set its mode to 700`);
 }
 
-/** Paths of the sockets in a folder. If they are too long, the folder is kept open and they lead through its file descriptor. */
+/**
+ * Paths of the sockets in a folder. If they are too long, the folder is kept open and they are resolved through its
+ * file descriptor.
+ */
 export class SocketFolder {
   readonly #folder: string;
   #descriptor: number | undefined;

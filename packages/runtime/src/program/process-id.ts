@@ -9,7 +9,7 @@ export interface ProcessId {
   readonly pid: number;
   /** Start time in ticks since boot, which distinguishes processes that reuse a pid. Empty if the system does not report it. */
   readonly start: string;
-  /** Id of the machine's boot, because pids and ticks repeat after a reboot. Missing if it is unknown. */
+  /** The boot id, because pids and ticks repeat after a reboot. Absent if unknown. */
   readonly boot?: string | undefined;
 }
 

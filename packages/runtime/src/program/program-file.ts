@@ -12,7 +12,7 @@ export interface ProgramLocation {
 }
 
 /**
- * Path of a program: beside a bundled app, or else in the installed package.
+ * Path of a program: next to a bundled app, or else in the installed package.
  * @throws an `Error` if there is neither
  */
 export function programFile({ packageName, name, from }: ProgramLocation): string {

@@ -1,6 +1,6 @@
 import type { Random } from '../random/random.js';
 
-// Looked up only once, because access to globals in a sandbox, as in tests, takes longer than the calculation.
+// Cached, because global lookups in a `vm` context, as in tests, cost more than the calculation.
 const { imul } = Math;
 
 /** Reproducible random numbers (mulberry32): the same seed produces the same sequence. */

@@ -7,7 +7,7 @@ const MOST_PER_PENDING = 2;
 class Scheduled implements Timer {
   readonly at: number;
   readonly sequence: number;
-  /** Absent after the timer has fired or been cancelled. The heap removes such entries when they come up. */
+  /** Absent after the timer has fired or been cancelled. The heap removes such entries lazily. */
   callback: (() => void) | undefined;
   readonly #retire: (entry: Scheduled) => void;
 
@@ -115,10 +115,7 @@ export class SimClock implements Clock {
   }
 }
 
-/**
- * A binary heap, ordered by due time and then by creation. Cancelled timers are only marked, and removed when they come
- * up.
- */
+/** A binary heap, ordered by due time and then by creation. Cancelled timers are only marked, and removed lazily. */
 class TimerHeap {
   #entries: Scheduled[] = [];
 
@@ -178,7 +175,7 @@ function before(a: Scheduled, b: Scheduled): boolean {
   return a.at < b.at || (a.at === b.at && a.sequence < b.sequence);
 }
 
-/** Runs all promise continuations that are ready, and those that they make ready. */
+/** Drains the microtask queue. */
 const settle = (): Promise<void> =>
   new Promise((resolve) => {
     process.nextTick(resolve);

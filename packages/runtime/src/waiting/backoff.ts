@@ -5,17 +5,17 @@ export interface BackoffOptions {
   readonly baseMs: number;
   /** Longest delay, in milliseconds. */
   readonly maxMs: number;
-  /** Range of the random factor that each delay is multiplied by; default 0.5 to 1. */
+  /** Range of the jitter factor applied to each delay; default 0.5 to 1. */
   readonly spread?: readonly [from: number, to: number];
 }
 
-/** Delays between attempts, doubled with each consecutive failure. */
+/** Exponential backoff: the delay doubles with each consecutive failure. */
 export class Backoff {
   readonly #options: BackoffOptions;
   readonly #random: Random | undefined;
   #failures = 0;
 
-  /** @param random - spreads the delays, so that peers do not retry in step. Without it, they are exact. */
+  /** @param random - adds jitter, so that peers do not retry in lockstep. Without it, delays are exact. */
   constructor(options: BackoffOptions, random?: Random) {
     this.#options = options;
     this.#random = random;
@@ -34,7 +34,7 @@ export class Backoff {
     return this.#random === undefined ? wholeMs : wholeMs * (from + this.#random.next() * (to - from));
   }
 
-  /** Starts again with the first delay, after a success. */
+  /** Resets the delay after a success. */
   reset(): void {
     this.#failures = 0;
   }

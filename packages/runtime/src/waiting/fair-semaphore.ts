@@ -17,7 +17,7 @@ class Group {
 
 /**
  * A semaphore that is shared fairly between groups, which a path such as `[namespace, job, allocation]` names. At each
- * level, the group with the fewest holders goes first, and equal groups take turns.
+ * level, the group with the fewest holders goes first, and ties are broken round-robin.
  */
 export class FairSemaphore {
   readonly #admits: AdmissionRule;

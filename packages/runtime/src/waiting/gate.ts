@@ -1,4 +1,4 @@
-/** Holds back a writer while its reader is slow, and lets it go when the reader disconnects. */
+/** Applies backpressure: blocks a writer while its reader is slow, and releases it when the reader disconnects. */
 export class Gate {
   #open = true;
   #closed = false;
@@ -31,7 +31,7 @@ export class Gate {
     this.#waiting?.();
   }
 
-  /** Resolves when the gate is open or closed for good. Only one caller may wait at a time. */
+  /** Resolves when the gate is open or permanently closed. Only one caller may wait at a time. */
   async passed(): Promise<void> {
     if (this.#open || this.#closed) return;
     await new Promise<void>((resolve) => (this.#waiting = resolve));

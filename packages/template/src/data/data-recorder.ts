@@ -1,6 +1,6 @@
 import type { DataAnswer, DataRequest, TemplateData } from './data-request.js';
 
-/** Passes on the requests of one rendering, and remembers them. */
+/** Forwards and records the data requests of one render. */
 export class DataRecorder implements TemplateData {
   readonly #data: TemplateData;
   readonly #requests = new Map<string, DataRequest>();
@@ -10,7 +10,7 @@ export class DataRecorder implements TemplateData {
     this.#data = data;
   }
 
-  /** Every request once, in the order of their first use. */
+  /** The distinct requests, in order of first use. */
   get requests(): readonly DataRequest[] {
     return [...this.#requests.values()];
   }

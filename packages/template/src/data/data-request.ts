@@ -1,6 +1,6 @@
 /** Data from outside a template. {@link requestName} gives each request the name under which users see it. */
 export type DataRequest =
-  /** A variable. With `waits`, the template is not written until it exists. */
+  /** A variable. With `waits`, the template is not rendered until it exists. */
   | { readonly kind: 'variable'; readonly path: string; readonly at: VariablePlace; readonly waits: boolean }
   /** The metadata of all variables whose path begins with `prefix`. */
   | { readonly kind: 'variables'; readonly prefix: string; readonly at: VariablePlace; readonly waits: boolean }
@@ -12,7 +12,7 @@ export type DataRequest =
       readonly region: string;
       /** Empty for all instances. */
       readonly tag: string;
-      /** Chooses at most `count` instances, always the same ones for a key. */
+      /** Chooses at most `count` instances, deterministically for a key. */
       readonly choice?: { readonly count: number; readonly key: string };
     }
   | { readonly kind: 'nomad services' }
@@ -27,7 +27,7 @@ export type DataRequest =
       readonly filters: readonly string[];
     }
   | { readonly kind: 'services'; readonly datacenter: string }
-  /** The value of a key in Consul. With `waits`, the template is not written until it exists. */
+  /** The value of a key in Consul. With `waits`, the template is not rendered until it exists. */
   | { readonly kind: 'key'; readonly key: string; readonly datacenter: string; readonly waits: boolean }
   /** All keys in Consul that begin with `prefix`. */
   | { readonly kind: 'keys'; readonly prefix: string; readonly datacenter: string; readonly waits: boolean }
@@ -37,7 +37,7 @@ export type DataRequest =
   /** The content of a file. */
   | { readonly kind: 'file'; readonly path: string };
 
-/** Empty texts stand for the namespace and the region of the task. */
+/** Empty strings mean the task's namespace and region. */
 export interface VariablePlace {
   readonly namespace: string;
   readonly region: string;
@@ -71,23 +71,23 @@ export interface DataReplies {
   variables: readonly Omit<VariableData, 'items'>[];
   'nomad service': readonly NomadServiceData[];
   'nomad services': readonly { readonly name: string; readonly tags: readonly string[] }[];
-  /** As `/v1/health/service/:name` of Consul answers. */
+  /** The response of Consul's `/v1/health/service/:name`. */
   service: readonly unknown[];
   services: readonly { readonly name: string; readonly tags: readonly string[] }[];
   key: string | undefined;
   keys: readonly { readonly key: string; readonly value: string }[];
-  /** The JSON reply of Vault. */
+  /** Vault's JSON response. */
   secret: unknown;
   secrets: readonly string[];
   file: string;
 }
 
-/** The answer to a request: `pending` data has been requested and has not arrived, or does not exist yet. */
+/** The result of a request. `pending` means that the data has not arrived or does not exist yet. */
 export type DataAnswer<K extends keyof DataReplies> =
   | { readonly state: 'known'; readonly value: DataReplies[K] }
   | { readonly state: 'pending' };
 
-/** Looks up data that has arrived. It never waits: whoever renders a template fetches what it requested, and renders again. */
+/** Looks up fetched data. Never blocks: the caller fetches what the template requested, and renders again. */
 export interface TemplateData {
   /** @throws an `Error` if the data can never be read, for example because the node has no Consul */
   read<R extends DataRequest>(request: R): DataAnswer<R['kind']>;

@@ -1,6 +1,9 @@
 import type { DataRequest, VariablePlace } from './data-request.js';
 
-/** The name under which users see a request, such as `kv.block(app/host)`. @param home - the place of the task */
+/**
+ * The name under which users see a request, such as `kv.block(app/host)`.
+ * @param home - the task's namespace and region
+ */
 export function requestName(request: DataRequest, home: VariablePlace): string {
   switch (request.kind) {
     case 'variable':

@@ -2,7 +2,7 @@ import { SteppeError, trimSpace } from '@steppe/values';
 import type { TemplateErrorDetail } from '../syntax/template-error.js';
 
 /**
- * Parses the environment variables that a template has written, one `KEY=value` per line.
+ * Parses the environment variables that a template has rendered, one `KEY=value` per line.
  * @throws TEMPLATE_ENV_INVALID with the line
  */
 export function parseEnvFile(text: string): Readonly<Record<string, string>> {
@@ -37,7 +37,7 @@ function parseLine(line: string): readonly [string, string] {
   return [key, parseValue(trimSpace(line.slice(sign + 1)))];
 }
 
-/** What stands without quotes, in double quotes, or in single quotes. */
+/** An unquoted, double-quoted or single-quoted segment. */
 const PART = /([^"'#]+)|"((?:[^"\\]|\\.)*)"|'([^']*)'/suy;
 
 function parseValue(source: string): string {
@@ -51,7 +51,7 @@ function parseValue(source: string): string {
     at += all.length;
     const control = /[^\x20-\u{10ffff}]/u.exec(all)?.[0];
     if (control !== undefined) throw invalidCharacter(control);
-    // Blanks before a comment do not belong to the value.
+    // Whitespace before a comment is not part of the value.
     if (bare !== undefined) parts.push(source[at] === '#' ? bare.trimEnd() : bare);
     else parts.push(double === undefined ? single : unescape(double));
   }

@@ -4,7 +4,7 @@ import { GoInteger, GoList, GoMap, integerOf, typeName } from '../values/go-valu
 import type { Operand } from '../syntax/nodes.js';
 import { describeNode } from '../syntax/nodes.js';
 
-/** Types that also take nothing. */
+/** Types that accept `nil`. */
 const MAY_BE_NIL: ReadonlySet<ParameterType> = new Set([
   'interface {}',
   'list',

@@ -14,28 +14,28 @@ import { checkedArgument, constantArgument, constantValue, passedArgument, takes
 import { Scope } from './scope.js';
 
 /**
- * What the field of a map is whose key is missing: an error, an empty value of the map's type, or no value. `api` is for
- * replies of the HTTP API: an error for capitalized names, which belong to objects with fixed fields, else no value.
+ * What a missing map key yields: an error, the zero value of the element type, or no value. `api` is for HTTP API
+ * responses: an error for capitalized names, which are struct fields, and otherwise no value.
  */
 export type MissingKey = 'error' | 'zero' | 'none' | 'api';
 
 export interface RenderOptions {
   readonly functions: GoFunctions;
-  /** The value of `.` at the top; default: none. */
+  /** The initial value of `.`; default: none. */
   readonly dot?: GoValue;
   /** Default: `none`. */
   readonly missingKey?: MissingKey;
-  /** Most characters that the template may write; default: 64 million. */
+  /** Maximum output in characters; default: 64 million. */
   readonly maxOutput?: number;
-  /** Most commands and iterations; default: two million. */
+  /** Maximum number of commands and iterations; default: two million. */
   readonly maxSteps?: number;
 }
 
 const MAX_OUTPUT = 64_000_000;
 const MAX_STEPS = 2_000_000;
-/** Characters or elements that a function handles in the time of one step. */
+/** Number of characters or elements that count as one step of a function. */
 const SIZE_OF_STEP = 100;
-/** Templates that call each other. */
+/** Maximum depth of template calls. */
 const MAX_CALLS = 1_000;
 
 /** How the body of a range ended, if not with its last node. */
@@ -44,14 +44,14 @@ type Jump = 'break' | 'continue' | undefined;
 /** The part of a template that an error names. */
 type Place = Operand | Command | Extract<TemplateNode, { readonly kind: 'template' }>;
 
-/** The result of the command before, which becomes the last argument; `undefined` for the first command. */
+/** The result of the previous command, which becomes the last argument; `undefined` for the first command. */
 type Piped = { readonly value: GoValue } | undefined;
 
 /** Renders one template once. */
 export class Evaluator {
   readonly #source: string;
   readonly #templates: ParsedTemplates;
-  /** The first that has a name counts. Merging them would take longer than rendering a short template. */
+  /** The first table with the name wins. Merging them would take longer than rendering a short template. */
   readonly #functions: readonly GoFunctions[];
   readonly #options: RenderOptions;
   #written: string[] = [];
@@ -201,7 +201,7 @@ export class Evaluator {
     this.#place = pipeline;
     let piped: Piped;
     for (const command of pipeline.commands) {
-      // An empty interface and no value are the same for the next command.
+      // A nil interface and a missing value are the same to the next command.
       piped = { value: this.#command(command, dot, piped) ?? undefined };
     }
     for (const name of pipeline.variables) {
@@ -319,7 +319,7 @@ export class Evaluator {
     if (name === 'and' || name === 'or') return this.#decide(name, given, dot, piped);
     const values = given.map((operand, n) => this.#argument(operand, dot, typeAt(n)));
     if (piped !== undefined) values.push(checkedArgument(piped.value, typeAt(values.length)));
-    // Functions take time for large values. Counted before the call, so that the limit prevents it.
+    // Large arguments cost extra steps. They are charged before the call, so that the limit can prevent it.
     const size = values.reduce<number>((sum, value) => sum + sizeOf(value), 0);
     this.#step(Math.floor(size / SIZE_OF_STEP));
     try {
@@ -334,7 +334,7 @@ export class Evaluator {
     }
   }
 
-  /** Evaluates the arguments of `and` or `or` up to the one that decides. */
+  /** Evaluates the arguments of `and` or `or` with short-circuiting. */
   #decide(name: 'and' | 'or', given: readonly Operand[], dot: GoValue, piped: Piped): GoValue {
     let value: GoValue;
     for (const operand of given) {

@@ -1,6 +1,6 @@
 import type { GoValue } from '../values/go-value.js';
 
-/** The variables of a template while it is rendered; blocks forget theirs when they end. */
+/** The variable stack of a render; a block's variables are popped when it ends. */
 export class Scope {
   readonly #names: string[] = ['$'];
   readonly #values: GoValue[];
@@ -18,7 +18,7 @@ export class Scope {
     this.#values.push(value);
   }
 
-  /** Forgets all variables but the first ones. */
+  /** Pops variables down to the given stack size. */
   truncate(size: number): void {
     this.#names.length = size;
     this.#values.length = size;

@@ -5,7 +5,7 @@ const PARTS =
 
 const DAY_MS = 86_400_000;
 
-/** Formats a time in UTC with a layout of Go, which writes 15:04:05 on 2 January 2006 as the result should look. */
+/** Formats a time in UTC with a Go layout, whose reference time is 15:04:05 on 2 January 2006. */
 export function formatGoTime(layout: string, milliseconds: number): string {
   const time = new Date(milliseconds);
   return layout.replace(PARTS, (part) => {
@@ -58,7 +58,7 @@ function formatPart(part: string, time: Date): string {
 
 const pad = (value: number, digits: number): string => `${value}`.padStart(digits, '0');
 
-/** Writes a fraction of a second: all digits of `.000`, or those of `.999` without zeros at the end. */
+/** Formats fractional seconds: `.000` keeps trailing zeros, `.999` drops them. */
 function fraction(part: string, time: Date): string {
   const digits = pad(time.getUTCMilliseconds(), 3)
     .padEnd(part.length - 1, '0')

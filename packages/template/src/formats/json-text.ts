@@ -4,13 +4,13 @@ import { GoInteger, GoList, GoMap, typeName } from '../values/go-value.js';
 import { TextParts } from '../values/text-parts.js';
 
 export interface JsonStyle {
-  /** Blanks for each level; by default, everything is on one line. */
+  /** Spaces per indentation level; by default, the output is one line. */
   readonly indent?: number;
-  /** Keeps `<`, `>` and `&`. Default: they become escapes, so that the result can be embedded in HTML. */
+  /** Keeps `<`, `>` and `&`. Default: they are escaped, so that the result can be embedded in HTML. */
   readonly isRaw?: boolean;
 }
 
-/** Writes a value as JSON with sorted keys. @throws an `Error` if JSON has no such value */
+/** Writes a value as JSON with sorted keys. @throws an `Error` if JSON cannot represent the value */
 export function jsonText(value: GoValue, style: JsonStyle = {}): string {
   const writer = new JsonWriter(style);
   writer.write(value, '\n');
@@ -72,7 +72,7 @@ class JsonWriter {
   }
 
   #quote(text: string): string {
-    // Bytes that are not text.
+    // Bytes that are not valid UTF-8.
     const valid = text.replace(/\p{Cs}/gu, '\ufffd');
     if (!this.#isRaw) return quoteJson(valid);
     return JSON.stringify(valid).replace(/[\u2028\u2029]/g, (char) => (char === '\u2028' ? '\\u2028' : '\\u2029'));

@@ -4,7 +4,10 @@ import type { GoValue } from '../values/go-value.js';
 import { GoInteger, GoList, GoMap, GoObject } from '../values/go-value.js';
 import { TextParts } from '../values/text-parts.js';
 
-/** Writes a map as TOML: plain values first, then tables, indented by two blanks. @throws an `Error` if TOML has no such value */
+/**
+ * Encodes a map as TOML: plain values first, then tables, indented by two spaces.
+ * @throws an `Error` if TOML cannot represent a value
+ */
 export function tomlText(table: Table): string {
   const parts = new TextParts();
   writeTable(table, [], parts);
@@ -16,7 +19,7 @@ type Entry = readonly [string, GoValue];
 
 const isTable = (value: GoValue): value is Table => value instanceof GoMap || value instanceof GoObject;
 
-/** The tables of a list that has nothing else. @throws an `Error` if an element is missing */
+/** The elements of an array of tables. @throws an `Error` if an element is nil */
 function tablesOf(value: GoValue): readonly Table[] | undefined {
   if (!(value instanceof GoList) || value.items.length === 0) return undefined;
   if (value.items.some((item) => item === null || item === undefined)) {
@@ -26,7 +29,7 @@ function tablesOf(value: GoValue): readonly Table[] | undefined {
   return tables.length === value.items.length ? tables : undefined;
 }
 
-/** The entries of a table: first those that stand in it, then those with a header of their own. */
+/** The entries of a table: inline values first, then sub-tables. */
 function entriesOf(table: Table): { readonly plain: readonly Entry[]; readonly tables: readonly Entry[] } {
   if (table instanceof GoMap && table.keyType !== 'string') {
     throw new Error('toml: cannot encode a map with non-string key type');
@@ -98,5 +101,5 @@ function scalarText(value: Exclude<GoValue, GoList | Table>): string {
 
 const tomlKey = (key: string): string => (/^[\w-]+$/.test(key) ? key : quoted(key));
 
-/** JSON quotes texts in the same way, except for this character. */
+/** JSON quotes strings in the same way, except for this character. */
 const quoted = (text: string): string => JSON.stringify(text).replaceAll('\x7f', '\\u007f');

@@ -1,6 +1,6 @@
 import type { GoKey } from '../values/go-value.js';
 
-/** Compares the keys of a map in the order in which they are written as YAML: `a2` before `a10`, letters after digits. */
+/** Natural order of YAML keys: `a2` before `a10`, letters after digits. */
 export function compareYamlKeys(a: GoKey, b: GoKey): number {
   if (typeof a === 'string' && typeof b === 'string') return compareTexts(a, b);
   if (typeof a === 'string' || typeof b === 'string') return typeof a === 'string' ? 1 : -1;
@@ -31,11 +31,11 @@ function compareTexts(a: string, b: string): number {
 function firstDifference(a: string, b: string): number {
   let at = 0;
   while (at < a.length && a[at] === b[at]) at += 1;
-  // Both halves of a character belong together.
+  // Do not split a surrogate pair.
   return at > 0 && (a.codePointAt(at - 1) ?? 0) > 0xffff ? at - 1 : at;
 }
 
-/** Compares the numbers around the position where two texts differ. */
+/** Compares the numbers around the position where two strings differ. */
 function compareNumbers(a: string, b: string, at: number): number {
   let start = at;
   while (isDigit(a[start - 1])) start -= 1;

@@ -1,6 +1,6 @@
 import { basedInteger, isInt64 } from '../values/based-integer.js';
 
-/** Types of unquoted texts in YAML 1.1. */
+/** Types of plain scalars in YAML 1.1. */
 export type YamlScalar = null | boolean | number | bigint | string;
 
 const NULLS = /^(?:~|null|Null|NULL|)$/;
@@ -12,7 +12,7 @@ const MOMENT =
   /^(\d{4})-(\d\d?)-(\d\d?)(?:[Tt](\d\d?):(\d\d?):(\d\d?)(?:[.,]\d+)?(?:Z|[-+](\d\d):(\d\d))| (\d\d?):(\d\d?):(\d\d?)(?:[.,]\d+)?)?$/;
 const SEXAGESIMAL = /^[-+]?\d[\d_]*(?::[0-5]?\d)+(?:\.[\d_]*)?$/;
 
-/** The value of an unquoted text. Dates stay texts. */
+/** Resolves a plain scalar. Dates stay strings. */
 export function yamlScalar(source: string): YamlScalar {
   if (NULLS.test(source)) return null;
   if (TRUES.test(source)) return true;
@@ -29,7 +29,7 @@ export function yamlScalar(source: string): YamlScalar {
 
 function integer(source: string): bigint | undefined {
   const value = basedInteger(source);
-  // Integers without a sign can be larger.
+  // Unsigned integers can be larger.
   const isInRange =
     value !== undefined && (isInt64(value) || (value === BigInt.asUintN(64, value) && /^\d/.test(source)));
   return isInRange ? value : undefined;
@@ -37,7 +37,7 @@ function integer(source: string): bigint | undefined {
 
 const finite = (value: number): number | undefined => (Number.isFinite(value) ? value : undefined);
 
-/** Whether an unquoted text would be read as something else, by this or another program. */
+/** Whether this or another parser would read the plain scalar as something other than a string. */
 export const needsQuotes = (text: string): boolean =>
   typeof yamlScalar(text) !== 'string' || isMoment(text) || SEXAGESIMAL.test(text);
 

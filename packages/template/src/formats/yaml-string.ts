@@ -1,10 +1,10 @@
 import { needsYamlEscapes, quoteYaml } from '@steppe/values';
 
-/** What would end an unquoted text, or make it something else. */
+/** Characters that would end a plain scalar or change its meaning. */
 const INDICATOR = /^(?:---|\.\.\.|[#,[\]{}&*!|>'"%@`]|[?:-](?:[ \t]|$))|:(?:[ \t]|$)|[ \t]#|^ | $/;
 
 /**
- * Writes a text on one line: plain if possible, else in single quotes, else in double quotes with escapes.
+ * Writes a string on one line: plain if possible, else in single quotes, else in double quotes with escapes.
  * @param isAmbiguous - whether the plain text would be a number, a date or the like, which needs double quotes
  */
 export function yamlLine(text: string, isAmbiguous: boolean): string {
@@ -12,10 +12,10 @@ export function yamlLine(text: string, isAmbiguous: boolean): string {
   return INDICATOR.test(text) ? `'${text.replaceAll("'", "''")}'` : text;
 }
 
-/** Lines are folded at the first blank after this column. */
+/** Lines are folded at the first space after this column. */
 const WIDTH = 80;
 
-/** Folds a text that {@link yamlLine} has written. @param column - where it begins */
+/** Folds a string that {@link yamlLine} has written. @param column - where it begins */
 export function foldYamlLine(line: string, column: number, indent: number): string {
   if (column + line.length <= WIDTH) return line;
   const quote = /^["']/.exec(line)?.[0];
@@ -27,7 +27,7 @@ export function foldYamlLine(line: string, column: number, indent: number): stri
     end = index + blanks.length;
     width += Array.from(word).length;
     const isAtEnd = quote !== undefined && (index === 1 || index === line.length - 2);
-    // Only double quotes keep blanks at the beginning of a line.
+    // Only double quotes preserve leading spaces.
     if (width > WIDTH && !isAtEnd && (blanks.length === 1 || quote === '"')) {
       const kept = blanks.length === 1 ? '' : `\\${blanks.slice(1)}`;
       parts.push(word, '\n', ' '.repeat(indent), kept);

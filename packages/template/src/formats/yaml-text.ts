@@ -7,11 +7,11 @@ import { compareYamlKeys } from './yaml-key-order.js';
 import { needsQuotes } from './yaml-scalar.js';
 import { foldYamlLine, yamlLine } from './yaml-string.js';
 
-/** Longer keys, and those with line ends, get a line of their own. */
+/** Longer keys and multi-line keys get their own line. */
 const MAX_KEY = 128;
 const LINE_END = /[\n\r\x85\u2028\u2029]/;
 
-/** Writes a value as YAML 1.1 without white space at its ends. */
+/** Encodes a value as YAML 1.1 without leading or trailing whitespace. */
 export function yamlText(value: GoValue): string {
   const writer = new YamlWriter();
   writer.write(value, { indent: -2, isBelowKey: false });
@@ -66,7 +66,7 @@ class YamlWriter {
     this.write(item, { indent, isBelowKey: false });
   }
 
-  /** Continues in a new line, or after the sign that began the current one. */
+  /** Starts a new line, or continues after the indicator that began the current one. */
   #startLine(indent: number, isFirst: boolean): void {
     if (isFirst) return this.#push(this.#column === 0 ? '' : ' ');
     if (this.#column > 0) this.#push('\n');

@@ -7,10 +7,10 @@ import loadYaml from './load-yaml.cjs';
 import type { YamlScalar } from './yaml-scalar.js';
 import { yamlScalar } from './yaml-scalar.js';
 
-/** How often a document may repeat a part of itself. */
+/** Maximum number of alias expansions. */
 const MAX_ALIASES = 10_000;
 
-/** What YAML allows nowhere. */
+/** Characters that YAML forbids. */
 const CONTROL = /[^\t\n\r\x20-\x7e\x85\xa0-\ufffd\u{10000}-\u{10ffff}]/u;
 
 /** Reads the first document of a YAML 1.1 text. @throws an `Error` with the line */
@@ -20,7 +20,7 @@ export function parseYaml(source: string): GoValue {
     schema: 'failsafe',
     customTags: TAGS,
     merge: true,
-    // The library's own check takes quadratic time. As in Go, the last one counts.
+    // The library's duplicate key check takes quadratic time. As in Go, the last key wins.
     uniqueKeys: false,
     prettyErrors: false,
     logLevel: 'silent',
@@ -48,7 +48,7 @@ const tagged = (name: string, resolve: (source: string) => YamlScalar): ScalarTa
 });
 
 const TAGS: ScalarTag[] = [
-  // Everything without quotes, except the key that merges maps.
+  // Every plain scalar except the merge key.
   { tag: `${STANDARD}plain`, default: true, test: /^(?!<<$)/, resolve: yamlScalar },
   tagged('int', yamlScalar),
   tagged('float', (source) => {
@@ -61,7 +61,7 @@ const TAGS: ScalarTag[] = [
   tagged('binary', (source) => decodeBase64(source)?.toString() ?? source),
 ];
 
-/** @param known - what has been converted already, because a document can repeat large parts */
+/** @param known - nodes that are already converted, because aliases can repeat large parts */
 function fromYaml(value: unknown, known: Map<object, GoValue>): GoValue {
   // Only numbers that are too large for an `int` have another type.
   if (typeof value === 'bigint' && !isInt64(value)) return new GoInteger('uint64', value);

@@ -8,7 +8,7 @@ import { GoInteger, GoList, GoMap, integerOf, missingValue, typeName } from '../
 import { goPrintf } from '../values/printf.js';
 import { isTrue } from '../values/truth.js';
 
-/** Joins values like Go's `fmt.Sprint`: with a blank between two values if neither is a text. */
+/** Joins values like Go's `fmt.Sprint`: with a space between two values if neither is a string. */
 const printAll = (...values: readonly GoValue[]): string =>
   values
     .map((value, n) => {
@@ -24,7 +24,7 @@ function lengthOf(value: GoValue): bigint {
   throw new Error(value === undefined || value === null ? 'len of nil pointer' : `len of type ${typeName(value)}`);
 }
 
-/** The value as a position in something of the given length. @throws an `Error` if it is none */
+/** Converts the value to an index below the given length. @throws an `Error` if it is not one */
 function positionOf(index: GoValue, length: number): number {
   const position = integerOf(index);
   if (position === undefined) {
@@ -82,15 +82,15 @@ const HTML: Readonly<Record<string, string>> = {
 
 const escapeHtml = (text: string): string => text.replace(/[&<>"'\0]/g, (char) => HTML[char] ?? char);
 
-/** Makes a text safe inside the quotes of a script. */
+/** Escapes a string for a JavaScript string literal. */
 const escapeScript = (text: string): string =>
   text.replace(/[\\'"]/g, '\\$&').replace(/[<>&=]|[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/gu, (char) =>
-    // Characters beyond four digits need two escapes.
+    // Characters outside the BMP need two escapes.
     Array.from({ length: char.length }, (_, n) => `\\u${hex(char.charCodeAt(n), 4)}`).join(''),
   );
 
 const escapeQuery = (text: string): string =>
-  // Half of a surrogate pair cannot be encoded.
+  // A lone surrogate cannot be encoded.
   encodeURIComponent(Buffer.from(text).toString())
     .replace(/[!'()*]/g, (char) => `%${hex(char.charCodeAt(0), 2)}`)
     .replaceAll('%20', '+');
@@ -99,7 +99,7 @@ const hex = (value: number, digits: number): string => value.toString(16).toUppe
 
 const less = (a: GoValue, b: GoValue): boolean => isLess(a, b);
 
-/** The functions of the language itself. The evaluator stops at the argument that decides `and` and `or`. */
+/** The built-in functions. The evaluator short-circuits `and` and `or`. */
 export const BUILT_IN_FUNCTIONS: GoFunctions = {
   and: goVariadic(
     ['interface {}'],

@@ -29,7 +29,7 @@ function toToml(value: GoValue): string {
   throw new Error('toml: top-level values must be maps');
 }
 
-/** Functions that read and write formats. */
+/** Functions that encode and decode data formats. */
 export const ENCODING_FUNCTIONS: GoFunctions = {
   parseJSON: goFunction(['string'], (text) => (text === '' ? anyMap([]) : fromJson(JSON.parse(text)))),
   parseYAML: goFunction(['string'], (text) => (text === '' ? anyMap([]) : parseYaml(text))),

@@ -6,7 +6,7 @@ import { mergeInto, setEntry } from '../values/map-changes.js';
 import { sortedEntries } from '../values/map-order.js';
 import { printValue } from '../values/format-value.js';
 
-/** Whether a list has an element, or a text contains another one. Numbers are only equal to numbers of their kind. */
+/** Whether a list has an element, or a string contains another one. Numbers are only equal to numbers of their kind. */
 function isIn(list: GoValue, wanted: GoValue): boolean {
   if (typeof list === 'string') return typeof wanted === 'string' && list.includes(wanted);
   if (!(list instanceof GoList)) return false;
@@ -29,7 +29,7 @@ const containment = (
     return decide(wanted, (value) => comparable(value) !== undefined && known.has(comparable(value)));
   });
 
-/** Turns keys such as `a/b` into maps inside each other. @throws an `Error` if a key is both a value and a map */
+/** Turns keys such as `a/b` into nested maps. @throws an `Error` if a key is both a value and a map */
 export function nestEntries(entries: Iterable<readonly [string, GoValue]>): GoMap {
   const root = anyMap([]);
   for (const [path, value] of entries) {

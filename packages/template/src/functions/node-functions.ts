@@ -15,7 +15,7 @@ export const nodeFunctions = ({ data, files, interfaces, now }: Surroundings): G
     return layout === 'unix' ? `${Math.floor(now() / 1000)}` : formatGoTime(layout, now());
   }),
   sockaddr: goFunction(['string'], (expression) => {
-    // Asking for the address of an interface by its name does not find loopback addresses.
+    // A lookup by interface name skips loopback addresses.
     const isByName = /^\s*GetInterfaceIP/.test(expression);
     return findAddresses(expression, () => interfaces().filter(({ internal }) => !(isByName && internal)));
   }),

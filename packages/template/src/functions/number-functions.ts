@@ -15,12 +15,12 @@ const int64 = (value: bigint): GoInteger => new GoInteger('int64', BigInt.asIntN
 const problem = (name: string, text: string, reason = 'invalid syntax'): Error =>
   new Error(`parse${name}: strconv.Parse${name}: parsing ${goQuote(text)}: ${reason}`);
 
-/** Parses decimal digits; an empty text is 0. @throws an `Error` with Go's message */
+/** Parses decimal digits; an empty string is 0. @throws an `Error` with Go's message */
 function parseInteger(name: 'Int' | 'Uint', text: string): bigint {
   if (text === '') return 0n;
   if (!(name === 'Int' ? /^[-+]?\d+$/ : /^\d+$/).test(text)) throw problem(name, text);
   const digits = text.replace(/^\+/, '');
-  // Longer numbers are too large, and would take long to read.
+  // Longer numbers overflow, and would be slow to parse.
   const value = digits.replace(/^(-?)0+(?=\d)/, '$1').length > 20 ? undefined : BigInt(digits);
   const limits = name === 'Int' ? [-MAX_INT64 - 1n, MAX_INT64] : [0n, MAX_UINT64];
   if (value === undefined || value < (limits[0] ?? 0n) || value > (limits[1] ?? 0n)) {
@@ -42,7 +42,9 @@ interface Operation {
   readonly floats: ((a: number, b: number) => number) | undefined;
 }
 
-/** Calculates with two numbers of any types. The second one comes first, so that the other can be piped. */
+/**
+ * Applies an operation to two numbers of any type. The right operand comes first, so that the left one can be piped.
+ */
 const arithmetic = (name: string, { integers, floats }: Operation): GoFunction =>
   goFunction(['interface {}', 'interface {}'], (b, a) => {
     for (const value of [a, b]) {
@@ -78,7 +80,7 @@ function divisor(value: bigint): bigint {
   return value;
 }
 
-/** Functions that read numbers and calculate with them. */
+/** Functions for parsing numbers and for arithmetic. */
 export const NUMBER_FUNCTIONS: GoFunctions = {
   parseInt: goFunction(['string'], (text) => int64(parseInteger('Int', text))),
   parseUint: goFunction(['string'], (text) => new GoInteger('uint64', parseInteger('Uint', text))),

@@ -3,7 +3,10 @@ import { goFunction } from '../values/go-function.js';
 import type { GoKey, GoValue } from '../values/go-value.js';
 import { anyList, GoList, GoMap, GoObject, typeName } from '../values/go-value.js';
 
-/** Groups services by keys; an instance can be in several groups. @throws an `Error` if it is no list of services */
+/**
+ * Groups services by keys; an instance can be in several groups.
+ * @throws an `Error` if the argument is not a list of services
+ */
 function groupBy(
   name: string,
   list: GoValue,

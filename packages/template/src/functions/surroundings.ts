@@ -1,25 +1,24 @@
 import type { Interfaces } from '@steppe/values';
 import type { TemplateData } from '../data/data-request.js';
 
-/** What the functions of one rendering know about the task and its node. */
+/** The task and node context of one render. */
 export interface Surroundings {
-  /** The environment of the task, and facts about the node under names such as `attr.cpu.arch`. */
+  /** The task's environment, and node attributes under names such as `attr.cpu.arch`. */
   readonly env: Readonly<Record<string, string>>;
   readonly data: TemplateData;
-  /** The current time in milliseconds since 1970. */
+  /** The current time in Unix milliseconds. */
   readonly now: () => number;
-  /** What the function `file` takes for paths besides those of the node; default: nothing. */
+  /** How the `file` function resolves task paths; by default, all paths are host paths. */
   readonly files?: {
-    /** The folder of the task, in which relative paths start. */
+    /** The task directory, against which relative paths are resolved. */
     readonly folder: string;
-    /** Folders of the node by the names that they have inside of an isolated task, such as `/local`. */
+    /** Host directories by their path inside an isolated task, such as `/local`. */
     readonly mounts?: Readonly<Record<string, string>>;
   };
   /** The addresses of the node, for `sockaddr`. */
   readonly interfaces: Interfaces;
   /**
-   * Functions that fail when a template calls them; `*` stands for any characters. Default: `executeTemplate`, `plugin`
-   * and `writeToFile`.
+   * Functions that templates may not call; `*` is a wildcard. Default: `executeTemplate`, `plugin` and `writeToFile`.
    */
   readonly deniedFunctions?: readonly string[];
 }

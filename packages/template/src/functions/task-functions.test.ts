@@ -127,7 +127,7 @@ describe('a template cannot fill the memory', () => {
   });
 });
 
-// Any time that grows faster than the text would be minutes here.
+// Superlinear time would take minutes here.
 test('long texts take little time', () => {
   const render = (expression: string, text: string): string => renderExpression(expression, { env: { T: text } });
   expect(render('sprig_camelcase (env "T") | len', `a${'-'.repeat(100_000)}`)).toBe('100001');

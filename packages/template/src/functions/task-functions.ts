@@ -21,10 +21,10 @@ const disabled: GoFunction = goVariadic([], 'interface {}', () => {
   throw new Error('function is disabled');
 });
 
-/** Functions that run programs or write files. They can be called in no template, whatever the node allows. */
+/** Functions that run programs or write files. They are always denied, whatever the node's configuration. */
 const UNSAFE: GoFunctions = { plugin: disabled, writeToFile: disabled };
 
-/** Functions whose results only depend on their arguments. */
+/** Pure functions. */
 const PURE: GoFunctions = {
   ...TEXT_FUNCTIONS,
   ...NUMBER_FUNCTIONS,
@@ -45,7 +45,7 @@ const dataFunctions = (data: TemplateData): GoFunctions => ({
   ...secretFunctions(data),
 });
 
-/** The functions of one rendering for the template of a task, besides those of the language itself. */
+/** The functions of one render of a task's template, excluding the built-ins. */
 export function taskFunctions(surroundings: Surroundings): GoFunctions {
   const functions: Record<string, GoFunction> = {
     ...PURE,
@@ -58,7 +58,7 @@ export function taskFunctions(surroundings: Surroundings): GoFunctions {
   return functions;
 }
 
-/** The names that patterns deny, which are the same for all renderings of a node. */
+/** Cache of the names that patterns deny, which are the same for all renders on a node. */
 const denied = new WeakMap<readonly string[], readonly string[]>();
 
 function deniedNames(patterns: readonly string[], functions: GoFunctions): readonly string[] {
@@ -69,7 +69,7 @@ function deniedNames(patterns: readonly string[], functions: GoFunctions): reado
   return names;
 }
 
-/** Matches names with patterns, in which `*` stands for any characters. */
+/** Matches names against patterns, in which `*` is a wildcard. */
 function matcher(patterns: readonly string[]): (name: string) => boolean {
   const expressions = patterns.map((pattern) =>
     pattern
@@ -83,7 +83,7 @@ function matcher(patterns: readonly string[]): (name: string) => boolean {
 
 let names: ReadonlySet<string> | undefined;
 
-/** Whether the templates of tasks have a function, even if it is denied. */
+/** Whether a function exists for task templates, even if it is denied. */
 export function isTaskFunction(name: string): boolean {
   names ??= new Set([...Object.keys(taskFunctions(NOWHERE)), 'executeTemplate']);
   return names.has(name);

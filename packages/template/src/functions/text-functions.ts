@@ -13,7 +13,7 @@ import {
   withoutSuffix,
 } from './texts.js';
 
-/** Functions for texts. The text comes last, so that it can be piped. */
+/** Functions for strings. The string comes last, so that it can be piped. */
 export const TEXT_FUNCTIONS: GoFunctions = {
   split: goFunction(['string', 'string'], (separator, text) => {
     const trimmed = trimSpace(text);

@@ -2,26 +2,26 @@ import type { CompiledPattern } from '@steppe/values';
 import { patternOrProblem } from '@steppe/values';
 import { checkCount, checkLength } from '../values/text-parts.js';
 
-/** Splits a text like Go's `strings.Split`: without a separator into its characters. */
+/** Splits a string like Go's `strings.Split`: an empty separator splits it into characters. */
 export function splitText(text: string, separator: string): readonly string[] {
   const parts = separator === '' ? Array.from(text) : text.split(separator);
   checkCount(parts.length);
   return parts;
 }
 
-/** Joins texts. @throws TEMPLATE_TOO_LARGE */
+/** Joins strings. @throws TEMPLATE_TOO_LARGE */
 export function joinTexts(parts: readonly string[], separator: string): string {
   checkLength(parts.reduce((sum, part) => sum + part.length, separator.length * parts.length));
   return parts.join(separator);
 }
 
-/** Replaces every occurrence like Go's `strings.ReplaceAll`: an empty text occurs around each character. */
+/** Replaces every occurrence like Go's `strings.ReplaceAll`: an empty string matches around each character. */
 export function replaceText(text: string, old: string, replacement: string): string {
   if (old === replacement) return text;
   return joinTexts(old === '' ? ['', ...Array.from(text), ''] : text.split(old), replacement);
 }
 
-/** Repeats a text. @throws an `Error` for a negative count, TEMPLATE_TOO_LARGE */
+/** Repeats a string. @throws an `Error` for a negative count, TEMPLATE_TOO_LARGE */
 export function repeatText(text: string, count: bigint): string {
   if (count < 0n) throw new Error('strings: negative Repeat count');
   if (text === '') return '';
@@ -29,7 +29,7 @@ export function repeatText(text: string, count: bigint): string {
   return text.repeat(Number(count));
 }
 
-/** @throws an `Error` with the message of Go if the expression is invalid */
+/** @throws an `Error` with Go's message if the expression is invalid */
 export function compiled(expression: string): CompiledPattern {
   const pattern = patternOrProblem(expression);
   if (typeof pattern === 'string') throw new Error(pattern);
@@ -39,7 +39,7 @@ export function compiled(expression: string): CompiledPattern {
 /** From its first letter to its end: `don't`, `a.b` and `a1` are one word each. */
 const WORD = /\p{L}(?:[\p{L}\p{M}\p{N}_]|['’.:·‧︓﹕：․﹒＇．](?=[\p{L}\p{N}_]))*/gu;
 
-/** Pairs of letters that are one character, and have a form of their own at the beginning of a word. */
+/** Digraphs that have their own titlecase form. */
 const TITLE_PAIRS: Readonly<Record<string, string>> = { Ǆ: 'ǅ', Ǉ: 'ǈ', Ǌ: 'ǋ', Ǳ: 'ǲ' };
 
 /** Capitalizes the first letter of each word. */

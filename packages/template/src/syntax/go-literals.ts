@@ -28,7 +28,7 @@ export function unquoteGo(inside: string, quote: '"' | "'"): string | undefined 
     parts.push(bytes);
     at = next + match[0].length;
   }
-  // Escapes of single bytes may form one character together.
+  // Several byte escapes may form one character.
   return Buffer.concat(parts).toString('utf8');
 }
 

@@ -1,6 +1,6 @@
 import type { NumberLiteral } from './go-literals.js';
 
-/** Part of a template that writes text or decides what is written. `at` is its position in the source. */
+/** A node that produces output or controls it. `at` is its offset in the source. */
 export type TemplateNode =
   | { readonly kind: 'text'; readonly text: string }
   | { readonly kind: 'action'; readonly pipeline: Pipeline }
@@ -23,13 +23,13 @@ interface Branches {
   readonly otherwise: readonly TemplateNode[];
 }
 
-/** Commands whose results are passed on from left to right, and the variables that receive the last one. */
+/** A pipeline of commands, and the variables that receive its result. */
 export interface Pipeline {
   readonly kind: 'pipeline';
   readonly at: number;
   /** Names with their dollar sign. */
   readonly variables: readonly string[];
-  /** Whether the variables exist already. */
+  /** Whether this assigns to existing variables rather than declaring them. */
   readonly isAssignment: boolean;
   readonly commands: readonly Command[];
 }
@@ -54,7 +54,7 @@ export type Operand =
   | { readonly kind: 'string'; readonly at: number; readonly value: string; readonly source: string }
   | ({ readonly kind: 'number'; readonly at: number; readonly source: string } & NumberLiteral);
 
-/** Writes a part of a template as error messages show it. */
+/** Formats a node for error messages. */
 export function describeNode(node: Operand | Command): string {
   switch (node.kind) {
     case 'command':

@@ -11,10 +11,10 @@ export interface ParseOptions {
   readonly hasFunction: (name: string) => boolean;
 }
 
-/** The text itself has an empty name; the others come from `define` and `block`. */
+/** The main template has an empty name; the others come from `define` and `block`. */
 export type ParsedTemplates = ReadonlyMap<string, readonly TemplateNode[]>;
 
-/** Blocks and parentheses inside each other. */
+/** Maximum nesting depth of blocks and parentheses. */
 const MAX_DEPTH = 500;
 
 /** How a list of nodes ended. */
@@ -47,7 +47,7 @@ class Parser {
     return this.#templates;
   }
 
-  /** Reads nodes up to `end` or `else`, or to the end of the text if this is the top. */
+  /** Reads nodes up to `end` or `else`, or to the end of the text at the top level. */
   #list({ isTop = false } = {}): { readonly nodes: readonly TemplateNode[]; readonly end: ListEnd } {
     const nodes: TemplateNode[] = [];
     for (;;) {
@@ -348,7 +348,7 @@ class Parser {
     if (token.kind !== 'right delimiter') throw this.#unexpected(token, context);
   }
 
-  /** Limits how deep blocks and parentheses go, and forgets the variables that are declared inside. */
+  /** Enters a nested scope: limits the depth, and drops the variables declared inside afterwards. */
   #within<T>(read: () => T): T {
     const count = this.#variables.length;
     this.#depth += 1;

@@ -33,7 +33,7 @@ export interface Delimiters {
 const BLANK = /[ \t\r\n]/;
 const LETTER = /[\p{L}\p{Nd}_]/u;
 
-/** Splits a template into tokens. A mistake becomes the last token, so that the parser can report earlier ones first. */
+/** Splits a template into tokens. An error becomes the last token, so that the parser can report earlier ones first. */
 export function scanTemplate(source: string, delimiters: Delimiters): readonly Token[] {
   const scanner = new Scanner(source, delimiters);
   scanner.run();
@@ -132,7 +132,7 @@ class Scanner {
 
   #blanks(): boolean {
     let end = this.#at;
-    // A blank before the mark that trims belongs to the end of the action.
+    // The space before a trim marker belongs to the delimiter.
     while (BLANK.test(this.#source[end] ?? '') && this.#endLength(end) === undefined) end += 1;
     return this.#add('space', this.#source.slice(this.#at, end));
   }
@@ -200,12 +200,12 @@ class Scanner {
     return String.fromCodePoint(this.#source.codePointAt(this.#at) ?? 0);
   }
 
-  /** Whether the text before an action that begins here loses its white space. */
+  /** Whether the action that begins here has a left trim marker. */
   #trimsBefore(inside: number): boolean {
     return this.#source[inside] === '-' && BLANK.test(this.#source[inside + 1] ?? '');
   }
 
-  /** Length of the right delimiter at a position, with a mark that trims; `undefined` if there is none. */
+  /** Length of the right delimiter at a position, including a trim marker; `undefined` if there is none. */
   #endLength(at: number): { readonly length: number; readonly isTrimmed: boolean } | undefined {
     const { right } = this.#delimiters;
     const isTrimmed =

@@ -2,7 +2,7 @@ const INTEGER = /^([-+]?)(?:(0[xX][\da-fA-F]+|0[oO][0-7]+|0[bB][01]+)|0([0-7]+)|
 /** More digits than 64 bits have in any notation. */
 const MAX_DIGITS = 70;
 
-/** Parses an integer as Go's source has them: `12`, `-0x1F`, `0o17`, `017`, `0b101`, `1_000`. */
+/** Parses a Go integer literal: `12`, `-0x1F`, `0o17`, `017`, `0b101`, `1_000`. */
 export function basedInteger(text: string): bigint | undefined {
   const match = INTEGER.exec(text.replaceAll('_', ''));
   if (match === null || text.length > MAX_DIGITS) return undefined;

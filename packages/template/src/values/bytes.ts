@@ -1,15 +1,15 @@
 import { isUtf8 } from 'node:buffer';
 
-// Texts of templates can contain any bytes, as in Go, so that a template can write a decoded key store. Bytes that are
-// not UTF-8 stand in a text as halves of surrogate pairs, U+DC80 to U+DCFF, which no valid text has.
+// As in Go, template strings can hold any bytes, so that a template can write a decoded key store. Bytes that are not
+// UTF-8 are represented by the lone surrogates U+DC80 to U+DCFF, which valid text never contains.
 
 const FIRST = 0xdc00;
 const BYTES = /([\udc80-\udcff]+)/u;
-/** Valid sequences of UTF-8 in a text that has one character for each byte, or a single other byte. */
+/** Matches valid UTF-8 sequences in a Latin-1 string, or one invalid byte. */
 const SEQUENCE =
   /[\xc2-\xdf][\x80-\xbf]|\xe0[\xa0-\xbf][\x80-\xbf]|[\xe1-\xec\xee\xef][\x80-\xbf]{2}|\xed[\x80-\x9f][\x80-\xbf]|\xf0[\x90-\xbf][\x80-\xbf]{2}|[\xf1-\xf3][\x80-\xbf]{3}|\xf4[\x80-\x8f][\x80-\xbf]{2}|[\x80-\xff]/g;
 
-/** Converts bytes, such as the content of a file, to a text for a template. Keeps bytes that are not UTF-8. */
+/** Converts bytes, such as the content of a file, to a string for a template. Keeps bytes that are not UTF-8. */
 export function textFromBytes(bytes: Uint8Array): string {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   if (isUtf8(buffer)) return buffer.toString();
@@ -22,7 +22,7 @@ export function textFromBytes(bytes: Uint8Array): string {
     );
 }
 
-/** Converts the text that a template has written to the bytes of its file. */
+/** Converts a template's output to the bytes of its file. */
 export function bytesFromText(text: string): Buffer {
   const parts = text.split(BYTES);
   if (parts.length === 1) return Buffer.from(text);

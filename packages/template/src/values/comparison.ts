@@ -16,7 +16,7 @@ function basicOf(value: GoValue): Basic | undefined {
   return typeof value === 'boolean' ? { kind: 'boolean', value } : undefined;
 }
 
-/** Reads two values for a comparison. A number of JSON takes the type of the other one. */
+/** Prepares two values for comparison. A JSON number takes the type of the other operand. */
 function basicsOf(a: GoValue, b: GoValue): readonly [Basic | undefined, Basic | undefined] {
   const asFloat = (value: GoValue, other: GoValue): GoValue =>
     value instanceof GoInteger && value.isFloatToo && typeof other === 'number' ? Number(value.value) : value;

@@ -2,7 +2,9 @@ import { tooLarge } from '../syntax/template-error.js';
 
 const MAX_STEPS = 5_000_000;
 
-/** Limits the work on values that contain each other many times, which can be endless although the values are small. */
+/**
+ * Bounds the traversal of values with shared references, which can take exponential time although the values are small.
+ */
 export class Effort {
   #left = MAX_STEPS;
 

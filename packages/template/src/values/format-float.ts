@@ -1,4 +1,4 @@
-/** From this exponent on, Go writes numbers with an exponent unless a precision says otherwise. */
+/** Go switches to scientific notation at this exponent, unless a precision is given. */
 const PLAIN_BELOW = 6;
 
 /** Formats a float as Go's `%v` does: the shortest digits, with an exponent for large and small numbers. */
@@ -23,7 +23,7 @@ export function formatExponent(value: number, precision = 6): string {
   return `${digits}e${signedExponent(Number(exponent))}`;
 }
 
-/** Go's `%f`. Rounds halves to the even digit, where JavaScript rounds them up. */
+/** Go's `%f`. Rounds half to even, whereas JavaScript rounds half up. */
 export function formatFixed(value: number, precision = 6): string {
   if (!Number.isFinite(value)) return formatSpecial(value);
   if (Math.abs(value) >= 1e21)

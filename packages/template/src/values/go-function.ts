@@ -15,7 +15,7 @@ export const goFunction = <const P extends readonly ParameterType[]>(
   call: (args) => call(...(args as unknown as Arguments<P>)),
 });
 
-/** Defines a function that takes any number of arguments after its parameters. */
+/** Defines a variadic function. */
 export const goVariadic = <const P extends readonly ParameterType[], R extends ParameterType>(
   parameters: P,
   rest: R,

@@ -1,13 +1,13 @@
 /**
- * A value in a template, with the types of Go that users can tell apart: `undefined` does not exist, `null` is nil,
- * numbers are `float64`, and bigints are `int`. Texts and booleans are themselves.
+ * A value in a template, with the types of Go that users can tell apart: `undefined` is a missing value, `null` is nil,
+ * numbers are `float64`, and bigints are `int`. Strings and booleans are themselves.
  */
 export type GoValue = undefined | null | string | boolean | number | bigint | GoInteger | GoList | GoMap | GoObject;
 
-/** The key of a map; only maps from YAML have others than texts. */
+/** A map key; only maps from YAML have non-string keys. */
 export type GoKey = string | bigint | number | boolean | null;
 
-/** An integer with another type than `int`, or one that may stand for a float. */
+/** An integer whose type is not `int`, or one that may represent a float. */
 export class GoInteger {
   readonly type: 'int' | 'int64' | 'uint64' | 'uint8' | 'int32';
   readonly value: bigint;
@@ -33,13 +33,13 @@ export class GoList {
   }
 }
 
-/** Members of a value beside its content. */
+/** Members of a value other than its content. */
 export interface GoMembers {
-  /** Go's name of the type, if it has one of its own. */
+  /** The Go type name, for named types. */
   readonly type?: string;
   /** Functions that are called like fields. */
   readonly methods?: Readonly<Record<string, GoFunction>>;
-  /** The value of a missing key; by default an empty text for maps of texts, and nothing for others. */
+  /** The value of a missing key; by default the empty string for string maps, and no value for others. */
   readonly missing?: GoValue;
 }
 
@@ -70,7 +70,7 @@ export class GoObject {
   readonly methods: Readonly<Record<string, GoFunction>>;
   /** What `print` and `%s` show instead of the fields. */
   readonly text: string | undefined;
-  /** What JSON has instead of the fields. */
+  /** What is encoded as JSON instead of the fields. */
   readonly json: GoValue;
 
   constructor(
@@ -118,7 +118,7 @@ export type ParameterType = keyof ParameterValues;
 /** A function that templates can call. The evaluator checks the number and the types of the arguments before each call. */
 export interface GoFunction {
   readonly parameters: readonly ParameterType[];
-  /** The type of any number of further arguments; `undefined` if there may be none. */
+  /** The type of the variadic arguments; `undefined` if there are none. */
   readonly rest: ParameterType | undefined;
   /** @throws an `Error` whose message the user sees after `error calling NAME: ` */
   call(args: readonly GoValue[]): GoValue;
@@ -136,12 +136,12 @@ export function typeName(value: GoValue): string {
   return value.type;
 }
 
-/** A list of values of any type, as JSON has them. */
+/** A list of values of any type, as decoded from JSON. */
 export const anyList = (items: readonly GoValue[]): GoList => new GoList('interface {}', items);
 
 export const textList = (items: readonly string[]): GoList => new GoList('string', items);
 
-/** A map from texts to values of any type, as JSON has them. */
+/** A map from strings to values of any type, as decoded from JSON. */
 export const anyMap = (entries: Iterable<readonly [string, GoValue]>): GoMap =>
   new GoMap({ valueType: 'interface {}' }, new Map(entries));
 
@@ -154,6 +154,6 @@ export function integerOf(value: GoValue): bigint | undefined {
   return value instanceof GoInteger ? value.value : undefined;
 }
 
-/** What a key that a map does not have results in. */
+/** The result of looking up a missing key. */
 export const missingValue = ({ members, valueType }: GoMap): GoValue =>
   members.missing ?? (valueType === 'string' ? '' : null);

@@ -29,8 +29,8 @@ function contains(value: GoValue, wanted: GoMap, effort: Effort): boolean {
 }
 
 /**
- * Adds the entries of another map, also to the maps inside.
- * @param options - `overwrites`: replaces values that exist; otherwise only empty ones are replaced
+ * Deep-merges another map.
+ * @param options - `overwrites`: replaces existing values; otherwise only empty ones are replaced
  */
 export function mergeInto(
   target: GoMap,

@@ -16,7 +16,7 @@ interface Directive {
   readonly verb: string;
 }
 
-/** Formats like Go's `fmt.Sprintf`: mistakes in the format appear in the output. */
+/** Formats like Go's `fmt.Sprintf`: errors in the format appear in the output. */
 export function goPrintf(format: string, args: readonly GoValue[]): string {
   return new Formatter(format, args).run();
 }
@@ -28,7 +28,7 @@ class Formatter {
   #at = 0;
   /** Index of the next argument. */
   #next = 0;
-  /** Whether a directive has chosen its argument, so that others may be left over. */
+  /** Whether a directive used an explicit argument index, which permits unused arguments. */
   #isReordered = false;
 
   constructor(format: string, args: readonly GoValue[]) {
@@ -215,7 +215,7 @@ function pad(text: string, { flags, precision, verb, width = 0 }: Directive): st
   const missing = width - Array.from(text).length;
   if (missing <= 0) return text;
   if (flags.has('-')) return text + ' '.repeat(missing);
-  // Zeros stand between the sign and the digits; a precision of an integer has already added them.
+  // Zero padding goes between the sign and the digits; an integer's precision has already added it.
   const isZeroPadded = flags.has('0') && !(precision !== undefined && /[dbovOxX]/.test(verb));
   if (!isZeroPadded) return ' '.repeat(missing) + text;
   const sign = /^[+-]/.exec(text)?.[0] ?? '';

@@ -1,12 +1,12 @@
 import { tooLarge } from '../syntax/template-error.js';
 import { Effort } from './effort.js';
 
-/** Characters that a function may return. */
+/** Maximum length of a function's result. */
 const MAX_LENGTH = 64_000_000;
-/** Elements that a function may create. */
+/** Maximum number of elements that a function may create. */
 const MAX_ITEMS = 1_000_000;
 
-/** @throws TEMPLATE_TOO_LARGE if a text would be too long to create */
+/** @throws TEMPLATE_TOO_LARGE if a string would be too long to create */
 export function checkLength(length: number): void {
   if (length > MAX_LENGTH) throw tooLarge(`a text would have more than ${MAX_LENGTH} characters`);
 }
@@ -16,10 +16,10 @@ export function checkCount(count: number | bigint): void {
   if (count > MAX_ITEMS) throw tooLarge(`a list would have more than ${MAX_ITEMS} elements`);
 }
 
-/** Parts that are joined at once. An endless array would end the whole process, not only the template. */
+/** Number of parts joined at a time. An unbounded array would crash the process, not just fail the template. */
 const MAX_PARTS = 10_000;
 
-/** Collects a text. Limits its length, because small lists that contain each other can result in endless texts. */
+/** A string builder with a length limit, because small lists with shared references can expand to huge strings. */
 export class TextParts {
   #text = '';
   #parts: string[] = [];

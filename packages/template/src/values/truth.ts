@@ -1,7 +1,7 @@
 import type { GoValue } from './go-value.js';
 import { GoInteger, GoList, GoMap, GoObject } from './go-value.js';
 
-/** Whether `if` takes a value as true: everything except zero, nothing, and empty texts, lists and maps. */
+/** Whether `if` treats a value as true: everything except zero, nil, and empty strings, lists and maps. */
 export function isTrue(value: GoValue): boolean {
   if (value instanceof GoList) return value.items.length > 0;
   if (value instanceof GoMap) return value.entries.size > 0;

@@ -3,7 +3,7 @@ import { GoInteger, GoList, GoMap, typeName } from './go-value.js';
 import { sortedEntries } from './map-order.js';
 import { TextParts } from './text-parts.js';
 
-/** A text that two values share if they have the same types and content, as Go's `reflect.DeepEqual` compares them. */
+/** A key that is equal for two values if Go's `reflect.DeepEqual` considers them equal. */
 export function valueKey(value: GoValue): string {
   const parts = new TextParts();
   write(value, parts);

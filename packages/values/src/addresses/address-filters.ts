@@ -167,7 +167,7 @@ const SORT_KEYS: Readonly<Record<string, (a: InterfaceAddress, b: InterfaceAddre
   type: (a, b) => familyOf(a.address).localeCompare(familyOf(b.address)),
 };
 
-/** The address as digits of equal length, so that it can be compared as a string. */
+/** The address as fixed-width digits, so that it sorts as a string. */
 const valueOf = (address: string): string =>
   isIPv4(address)
     ? address
@@ -176,7 +176,7 @@ const valueOf = (address: string): string =>
         .join('.')
     : address;
 
-/** @param keys - the most important first; a minus sign reverses the order */
+/** @param keys - most significant first; a minus sign reverses the order */
 function sorted(addresses: Addresses, keys: readonly string[]): Addresses {
   const comparisons = keys.map((key) => {
     const name = key.trim().replace(/^[+-]/, '').toLowerCase();

@@ -5,9 +5,9 @@ import type { Interfaces } from './interfaces.js';
 const WORD = /\s*(?:"((?:[^"\\]|\\.)*)"|`([^`]*)`|([^\s"`]+))/y;
 
 /**
- * Finds addresses of the machine with a go-sockaddr template, without its braces: `GetPrivateIP`, `GetInterfaceIP "eth0"`,
- * `GetAllInterfaces | include "name" "^eth" | exclude "type" "ipv6" | attr "address"`.
- * @returns an empty text if there is no such address
+ * Finds addresses of the machine with a go-sockaddr template, without its braces: `GetPrivateIP`,
+ * `GetInterfaceIP "eth0"`, `GetAllInterfaces | include "name" "^eth" | exclude "type" "ipv6" | attr "address"`.
+ * @returns an empty string if there is no such address
  * @throws an `Error` if the template is invalid
  */
 export function findAddresses(inner: string, interfaces: Interfaces): string {
@@ -22,7 +22,7 @@ export function findAddresses(inner: string, interfaces: Interfaces): string {
 
 type Step = readonly string[];
 
-/** Splits a template at the bars, and each step into words. */
+/** Splits a template into pipeline stages, and each stage into words. */
 function stepsOf(inner: string): readonly Step[] {
   const steps: string[][] = [[]];
   const end = inner.trimEnd().length;

@@ -6,17 +6,17 @@ function tagged(tag: number, ...parts: readonly Uint8Array[]): Buffer {
   return Buffer.concat([Buffer.from([tag, ...length]), content]);
 }
 
-/** Writes DER, the binary form of certificates: each value is a tag, the length of its content, and the content. */
+/** Encodes DER, the binary form of certificates: each value is a tag, a length and the content. */
 export const der = {
   sequence: (...parts: readonly Uint8Array[]): Buffer => tagged(0x30, ...parts),
   set: (...parts: readonly Uint8Array[]): Buffer => tagged(0x31, ...parts),
   /** @param bytes - without a sign bit */
   integer: (...bytes: readonly number[]): Buffer => tagged(0x02, Buffer.from(bytes)),
-  /** A number of any size. @param bytes - the highest first */
+  /** An integer of any size. @param bytes - big-endian */
   positiveInteger: (bytes: Uint8Array): Buffer => {
     const start = bytes.findIndex((byte) => byte !== 0);
     const digits = start === -1 ? Buffer.from([0]) : bytes.subarray(start);
-    // The highest bit would make it negative.
+    // A set high bit would make it negative.
     return tagged(0x02, Buffer.from((digits[0] ?? 0) < 0x80 ? [] : [0]), digits);
   },
   /** @param encoded - the identifier as DER encodes it */
@@ -29,7 +29,7 @@ export const der = {
   /** A time before 2050, for which certificates need this form. @param text - `YYMMDDHHMMSSZ` */
   shortTime: (text: string): Buffer => tagged(0x17, Buffer.from(text, 'latin1')),
   octetString: (...parts: readonly Uint8Array[]): Buffer => tagged(0x04, ...parts),
-  /** @param unused - number of bits at the end that do not count */
+  /** @param unused - number of padding bits at the end */
   bitString: (bytes: Uint8Array, unused = 0): Buffer => tagged(0x03, Buffer.from([unused]), bytes),
   nothing: (): Buffer => tagged(0x05),
   yes: (): Buffer => tagged(0x01, Buffer.from([0xff])),
@@ -45,7 +45,7 @@ export interface DerValue {
   readonly content: Uint8Array;
 }
 
-/** The values in a row of bytes, such as the content of a sequence. @throws RangeError if the last one is cut short */
+/** Parses consecutive values, such as the content of a sequence. @throws RangeError if the last one is truncated */
 export function readDer(bytes: Uint8Array): readonly DerValue[] {
   const values: DerValue[] = [];
   for (let at = 0; at < bytes.length; ) {

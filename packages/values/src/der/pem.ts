@@ -1,4 +1,4 @@
-/** Bytes as a block of PEM, the text form of keys and certificates. @param label - what they are, such as `CERTIFICATE` */
+/** Encodes bytes as a PEM block. @param label - the block type, such as `CERTIFICATE` */
 export function encodePem(label: string, bytes: Uint8Array): string {
   const lines =
     Buffer.from(bytes)

@@ -1,6 +1,6 @@
 /** Error codes of this package. */
 export type ValuesErrorDetail =
-  /** The text is not a valid Go duration (`1h30m`, `250ms`). */
+  /** The string is not a valid Go duration (`1h30m`, `250ms`). */
   | { readonly code: 'DURATION_INVALID'; readonly text: string }
   /** The input uses a legacy code page or is binary. Lines and columns start at 1. */
   | {
@@ -10,7 +10,7 @@ export type ValuesErrorDetail =
       /** Whether the input is not text at all, so that saving it with another encoding would not help. */
       readonly isBinary?: true;
     }
-  /** The text is not a valid RFC 3339 timestamp. */
+  /** The string is not a valid RFC 3339 timestamp. */
   | { readonly code: 'TIME_INVALID'; readonly text: string }
   /** Unknown flag or invalid value. The message is the same as in Go. */
   | { readonly code: 'FLAG_INVALID'; readonly flag: string };

@@ -3,7 +3,7 @@
  * as standard base64. Either compact, or with four spaces of indentation and a final newline.
  */
 export interface JsonEncodeOptions {
-  /** Four spaces of indentation and a final newline. Default: no. */
+  /** Four spaces of indentation and a final newline. Default: false. */
   readonly pretty?: boolean;
 }
 
@@ -58,7 +58,7 @@ function encodeScalar(value: unknown): string | undefined {
   }
 }
 
-/** Text that needs no escaping, like nearly all keys and most values. */
+/** A string that needs no escaping, like nearly all keys and most values. */
 const PLAIN = /^[\w .:/-]*$/;
 
 /** Encodes a string as JSON. */
@@ -90,7 +90,7 @@ const MAX_CALLS = 200;
 function encodeCompact(input: unknown): string {
   const pieces: string[] = [];
   appendCompact(pieces, input, MAX_CALLS);
-  // A single `join` creates a flat string. Repeated `+` would create a tree that every later reader has to traverse.
+  // A single `join` creates a flat string. Repeated `+` would create a rope, which V8 must flatten later.
   return pieces.join('');
 }
 
@@ -140,9 +140,9 @@ function appendObject(pieces: string[], object: Encodable, calls: number): void 
   pieces.push(opening === '{' ? '{}' : '}');
 }
 
-/** Does the same iteratively, which is slower. */
+/** The iterative variant, which is slower. */
 function appendDeep(pieces: string[], input: unknown): void {
-  /** Values that still have to be encoded, the next one last. Strings are literal output. */
+  /** Stack of values to encode. Strings are literal output. */
   const pending: (string | { readonly value: unknown })[] = [{ value: input }];
   for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
     if (typeof next === 'string') {

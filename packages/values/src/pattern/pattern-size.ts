@@ -1,4 +1,4 @@
-/** One element of a pattern: a quotation, a class, an escape, flags, a repetition or a single character. */
+/** One element of a pattern: a quoted literal, a class, an escape, flags, a repetition or a single character. */
 const TOKEN =
   /\\Q.*?(?:\\E|$)|\\(?:[pPx]\{[^}]*\}?|.?)|\[\^?\]?(?:\[:\^?\w+:\]|\\.?|[^\]\\])*\]?|\(\?[\w-]+\)|\{(\d+)(?:,(\d*))?\}|./gsu;
 
@@ -9,7 +9,7 @@ const UNICODE_CLASS_SIZE = 30;
 const IGNORES_CASE = /\(\?[a-zU]*i/;
 /** The upper end of a range, if it is beyond Latin-1. */
 const RANGE_END = /-(?:\\x\{([\da-fA-F]+)\}|([\u{100}-\u{10ffff}]))/gu;
-/** Ignoring case visits each character of a range, up to the last one that has a case. */
+/** Case folding visits each character of a range, up to the last cased one. */
 const LAST_WITH_CASE = 0x1e943;
 const CHARACTERS_PER_STEP = 100;
 
@@ -28,12 +28,12 @@ export function patternSize(expression: string): number {
       size += repeated;
       last += repeated;
     } else if (token.startsWith('(?') || token === '\\Q\\E') {
-      // Flags and empty quotations are not elements: a repetition after them applies to the preceding element.
+      // Flags and empty quoted literals are not elements: a repetition after them applies to the preceding element.
     } else if (token === '(') {
       outer.push(size);
       size = 0;
     } else if (token === ')') {
-      // A group records its start and its end.
+      // A capture group records its start and its end.
       last = size + 2;
       size = (outer.pop() ?? 0) + last;
     } else {

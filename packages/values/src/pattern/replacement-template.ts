@@ -9,8 +9,8 @@ interface Groups {
 }
 
 /**
- * Parses a replacement template of Go's `regexp` into literal texts and group numbers. A dollar sign without a
- * reference is literal, and an unknown group results in an empty text.
+ * Parses a replacement template of Go's `regexp` into literal strings and group numbers. A dollar sign without a
+ * reference is literal, and an unknown group results in an empty string.
  */
 export function readTemplate(template: string, { groups, names }: Groups): readonly (string | number)[] {
   const parts: (string | number)[] = [];

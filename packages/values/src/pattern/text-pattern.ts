@@ -5,14 +5,14 @@ import { patternSize } from './pattern-size.js';
 import { readTemplate } from './replacement-template.js';
 
 const MAX_LENGTH = 4096;
-/** Maximum number of steps in a pattern. It then takes some ten milliseconds to compile, and uses little memory. */
+/** Maximum number of steps in a pattern. At this size, compiling takes tens of milliseconds and little memory. */
 const MAX_SIZE = 10_000;
 /** Each pattern can grow to nine megabytes in the worst case. */
 const MAX_KEPT = 32;
 
-/** A pattern from an untrusted source. Safe for any text, because matching takes linear time. */
+/** A pattern from an untrusted source. Safe for any string, because matching takes linear time. */
 export interface TextPattern {
-  /** Whether the pattern matches anywhere in the text. */
+  /** Whether the pattern matches anywhere in the string. */
   test(text: string): boolean;
 }
 
@@ -24,18 +24,18 @@ export interface CompiledPattern extends TextPattern {
    * not exist.
    */
   replaceAll(text: string, template: string): string;
-  /** Finds what Go's `regexp.FindAllStringIndex` finds, from the beginning of the text. */
+  /** Finds what Go's `regexp.FindAllStringIndex` finds, from the beginning of the string. */
   matches(text: string): Iterable<PatternMatch>;
 }
 
-/** Where a pattern matches a text. */
+/** Where a pattern matches a string. */
 export interface PatternMatch {
   readonly start: number;
   /** The position after the match. */
   readonly end: number;
 }
 
-/** Compiled patterns and error messages by expression, with the most recently used one last. */
+/** LRU cache of compiled patterns and error messages by expression, most recent last. */
 const kept = new Map<string, CompiledPattern | string>();
 
 /**

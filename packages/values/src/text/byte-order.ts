@@ -1,6 +1,6 @@
 /**
- * Compares texts in the order of their UTF-8 bytes, like Go, without encoding them. JavaScript's own order only differs
- * for characters beyond the basic multilingual plane, whose surrogates sort before the last characters of that plane.
+ * Compares strings in UTF-8 byte order, like Go, without encoding them. JavaScript's order differs only for characters
+ * outside the BMP, whose surrogates sort before U+E000 to U+FFFF.
  */
 export function compareBytes(a: string, b: string): number {
   const end = Math.min(a.length, b.length);

@@ -26,7 +26,7 @@ export function decodeText(bytes: Uint8Array, { keepsLineEnds = false }: DecodeO
 }
 
 export interface DecodeOptions {
-  /** Keeps `\r\n` unchanged, for texts that contain other texts, such as scripts. Default: no. */
+  /** Keeps `\r\n` unchanged, for files that embed others, such as scripts. Default: false. */
   readonly keepsLineEnds?: boolean;
 }
 

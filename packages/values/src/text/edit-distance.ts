@@ -1,4 +1,4 @@
-/** Number of letters that must be added, removed or replaced to change one text into the other. */
+/** The Levenshtein distance between two strings. */
 export function editDistance(a: string, b: string): number {
   let row = Array.from({ length: b.length + 1 }, (_, index) => index);
   for (let i = 1; i <= a.length; i += 1) {

@@ -20,7 +20,7 @@ const NAMED: Readonly<Record<string, string>> = {
 };
 const PRINTABLE = /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]$/u;
 
-/** Quotes a text like Go's `strconv.Quote` (`%q`). */
+/** Quotes a string like Go's `strconv.Quote` (`%q`). */
 export function goQuote(text: string): string {
   let out = '"';
   for (const char of text) {
@@ -39,7 +39,7 @@ export function goQuote(text: string): string {
 
 /**
  * Parses an integer like Go's `strconv.Atoi`: an optional sign and decimal digits.
- * @returns `undefined` for any other text or a value beyond int64
+ * @returns `undefined` for any other string or a value beyond int64
  */
 export function parseGoInt(text: string): bigint | undefined {
   if (!/^[+-]?\d{1,20}$/.test(text)) return undefined;

@@ -1,4 +1,4 @@
-/** Converted one by one: JavaScript turns some letters, such as `ß`, into several, but here each one becomes one letter. */
+/** Converts each character separately, like Go: JavaScript expands some letters, such as `ß`, into several. */
 const OTHER_THAN_ASCII = /[^\0-\u007f]/gu;
 
 export const upperCase = (text: string): string =>

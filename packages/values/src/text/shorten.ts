@@ -1,12 +1,12 @@
-/** Enough characters for users to recognise the text. */
+/** Enough characters for users to recognise the string. */
 const LIMIT = 100;
 
-/** Shortens a text for error messages: if it is long, returns the beginning and an ellipsis. */
+/** Truncates a long string with an ellipsis, for error messages. */
 export const shorten = (text: string): string =>
-  // Removes half a surrogate pair at the end.
+  // Drops a trailing lone surrogate.
   text.length <= LIMIT ? text : `${text.slice(0, LIMIT).replace(/[\ud800-\udbff]$/, '')}…`;
 
-/** Shortens everything in a message that is in double quotes, with escapes as in JSON. */
+/** Truncates every double-quoted string in a message. Escapes are as in JSON. */
 export function shortenQuoted(message: string): string {
   if (message.length <= LIMIT) return message;
   const parts: string[] = [];

@@ -1,6 +1,6 @@
 import { editDistance } from './edit-distance.js';
 
-/** The known word that a mistyped one probably stands for; `undefined` if too much of it would have to change. */
+/** The known word closest to a mistyped one; `undefined` if none is close enough. */
 export function similarWord(wrong: string, words: Iterable<string>): string | undefined {
   if (wrong.length > LONGEST) return undefined;
   const lower = wrong.toLowerCase();
@@ -10,10 +10,10 @@ export function similarWord(wrong: string, words: Iterable<string>): string | un
   return best !== undefined && best.edits <= Math.min(3, best.word.length / 2) ? best.word : undefined;
 }
 
-/** Longer words are not typing errors: the names of all commands and flags are shorter. */
+/** Longer words are not typos: all command and flag names are shorter. */
 const LONGEST = 60;
 
-/** Edit distance; the right letters in the wrong order count as one edit. */
+/** Edit distance, in which an anagram counts as one edit. */
 const editsOf = (wrong: string, word: string): number =>
   wrong !== word && inOrder(wrong) === inOrder(word) ? 1 : editDistance(wrong, word);
 

@@ -48,7 +48,7 @@ export const findControl = (text: string): number => text.search(CONTROL);
 /** Whether bytes could be UTF-16 without a byte order mark, in a language with few ASCII characters. */
 export function mayBeUtf16(bytes: Uint8Array): boolean {
   return (['utf-16le', 'utf-16be'] as const).some((encoding) => {
-    // The characters of one language are close together, while other data seems to have characters from everywhere.
+    // The code points of one language cluster together; those of binary data are scattered.
     const upper = new Set(bytes.filter((_, index) => index % 2 === (encoding === 'utf-16le' ? 1 : 0)));
     return upper.size <= 3 && findControl(new TextDecoder(encoding).decode(bytes)) === -1;
   });

@@ -12,7 +12,7 @@ test.each([
   ['xyaxyx', 'yx', 'a'],
   ['💡é💡', '💡', 'é'],
   ['💡', '💡', ''],
-  // Both have the same second half.
+  // Both have the same low surrogate.
   ['\u{1f4a1}a\u{1f4a1}', '\u{1f8a1}', '\u{1f4a1}a\u{1f4a1}'],
   ['aa', '', 'aa'],
 ])('trimCharacters(%j, %j) is %j', (text, characters, trimmed) => {

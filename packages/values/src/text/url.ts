@@ -1,4 +1,4 @@
-/** Whether a path is really a URL, with or without a download method in front, as in `git::https://…`. */
+/** Whether a path is really a URL, with or without a getter prefix, as in `git::https://…`. */
 export const isUrl = (path: string): boolean => /^(\w+::)?[a-z][a-z0-9+.-]*:\/\//i.test(path);
 
 /** Error text for a URL in place of a file. */

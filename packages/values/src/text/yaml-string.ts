@@ -1,6 +1,6 @@
-/** Characters that are written as escapes between quotes, except the newline. */
+/** Characters that are escaped in quoted strings, except the newline. */
 const ESCAPED = /[^\P{Cc}\n]|[\u2028\u2029\ufeff\ufffe\uffff\u{10000}-\u{10ffff}]/u;
-/** Blanks at the end of a line, which a block does not keep reliably. */
+/** Trailing whitespace, which a block scalar does not preserve reliably. */
 const BLANK_AT_END = / (?:\n|$)/;
 
 const SHORT_ESCAPES: Readonly<Record<string, string>> = {
@@ -24,7 +24,7 @@ const BETWEEN_QUOTES = new RegExp(`["\\\\\n]|${ESCAPED.source}`, 'gu');
 /** Whether a line has characters that YAML only allows as escapes. */
 export const needsYamlEscapes = (line: string): boolean => ESCAPED.test(line);
 
-/** Writes a text in double quotes, as both versions of YAML read it. */
+/** Writes a double-quoted string that YAML 1.1 and 1.2 read alike. */
 export const quoteYaml = (text: string): string =>
   `"${text.replace(BETWEEN_QUOTES, (character) => `\\${SHORT_ESCAPES[character] ?? numericEscape(character)}`)}"`;
 
@@ -35,12 +35,12 @@ function numericEscape(character: string): string {
 }
 
 /**
- * Writes a text with several lines as a YAML block (`|`), without the last line end.
+ * Writes a multi-line string as a literal block scalar (`|`), without the final newline.
  * @returns `undefined` if it is a single line, or if a block would change it
  */
 export function yamlBlock(text: string, indent: string): string | undefined {
   if (!text.includes('\n') || ESCAPED.test(text) || BLANK_AT_END.test(text)) return undefined;
-  // The header has the indentation if it is ambiguous, and which line ends at the end belong to the text.
+  // The header has an indentation indicator if needed, and a chomping indicator.
   const indentation = /^[ \n]/.test(text) ? '2' : '';
   const end = /(^|\n)\n$/.test(text) ? '+' : text.endsWith('\n') ? '' : '-';
   return `|${indentation}${end}\n${text.replace(/\n$/, '').replace(/^(?=.)/gm, indent)}`;

@@ -9,7 +9,7 @@ import { withTarget } from './scaling-target.js';
 /** Volumes of other types are dropped. */
 const VOLUME_TYPES: ReadonlySet<string> = new Set(['host', 'csi']);
 
-/** Returns a group in the form that servers store. @param job - with its defaults filled in */
+/** Canonicalizes a group. @param job - with its defaults filled in */
 export function canonicalGroup(group: TaskGroup, job: Job): TaskGroup {
   const volumes = Object.entries(group.volumes).filter(([, { type }]) => VOLUME_TYPES.has(type));
   const names = { job: job.name, group: group.name, task: 'group' };
@@ -26,7 +26,7 @@ export function canonicalGroup(group: TaskGroup, job: Job): TaskGroup {
   };
 }
 
-/** A service with native mesh support names the task that provides it, unless there is only one task. */
+/** A Connect native service must name its task, unless the group has only one. */
 function withTask(service: Service, { networks, tasks }: TaskGroup): Service {
   const { connect, taskName } = service;
   const [task] = tasks;

@@ -1,6 +1,6 @@
 import type { JobNetwork, Port } from '../resources.js';
 
-/** Returns a network in the form that servers store. */
+/** Canonicalizes a network. */
 export const canonicalNetwork = (network: JobNetwork): JobNetwork => ({
   ...network,
   device: '',

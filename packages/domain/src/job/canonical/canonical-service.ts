@@ -1,6 +1,6 @@
 import type { Service } from '../service.js';
 
-/** Maximum length of the name of a service or a check, with the names of its job, group and task written out. */
+/** Maximum length of the name of a service or a check, with the names of its job, group and task interpolated. */
 export const MAX_NAME_LENGTH = 1_024;
 
 /** Names of the objects that a service belongs to. */
@@ -11,7 +11,7 @@ export interface ServiceNames {
   readonly task: string;
 }
 
-/** Returns a service in the form that servers store: with references in its name resolved, and with the task it belongs to. */
+/** Canonicalizes a service: interpolates its name and sets its task. */
 export function canonicalService(service: Service, names: ServiceNames, namespace: string): Service {
   const name = writtenOut(service.name, names);
   const taskName = names.task === 'group' ? '' : names.task;
@@ -36,7 +36,9 @@ function writtenOut(text: string, { job, group, task }: ServiceNames): string {
   return Object.entries(values).reduce((name, [key, value]) => replaced(name, `\${${key}}`, value), text);
 }
 
-/** Names can contain references themselves, which multiply. So this stops where the name is too long to be valid. */
+/**
+ * Names can contain references themselves and grow exponentially, so this stops once the name is too long to be valid.
+ */
 function replaced(text: string, reference: string, value: string): string {
   const [first = '', ...rest] = text.split(reference);
   let name = first;

@@ -7,7 +7,7 @@ import { API_AUDIENCE, DEFAULT_IDENTITY } from '../task-identities.js';
 import { canonicalNetwork } from './canonical-network.js';
 import { canonicalService } from './canonical-service.js';
 
-/** Returns a task in the form that servers store. @param job - with its defaults filled in */
+/** Canonicalizes a task. @param job - with its defaults filled in */
 export function canonicalTask(task: Task, group: TaskGroup, job: Job): Task {
   const names = { job: job.name, group: group.name, task: task.name };
   const target = { Namespace: job.namespace, Job: job.id, Group: group.name, Task: task.name };
@@ -28,7 +28,7 @@ export function canonicalTask(task: Task, group: TaskGroup, job: Job): Task {
   };
 }
 
-/** Every task has the default identity, for the API itself. If it is given more than once, the last one applies. */
+/** Every task has the default identity, for the API itself. If it is given more than once, the last one wins. */
 function canonicalIdentities({ identity, identities }: Task): Pick<Task, 'identity' | 'identities'> {
   const isDefault = ({ name }: TaskIdentity): boolean => name === '' || name === DEFAULT_IDENTITY;
   const given = identities.findLast(isDefault) ?? identity ?? IDENTITY_WIRE.empty;

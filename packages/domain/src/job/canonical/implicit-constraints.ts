@@ -4,7 +4,7 @@ import type { Service } from '../service.js';
 import type { Task } from '../task.js';
 import type { TaskGroup } from '../task-group.js';
 
-/** Programs that create a separate network for a group. */
+/** The CNI plugins that bridge networking requires. */
 const BRIDGE_PLUGINS = ['bridge', 'firewall', 'host-local', 'loopback', 'portmap'];
 
 const SIGNALS = 'os.signals';
@@ -33,7 +33,7 @@ function withConstraints(group: TaskGroup, secrets: readonly string[]): TaskGrou
 
 function needsOf({ networks, services, tasks, consul }: TaskGroup, secrets: readonly string[]): readonly Constraint[] {
   const signals = [...new Set(tasks.flatMap(signalsOf))].toSorted();
-  // Services with the provider `consul` need no Consul on their node: this cluster is to register them itself.
+  // Services with the provider `consul` need no Consul agent on their node, because Steppe registers them itself.
   const allServices = [...services, ...tasks.flatMap((task) => task.services)];
   const registered = allServices.filter(isOwnService);
   const hasVault = tasks.some(({ vault }) => vault !== undefined);

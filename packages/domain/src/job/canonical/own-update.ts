@@ -11,7 +11,7 @@ const NO_UPDATE: UpdateStrategy = {
   progressDeadlineMs: 0,
 };
 
-/** The part of the update strategy that the job itself keeps. Its groups have the rest. */
+/** The job-level part of the update strategy. The rest belongs to its groups. */
 export const ownUpdate = (update: UpdateStrategy | undefined): UpdateStrategy =>
   update === undefined || update.maxParallel === 0
     ? NO_UPDATE

@@ -3,7 +3,7 @@ import type { Job } from '../job.js';
 
 /** Why a job cannot replace the existing one with its name; `undefined` if it can. */
 export function changeProblem(job: Job, existing: Job): string | undefined {
-  // The placeholder of an unreadable version says nothing about the job.
+  // The placeholder for an unreadable version has no real fields to compare.
   if (existing.taskGroups.length === 0) return undefined;
   if (job.type !== existing.type) {
     return `cannot update job from type ${goQuote(existing.type)} to ${goQuote(job.type)}`;

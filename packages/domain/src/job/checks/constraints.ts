@@ -21,7 +21,7 @@ export const placementProblems = ({ constraints, affinities, spreads }: Placemen
       )),
 ];
 
-/** Texts that differ between problems of constraints and of affinities. */
+/** Messages that differ between constraints and affinities. */
 interface Wording {
   readonly kind: string;
   readonly unknown: string;

@@ -9,7 +9,7 @@ import { partProblems } from './problem-text.js';
 const MAX_SPECS = 1_000;
 const PAYLOADS: ReadonlySet<string> = new Set(['', 'optional', 'required', 'forbidden']);
 
-/** Whether jobs of a type end, so that they can be launched repeatedly. */
+/** Whether jobs of a type run to completion, so that they can be launched repeatedly. */
 const isBatch = (type: string): boolean => type === 'batch' || type === 'sysbatch';
 
 /** Problems with the schedule of a periodic job. */

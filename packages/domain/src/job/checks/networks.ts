@@ -4,7 +4,7 @@ import { partProblems } from './problem-text.js';
 
 const MAX_PORT = 65_535;
 const DEFAULT_HOST_NETWORK = 'default';
-/** Parts of letters, digits and inner hyphens. */
+/** DNS labels: letters, digits and inner hyphens. */
 const HOSTNAME = /^(?:[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?\.)*[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?$/;
 
 /** Problems with the networks of a group and their ports. */
@@ -32,7 +32,7 @@ function portProblems(port: Port, { mode }: JobNetwork, reserved: Map<string, st
   const problems: string[] = [];
   if (value > MAX_PORT) problems.push(`Port ${label} (${value}) cannot be greater than ${MAX_PORT}`);
   else if (value > 0 && !ignoreCollision) problems.push(...reservationProblems(port, reserved));
-  // -1 stands for the port on the node.
+  // -1 means the host port.
   if (to < -1) problems.push(`Port ${goQuote(label)} cannot be mapped to negative value ${to}`);
   if (to > MAX_PORT) {
     problems.push(`Port ${goQuote(label)} cannot be mapped to a port (${to}) greater than ${MAX_PORT}`);

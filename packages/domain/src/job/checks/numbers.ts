@@ -2,7 +2,7 @@ import { goQuote } from '@steppe/values';
 
 const MAX_UINT64 = (1n << 64n) - 1n;
 
-/** Why a text is not an unsigned 64-bit integer, in Go's wording; `undefined` if it is one. */
+/** Why a string is not an unsigned 64-bit integer, in Go's wording; `undefined` if it is one. */
 export function unsignedProblem(
   text: string,
   { isOctal = false }: { readonly isOctal?: boolean } = {},

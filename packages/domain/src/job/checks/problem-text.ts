@@ -1,9 +1,11 @@
 import { formatGoDuration, msToNanoseconds } from '@steppe/values';
 
-/** Characters after which further problems are only counted. A job can have many more of them than it has itself. */
+/**
+ * Length in characters after which further problems are only counted. A job's errors can be far larger than the job.
+ */
 const MAX_LENGTH = 64 * 1_024;
 
-/** Cuts a list of problems to a length that can be read, sent and logged. */
+/** Truncates a list of problems to a size that can be read, sent and logged. */
 export function abridged(problems: readonly string[]): readonly string[] {
   const shown: string[] = [];
   let left = MAX_LENGTH;
@@ -15,7 +17,7 @@ export function abridged(problems: readonly string[]): readonly string[] {
   return shown;
 }
 
-/** Combines several problems into one text, in the same form as Nomad. */
+/** Formats several problems as one message, like Nomad's multierror. */
 export function problemText(problems: readonly string[]): string {
   const count = problems.length === 1 ? '1 error' : `${problems.length} errors`;
   return `${count} occurred:\n${abridged(problems)

@@ -7,7 +7,7 @@ import { JOB_WIRE } from '../job.js';
 import { jobProblems } from './job-problems.js';
 import { jobWarnings, warningText } from './warnings.js';
 
-/** A small job with several mistakes, and Nomad's recorded reply to `/v1/validate/job`. */
+/** A small job with several errors, and Nomad's recorded reply to `/v1/validate/job`. */
 interface RecordedCheck {
   readonly Job: object;
   readonly ValidationErrors: readonly string[];

@@ -6,7 +6,7 @@ const MIN_DELAY_MS = 5_000;
 const MIN_INTERVAL_MS = 15_000;
 const FUNCTIONS: ReadonlySet<string> = new Set(['constant', 'exponential', 'fibonacci']);
 
-/** Problems with how often and how soon failed allocations are replaced. */
+/** Problems with a reschedule policy. */
 export function rescheduleProblems(policy: ReschedulePolicy): readonly string[] {
   const { attempts, intervalMs, unlimited, delayMs, delayFunction, maxDelayMs } = policy;
   if (attempts <= 0 && !unlimited) return [];
@@ -55,13 +55,13 @@ function roomProblems(policy: ReschedulePolicy): readonly string[] {
   ];
 }
 
-/** Time that a number of attempts takes. */
+/** Total delay of a number of attempts. */
 function timeFor(attempts: number, { delayMs, delayFunction, maxDelayMs }: ReschedulePolicy): number {
   if (delayFunction === 'constant') return attempts * delayMs;
   let [before, current] = [0, delayMs];
   for (let made = 1; made < attempts; made += 1) {
     const next = delayFunction === 'exponential' ? current * 2 : before + current;
-    // From there on, each attempt takes as long as the previous one.
+    // Once the maximum is reached, the delay stays constant.
     if (next > maxDelayMs) return beyondCeiling(delayFunction, current, maxDelayMs, attempts - made);
     [before, current] = [current, next];
   }

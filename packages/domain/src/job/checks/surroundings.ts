@@ -2,7 +2,7 @@ import { goQuote } from '@steppe/values';
 import type { Namespace } from '../../namespace/namespace.js';
 import type { Job } from '../job.js';
 
-/** Parts of the cluster that a job depends on. */
+/** The cluster objects that a job depends on. */
 export interface JobSurroundings {
   /** The job's namespace; `undefined` if it does not exist. */
   readonly namespace: Namespace | undefined;
@@ -42,7 +42,7 @@ function ruleProblems({ nodePool, taskGroups }: Job, namespace: Namespace): read
   ];
 }
 
-/** Names that are not permitted. Without a list of allowed names, all are permitted that are not denied. */
+/** Names that are not permitted. Without an allowlist, everything that is not denied is permitted. */
 function without(
   names: readonly string[],
   allowed: readonly string[] = [],

@@ -78,7 +78,7 @@ function checksumProblems(checksum: string): readonly string[] {
   // A checksum with references can only be checked on the node.
   if (checksum.includes('${')) return [];
   if (checksum === '') return ['checksum value cannot be empty'];
-  // The address of a list of checksums.
+  // The URL of a checksum file.
   if (/^file:https?:/.test(checksum)) return [];
   const [type = '', value, ...more] = checksum.split(':');
   if (value === undefined || more.length > 0) {
@@ -99,7 +99,7 @@ function hexadecimalProblem(text: string): string | undefined {
   return `encoding/hex: invalid byte: U+${byte.toString(16).toUpperCase().padStart(4, '0')} '${shown}'`;
 }
 
-/** Whether a path leads out of the allocation's folder, which contains the task's folder. */
+/** Whether a path, relative to the task directory, escapes the allocation directory. */
 export function leavesAllocation(path: string): boolean {
   let depth = 1;
   for (const part of path.split('/')) {

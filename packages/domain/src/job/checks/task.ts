@@ -63,7 +63,7 @@ export function taskProblems(task: Task, surroundings: TaskSurroundings): readon
   ];
 }
 
-/** The name becomes a folder beside the one that all tasks share. */
+/** The name becomes a directory next to the shared `alloc` directory. */
 function nameProblems(name: string): readonly string[] {
   if (name === '') return ['Missing task name'];
   return [

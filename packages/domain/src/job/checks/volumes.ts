@@ -50,7 +50,7 @@ function csiProblems(volume: VolumeRequest, count: number): readonly string[] {
   return problems;
 }
 
-/** Access modes that permit a single user, and what this user may do. */
+/** Access modes that permit a single claim, with the kind of that claim. */
 const ALLOWED_USERS: ReadonlyMap<string, string> = new Map([
   ['single-node-reader-only', 'reader'],
   ['single-node-writer', 'reader or writer'],
@@ -78,7 +78,7 @@ export const mountProblems = (mounts: readonly VolumeMount[], { volumes }: TaskG
 
 const CSI_PLUGIN_TYPES: ReadonlySet<string> = new Set(['node', 'controller', 'monolith']);
 
-/** Problems with a task's storage plugin. */
+/** Problems with a task's CSI plugin. */
 export function csiPluginProblems({ id, type }: CsiPlugin): readonly string[] {
   const problems: string[] = [];
   if (id === '') problems.push('CSIPluginConfig must have a non-empty PluginID');

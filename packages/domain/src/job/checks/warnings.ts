@@ -8,7 +8,7 @@ import { VAULT_IDENTITY } from './integrations.js';
 import { abridged, partProblems } from './problem-text.js';
 
 export interface JobWarningOptions {
-  /** Whether the scheduler configuration lets tasks use more memory than they reserve. */
+  /** Whether memory oversubscription is enabled. */
   readonly memoryOversubscription: boolean;
 }
 
@@ -26,7 +26,7 @@ export const jobWarnings = (job: Job, options: JobWarningOptions): readonly stri
   ...job.taskGroups.flatMap((group) => oversubscriptionWarnings(group, options)),
 ];
 
-/** Combines several warnings into one text, in the same form as Nomad; empty if there are none. */
+/** Combines several warnings into one message, in Nomad's format; empty if there are none. */
 export function warningText(warnings: readonly string[]): string {
   if (warnings.length === 0) return '';
   const count = warnings.length === 1 ? '1 warning' : `${warnings.length} warnings`;
@@ -35,7 +35,7 @@ export function warningText(warnings: readonly string[]): string {
     .join('\n')}`;
 }
 
-/** A task should leave the service registry before it is told to stop. */
+/** A task should be deregistered before it is signalled to stop. */
 function shutdownWarnings(group: TaskGroup): readonly string[] {
   const { name, services, tasks, shutdownDelayMs } = group;
   const named = new Set(services.map(({ taskName }) => taskName));
@@ -58,7 +58,7 @@ function shutdownWarnings(group: TaskGroup): readonly string[] {
   ];
 }
 
-/** Whether a service gets an additional task as its proxy in the service mesh, which ends later than the others. */
+/** Whether a service gets a sidecar proxy task, which stops after the others. */
 function hasProxyToCome({ services, networks, tasks }: TaskGroup): boolean {
   const kinds = new Set(tasks.map(({ kind }) => kind));
   const needsProxy = ({ name, connect }: Service): boolean =>

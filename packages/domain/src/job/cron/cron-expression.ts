@@ -19,7 +19,7 @@ export interface DaysOfMonth {
   readonly days: readonly number[];
   readonly isLast: boolean;
   readonly isLastWorkday: boolean;
-  /** Days for which the nearest working day of the month is meant. */
+  /** Days given as `nW`, which select the nearest weekday. */
   readonly nearWorkdays: readonly number[];
 }
 
@@ -28,7 +28,7 @@ export interface DaysOfWeek {
   readonly isAny: boolean;
   /** 0, Sunday, to 6. */
   readonly days: readonly number[];
-  /** Weekdays whose last occurrence in the month is meant. */
+  /** Weekdays given as `nL`, which select their last occurrence in the month. */
   readonly last: readonly number[];
   /** Specific occurrences of weekdays in the month: `[1, 2]` is the second Monday. */
   readonly nth: readonly (readonly [weekday: number, nth: number])[];
@@ -43,7 +43,7 @@ interface Field {
   readonly digits: RegExp;
   /** Other names of values, in lower case. */
   readonly names: ReadonlyMap<string, number>;
-  /** Whether the first value follows the last one, so that a range can end with it. */
+  /** Whether the field wraps around, so that a range can end with its first value. */
   readonly isCyclic: boolean;
 }
 

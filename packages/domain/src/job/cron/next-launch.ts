@@ -22,7 +22,7 @@ export function nextLaunch(periodic: PeriodicLaunches, afterMs: number): number 
   return next;
 }
 
-/** Writes the time of a launch as clocks in the job's time zone show it: `2026-12-24T05:00:00+01:00`. */
+/** Formats a launch time in the job's time zone: `2026-12-24T05:00:00+01:00`. */
 export function encodeLaunch({ timeZone: name }: Pick<PeriodicLaunches, 'timeZone'>, launchMs: number): string {
   const offsetMs = timeZone(name)?.offsetAt(launchMs) ?? 0;
   if (offsetMs === 0) return encodeTimestamp(launchMs);

@@ -5,7 +5,7 @@ const SECOND_MS = 1_000;
 const DAY_MS = 86_400_000;
 
 /**
- * First match of a cron expression after a given time, in a time zone. Times that a clock change skips do not occur,
+ * First match of a cron expression after a given time, in a time zone. Times that a DST transition skips do not occur,
  * and repeated ones occur twice. All times are Unix milliseconds.
  * @returns `undefined` if there is no further match
  */
@@ -79,7 +79,7 @@ function byWeekday({ days, last, nth }: DaysOfWeek, { length, firstWeekday }: Mo
   ];
 }
 
-/** The working day nearest to a day, within the same month. */
+/** The weekday nearest to a day, within the same month. */
 function nearestWorkday(day: number, { length, firstWeekday }: Month): number {
   const weekday = (firstWeekday + day - 1) % 7;
   if (weekday === SATURDAY) return day > 1 ? day - 1 : day + 2;
@@ -98,7 +98,7 @@ function timeOfDay(expression: CronExpression, day: number, zone: TimeZone, afte
   return undefined;
 }
 
-/** A period without clock changes in a time zone. */
+/** A period with a constant UTC offset. */
 interface Period {
   readonly from: number;
   readonly until: number;

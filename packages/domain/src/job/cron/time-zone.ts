@@ -1,4 +1,4 @@
-/** Difference between the clocks of a time zone and UTC. */
+/** The UTC offset of a time zone. */
 export interface TimeZone {
   /** The offset at a Unix time; both in milliseconds. */
   offsetAt(ms: number): number;
@@ -27,7 +27,7 @@ function formatOf(name: string | undefined): Intl.DateTimeFormat | undefined {
   }
 }
 
-/** The offset at the end of a text such as `3/8/2026, GMT-05:00`; 0 if there are no digits. */
+/** The offset at the end of a string such as `3/8/2026, GMT-05:00`; 0 if there are no digits. */
 function offsetIn(text: string): number {
   const [, sign, hours, minutes] = /([+-])(\d\d):(\d\d)/.exec(text) ?? [];
   const ahead = (Number(hours ?? 0) * 60 + Number(minutes ?? 0)) * MINUTE_MS;

@@ -118,7 +118,7 @@ function pairsByKey(before: unknown, after: unknown): readonly BlockPair[] {
   return [...keys].toSorted().map((key): BlockPair => [blockOf(old[key]), blockOf(fresh[key])]);
 }
 
-/** Whether a value is a text, a number or similar. */
+/** Whether a value is a string, a number or similar. */
 const isPlain = ({ kind }: WireType): boolean => !['list', 'map', 'object', 'any'].includes(kind);
 
 const blockOf = (value: unknown): Block | undefined => value as Block | undefined;

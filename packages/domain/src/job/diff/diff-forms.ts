@@ -80,7 +80,7 @@ export const ONLY_EDITED: ReadonlySet<string> = new Set([
 /** Fields whose name differs from their JSON. */
 export const FIELD_NAMES: Readonly<Record<string, string>> = { 'Link.URL': 'Url' };
 
-/** Texts for `null` in fields that are shown nevertheless. */
+/** Strings for `null` in fields that are shown nevertheless. */
 export const NULL_TEXTS: Readonly<Record<string, string>> = {
   'Disconnect.LostAfter': '0',
   'Disconnect.StopOnClientAfter': 'nil',
@@ -89,7 +89,7 @@ export const NULL_TEXTS: Readonly<Record<string, string>> = {
 /** Blocks that are shown without their unchanged fields. */
 export const WITHOUT_CONTEXT: ReadonlySet<string> = new Set(['Scaling', 'Policy', 'SidecarTask']);
 
-/** Lists of texts that are shown even if unchanged, as long as something else in their block has changed. */
+/** Lists of strings that are shown even if unchanged, as long as something else in their block has changed. */
 export const CONTEXT_LISTS: ReadonlySet<string> = new Set([
   'Service.Tags',
   'Service.CanaryTags',
@@ -99,7 +99,7 @@ export const CONTEXT_LISTS: ReadonlySet<string> = new Set([
   'ParameterizedJob.MetaOptional',
 ]);
 
-/** Lists of texts that are shown as a single text. */
+/** Lists of strings that are shown as a single string. */
 export const JOINED: ReadonlySet<string> = new Set(['DNS.Servers', 'DNS.Searches', 'DNS.Options']);
 
 /** Free-form settings that are shown as fields of their block, not as a separate block. */

@@ -1,12 +1,12 @@
 import { encodeJson } from '@steppe/values';
 import type { DiffType, FieldDiff, ObjectDiff } from './diff-shapes.js';
 
-/** Texts by name: the fields of a block, or the entries of a list. */
+/** Strings by name: the fields of a block, or the entries of a list. */
 export type Texts = ReadonlyMap<string, string>;
 
 const NOTHING: Texts = new Map();
 
-/** Differences between texts by name, sorted by name. @param isContextual - whether to include unchanged texts */
+/** Differences between strings by name, sorted by name. @param isContextual - whether to include unchanged strings */
 export function fieldDiffs(
   before: Texts = NOTHING,
   after: Texts = NOTHING,
@@ -17,7 +17,7 @@ export function fieldDiffs(
   return isContextual ? diffs : diffs.filter(isChange);
 }
 
-/** An empty text counts as absent. */
+/** An empty string counts as absent. */
 const fieldDiff = (Name: string, Old: string, New: string): FieldDiff => ({
   Type: Old === New ? 'None' : Old === '' ? 'Added' : New === '' ? 'Deleted' : 'Edited',
   Name,
@@ -47,7 +47,7 @@ export function textSetDiff(
   };
 }
 
-/** A list with only new texts counts as added, and one that also lost some as edited. */
+/** A list with only new strings counts as added, and one that also lost some as edited. */
 const typeOfChange = (types: ReadonlySet<DiffType>): DiffType => {
   if (!types.has('Deleted')) return 'Added';
   return types.has('Added') ? 'Edited' : 'Deleted';
@@ -55,7 +55,7 @@ const typeOfChange = (types: ReadonlySet<DiffType>): DiffType => {
 
 const compare = (a: string, b: string): number => (a < b ? -1 : Number(a > b));
 
-/** Shows a text, a number or similar. */
+/** Shows a string, a number or similar. */
 export const textOf = (value: unknown): string => (typeof value === 'string' ? value : encodeJson(value));
 
 /** The values within free-form settings by path, such as `args[0]` or `mounts[0][target]`. */

@@ -21,7 +21,7 @@ export function diffJobs(before: Job | undefined, after: Job): JobDiff {
   }
 }
 
-/** Compares like {@link diffJobs}, but pauses before each group, so that other work can be done in between. */
+/** Compares like {@link diffJobs}, but yields before each group. */
 export function* jobDiffSteps(before: Job | undefined, after: Job): Generator<void, JobDiff> {
   const pair: BlockPair = [before === undefined ? undefined : JOB_WIRE.encode(before), JOB_WIRE.encode(after)];
   const { fields, objects } = differences({ schema: JOB_WIRE, name: 'Job' }, pair, false);

@@ -6,14 +6,14 @@ import { blockIn, isAbsent, merged, textIn, withBlock, withEach } from './job-do
 const SECOND = 1_000_000_000;
 const HOUR = 3_600 * SECOND;
 
-/** Restart defaults for the tasks of jobs that end, by job type. */
+/** Restart defaults for batch-like jobs, by job type. */
 const RESTARTS: ReadonlyMap<string, DocumentBlock> = new Map([
   ['batch', { Attempts: 3, Interval: 24 * HOUR }],
   ['sysbatch', { Attempts: 3, Interval: 24 * HOUR }],
 ]);
 const OTHER_RESTARTS = { Attempts: 2, Interval: HOUR / 2, Delay: 15 * SECOND, Mode: 'fail' };
 
-/** Defaults for replacing failed allocations, by job type. Other types do not replace them. */
+/** Reschedule defaults, by job type. Other types are not rescheduled. */
 const RESCHEDULES: ReadonlyMap<string, DocumentBlock> = new Map([
   [
     'service',
@@ -39,7 +39,7 @@ const RESCHEDULES: ReadonlyMap<string, DocumentBlock> = new Map([
   ],
 ]);
 
-/** Whether changes to a job are always carried out a few allocations at a time. */
+/** Whether jobs of this type always get rolling updates. */
 export const hasUpdates = (job: DocumentBlock): boolean => ['service', 'system'].includes(textIn(job, 'Type'));
 
 /** Defaults of a group that are not in its schema. @param job - with its effective type */

@@ -6,7 +6,7 @@ import { blockIn, isAbsent, merged, textIn, withBlock, withEach } from './job-do
 
 /**
  * Fills in all defaults of a job. Most of them are in the schemas. The files in this folder add those that depend on
- * the type of the job or on other blocks. Repeating it changes nothing.
+ * the type of the job or on other blocks. Idempotent.
  */
 export function fillJob(document: JobDocument): JobDocument {
   const named = merged(

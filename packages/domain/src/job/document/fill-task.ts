@@ -3,7 +3,7 @@ import { fillService } from './fill-service.js';
 import type { DocumentBlock } from './job-document.js';
 import { blockIn, isAbsent, merged, textIn, withBlock, withEach } from './job-document.js';
 
-/** Settings that a task takes from its group and its job. */
+/** Defaults that a task inherits from its group and its job. */
 export interface TaskSurroundings {
   /** Restart policy of the group. */
   readonly restart: DocumentBlock;

@@ -15,8 +15,8 @@ export interface DocumentBlock {
 }
 
 /**
- * A job as its owner wrote it: the API's JSON with its exact field names, in which omitted values are `null` or absent.
- * Unlike a `Job`, it distinguishes a count of 0 from no count.
+ * A job as its author wrote it: the API's JSON with its exact field names, in which omitted values are `null` or
+ * absent. Unlike a `Job`, it distinguishes a count of 0 from no count.
  */
 export type JobDocument = DocumentBlock;
 
@@ -35,7 +35,7 @@ const blocksIn = (block: DocumentBlock, name: string): readonly DocumentBlock[] 
   return Array.isArray(value) ? value.filter((item) => isBlock(item)) : [];
 };
 
-/** A text field; empty if not given. */
+/** A string field; empty if not given. */
 export const textIn = (block: DocumentBlock, name: string): string => {
   const value = block[name];
   return typeof value === 'string' ? value : '';
@@ -47,7 +47,7 @@ export const numberIn = (block: DocumentBlock, name: string): number => {
   return typeof value === 'number' ? value : 0;
 };
 
-/** Merges blocks of one kind. The last given value of each field applies. */
+/** Merges blocks of one kind. The last given value of each field wins. */
 export function merged(...blocks: readonly (DocumentBlock | undefined)[]): DocumentBlock {
   const fields: Record<string, DocumentValue> = {};
   for (const block of blocks) {

@@ -62,7 +62,7 @@ const ANY: WireType = { kind: 'any' };
 
 /**
  * Checks the size of a job in the API's JSON, before anything else processes it: servers validate, compare and store a
- * job in one piece. It stops at the first exceeded limit, and ignores values of the wrong type.
+ * job synchronously. It stops at the first exceeded limit, and ignores values of the wrong type.
  * @returns a message that names the limit; `undefined` if the job is within all limits
  */
 export function jobSizeProblem(json: unknown): string | undefined {

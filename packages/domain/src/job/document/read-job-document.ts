@@ -11,7 +11,7 @@ const MAX_DEPTH = 100;
 
 /**
  * Reads a job from submitted JSON. Field names match in any letter case, and unknown fields are ignored. Values must
- * have the exact type: a duration is a number of nanoseconds, and a text is not accepted as a number.
+ * have the exact type: a duration is a number of nanoseconds, and a string is not accepted as a number.
  * @param path - name of the job in errors
  * @throws FIELD_INVALID with the path of the field and the expected type
  */

@@ -5,7 +5,7 @@ import { writtenName } from './schema-shapes.js';
 /** A block in the API's JSON, with `null` for values that were not given. */
 export type BlockDocument = Record<string, unknown>;
 
-/** Adjusts the document of one kind of block where it does not simply follow from the schema. */
+/** Adjusts the document of one kind of block where it cannot be derived from the schema. */
 export type Completion = (document: BlockDocument, given: GivenBlock, report: Report) => void;
 export type Report = (span: Span, summary: string, detail: string) => void;
 

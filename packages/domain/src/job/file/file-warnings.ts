@@ -5,7 +5,7 @@ import { warningAt } from '@steppe/hcl';
 const KNOWN = new Set(['attr', 'node', 'meta', 'env', 'device']);
 
 /**
- * Warns of references that will never be resolved, such as `vars.region`. They stay in the text unchanged, which is
+ * Warns about references that will never be resolved, such as `vars.region`. They stay in the text unchanged, which is
  * rarely intended.
  */
 export const warningsOfReferences = (kept: readonly KeptReference[], source: SourceText): readonly Diagnostic[] =>
@@ -20,7 +20,9 @@ export const warningsOfReferences = (kept: readonly KeptReference[], source: Sou
 /** First line of a heredoc with a Windows line ending. */
 const WINDOWS_HEREDOC = /<<-?[\p{L}_][\p{L}\p{N}_-]*\r\n/u;
 
-/** Warns of heredocs with Windows line endings. These are part of the text, so scripts in it fail on other systems. */
+/**
+ * Warns about heredocs with Windows line endings. These are part of the text, so scripts in it fail on other systems.
+ */
 export function warningsOfLineEnds(source: SourceText): readonly Diagnostic[] {
   const found = WINDOWS_HEREDOC.exec(source.text);
   if (found === null) return [];

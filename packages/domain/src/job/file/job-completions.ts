@@ -51,7 +51,7 @@ function completeCondition(document: BlockDocument, { content: { values } }: Giv
   document['Operand'] ||= '=';
 }
 
-/** Ports with a number are reserved; all others are assigned dynamically. */
+/** Static ports are reserved; all others are dynamic. */
 function sortPorts(network: BlockDocument): void {
   const ports = (network['ReservedPorts'] ?? []) as readonly { readonly Value: number }[];
   const orNull = <T>(items: readonly T[]): readonly T[] | null => (items.length === 0 ? null : items);

@@ -43,7 +43,7 @@ function usedLocals(expression: Expression, all: ReadonlyMap<string, Expression>
   return [...new Set(names)];
 }
 
-/** Sorts names so that each comes after those it refers to. Circular references are reported. */
+/** Sorts names topologically, and reports circular references. */
 function inOrderOfUse(
   definitions: ReadonlyMap<string, Definition>,
   source: SourceText,

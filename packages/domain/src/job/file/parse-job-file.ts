@@ -58,7 +58,7 @@ const TOP: BlockShape = {
   },
 };
 
-/** Functions for untrusted sources: none can read files or take long. */
+/** Functions for untrusted sources: none can read files or run for long. */
 const serverFunctions = (): ReadonlyMap<string, HclFunction> =>
   new Map([...disabledFileFunctions(), ['bcrypt', bcryptFunction({ maxCost: 14, maxCalls: 1 })]]);
 

@@ -6,7 +6,7 @@ import type { AnyWireField, AnyWireSchema, WireType } from '../../wire/wire-sche
 export const writtenName = ({ name, written }: AnyWireField): string =>
   written?.name ?? name.replaceAll(/(?<=[a-z])[A-Z]/g, (letter) => `_${letter}`).toLowerCase();
 
-/** Adjusts the shape of one kind of block where it does not simply follow from the schema. */
+/** Adjusts the shape of one kind of block where it cannot be derived from the schema. */
 export type ShapeChange = (shape: BlockShape, shapes: SchemaShapes) => BlockShape;
 
 /** Permitted contents of the blocks in a job file, based on the schemas of their JSON. */

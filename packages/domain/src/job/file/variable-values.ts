@@ -20,7 +20,7 @@ import { valuesOfFiles } from './variable-files.js';
 
 /** Sources of variable values besides their defaults. Later ones take precedence. */
 export interface VariableSources {
-  /** Texts by variable name. */
+  /** Strings by variable name. */
   readonly environment?: Readonly<Record<string, string>>;
   readonly files?: readonly VariableFile[];
   /** `NAME=VALUE`, as passed to `-var`. */
@@ -104,7 +104,10 @@ function reportUndeclared(
   }
 }
 
-/** A value from the command line or the environment: plain text, or an expression for types other than text and number. */
+/**
+ * A value from the command line or the environment: plain text, or an expression for types other than string and
+ * number.
+ */
 function ofText(
   { name, type }: VariableDeclaration,
   given: string | undefined,

@@ -13,7 +13,7 @@ export const vectorNames = (kind: string): readonly string[] =>
 export const vectorText = (name: string, kind: string): string =>
   readFileSync(new URL(`${name}.${kind}`, FOLDER), 'utf8');
 
-/** Removes `null` values, which the records omit. Free-form maps stay unchanged. */
+/** Removes `null` values, which the recordings omit. Free-form maps stay unchanged. */
 export function withoutNulls(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutNulls);
   if (typeof value === 'bigint') return Number(value);
@@ -24,11 +24,11 @@ export function withoutNulls(value: unknown): unknown {
   );
 }
 
-/** Rounds the job's integers beyond 2^53, because `JSON.parse` rounds those of the records. */
+/** Rounds the job's integers beyond 2^53, because `JSON.parse` rounds those of the recordings. */
 const plainNumbers = (value: unknown): unknown =>
   JSON.parse(JSON.stringify(value, (_, item: unknown) => (typeof item === 'bigint' ? Number(item) : item)));
 
-/** The job of a record, as its owner wrote it. */
+/** The job of a record, as its author wrote it. */
 export function writtenJob(name: string): JobDocument {
   if (existsSync(new URL(`${name}.json`, FOLDER))) {
     return (JSON.parse(vectorText(name, 'json')) as { readonly Job: JobDocument }).Job;

@@ -17,7 +17,7 @@ function keyOf(text: string, dependency: string): { readonly key: string; readon
   return { key, datacenter };
 }
 
-/** Functions for the keys of Consul. */
+/** Functions for Consul's KV store. */
 export function keyFunctions(data: TemplateData): GoFunctions {
   const read = (text: string, { waits }: { readonly waits: boolean }): string | undefined => {
     const { key, datacenter } = keyOf(text, 'kv.get');
@@ -66,7 +66,7 @@ function pairsOf(list: GoList): readonly { readonly key: string; readonly fields
   });
 }
 
-/** Groups keys by their first part. Keys without a slash are left out. */
+/** Groups keys by their first segment. Keys without a slash are omitted. */
 function byKey(list: GoList): GoMap {
   const groups = new Map<string, Map<string, GoValue>>();
   for (const { key, fields } of pairsOf(list)) {

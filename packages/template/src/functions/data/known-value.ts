@@ -1,6 +1,6 @@
 import type { DataAnswer, DataReplies } from '../../data/data-request.js';
 
-/** The data if it has arrived, else something empty, so that the template can go on and ask for more. */
+/** The data if it has arrived, otherwise an empty value, so that the template can continue and request more. */
 export const knownValue = <K extends keyof DataReplies>(
   answer: DataAnswer<K>,
   empty: DataReplies[K],

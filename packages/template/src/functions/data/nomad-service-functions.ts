@@ -33,7 +33,7 @@ function requestOf(args: readonly GoValue[]): ServiceRequest {
 
 export const sortedTexts = (texts: readonly string[] | null): GoList => textList((texts ?? []).toSorted(compareBytes));
 
-/** Functions for services in the registry of the cluster. */
+/** Functions for Nomad services. */
 export const nomadServiceFunctions = (data: TemplateData): GoFunctions => ({
   nomadService: goVariadic([], 'interface {}', (...args) => {
     const found = knownValue(data.read(requestOf(args)), []);

@@ -7,7 +7,7 @@ import { GoMap, GoObject, integerOf, textList } from '../../values/go-value.js';
 import { fromJson } from '../../values/json-value.js';
 import { knownValue } from './known-value.js';
 
-/** Functions for the secrets of Vault. */
+/** Functions for Vault secrets. */
 export const secretFunctions = (data: TemplateData): GoFunctions => ({
   secret: goVariadic(['string'], 'string', (path, ...pairs) => {
     if (path === '') return null;
@@ -32,7 +32,7 @@ function valuesOf(pairs: readonly string[]): Readonly<Record<string, string>> {
   );
 }
 
-/** Converts a reply of Vault's HTTP API; nothing while there is none. */
+/** Converts a Vault response; nil until there is one. */
 function secretFrom(reply: GoValue): GoValue {
   if (!(reply instanceof GoMap)) return null;
   const read = (name: string): GoValue => reply.entries.get(name) ?? null;

@@ -19,7 +19,7 @@ function targetOf(text: string): Target {
   return { path: path.replace(/^\/+/, '').replace(/(?<!\/)\/+$/, ''), at: { namespace, region } };
 }
 
-/** Functions for the variables of the cluster. */
+/** Functions for Nomad variables. */
 export function variableFunctions(data: TemplateData): GoFunctions {
   const list = (name: string, { waits }: { readonly waits: boolean }) =>
     goVariadic([], 'string', (...prefixes) => {
@@ -28,7 +28,7 @@ export function variableFunctions(data: TemplateData): GoFunctions {
       }
       const text = prefixes[0] ?? '';
       const { path, at } = targetOf(text);
-      // `a/` means what is below `a`, and `a` also means `ab`.
+      // The prefix `a/` matches only paths below `a`; `a` also matches `ab`.
       const prefix = path !== '' && /\/(?:@|$)/.test(text) ? `${path}/` : path;
       const found = knownValue(data.read({ kind: 'variables', prefix, at, waits }), []);
       return new GoList('*dependency.NomadVarMeta', found.map(metadata));
@@ -61,7 +61,7 @@ const metadataFields = ({ namespace, path, createIndex, modifyIndex }: Omit<Vari
 const metadata = (variable: Omit<VariableData, 'items'>): GoObject =>
   new GoObject('*dependency.NomadVarMeta', metadataFields(variable), { text: variable.path });
 
-/** The map of items that templates use, with everything else about the variable as methods. */
+/** The variable's items as a map, with its metadata as methods. */
 function itemsOf(variable: VariableData | undefined): GoMap {
   const { items = {} } = variable ?? {};
   const names = Object.keys(items).toSorted();

@@ -13,7 +13,7 @@ export function encodeBase32(bytes: Uint8Array): string {
   return digits.join('').padEnd(Math.ceil(bytes.length / 5) * 8, '=');
 }
 
-/** Decodes base32 with padding; `undefined` for any other text. */
+/** Decodes base32 with padding; `undefined` for any other string. */
 export function decodeBase32(text: string): Uint8Array | undefined {
   if (text.length % 8 !== 0 || !/^[A-Z2-7]*(?:={6}|={4}|={3}|=)?$/.test(text)) return undefined;
   const bytes: number[] = [];

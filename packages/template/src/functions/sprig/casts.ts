@@ -6,7 +6,7 @@ import { GoInteger, GoList, integerOf } from '../../values/go-value.js';
 
 export const int64 = (value: bigint): GoInteger => new GoInteger('int64', BigInt.asIntN(64, value));
 
-/** Converts anything to an integer; what is no number is 0. */
+/** Converts anything to an integer; non-numeric values become 0. */
 export function integerFrom(value: GoValue): bigint {
   const integer = integerOf(value);
   if (integer !== undefined) return integer;
@@ -18,7 +18,7 @@ export function integerFrom(value: GoValue): bigint {
   return isInt64(parsed) ? parsed : 0n;
 }
 
-/** Converts anything to a float; what is no number is 0. */
+/** Converts anything to a float; non-numeric values become 0. */
 export function floatFrom(value: GoValue): number {
   const integer = integerOf(value);
   if (integer !== undefined) return Number(integer);
@@ -28,17 +28,17 @@ export function floatFrom(value: GoValue): number {
   return parsed ?? 0;
 }
 
-/** Converts anything to a text. */
+/** Converts anything to a string. */
 export const textFrom = (value: GoValue): string => (typeof value === 'string' ? value : printValue(value));
 
-/** Converts anything to texts: the elements of a list without those that do not exist, or a single value. */
+/** Converts anything to strings: the non-nil elements of a list, or a single value. */
 export function textsFrom(value: GoValue): readonly string[] {
   if (value === null || value === undefined) return [];
   if (!(value instanceof GoList)) return [textFrom(value)];
   return value.items.filter((item) => item !== null && item !== undefined).map(textFrom);
 }
 
-/** A position or a count. @throws an `Error` if it cannot be one */
+/** An index or a count. @throws an `Error` if it is out of range */
 export function indexFrom(value: bigint): number {
   const index = Number(value);
   if (!Number.isSafeInteger(index)) throw new Error(`${value} is out of range`);

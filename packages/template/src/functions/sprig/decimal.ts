@@ -30,12 +30,12 @@ function calculate(operation: DecimalOperation, a: Decimal, b: Decimal): Decimal
   if (operation === 'add') return { digits: left + right, places };
   if (operation === 'subtract') return { digits: left - right, places };
   if (right === 0n) throw new Error('decimal division by 0');
-  // Rounds halves away from zero.
+  // Rounds half away from zero.
   const twice = (2n * left * 10n ** BigInt(PRECISION)) / right;
   return { digits: (twice + (twice < 0n ? -1n : 1n)) / 2n, places: PRECISION };
 }
 
-/** Calculates with decimal digits, so that 0.1 and 0.2 are 0.3. @throws an `Error` for a division by zero */
+/** Decimal arithmetic, in which 0.1 + 0.2 is 0.3. @throws an `Error` on division by zero */
 export function decimalResult(operation: DecimalOperation, first: number, others: readonly number[]): number {
   const all = [first, ...others];
   if (!all.every(Number.isFinite)) throw new Error('Cannot create a Decimal from a number that is not finite');

@@ -4,7 +4,7 @@ import { lowerCase, upperCase } from '@steppe/values';
 export const pascalCase = (text: string): string =>
   text.replace(/(?<![-_\s])([-_\s]*)([^-_\s]+)/gu, (_, gap: string, word: string, at: number) => {
     const [first = '', ...rest] = word;
-    // The rest of `NAME` becomes small, but `firstNAME` keeps its capital letters.
+    // The rest of `NAME` is lowercased, but `firstNAME` keeps its capitals.
     const capitals = /^\p{Lu}/u.test(word) ? (/^\p{Lu}*/u.exec(rest.join(''))?.[0] ?? '') : '';
     const kept = rest.join('').slice(capitals.length);
     return `${at === 0 ? gap : gap.slice(1)}${upperCase(first)}${lowerCase(capitals)}${kept}`;
@@ -45,7 +45,7 @@ function* tokensOf(text: string): Generator<Token> {
   }
 }
 
-/** Separates the words of a name and makes them small: `HTTPServer2xx` becomes `http_server_2xx`. */
+/** Splits a name into lowercase words: `HTTPServer2xx` becomes `http_server_2xx`. */
 export function separateWords(text: string, separator: string): string {
   const tokens = [...tokensOf(text)];
   const written: string[] = [];
@@ -56,7 +56,7 @@ export function separateWords(text: string, separator: string): string {
     else written.push(kind === 'capitals' ? lowerCase(word) : word);
   };
   let n = 0;
-  /** Writes digits together with the small letters after them. */
+  /** Keeps digits together with the lowercase letters after them. */
   const writeNumber = (): void => {
     for (; tokens[n]?.kind === 'digits' || tokens[n]?.kind === 'letters'; n += 1) write(tokens[n] as Token);
     if (isWord(tokens[n])) written.push(separator);

@@ -60,7 +60,7 @@ const chunk = goFunction(['int', 'list'], (size, { items }) => {
 });
 const list = goVariadic([], 'interface {}', (...items) => anyList(items));
 
-/** Sprig's functions for lists. Those with `must` in their names are the same, because errors always end a template. */
+/** Sprig's list functions. The `must` variants are identical, because an error always aborts the template. */
 export const SPRIG_LISTS: GoFunctions = {
   list,
   tuple: list,

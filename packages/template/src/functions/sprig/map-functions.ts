@@ -16,7 +16,7 @@ const merged = ({ overwrites }: { readonly overwrites: boolean }) =>
 const merge = merged({ overwrites: false });
 const mergeOverwrite = merged({ overwrites: true });
 
-/** @param known - copies of what the value contains several times */
+/** @param known - copies already made, for values that occur several times */
 function copied(value: GoValue, known = new Map<GoValue, GoValue>()): GoValue {
   const found = known.get(value);
   if (found !== undefined) return found;
@@ -35,7 +35,7 @@ function copied(value: GoValue, known = new Map<GoValue, GoValue>()): GoValue {
 }
 const deepCopy = goFunction(['interface {}'], (value) => copied(value));
 
-/** Reads a value of maps inside each other. @param args - the keys, the value for a missing one, and the map */
+/** Looks up a value in nested maps. @param args - the keys, the default value and the map */
 function dig(...args: readonly GoValue[]): GoValue {
   if (args.length < 3) throw new Error('dig needs at least three arguments');
   let value = args.at(-1);
@@ -47,7 +47,7 @@ function dig(...args: readonly GoValue[]): GoValue {
   return value;
 }
 
-/** Sprig's functions for maps. Some of them change the map that they are given. */
+/** Sprig's map functions. Some of them mutate their argument. */
 export const SPRIG_MAPS: GoFunctions = {
   dict: goVariadic([], 'interface {}', (...args) => {
     const entries = args.flatMap((key, n) =>

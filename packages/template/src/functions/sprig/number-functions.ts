@@ -61,7 +61,7 @@ function round(value: number, places: number, roundOn: number): number {
 
 const maximum = fold((a, b) => (b > a ? b : a));
 
-/** Sprig's functions for numbers. They take texts, too. */
+/** Sprig's number functions. They also accept strings. */
 export const SPRIG_NUMBERS: GoFunctions = {
   atoi: goFunction(['string'], (text) =>
     /^[-+]?\d+$/.test(text) ? integerFrom(text.replace(/^([-+]?)0+(?=\d)/, '$1')) : 0n,

@@ -17,7 +17,7 @@ const URL_PARTS = /^(?:([a-zA-Z][a-zA-Z\d+.-]*):)?(?:\/\/(?:([^/?#@]*)@)?([^/?#]
 
 function parseUrl(text: string): GoMap {
   const [, scheme = '', userinfo = '', host = '', path = '', query = '', fragment = ''] = URL_PARTS.exec(text) ?? [];
-  // Only addresses such as `mailto:a@b` have an opaque part.
+  // Only URLs such as `mailto:a@b` have an opaque part.
   const isOpaque = scheme !== '' && host === '' && !path.startsWith('/');
   return anyMap([
     ['scheme', scheme.toLowerCase()],
@@ -57,7 +57,7 @@ function joinUrl({ entries }: GoMap): string {
   return `${prefixed('', scheme, ':')}${middle}${prefixed('?', read('query'))}${prefixed('#', encodePart(read('fragment')))}`;
 }
 
-/** Sprig's functions for paths and addresses. */
+/** Sprig's functions for paths and URLs. */
 export const SPRIG_PATHS: GoFunctions = {
   base,
   dir,

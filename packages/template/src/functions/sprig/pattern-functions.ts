@@ -4,7 +4,7 @@ import { goFunction } from '../../values/go-function.js';
 import { textList } from '../../values/go-value.js';
 import { compiled } from '../texts.js';
 
-/** @param limit - most results; all for a negative one */
+/** @param limit - maximum number of results; negative means all */
 function findAll(expression: string, text: string, limit: bigint): readonly string[] {
   const found: string[] = [];
   for (const { start, end } of compiled(expression).matches(text)) {

@@ -9,8 +9,8 @@ import { SPRIG_VALUES } from './value-functions.js';
 import { SPRIG_VERSIONS } from './version-functions.js';
 
 /**
- * The functions of the library Sprig, whose names begin with `sprig_`. Their results only depend on their arguments: there
- * are none for random values, keys, dates or the environment.
+ * The Sprig functions, prefixed with `sprig_`. Only pure functions are included: none for random values, keys, dates or
+ * the environment.
  */
 export const SPRIG_FUNCTIONS: GoFunctions = Object.fromEntries(
   Object.entries({

@@ -18,7 +18,7 @@ const change = (work: (text: string, part: string) => string): GoFunction =>
 const hash = (algorithm: string): GoFunction =>
   convert((text) => createHash(algorithm).update(bytesFromText(text)).digest('hex'));
 
-/** Takes a part of a text; positions count bytes. @throws an `Error` if they are outside */
+/** Takes a substring by byte offsets. @throws an `Error` if they are out of range */
 function sliceText(text: string, start: number, end: number | undefined): string {
   const bytes = bytesFromText(text);
   const to = end ?? bytes.length;
@@ -51,7 +51,7 @@ const indent = (blanks: bigint, text: string): string => {
 
 const numbered = (parts: readonly string[]) => textMap(parts.map((part, n) => [`_${n}`, part]));
 
-/** Splits a text into at most `count` parts, the last of which has the rest; all parts for a negative count. */
+/** Splits a string into at most `count` parts, the last of which has the rest; all parts for a negative count. */
 function splitAtMost(separator: string, count: number, text: string): readonly string[] {
   if (count === 0) return [];
   const parts = splitText(text, separator);
@@ -75,7 +75,7 @@ function adler32(text: string): string {
   return `${b * 65_536 + a}`;
 }
 
-/** Sprig's functions for texts. */
+/** Sprig's functions for strings. */
 export const SPRIG_TEXTS: GoFunctions = {
   hello: goFunction([], () => 'Hello!'),
   abbrev: goFunction(['int', 'string'], (width, text) => (width < 4n ? text : abbreviate(text, 0, indexFrom(width)))),

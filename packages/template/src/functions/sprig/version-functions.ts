@@ -8,7 +8,7 @@ type Numbers = readonly [major: bigint, minor: bigint, patch: bigint];
 
 interface Version {
   readonly numbers: Numbers;
-  /** Text after a dash, such as `beta.1`. */
+  /** The prerelease, such as `beta.1`. */
   readonly pre: string;
 }
 
@@ -28,7 +28,7 @@ function compareNumbers(a: Numbers, b: Numbers): number {
   return at === -1 ? 0 : (a[at] ?? 0n) < (b[at] ?? 0n) ? -1 : 1;
 }
 
-/** Numbers come before names, and a version before its end comes first. */
+/** Numeric identifiers sort before alphanumeric ones, and a shorter prerelease before its extensions. */
 function comparePre(a: string, b: string): number {
   if (a === b) return 0;
   if (a === '' || b === '') return a === '' ? 1 : -1;
@@ -50,19 +50,19 @@ const CONSTRAINT = new RegExp(`(${SIGNS})\\s*v?(${PART})(?:\\.(${PART}))?(?:\\.(
 
 interface Constraint {
   readonly sign: string;
-  /** The lowest version that it names. */
+  /** The lowest version that it matches. */
   readonly from: Version;
-  /** How many numbers it has, without `x` and what follows. */
+  /** Number of components before the first wildcard. */
   readonly given: number;
 }
 
-/** Whether the first numbers of two versions are the same. */
+/** Whether two versions have the same leading components. */
 const isSame = (a: Version, b: Version, count: number): boolean =>
   a.numbers.slice(0, count).every((number, n) => number === b.numbers[n]);
 
 function isMet({ sign, from, given }: Constraint, version: Version): boolean {
   const order = compareVersions(version, from);
-  // `1.2` names all versions that begin with it.
+  // `1.2` matches all versions that begin with it.
   const isNamed = given === 3 ? order === 0 : order >= 0 && isSame(version, from, given);
   const isAbove = compareNumbers(version.numbers, from.numbers) > 0 && !isSame(version, from, given);
   switch (sign) {
@@ -113,7 +113,7 @@ function parseConstraints(text: string): readonly Constraint[] {
 }
 
 const fits = (version: Version, constraints: readonly Constraint[]): boolean =>
-  // Versions before a release only fit if a constraint names one.
+  // A prerelease matches only if a constraint has one.
   (version.pre === '' || constraints.some(({ from }) => from.pre !== '')) &&
   constraints.every((constraint) => isMet(constraint, version));
 

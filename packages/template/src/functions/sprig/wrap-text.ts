@@ -1,7 +1,7 @@
 import { joinTexts } from '../texts.js';
 
 /**
- * Breaks a text into lines at blanks.
+ * Wraps text at spaces.
  * @param options - `breaksWords`: also breaks words that are longer than a line
  */
 export function wrapText(
