@@ -25,7 +25,7 @@ export type LogStreamErrorDetail =
   | { readonly code: 'SYSLOG_UNSUPPORTED'; readonly platform: string }
   /** The system log has no such facility. Message: `invalid syslog facility: <facility>`. */
   | { readonly code: 'SYSLOG_FACILITY_INVALID'; readonly facility: string }
-  /** Too many loggers have a temporary level. Message: `there are log levels for <limit> loggers already`. */
+  /** Too many loggers have a temporary level. Message: `too many log level overrides: the limit is <limit> loggers`. */
   | { readonly code: 'LOGGER_LEVELS_FULL'; readonly limit: number }
   /** The logger name is invalid. Message: `invalid logger name: "<name>"`. */
   | { readonly code: 'LOGGER_NAME_INVALID'; readonly logger: string }

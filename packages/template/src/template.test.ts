@@ -32,7 +32,7 @@ describe('a template', () => {
     expect(() => render('{{ define "a" }}{{ template "a" }}{{ end }}{{ template "a" }}')).toThrow(
       'exceeded maximum template depth (1000)',
     );
-    expect(() => render('('.repeat(9).padStart(12, '{{ ') + '('.repeat(5_000))).toThrow('inside each other');
+    expect(() => render('('.repeat(9).padStart(12, '{{ ') + '('.repeat(5_000))).toThrow('levels of nested blocks');
   });
 
   test('counts columns in bytes', () => {

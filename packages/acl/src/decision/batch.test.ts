@@ -34,18 +34,18 @@ describe('a batch of checks', () => {
 
   test.each([
     [{ policies: [], check: 'Fly' }, 'unknown check "Fly"'],
-    [{ policies: [] }, 'check must be a text'],
+    [{ policies: [] }, 'check must be a string'],
     [{ policies: [], check: 'Mgmt', args: 'x' }, 'args must be a list'],
     [{ policies: [], check: 'Mgmt', args: ['x'] }, 'Mgmt takes 0 arguments, got 1'],
     [{ policies: [], check: 'NsOp', args: ['a'] }, 'NsOp takes 2 arguments, got 1'],
     [{ policies: [], check: 'Var', args: [] }, 'Var takes 3 to 4 arguments, got 0'],
     [{ policies: [], check: 'NsOpAnyOf', args: [] }, 'NsOpAnyOf takes at least 1 arguments, got 0'],
-    [{ policies: [], check: 'NsOp', args: ['a', 1] }, 'NsOp: argument 2 (operation) must be a text, got 1'],
+    [{ policies: [], check: 'NsOp', args: ['a', 1] }, 'NsOp: argument 2 (operation) must be a string, got 1'],
     [{ policies: [], check: 'AgentDebug', args: ['yes'] }, 'AgentDebug: argument 1 must be true or false, got "yes"'],
     [{ policies: [], check: 'Var', args: ['a', 'b', 'read', 'W'] }, 'Var: the claim must be an object, got "W"'],
     [
       { policies: [], check: 'Var', args: ['a', 'b', 'read', { JobID: 1 }] },
-      'Var: JobID of the claim must be a text, got 1',
+      'Var: JobID of the claim must be a string, got 1',
     ],
     [{ policies: 'x', check: 'Mgmt' }, 'policies must be a list of policy texts'],
     [{ policies: [1], check: 'Mgmt' }, 'policies must be a list of policy texts'],

@@ -34,7 +34,7 @@ export class CheckBatch {
     try {
       const fields = fieldsOf(line);
       const { check, args = [] } = fields;
-      if (typeof check !== 'string') throw checkInvalid('check must be a text');
+      if (typeof check !== 'string') throw checkInvalid('check must be a string');
       if (!Array.isArray(args)) throw checkInvalid('args must be a list');
       return { allowed: allows(this.#subject(fields), parseCheck(check, args)) };
     } catch (error) {

@@ -165,7 +165,7 @@ function expectCount(name: string, args: readonly unknown[], min: number, max: n
 
 function textArgument(check: string, value: unknown, n: number, what: string): string {
   if (typeof value === 'string') return value;
-  throw checkInvalid(`${check}: argument ${n + 1} (${what}) must be a text, got ${JSON.stringify(value)}`);
+  throw checkInvalid(`${check}: argument ${n + 1} (${what}) must be a string, got ${JSON.stringify(value)}`);
 }
 
 function flagArgument(check: string, value: unknown, n: number): boolean {
@@ -181,7 +181,7 @@ function claimArgument(value: unknown): WorkloadClaim | undefined {
   const text = (key: string): string => {
     const field = fields.get(key.toLowerCase());
     if (field === undefined || typeof field === 'string') return field ?? '';
-    throw checkInvalid(`Var: ${key} of the claim must be a text, got ${JSON.stringify(field)}`);
+    throw checkInvalid(`Var: ${key} of the claim must be a string, got ${JSON.stringify(field)}`);
   };
   return { namespace: text('Namespace'), jobId: text('JobID'), group: text('Group'), task: text('Task') };
 }

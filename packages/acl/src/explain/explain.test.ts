@@ -54,12 +54,7 @@ describe('explanations', () => {
 
   const NOTHING: readonly NamedPolicy[] = [];
   test.each([
-    [
-      NOTHING,
-      'NsOp(a, submit-job)',
-      'namespace "a" { capabilities = ["submit-job"] }',
-      'denied: no rule is about this',
-    ],
+    [NOTHING, 'NsOp(a, submit-job)', 'namespace "a" { capabilities = ["submit-job"] }', 'denied: no rule matches'],
     [NOTHING, 'NsOp(a_b, submit-job)', 'namespace "a*b" { capabilities = ["submit-job"] }', undefined],
     [NOTHING, 'NsOp(a, no-such-word)', undefined, undefined],
     [NOTHING, 'NsOp(a, deny)', undefined, undefined],
@@ -85,9 +80,9 @@ describe('explanations', () => {
     [NOTHING, 'PluginList', 'plugin { policy = "list" }', undefined],
     [NOTHING, 'OperatorOp(snapshot-save)', 'operator { capabilities = ["snapshot-save"] }', undefined],
     [NOTHING, 'SentinelOp(sentinel-read)', 'sentinel { capabilities = ["sentinel-read"] }', undefined],
-    [NOTHING, 'Mgmt', undefined, 'denied: no policy grants this; it takes a management token'],
-    [NOTHING, 'ServerOp', undefined, 'denied: no policy grants this; it is for servers'],
-    [NOTHING, 'ClientOp(gpu)', undefined, 'denied: no policy grants this; it is for nodes of that pool'],
+    [NOTHING, 'Mgmt', undefined, 'denied: no policy grants this; it requires a management token'],
+    [NOTHING, 'ServerOp', undefined, 'denied: no policy grants this; only servers may do it'],
+    [NOTHING, 'ClientOp(gpu)', undefined, 'denied: no policy grants this; only nodes of that pool may do it'],
     [NOTHING, 'Svc(a, true)', undefined, 'allowed: every workload may read services'],
     [
       NOTHING,

@@ -137,7 +137,7 @@ function sentence({ rules, missing, obstacles, because }: Matter, isAllowed: boo
     found.map(({ block, policy, at }) => `${block} (policy ${JSON.stringify(policy)}, line ${at.line})`).join(', ');
   if (isAllowed) return `allowed by ${names(rules)}`;
   if (obstacles.length > 0) return `denied by ${names(obstacles)}`;
-  if (rules.length === 0) return 'denied: no rule is about this';
+  if (rules.length === 0) return 'denied: no rule matches';
   return `denied: ${names(rules)} does not grant ${missing ?? 'this'}`;
 }
 
@@ -180,7 +180,7 @@ function matterOf(ask: AclCheck, subject: Subject): Matter {
     case 'AgentDebug':
       return levelMatter('agent', ['read', 'write'], subject);
     case 'ClientOp':
-      return decidedWithoutRule('no policy grants this; it is for nodes of that pool');
+      return decidedWithoutRule('no policy grants this; only nodes of that pool may do it');
     default:
       return plainMatter(ask.check, subject);
   }
@@ -211,9 +211,9 @@ function plainMatter(check: PlainCheckName, subject: Subject): Matter {
     case 'PluginList':
       return levelMatter('plugin', ['list', 'read'], subject);
     case 'ServerOp':
-      return decidedWithoutRule('no policy grants this; it is for servers');
+      return decidedWithoutRule('no policy grants this; only servers may do it');
     case 'Mgmt':
-      return decidedWithoutRule('no policy grants this; it takes a management token');
+      return decidedWithoutRule('no policy grants this; it requires a management token');
   }
 }
 

@@ -32,6 +32,6 @@ test('errors name the system call and the path, as in Nomad', () => {
   const missing = join(folder, 'none');
   expect(() => diskFiles.isFolder(missing)).toThrow(`stat ${missing}: no such file or directory`);
   expect(() => diskFiles.readFile(missing)).toThrow(`open ${missing}: no such file or directory`);
-  expect(() => diskFiles.isFolder('http://127.0.0.1/agent.hcl')).toThrow('this is an address, and only files are read');
+  expect(() => diskFiles.isFolder('http://127.0.0.1/agent.hcl')).toThrow('this is a URL, but only files can be read');
   expect(() => diskFiles.readFile(folder)).toThrow(`open ${folder}: is a directory`);
 });

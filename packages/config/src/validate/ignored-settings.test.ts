@@ -55,11 +55,11 @@ test.each([
   ['consul { auto_advertise = true }', 'no effect in Steppe: consul.auto_advertise'],
   [
     'client { options { "user.denylist" = "a" "user.blacklist" = "b" } }',
-    'user.blacklist has no effect beside user.denylist.',
+    'user.blacklist has no effect together with user.denylist.',
   ],
   [
     'client { options { "docker.endpoint" = "unix:///a" } }\nplugin "docker" { config { pids_limit = 9 } }',
-    'docker.endpoint has no effect beside plugin "docker".',
+    'docker.endpoint has no effect together with plugin "docker".',
   ],
   ['server { retry_max = 3 }', 'have no effect without server.retry_join.'],
   ['server { retry_join = ["a"] server_join { retry_max = 3 } }', 'has no effect on server.retry_join.'],

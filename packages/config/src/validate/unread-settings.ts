@@ -27,9 +27,9 @@ function overriddenOptions({ client: { options }, plugin }: AgentConfig): readon
     .flatMap((key) => {
       const current = currentOptionName(key);
       if (hasDockerBlock && key.startsWith('docker.'))
-        return [`client.options.${key} has no effect beside plugin "docker".`];
+        return [`client.options.${key} has no effect together with plugin "docker".`];
       return current !== undefined && Object.hasOwn(options, current)
-        ? [`client.options.${key} has no effect beside ${current}.`]
+        ? [`client.options.${key} has no effect together with ${current}.`]
         : [];
     });
 }

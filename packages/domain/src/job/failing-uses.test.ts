@@ -21,7 +21,7 @@ test('containers can have a hostname, except in the network of the host', () => 
 });
 
 test('warns of sidecars and poststop tasks only if the group has no other task', () => {
-  expect(warnings([SIDECAR, POSTSTOP])).toEqual([expect.stringContaining('will end at once')]);
+  expect(warnings([SIDECAR, POSTSTOP])).toEqual([expect.stringContaining('will complete immediately')]);
   for (const other of [{}, { Lifecycle: { Hook: 'prestart' } }, { Lifecycle: { Hook: 'poststart' } }]) {
     expect(warnings([SIDECAR, POSTSTOP, other])).toEqual([]);
   }

@@ -27,7 +27,7 @@ function hostnameWarnings({ name, networks: [network], tasks }: TaskGroup): read
 function lifecycleWarnings({ name, tasks }: TaskGroup): readonly string[] {
   const isAuxiliary = ({ lifecycle }: Task): boolean => lifecycle?.sidecar === true || lifecycle?.hook === 'poststop';
   return tasks.length > 0 && tasks.every(isAuxiliary)
-    ? [`group ${goQuote(name)} has only sidecars and poststop tasks; its allocations will end at once`]
+    ? [`group ${goQuote(name)} has only sidecars and poststop tasks; its allocations will complete immediately`]
     : [];
 }
 

@@ -15,7 +15,7 @@ const hasEntries = (map: object): boolean => Object.keys(map).length > 0;
 const onlyInConsul = (key: string, isIn: (service: Service) => boolean): Rule => [
   `${key} of a service`,
   (service) => service.provider === 'nomad' && isIn(service),
-  'the provider "nomad" does not have it',
+  'the provider "nomad" does not support it',
 ];
 
 const RULES: readonly Rule[] = [

@@ -18,21 +18,21 @@ test('ignores supported parts, and parts that are only informational', () => {
 
 test('names unsupported parts with their group or task', () => {
   expect(told({ Consul: { Cluster: 'default' } }, { Consul: { Cluster: 'default' } })).toBe(
-    'Steppe keeps all of this job, but cannot do all of it yet. ' +
-      'It starts tasks without: consul (group "front"), consul (task "main").',
+    'The job is stored in full, but uses features that Steppe does not support yet. ' +
+      'Tasks start without: consul (group "front"), consul (task "main").',
   );
 });
 
 test('names servers for names only if a task would not use them', () => {
   const dns = { Networks: [{ DNS: { Servers: ['10.0.0.2'] } }] };
-  expect(told(dns)).toContain('It starts tasks without: dns (group "front")');
+  expect(told(dns)).toContain('Tasks start without: dns (group "front")');
   expect(told(dns, { Driver: 'docker' })).toBe('');
 });
 
 test('names parts that no node offers', () => {
   expect(told({ Networks: [{ Mode: 'cni/x' }] }, { Resources: { Devices: [{ Name: 'gpu' }] } })).toBe(
-    'Steppe keeps all of this job, but cannot do all of it yet. ' +
-      'It does not place groups with: network mode (group "front"), device (group "front").',
+    'The job is stored in full, but uses features that Steppe does not support yet. ' +
+      'Groups cannot be placed with: network mode (group "front"), device (group "front").',
   );
 });
 

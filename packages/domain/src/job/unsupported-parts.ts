@@ -72,10 +72,12 @@ export function unsupportedParts(job: Job): string {
   ]);
   const essential = job.taskGroups.flatMap((group) => partsOf(ESSENTIAL, group, 'group'));
   const effects = [
-    ...(leftOut.length === 0 ? [] : [`It starts tasks without: ${leftOut.join(', ')}.`]),
-    ...(essential.length === 0 ? [] : [`It does not place groups with: ${essential.join(', ')}.`]),
+    ...(leftOut.length === 0 ? [] : [`Tasks start without: ${leftOut.join(', ')}.`]),
+    ...(essential.length === 0 ? [] : [`Groups cannot be placed with: ${essential.join(', ')}.`]),
   ];
-  return effects.length === 0 ? '' : `Steppe keeps all of this job, but cannot do all of it yet. ${effects.join(' ')}`;
+  return effects.length === 0
+    ? ''
+    : `The job is stored in full, but uses features that Steppe does not support yet. ${effects.join(' ')}`;
 }
 
 /** Warnings for groups that are never placed, because Steppe has no CSI volumes. */

@@ -11,11 +11,11 @@ const READERS: Readonly<Record<ValueKind, (value: Hcl1Value, what: string) => un
   flag: flagOf,
   duration: durationOf,
   textList: (value, what) => {
-    if (value.kind !== 'list') throw mismatch(value.at, what, 'a list of texts');
+    if (value.kind !== 'list') throw mismatch(value.at, what, 'a list of strings');
     return value.items.map((item) => textOf(item, what));
   },
   textMap: (value, what) => {
-    if (value.kind !== 'object') throw mismatch(value.at, what, 'a block of keys and texts');
+    if (value.kind !== 'object') throw mismatch(value.at, what, 'a map of strings');
     return Object.fromEntries(value.entries.map((entry) => [keyOf(entry), textOf(entry.value, what)]));
   },
   any: plainOf,
@@ -28,7 +28,7 @@ export const readValue = (kind: ValueKind, value: Hcl1Value, what: string): unkn
 function textOf(value: Hcl1Value, what: string): string {
   if (value.kind === 'string' || value.kind === 'number') return value.text;
   if (value.kind === 'bool') return `${value.value}`;
-  throw mismatch(value.at, what, 'a text');
+  throw mismatch(value.at, what, 'a string');
 }
 
 function integerOf(value: Hcl1Value, what: string): number {
@@ -85,7 +85,7 @@ function plainObject(entries: readonly Hcl1Entry[]): Readonly<Record<string, unk
 
 function keyOf({ key, labels, at }: Hcl1Entry): string {
   if (labels.length === 0) return key;
-  throw syntaxError(at, `${goQuote(key)} is a block, and a text is expected`);
+  throw syntaxError(at, `${goQuote(key)} is a block, but a string is expected`);
 }
 
 const mismatch = (at: Position, what: string, expected: string) => syntaxError(at, `${what} must be ${expected}`);

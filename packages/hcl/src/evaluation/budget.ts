@@ -47,10 +47,10 @@ export class Budget {
   /** Call before creating a string. @throws {@link BudgetError} */
   takeText(length: number): void {
     const { textLength, totalTextLength } = this.#limits;
-    if (length > textLength) throw new BudgetError(`A text would be longer than ${textLength} characters.`);
+    if (length > textLength) throw new BudgetError(`A string would be longer than ${textLength} characters.`);
     this.#textLength += length;
     if (this.#textLength > totalTextLength) {
-      throw new BudgetError(`All texts together would be longer than ${totalTextLength} characters.`);
+      throw new BudgetError(`The total length of all strings would exceed ${totalTextLength} characters.`);
     }
   }
 
@@ -69,7 +69,7 @@ export class Budget {
     this.#dynamicBlocks += 1;
     const { dynamicBlocks } = this.#limits;
     if (this.#dynamicBlocks > dynamicBlocks) {
-      throw new BudgetError(`"dynamic" would make more than ${dynamicBlocks} blocks.`);
+      throw new BudgetError(`"dynamic" would generate more than ${dynamicBlocks} blocks.`);
     }
   }
 }

@@ -17,7 +17,7 @@ export function formatDate(format: string, { clock, zone }: ClockTime): string {
   const date = new Date(`${clock}Z`);
   return format.replace(PART, (part: string, quoted?: string, letter?: string) => {
     if (quoted !== undefined) return quoted === '' ? "'" : quoted.replaceAll("''", "'");
-    if (part === "'") throw new FunctionError('a quoted text is not closed', 0);
+    if (part === "'") throw new FunctionError('unterminated quoted literal', 0);
     return letter === undefined ? part : written(part, letter, date, zone);
   });
 }

@@ -61,7 +61,7 @@ test.each([
   ['file("none")', 'no file exists at none'],
   ['file("conf/a.toml")', 'contents of conf/a.toml are not valid UTF-8'],
   ['file("utf32.txt")', 'contents of utf32.txt are not valid UTF-8'],
-  ['file("~root/x")', 'only the own home folder can be written as ~'],
+  ['file("~root/x")', '~ can only refer to the home directory of this user'],
   ['file("a\\u0000b")', 'failed to read'],
 ])('rejects %s', (expression, message) => expect(() => evaluate(expression)).toThrow(message));
 

@@ -24,7 +24,7 @@ const PATH: Parameter = { name: 'path', type: TEXT };
 /** Functions that read files or return folders. Use them only on a user's own machine. */
 export function fileFunctions({ workingFolder, homeFolder }: FileFunctionOptions): ReadonlyMap<string, HclFunction> {
   const expand = (path: string): string => {
-    if (/^~[^/]/.test(path)) throw new FunctionError('only the own home folder can be written as ~', 0);
+    if (/^~[^/]/.test(path)) throw new FunctionError('~ can only refer to the home directory of this user', 0);
     return path.startsWith('~') ? posix.join(homeFolder, path.slice(1)) : path;
   };
   const locate = (path: string): string => resolve(workingFolder, expand(path));

@@ -169,7 +169,7 @@ describe('functions reject invalid arguments', () => {
     ['base64decode("/w==")', 'the result of decoding the provided string is not valid UTF-8'],
     ['formatdate("x", "2024-01-02T03:04:05Z")', 'invalid date format verb "x": there is no such verb'],
     ['formatdate("MMMMM", "2024-01-02T03:04:05Z")', 'month must be one of "M", "MM", "MMM", "MMMM"'],
-    ['formatdate("\'a", "2024-01-02T03:04:05Z")', 'a quoted text is not closed'],
+    ['formatdate("\'a", "2024-01-02T03:04:05Z")', 'unterminated quoted literal'],
     ['formatdate("", "2024-13-02T03:04:05Z")', 'not a valid RFC3339 timestamp'],
     ['timeadd("2024-01-02T03:04:05Z", "1d")', 'time: unknown unit "d" in duration "1d"'],
     ['timeadd("9999-12-31T23:59:59Z", "1s")', 'the result is after the year 9999'],

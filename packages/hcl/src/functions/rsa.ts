@@ -23,7 +23,7 @@ export const rsaDecrypt: HclFunction = {
       throw new FunctionError(`failed to decode input ${JSON.stringify(given)}: cipher text must be base64-encoded`);
     }
     const plain = decrypted(encrypted, readKey(textOf(key)));
-    if (plain === undefined) throw new FunctionError('failed to decrypt: the key does not fit the text');
+    if (plain === undefined) throw new FunctionError('failed to decrypt: the key does not match the ciphertext');
     if (!isUtf8(plain)) throw new FunctionError('the decrypted text is not valid UTF-8');
     return textWithin(budget, plain.toString());
   },

@@ -23,7 +23,7 @@ test('decrypts with rsadecrypt what was encrypted with the public key', () => {
     modern: privateKey.export({ type: 'pkcs8', format: 'pem' }),
   };
   expect(evaluateText('rsadecrypt(secret, key)', { names })).toBe('héllo');
-  expect(() => evaluateText('rsadecrypt("AAAA", key)', { names })).toThrow('the key does not fit the text');
+  expect(() => evaluateText('rsadecrypt("AAAA", key)', { names })).toThrow('the key does not match the ciphertext');
   expect(() => evaluateText('rsadecrypt("?", key)', { names })).toThrow('cipher text must be base64-encoded');
   expect(() => evaluateText('rsadecrypt(secret, modern)', { names })).toThrow('no key of type "RSA PRIVATE KEY" found');
 });

@@ -16,7 +16,7 @@ export function plainScalar(source: string): Value {
   if (NULLS.test(source)) return NULL;
   if (TRUES.test(source)) return TRUE;
   if (FALSES.test(source)) return FALSE;
-  if (NOT_FINITE.test(source)) throw new FunctionError(`${source} is no number here`);
+  if (NOT_FINITE.test(source)) throw new FunctionError(`${source} is not a valid number`);
   return (
     (DECIMAL.test(source) ? (numberFrom(source.replaceAll('_', '')) ?? momentFrom(source)) : undefined) ?? text(source)
   );

@@ -33,7 +33,7 @@ describe('yamldecode', () => {
     ['a: *b', 'unknown anchor "b"'],
     ['a: &a [*a]', 'unknown anchor "a"'],
     ['--- 1\n--- 2', 'only one document is allowed'],
-    ['a: .inf', '.inf is no number here'],
+    ['a: .inf', '.inf is not a valid number'],
     ['a: !!int x', 'a number is required'],
     ['a: !mine x', 'unsupported tag "!mine"'],
     ['~: 1', 'a key of a map must not be null'],

@@ -191,7 +191,7 @@ export class ExpressionParser {
           reader.problem(
             found,
             'Nested splat expression not allowed',
-            'A splat expression may not stand in another one.',
+            'A splat expression cannot be nested in another one.',
           ),
         );
       }
@@ -496,7 +496,7 @@ export class ExpressionParser {
       this.#reader.problem(
         span,
         'Too complex',
-        `An expression has more than ${MAX_CHAIN} operators or steps in a row.`,
+        `An expression has more than ${MAX_CHAIN} chained operators or accesses.`,
       ),
     );
   }

@@ -50,6 +50,6 @@ export function fromPlain(plain: unknown, depth = 0): Value {
   if (typeof plain === 'bigint') return number(fromInteger(plain, 512));
   if (typeof plain === 'number' && Number.isFinite(plain)) return number(fromDouble(plain));
   if (Array.isArray(plain)) return tuple(plain.map((item) => fromPlain(item, depth + 1)));
-  if (typeof plain !== 'object') throw new TypeError(`A ${typeof plain} is no value of the language.`);
+  if (typeof plain !== 'object') throw new TypeError(`A ${typeof plain} cannot be converted to an HCL value.`);
   return object(Object.entries(plain).map(([key, item]) => [key.normalize('NFC'), fromPlain(item, depth + 1)]));
 }

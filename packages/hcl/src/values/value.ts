@@ -121,7 +121,7 @@ function measure(items: Iterable<Value>): Nested {
     weight += weightOf(item);
   }
   if (depth > MAX_DEPTH) throw new BudgetError(`Lists and objects would be nested more than ${MAX_DEPTH} levels deep.`);
-  if (weight > MAX_WEIGHT) throw new BudgetError('A list or object would be too large with everything in it.');
+  if (weight > MAX_WEIGHT) throw new BudgetError('The total size of a list or object would be too large.');
   return { depth, weight };
 }
 

@@ -90,7 +90,7 @@ test('loses the records that a slow sink cannot keep up with, and logs that once
   // Ten records, and the warning about them.
   expect(errors.count).toBe(11);
   expect(lines.filter((line) => line !== 'test: x')).toEqual([
-    'agent: log sink is too slow and loses records: sink=SlowSink',
+    'agent: log sink is too slow, dropping records: sink=SlowSink',
   ]);
 });
 

@@ -78,7 +78,7 @@ export class BoundSinks {
     return new PacedOutput({
       write,
       onError: (error) => report('log sink failed', { error: errorMessage(error) }),
-      onLoss: () => report('log sink is too slow and loses records', {}),
+      onLoss: () => report('log sink is too slow, dropping records', {}),
     });
   }
 

@@ -68,7 +68,9 @@ describe('temporary logger levels', () => {
     const { hub } = start();
     for (let i = 0; i < 64; i += 1) hub.setLoggerLevel(`l${i}`, 'debug', 1_000);
     expect(() => hub.setLoggerLevel('one more', 'debug', 1_000)).toThrow('invalid logger name: "one more"');
-    expect(() => hub.setLoggerLevel('more', 'debug', 1_000)).toThrow('there are log levels for 64 loggers already');
+    expect(() => hub.setLoggerLevel('more', 'debug', 1_000)).toThrow(
+      'too many log level overrides: the limit is 64 loggers',
+    );
     hub.setLoggerLevel('l7', 'trace', 1_000);
     expect(hub.loggerLevels).toHaveLength(64);
   });

@@ -47,7 +47,7 @@ export class LoggerLevels {
     if (!this.#levels.has(logger) && this.#levels.size >= MAX_EXCEPTIONS) {
       throw logStreamError(
         { code: 'LOGGER_LEVELS_FULL', limit: MAX_EXCEPTIONS },
-        `there are log levels for ${MAX_EXCEPTIONS} loggers already`,
+        `too many log level overrides: the limit is ${MAX_EXCEPTIONS} loggers`,
       );
     }
     this.#levels.get(logger)?.timer.cancel();

@@ -17,7 +17,7 @@ export function decodePprof(bytes: Uint8Array): StackProfile {
     const isGzip = bytes[0] === 0x1f && bytes[1] === 0x8b;
     return stackProfileOf(Profile.decode(isGzip ? gunzipSync(bytes, { maxOutputLength: MAX_BYTES }) : bytes));
   } catch (error) {
-    const message = `not a profile in the format of pprof: ${errorMessage(error)}`;
+    const message = `not a pprof profile: ${errorMessage(error)}`;
     throw profilingError({ code: 'PROFILE_FILE_INVALID' }, message, error);
   }
 }

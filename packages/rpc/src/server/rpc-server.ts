@@ -220,7 +220,7 @@ export class RpcServer implements Startable {
   #refused(address: string, error: unknown): void {
     const refused = refusalOf(error);
     if (refused === undefined) {
-      this.#deps.logger.debug('rpc connection closed in its handshake', { address, error: errorMessage(error) });
+      this.#deps.logger.debug('rpc connection closed during the handshake', { address, error: errorMessage(error) });
       return;
     }
     this.#meter.peerRefused(refused.reason);

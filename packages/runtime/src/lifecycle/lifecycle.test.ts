@@ -85,7 +85,7 @@ describe('Lifecycle', () => {
     const stopped = agent.stop();
     clock.fire();
     await stopped;
-    expect(warnings).toEqual(['part did not stop in time stuck']);
+    expect(warnings).toEqual(['component did not stop in time stuck']);
     expect(log.at(-1)).toBe('stop store');
     expect(clock.timers.size).toBe(0);
   });
@@ -114,7 +114,7 @@ describe('Lifecycle', () => {
     await agent.start();
     await agent.stop();
     await agent.stop();
-    expect(errors).toEqual(['part failed to stop']);
+    expect(errors).toEqual(['component failed to stop']);
     expect(log).toEqual(['start store', 'start bad', 'stop store']);
   });
 });

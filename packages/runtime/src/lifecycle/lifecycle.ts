@@ -72,14 +72,14 @@ export class Lifecycle {
     const deadline = new AbortController();
     const overrun = new Promise<void>((resolve) => {
       const timer = clock.setTimer(timeoutMs, () => {
-        logger.warn('part did not stop in time', { part: part.name, timeout_ms: timeoutMs });
+        logger.warn('component did not stop in time', { part: part.name, timeout_ms: timeoutMs });
         deadline.abort(new Error('stop deadline exceeded'));
         resolve();
       });
       deadline.signal.addEventListener('abort', () => timer.cancel(), { once: true });
     });
     const stopped = part.stop({ signal: deadline.signal }).catch((error: unknown) => {
-      logger.error('part failed to stop', { part: part.name, error });
+      logger.error('component failed to stop', { part: part.name, error });
     });
     await Promise.race([stopped, overrun]);
     if (!deadline.signal.aborted) deadline.abort(new Error('stopped'));

@@ -9,7 +9,7 @@ export function makePrivateFolder(folder: string): void {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   const found = lstatSync(folder);
   if (found.isDirectory() && found.uid === process.getuid?.() && (found.mode & 0o077) === 0) return;
-  throw new Error(`${folder} is accessible to other users: give it to this user, and set its mode to 700`);
+  throw new Error(`${folder} is accessible to other users: make this user its owner, and set its mode to 700`);
 }
 
 /**

@@ -93,7 +93,7 @@ const NOWHERE: Surroundings = {
   env: {},
   data: {
     read: () => {
-      throw new Error('there is no data here');
+      throw new Error('no data source is available');
     },
   },
   now: () => 0,

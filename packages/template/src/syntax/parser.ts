@@ -352,7 +352,7 @@ class Parser {
   #within<T>(read: () => T): T {
     const count = this.#variables.length;
     this.#depth += 1;
-    if (this.#depth > MAX_DEPTH) throw tooLarge(`template has more than ${MAX_DEPTH} blocks inside each other`);
+    if (this.#depth > MAX_DEPTH) throw tooLarge(`template has more than ${MAX_DEPTH} levels of nested blocks`);
     const result = read();
     this.#depth -= 1;
     this.#variables.length = count;

@@ -8,7 +8,7 @@ const MAX_ITEMS = 1_000_000;
 
 /** @throws TEMPLATE_TOO_LARGE if a string would be too long to create */
 export function checkLength(length: number): void {
-  if (length > MAX_LENGTH) throw tooLarge(`a text would have more than ${MAX_LENGTH} characters`);
+  if (length > MAX_LENGTH) throw tooLarge(`a string would have more than ${MAX_LENGTH} characters`);
 }
 
 /** @throws TEMPLATE_TOO_LARGE if a list would be too long to create */

@@ -54,7 +54,7 @@ export function readDer(bytes: Uint8Array): readonly DerValue[] {
     const start = at + 2 + lengthBytes;
     const length = bytes.subarray(at + 2, start).reduce((sum, byte) => sum * 256 + byte, first < 0x80 ? first : 0);
     at = start + length;
-    if (at > bytes.length) throw new RangeError('the DER value is cut short');
+    if (at > bytes.length) throw new RangeError('the DER value is truncated');
     values.push({ tag, content: bytes.subarray(start, at) });
   }
   return values;

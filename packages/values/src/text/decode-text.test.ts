@@ -51,7 +51,7 @@ describe('decodeText', () => {
       expect.objectContaining({
         detail: { code: 'ENCODING_INVALID', line, column },
         message:
-          `line ${line}, column ${column} is not UTF-8: the text seems to be in an older code page, ` +
+          `line ${line}, column ${column} is not UTF-8: the text seems to use a legacy code page, ` +
           'such as Windows-1252 or Shift-JIS; save it as UTF-8',
       }),
     );
@@ -63,12 +63,12 @@ describe('decodeText', () => {
     [
       'a program',
       Buffer.from([0x7f, 0x45, 0x4c, 0x46, 2, 1, 1, 0, 0, 0, 0, 0]),
-      'line 1, column 5 is a control character: this is binary data, not a text',
+      'line 1, column 5 is a control character: this is binary data, not text',
     ],
     [
       'a picture',
       Buffer.from([0x89, 0x50, 0x4e, 0x47, 0x0d, 0x0a, 0x1a, 0x0a, 0, 0, 0, 0x0d, 0x49]),
-      'line 3, column 1 is a control character: this is binary data, not a text',
+      'line 3, column 1 is a control character: this is binary data, not text',
     ],
     ['a text with a zero byte', utf8('job "x" {\0'), 'line 1, column 10 is a control character'],
     ['compressed data without zeros', Buffer.from([0x1f, 0x8b, 0x08, 0xff]), 'column 1 is a control character'],

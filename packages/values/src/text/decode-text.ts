@@ -78,7 +78,7 @@ function undecodable(bytes: Uint8Array, encoding: string, cause: unknown, firstL
   if (findControl(lenient) !== -1) return binary(lenient, firstLine, cause);
   const problem =
     encoding === 'utf-8'
-      ? 'is not UTF-8: the text seems to be in an older code page, such as Windows-1252 or Shift-JIS'
+      ? 'is not UTF-8: the text seems to use a legacy code page, such as Windows-1252 or Shift-JIS'
       : 'is not UTF-16, unlike the text before it';
   return invalid(placeOf(lenient, lenient.indexOf('\ufffd'), firstLine), `${problem}${SAVE}`, cause);
 }
@@ -86,7 +86,7 @@ function undecodable(bytes: Uint8Array, encoding: string, cause: unknown, firstL
 /** The error for text with control characters that only occur in binary data. */
 function binary(text: string, firstLine = 1, cause?: unknown): Error {
   const place = placeOf(text, findControl(text), firstLine);
-  return invalid({ ...place, isBinary: true }, 'is a control character: this is binary data, not a text', cause);
+  return invalid({ ...place, isBinary: true }, 'is a control character: this is binary data, not text', cause);
 }
 
 interface Place {

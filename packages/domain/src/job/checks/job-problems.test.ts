@@ -76,7 +76,7 @@ describe('an invalid job is reported', () => {
     ],
     [
       { Type: 'batch', Periodic: { Specs: Array.from({ length: 1_001 }, () => '@daily') } },
-      'crons has 1001 entries; the most are 1000',
+      'crons has 1001 entries; the maximum is 1000',
     ],
     [withTask({ Name: '..' }), 'Task cannot be named ".."'],
     [withTask({ Name: '.' }), 'Task cannot be named "."'],

@@ -28,7 +28,7 @@ function specProblems(periodic: PeriodicLaunches): readonly string[] {
   if (spec !== '' && specs.length > 0) problems.push('Only cron or crons may be used');
   if (timeZone(zone) === undefined) problems.push(`Invalid time zone ${goQuote(zone)}: unknown time zone ${zone}`);
   if (specType !== 'cron') return [...problems, `Unknown periodic specification type ${goQuote(specType)}`];
-  if (specs.length > MAX_SPECS) return [...problems, `crons has ${specs.length} entries; the most are ${MAX_SPECS}`];
+  if (specs.length > MAX_SPECS) return [...problems, `crons has ${specs.length} entries; the maximum is ${MAX_SPECS}`];
   return [...problems, ...cronSpecs(periodic).flatMap(cronProblems)];
 }
 

@@ -37,7 +37,7 @@ describe('readJobDocument', () => {
     [{ AllAtOnce: 1 }, 'Job.AllAtOnce must be true or false, got 1'],
     [{ Meta: { a: 1 } }, 'Job.Meta.a must be a string, got 1'],
     [{ Datacenters: 'dc1' }, 'Job.Datacenters must be a list, got "dc1"'],
-    [{ Payload: '?' }, 'Job.Payload must be a text in base64, got "?"'],
+    [{ Payload: '?' }, 'Job.Payload must be a base64 string, got "?"'],
     [
       { TaskGroups: [{ MaxRunDuration: '5s' }] },
       'Job.TaskGroups[0].MaxRunDuration must be a whole number of nanoseconds, got "5s"',

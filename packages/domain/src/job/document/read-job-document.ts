@@ -66,7 +66,7 @@ function readValue(type: WireType, json: unknown, path: string): DocumentValue {
       if (typeof json !== 'string') throw fieldInvalid(path, 'a string', json);
       return json;
     case 'bytes':
-      if (typeof json !== 'string' || !isBase64(json)) throw fieldInvalid(path, 'a text in base64', json);
+      if (typeof json !== 'string' || !isBase64(json)) throw fieldInvalid(path, 'a base64 string', json);
       return json;
     case 'flag':
       if (typeof json !== 'boolean') throw fieldInvalid(path, 'true or false', json);

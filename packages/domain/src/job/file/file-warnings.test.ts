@@ -24,12 +24,12 @@ const warnings = (text: string): readonly string[] =>
 test('warns of a script with Windows line endings, which will not run', () => {
   expect(warnings(SCRIPT)).toEqual([]);
   expect(warnings(SCRIPT.replaceAll('\n', '\r\n'))).toEqual([
-    expect.stringMatching(/^input\.hcl:8,26-31: Windows line ends; .*save the file with Unix line ends\.$/),
+    expect.stringMatching(/^input\.hcl:8,26-31: Windows line endings; .*save the file with LF line endings\.$/),
   ]);
 });
 
 test('warns of an unknown reference', () => {
   expect(warnings(SCRIPT.replace('var.a', 'vars.a'))).toEqual([
-    expect.stringContaining('Unknown reference; ${vars.a} stays in the text'),
+    expect.stringContaining('Unknown reference; ${vars.a} is not interpolated'),
   ]);
 });

@@ -13,7 +13,7 @@ export const warningsOfReferences = (kept: readonly KeptReference[], source: Sou
     .filter(({ name }) => !KNOWN.has(name) && !name.startsWith('NOMAD_'))
     .map(({ name, start, end }) => {
       const written = `\${${source.text.slice(start, end)}}`;
-      const detail = `${written} stays in the text as it is: neither this file nor a client knows the name ${JSON.stringify(name)}.`;
+      const detail = `${written} is not interpolated: neither this file nor a client defines ${JSON.stringify(name)}.`;
       return warningAt({ source, start, end }, 'Unknown reference', detail);
     });
 
@@ -28,6 +28,6 @@ export function warningsOfLineEnds(source: SourceText): readonly Diagnostic[] {
   if (found === null) return [];
   const range = { source, start: found.index, end: found.index + found[0].trimEnd().length };
   const detail =
-    'The lines of this text end as on Windows, and stay so. Scripts with such lines fail on Linux: save the file with Unix line ends.';
-  return [warningAt(range, 'Windows line ends', detail)];
+    'This heredoc has CRLF line endings, which are preserved. Such scripts fail on Linux: save the file with LF line endings.';
+  return [warningAt(range, 'Windows line endings', detail)];
 }

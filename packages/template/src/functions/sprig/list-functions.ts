@@ -39,7 +39,7 @@ const without = goVariadic(['list'], 'interface {}', ({ items }, ...omitted) => 
 });
 const has = goFunction(['interface {}', 'interface {}'], (wanted, list) => {
   if (list === null || list === undefined) return false;
-  if (!(list instanceof GoList)) throw new Error('Cannot find has on a value that is no list');
+  if (!(list instanceof GoList)) throw new Error('Cannot find has on a value that is not a list');
   const key = valueKey(wanted);
   return list.items.some((item) => valueKey(item) === key);
 });

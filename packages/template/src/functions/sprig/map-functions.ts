@@ -40,7 +40,7 @@ function dig(...args: readonly GoValue[]): GoValue {
   if (args.length < 3) throw new Error('dig needs at least three arguments');
   let value = args.at(-1);
   for (const key of args.slice(0, -2)) {
-    if (!(value instanceof GoMap) || typeof key !== 'string') throw new Error('dig needs texts as keys, and maps');
+    if (!(value instanceof GoMap) || typeof key !== 'string') throw new Error('dig requires string keys and a map');
     if (!value.entries.has(key)) return args.at(-2);
     value = value.entries.get(key);
   }

@@ -35,7 +35,7 @@ function divisor(value: bigint): bigint {
 
 function steps(start: bigint, stop: bigint, step: bigint): readonly bigint[] {
   const distance = stop - start;
-  if (step === 0n && distance < 0n) throw new Error('a step of 0 has no end');
+  if (step === 0n && distance < 0n) throw new Error('step must not be 0');
   if (distance === 0n || step === 0n || distance > 0n !== step > 0n) return [];
   const size = step < 0n ? -step : step;
   const count = ((distance < 0n ? -distance : distance) + size - 1n) / size;
