@@ -1,3 +1,4 @@
+import type { IPv4, IPv6 } from 'ipaddr.js';
 import { isIPv4, isIPv6 } from 'node:net';
 import { loadIpaddr } from './libraries.cjs';
 
@@ -33,6 +34,6 @@ export function formatAddress(bits: bigint, size: number): string {
 
 function addressBits(address: string): bigint {
   // ipaddr.js would read `::1.2.3.4` as `::ffff:1.2.3.4`.
-  const parsed = loadIpaddr().parse(address.replace(/^::(?=\d+\.)/, '0::'));
+  const parsed: IPv4 | IPv6 = loadIpaddr().parse(address.replace(/^::(?=\d+\.)/, '0::'));
   return BigInt(`0x${Buffer.from(parsed.toByteArray()).toString('hex')}`);
 }
