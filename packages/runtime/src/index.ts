@@ -5,14 +5,22 @@
 export { sleep } from './clock/clock.js';
 export type { Clock, Timer } from './clock/clock.js';
 export { SystemClock } from './clock/system-clock.js';
-export { Turns } from './clock/turns.js';
+export {
+  TimeSlicer,
+  /** @deprecated Use `TimeSlicer`. */
+  TimeSlicer as Turns,
+} from './clock/time-slicer.js';
 
 export { Backoff } from './waiting/backoff.js';
 export type { BackoffOptions } from './waiting/backoff.js';
 export { Deferred } from './waiting/deferred.js';
 export { FairSemaphore } from './waiting/fair-semaphore.js';
 export { Gate } from './waiting/gate.js';
-export { Pause } from './waiting/pause.js';
+export {
+  WakeableSleep,
+  /** @deprecated Use `WakeableSleep`. */
+  WakeableSleep as Pause,
+} from './waiting/wakeable-sleep.js';
 
 export { SystemRandom } from './random/random.js';
 export type { Random } from './random/random.js';

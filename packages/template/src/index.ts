@@ -10,7 +10,11 @@ export type { MissingKey, RenderOptions } from './evaluation/evaluator.js';
 export { isTemplateError } from './syntax/template-error.js';
 export type { TemplateError, TemplateErrorDetail } from './syntax/template-error.js';
 export { isTaskFunction, taskFunctions } from './functions/task-functions.js';
-export type { Surroundings } from './functions/surroundings.js';
+export type {
+  TemplateContext,
+  /** @deprecated Use `TemplateContext`. */
+  TemplateContext as Surroundings,
+} from './functions/template-context.js';
 export { parseEnvFile } from './env-file/parse-env-file.js';
 export { requestName } from './data/request-name.js';
 export { bytesFromText, textFromBytes } from './values/bytes.js';

@@ -177,7 +177,7 @@ function render(recorded: RecordedTemplate) {
     hasFunction: isTaskFunction,
   });
   const data = new ArrivingData(world);
-  const surroundings = {
+  const context = {
     env: Object.fromEntries(Object.entries(world.env).map(([name, value]) => [name, located(value)])),
     now: () => 0,
     interfaces: () => [{ interface: 'lo', address: '127.0.0.1', internal: true, prefixLength: 8 }],
@@ -186,7 +186,7 @@ function render(recorded: RecordedTemplate) {
   for (;;) {
     const rendering = renderWithData(template, {
       data,
-      functions: (recordedData) => taskFunctions({ ...surroundings, data: recordedData }),
+      functions: (recordedData) => taskFunctions({ ...context, data: recordedData }),
       missingKey: recorded.error_on_missing_key === true ? 'error' : 'zero',
     });
     if (!data.arrive()) return rendering;

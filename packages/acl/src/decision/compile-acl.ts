@@ -2,7 +2,7 @@ import type { CapabilityRule, LabelledRule, LevelRule, PolicyRules } from '../la
 import type { Acl } from './acl.js';
 import type { AclContent, Level } from './compiled-acl.js';
 import { CompiledAcl, variableLabel } from './compiled-acl.js';
-import { RuleTable, TableBuilder, united } from './rule-table.js';
+import { RuleTable, TableBuilder, union } from './rule-table.js';
 
 /** Levels from weakest to strongest; an unknown word counts as none. */
 const STRENGTH: readonly string[] = ['', 'list', 'read', 'write', 'deny'];
@@ -79,5 +79,5 @@ function levelOf(rules: readonly (LevelRule | undefined)[]): Level {
 }
 
 function capabilitiesOf(rules: readonly (CapabilityRule | undefined)[]): ReadonlySet<string> {
-  return rules.reduce<ReadonlySet<string>>((set, rule) => united(set, rule?.capabilities ?? [], true), new Set());
+  return rules.reduce<ReadonlySet<string>>((set, rule) => union(set, rule?.capabilities ?? [], true), new Set());
 }

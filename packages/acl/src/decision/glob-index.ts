@@ -1,5 +1,5 @@
 import { Glob } from './glob.js';
-import { TextTree } from './text-tree.js';
+import { RadixTree } from './radix-tree.js';
 
 /** Patterns that share a prefix and a suffix. Rank 0 is the pattern with the highest precedence. */
 interface Bucket {
@@ -8,7 +8,7 @@ interface Bucket {
   /** Ranks of the patterns with middle pieces, ascending. */
   readonly ranks: number[];
   /** The same patterns by their longest middle piece, if there are many. */
-  byMiddle: TextTree<number[]> | undefined;
+  byMiddle: RadixTree<number[]> | undefined;
 }
 
 /** Up to this many patterns are tried one by one, best first; more are looked up by their pieces. */
@@ -21,7 +21,7 @@ const FEW = 8;
 export class GlobIndex<T> {
   readonly #globs: readonly Glob[];
   readonly #values: readonly T[];
-  readonly #byPrefix = new TextTree<TextTree<Bucket>>();
+  readonly #byPrefix = new RadixTree<RadixTree<Bucket>>();
 
   /** @param entries - distinct patterns and their values */
   constructor(entries: Iterable<readonly [label: string, value: T]>) {
@@ -44,7 +44,7 @@ export class GlobIndex<T> {
 
   find(name: string): T | undefined {
     if (this.isSmall) return this.#values[this.#globs.findIndex((glob) => glob.matches(name))];
-    const prefixes: TextTree<Bucket>[] = [];
+    const prefixes: RadixTree<Bucket>[] = [];
     this.#byPrefix.collect(name, 0, name.length, prefixes);
     const buckets: Bucket[] = [];
     for (const bySuffix of prefixes) bySuffix.collect(name, name.length - 1, name.length, buckets);
@@ -55,15 +55,15 @@ export class GlobIndex<T> {
 
   #insert(glob: Glob, rank: number): Bucket {
     const bucket = this.#byPrefix
-      .at(glob.prefix, () => new TextTree<Bucket>({ isBackward: true }))
+      .at(glob.prefix, () => new RadixTree<Bucket>({ isBackward: true }))
       .at(glob.suffix, () => ({ plain: Number.POSITIVE_INFINITY, ranks: [], byMiddle: undefined }));
     if (glob.middles.length > 0) bucket.ranks.push(rank);
     else bucket.plain = Math.min(bucket.plain, rank);
     return bucket;
   }
 
-  #middlesOf({ ranks }: Bucket): TextTree<number[]> {
-    const tree = new TextTree<number[]>();
+  #middlesOf({ ranks }: Bucket): RadixTree<number[]> {
+    const tree = new RadixTree<number[]>();
     for (const rank of ranks) {
       const longest = (this.#globs[rank] as Glob).middles.reduce((a, b) => (b.length > a.length ? b : a));
       tree.at(longest, () => []).push(rank);

@@ -80,10 +80,7 @@ export class TableBuilder {
 
   add(label: string, capabilities: readonly string[] = NOTHING): void {
     const known = this.#sets.get(label);
-    this.#sets.set(
-      label,
-      known === undefined ? this.#setOf(capabilities) : united(known, capabilities, this.#denyWins),
-    );
+    this.#sets.set(label, known === undefined ? this.#setOf(capabilities) : union(known, capabilities, this.#denyWins));
   }
 
   build(): RuleTable {
@@ -92,7 +89,7 @@ export class TableBuilder {
 
   #setOf(capabilities: readonly string[]): ReadonlySet<string> {
     let set = this.#shared.get(capabilities);
-    if (set === undefined) this.#shared.set(capabilities, (set = united(new Set(), capabilities, this.#denyWins)));
+    if (set === undefined) this.#shared.set(capabilities, (set = union(new Set(), capabilities, this.#denyWins)));
     return set;
   }
 }
@@ -101,7 +98,7 @@ const NOTHING: readonly string[] = [];
 const DENIED: ReadonlySet<string> = new Set(['deny']);
 
 /** Adds words to a set. If `denyWins`, a `deny` removes all others, including those added later. */
-export function united(set: ReadonlySet<string>, words: readonly string[], denyWins: boolean): ReadonlySet<string> {
+export function union(set: ReadonlySet<string>, words: readonly string[], denyWins: boolean): ReadonlySet<string> {
   if (denyWins && (set.has('deny') || words.includes('deny'))) return DENIED;
   return words.every((word) => set.has(word)) ? set : new Set([...set, ...words]);
 }

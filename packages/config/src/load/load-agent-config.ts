@@ -8,7 +8,7 @@ import { CONSUL_ADDRESS } from '../schema/consul-settings.js';
 import { defaultsOf } from '../schema/field.js';
 import type { Layer, NamedLayer } from '../schema/layer.js';
 import { mergeLayers } from '../schema/merge.js';
-import { idleSettings } from '../validate/idle-settings.js';
+import { ignoredSettings } from '../validate/ignored-settings.js';
 import { configWarnings, validateConfig } from '../validate/validate-config.js';
 import type { ConfigFiles } from './config-files.js';
 import { DEV_LAYER } from './dev-mode.js';
@@ -66,9 +66,10 @@ export function loadAgentConfig(
   const merged = layers.reduce(withSettings, defaultAgentConfig());
   const config = resolveAddresses({ ...merged, devMode, files: sources.map(({ file }) => file) }, interfaces);
   validateConfig(config, { cpuCount });
-  const idle = [...new Set([...sources.map(({ layer }) => layer), ofFlags].flatMap(idleSettings))];
-  const idleWarning = idle.length === 0 ? [] : [`WARNING: These settings have no effect in Steppe: ${idle.join(', ')}`];
-  return { config, warnings: [...warnings, ...configWarnings(config), ...idleWarning] };
+  const ignored = [...new Set([...sources.map(({ layer }) => layer), ofFlags].flatMap(ignoredSettings))];
+  const ignoredWarning =
+    ignored.length === 0 ? [] : [`WARNING: These settings have no effect in Steppe: ${ignored.join(', ')}`];
+  return { config, warnings: [...warnings, ...configWarnings(config), ...ignoredWarning] };
 }
 
 const CONSUL_LAYER: Layer = { consul: [{ name: 'default', settings: { address: CONSUL_ADDRESS } }] };

@@ -1,11 +1,11 @@
 import type { Clock, LogLevel } from '@steppe/runtime';
-import { Pause, Turns } from '@steppe/runtime';
+import { WakeableSleep, TimeSlicer } from '@steppe/runtime';
 import { FormattedRecord } from '../hub/formatted-record.js';
 import type { LogHub } from '../hub/log-hub.js';
 import type { LineStyle } from '../hub/published-record.js';
 import type { FeedGap, FeedItem, RecordQueue } from '../hub/record-queue.js';
 import type { LogHistory, SequenceRange } from '../history/log-history.js';
-import { TURN_MS } from '../history/log-history.js';
+import { SLICE_MS } from '../history/log-history.js';
 import type { StoredRecord } from '../history/stored-record.js';
 import { rankOf } from '../record/log-level.js';
 import { LogFilter } from './log-filter.js';
@@ -56,13 +56,13 @@ export class LogFeed {
   readonly #rank: number;
   readonly #live: number;
   readonly #queue: RecordQueue | undefined;
-  readonly #pause: Pause;
+  readonly #pause: WakeableSleep;
 
   /** Collects records from now on, even before reading starts; the caller must {@link read} or {@link close} the feed. */
   constructor(options: FeedOptions, deps: FeedDeps) {
     this.#options = options;
     this.#deps = deps;
-    this.#pause = new Pause(deps);
+    this.#pause = new WakeableSleep(deps);
     this.#filter = new LogFilter(options, deps);
     this.#rank = rankOf(options.level);
     this.#live = deps.hub.nextSequence;
@@ -136,7 +136,7 @@ export class LogFeed {
   /** Reads a range of records from the history, with gaps for missing ones. */
   async *#between(range: SequenceRange, signal: AbortSignal): AsyncGenerator<readonly FeedItem[]> {
     const { clock, history } = this.#deps;
-    const turns = new Turns(clock, TURN_MS);
+    const slicer = new TimeSlicer(clock, SLICE_MS);
     let next = range.from;
     if (history !== undefined) {
       for await (const batch of history.read(range.from, { signal })) {
@@ -147,10 +147,10 @@ export class LogFeed {
           next = stored.sequence + 1;
           const line = this.#lineOf(stored);
           if (line !== undefined) items.push({ kind: 'line', sequence: stored.sequence, line });
-          if (!turns.isOver) continue;
+          if (!slicer.isOver) continue;
           if (items.length > 0) yield items;
           items = [];
-          await turns.next();
+          await slicer.next();
           if (signal.aborted) return;
         }
         if (items.length > 0) yield items;

@@ -1,7 +1,7 @@
 import type { StoredRecord } from './stored-record.js';
 
 /** Time slice for reading past records, in milliseconds. */
-export const TURN_MS = 10;
+export const SLICE_MS = 10;
 
 /** A range of sequence numbers, both ends inclusive. */
 export interface SequenceRange {

@@ -1,6 +1,6 @@
 import { errorMessage } from '@steppe/domain';
 import type { Clock, LogLevel, Metrics, Timer } from '@steppe/runtime';
-import { noMetrics, Turns } from '@steppe/runtime';
+import { noMetrics, TimeSlicer } from '@steppe/runtime';
 import { mkdirSync, readdirSync, renameSync, unlinkSync, writeFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
@@ -10,7 +10,7 @@ import type { RecordSink } from '../hub/log-hub.js';
 import type { PublishedRecord } from '../hub/published-record.js';
 import { LOG_METRICS } from '../metrics.js';
 import type { LogHistory, SequenceRange, TailQuery } from './log-history.js';
-import { TURN_MS } from './log-history.js';
+import { SLICE_MS } from './log-history.js';
 import { endLine, inspectSegment, MAX_LINE_BYTES, readSegment, segmentName } from './ring-segment.js';
 import type { RingSegment } from './ring-segment.js';
 import { encodeStoredRecord } from './stored-record.js';
@@ -156,7 +156,7 @@ export class LogRing implements RecordSink, LogHistory {
     options: { readonly signal: AbortSignal },
   ): Promise<number> {
     if (count <= 0) return to + 1;
-    const turns = new Turns(this.#clock, TURN_MS);
+    const slicer = new TimeSlicer(this.#clock, SLICE_MS);
     await this.#flush();
     this.#forget();
     const oldestTime = this.#oldestTime();
@@ -169,7 +169,7 @@ export class LogRing implements RecordSink, LogHistory {
           const { sequence, record } = stored;
           if (sequence < from || sequence > to || record.time < oldestTime) continue;
           if (accepts(stored)) accepted.push(sequence);
-          if (turns.isOver) await turns.next();
+          if (slicer.isOver) await slicer.next();
         }
       }
       if (options.signal.aborted) return start;

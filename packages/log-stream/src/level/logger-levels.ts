@@ -2,7 +2,7 @@ import type { Clock, LogLevel, Timer } from '@steppe/runtime';
 import { logStreamError } from '../errors.js';
 import { NOBODY, rankOf } from '../record/log-level.js';
 
-const MAX_EXCEPTIONS = 64;
+const MAX_OVERRIDES = 64;
 const MAX_NAME_LENGTH = 128;
 
 /** A temporary level for a logger. */
@@ -44,10 +44,10 @@ export class LoggerLevels {
     if (logger.length > MAX_NAME_LENGTH || /[^\x21-\x7e]/.test(logger)) {
       throw logStreamError({ code: 'LOGGER_NAME_INVALID', logger }, `invalid logger name: ${JSON.stringify(logger)}`);
     }
-    if (!this.#levels.has(logger) && this.#levels.size >= MAX_EXCEPTIONS) {
+    if (!this.#levels.has(logger) && this.#levels.size >= MAX_OVERRIDES) {
       throw logStreamError(
-        { code: 'LOGGER_LEVELS_FULL', limit: MAX_EXCEPTIONS },
-        `too many log level overrides: the limit is ${MAX_EXCEPTIONS} loggers`,
+        { code: 'LOGGER_LEVELS_FULL', limit: MAX_OVERRIDES },
+        `too many log level overrides: the limit is ${MAX_OVERRIDES} loggers`,
       );
     }
     this.#levels.get(logger)?.timer.cancel();

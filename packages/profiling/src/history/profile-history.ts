@@ -13,8 +13,8 @@ export interface ProfileHistoryOptions {
   /** The sampling interval; default 50 ms, a fifth of a capture's rate. */
   readonly historyIntervalMs?: number;
   /**
-   * Length of one segment of the history; default 60 s. The event loop may pause for tens of milliseconds between two
-   * segments.
+   * Length of one piece of the history; default 60 s. The event loop may pause for tens of milliseconds between two
+   * pieces.
    */
   readonly historyPieceMs?: number;
 }
@@ -25,7 +25,7 @@ export interface ProfileHistoryDeps {
   readonly positions: SourcePositions;
 }
 
-/** Maximum number of distinct stacks per segment; a busy agent has a few hundred. */
+/** Maximum number of distinct stacks per piece; a busy agent has a few hundred. */
 const MAX_STACKS = 2_000;
 
 /**
@@ -62,7 +62,7 @@ export class ProfileHistory implements Startable {
   }
 
   /**
-   * The profile of the last `ms` milliseconds, as far as it is available. Consists of whole segments, including the
+   * The profile of the last `ms` milliseconds, as far as it is available. Consists of whole pieces, including the
    * current one up to now.
    * @throws PROFILE_HISTORY_OFF
    */
@@ -86,7 +86,7 @@ export class ProfileHistory implements Startable {
     };
   }
 
-  /** Ends the current segment and adds it to the history. */
+  /** Ends the current piece and adds it to the history. */
   async #cut(): Promise<void> {
     this.#enough.abort(new Error('asked for'));
     await this.#piece?.catch(() => undefined);

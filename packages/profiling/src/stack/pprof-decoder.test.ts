@@ -24,7 +24,7 @@ describe('decodePprof', () => {
   test('rejects a file that exceeds the size limit when it is decompressed', () => {
     // A file may consist of several compressed parts.
     const part = gzipSync(Buffer.alloc(1_024 * 1_024));
-    expect(() => decodePprof(Buffer.concat(Array.from({ length: 257 }, () => part)))).toThrow('not a profile');
+    expect(() => decodePprof(Buffer.concat(Array.from({ length: 257 }, () => part)))).toThrow('not a pprof profile');
   });
 
   test('modified data is either decoded or rejected', async () => {

@@ -131,18 +131,18 @@ export class ReverseLink implements Startable {
   }
 
   /** Opens a replacement for a session that is running out of stream ids. Never rejects. */
-  async #renew(address: string, worn: ServeSession): Promise<void> {
+  async #renew(address: string, exhausted: ServeSession): Promise<void> {
     const node = this.#deps.self();
-    if (this.#isRenewing || this.#current?.session !== worn || node === undefined) return;
+    if (this.#isRenewing || this.#current?.session !== exhausted || node === undefined) return;
     this.#isRenewing = true;
     try {
       const connection = await this.#dialler.dial({ address, direction: 'reverse', nodeSecret: node.secret });
       // The session has been lost in the meantime, and perhaps replaced.
-      if (this.#current?.session !== worn) {
+      if (this.#current?.session !== exhausted) {
         connection.socket.destroy();
         return;
       }
-      this.#former.add(worn);
+      this.#former.add(exhausted);
       this.#serve(address, connection);
     } catch (error) {
       this.#deps.logger.debug('rpc reverse session not renewed', { address, error: errorMessage(error) });
@@ -167,7 +167,7 @@ export class ReverseLink implements Startable {
         clock,
         logger,
         meter: this.#meter,
-        onWorn: () => void this.#renew(address, session),
+        onExhausted: () => void this.#renew(address, session),
         onClose: () => {
           if (this.#former.delete(session)) return;
           this.#current = undefined;

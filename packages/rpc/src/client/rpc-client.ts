@@ -153,13 +153,13 @@ export class Http2RpcClient implements RpcClient, Startable {
     signal?.throwIfAborted();
     const target = this.#targetOf(address, region);
     const { session, failure } = target;
-    const isBarred = failure !== undefined && this.#deps.clock.monotonic() < failure.untilMs;
+    const isBackingOff = failure !== undefined && this.#deps.clock.monotonic() < failure.untilMs;
     if (session?.isOpen === true) {
       // The old session stays in use until its replacement is open.
-      if (session.isWorn && !isBarred) this.#dial(target, address, region).catch(() => undefined);
+      if (session.isExhausted && !isBackingOff) this.#dial(target, address, region).catch(() => undefined);
       return session;
     }
-    if (isBarred) throw failure.error;
+    if (isBackingOff) throw failure.error;
     return this.#waitFor(this.#dial(target, address, region), address, method, timeoutMs, signal);
   }
 

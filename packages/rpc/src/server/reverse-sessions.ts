@@ -66,7 +66,7 @@ export class ReverseSessionTable implements ReverseSessions {
       stream: (method, request, options) => this.#successorOf(session).stream(method, request, options),
     };
     this.#sessions.set(nodeId, { session, view });
-    if (older?.session.isWorn === true) older.session.retire();
+    if (older?.session.isExhausted === true) older.session.retire();
     else older?.session.close();
     this.#tell({ nodeId, kind: 'connected' });
   }
@@ -81,7 +81,7 @@ export class ReverseSessionTable implements ReverseSessions {
 
   /** Callers that still use an exhausted session are redirected to its replacement. */
   #successorOf(session: CallSession): CallSession {
-    if (session.isOpen || !session.isWorn) return session;
+    if (session.isOpen || !session.isExhausted) return session;
     return this.#sessions.get(session.peer.id)?.session ?? session;
   }
 

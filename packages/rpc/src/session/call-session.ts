@@ -74,7 +74,7 @@ export class CallSession implements RpcCaller {
   readonly #deps: CallSessionDeps;
   readonly #session: ClientHttp2Session;
   #open = 0;
-  #isWorn = false;
+  #isExhausted = false;
 
   constructor(socket: Socket, options: CallSessionOptions, deps: CallSessionDeps) {
     this.peer = options.peer;
@@ -101,8 +101,8 @@ export class CallSession implements RpcCaller {
   }
 
   /** Whether the session should be replaced, because it is running out of stream ids. */
-  get isWorn(): boolean {
-    return this.#isWorn;
+  get isExhausted(): boolean {
+    return this.#isExhausted;
   }
 
   /** Drains the session: accepts no more calls, and closes it when the open ones have ended. */
@@ -188,7 +188,7 @@ export class CallSession implements RpcCaller {
       ':path': `/${method}`,
       ...(timeoutMs === undefined ? {} : { [TIMEOUT_HEADER]: Math.max(0, Math.ceil(timeoutMs)) }),
     });
-    this.#isWorn ||= (stream.id ?? 0) > this.#options.lastStreamId;
+    this.#isExhausted ||= (stream.id ?? 0) > this.#options.lastStreamId;
     this.#open += 1;
     stream.once('close', () => (this.#open -= 1));
     return stream;

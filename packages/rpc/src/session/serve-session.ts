@@ -27,7 +27,7 @@ export interface ServeSessionDeps {
   readonly meter: CallMeter;
   readonly onClose: () => void;
   /** Called for each call once the session is running out of stream ids. */
-  readonly onWorn?: () => void;
+  readonly onExhausted?: () => void;
 }
 
 /** Metric label for unknown method names. */
@@ -88,7 +88,7 @@ export class ServeSession {
     // Without this listener, a reset stream would cause an uncaught exception.
     stream.on('error', (error) => logger.debug('rpc stream failed', { peer, error }));
     stream.once('finish', () => this.#answered.add(stream));
-    if ((stream.id ?? 0) > this.#options.lastStreamId) this.#deps.onWorn?.();
+    if ((stream.id ?? 0) > this.#options.lastStreamId) this.#deps.onExhausted?.();
     stream.once('close', () => this.#forget(stream));
     const name = (headers[':path'] ?? '').slice(1, 1 + MAX_NAME_LENGTH);
     const timeoutMs = parseTimeout(headers[TIMEOUT_HEADER]);

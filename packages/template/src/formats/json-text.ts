@@ -1,7 +1,7 @@
 import { compareBytes, quoteJson } from '@steppe/values';
 import type { GoValue } from '../values/go-value.js';
 import { GoInteger, GoList, GoMap, typeName } from '../values/go-value.js';
-import { TextParts } from '../values/text-parts.js';
+import { StringBuilder } from '../values/string-builder.js';
 
 export interface JsonStyle {
   /** Spaces per indentation level; by default, the output is one line. */
@@ -18,7 +18,7 @@ export function jsonText(value: GoValue, style: JsonStyle = {}): string {
 }
 
 class JsonWriter {
-  readonly parts = new TextParts();
+  readonly parts = new StringBuilder();
   readonly #indent: string;
   readonly #isRaw: boolean;
 

@@ -2,14 +2,14 @@ import { compareBytes, trimSpace } from '@steppe/values';
 import { formatFloat } from '../values/format-float.js';
 import type { GoValue } from '../values/go-value.js';
 import { GoInteger, GoList, GoMap, GoObject } from '../values/go-value.js';
-import { TextParts } from '../values/text-parts.js';
+import { StringBuilder } from '../values/string-builder.js';
 
 /**
  * Encodes a map as TOML: plain values first, then tables, indented by two spaces.
  * @throws an `Error` if TOML cannot represent a value
  */
 export function tomlText(table: Table): string {
-  const parts = new TextParts();
+  const parts = new StringBuilder();
   writeTable(table, [], parts);
   return trimSpace(parts.join());
 }
@@ -45,7 +45,7 @@ function entriesOf(table: Table): { readonly plain: readonly Entry[]; readonly t
   return { plain: known.filter((entry) => !isSeparate(entry)), tables: known.filter(isSeparate) };
 }
 
-function writeTable(table: Table, path: readonly string[], parts: TextParts): void {
+function writeTable(table: Table, path: readonly string[], parts: StringBuilder): void {
   const { plain, tables } = entriesOf(table);
   for (const [key, value] of plain) {
     parts.push('  '.repeat(path.length), tomlKey(key), ' = ');
@@ -67,7 +67,7 @@ function writeTable(table: Table, path: readonly string[], parts: TextParts): vo
   }
 }
 
-function writeValue(value: GoValue, parts: TextParts): void {
+function writeValue(value: GoValue, parts: StringBuilder): void {
   if (value instanceof GoList) return writeAll('[]', value.items, parts, (item) => writeValue(item, parts));
   if (isTable(value)) {
     const { plain, tables } = entriesOf(value);
@@ -79,7 +79,7 @@ function writeValue(value: GoValue, parts: TextParts): void {
   parts.push(scalarText(value));
 }
 
-function writeAll<T>(brackets: string, items: readonly T[], parts: TextParts, write: (item: T) => void): void {
+function writeAll<T>(brackets: string, items: readonly T[], parts: StringBuilder, write: (item: T) => void): void {
   parts.push(brackets.charAt(0));
   for (const [n, item] of items.entries()) {
     if (n > 0) parts.push(', ');

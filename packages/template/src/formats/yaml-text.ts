@@ -2,7 +2,7 @@ import { trimSpace, yamlBlock } from '@steppe/values';
 import { formatFloat } from '../values/format-float.js';
 import type { GoKey, GoMap, GoValue } from '../values/go-value.js';
 import { GoInteger, GoList, GoObject } from '../values/go-value.js';
-import { TextParts } from '../values/text-parts.js';
+import { StringBuilder } from '../values/string-builder.js';
 import { compareYamlKeys } from './yaml-key-order.js';
 import { needsQuotes } from './yaml-scalar.js';
 import { foldYamlLine, yamlLine } from './yaml-string.js';
@@ -26,7 +26,7 @@ interface Place {
 }
 
 class YamlWriter {
-  readonly #parts = new TextParts();
+  readonly #parts = new StringBuilder();
   /** Characters in the current line. */
   #column = 0;
 

@@ -1,8 +1,8 @@
 import type { GoFunctions } from '../values/go-function.js';
 import { goFunction } from '../values/go-function.js';
-import type { Surroundings } from './surroundings.js';
+import type { TemplateContext } from './template-context.js';
 
-export function environmentFunctions({ env }: Pick<Surroundings, 'env'>): GoFunctions {
+export function environmentFunctions({ env }: Pick<TemplateContext, 'env'>): GoFunctions {
   const read = (name: string): string | undefined => (Object.hasOwn(env, name) ? env[name] : undefined);
   return {
     env: goFunction(['string'], (name) => read(name) ?? ''),

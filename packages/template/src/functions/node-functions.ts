@@ -3,10 +3,10 @@ import { formatGoTime } from '../formats/go-time.js';
 import type { GoFunctions } from '../values/go-function.js';
 import { goFunction, goVariadic } from '../values/go-function.js';
 import { knownValue } from './data/known-value.js';
-import type { Surroundings } from './surroundings.js';
+import type { TemplateContext } from './template-context.js';
 
 /** Functions for the clock, the addresses and the files of the node. */
-export const nodeFunctions = ({ data, files, interfaces, now }: Surroundings): GoFunctions => ({
+export const nodeFunctions = ({ data, files, interfaces, now }: TemplateContext): GoFunctions => ({
   timestamp: goVariadic([], 'string', (...layouts) => {
     if (layouts.length > 1) {
       throw new Error(`timestamp: wrong number of arguments, expected 0 or 1, but got ${layouts.length}`);
@@ -25,7 +25,7 @@ export const nodeFunctions = ({ data, files, interfaces, now }: Surroundings): G
   }),
 });
 
-function pathOnNode(path: string, files: Surroundings['files']): string {
+function pathOnNode(path: string, files: TemplateContext['files']): string {
   if (files === undefined) return path;
   if (!path.startsWith('/')) return `${files.folder}/${path}`;
   const mount = Object.entries(files.mounts ?? {}).find(([name]) => path === name || path.startsWith(`${name}/`));

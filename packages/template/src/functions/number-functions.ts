@@ -5,7 +5,7 @@ import type { GoValue } from '../values/go-value.js';
 import { GoInteger, GoList, integerOf, typeName } from '../values/go-value.js';
 import { parseGoFloat } from '../values/parse-float.js';
 import { goPrintf } from '../values/printf.js';
-import { checkCount } from '../values/text-parts.js';
+import { checkCount } from '../values/string-builder.js';
 
 const MAX_INT64 = (1n << 63n) - 1n;
 const MAX_UINT64 = (1n << 64n) - 1n;

@@ -14,7 +14,7 @@ import { NUMBER_FUNCTIONS } from './number-functions.js';
 import { scratchFunctions } from './scratch.js';
 import { SERVICE_GROUPS } from './service-groups.js';
 import { SPRIG_FUNCTIONS } from './sprig/sprig-functions.js';
-import type { Surroundings } from './surroundings.js';
+import type { TemplateContext } from './template-context.js';
 import { TEXT_FUNCTIONS } from './text-functions.js';
 
 const disabled: GoFunction = goVariadic([], 'interface {}', () => {
@@ -46,15 +46,15 @@ const dataFunctions = (data: TemplateData): GoFunctions => ({
 });
 
 /** The functions of one render of a task's template, excluding the built-ins. */
-export function taskFunctions(surroundings: Surroundings): GoFunctions {
+export function taskFunctions(context: TemplateContext): GoFunctions {
   const functions: Record<string, GoFunction> = {
     ...PURE,
-    ...environmentFunctions(surroundings),
-    ...nodeFunctions(surroundings),
-    ...dataFunctions(surroundings.data),
+    ...environmentFunctions(context),
+    ...nodeFunctions(context),
+    ...dataFunctions(context.data),
     ...scratchFunctions(),
   };
-  for (const name of deniedNames(surroundings.deniedFunctions ?? DENIED, functions)) functions[name] = disabled;
+  for (const name of deniedNames(context.deniedFunctions ?? DENIED, functions)) functions[name] = disabled;
   return functions;
 }
 
@@ -89,7 +89,7 @@ export function isTaskFunction(name: string): boolean {
   return names.has(name);
 }
 
-const NOWHERE: Surroundings = {
+const NOWHERE: TemplateContext = {
   env: {},
   data: {
     read: () => {

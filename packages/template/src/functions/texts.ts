@@ -1,6 +1,6 @@
 import type { CompiledPattern } from '@steppe/values';
 import { patternOrProblem } from '@steppe/values';
-import { checkCount, checkLength } from '../values/text-parts.js';
+import { checkCount, checkLength } from '../values/string-builder.js';
 
 /** Splits a string like Go's `strings.Split`: an empty separator splits it into characters. */
 export function splitText(text: string, separator: string): readonly string[] {

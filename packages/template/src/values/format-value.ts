@@ -2,7 +2,7 @@ import { formatFloat } from './format-float.js';
 import type { GoValue } from './go-value.js';
 import { GoInteger, GoList, GoMap } from './go-value.js';
 import { sortedEntries } from './map-order.js';
-import { TextParts } from './text-parts.js';
+import { StringBuilder } from './string-builder.js';
 
 /** Formats one value that is not a list, a map or a struct. */
 export type FormatScalar = (value: string | boolean | number | bigint | GoInteger) => string;
@@ -17,12 +17,12 @@ const PLAIN: FormatScalar = (value) => {
  * `{a b}` for structs. Values that do not exist are `<nil>`.
  */
 export function formatValue(value: GoValue, scalar: FormatScalar = PLAIN): string {
-  const parts = new TextParts();
+  const parts = new StringBuilder();
   write(value, scalar, parts);
   return parts.join();
 }
 
-function write(value: GoValue, scalar: FormatScalar, parts: TextParts): void {
+function write(value: GoValue, scalar: FormatScalar, parts: StringBuilder): void {
   if (value === undefined || value === null) parts.push('<nil>');
   else if (value instanceof GoList) writeAll(value.items, ['[', ']'], parts, (item) => write(item, scalar, parts));
   else if (value instanceof GoMap) {
@@ -38,7 +38,7 @@ function write(value: GoValue, scalar: FormatScalar, parts: TextParts): void {
 function writeAll<T>(
   items: readonly T[],
   [open, close]: readonly [string, string],
-  parts: TextParts,
+  parts: StringBuilder,
   writeItem: (item: T) => void,
 ): void {
   let before = open;

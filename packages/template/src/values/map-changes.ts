@@ -1,11 +1,11 @@
-import { Effort } from './effort.js';
+import { StepBudget } from './step-budget.js';
 import type { GoKey, GoValue } from './go-value.js';
 import { GoList, GoMap, GoObject } from './go-value.js';
 import { isTrue } from './truth.js';
 
 /** Sets a key of a map in place, as some functions do. @throws an `Error` if the map would contain itself */
 export function setEntry(map: GoMap, key: GoKey, value: GoValue): void {
-  if (contains(value, map, new Effort())) throw new Error('a map cannot contain itself');
+  if (contains(value, map, new StepBudget())) throw new Error('a map cannot contain itself');
   if (map.entries instanceof Map) map.entries.set(key, value);
 }
 
@@ -13,8 +13,8 @@ export function deleteEntry(map: GoMap, key: GoKey): void {
   if (map.entries instanceof Map) map.entries.delete(key);
 }
 
-function contains(value: GoValue, wanted: GoMap, effort: Effort): boolean {
-  effort.step();
+function contains(value: GoValue, wanted: GoMap, budget: StepBudget): boolean {
+  budget.step();
   if (value === wanted) return true;
   const parts =
     value instanceof GoList
@@ -24,7 +24,7 @@ function contains(value: GoValue, wanted: GoMap, effort: Effort): boolean {
         : value instanceof GoObject
           ? Object.values(value.fields)
           : [];
-  for (const part of parts) if (contains(part, wanted, effort)) return true;
+  for (const part of parts) if (contains(part, wanted, budget)) return true;
   return false;
 }
 
@@ -36,12 +36,12 @@ export function mergeInto(
   target: GoMap,
   source: GoMap,
   options: { readonly overwrites: boolean },
-  effort = new Effort(),
+  budget = new StepBudget(),
 ): GoMap {
   for (const [key, value] of source.entries) {
-    effort.step();
+    budget.step();
     const old = target.entries.get(key);
-    if (old instanceof GoMap && value instanceof GoMap) mergeInto(old, value, options, effort);
+    if (old instanceof GoMap && value instanceof GoMap) mergeInto(old, value, options, budget);
     else if (options.overwrites || (value !== null && !isTrue(old))) setEntry(target, key, value);
   }
   return target;

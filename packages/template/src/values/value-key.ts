@@ -1,16 +1,16 @@
 import type { GoValue } from './go-value.js';
 import { GoInteger, GoList, GoMap, typeName } from './go-value.js';
 import { sortedEntries } from './map-order.js';
-import { TextParts } from './text-parts.js';
+import { StringBuilder } from './string-builder.js';
 
 /** A key that is equal for two values if Go's `reflect.DeepEqual` considers them equal. */
 export function valueKey(value: GoValue): string {
-  const parts = new TextParts();
+  const parts = new StringBuilder();
   write(value, parts);
   return parts.join();
 }
 
-function write(value: GoValue, parts: TextParts): void {
+function write(value: GoValue, parts: StringBuilder): void {
   parts.push(typeName(value), ' ');
   if (typeof value === 'string') parts.push(JSON.stringify(value));
   else if (typeof value !== 'object') parts.push(`${value}`);

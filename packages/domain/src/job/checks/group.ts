@@ -13,14 +13,14 @@ import { networkProblems } from './networks.js';
 import { partProblems, repeatedNames } from './problem-text.js';
 import { rescheduleProblems } from './reschedule.js';
 import { MIN_DISK_MB } from './resources.js';
-import { surroundingsOfTasks, taskProblems } from './task.js';
+import { groupContext, taskProblems } from './task.js';
 import { volumeProblems } from './volumes.js';
 
 /** Problems with a group and its tasks, without the name of the group. */
 export function groupProblems(group: TaskGroup, job: Job): readonly string[] {
   const { name, tasks, ephemeralDisk, scaling } = group;
   const count = group.count ?? 1;
-  const surroundings = surroundingsOfTasks(group, job);
+  const context = groupContext(group, job);
   return [
     ...(name === '' ? ['Missing task group name'] : []),
     ...(name.includes('\0') ? ['Task group name contains null character'] : []),
@@ -36,7 +36,7 @@ export function groupProblems(group: TaskGroup, job: Job): readonly string[] {
     ...networkProblems(group.networks),
     ...groupServiceProblems(group),
     ...(scaling === undefined ? [] : scalingProblems(scaling, count)),
-    ...tasks.flatMap((task) => partProblems(`Task ${task.name} validation failed: `, taskProblems(task, surroundings))),
+    ...tasks.flatMap((task) => partProblems(`Task ${task.name} validation failed: `, taskProblems(task, context))),
   ];
 }
 

@@ -6,7 +6,7 @@ import { JOB_WIRE } from '../job.js';
 import { changeProblem } from './changes.js';
 import type { JobLimits } from './job-problems.js';
 import { jobProblems } from './job-problems.js';
-import type { JobSurroundings } from './surroundings.js';
+import type { JobContext } from './job-context.js';
 
 const TASK = { Name: 'main', Driver: 'node' };
 const SECOND = 1e9;
@@ -152,7 +152,7 @@ test('checks quickly whether any number of reschedule attempts fits into its int
 });
 
 describe('requirements of a server', () => {
-  const surroundings: JobSurroundings = { namespace: { ...NAMESPACE_WIRE.empty, name: 'team' }, hasNodePool: true };
+  const surroundings: JobContext = { namespace: { ...NAMESPACE_WIRE.empty, name: 'team' }, hasNodePool: true };
 
   test('are checked in the same order as in Nomad', () => {
     const found = problems(withGroup({ Count: 5 }, { ID: 'a b', Priority: 200, Payload: 'aGk=' }), {

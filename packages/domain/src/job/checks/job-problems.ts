@@ -4,8 +4,8 @@ import { integrationProblems } from './integrations.js';
 import { ownProblems } from './job.js';
 import { meshProblems } from './mesh.js';
 import { abridged } from './problem-text.js';
-import type { JobSurroundings } from './surroundings.js';
-import { surroundingsProblems } from './surroundings.js';
+import type { JobContext } from './job-context.js';
+import { jobContextProblems } from './job-context.js';
 
 /** Requirements of a server for its jobs. */
 export interface JobLimits {
@@ -16,7 +16,7 @@ export interface JobLimits {
   /** Whether tasks can get Vault tokens. */
   readonly hasVault?: boolean;
   /** If absent, there is no check whether the cluster has what the job refers to. */
-  readonly surroundings?: JobSurroundings;
+  readonly surroundings?: JobContext;
 }
 
 /**
@@ -29,7 +29,7 @@ export function jobProblems(job: Job, limits: JobLimits): readonly string[] {
   return abridged([
     ...meshProblems(job),
     ...integrationProblems(job, { hasVault }),
-    ...(surroundings === undefined ? [] : surroundingsProblems(job, surroundings)),
+    ...(surroundings === undefined ? [] : jobContextProblems(job, surroundings)),
     ...ownProblems(job),
     ...(maxCount > 0 && count > maxCount
       ? [`total count was greater than configured job_max_count: ${count} > ${maxCount}`]

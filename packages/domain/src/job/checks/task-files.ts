@@ -30,7 +30,7 @@ function problemsOfTemplate(template: Template): readonly string[] {
   const problems: string[] = [];
   if (source === '' && data === '') problems.push('Must specify a source path or have an embedded template');
   if (destination === '') problems.push('Must specify a destination for the template');
-  if (leavesAllocation(destination)) problems.push(OUTSIDE);
+  if (escapesAllocation(destination)) problems.push(OUTSIDE);
   problems.push(...changeProblems(template));
   if (splayMs < 0) problems.push('Must specify positive splay value');
   const permsProblem = perms === '' ? undefined : unsignedProblem(perms, { isOctal: true });
@@ -68,7 +68,7 @@ function problemsOfArtifact({ source, mode, destination, options }: Artifact): r
   if (!ARTIFACT_MODES.has(mode)) {
     problems.push(`invalid artifact mode ${goQuote(mode)}; must be one of: any, file, dir`);
   }
-  if (leavesAllocation(destination)) problems.push(OUTSIDE);
+  if (escapesAllocation(destination)) problems.push(OUTSIDE);
   const checksum = options['checksum'];
   if (checksum !== undefined) problems.push(...checksumProblems(checksum));
   return problems;
@@ -100,7 +100,7 @@ function hexadecimalProblem(text: string): string | undefined {
 }
 
 /** Whether a path, relative to the task directory, escapes the allocation directory. */
-export function leavesAllocation(path: string): boolean {
+export function escapesAllocation(path: string): boolean {
   let depth = 1;
   for (const part of path.split('/')) {
     if (part === '..') depth -= 1;

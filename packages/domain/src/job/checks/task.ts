@@ -6,7 +6,7 @@ import { affinityProblems, taskConstraintProblems } from './constraints.js';
 import { partProblems, repeatedNames, shownDuration } from './problem-text.js';
 import { logProblems, resourceProblems } from './resources.js';
 import { identityProblems, secretProblems, vaultProblems } from './secrets.js';
-import { artifactProblems, leavesAllocation, templateProblems } from './task-files.js';
+import { artifactProblems, escapesAllocation, templateProblems } from './task-files.js';
 import { portLabels, taskServiceProblems } from './task-services.js';
 import { csiPluginProblems, mountProblems } from './volumes.js';
 
@@ -15,7 +15,7 @@ const ACTION_NAME = /^[^\s]{1,128}$/;
 const PROXY_KIND = 'connect-proxy:';
 
 /** Context of the tasks in a group. */
-export interface TaskSurroundings {
+export interface GroupContext {
   readonly group: TaskGroup;
   /** Type of the job. */
   readonly type: string;
@@ -25,7 +25,7 @@ export interface TaskSurroundings {
   readonly proxied: ReadonlySet<string>;
 }
 
-export const surroundingsOfTasks = (group: TaskGroup, { type }: Job): TaskSurroundings => ({
+export const groupContext = (group: TaskGroup, { type }: Job): GroupContext => ({
   group,
   type,
   ports: portLabels(group.networks),
@@ -35,9 +35,9 @@ export const surroundingsOfTasks = (group: TaskGroup, { type }: Job): TaskSurrou
 });
 
 /** Problems with a task, without the name of the task. */
-export function taskProblems(task: Task, surroundings: TaskSurroundings): readonly string[] {
+export function taskProblems(task: Task, context: GroupContext): readonly string[] {
   const { resources, logConfig, vault, lifecycle, dispatchPayload, csiPlugin } = task;
-  const { group, type, ports } = surroundings;
+  const { group, type, ports } = context;
   return [
     ...nameProblems(task.name),
     ...(task.driver === '' ? ['Missing task driver'] : []),
@@ -50,11 +50,11 @@ export function taskProblems(task: Task, surroundings: TaskSurroundings): readon
     ...(vault === undefined ? [] : vaultProblems(vault)),
     ...templateProblems(task.templates),
     ...artifactProblems(task.artifacts),
-    ...(dispatchPayload !== undefined && leavesAllocation(dispatchPayload.file)
+    ...(dispatchPayload !== undefined && escapesAllocation(dispatchPayload.file)
       ? ['Dispatch Payload validation failed: destination escapes allocation directory']
       : []),
     ...(lifecycle === undefined ? [] : lifecycleProblems(lifecycle)),
-    ...proxyProblems(task, surroundings),
+    ...proxyProblems(task, context),
     ...mountProblems(task.volumeMounts, group),
     ...(csiPlugin === undefined ? [] : csiPluginProblems(csiPlugin)),
     ...identityProblems(task),
@@ -98,7 +98,7 @@ function lifecycleProblems({ hook }: TaskLifecycle): readonly string[] {
 }
 
 /** A task can be the proxy for a service of its group. */
-function proxyProblems({ kind, services, leader }: Task, { proxied }: TaskSurroundings): readonly string[] {
+function proxyProblems({ kind, services, leader }: Task, { proxied }: GroupContext): readonly string[] {
   if (!kind.startsWith(PROXY_KIND)) return [];
   const name = kind.slice(PROXY_KIND.length);
   const problems: string[] = [];

@@ -4,7 +4,7 @@ import type { DocumentBlock } from './job-document.js';
 import { blockIn, isAbsent, merged, textIn, withBlock, withEach } from './job-document.js';
 
 /** Defaults that a task inherits from its group and its job. */
-export interface TaskSurroundings {
+export interface InheritedDefaults {
   /** Restart policy of the group. */
   readonly restart: DocumentBlock;
   readonly names: { readonly job: string; readonly group: string };
@@ -15,7 +15,7 @@ export interface TaskSurroundings {
 const ARTIFACTS_FOLDER = 'local/';
 
 /** Defaults of a task that are not in its schema. */
-export function fillTask(given: DocumentBlock, { restart, names, vaultNamespace }: TaskSurroundings): DocumentBlock {
+export function fillTask(given: DocumentBlock, { restart, names, vaultNamespace }: InheritedDefaults): DocumentBlock {
   const task = {
     ...given,
     RestartPolicy: merged(restart, blockIn(given, 'RestartPolicy')),

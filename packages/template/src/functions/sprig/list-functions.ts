@@ -3,7 +3,7 @@ import type { GoFunction, GoFunctions } from '../../values/go-function.js';
 import { goFunction, goVariadic } from '../../values/go-function.js';
 import type { GoValue } from '../../values/go-value.js';
 import { anyList, GoList, textList } from '../../values/go-value.js';
-import { checkCount } from '../../values/text-parts.js';
+import { checkCount } from '../../values/string-builder.js';
 import { isTrue } from '../../values/truth.js';
 import { valueKey } from '../../values/value-key.js';
 import { indexFrom, integerFrom, textsFrom } from './casts.js';

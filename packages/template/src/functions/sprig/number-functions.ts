@@ -2,7 +2,7 @@ import type { GoFunction, GoFunctions } from '../../values/go-function.js';
 import { goFunction, goVariadic } from '../../values/go-function.js';
 import type { GoValue } from '../../values/go-value.js';
 import { GoList } from '../../values/go-value.js';
-import { checkCount } from '../../values/text-parts.js';
+import { checkCount } from '../../values/string-builder.js';
 import { floatFrom, int64, integerFrom, textFrom } from './casts.js';
 import type { DecimalOperation } from './decimal.js';
 import { decimalResult } from './decimal.js';

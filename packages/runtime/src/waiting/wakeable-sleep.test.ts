@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
 import { SimClock } from '../simulation/sim-clock.js';
-import { Pause } from './pause.js';
+import { WakeableSleep } from './wakeable-sleep.js';
 
 const create = () => {
   const clock = new SimClock();
-  const pause = new Pause({ clock });
+  const pause = new WakeableSleep({ clock });
   const begin = (ms?: number): { ended: boolean } => {
     const state = { ended: false };
     const run = async (): Promise<void> => {

@@ -8,40 +8,40 @@ import type { Layer, NamedLayer } from '../schema/layer.js';
  * Keys of the settings in a source that agents ignore, such as `client.gc_parallel_destroys`. A default value counts too:
  * `consul { auto_advertise = true }` asks for something that does not happen.
  */
-export const idleSettings = (layer: Layer): readonly string[] => idleIn(layer, AGENT_SCHEMA, '');
+export const ignoredSettings = (layer: Layer): readonly string[] => ignoredIn(layer, AGENT_SCHEMA, '');
 
-function idleIn(layer: Layer, schema: Block, path: string): readonly string[] {
+function ignoredIn(layer: Layer, schema: Block, path: string): readonly string[] {
   return Object.entries(schema).flatMap(([key, field]) => {
     const value = layer[fieldName(key, field)];
-    return value === undefined ? [] : idleOf(value, field, `${path}${key}`);
+    return value === undefined ? [] : ignoredOf(value, field, `${path}${key}`);
   });
 }
 
-function idleOf(value: unknown, field: Field, key: string): readonly string[] {
+function ignoredOf(value: unknown, field: Field, key: string): readonly string[] {
   if (field.hasNoEffect === true) return [key];
   switch (field.kind) {
     case 'block':
-      return idleIn(value as Layer, field.block, `${key}.`);
+      return ignoredIn(value as Layer, field.block, `${key}.`);
     case 'free':
-      return idleInForm(value, field.contents, key);
+      return ignoredInForm(value, field.contents, key);
     case 'namedBlocks':
-      return (value as readonly NamedLayer[]).flatMap((named) => idleInNamed(named, field, key));
+      return (value as readonly NamedLayer[]).flatMap((named) => ignoredInNamed(named, field, key));
     default:
       return [];
   }
 }
 
-function idleInNamed({ name, settings }: NamedLayer, field: NamedBlocksField, key: string): readonly string[] {
+function ignoredInNamed({ name, settings }: NamedLayer, field: NamedBlocksField, key: string): readonly string[] {
   if (field.defaultName !== '' && name !== field.defaultName) return [`${key}.${name}`];
   const { contents = {} } = field;
   const known = Object.hasOwn(contents, name) ? contents[name] : undefined;
   return [
-    ...idleIn(settings, field.block, `${key}.`),
-    ...idleInForm(settings['config'], known, `${key}.${name}.config`),
+    ...ignoredIn(settings, field.block, `${key}.`),
+    ...ignoredInForm(settings['config'], known, `${key}.${name}.config`),
   ];
 }
 
-const idleInForm = (form: unknown, contents: Block | undefined, key: string): readonly string[] =>
+const ignoredInForm = (form: unknown, contents: Block | undefined, key: string): readonly string[] =>
   contents === undefined || form === undefined
     ? []
-    : idleIn(formLayer(form as FreeForm, contents, key), contents, `${key}.`);
+    : ignoredIn(formLayer(form as FreeForm, contents, key), contents, `${key}.`);

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Clock } from './clock.js';
-import { Turns } from './turns.js';
+import { TimeSlicer } from './time-slicer.js';
 
 /** A manual clock whose timers fire on the next event loop iteration. */
 function clockAt() {
@@ -18,22 +18,22 @@ function clockAt() {
 
 test('a turn ends after its time, and the next one begins after other tasks have run', async () => {
   const { clock, time } = clockAt();
-  const turns = new Turns(clock);
+  const slicer = new TimeSlicer(clock);
   time.ms = 4;
-  expect(turns.isOver).toBe(false);
+  expect(slicer.isOver).toBe(false);
   time.ms = 5;
-  expect(turns.isOver).toBe(true);
+  expect(slicer.isOver).toBe(true);
   let others = 0;
   setImmediate(() => (others += 1));
-  await turns.next();
-  expect([others, turns.isOver]).toEqual([1, false]);
+  await slicer.next();
+  expect([others, slicer.isOver]).toEqual([1, false]);
   time.ms = 10;
-  expect(turns.isOver).toBe(true);
+  expect(slicer.isOver).toBe(true);
 });
 
 test('waiting for the next turn can be aborted', async () => {
-  const turns = new Turns(clockAt().clock, 1);
-  await expect(turns.next({ signal: AbortSignal.abort(new Error('the lead is lost')) })).rejects.toThrow(
-    'the lead is lost',
+  const slicer = new TimeSlicer(clockAt().clock, 1);
+  await expect(slicer.next({ signal: AbortSignal.abort(new Error('leadership lost')) })).rejects.toThrow(
+    'leadership lost',
   );
 });

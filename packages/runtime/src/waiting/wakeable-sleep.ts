@@ -1,7 +1,7 @@
 import type { Clock } from '../clock/clock.js';
 
 /** A sleep that other code can interrupt. A wake-up between two waits makes the next one return immediately. */
-export class Pause {
+export class WakeableSleep {
   readonly #clock: Clock;
   #woken = false;
   #end: (() => void) | undefined;
@@ -11,7 +11,7 @@ export class Pause {
   }
 
   /**
-   * Resolves on {@link Pause.wake} or after `ms`; immediately for 0. Only one caller may wait at a time.
+   * Resolves on {@link WakeableSleep.wake} or after `ms`; immediately for 0. Only one caller may wait at a time.
    * @param ms - by default, only a wake-up ends the wait
    */
   async wait(ms = Number.POSITIVE_INFINITY): Promise<void> {

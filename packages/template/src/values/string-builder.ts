@@ -1,5 +1,5 @@
 import { tooLarge } from '../syntax/template-error.js';
-import { Effort } from './effort.js';
+import { StepBudget } from './step-budget.js';
 
 /** Maximum length of a function's result. */
 const MAX_LENGTH = 64_000_000;
@@ -20,11 +20,11 @@ export function checkCount(count: number | bigint): void {
 const MAX_PARTS = 10_000;
 
 /** A string builder with a length limit, because small lists with shared references can expand to huge strings. */
-export class TextParts {
+export class StringBuilder {
   #text = '';
   #parts: string[] = [];
   #length = 0;
-  readonly #effort = new Effort();
+  readonly #budget = new StepBudget();
 
   /** @throws TEMPLATE_TOO_LARGE */
   push(...parts: readonly string[]): void {
@@ -32,7 +32,7 @@ export class TextParts {
       this.#length += part.length;
       this.#parts.push(part);
     }
-    this.#effort.step();
+    this.#budget.step();
     checkLength(this.#length);
     if (this.#parts.length > MAX_PARTS) this.#flush();
   }

@@ -2,7 +2,7 @@ import type { Interfaces } from '@steppe/values';
 import type { TemplateData } from '../data/data-request.js';
 
 /** The task and node context of one render. */
-export interface Surroundings {
+export interface TemplateContext {
   /** The task's environment, and node attributes under names such as `attr.cpu.arch`. */
   readonly env: Readonly<Record<string, string>>;
   readonly data: TemplateData;

@@ -3,7 +3,7 @@ import type { Namespace } from '../../namespace/namespace.js';
 import type { Job } from '../job.js';
 
 /** The cluster objects that a job depends on. */
-export interface JobSurroundings {
+export interface JobContext {
   /** The job's namespace; `undefined` if it does not exist. */
   readonly namespace: Namespace | undefined;
   /** Whether the job's node pool exists. */
@@ -11,7 +11,7 @@ export interface JobSurroundings {
 }
 
 /** Problems with the namespace and the node pool of a job, and with what it uses there. */
-export function surroundingsProblems(job: Job, { namespace, hasNodePool }: JobSurroundings): readonly string[] {
+export function jobContextProblems(job: Job, { namespace, hasNodePool }: JobContext): readonly string[] {
   const { id, nodePool } = job;
   return [
     ...(namespace === undefined ? [`job ${goQuote(id)} is in nonexistent namespace ${goQuote(job.namespace)}`] : []),

@@ -5,7 +5,7 @@ const MAX_STEPS = 5_000_000;
 /**
  * Bounds the traversal of values with shared references, which can take exponential time although the values are small.
  */
-export class Effort {
+export class StepBudget {
   #left = MAX_STEPS;
 
   /** @throws TEMPLATE_TOO_LARGE */

@@ -9,7 +9,7 @@ interface TextNode<T> {
  * A radix tree that finds the values whose keys are prefixes of a string, or suffixes if it reads backward. The cost of
  * a step does not depend on the number of keys.
  */
-export class TextTree<T> {
+export class RadixTree<T> {
   readonly #root: TextNode<T> = { edge: '', value: undefined, children: undefined };
   readonly #isBackward: boolean;
 
