@@ -2,7 +2,7 @@ import type { AgentConfig } from '../schema/agent-schema.js';
 import { CLIENT_OPTIONS, currentOptionName } from '../schema/client-options.js';
 import { DRIVER_SETTINGS } from '../schema/driver-settings.js';
 
-/** Warns about settings with free names that nothing reads, and about those that another setting overrides. */
+/** Warns about settings with free-form names that nothing reads, and about those that another setting overrides. */
 export function unreadSettingWarnings(config: AgentConfig): readonly string[] {
   const { client, plugin } = config;
   const unknown = [
@@ -27,14 +27,14 @@ function overriddenOptions({ client: { options }, plugin }: AgentConfig): readon
     .flatMap((key) => {
       const current = currentOptionName(key);
       if (hasDockerBlock && key.startsWith('docker.'))
-        return [`client.options.${key} has no effect beside plugin "docker".`];
+        return [`client.options.${key} has no effect together with plugin "docker".`];
       return current !== undefined && Object.hasOwn(options, current)
-        ? [`client.options.${key} has no effect beside ${current}.`]
+        ? [`client.options.${key} has no effect together with ${current}.`]
         : [];
     });
 }
 
-/** The limits of retries apply only to the addresses that stand beside them. */
+/** The retry limits apply only to the addresses in the same block. */
 function ignoredJoinSettings({ server }: AgentConfig): readonly string[] {
   const { serverJoin } = server;
   if (server.startJoin.length + server.retryJoin.length > 0) {

@@ -2,9 +2,9 @@
 export interface BudgetLimits {
   /** One step is one node of an expression, or one element that is visited. */
   readonly steps: number;
-  /** Length of one text in UTF-16 units. */
+  /** Length of one string in UTF-16 units. */
   readonly textLength: number;
-  /** Total length of all created texts in UTF-16 units. */
+  /** Total length of all created strings in UTF-16 units. */
   readonly totalTextLength: number;
   /** Elements of one collection. */
   readonly elements: number;
@@ -44,13 +44,13 @@ export class Budget {
     if (this.#steps > this.#limits.steps) throw new BudgetError(`More than ${this.#limits.steps} steps of evaluation.`);
   }
 
-  /** Call before creating a text. @throws {@link BudgetError} */
+  /** Call before creating a string. @throws {@link BudgetError} */
   takeText(length: number): void {
     const { textLength, totalTextLength } = this.#limits;
-    if (length > textLength) throw new BudgetError(`A text would be longer than ${textLength} characters.`);
+    if (length > textLength) throw new BudgetError(`A string would be longer than ${textLength} characters.`);
     this.#textLength += length;
     if (this.#textLength > totalTextLength) {
-      throw new BudgetError(`All texts together would be longer than ${totalTextLength} characters.`);
+      throw new BudgetError(`The total length of all strings would exceed ${totalTextLength} characters.`);
     }
   }
 
@@ -69,7 +69,7 @@ export class Budget {
     this.#dynamicBlocks += 1;
     const { dynamicBlocks } = this.#limits;
     if (this.#dynamicBlocks > dynamicBlocks) {
-      throw new BudgetError(`"dynamic" would make more than ${dynamicBlocks} blocks.`);
+      throw new BudgetError(`"dynamic" would generate more than ${dynamicBlocks} blocks.`);
     }
   }
 }

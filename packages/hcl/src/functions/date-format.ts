@@ -1,7 +1,7 @@
 import { MONTHS, WEEKDAYS } from '@steppe/values';
 import { FunctionError } from './hcl-function.js';
 
-/** A time as shown by clocks in its own time zone. */
+/** A wall-clock time with its zone offset. */
 export interface ClockTime {
   /** Such as `2024-02-28T23:30:00`. */
   readonly clock: string;
@@ -9,7 +9,7 @@ export interface ClockTime {
   readonly zone: string;
 }
 
-/** Text in quotes, in which two quotes stand for one; a repeated letter; or anything else. */
+/** A quoted literal, in which two quotes stand for one; a repeated letter; or anything else. */
 const PART = /'((?:[^']|'')*)'|([a-zA-Z])\2*|'|[^a-zA-Z']+/g;
 
 /** Formats a time with a pattern such as `EEE, DD MMM YYYY hh:mm ZZZ`. @throws {@link FunctionError} */
@@ -17,7 +17,7 @@ export function formatDate(format: string, { clock, zone }: ClockTime): string {
   const date = new Date(`${clock}Z`);
   return format.replace(PART, (part: string, quoted?: string, letter?: string) => {
     if (quoted !== undefined) return quoted === '' ? "'" : quoted.replaceAll("''", "'");
-    if (part === "'") throw new FunctionError('a quoted text is not closed', 0);
+    if (part === "'") throw new FunctionError('unterminated quoted literal', 0);
     return letter === undefined ? part : written(part, letter, date, zone);
   });
 }

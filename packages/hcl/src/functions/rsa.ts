@@ -23,7 +23,7 @@ export const rsaDecrypt: HclFunction = {
       throw new FunctionError(`failed to decode input ${JSON.stringify(given)}: cipher text must be base64-encoded`);
     }
     const plain = decrypted(encrypted, readKey(textOf(key)));
-    if (plain === undefined) throw new FunctionError('failed to decrypt: the key does not fit the text');
+    if (plain === undefined) throw new FunctionError('failed to decrypt: the key does not match the ciphertext');
     if (!isUtf8(plain)) throw new FunctionError('the decrypted text is not valid UTF-8');
     return textWithin(budget, plain.toString());
   },
@@ -43,7 +43,10 @@ function readKey(source: string): KeyObject {
   }
 }
 
-/** Removes the padding itself. Node refuses to, because servers that do this for untrusted data can reveal the key. */
+/**
+ * Strips the padding by hand: Node refuses to, because of padding oracle attacks on servers that decrypt untrusted
+ * data.
+ */
 function decrypted(encrypted: Buffer, key: KeyObject): Buffer | undefined {
   let padded: Buffer;
   try {
@@ -52,6 +55,6 @@ function decrypted(encrypted: Buffer, key: KeyObject): Buffer | undefined {
     return undefined;
   }
   const end = padded.indexOf(0, 2);
-  // Format: 0, 2, at least eight nonzero bytes, 0, text.
+  // Format: 0, 2, at least eight nonzero bytes, 0, plaintext.
   return padded.readUInt16BE(0) === 2 && end >= 10 ? padded.subarray(end + 1) : undefined;
 }

@@ -22,7 +22,7 @@ function hubWith(sinks: readonly LogSink[], recordSinks: readonly RecordSink[] =
 /** The line without time and level. */
 const textOf = (line: string): string => line.trim().replace(/^\S+ \[\w+\] +/, '');
 
-/** Lets promises that are already resolved run their callbacks. */
+/** Drains the microtask queue. */
 const settle = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve));
 
 /** A sink that writes each line only when the test allows it. */
@@ -90,7 +90,7 @@ test('loses the records that a slow sink cannot keep up with, and logs that once
   // Ten records, and the warning about them.
   expect(errors.count).toBe(11);
   expect(lines.filter((line) => line !== 'test: x')).toEqual([
-    'agent: log sink is too slow and loses records: sink=SlowSink',
+    'agent: log sink is too slow, dropping records: sink=SlowSink',
   ]);
 });
 

@@ -2,7 +2,7 @@ import type { Clock, LogLevel, Timer } from '@steppe/runtime';
 import { logStreamError } from '../errors.js';
 import { NOBODY, rankOf } from '../record/log-level.js';
 
-const MAX_EXCEPTIONS = 64;
+const MAX_OVERRIDES = 64;
 const MAX_NAME_LENGTH = 128;
 
 /** A temporary level for a logger. */
@@ -14,7 +14,7 @@ export interface LoggerLevel {
   readonly expiresAt: number;
 }
 
-/** Temporary exceptions to the agent's own threshold. */
+/** Temporary overrides of the agent's own threshold. */
 export class LoggerLevels {
   readonly #clock: Clock;
   readonly #onChange: () => void;
@@ -28,7 +28,7 @@ export class LoggerLevels {
     this.#onChange = onChange;
   }
 
-  /** The lowest level of all exceptions; above every record's rank if there are none. */
+  /** The lowest level of all overrides; above every record's rank if there are none. */
   get lowestRank(): number {
     return this.#lowestRank;
   }
@@ -44,10 +44,10 @@ export class LoggerLevels {
     if (logger.length > MAX_NAME_LENGTH || /[^\x21-\x7e]/.test(logger)) {
       throw logStreamError({ code: 'LOGGER_NAME_INVALID', logger }, `invalid logger name: ${JSON.stringify(logger)}`);
     }
-    if (!this.#levels.has(logger) && this.#levels.size >= MAX_EXCEPTIONS) {
+    if (!this.#levels.has(logger) && this.#levels.size >= MAX_OVERRIDES) {
       throw logStreamError(
-        { code: 'LOGGER_LEVELS_FULL', limit: MAX_EXCEPTIONS },
-        `there are log levels for ${MAX_EXCEPTIONS} loggers already`,
+        { code: 'LOGGER_LEVELS_FULL', limit: MAX_OVERRIDES },
+        `too many log level overrides: the limit is ${MAX_OVERRIDES} loggers`,
       );
     }
     this.#levels.get(logger)?.timer.cancel();
@@ -58,7 +58,7 @@ export class LoggerLevels {
     return made;
   }
 
-  /** Removes an exception early. @returns whether there was one */
+  /** Removes an override early. @returns whether there was one */
   clear(logger: string): boolean {
     this.#levels.get(logger)?.timer.cancel();
     const was = this.#levels.delete(logger);
@@ -66,7 +66,7 @@ export class LoggerLevels {
     return was;
   }
 
-  /** The rank of the exception with the longest name that matches a logger, if any. */
+  /** The rank of the override with the longest name that matches a logger, if any. */
   rankFor(name: string): number | undefined {
     if (this.#levels.size === 0) return undefined;
     if (!this.#ranks.has(name)) this.#ranks.set(name, this.#find(name));

@@ -2,11 +2,14 @@ import { compareBytes, trimSpace } from '@steppe/values';
 import { formatFloat } from '../values/format-float.js';
 import type { GoValue } from '../values/go-value.js';
 import { GoInteger, GoList, GoMap, GoObject } from '../values/go-value.js';
-import { TextParts } from '../values/text-parts.js';
+import { StringBuilder } from '../values/string-builder.js';
 
-/** Writes a map as TOML: plain values first, then tables, indented by two blanks. @throws an `Error` if TOML has no such value */
+/**
+ * Encodes a map as TOML: plain values first, then tables, indented by two spaces.
+ * @throws an `Error` if TOML cannot represent a value
+ */
 export function tomlText(table: Table): string {
-  const parts = new TextParts();
+  const parts = new StringBuilder();
   writeTable(table, [], parts);
   return trimSpace(parts.join());
 }
@@ -16,7 +19,7 @@ type Entry = readonly [string, GoValue];
 
 const isTable = (value: GoValue): value is Table => value instanceof GoMap || value instanceof GoObject;
 
-/** The tables of a list that has nothing else. @throws an `Error` if an element is missing */
+/** The elements of an array of tables. @throws an `Error` if an element is nil */
 function tablesOf(value: GoValue): readonly Table[] | undefined {
   if (!(value instanceof GoList) || value.items.length === 0) return undefined;
   if (value.items.some((item) => item === null || item === undefined)) {
@@ -26,7 +29,7 @@ function tablesOf(value: GoValue): readonly Table[] | undefined {
   return tables.length === value.items.length ? tables : undefined;
 }
 
-/** The entries of a table: first those that stand in it, then those with a header of their own. */
+/** The entries of a table: inline values first, then sub-tables. */
 function entriesOf(table: Table): { readonly plain: readonly Entry[]; readonly tables: readonly Entry[] } {
   if (table instanceof GoMap && table.keyType !== 'string') {
     throw new Error('toml: cannot encode a map with non-string key type');
@@ -42,7 +45,7 @@ function entriesOf(table: Table): { readonly plain: readonly Entry[]; readonly t
   return { plain: known.filter((entry) => !isSeparate(entry)), tables: known.filter(isSeparate) };
 }
 
-function writeTable(table: Table, path: readonly string[], parts: TextParts): void {
+function writeTable(table: Table, path: readonly string[], parts: StringBuilder): void {
   const { plain, tables } = entriesOf(table);
   for (const [key, value] of plain) {
     parts.push('  '.repeat(path.length), tomlKey(key), ' = ');
@@ -64,7 +67,7 @@ function writeTable(table: Table, path: readonly string[], parts: TextParts): vo
   }
 }
 
-function writeValue(value: GoValue, parts: TextParts): void {
+function writeValue(value: GoValue, parts: StringBuilder): void {
   if (value instanceof GoList) return writeAll('[]', value.items, parts, (item) => writeValue(item, parts));
   if (isTable(value)) {
     const { plain, tables } = entriesOf(value);
@@ -76,7 +79,7 @@ function writeValue(value: GoValue, parts: TextParts): void {
   parts.push(scalarText(value));
 }
 
-function writeAll<T>(brackets: string, items: readonly T[], parts: TextParts, write: (item: T) => void): void {
+function writeAll<T>(brackets: string, items: readonly T[], parts: StringBuilder, write: (item: T) => void): void {
   parts.push(brackets.charAt(0));
   for (const [n, item] of items.entries()) {
     if (n > 0) parts.push(', ');
@@ -98,5 +101,5 @@ function scalarText(value: Exclude<GoValue, GoList | Table>): string {
 
 const tomlKey = (key: string): string => (/^[\w-]+$/.test(key) ? key : quoted(key));
 
-/** JSON quotes texts in the same way, except for this character. */
+/** JSON quotes strings in the same way, except for this character. */
 const quoted = (text: string): string => JSON.stringify(text).replaceAll('\x7f', '\\u007f');

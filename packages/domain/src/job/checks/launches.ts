@@ -9,7 +9,7 @@ import { partProblems } from './problem-text.js';
 const MAX_SPECS = 1_000;
 const PAYLOADS: ReadonlySet<string> = new Set(['', 'optional', 'required', 'forbidden']);
 
-/** Whether jobs of a type end, so that they can be launched repeatedly. */
+/** Whether jobs of a type run to completion, so that they can be launched repeatedly. */
 const isBatch = (type: string): boolean => type === 'batch' || type === 'sysbatch';
 
 /** Problems with the schedule of a periodic job. */
@@ -28,7 +28,7 @@ function specProblems(periodic: PeriodicLaunches): readonly string[] {
   if (spec !== '' && specs.length > 0) problems.push('Only cron or crons may be used');
   if (timeZone(zone) === undefined) problems.push(`Invalid time zone ${goQuote(zone)}: unknown time zone ${zone}`);
   if (specType !== 'cron') return [...problems, `Unknown periodic specification type ${goQuote(specType)}`];
-  if (specs.length > MAX_SPECS) return [...problems, `crons has ${specs.length} entries; the most are ${MAX_SPECS}`];
+  if (specs.length > MAX_SPECS) return [...problems, `crons has ${specs.length} entries; the maximum is ${MAX_SPECS}`];
   return [...problems, ...cronSpecs(periodic).flatMap(cronProblems)];
 }
 

@@ -30,7 +30,7 @@ function problemsOfTemplate(template: Template): readonly string[] {
   const problems: string[] = [];
   if (source === '' && data === '') problems.push('Must specify a source path or have an embedded template');
   if (destination === '') problems.push('Must specify a destination for the template');
-  if (leavesAllocation(destination)) problems.push(OUTSIDE);
+  if (escapesAllocation(destination)) problems.push(OUTSIDE);
   problems.push(...changeProblems(template));
   if (splayMs < 0) problems.push('Must specify positive splay value');
   const permsProblem = perms === '' ? undefined : unsignedProblem(perms, { isOctal: true });
@@ -68,7 +68,7 @@ function problemsOfArtifact({ source, mode, destination, options }: Artifact): r
   if (!ARTIFACT_MODES.has(mode)) {
     problems.push(`invalid artifact mode ${goQuote(mode)}; must be one of: any, file, dir`);
   }
-  if (leavesAllocation(destination)) problems.push(OUTSIDE);
+  if (escapesAllocation(destination)) problems.push(OUTSIDE);
   const checksum = options['checksum'];
   if (checksum !== undefined) problems.push(...checksumProblems(checksum));
   return problems;
@@ -78,7 +78,7 @@ function checksumProblems(checksum: string): readonly string[] {
   // A checksum with references can only be checked on the node.
   if (checksum.includes('${')) return [];
   if (checksum === '') return ['checksum value cannot be empty'];
-  // The address of a list of checksums.
+  // The URL of a checksum file.
   if (/^file:https?:/.test(checksum)) return [];
   const [type = '', value, ...more] = checksum.split(':');
   if (value === undefined || more.length > 0) {
@@ -99,8 +99,8 @@ function hexadecimalProblem(text: string): string | undefined {
   return `encoding/hex: invalid byte: U+${byte.toString(16).toUpperCase().padStart(4, '0')} '${shown}'`;
 }
 
-/** Whether a path leads out of the allocation's folder, which contains the task's folder. */
-export function leavesAllocation(path: string): boolean {
+/** Whether a path, relative to the task directory, escapes the allocation directory. */
+export function escapesAllocation(path: string): boolean {
   let depth = 1;
   for (const part of path.split('/')) {
     if (part === '..') depth -= 1;

@@ -11,7 +11,7 @@ const MAX_DEPTH = 100;
 
 /**
  * Reads a job from submitted JSON. Field names match in any letter case, and unknown fields are ignored. Values must
- * have the exact type: a duration is a number of nanoseconds, and a text is not accepted as a number.
+ * have the exact type: a duration is a number of nanoseconds, and a string is not accepted as a number.
  * @param path - name of the job in errors
  * @throws FIELD_INVALID with the path of the field and the expected type
  */
@@ -66,7 +66,7 @@ function readValue(type: WireType, json: unknown, path: string): DocumentValue {
       if (typeof json !== 'string') throw fieldInvalid(path, 'a string', json);
       return json;
     case 'bytes':
-      if (typeof json !== 'string' || !isBase64(json)) throw fieldInvalid(path, 'a text in base64', json);
+      if (typeof json !== 'string' || !isBase64(json)) throw fieldInvalid(path, 'a base64 string', json);
       return json;
     case 'flag':
       if (typeof json !== 'boolean') throw fieldInvalid(path, 'true or false', json);

@@ -5,7 +5,7 @@ import { warningAt } from '@steppe/hcl';
 const KNOWN = new Set(['attr', 'node', 'meta', 'env', 'device']);
 
 /**
- * Warns of references that will never be resolved, such as `vars.region`. They stay in the text unchanged, which is
+ * Warns about references that will never be resolved, such as `vars.region`. They stay in the text unchanged, which is
  * rarely intended.
  */
 export const warningsOfReferences = (kept: readonly KeptReference[], source: SourceText): readonly Diagnostic[] =>
@@ -13,19 +13,21 @@ export const warningsOfReferences = (kept: readonly KeptReference[], source: Sou
     .filter(({ name }) => !KNOWN.has(name) && !name.startsWith('NOMAD_'))
     .map(({ name, start, end }) => {
       const written = `\${${source.text.slice(start, end)}}`;
-      const detail = `${written} stays in the text as it is: neither this file nor a client knows the name ${JSON.stringify(name)}.`;
+      const detail = `${written} is not interpolated: neither this file nor a client defines ${JSON.stringify(name)}.`;
       return warningAt({ source, start, end }, 'Unknown reference', detail);
     });
 
 /** First line of a heredoc with a Windows line ending. */
 const WINDOWS_HEREDOC = /<<-?[\p{L}_][\p{L}\p{N}_-]*\r\n/u;
 
-/** Warns of heredocs with Windows line endings. These are part of the text, so scripts in it fail on other systems. */
+/**
+ * Warns about heredocs with Windows line endings. These are part of the text, so scripts in it fail on other systems.
+ */
 export function warningsOfLineEnds(source: SourceText): readonly Diagnostic[] {
   const found = WINDOWS_HEREDOC.exec(source.text);
   if (found === null) return [];
   const range = { source, start: found.index, end: found.index + found[0].trimEnd().length };
   const detail =
-    'The lines of this text end as on Windows, and stay so. Scripts with such lines fail on Linux: save the file with Unix line ends.';
-  return [warningAt(range, 'Windows line ends', detail)];
+    'This heredoc has CRLF line endings, which are preserved. Such scripts fail on Linux: save the file with LF line endings.';
+  return [warningAt(range, 'Windows line endings', detail)];
 }

@@ -3,7 +3,7 @@ import type { GoFunction, GoFunctions } from '../../values/go-function.js';
 import { goFunction, goVariadic } from '../../values/go-function.js';
 import type { GoValue } from '../../values/go-value.js';
 import { anyList, GoList, textList } from '../../values/go-value.js';
-import { checkCount } from '../../values/text-parts.js';
+import { checkCount } from '../../values/string-builder.js';
 import { isTrue } from '../../values/truth.js';
 import { valueKey } from '../../values/value-key.js';
 import { indexFrom, integerFrom, textsFrom } from './casts.js';
@@ -39,7 +39,7 @@ const without = goVariadic(['list'], 'interface {}', ({ items }, ...omitted) => 
 });
 const has = goFunction(['interface {}', 'interface {}'], (wanted, list) => {
   if (list === null || list === undefined) return false;
-  if (!(list instanceof GoList)) throw new Error('Cannot find has on a value that is no list');
+  if (!(list instanceof GoList)) throw new Error('Cannot find has on a value that is not a list');
   const key = valueKey(wanted);
   return list.items.some((item) => valueKey(item) === key);
 });
@@ -60,7 +60,7 @@ const chunk = goFunction(['int', 'list'], (size, { items }) => {
 });
 const list = goVariadic([], 'interface {}', (...items) => anyList(items));
 
-/** Sprig's functions for lists. Those with `must` in their names are the same, because errors always end a template. */
+/** Sprig's list functions. The `must` variants are identical, because an error always aborts the template. */
 export const SPRIG_LISTS: GoFunctions = {
   list,
   tuple: list,

@@ -2,7 +2,7 @@ import type { GoFunction, GoFunctions } from '../../values/go-function.js';
 import { goFunction, goVariadic } from '../../values/go-function.js';
 import type { GoValue } from '../../values/go-value.js';
 import { GoList } from '../../values/go-value.js';
-import { checkCount } from '../../values/text-parts.js';
+import { checkCount } from '../../values/string-builder.js';
 import { floatFrom, int64, integerFrom, textFrom } from './casts.js';
 import type { DecimalOperation } from './decimal.js';
 import { decimalResult } from './decimal.js';
@@ -35,7 +35,7 @@ function divisor(value: bigint): bigint {
 
 function steps(start: bigint, stop: bigint, step: bigint): readonly bigint[] {
   const distance = stop - start;
-  if (step === 0n && distance < 0n) throw new Error('a step of 0 has no end');
+  if (step === 0n && distance < 0n) throw new Error('step must not be 0');
   if (distance === 0n || step === 0n || distance > 0n !== step > 0n) return [];
   const size = step < 0n ? -step : step;
   const count = ((distance < 0n ? -distance : distance) + size - 1n) / size;
@@ -61,7 +61,7 @@ function round(value: number, places: number, roundOn: number): number {
 
 const maximum = fold((a, b) => (b > a ? b : a));
 
-/** Sprig's functions for numbers. They take texts, too. */
+/** Sprig's number functions. They also accept strings. */
 export const SPRIG_NUMBERS: GoFunctions = {
   atoi: goFunction(['string'], (text) =>
     /^[-+]?\d+$/.test(text) ? integerFrom(text.replace(/^([-+]?)0+(?=\d)/, '$1')) : 0n,

@@ -1,14 +1,14 @@
 import { tooLarge } from '../syntax/template-error.js';
-import { Effort } from './effort.js';
+import { StepBudget } from './step-budget.js';
 
-/** Characters that a function may return. */
+/** Maximum length of a function's result. */
 const MAX_LENGTH = 64_000_000;
-/** Elements that a function may create. */
+/** Maximum number of elements that a function may create. */
 const MAX_ITEMS = 1_000_000;
 
-/** @throws TEMPLATE_TOO_LARGE if a text would be too long to create */
+/** @throws TEMPLATE_TOO_LARGE if a string would be too long to create */
 export function checkLength(length: number): void {
-  if (length > MAX_LENGTH) throw tooLarge(`a text would have more than ${MAX_LENGTH} characters`);
+  if (length > MAX_LENGTH) throw tooLarge(`a string would have more than ${MAX_LENGTH} characters`);
 }
 
 /** @throws TEMPLATE_TOO_LARGE if a list would be too long to create */
@@ -16,15 +16,15 @@ export function checkCount(count: number | bigint): void {
   if (count > MAX_ITEMS) throw tooLarge(`a list would have more than ${MAX_ITEMS} elements`);
 }
 
-/** Parts that are joined at once. An endless array would end the whole process, not only the template. */
+/** Number of parts joined at a time. An unbounded array would crash the process, not just fail the template. */
 const MAX_PARTS = 10_000;
 
-/** Collects a text. Limits its length, because small lists that contain each other can result in endless texts. */
-export class TextParts {
+/** A string builder with a length limit, because small lists with shared references can expand to huge strings. */
+export class StringBuilder {
   #text = '';
   #parts: string[] = [];
   #length = 0;
-  readonly #effort = new Effort();
+  readonly #budget = new StepBudget();
 
   /** @throws TEMPLATE_TOO_LARGE */
   push(...parts: readonly string[]): void {
@@ -32,7 +32,7 @@ export class TextParts {
       this.#length += part.length;
       this.#parts.push(part);
     }
-    this.#effort.step();
+    this.#budget.step();
     checkLength(this.#length);
     if (this.#parts.length > MAX_PARTS) this.#flush();
   }

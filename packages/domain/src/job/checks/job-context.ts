@@ -2,8 +2,8 @@ import { goQuote } from '@steppe/values';
 import type { Namespace } from '../../namespace/namespace.js';
 import type { Job } from '../job.js';
 
-/** Parts of the cluster that a job depends on. */
-export interface JobSurroundings {
+/** The cluster objects that a job depends on. */
+export interface JobContext {
   /** The job's namespace; `undefined` if it does not exist. */
   readonly namespace: Namespace | undefined;
   /** Whether the job's node pool exists. */
@@ -11,7 +11,7 @@ export interface JobSurroundings {
 }
 
 /** Problems with the namespace and the node pool of a job, and with what it uses there. */
-export function surroundingsProblems(job: Job, { namespace, hasNodePool }: JobSurroundings): readonly string[] {
+export function jobContextProblems(job: Job, { namespace, hasNodePool }: JobContext): readonly string[] {
   const { id, nodePool } = job;
   return [
     ...(namespace === undefined ? [`job ${goQuote(id)} is in nonexistent namespace ${goQuote(job.namespace)}`] : []),
@@ -42,7 +42,7 @@ function ruleProblems({ nodePool, taskGroups }: Job, namespace: Namespace): read
   ];
 }
 
-/** Names that are not permitted. Without a list of allowed names, all are permitted that are not denied. */
+/** Names that are not permitted. Without an allowlist, everything that is not denied is permitted. */
 function without(
   names: readonly string[],
   allowed: readonly string[] = [],

@@ -2,8 +2,10 @@ import { tooLarge } from '../syntax/template-error.js';
 
 const MAX_STEPS = 5_000_000;
 
-/** Limits the work on values that contain each other many times, which can be endless although the values are small. */
-export class Effort {
+/**
+ * Bounds the traversal of values with shared references, which can take exponential time although the values are small.
+ */
+export class StepBudget {
   #left = MAX_STEPS;
 
   /** @throws TEMPLATE_TOO_LARGE */

@@ -1,0 +1,24 @@
+import type { Interfaces } from '@steppe/values';
+import type { TemplateData } from '../data/data-request.js';
+
+/** The task and node context of one render. */
+export interface TemplateContext {
+  /** The task's environment, and node attributes under names such as `attr.cpu.arch`. */
+  readonly env: Readonly<Record<string, string>>;
+  readonly data: TemplateData;
+  /** The current time in Unix milliseconds. */
+  readonly now: () => number;
+  /** How the `file` function resolves task paths; by default, all paths are host paths. */
+  readonly files?: {
+    /** The task directory, against which relative paths are resolved. */
+    readonly folder: string;
+    /** Host directories by their path inside an isolated task, such as `/local`. */
+    readonly mounts?: Readonly<Record<string, string>>;
+  };
+  /** The addresses of the node, for `sockaddr`. */
+  readonly interfaces: Interfaces;
+  /**
+   * Functions that templates may not call; `*` is a wildcard. Default: `executeTemplate`, `plugin` and `writeToFile`.
+   */
+  readonly deniedFunctions?: readonly string[];
+}
