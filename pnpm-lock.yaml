@@ -651,6 +651,9 @@ importers:
       bcryptjs:
         specifier: 3.0.3
         version: 3.0.3
+      ipaddr.js:
+        specifier: 2.5.0
+        version: 2.5.0
       picomatch:
         specifier: 4.0.7
         version: 4.0.7
@@ -713,6 +716,9 @@ importers:
 
   packages/profiling:
     dependencies:
+      '@jridgewell/sourcemap-codec':
+        specifier: 1.6.0
+        version: 1.6.0
       '@steppe/domain':
         specifier: workspace:*
         version: link:../domain

@@ -199,8 +199,16 @@ export { jobProblems } from './job/checks/job-problems.js';
 export type { JobLimits } from './job/checks/job-problems.js';
 export { changeProblem } from './job/checks/changes.js';
 export { problemText } from './job/checks/problem-text.js';
-export { surroundingsProblems } from './job/checks/surroundings.js';
-export type { JobSurroundings } from './job/checks/surroundings.js';
+export {
+  jobContextProblems,
+  /** @deprecated Use `jobContextProblems`. */
+  jobContextProblems as surroundingsProblems,
+} from './job/checks/job-context.js';
+export type {
+  JobContext,
+  /** @deprecated Use `JobContext`. */
+  JobContext as JobSurroundings,
+} from './job/checks/job-context.js';
 export { jobWarnings, warningText } from './job/checks/warnings.js';
 export type { JobWarningOptions } from './job/checks/warnings.js';
 export { encodeLaunch, nextLaunch } from './job/cron/next-launch.js';

@@ -4,12 +4,9 @@ import { provide, Startable } from '@steppe/runtime/di';
 import express from 'express';
 import { ContainerModule } from 'inversify';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage, RequestListener, RequestOptions } from 'node:http';
 import { createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import type { TestAgent } from './test-agent.js';
 import { secretOf, startDevAgent, startServerAgent, startWorkerAgent } from './test-agent.js';
@@ -42,16 +39,13 @@ async function send(url: string, options: RequestOptions, body = '') {
 }
 
 describe('the shortcut for /v1 and the Express app', () => {
-  const consoleFolder = mkdtempSync(join(tmpdir(), 'steppe-console-'));
   let started: TestAgent;
   beforeAll(async () => {
-    writeFileSync(join(consoleFolder, 'index.html'), '<!doctype html><head></head>');
-    started = await startServerAgent({ tokens: {}, consoleFolder, settings: { enableDebug: true } });
+    started = await startServerAgent({ tokens: {}, settings: { enableDebug: true } });
     await started.request('/v1/var/a', { method: 'PUT', token: 'root', body: '{"Items":{"a":"b"}}' });
   });
   afterAll(async () => {
     await started.stop();
-    rmSync(consoleFolder, { recursive: true });
   });
 
   const root = { 'X-Nomad-Token': secretOf('root') };
@@ -72,8 +66,8 @@ describe('the shortcut for /v1 and the Express app', () => {
     [404, 'GET', '/v1/nothing'],
     [404, 'GET', '/v1/%zz'],
     [307, 'GET', '/v1//jobs?prefix=a'],
-    [200, 'GET', '/ui/'],
-    [200, 'GET', '/debug/pprof/', root],
+    [307, 'GET', '/ui'],
+    [200, 'GET', '/debug/pprof/cmdline', root],
     [404, 'GET', '/nothing'],
   ])('give the same %i to %s %s', async (status, method, path, headers = {}, body = '') => {
     const options = { method, path, headers };
@@ -83,7 +77,7 @@ describe('the shortcut for /v1 and the Express app', () => {
   });
 });
 
-/** Records the paths of the requests that enter the app. Express gives them its own prototype. */
+/** Records the paths of the requests that enter the app. */
 function watchApp({ agent }: TestAgent): string[] {
   const paths: string[] = [];
   const app = agent.app as unknown as { handle: (request: IncomingMessage, ...rest: unknown[]) => void };

@@ -95,8 +95,8 @@ describe('registering a job', () => {
       UI: { Description: 'b' },
     });
     const Warnings =
-      '1 warning:\n\n* Steppe keeps all of this job, but cannot do all of it yet. ' +
-      'It starts tasks without: consul (task "main").';
+      '1 warning:\n\n* The job is stored in full, but uses features that Steppe does not support yet. ' +
+      'Tasks start without: consul (task "main").';
     for (const path of ['/v1/validate/job', '/v1/job/ahead/plan', '/v1/jobs']) {
       const reply = await agent.put(path, { Job });
       expect([reply.status, reply.json()]).toMatchObject([200, { Warnings }]);

@@ -67,7 +67,7 @@ function suite(engine: ContainerEngine): void {
     const once = { RestartPolicy: { Attempts: 0, Mode: 'fail' }, ReschedulePolicy: { Attempts: 0, Unlimited: false } };
     const Job = { ID: name, Type: 'batch', TaskGroups: [{ Name: 'g', ...once, Tasks, ...group }] };
     const reply = await request(`${agent.url}/v1/jobs`, { method: 'PUT', body: { Job } });
-    expect([reply.status, reply.text]).toEqual([200, expect.not.stringContaining('Steppe keeps all of this job')]);
+    expect([reply.status, reply.text]).toEqual([200, expect.not.stringContaining('that Steppe does not support yet')]);
     return allocOf(name, status);
   }
 

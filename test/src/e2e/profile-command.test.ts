@@ -125,8 +125,6 @@ describe('steppe profile', () => {
       text: expect.stringContaining('takes two arguments: <earlier file> <later file>'),
     });
     expect(format.text).toMatch(/^-format must be one of pprof, collapsed, html, got "speedscope"\n/);
-    expect((await diff(file('mine'), after)).text).toMatch(
-      /^Error reading \S+mine: not a profile in the format of pprof: /,
-    );
+    expect((await diff(file('mine'), after)).text).toMatch(/^Error reading \S+mine: not a pprof profile: /);
   });
 });

@@ -28,7 +28,7 @@ export const JOB_KEY_LIMITS: readonly KeyLimit[] = [
     use: '`network` with a `mode` other than `host`, `bridge` and `none`, such as `cni/…`',
     outcome: 'not placed',
     example: { group: block('network', 'mode = "cni/overlay"') },
-    warning: 'does not place groups with: network mode',
+    warning: 'cannot be placed with: network mode',
   },
   {
     use: '`hostname` of a `network` with the mode `host`',
@@ -88,13 +88,13 @@ export const JOB_KEY_LIMITS: readonly KeyLimit[] = [
     use: '`consul` with default values: tasks get no token of Consul',
     outcome: 'ignored',
     example: { task: 'consul {}' },
-    warning: 'starts tasks without: consul',
+    warning: 'Tasks start without: consul',
   },
   {
     use: '`dns` for the drivers `raw_exec` and `node`',
     outcome: 'ignored',
     example: { group: block('network', block('dns', 'servers = ["192.0.2.53"]')) },
-    warning: 'starts tasks without: dns',
+    warning: 'Tasks start without: dns',
   },
   {
     use: '`mode`, `hostname` and `dns` in a second `network` of a group',

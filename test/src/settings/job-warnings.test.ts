@@ -107,7 +107,11 @@ test.each([
   ['a transparent proxy', block('sidecar_service', block('proxy', 'transparent_proxy {}'))],
   ['a gateway', block('gateway', 'mesh {}')],
 ])('a group with %s of the service mesh is not placed', async (_, form) => {
-  await expectOutcome(await api.parse(jobFile(api.newId(), meshed(form))), 'not placed', 'groups with: connect');
+  await expectOutcome(
+    await api.parse(jobFile(api.newId(), meshed(form))),
+    'not placed',
+    'cannot be placed with: connect',
+  );
 });
 
 test('job status says why a group is not placed', async () => {

@@ -47,6 +47,14 @@ test('names a required token that is not bound', () => {
   expect(() => container.get(Result)).toThrow('test/Host');
 });
 
+test('infers literal types and mutable arrays from the token', () => {
+  const Part = token<{ phase: 'work' | 'listen'; ports: number[]; run(port: number): number }>('test/Part');
+  const container = new Container();
+  container.bind(Port).toConstantValue(4646);
+  provide(container.bind(Part), { port: Port }, ({ port }) => ({ phase: 'work', ports: [port], run: (by) => by + 1 }));
+  expect(container.get(Part)).toMatchObject({ phase: 'work', ports: [4646] });
+});
+
 test('rejects a factory that does not fit its tokens at compile time', () => {
   const container = new Container();
   container.bind(Port).toConstantValue(4646);

@@ -423,7 +423,7 @@ describe('namespaces', () => {
       'Error reading nosuch.hcl: no such file or directory\n',
     );
     expect((await run('namespace apply', ['https://127.0.0.1/x'])).error).toBe(
-      'Error reading https://127.0.0.1/x: this is an address, and only files are read: download it first\n',
+      'Error reading https://127.0.0.1/x: this is a URL, but only files can be read: download it first\n',
     );
     expect(requests).toHaveLength(asked);
   });
