@@ -1,12 +1,19 @@
+import { AllocationStops, StateReads } from '@steppe/region';
 import { Clock, provide, Random } from '@steppe/runtime/di';
-import { ContainerModule } from 'inversify';
 import { StateStore } from '@steppe/state/di';
-import { AllocationStops } from '@steppe/region';
+import { ContainerModule } from 'inversify';
+import { ALLOCATIONS_API } from './contract.js';
+import { AllocationHandlers } from './handlers.js';
 
 export const allocationsModule = new ContainerModule(({ bind }) => {
   provide(
     bind(AllocationStops),
     { state: StateStore, clock: Clock, random: Random },
     (deps) => new AllocationStops(deps),
+  );
+  provide(
+    bind(ALLOCATIONS_API.handlers),
+    { reads: StateReads, state: StateStore, stops: AllocationStops },
+    (deps) => new AllocationHandlers(deps),
   );
 });

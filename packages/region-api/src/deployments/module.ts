@@ -1,10 +1,12 @@
-import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
-import { ContainerModule } from 'inversify';
 import { AgentConfig } from '@steppe/config/di';
+import { Deployments, DeploymentService, StateBackedDeploymentStore, StateReads } from '@steppe/region';
+import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { DeploymentWatcher } from '@steppe/scheduler';
 import { Leadership, StateStore } from '@steppe/state/di';
-import { Deployments, DeploymentService, StateBackedDeploymentStore } from '@steppe/region';
+import { ContainerModule } from 'inversify';
 import { JobSettings } from '../shared/tokens.js';
+import { DEPLOYMENTS_API } from './contract.js';
+import { DeploymentHandlers } from './handlers.js';
 
 export const deploymentsModule = new ContainerModule(({ bind }) => {
   provide(
@@ -33,4 +35,9 @@ export const deploymentsModule = new ContainerModule(({ bind }) => {
     (deps) => new DeploymentService(deps),
   );
   bind(Startable).toService(DeploymentService);
+  provide(
+    bind(DEPLOYMENTS_API.handlers),
+    { reads: StateReads, state: StateStore, deployments: Deployments },
+    (deps) => new DeploymentHandlers(deps),
+  );
 });

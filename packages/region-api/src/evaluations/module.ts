@@ -1,8 +1,15 @@
+import { EvaluationDeletes, StateReads } from '@steppe/region';
 import { provide } from '@steppe/runtime/di';
-import { ContainerModule } from 'inversify';
 import { StateStore } from '@steppe/state/di';
-import { EvaluationDeletes } from '@steppe/region';
+import { ContainerModule } from 'inversify';
+import { EVALUATIONS_API } from './contract.js';
+import { EvaluationHandlers } from './handlers.js';
 
 export const evaluationsModule = new ContainerModule(({ bind }) => {
   provide(bind(EvaluationDeletes), { state: StateStore }, ({ state }) => new EvaluationDeletes(state));
+  provide(
+    bind(EVALUATIONS_API.handlers),
+    { reads: StateReads, deletes: EvaluationDeletes },
+    (deps) => new EvaluationHandlers(deps),
+  );
 });

@@ -1,5 +1,6 @@
-import { EVALUATION_WIRE } from '@steppe/domain';
+import { EVALUATION_WIRE, text, textList, wireSchema } from '@steppe/domain';
 import {
+  accepted,
   called,
   INTEGER,
   listOf,
@@ -49,3 +50,6 @@ export const EVALUATION = writtenSparsely(EVALUATION_WIRE, (schema) =>
 
 export const EVALUATIONS_DELETED = named('EvalDeleteResponse', objectOf({ Count: INTEGER, Index: INTEGER }));
 export const EVALUATION_COUNT = named('EvalCountResponse', objectOf({ ...READ_META, Count: INTEGER }));
+
+export const DELETE_WIRE = wireSchema({ ids: textList('EvalIDs'), filter: text('Filter') });
+export const DELETE_REQUEST = accepted(DELETE_WIRE, called('EvalDeleteRequest'));

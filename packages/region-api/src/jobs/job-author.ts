@@ -1,16 +1,10 @@
 import type { AclCheck } from '@steppe/acl';
 import { allows } from '@steppe/acl';
 import type { Job } from '@steppe/domain';
-import type { AclRule, ApiRequest } from '@steppe/http';
+import type { ApiRequest } from '@steppe/http';
 import { apiError } from '@steppe/http';
 import type { JobAuthor } from '@steppe/region';
 import { volumeChecks } from './volume-rights.js';
-
-/** Describes the check that {@link asAuthor} adds. */
-export const VOLUME_RIGHTS = 'HvOp(host volumes of the job)';
-
-/** The rule of a route whose handler uses {@link asAuthor}. */
-export const withVolumeRights = (rule: AclRule): AclRule => ({ ...rule, later: VOLUME_RIGHTS });
 
 class MissingRight extends Error {
   readonly check: AclCheck;

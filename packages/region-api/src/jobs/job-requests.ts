@@ -1,6 +1,5 @@
 import type { Job, JobKey, JobSubmission } from '@steppe/domain';
 import {
-  anyMap,
   fillJob,
   flag,
   goQuote,
@@ -9,20 +8,18 @@ import {
   JOB_WIRE,
   jobSizeProblem,
   object,
-  optional,
   parseGoInt,
   readJobDocument,
   text,
-  textMap,
   unknownFieldWarnings,
   wireSchema,
 } from '@steppe/domain';
 import type { Query } from '@steppe/http';
 import { apiError, fieldsOf, jsonBody } from '@steppe/http';
-import { accepted, called } from '@steppe/http/schema';
 import type { ParseRequest, ScaleOptions } from '@steppe/region';
 import { jobError } from './errors.js';
 import { boundedJsonBody } from './large-job-body.js';
+import { EVALUATE_WIRE, PARSE_WIRE, REVERT_WIRE, SCALE_WIRE, STABLE_WIRE, TAG_WIRE } from './request-schemas.js';
 
 const REGISTER_WIRE = wireSchema({
   region: text('Region'),
@@ -108,12 +105,6 @@ export function demandPlannedId(job: Job, id: string | undefined): void {
   if (job.id !== id) throw jobError('JOB_PLAN_ID_MISMATCH');
 }
 
-const EVALUATE_WIRE = wireSchema({
-  jobId: text('JobID'),
-  options: object('EvalOptions', wireSchema({ forceReschedule: flag('ForceReschedule') })),
-});
-export const EVALUATE_REQUEST = accepted(EVALUATE_WIRE, called('JobEvaluateRequest'));
-
 /** Decodes the body of `/v1/job/:id/evaluate`; an empty one uses the defaults. */
 export function decodeEvaluate(body: Buffer, id: string): { readonly forceReschedule: boolean } {
   if (body.length === 0) return { forceReschedule: false };
@@ -121,16 +112,6 @@ export function decodeEvaluate(body: Buffer, id: string): { readonly forceResche
   demandSame(jobId, id);
   return { forceReschedule: options?.forceReschedule ?? false };
 }
-
-const SCALE_WIRE = wireSchema({
-  count: optional(integer('Count')),
-  target: textMap('Target'),
-  message: text('Message'),
-  error: flag('Error'),
-  meta: anyMap('Meta'),
-  jobModifyIndex: integer('JobModifyIndex'),
-});
-export const SCALE_REQUEST = accepted(SCALE_WIRE, called('ScalingRequest', 'Target'));
 
 /** Maximum size of the message and metadata of a scaling event, bytes of JSON: 20 events per group share one row. */
 const MAX_TOLD_BYTES = 16 * 1_024;
@@ -155,13 +136,6 @@ export function decodeScale(body: Buffer, { namespace, id }: JobKey): Omit<Scale
   return { group, count, told, enforceIndex: jobModifyIndex === 0 ? undefined : jobModifyIndex };
 }
 
-const REVERT_WIRE = wireSchema({
-  jobId: text('JobID'),
-  version: integer('JobVersion'),
-  enforcePriorVersion: optional(integer('EnforcePriorVersion')),
-});
-export const REVERT_REQUEST = accepted(REVERT_WIRE, called('JobRevertRequest'));
-
 /** Decodes the body of `/v1/job/:id/revert`. */
 export function decodeRevert(body: Buffer, id: string) {
   const { jobId, ...rest } = REVERT_WIRE.decode(jsonBody(body), 'Request');
@@ -170,22 +144,12 @@ export function decodeRevert(body: Buffer, id: string) {
   return rest;
 }
 
-const STABLE_WIRE = wireSchema({ jobId: text('JobID'), version: integer('JobVersion'), isStable: flag('Stable') });
-export const STABLE_REQUEST = accepted(STABLE_WIRE, called('JobStabilityRequest', 'JobID'));
-
 /** Decodes the body of `/v1/job/:id/stable`. */
 export function decodeStable(body: Buffer, id: string) {
   const { jobId, ...rest } = STABLE_WIRE.decode(jsonBody(body), 'Request');
   demandNamed(jobId, id);
   return rest;
 }
-
-const TAG_WIRE = wireSchema({
-  version: integer('Version'),
-  isLatest: flag('Latest'),
-  description: text('Description'),
-});
-export const TAG_REQUEST = accepted(TAG_WIRE, called('TagVersionRequest'));
 
 /** Decodes the body of `/v1/job/:id/versions/:tag/tag`. The version is `undefined` for the newest one. */
 export function decodeTag(body: Buffer): { readonly version: number | undefined; readonly description: string } {
@@ -195,13 +159,6 @@ export function decodeTag(body: Buffer): { readonly version: number | undefined;
   }
   return { version: isLatest ? undefined : version, description };
 }
-
-const PARSE_WIRE = wireSchema({
-  source: text('JobHCL'),
-  variables: text('Variables'),
-  isFilled: flag('Canonicalize'),
-});
-export const PARSE_REQUEST = accepted(PARSE_WIRE, called('JobsParseRequest', 'JobHCL'));
 
 /** Maximum size of a job file with its variables, bytes; limits the load that a caller can cause. */
 const MAX_SOURCE_BYTES = 2 * 1_024 * 1_024;

@@ -1,11 +1,41 @@
+import { AgentIdentity } from '@steppe/agent-core/di';
+import { AgentConfig } from '@steppe/config/di';
+import {
+  JobDispatches,
+  JobParser,
+  JobPlans,
+  JobRegistry,
+  PeriodicJobs,
+  PeriodicLauncher,
+  StateReads,
+} from '@steppe/region';
 import { Clock, many, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
-import { ContainerModule } from 'inversify';
 import { SchedulerContribution } from '@steppe/scheduler/di';
 import { Leadership, StateStore } from '@steppe/state/di';
-import { JobDispatches, JobPlans, JobRegistry, PeriodicJobs, PeriodicLauncher } from '@steppe/region';
-import { JobSettings } from '../shared/tokens.js';
+import { ContainerModule } from 'inversify';
+import { JobSettings, ServerHost } from '../shared/tokens.js';
+import { JOBS_API } from './contract.js';
+import { jobsHandlers } from './handlers.js';
 
 export const jobsModule = new ContainerModule(({ bind }) => {
+  provide(
+    bind(JobSettings),
+    { config: AgentConfig, identity: AgentIdentity },
+    ({ config: { server }, identity: { region } }) => ({
+      region,
+      defaultPriority: server.jobDefaultPriority,
+      maxPriority: server.jobMaxPriority,
+      maxCount: server.jobMaxCount,
+      maxSourceBytes: server.jobMaxSourceSizeBytes,
+      trackedVersions: server.jobTrackedVersions,
+    }),
+  );
+  provide(
+    bind(JobParser),
+    { host: ServerHost, clock: Clock },
+    ({ host: { spawnParserThread: spawn }, clock }) => new JobParser({ spawn, clock }),
+  );
+  bind(Startable).toService(JobParser);
   provide(
     bind(JobRegistry),
     { settings: JobSettings, state: StateStore, clock: Clock, random: Random },
@@ -32,4 +62,19 @@ export const jobsModule = new ContainerModule(({ bind }) => {
     (deps) => new PeriodicLauncher(deps),
   );
   bind(Startable).toService(PeriodicLauncher);
+  provide(
+    bind(JOBS_API.handlers),
+    {
+      settings: JobSettings,
+      state: StateStore,
+      reads: StateReads,
+      jobs: JobRegistry,
+      plans: JobPlans,
+      parser: JobParser,
+      periodic: PeriodicJobs,
+      dispatches: JobDispatches,
+      clock: Clock,
+    },
+    jobsHandlers,
+  );
 });

@@ -145,3 +145,23 @@ export const JOB_SCALE = named(
     TaskGroups: mapOf(GROUP_SCALE),
   }),
 );
+
+export const TAGGED = named(
+  'VersionTagResponse',
+  objectOf({ ...READ_META, Description: TEXT, Name: TEXT, TaggedTime: INTEGER }),
+);
+
+export const FORCED = named(
+  'PeriodicForceResponse',
+  objectOf({ EvalCreateIndex: INTEGER, EvalID: TEXT, Index: INTEGER }),
+);
+export const DISPATCHED = named(
+  'JobDispatchResponse',
+  objectOf({
+    DispatchedJobID: TEXT,
+    EvalCreateIndex: INTEGER,
+    EvalID: TEXT,
+    Index: INTEGER,
+    JobCreateIndex: INTEGER,
+  }),
+);

@@ -1,8 +1,62 @@
+import type { AclRule } from '@steppe/http';
+import { AUTHORITATIVE, decidedLater, defineContract, LEADER_OF_REGION, MANAGEMENT } from '@steppe/http';
+import { FILTER, listOf, PREFIX } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { NAMESPACE_ERRORS } from './errors.js';
+import { NAMESPACE_INPUT, NAMESPACE_OUTPUT } from './schemas.js';
 
+const READ = { commonParameters: true, answeredBy: LEADER_OF_REGION } as const;
+const WRITE = { commonParameters: true, answeredBy: AUTHORITATIVE } as const;
+
+const ANY_CAPABILITY: AclRule = {
+  requires: [{ label: 'Ns(name)', of: ({ path }) => ({ check: 'Ns', namespace: path['name'] ?? '' }) }],
+  tokenErrors: 'plain',
+};
+
+/** `/v1/namespaces` and `/v1/namespace/…`. */
 export const NAMESPACES_API = defineResource({
   name: 'namespaces',
   errors: NAMESPACE_ERRORS,
-  routes: () => ({}),
+  routes: () => ({
+    list: defineContract({
+      ...READ,
+      path: '/v1/namespaces',
+      methods: ['GET'],
+      summary: 'List the namespaces in which the caller has any permission.',
+      describes: { query: { ...PREFIX, ...FILTER }, blocks: true, reply: listOf(NAMESPACE_OUTPUT) },
+      acl: decidedLater('of each namespace Ns(name)'),
+    }),
+    upsert: defineContract({
+      ...WRITE,
+      path: '/v1/namespace',
+      methods: ['PUT', 'POST'],
+      summary: 'Create or replace a namespace.',
+      describes: { body: NAMESPACE_INPUT },
+      acl: MANAGEMENT,
+    }),
+    read: defineContract({
+      ...READ,
+      path: '/v1/namespace/:name',
+      methods: ['GET'],
+      summary: 'Read a namespace.',
+      describes: { blocks: true, reply: NAMESPACE_OUTPUT },
+      acl: ANY_CAPABILITY,
+    }),
+    upsertByName: defineContract({
+      ...WRITE,
+      path: '/v1/namespace/:name',
+      methods: ['PUT', 'POST'],
+      summary: 'Create or replace the namespace with this name.',
+      describes: { body: NAMESPACE_INPUT },
+      acl: MANAGEMENT,
+    }),
+    delete: defineContract({
+      ...WRITE,
+      path: '/v1/namespace/:name',
+      methods: ['DELETE'],
+      summary: 'Delete a namespace; all its jobs must be dead.',
+      describes: {},
+      acl: MANAGEMENT,
+    }),
+  }),
 });

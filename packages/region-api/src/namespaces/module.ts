@@ -1,13 +1,20 @@
 import { AgentIdentity } from '@steppe/agent-core/di';
-import { Namespaces } from '@steppe/region';
+import { Namespaces, StateReads } from '@steppe/region';
 import { provide } from '@steppe/runtime/di';
 import { StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
+import { NAMESPACES_API } from './contract.js';
+import { NamespaceHandlers } from './handlers.js';
 
 export const namespacesModule = new ContainerModule(({ bind }) => {
   provide(
     bind(Namespaces),
     { identity: AgentIdentity, state: StateStore },
     ({ identity: { region }, state }) => new Namespaces({ region }, state),
+  );
+  provide(
+    bind(NAMESPACES_API.handlers),
+    { reads: StateReads, namespaces: Namespaces },
+    (deps) => new NamespaceHandlers(deps),
   );
 });

@@ -1,8 +1,10 @@
 import { AgentIdentity } from '@steppe/agent-core/di';
-import { NodePools } from '@steppe/region';
+import { NodePools, StateReads } from '@steppe/region';
 import { provide } from '@steppe/runtime/di';
 import { StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
+import { NODE_POOLS_API } from './contract.js';
+import { NodePoolHandlers } from './handlers.js';
 
 export const nodePoolsModule = new ContainerModule(({ bind }) => {
   provide(
@@ -10,4 +12,5 @@ export const nodePoolsModule = new ContainerModule(({ bind }) => {
     { identity: AgentIdentity, state: StateStore },
     ({ identity: { region }, state }) => new NodePools({ region }, state),
   );
+  provide(bind(NODE_POOLS_API.handlers), { reads: StateReads, pools: NodePools }, (deps) => new NodePoolHandlers(deps));
 });

@@ -1,9 +1,10 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { TokenResolver } from '@steppe/acl';
 import { ANONYMOUS_TOKEN, callerOfToken, CallerWatch, compileAcl, MANAGEMENT_ACL, parsePolicy } from '@steppe/acl';
+import { defaultAgentConfig } from '@steppe/config';
 import type { Node } from '@steppe/domain';
 import { ALLOCATION_WIRE, EVALUATION_WIRE, JOB_WIRE } from '@steppe/domain';
-import { TableErrorMapper } from '@steppe/http';
+import { routesOf, TableErrorMapper } from '@steppe/http';
 import { AclGate, ApiDispatcher, RequestPipeline, RouteTable } from '@steppe/http/internal';
 import { StateReads } from '@steppe/region';
 import { noMetrics, silentLogger, SystemClock } from '@steppe/runtime';
@@ -26,10 +27,14 @@ import type { Server } from 'node:http';
 import { createServer, request as httpRequest } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { gunzipSync } from 'node:zlib';
-import { AllocationsRoutes } from '../allocations/allocations-routes.js';
-import { EvaluationsRoutes } from '../evaluations/evaluations-routes.js';
-import { JobStatusesRoutes } from '../jobs/job-statuses-routes.js';
-import { JobsRoutes } from '../jobs/jobs-routes.js';
+import { ALLOCATIONS_API } from '../allocations/contract.js';
+import { AllocationHandlers } from '../allocations/handlers.js';
+import { EVALUATIONS_API } from '../evaluations/contract.js';
+import { EvaluationHandlers } from '../evaluations/handlers.js';
+import { COLLECTION_ROUTES } from '../jobs/collection-contract.js';
+import { collectionHandlers } from '../jobs/collection-handlers.js';
+import { STATUS_ROUTES } from '../jobs/status-contract.js';
+import { statusHandlers } from '../jobs/status-handlers.js';
 import { NodesRoutes } from '../nodes/nodes-routes.js';
 import { EncodedLists } from './encoded-lists.js';
 import { LocalClusterView } from './local-cluster-view.js';
@@ -70,11 +75,13 @@ function newApi(): ApiDispatcher {
   const reads = new StateReads({ leadership, state: store, clock, random: new SeededRandom(1) });
   const others = { identity: unused as never, membership: unused as never, servers: unused as never };
   const parts = { state: store, reads, leadership, clock, ...others };
+  const deps = { reads, state: store, jobs: unused as never, stops: unused as never, deletes: unused as never };
+  const config = defaultAgentConfig();
   const table = new RouteTable([
-    new JobsRoutes({ reads: () => reads, jobs: unused }),
-    new JobStatusesRoutes(() => reads),
-    new AllocationsRoutes({ reads: () => reads, state: () => store, stops: unused }),
-    new EvaluationsRoutes({ reads: () => reads, deletes: unused }),
+    { routes: routesOf(COLLECTION_ROUTES, collectionHandlers(deps)) },
+    { routes: routesOf(STATUS_ROUTES, statusHandlers(deps)) },
+    { routes: routesOf(ALLOCATIONS_API.routes(config), new AllocationHandlers(deps)) },
+    { routes: routesOf(EVALUATIONS_API.routes(config), new EvaluationHandlers(deps)) },
     new NodesRoutes({ view: () => new LocalClusterView(parts), availability: unused }),
   ]);
   const here = { kind: 'here', agentId: 'a' } as const;

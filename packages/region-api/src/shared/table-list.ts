@@ -36,13 +36,13 @@ interface Source {
 /** Lists of rows that belong to namespaces. Each is encoded once, until one of the tables changes. */
 export class TableList {
   readonly #options: TableListOptions;
-  readonly #reads: () => StateReads;
+  readonly #reads: StateReads;
   readonly #tables: readonly Table[];
   readonly #targets: readonly WatchTarget[];
   readonly #sources = new WeakMap<StateSnapshot, Source>();
   readonly #lists = new EncodedLists();
 
-  constructor(options: TableListOptions, { reads }: { readonly reads: () => StateReads }) {
+  constructor(options: TableListOptions, { reads }: { readonly reads: StateReads }) {
     this.#options = options;
     this.#reads = reads;
     this.#targets = options.waitsFor.map((table) => ({ table }));
@@ -61,7 +61,7 @@ export class TableList {
   ): Reply | Promise<Reply> {
     const { operation } = this.#options;
     const named = namespaceOf(request.query);
-    const found = this.#reads().readSoon(this.#targets, blockingReadOptions(request), (snapshot) => {
+    const found = this.#reads.readSoon(this.#targets, blockingReadOptions(request), (snapshot) => {
       const source = this.#sourceIn(snapshot);
       return { index: source.index, value: source };
     });

@@ -3,24 +3,12 @@ import {
   ALLOC_METRIC_WIRE,
   EVALUATION_WIRE,
   isSteppeError,
-  JOB_WIRE,
   JsonSnapshot,
   problemText,
   warningText,
 } from '@steppe/domain';
-import type { ApiRequest, HttpRouteContribution, Reply } from '@steppe/http';
-import {
-  anyOf,
-  bytes,
-  decidedLater,
-  defineRoute,
-  inNamespace,
-  json,
-  JSON_HEADERS,
-  LEADER_OF_REGION,
-  namespaceOf,
-} from '@steppe/http';
-import { accepted, NAMESPACE } from '@steppe/http/schema';
+import type { ApiRequest, Reply, RouteHandlers } from '@steppe/http';
+import { anyOf, bytes, json, JSON_HEADERS, namespaceOf } from '@steppe/http';
 import type { ExaminedJob, JobParser, JobPlan, JobPlans, JobSettings } from '@steppe/region';
 import { examineJob, regionError } from '@steppe/region';
 import type { Clock } from '@steppe/runtime';
@@ -28,13 +16,13 @@ import { Turns } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
 import { allowedJob, largeBody } from './allowed-job.js';
-import { decodeParse, demandPlannedId, PARSE_REQUEST } from './job-requests.js';
-import { JOB_PLAN, JOB_VALIDATION } from './plan-schemas.js';
-import { PLAN_REQUEST, REGISTER_REQUEST } from './schemas.js';
+import type { CHECK_ROUTES } from './check-contract.js';
+import { decodeParse, demandPlannedId } from './job-requests.js';
 
-export interface JobCheckRoutesDeps {
-  readonly state: () => StateStore;
-  readonly plans: () => JobPlans;
+interface CheckHandlersDeps {
+  readonly settings: JobSettings;
+  readonly state: StateStore;
+  readonly plans: JobPlans;
   readonly parser: JobParser;
   readonly clock: Clock;
 }
@@ -42,59 +30,34 @@ export interface JobCheckRoutesDeps {
 const PLAN_RIGHTS = ['submit-job', 'plan-job'];
 const SIZE_ERRORS: ReadonlySet<string> = new Set(['JOB_TOO_LARGE', 'JOB_GROUPS_TOO_MANY', 'JOB_REQUEST_INVALID']);
 
-/** `/v1/jobs/parse`, `/v1/validate/job` and `/v1/job/:id/plan`: check a job without registering it. */
-export class JobCheckRoutes implements HttpRouteContribution {
-  readonly routes;
+export const checkHandlers = ({
+  settings,
+  state,
+  plans,
+  parser,
+  clock,
+}: CheckHandlersDeps): RouteHandlers<typeof CHECK_ROUTES> => ({
+  validate: (request) => validate(request, (job) => examineJob(state.snapshot(), job, settings)),
 
-  constructor(settings: JobSettings, { state, plans, parser, clock }: JobCheckRoutesDeps) {
-    this.routes = [
-      defineRoute({
-        path: '/v1/validate/job',
-        methods: ['PUT', 'POST'],
-        summary: 'Validate a job.',
-        describes: { query: NAMESPACE, body: REGISTER_REQUEST, reply: JOB_VALIDATION },
-        commonParameters: true,
-        answeredBy: LEADER_OF_REGION,
-        acl: decidedLater('NsOpAnyOf(namespace of the job, read-job)'),
-        handle: (request) => validate(request, (job) => examineJob(state().snapshot(), job, settings)),
-      }),
-      defineRoute({
-        path: '/v1/jobs/parse',
-        methods: ['PUT', 'POST'],
-        summary: 'Convert a job file to JSON.',
-        describes: { query: NAMESPACE, body: PARSE_REQUEST, reply: accepted(JOB_WIRE) },
-        commonParameters: true,
-        acl: inNamespace('parse-job', 'submit-job'),
-        handle: async (request) => {
-          const parse = decodeParse(await largeBody(request));
-          const answer = await parser.parse(
-            { ...parse, isPretty: request.query.pretty },
-            request.query.get('namespace'),
-            request.signal,
-          );
-          if ('problem' in answer) throw regionError('JOB_PARSE_FAILED', answer.problem);
-          return bytes(answer.json, JSON_HEADERS);
-        },
-      }),
-      defineRoute({
-        path: '/v1/job/:id+/plan',
-        methods: ['PUT', 'POST'],
-        summary: 'Plan the registration of a job.',
-        describes: { query: NAMESPACE, body: PLAN_REQUEST, reply: JOB_PLAN },
-        commonParameters: true,
-        answeredBy: LEADER_OF_REGION,
-        acl: decidedLater('NsOpAnyOf(namespace of the job, submit-job, plan-job)'),
-        handle: async (request) => {
-          const check = (given: Job): void => demandPlannedId(given, request.path['id']);
-          const { job, diff, warnings } = await allowedJob(request, { rights: PLAN_RIGHTS, check });
-          const plan = await plans().plan(job, { diff, signal: request.signal });
-          const encoded = plan.diff && (await encodedInTurns(plan.diff, new Turns(clock)));
-          return planned({ ...plan, warnings: [...plan.warnings, ...warnings] }, encoded);
-        },
-      }),
-    ];
-  }
-}
+  parse: async (request) => {
+    const parse = decodeParse(await largeBody(request));
+    const answer = await parser.parse(
+      { ...parse, isPretty: request.query.pretty },
+      request.query.get('namespace'),
+      request.signal,
+    );
+    if ('problem' in answer) throw regionError('JOB_PARSE_FAILED', answer.problem);
+    return bytes(answer.json, JSON_HEADERS);
+  },
+
+  plan: async (request) => {
+    const check = (given: Job): void => demandPlannedId(given, request.path['id']);
+    const { job, diff, warnings } = await allowedJob(request, { rights: PLAN_RIGHTS, check });
+    const plan = await plans.plan(job, { diff, signal: request.signal });
+    const encoded = plan.diff && (await encodedInTurns(plan.diff, new Turns(clock)));
+    return planned({ ...plan, warnings: [...plan.warnings, ...warnings] }, encoded);
+  },
+});
 
 async function validate(request: ApiRequest, examine: (job: Job) => ExaminedJob): Promise<Reply> {
   try {

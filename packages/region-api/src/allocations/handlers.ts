@@ -1,0 +1,77 @@
+import type { Allocation } from '@steppe/domain';
+import type { ApiRequest, Reply } from '@steppe/http';
+import { anyOf, flagParameter, json } from '@steppe/http';
+import type { AllocationStops, StateReads } from '@steppe/region';
+import { regionError } from '@steppe/region';
+import type { StateStore } from '@steppe/state';
+import { ALLOCATIONS, creationOrder, JOB_VERSIONS, JOBS, readList } from '@steppe/state';
+import type { HandlersOf } from '../resource.js';
+import { readHeaders } from '../shared/read-headers.js';
+import { listQuery } from '../shared/read-options.js';
+import { readAround } from '../shared/scheduling-reads.js';
+import { TableList } from '../shared/table-list.js';
+import type { StubOptions } from './allocation-shapes.js';
+import { encodeAllocationStub, filteredAllocation, fullAllocation } from './allocation-shapes.js';
+import type { ALLOCATIONS_API } from './contract.js';
+import { allocationError } from './errors.js';
+
+const ORDER = creationOrder<Allocation>('created');
+
+interface AllocationHandlersDeps {
+  readonly reads: StateReads;
+  readonly state: StateStore;
+  readonly stops: AllocationStops;
+}
+
+export class AllocationHandlers implements HandlersOf<typeof ALLOCATIONS_API> {
+  readonly #deps: AllocationHandlersDeps;
+  readonly #list: TableList;
+
+  constructor(deps: AllocationHandlersDeps) {
+    this.#deps = deps;
+    // Filters can refer to the job.
+    this.#list = new TableList(
+      { waitsFor: [ALLOCATIONS], alsoReads: [JOBS, JOB_VERSIONS], operation: 'read-job' },
+      deps,
+    );
+  }
+
+  list(request: ApiRequest<StubOptions>): Reply | Promise<Reply> {
+    const { common, parameters } = request;
+    const { taskStates, resources } = parameters;
+    return this.#list.reply(request, [taskStates, resources], ({ snapshot, isVisible }) => {
+      const query = { ...listQuery(common), prefix: common.prefix.toLowerCase() };
+      const { rows, nextToken } = readList(snapshot, ALLOCATIONS, query, {
+        order: ORDER,
+        where: ({ namespace }) => isVisible(namespace),
+        view: (row) => filteredAllocation(snapshot, row),
+      });
+      return { rows: rows.map((row) => encodeAllocationStub(row, parameters)), nextToken };
+    });
+  }
+
+  async read(request: ApiRequest): Promise<Reply> {
+    const read = await readAround(this.#deps.reads, request, { table: ALLOCATIONS, key: idOf(request) });
+    const allocation = read.value.get(ALLOCATIONS, idOf(request));
+    const acl = await request.permissions();
+    // Hides allocations in namespaces that the caller may not read.
+    if (allocation === undefined || !acl.allowNamespaceOperation(allocation.namespace, 'read-job')) {
+      throw allocationError('ALLOC_NOT_FOUND');
+    }
+    return json(fullAllocation(read.value, allocation), readHeaders(read));
+  }
+
+  async stop(request: ApiRequest): Promise<Reply> {
+    const options = {
+      noShutdownDelay: flagParameter(request.query, 'no_shutdown_delay'),
+      reschedule: flagParameter(request.query, 'reschedule'),
+    };
+    const allocation = this.#deps.state.snapshot().get(ALLOCATIONS, idOf(request));
+    if (allocation === undefined) throw regionError('ALLOC_TO_STOP_NOT_FOUND');
+    await request.demand(anyOf(allocation.namespace, ['alloc-lifecycle']));
+    const { index, value } = await this.#deps.stops.stop(idOf(request), options);
+    return json({ EvalID: value, Index: index }, { 'X-Nomad-Index': `${index}` });
+  }
+}
+
+const idOf = ({ path }: Pick<ApiRequest, 'path'>): string => (path['id'] ?? '').toLowerCase();

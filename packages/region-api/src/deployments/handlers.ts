@@ -1,0 +1,141 @@
+import type { Acl } from '@steppe/acl';
+import type { Deployment } from '@steppe/domain';
+import { DEPLOYMENT_WIRE, isActiveDeployment } from '@steppe/domain';
+import type { ApiRequest, Reply } from '@steppe/http';
+import { anyOf, json } from '@steppe/http';
+import type { Deployments, DeploymentWrite, JobAuthor, StateReads } from '@steppe/region';
+import { regionError } from '@steppe/region';
+import type { StateStore } from '@steppe/state';
+import { ALLOCATIONS, creationOrder, DEPLOYMENTS, jobKey, readList } from '@steppe/state';
+import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
+import { asAuthor } from '../jobs/job-author.js';
+import type { HandlersOf } from '../resource.js';
+import { readHeaders } from '../shared/read-headers.js';
+import { listQuery } from '../shared/read-options.js';
+import { readAround, readTables } from '../shared/scheduling-reads.js';
+import { TableList } from '../shared/table-list.js';
+import type { DeploymentAction } from './capabilities.js';
+import { capabilitiesFor } from './capabilities.js';
+import type { DEPLOYMENTS_API } from './contract.js';
+import { decodeHealth, decodePause, decodePromote, demandUnblock } from './deployment-requests.js';
+
+const READ_JOB = 'read-job';
+const ORDER = creationOrder<Deployment>('created');
+
+const NOTHING_WRITTEN: DeploymentWrite = {
+  evalId: '',
+  evalCreateIndex: 0,
+  deploymentModifyIndex: 0,
+  revertedJobVersion: undefined,
+  index: 0,
+};
+
+type Write = (id: string, author: JobAuthor) => Promise<DeploymentWrite>;
+
+interface DeploymentHandlersDeps {
+  readonly reads: StateReads;
+  readonly state: StateStore;
+  readonly deployments: Deployments;
+}
+
+export class DeploymentHandlers implements HandlersOf<typeof DEPLOYMENTS_API> {
+  readonly #deps: DeploymentHandlersDeps;
+  readonly #list: TableList;
+
+  constructor(deps: DeploymentHandlersDeps) {
+    this.#deps = deps;
+    this.#list = new TableList({ waitsFor: [DEPLOYMENTS], operation: READ_JOB }, deps);
+  }
+
+  list(request: ApiRequest): Reply | Promise<Reply> {
+    return this.#list.reply(request, [], ({ snapshot, isVisible }) => {
+      const query = { ...listQuery(request.common), prefix: request.common.prefix.toLowerCase() };
+      const { rows, nextToken } = readList(snapshot, DEPLOYMENTS, query, {
+        order: ORDER,
+        where: ({ namespace }) => isVisible(namespace),
+        view: (row, fields) => DEPLOYMENT_WIRE.encodeFields(row, fields),
+      });
+      return { rows: rows.map((row) => DEPLOYMENT_WIRE.encode(row)), nextToken };
+    });
+  }
+
+  async read(request: ApiRequest): Promise<Reply> {
+    const read = await readAround(this.#deps.reads, request, { table: DEPLOYMENTS, key: idOf(request) });
+    const deployment = read.value.get(DEPLOYMENTS, idOf(request));
+    const acl = await request.permissions();
+    if (deployment === undefined || !mayRead(acl, deployment)) {
+      throw regionError('DEPLOYMENT_NOT_FOUND');
+    }
+    return json(DEPLOYMENT_WIRE.encode(deployment), readHeaders(read));
+  }
+
+  async allocations(request: ApiRequest): Promise<Reply> {
+    const read = await readTables(this.#deps.reads, request, [ALLOCATIONS]);
+    const deployment = read.value.get(DEPLOYMENTS, idOf(request));
+    const acl = await request.permissions();
+    if (deployment === undefined || !mayRead(acl, deployment)) return json([], readHeaders(read));
+    const { id, namespace, jobId } = deployment;
+    const ofJob = [...read.value.find(ALLOCATIONS, 'job', jobKey({ namespace, id: jobId }))];
+    const own = ofJob.filter(({ deploymentId }) => deploymentId === id);
+    return json(
+      own.map((each) => encodeAllocationStub(each, { taskStates: true, resources: false })),
+      readHeaders(read),
+    );
+  }
+
+  async promote(request: ApiRequest): Promise<Reply> {
+    const options = decodePromote(await request.body(), idOf(request));
+    return this.#write(request, 'promote', (id) => this.#deps.deployments.promote(id, options));
+  }
+
+  async pause(request: ApiRequest): Promise<Reply> {
+    const isPaused = decodePause(await request.body(), idOf(request));
+    return this.#write(request, 'pause', (id) => this.#deps.deployments.pause(id, isPaused));
+  }
+
+  async fail(request: ApiRequest): Promise<Reply> {
+    // The body is ignored, but its size limit applies.
+    await request.body();
+    return this.#write(request, 'fail', (id, author) => this.#deps.deployments.fail(id, author));
+  }
+
+  async setHealth(request: ApiRequest): Promise<Reply> {
+    const health = decodeHealth(await request.body(), idOf(request));
+    return this.#write(request, 'allocation-health', (id, author) =>
+      this.#deps.deployments.setHealth(id, health, author),
+    );
+  }
+
+  async unblock(request: ApiRequest): Promise<Reply> {
+    demandUnblock(await request.body(), idOf(request));
+    return this.#write(request, 'unblock', async (id) => {
+      const deployment = this.#deps.state.snapshot().get(DEPLOYMENTS, id);
+      if (deployment !== undefined && isActiveDeployment(deployment)) return NOTHING_WRITTEN;
+      throw regionError('DEPLOYMENT_REFUSED', "can't unblock terminal deployment");
+    });
+  }
+
+  /** Authorizes a write in the namespace of the deployment, and runs it. */
+  async #write(request: ApiRequest, action: DeploymentAction, write: Write): Promise<Reply> {
+    const id = idOf(request);
+    const deployment = this.#deps.state.snapshot().get(DEPLOYMENTS, id);
+    if (deployment === undefined) throw regionError('DEPLOYMENT_NOT_FOUND');
+    await request.demand(anyOf(deployment.namespace, capabilitiesFor(action)));
+    const { index, ...written } = await asAuthor(request, (author) => write(id, author));
+    return json(
+      {
+        EvalID: written.evalId,
+        EvalCreateIndex: written.evalCreateIndex,
+        DeploymentModifyIndex: written.deploymentModifyIndex,
+        RevertedJobVersion: written.revertedJobVersion ?? null,
+        Index: index,
+      },
+      { 'X-Nomad-Index': `${index}` },
+    );
+  }
+}
+
+const idOf = ({ path }: Pick<ApiRequest, 'path'>): string => (path['id'] ?? '').toLowerCase();
+
+/** Deployments in namespaces that the caller may not read appear not to exist. */
+const mayRead = (acl: Acl, { namespace }: Deployment): boolean => acl.allowNamespaceOperation(namespace, READ_JOB);

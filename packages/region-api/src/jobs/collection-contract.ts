@@ -1,0 +1,44 @@
+import { decidedLater, defineContract, flagParameter, inNamespace } from '@steppe/http';
+import { FLAG, listOf, NAMESPACE } from '@steppe/http/schema';
+import { COMMON } from './common-contract.js';
+import { JOB_COUNT, JOB_STUB, JOB_WRITTEN, REGISTER_REQUEST } from './schemas.js';
+import { VOLUME_RIGHTS } from './volume-rights.js';
+
+const REGISTER = decidedLater(`NsOpAnyOf(namespace of the job, submit-job, register-job), ${VOLUME_RIGHTS}`);
+
+/** Lists, counts and registers jobs. */
+export const COLLECTION_ROUTES = {
+  list: defineContract({
+    ...COMMON,
+    path: '/v1/jobs',
+    methods: ['GET'],
+    summary: 'List jobs.',
+    describes: { query: { ...NAMESPACE, meta: FLAG }, blocks: true, isPaged: true, reply: listOf(JOB_STUB) },
+    acl: inNamespace('list-jobs'),
+    parameters: (query) => ({ meta: flagParameter(query, 'meta') }),
+  }),
+  count: defineContract({
+    ...COMMON,
+    path: '/v1/jobs/counts',
+    methods: ['GET'],
+    summary: 'Count the jobs of each status.',
+    describes: { query: NAMESPACE, blocks: true, reply: listOf(JOB_COUNT) },
+    acl: inNamespace('list-jobs'),
+  }),
+  register: defineContract({
+    ...COMMON,
+    path: '/v1/jobs',
+    methods: ['PUT', 'POST'],
+    summary: 'Register a job; requires permission in its namespace.',
+    describes: { query: NAMESPACE, body: REGISTER_REQUEST, reply: JOB_WRITTEN },
+    acl: REGISTER,
+  }),
+  registerById: defineContract({
+    ...COMMON,
+    path: '/v1/job/:id+',
+    methods: ['PUT', 'POST'],
+    summary: 'Register the job with this id.',
+    describes: { query: NAMESPACE, body: REGISTER_REQUEST, reply: JOB_WRITTEN },
+    acl: REGISTER,
+  }),
+};

@@ -1,0 +1,71 @@
+import type { Job } from '@steppe/domain';
+import { JOB_WIRE } from '@steppe/domain';
+import type { ApiRequest, Reply, RouteHandlers } from '@steppe/http';
+import { namespaceOf } from '@steppe/http';
+import type { JobRegistry, StateReads } from '@steppe/region';
+import { jobOfRow } from '@steppe/region';
+import { ALLOCATIONS, EVALUATIONS, JOB_CHILDREN, JOB_VERSIONS, JOBS, readList } from '@steppe/state';
+import { listQuery } from '../shared/read-options.js';
+import { TableList } from '../shared/table-list.js';
+import { allowedJob } from './allowed-job.js';
+import type { COLLECTION_ROUTES } from './collection-contract.js';
+import { asAuthor } from './job-author.js';
+import { demandJobId } from './job-requests.js';
+import { jobStub, jobWritten } from './job-shapes.js';
+
+interface CollectionHandlersDeps {
+  readonly reads: StateReads;
+  readonly jobs: JobRegistry;
+}
+
+/** A caller needs one of these capabilities to register a job. */
+const REGISTER_RIGHTS = ['submit-job', 'register-job'];
+
+export function collectionHandlers({ reads, jobs }: CollectionHandlersDeps): RouteHandlers<typeof COLLECTION_ROUTES> {
+  const listed = new TableList(
+    { waitsFor: [JOBS, ALLOCATIONS, EVALUATIONS], alsoReads: [JOB_VERSIONS, JOB_CHILDREN], operation: 'list-jobs' },
+    { reads },
+  );
+  const counted = new TableList({ waitsFor: [JOBS], operation: 'list-jobs' }, { reads });
+
+  async function register(request: ApiRequest, id: string | undefined): Promise<Reply> {
+    const check = (given: Job): void => demandJobId(given, id);
+    const { job, ...options } = await allowedJob(request, { rights: REGISTER_RIGHTS, check });
+    return jobWritten(await asAuthor(request, (author) => jobs.register(job, { ...options, ...author })));
+  }
+
+  return {
+    list: (request) => {
+      const { meta } = request.parameters;
+      return listed.reply(request, [meta], ({ snapshot, index, isVisible }) => {
+        const { prefix, ...list } = listQuery(request.common);
+        const named = namespaceOf(request.query);
+        const { rows, nextToken } = readList(
+          snapshot,
+          JOBS,
+          { ...list, prefix: named === '*' ? '' : `${named}/${prefix}` },
+          {
+            where: ({ namespace, id }) => isVisible(namespace) && id.startsWith(prefix ?? ''),
+            view: (row, fields) => JOB_WIRE.encodeFields(jobOfRow(snapshot, row), fields),
+          },
+        );
+        const stubs = rows.map((row) => {
+          const job = jobOfRow(snapshot, row);
+          return { ...jobStub(snapshot, job, index), ...(meta ? { Meta: job.meta } : {}) };
+        });
+        return { rows: stubs, nextToken };
+      });
+    },
+
+    count: (request) =>
+      counted.reply(request, [], ({ snapshot, isVisible }) => {
+        const counts = new Map<string, number>();
+        for (const { namespace, status } of snapshot.rows(JOBS))
+          if (isVisible(namespace)) counts.set(status, (counts.get(status) ?? 0) + 1);
+        return { rows: [...counts].map(([Status, Count]) => ({ Status, Count })), nextToken: undefined };
+      }),
+
+    register: (request) => register(request, undefined),
+    registerById: (request) => register(request, request.path['id']),
+  };
+}

@@ -1,0 +1,44 @@
+import { DEPLOYMENT_WIRE } from '@steppe/domain';
+import type { ApiRequest, RouteHandlers } from '@steppe/http';
+import { flagParameter, json } from '@steppe/http';
+import type { StateReads } from '@steppe/region';
+import { deploymentsOfJob, latestDeployment, readJob } from '@steppe/region';
+import type { StateSnapshot } from '@steppe/state';
+import { DEPLOYMENTS, jobKey, JOBS } from '@steppe/state';
+import type { StateRead } from '../shared/cluster-view.js';
+import { readHeaders } from '../shared/read-headers.js';
+import { readAround } from '../shared/scheduling-reads.js';
+import type { DEPLOYMENT_ROUTES } from './deployment-contract.js';
+import { keyOf } from './job-in-path.js';
+
+interface DeploymentHandlersDeps {
+  readonly reads: StateReads;
+}
+
+export function deploymentHandlers({ reads }: DeploymentHandlersDeps): RouteHandlers<typeof DEPLOYMENT_ROUTES> {
+  const read = (request: ApiRequest): Promise<StateRead<StateSnapshot>> =>
+    readAround(reads, request, { table: JOBS, key: jobKey(keyOf(request)), also: DEPLOYMENTS });
+
+  return {
+    latestDeployment: async (request) => {
+      const found = await read(request);
+      const job = readJob(found.value, keyOf(request));
+      const newest = job && latestDeployment(found.value, job);
+      return json(newest === undefined ? null : DEPLOYMENT_WIRE.encode(newest), readHeaders(found));
+    },
+
+    deployments: async (request) => {
+      const all = flagParameter(request.query, 'all');
+      const found = await read(request);
+      const job = readJob(found.value, keyOf(request));
+      const shown = [...deploymentsOfJob(found.value, keyOf(request))]
+        // An earlier job may have had the same id.
+        .filter(({ jobCreateIndex }) => all || jobCreateIndex === job?.createIndex)
+        .toSorted((a, b) => a.createIndex - b.createIndex);
+      return json(
+        shown.map((each) => DEPLOYMENT_WIRE.encode(each)),
+        readHeaders(found),
+      );
+    },
+  };
+}

@@ -1,0 +1,156 @@
+import type { Allocation, Evaluation, Job } from '@steppe/domain';
+import { EVALUATION_WIRE, JOB_SUBMISSION_WIRE, JOB_WIRE } from '@steppe/domain';
+import type { ApiRequest, RouteHandlers } from '@steppe/http';
+import { flagParameter, json } from '@steppe/http';
+import type { JobRegistry, StateReads } from '@steppe/region';
+import { allocationsOfJob, evaluationsOfJob, jobSummary, readJob } from '@steppe/region';
+import type { StateSnapshot } from '@steppe/state';
+import {
+  ALLOCATIONS,
+  EVALUATIONS,
+  JOB_SUBMISSIONS,
+  jobKey,
+  JOBS,
+  jobVersionKey,
+  SCALING_EVENTS,
+  SERVICES,
+} from '@steppe/state';
+import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
+import { encodeServicesOfJob } from '../services/service-routes.js';
+import type { StateRead } from '../shared/cluster-view.js';
+import { readHeaders } from '../shared/read-headers.js';
+import { readAround, readTables } from '../shared/scheduling-reads.js';
+import { jobError } from './errors.js';
+import { asAuthor } from './job-author.js';
+import type { JOB_ROUTES } from './job-contract.js';
+import { jobIn, keyOf } from './job-in-path.js';
+import { decodeEvaluate, decodeRevert, decodeScale, integerParameter, submissionVersion } from './job-requests.js';
+import { scaleStatus } from './job-scale-status.js';
+import { jobWritten } from './job-shapes.js';
+
+interface JobHandlersDeps {
+  readonly reads: StateReads;
+  readonly jobs: JobRegistry;
+}
+
+export const jobHandlers = ({ reads, jobs }: JobHandlersDeps): RouteHandlers<typeof JOB_ROUTES> => ({
+  read: async (request) => {
+    const read = await readJobRow(reads, request);
+    return json(JOB_WIRE.encode(jobIn(read.value, request)), readHeaders(read));
+  },
+
+  deregister: async (request) => {
+    const { query } = request;
+    const options = {
+      purge: flagParameter(query, 'purge'),
+      evalPriority: integerParameter(query, 'eval_priority'),
+      noShutdownDelay: flagParameter(query, 'no_shutdown_delay'),
+    };
+    const write = await jobs.deregister(keyOf(request), options);
+    // Nomad: also names the index if the job has no evaluations, because it is only launched.
+    return jobWritten({ ...write, evalCreateIndex: write.evalCreateIndex || write.jobModifyIndex });
+  },
+
+  allocations: async (request) => {
+    const all = flagParameter(request.query, 'all');
+    const read = await readTables(reads, request, [ALLOCATIONS]);
+    const key = keyOf(request);
+    const job = readJob(read.value, key);
+    const allocations = inOrder(allocationsOfJob(read.value, key));
+    // Allocations of an earlier job with the same id have an older job index.
+    const own = all || job === undefined ? allocations : allocations.filter((each) => isOf(each, job));
+    const options = { taskStates: true, resources: false };
+    return json(
+      own.map((each) => encodeAllocationStub(each, options)),
+      readHeaders(read),
+    );
+  },
+
+  evaluations: async (request) => {
+    const read = await readTables(reads, request, [EVALUATIONS]);
+    const evaluations = inOrder(evaluationsOfJob(read.value, keyOf(request)));
+    return json(
+      evaluations.map((each) => EVALUATION_WIRE.encodeSparse(each)),
+      readHeaders(read),
+    );
+  },
+
+  summary: async (request) => {
+    const read = await readTables(reads, request, [JOBS, ALLOCATIONS, EVALUATIONS]);
+    return json(jobSummary(read.value, jobIn(read.value, request), read.index), readHeaders(read));
+  },
+
+  submission: async (request) => {
+    const version = submissionVersion(request.query);
+    const key = keyOf(request);
+    const read = await readAround(reads, request, {
+      table: JOB_SUBMISSIONS,
+      key: jobVersionKey(key, version),
+    });
+    const submission = read.value.get(JOB_SUBMISSIONS, jobVersionKey(key, version));
+    if (submission === undefined) throw jobError('JOB_SOURCE_UNKNOWN');
+    return json(
+      {
+        ...JOB_SUBMISSION_WIRE.encode(submission),
+        Namespace: key.namespace,
+        JobID: key.id,
+        Version: version,
+        JobModifyIndex: submission.modifyIndex,
+      },
+      readHeaders(read),
+    );
+  },
+
+  services: async (request) => {
+    const read = await readTables(reads, request, [SERVICES]);
+    return json(encodeServicesOfJob(read.value, jobIn(read.value, request)), readHeaders(read));
+  },
+
+  actions: async (request) => {
+    const read = await readJobRow(reads, request);
+    return json(actionsOf(jobIn(read.value, request)), readHeaders(read));
+  },
+
+  evaluate: async (request) => {
+    const key = keyOf(request);
+    return jobWritten(await jobs.evaluate(key, decodeEvaluate(await request.body(), key.id)));
+  },
+
+  revert: async (request) => {
+    const key = keyOf(request);
+    const options = decodeRevert(await request.body(), key.id);
+    return jobWritten(await asAuthor(request, (author) => jobs.revert(key, { ...options, ...author })));
+  },
+
+  scale: async (request) => {
+    const key = keyOf(request);
+    const options = decodeScale(await request.body(), key);
+    return jobWritten(await asAuthor(request, (author) => jobs.scale(key, { ...options, ...author })));
+  },
+
+  scaleStatus: async (request) => {
+    const read = await readTables(reads, request, [JOBS, ALLOCATIONS, SCALING_EVENTS]);
+    return json(scaleStatus(read.value, jobIn(read.value, request)), readHeaders(read));
+  },
+});
+
+const readJobRow = (reads: StateReads, request: ApiRequest): Promise<StateRead<StateSnapshot>> =>
+  readAround(reads, request, { table: JOBS, key: jobKey(keyOf(request)) });
+
+const inOrder = <T extends Allocation | Evaluation>(rows: Iterable<T>): readonly T[] =>
+  [...rows].toSorted((a, b) => a.createIndex - b.createIndex);
+
+const actionsOf = ({ taskGroups }: Job) =>
+  taskGroups.flatMap((group) =>
+    group.tasks.flatMap((task) =>
+      task.actions.map(({ name, command, args }) => ({
+        Name: name,
+        Command: command,
+        Args: args.length === 0 ? null : args,
+        TaskName: task.name,
+        TaskGroupName: group.name,
+      })),
+    ),
+  );
+
+const isOf = ({ jobModifyIndex }: Allocation, { createIndex }: Job): boolean => jobModifyIndex >= createIndex;

@@ -1,0 +1,44 @@
+import { defineContract, inNamespace } from '@steppe/http';
+import { NAMESPACE, TEXT } from '@steppe/http/schema';
+import { COMMON } from './common-contract.js';
+import { DISPATCH_REQUEST } from './request-schemas.js';
+import { DISPATCHED, FORCED } from './schemas.js';
+import { withVolumeRights } from './volume-rights.js';
+
+const DISPATCH = {
+  ...NAMESPACE,
+  idempotency_token: { ...TEXT, description: 'A second request with the same text launches nothing.' },
+};
+
+/** Launches periodic and parameterized jobs. */
+export const LAUNCH_ROUTES = {
+  forcePeriodic: defineContract({
+    ...COMMON,
+    path: '/v1/job/:id+/periodic/force',
+    methods: ['PUT', 'POST'],
+    summary: 'Launch a periodic job now.',
+    describes: { query: NAMESPACE, reply: FORCED },
+    acl: withVolumeRights(inNamespace('dispatch-job', 'submit-job', 'force-periodic-job')),
+  }),
+  dispatch: defineContract({
+    ...COMMON,
+    path: '/v1/job/:id+/dispatch',
+    methods: ['PUT', 'POST'],
+    summary: 'Run a parameterized job with a payload and metadata.',
+    describes: { query: DISPATCH, body: DISPATCH_REQUEST, reply: DISPATCHED },
+    acl: withVolumeRights(inNamespace('dispatch-job')),
+  }),
+  dispatchPayload: defineContract({
+    ...COMMON,
+    path: '/v1/job/:id+/dispatch/payload',
+    methods: ['PUT', 'POST'],
+    summary: 'Run a parameterized job with the body of the request as its payload.',
+    describes: {
+      query: DISPATCH,
+      body: { media: 'application/octet-stream' },
+      bodyIsOptional: true,
+      reply: DISPATCHED,
+    },
+    acl: withVolumeRights(inNamespace('dispatch-job')),
+  }),
+};

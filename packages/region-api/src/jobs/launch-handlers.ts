@@ -1,0 +1,48 @@
+import type { ApiRequest, Reply, RouteHandlers } from '@steppe/http';
+import { apiError, json, jsonBody } from '@steppe/http';
+import type { DispatchRequest, JobDispatches, PeriodicJobs } from '@steppe/region';
+import { asAuthor } from './job-author.js';
+import { keyOf } from './job-in-path.js';
+import type { LAUNCH_ROUTES } from './launch-contract.js';
+import { DISPATCH_WIRE } from './request-schemas.js';
+
+interface LaunchHandlersDeps {
+  readonly periodic: PeriodicJobs;
+  readonly dispatches: JobDispatches;
+}
+
+export function launchHandlers({ periodic, dispatches }: LaunchHandlersDeps): RouteHandlers<typeof LAUNCH_ROUTES> {
+  async function dispatch(request: ApiRequest, given: Omit<DispatchRequest, 'idempotencyToken'>): Promise<Reply> {
+    const idempotencyToken = request.query.get('idempotency_token');
+    const { jobId, evalId, evalCreateIndex, jobCreateIndex, index } = await asAuthor(request, (author) =>
+      dispatches.dispatch(keyOf(request), { ...given, idempotencyToken }, author),
+    );
+    return written(
+      { DispatchedJobID: jobId, EvalID: evalId, EvalCreateIndex: evalCreateIndex, JobCreateIndex: jobCreateIndex },
+      index,
+    );
+  }
+
+  return {
+    forcePeriodic: async (request) => {
+      const { evalId, evalCreateIndex, index } = await asAuthor(request, (author) =>
+        periodic.force(keyOf(request), author),
+      );
+      return written({ EvalID: evalId, EvalCreateIndex: evalCreateIndex }, index);
+    },
+
+    dispatch: async (request) => {
+      const { jobId, payload = '', ...rest } = DISPATCH_WIRE.decode(jsonBody(await request.body()), 'Request');
+      if (jobId !== '' && jobId !== request.path['id']) throw apiError('JOB_REQUEST_INVALID', 'Job ID does not match');
+      return dispatch(request, { ...rest, payload });
+    },
+
+    dispatchPayload: async (request) => {
+      const payload = (await request.body()).toString('base64');
+      return dispatch(request, { payload, meta: {}, idPrefix: '', priority: 0 });
+    },
+  };
+}
+
+const written = (fields: object, index: number): Reply =>
+  json({ ...fields, Index: index }, { 'X-Nomad-Index': `${index}` });

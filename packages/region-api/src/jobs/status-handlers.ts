@@ -1,0 +1,121 @@
+import type { Allocation, Deployment, Job } from '@steppe/domain';
+import { isActiveDeployment, isCanarying, isLaunchedOnly, JOB_WIRE, unixNanoseconds } from '@steppe/domain';
+import type { RouteHandlers } from '@steppe/http';
+import { apiError, json, jsonBody } from '@steppe/http';
+import type { StateReads } from '@steppe/region';
+import { allocationsOfJob, childrenOf, jobOfRow, latestDeployment, readJob } from '@steppe/region';
+import type { JobRow, StateReader } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, JOB_VERSIONS, JOBS, modificationOrder, readList } from '@steppe/state';
+import { readHeaders } from '../shared/read-headers.js';
+import { listQuery } from '../shared/read-options.js';
+import { readTables } from '../shared/scheduling-reads.js';
+import { TableList } from '../shared/table-list.js';
+import { SELECTION_WIRE } from './request-schemas.js';
+import type { STATUS_ROUTES } from './status-contract.js';
+
+interface StatusHandlersDeps {
+  readonly reads: StateReads;
+}
+
+const READ_JOB = 'read-job';
+/** Their changes end a blocking query. */
+const CHANGES = [JOBS, ALLOCATIONS, DEPLOYMENTS];
+const BY_CHANGE = modificationOrder<JobRow>('modified');
+
+export function statusHandlers({ reads }: StatusHandlersDeps): RouteHandlers<typeof STATUS_ROUTES> {
+  const listed = new TableList({ waitsFor: CHANGES, alsoReads: [JOB_VERSIONS], operation: READ_JOB }, { reads });
+
+  return {
+    listStatuses: (request) => {
+      const { includeChildren } = request.parameters;
+      return listed.reply(request, [includeChildren], ({ snapshot: reader, isVisible }) => {
+        const { prefix: _, reverse = false, ...query } = listQuery(request.common);
+        const { rows, nextToken } = readList(
+          reader,
+          JOBS,
+          { ...query, reverse: !reverse },
+          {
+            order: BY_CHANGE,
+            where: (row) => isVisible(row.namespace) && (includeChildren || jobOfRow(reader, row).parentId === ''),
+            view: (row, fields) => JOB_WIRE.encodeFields(jobOfRow(reader, row), fields),
+          },
+        );
+        return { rows: rows.map((row) => encodeStatus(reader, jobOfRow(reader, row))), nextToken };
+      });
+    },
+
+    selectStatuses: async (request) => {
+      const { jobs } = SELECTION_WIRE.decode(jsonBody(await request.body()), 'Request');
+      if (jobs.length === 0) throw apiError('JOB_REQUEST_INVALID', 'no jobs in request');
+      const read = await readTables(reads, request, CHANGES);
+      const acl = await request.permissions();
+      const found = jobs.flatMap((key) => {
+        if (!acl.allowNamespaceOperation(key.namespace, READ_JOB)) return [];
+        return readJob(read.value, key) ?? [];
+      });
+      return json(
+        found.map((job) => encodeStatus(read.value, job)),
+        readHeaders(read),
+      );
+    },
+  };
+}
+
+function encodeStatus(reader: StateReader, job: Job) {
+  const allocations = [...allocationsOfJob(reader, job)];
+  return {
+    Allocs: allocations.length === 0 ? null : allocations.map(encodeAllocation),
+    ChildStatuses: isLaunchedOnly(job) ? Array.from(childrenOf(reader, job), ({ status }) => status) : null,
+    Datacenters: job.datacenters,
+    GroupCountSum: job.taskGroups.reduce((sum, { count }) => sum + (count ?? 1), 0),
+    ID: job.id,
+    IsPack: Object.hasOwn(job.meta, 'pack.name'),
+    LatestDeployment: encodeDeployment(latestDeployment(reader, job)),
+    ModifyIndex: job.modifyIndex,
+    Name: job.name,
+    Namespace: job.namespace,
+    NodePool: job.nodePool,
+    ParentID: job.parentId,
+    Priority: job.priority,
+    Status: job.status,
+    Stop: job.stop,
+    SubmitTime: unixNanoseconds(job.submitTimeMs),
+    Type: job.type,
+    Version: job.version,
+  };
+}
+
+const encodeAllocation = ({
+  id,
+  nodeId,
+  taskGroup,
+  clientStatus,
+  jobVersion,
+  followupEvalId,
+  deploymentStatus,
+}: Allocation) => ({
+  ClientStatus: clientStatus,
+  DeploymentStatus: { Canary: deploymentStatus?.canary ?? false, Healthy: deploymentStatus?.healthy ?? null },
+  FollowupEvalID: followupEvalId,
+  Group: taskGroup,
+  HasPausedTask: false,
+  ID: id,
+  JobVersion: jobVersion,
+  NodeID: nodeId,
+});
+
+function encodeDeployment(deployment: Deployment | undefined) {
+  if (deployment === undefined) return null;
+  const isActive = isActiveDeployment(deployment);
+  const waiting = isActive ? Object.values(deployment.taskGroups).filter(isCanarying) : [];
+  return {
+    // Nomad: also if no group waits for promotion.
+    AllAutoPromote: isActive && waiting.every(({ autoPromote }) => autoPromote),
+    ID: deployment.id,
+    IsActive: isActive,
+    JobVersion: deployment.jobVersion,
+    RequiresPromotion: waiting.length > 0,
+    Status: deployment.status,
+    StatusDescription: deployment.statusDescription,
+  };
+}

@@ -1,0 +1,66 @@
+import { NAMESPACE_WIRE } from '@steppe/domain';
+import type { ApiRequest, Reply } from '@steppe/http';
+import { empty, json, jsonBody } from '@steppe/http';
+import type { Namespaces, StateReads } from '@steppe/region';
+import { namespacesOf, regionError } from '@steppe/region';
+import { compileFilter, NAMESPACES } from '@steppe/state';
+import type { HandlersOf } from '../resource.js';
+import { readHeaders } from '../shared/read-headers.js';
+import { readTables } from '../shared/scheduling-reads.js';
+import type { NAMESPACES_API } from './contract.js';
+
+interface NamespaceHandlersDeps {
+  readonly reads: StateReads;
+  readonly namespaces: Namespaces;
+}
+
+export class NamespaceHandlers implements HandlersOf<typeof NAMESPACES_API> {
+  readonly #deps: NamespaceHandlersDeps;
+
+  constructor(deps: NamespaceHandlersDeps) {
+    this.#deps = deps;
+  }
+
+  async list(request: ApiRequest): Promise<Reply> {
+    const read = await readTables(this.#deps.reads, request, [NAMESPACES]);
+    const acl = await request.permissions();
+    const { prefix, filter } = request.common;
+    const matches = filter === '' ? undefined : compileFilter(filter);
+    const shown = namespacesOf(read.value)
+      .filter(({ name }) => name.startsWith(prefix) && acl.allowNamespace(name))
+      .map((each) => NAMESPACE_WIRE.encode(each))
+      .filter((each) => matches?.matches(each) !== false);
+    return json(shown, readHeaders(read));
+  }
+
+  upsert(request: ApiRequest): Promise<Reply> {
+    return this.#upsert(request, undefined);
+  }
+
+  async read(request: ApiRequest): Promise<Reply> {
+    const read = await readTables(this.#deps.reads, request, [NAMESPACES]);
+    const namespace = namespacesOf(read.value).find(({ name }) => name === nameOf(request));
+    if (namespace === undefined) throw regionError('NAMESPACE_NOT_FOUND');
+    return json(NAMESPACE_WIRE.encode(namespace), readHeaders(read));
+  }
+
+  upsertByName(request: ApiRequest): Promise<Reply> {
+    return this.#upsert(request, nameOf(request));
+  }
+
+  async delete(request: ApiRequest): Promise<Reply> {
+    return done(await this.#deps.namespaces.delete(nameOf(request)));
+  }
+
+  async #upsert(request: ApiRequest, name: string | undefined): Promise<Reply> {
+    const namespace = NAMESPACE_WIRE.decode(jsonBody(await request.body()), 'Namespace');
+    if (name !== undefined && namespace.name !== name) {
+      throw regionError('NAMESPACE_REFUSED', 'Namespace name does not match request path');
+    }
+    return done(await this.#deps.namespaces.upsert(namespace));
+  }
+}
+
+const nameOf = ({ path }: Pick<ApiRequest, 'path'>): string => path['name'] ?? '';
+
+const done = ({ index }: { readonly index: number }): Reply => empty(200, { 'X-Nomad-Index': `${index}` });

@@ -1,0 +1,109 @@
+import { ALL_NODE_POOL, NODE_POOL_WIRE } from '@steppe/domain';
+import type { ApiRequest, Reply } from '@steppe/http';
+import { empty, json, jsonBody } from '@steppe/http';
+import type { NodePools, StateReads } from '@steppe/region';
+import { jobOfRow, nodePoolsOf, regionError } from '@steppe/region';
+import type { StateSnapshot } from '@steppe/state';
+import { ALLOCATIONS, compileFilter, EVALUATIONS, JOBS, NODE_POOLS, NODES } from '@steppe/state';
+import { jobStub } from '../jobs/job-shapes.js';
+import type { NodeStubOptions } from '../nodes/node-stub.js';
+import { nodeStub } from '../nodes/node-stub.js';
+import type { HandlersOf } from '../resource.js';
+import { readHeaders } from '../shared/read-headers.js';
+import { readTables, visibleNamespaces } from '../shared/scheduling-reads.js';
+import type { NODE_POOLS_API } from './contract.js';
+
+interface NodePoolHandlersDeps {
+  readonly reads: StateReads;
+  readonly pools: NodePools;
+}
+
+export class NodePoolHandlers implements HandlersOf<typeof NODE_POOLS_API> {
+  readonly #deps: NodePoolHandlersDeps;
+
+  constructor(deps: NodePoolHandlersDeps) {
+    this.#deps = deps;
+  }
+
+  async list(request: ApiRequest): Promise<Reply> {
+    const read = await readTables(this.#deps.reads, request, [NODE_POOLS]);
+    const acl = await request.permissions();
+    const { prefix, filter, nextToken, perPage, reverse } = request.common;
+    const matches = filter === '' ? undefined : compileFilter(filter);
+    const all = reverse ? nodePoolsOf(read.value).toReversed() : nodePoolsOf(read.value);
+    const pools = all
+      .filter(({ name }) => name.startsWith(prefix))
+      .filter(({ name }) => (reverse && nextToken !== '' ? name <= nextToken : name >= nextToken))
+      .filter(({ name }) => acl.allowNodePoolOperation(name, 'read'))
+      .filter((pool) => matches?.matches(NODE_POOL_WIRE.encode(pool)) !== false);
+    const shown = perPage > 0 ? pools.slice(0, perPage) : pools;
+    const next = pools[shown.length]?.name;
+    return json(
+      shown.map((pool) => NODE_POOL_WIRE.encode(pool)),
+      readHeaders(read, next),
+    );
+  }
+
+  upsert(request: ApiRequest): Promise<Reply> {
+    return this.#upsert(request, undefined);
+  }
+
+  async read(request: ApiRequest): Promise<Reply> {
+    const read = await readTables(this.#deps.reads, request, [NODE_POOLS]);
+    return json(NODE_POOL_WIRE.encode(poolIn(read.value, request)), readHeaders(read));
+  }
+
+  upsertByName(request: ApiRequest): Promise<Reply> {
+    return this.#upsert(request, nameOf(request));
+  }
+
+  async delete(request: ApiRequest): Promise<Reply> {
+    return done(await this.#deps.pools.delete(nameOf(request)));
+  }
+
+  async jobs(request: ApiRequest): Promise<Reply> {
+    const read = await readTables(this.#deps.reads, request, [JOBS, ALLOCATIONS, EVALUATIONS]);
+    const isVisible = await visibleNamespaces(request, 'list-jobs');
+    const acl = await request.permissions();
+    const { name } = poolIn(read.value, request);
+    const jobs = read.value
+      .rows(JOBS)
+      .filter(({ namespace }) => isVisible(namespace) && acl.allowNamespaceOperation(namespace, 'list-jobs'))
+      .map((row) => jobOfRow(read.value, row))
+      .filter(({ nodePool }) => nodePool === name);
+    return json(
+      jobs.map((job) => jobStub(read.value, job, read.index)),
+      readHeaders(read),
+    );
+  }
+
+  async nodes(request: ApiRequest<NodeStubOptions>): Promise<Reply> {
+    const read = await readTables(this.#deps.reads, request, [NODES]);
+    const { name } = poolIn(read.value, request);
+    const nodes = read.value.rows(NODES).filter(({ nodePool }) => name === ALL_NODE_POOL || nodePool === name);
+    return json(
+      nodes.map((node) => nodeStub(node, request.parameters)),
+      readHeaders(read),
+    );
+  }
+
+  async #upsert(request: ApiRequest, name: string | undefined): Promise<Reply> {
+    const pool = NODE_POOL_WIRE.decode(jsonBody(await request.body()), 'NodePool');
+    if (name !== undefined && pool.name !== name) {
+      throw regionError('NODE_POOL_REFUSED', 'Node pool name does not match request path');
+    }
+    await request.demand({ check: 'PoolOp', pool: pool.name, operation: 'write' });
+    return done(await this.#deps.pools.upsert(pool));
+  }
+}
+
+const nameOf = ({ path }: Pick<ApiRequest, 'path'>): string => path['name'] ?? '';
+
+/** @throws NODE_POOL_NOT_FOUND */
+function poolIn(snapshot: StateSnapshot, request: ApiRequest) {
+  const pool = nodePoolsOf(snapshot).find(({ name }) => name === nameOf(request));
+  if (pool === undefined) throw regionError('NODE_POOL_NOT_FOUND');
+  return pool;
+}
+
+const done = ({ index }: { readonly index: number }): Reply => empty(200, { 'X-Nomad-Index': `${index}` });

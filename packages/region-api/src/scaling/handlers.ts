@@ -1,0 +1,77 @@
+import type { AclCheck } from '@steppe/acl';
+import type { ScalingPolicy } from '@steppe/domain';
+import { SCALING_WIRE } from '@steppe/domain';
+import type { ApiRequest, Reply } from '@steppe/http';
+import { anyOf, json, namespaceOf } from '@steppe/http';
+import type { StateReads } from '@steppe/region';
+import { readList, SCALING_POLICIES } from '@steppe/state';
+import type { HandlersOf } from '../resource.js';
+import { readHeaders } from '../shared/read-headers.js';
+import { listQuery } from '../shared/read-options.js';
+import { readAround, readTables } from '../shared/scheduling-reads.js';
+import { FALLBACK, LIST, READ } from './capabilities.js';
+import type { SCALING_API } from './contract.js';
+import { scalingError } from './errors.js';
+
+interface ScalingHandlersDeps {
+  readonly reads: StateReads;
+}
+
+export class ScalingHandlers implements HandlersOf<typeof SCALING_API> {
+  readonly #deps: ScalingHandlersDeps;
+
+  constructor(deps: ScalingHandlersDeps) {
+    this.#deps = deps;
+  }
+
+  async list(request: ApiRequest): Promise<Reply> {
+    const read = await readTables(this.#deps.reads, request, [SCALING_POLICIES]);
+    const { query, common } = request;
+    const [jobId, type, named] = [query.get('job'), query.get('type'), namespaceOf(query)];
+    const { acl } = await request.caller();
+    const mayUse = (namespace: string, capability: string): boolean =>
+      acl.allowNamespaceOperation(namespace, capability);
+    const isVisible = (namespace: string): boolean =>
+      named === '*'
+        ? mayUse(namespace, LIST) || FALLBACK.every((each) => mayUse(namespace, each))
+        : namespace === named;
+    const { rows, nextToken } = readList(read.value, SCALING_POLICIES, listQuery(common), {
+      where: (policy) =>
+        isVisible(namespaceIn(policy)) &&
+        (jobId === '' || policy.target['Job'] === jobId) &&
+        (type === '' || policy.type === type),
+      view: encodePolicy,
+    });
+    return json(rows.map(encodeStub), readHeaders(read, nextToken));
+  }
+
+  async read(request: ApiRequest): Promise<Reply> {
+    const key = request.path['id'] ?? '';
+    const read = await readAround(this.#deps.reads, request, { table: SCALING_POLICIES, key });
+    const policy = read.value.get(SCALING_POLICIES, key);
+    if (policy === undefined) throw scalingError('SCALING_POLICY_UNKNOWN');
+    for (const check of checksFor(namespaceIn(policy), READ)) await request.demand(check);
+    return json(encodePolicy(policy), readHeaders(read));
+  }
+}
+
+/** The checks that a caller must pass to use a capability for scaling policies in a namespace. */
+const checksFor = (namespace: string, capability: string): readonly AclCheck[] =>
+  FALLBACK.map((other) => anyOf(namespace, [capability, other]));
+
+const namespaceIn = ({ target }: ScalingPolicy): string => target['Namespace'] ?? '';
+
+/** The target already contains the namespace. */
+function encodePolicy(policy: ScalingPolicy): object {
+  const { Namespace: _, ...shown } = SCALING_WIRE.encode(policy);
+  return shown;
+}
+
+const encodeStub = ({ id, enabled, type, target, createIndex, modifyIndex }: ScalingPolicy) => ({
+  ID: id,
+  Enabled: enabled,
+  Type: type,
+  Target: target,
+  CreateIndex: createIndex,
+  ModifyIndex: modifyIndex,
+});
