@@ -179,6 +179,15 @@ describe.each(['none', 'certificates'] as const)('requests that name another age
     }
   });
 
+  test('a client has a server parse job files, up to the same size', async () => {
+    const parse = (commentBytes: number) => {
+      const JobHCL = `# ${'x'.repeat(commentBytes)}\njob "large" {}`;
+      return cluster.workers[0].request('/v1/jobs/parse', { method: 'PUT', body: JSON.stringify({ JobHCL }) });
+    };
+    expect((await parse(1.5 * 1024 * 1024)).json()).toMatchObject({ ID: 'large' });
+    expect(await parse(2 * 1024 * 1024)).toMatchObject({ status: 413, text: expect.stringContaining('2 MiB') });
+  }, 30_000);
+
   test('snapshots are taken from and restored to the named region', async () => {
     const { south, workers } = cluster;
     const path = '/v1/operator/snapshot?region=elsewhere';

@@ -26,10 +26,10 @@ export type Injected<D extends Dependencies> = {
  * Completes a binding as a singleton. The types of the factory's dependencies are inferred from their tokens.
  * @example provide(bind(Variables), { state: StateStore, clock: Clock }, (deps) => new Variables(deps));
  */
-export function provide<T, const D extends Dependencies, const Service extends T>(
+export function provide<T, const D extends Dependencies>(
   binding: BindToFluentSyntax<T>,
   dependencies: D,
-  create: (deps: Injected<D>) => Service,
+  create: NoInfer<(deps: Injected<D>) => T>,
 ): void {
   const named = Object.entries(dependencies).map(([name, dependency]) => ({ name, ...toInjection(dependency) }));
   const tokens = named.map(({ serviceIdentifier, isMultiple = false, optional = false }) => ({
