@@ -2,11 +2,14 @@ import { AgentIdentity } from '@steppe/agent-core/di';
 import { isAuthoritative, serverFolder } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { msToNanoseconds } from '@steppe/domain';
-import { AclBootstrap, AclPolicies, AclRoles, AclTokenGc, AclTokens, OneTimeTokens } from '@steppe/region';
+import { MountedRoutes } from '@steppe/http';
+import { AclBootstrap, AclPolicies, AclRoles, AclTokenGc, AclTokens, OneTimeTokens, StateReads } from '@steppe/region';
 import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { join } from 'node:path';
+import { ACL_API } from './contract.js';
+import { aclHandlers } from './handlers.js';
 
 export const aclModule = new ContainerModule(({ bind }) => {
   provide(bind(AclPolicies), { state: StateStore }, ({ state }) => new AclPolicies(state));
@@ -50,4 +53,19 @@ export const aclModule = new ContainerModule(({ bind }) => {
       ),
   );
   bind(Startable).toService(AclTokenGc);
+  provide(
+    bind(ACL_API.handlers),
+    {
+      config: AgentConfig,
+      mounted: MountedRoutes,
+      reads: StateReads,
+      state: StateStore,
+      bootstrap: AclBootstrap,
+      policies: AclPolicies,
+      roles: AclRoles,
+      tokens: AclTokens,
+      oneTime: OneTimeTokens,
+    },
+    ({ config: { acl, enableDebug }, ...deps }) => aclHandlers({ aclEnabled: acl.enabled, enableDebug, ...deps }),
+  );
 });

@@ -1,8 +1,74 @@
+import { defineContract, LEADER_OF_REGION, NODE_READ, NODE_WRITE } from '@steppe/http';
+import { FLAG, listOf } from '@steppe/http/schema';
+import { ALLOCATION } from '../allocations/schemas.js';
 import { defineResource } from '../resource.js';
 import { NODE_ERRORS } from './errors.js';
+import { nodeStubOptions } from './node-stub.js';
+import { DRAIN_REQUEST, ELIGIBILITY_REQUEST, NODE, NODE_CHANGED, NODE_STUB } from './schemas.js';
 
+const COMMON = { commonParameters: true, answeredBy: LEADER_OF_REGION } as const;
+
+/** `/v1/nodes` and `/v1/node/…`: client nodes, their eligibility, drains and allocations. */
 export const NODES_API = defineResource({
   name: 'nodes',
   errors: NODE_ERRORS,
-  routes: () => ({}),
+  routes: () => ({
+    list: defineContract({
+      ...COMMON,
+      path: '/v1/nodes',
+      methods: ['GET'],
+      summary: 'List the client nodes of the region.',
+      describes: { query: { os: FLAG, resources: FLAG }, blocks: true, isPaged: true, reply: listOf(NODE_STUB) },
+      acl: NODE_READ,
+      parameters: nodeStubOptions,
+    }),
+    read: defineContract({
+      ...COMMON,
+      path: '/v1/node/:id',
+      methods: ['GET'],
+      summary: 'Read a client node.',
+      describes: { blocks: true, reply: NODE },
+      acl: NODE_READ,
+    }),
+    setEligibility: defineContract({
+      ...COMMON,
+      path: '/v1/node/:id/eligibility',
+      methods: ['PUT', 'POST'],
+      summary: 'Change the scheduling eligibility of a node.',
+      describes: { body: ELIGIBILITY_REQUEST, reply: NODE_CHANGED },
+      acl: NODE_WRITE,
+    }),
+    setDrain: defineContract({
+      ...COMMON,
+      path: '/v1/node/:id/drain',
+      methods: ['PUT', 'POST'],
+      summary: 'Start, change or cancel the drain of a node.',
+      describes: { body: DRAIN_REQUEST, reply: NODE_CHANGED },
+      acl: NODE_WRITE,
+    }),
+    listAllocations: defineContract({
+      ...COMMON,
+      path: '/v1/node/:id/allocations',
+      methods: ['GET'],
+      summary: 'List the allocations of a node in the namespaces that the caller may read.',
+      describes: { blocks: true, reply: listOf(ALLOCATION) },
+      acl: NODE_READ,
+    }),
+    evaluate: defineContract({
+      ...COMMON,
+      path: '/v1/node/:id/evaluate',
+      methods: ['PUT', 'POST'],
+      summary: 'Create new evaluations for the jobs on a node.',
+      describes: { reply: NODE_CHANGED },
+      acl: NODE_WRITE,
+    }),
+    purge: defineContract({
+      ...COMMON,
+      path: '/v1/node/:id/purge',
+      methods: ['PUT', 'POST'],
+      summary: 'Purge a node.',
+      describes: { reply: NODE_CHANGED },
+      acl: NODE_WRITE,
+    }),
+  }),
 });

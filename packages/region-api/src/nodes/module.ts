@@ -1,7 +1,10 @@
+import { NodeAvailability, NodeDrainer, NodeWork, StateReads } from '@steppe/region';
 import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
-import { ContainerModule } from 'inversify';
 import { Leadership, StateStore } from '@steppe/state/di';
-import { NodeAvailability, NodeDrainer, NodeWork } from '@steppe/region';
+import { ContainerModule } from 'inversify';
+import { ClusterView } from '../shared/tokens.js';
+import { NODES_API } from './contract.js';
+import { NodeHandlers } from './handlers.js';
 
 export const nodesModule = new ContainerModule(({ bind }) => {
   provide(bind(NodeWork), { state: StateStore, clock: Clock, random: Random }, (deps) => new NodeWork(deps));
@@ -23,4 +26,9 @@ export const nodesModule = new ContainerModule(({ bind }) => {
     (deps) => new NodeDrainer(deps),
   );
   bind(Startable).toService(NodeDrainer);
+  provide(
+    bind(NODES_API.handlers),
+    { view: ClusterView, reads: StateReads, availability: NodeAvailability, operations: NodeWork },
+    (deps) => new NodeHandlers(deps),
+  );
 });

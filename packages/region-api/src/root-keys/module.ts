@@ -1,8 +1,10 @@
-import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
-import { ContainerModule } from 'inversify';
 import { AgentConfig } from '@steppe/config/di';
-import { Leadership, StateStore } from '@steppe/state/di';
 import { SigningKeys } from '@steppe/region';
+import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
+import { Leadership, StateStore } from '@steppe/state/di';
+import { ContainerModule } from 'inversify';
+import { ROOT_KEYS_API } from './contract.js';
+import { RootKeyHandlers } from './handlers.js';
 
 export const rootKeysModule = new ContainerModule(({ bind }) => {
   provide(
@@ -26,4 +28,9 @@ export const rootKeysModule = new ContainerModule(({ bind }) => {
       ),
   );
   bind(Startable).toService(SigningKeys);
+  provide(
+    bind(ROOT_KEYS_API.handlers),
+    { config: AgentConfig, state: StateStore, keys: SigningKeys },
+    ({ config, ...deps }) => new RootKeyHandlers({ ...deps, issuer: config.server.oidcIssuer }),
+  );
 });

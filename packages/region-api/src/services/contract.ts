@@ -1,8 +1,63 @@
+import { decidedLater, defineContract, defineRoute, inNamespace, LEADER_OF_REGION } from '@steppe/http';
+import { listOf, NAMESPACE } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
-import { SERVICE_ERRORS } from './errors.js';
+import { SERVICE_ERRORS, serviceError } from './errors.js';
+import { SERVICE, SERVICE_NAMES } from './schemas.js';
 
+/** Every task may read the services of a namespace that it names. */
+const READ = decidedLater(
+  'Svc(namespace, whether the caller is a task), with * of each namespace NsOp(name, read-job)',
+);
+
+const CHOOSE = {
+  choose: {
+    type: 'string',
+    pattern: String.raw`^\d{1,9}\|.+$`,
+    description: 'Number of instances to return, and a text such as `2|web`: the same text selects the same ones.',
+  },
+} as const;
+
+const COMMON = { commonParameters: true, answeredBy: LEADER_OF_REGION } as const;
+
+/** `/v1/services` and `/v1/service/…`: the service registry. */
 export const SERVICES_API = defineResource({
   name: 'services',
   errors: SERVICE_ERRORS,
-  routes: () => ({}),
+  routes: () => ({
+    list: defineContract({
+      ...COMMON,
+      path: '/v1/services',
+      methods: ['GET'],
+      summary: 'List the names and tags of all services.',
+      describes: { query: NAMESPACE, blocks: true, reply: listOf(SERVICE_NAMES) },
+      acl: READ,
+    }),
+    withoutName: defineRoute({
+      ...COMMON,
+      path: '/v1/service/',
+      methods: ['GET', 'DELETE'],
+      summary: 'Answer that the name of a service is missing.',
+      describes: { isRefused: true },
+      acl: { requires: [], tokenErrors: 'plain' },
+      handle: () => {
+        throw serviceError('SERVICE_NAME_MISSING');
+      },
+    }),
+    read: defineContract({
+      ...COMMON,
+      path: '/v1/service/:path+',
+      methods: ['GET'],
+      summary: 'List the instances of a service.',
+      describes: { query: { ...NAMESPACE, ...CHOOSE }, blocks: true, isPaged: true, reply: listOf(SERVICE) },
+      acl: READ,
+    }),
+    delete: defineContract({
+      ...COMMON,
+      path: '/v1/service/:path+',
+      methods: ['DELETE'],
+      summary: 'Delete an instance of a service; the path is its name and its id.',
+      describes: { query: NAMESPACE, reply: { type: 'null' } },
+      acl: inNamespace('submit-job', 'delete-service-registration'),
+    }),
+  }),
 });

@@ -1,8 +1,106 @@
+import type { RouteContract } from '@steppe/http';
+import { decidedLater, defineContract, defineRoute, flagParameter, inNamespace, LEADER_OF_REGION } from '@steppe/http';
+import { FLAG, listOf, NAMESPACE, oneOf, PREFIX, TEXT } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
-import { VOLUME_ERRORS } from './errors.js';
+import { INDEX } from '../shared/read-meta.js';
+import { VOLUME_ERRORS, volumeError } from './errors.js';
+import { VOLUME, VOLUME_CLAIM, VOLUME_REQUEST, VOLUME_STUB, VOLUME_WRITTEN } from './schemas.js';
 
+export const CSI_LIST_CAPABILITIES = ['csi-list-volume', 'csi-read-volume', 'csi-mount-volume', 'list-jobs'];
+export const READ_CAPABILITY = 'host-volume-read';
+
+const COMMON = { commonParameters: true, answeredBy: LEADER_OF_REGION } as const;
+
+/** `/v1/volumes` and `/v1/volume/…`: dynamic host volumes. CSI volumes are not supported. */
 export const VOLUMES_API = defineResource({
   name: 'volumes',
   errors: VOLUME_ERRORS,
-  routes: () => ({}),
+  routes: () => ({
+    list: defineContract({
+      ...COMMON,
+      path: '/v1/volumes',
+      methods: ['GET'],
+      summary: 'List the volumes of a type; there are none of the type csi.',
+      describes: {
+        query: { ...NAMESPACE, ...PREFIX, type: oneOf('host', 'csi'), node_id: TEXT, node_pool: TEXT },
+        blocks: true,
+        reply: listOf(VOLUME_STUB),
+      },
+      acl: decidedLater(
+        `with type=csi NsOpAnyOf(namespace, ${CSI_LIST_CAPABILITIES.join(', ')}), with type=host NsOpAnyOf(namespace, ${READ_CAPABILITY})`,
+      ),
+    }),
+    listClaims: defineContract({
+      ...COMMON,
+      path: '/v1/volumes/claims',
+      methods: ['GET'],
+      summary: 'List the volumes that groups have claimed with `sticky`.',
+      describes: {
+        query: { ...NAMESPACE, ...PREFIX, job_id: TEXT, task_group: TEXT, volume_name: TEXT },
+        blocks: true,
+        reply: listOf(VOLUME_CLAIM),
+      },
+      acl: decidedLater(`NsOpAnyOf(namespace, ${READ_CAPABILITY})`),
+    }),
+    deleteClaim: defineContract({
+      ...COMMON,
+      path: '/v1/volumes/claim/:id',
+      methods: ['DELETE'],
+      summary: 'Delete a claim, so that its group may use another volume.',
+      describes: { query: NAMESPACE, reply: INDEX },
+      acl: decidedLater('NsOpAnyOf(namespace of the claim, host-volume-delete)'),
+    }),
+    create: writeContract('create', 'Create a volume on a node.'),
+    register: writeContract('register', 'Offer a folder of a node as a volume.'),
+    read: defineContract({
+      ...COMMON,
+      path: '/v1/volume/host/:id',
+      methods: ['GET'],
+      summary: 'Read a volume of a node.',
+      describes: { query: NAMESPACE, blocks: true, reply: VOLUME },
+      acl: inNamespace(READ_CAPABILITY),
+    }),
+    delete: defineContract({
+      ...COMMON,
+      path: '/v1/volume/host/:id',
+      methods: ['DELETE'],
+      summary: 'Delete a volume of a node, with its content.',
+      describes: { query: { ...NAMESPACE, force: FLAG }, reply: INDEX },
+      acl: inNamespace('host-volume-delete'),
+      parameters: (query) => ({ force: flagParameter(query, 'force') }),
+    }),
+    readCsi: defineRoute({
+      ...COMMON,
+      path: '/v1/volume/csi/:id+',
+      methods: ['GET'],
+      summary: 'Find no CSI volume.',
+      describes: { isRefused: true },
+      acl: inNamespace('csi-read-volume', 'csi-mount-volume', 'read-job'),
+      handle: () => {
+        throw volumeError('VOLUME_UNKNOWN');
+      },
+    }),
+    writeCsi: defineRoute({
+      ...COMMON,
+      path: '/v1/volume/csi/:id+',
+      methods: ['PUT', 'POST'],
+      summary: 'Refuse a CSI volume.',
+      describes: { isRefused: true },
+      acl: inNamespace('csi-write-volume'),
+      handle: () => {
+        throw volumeError('CSI_UNSUPPORTED');
+      },
+    }),
+  }),
 });
+
+function writeContract(operation: 'create' | 'register', summary: string): RouteContract<undefined> {
+  return {
+    ...COMMON,
+    path: `/v1/volume/host/${operation}`,
+    methods: ['PUT', 'POST'],
+    summary,
+    describes: { query: NAMESPACE, body: VOLUME_REQUEST, reply: VOLUME_WRITTEN },
+    acl: decidedLater(`NsOpAnyOf(namespace of the volume, host-volume-${operation})`),
+  };
+}

@@ -1,8 +1,11 @@
+import { HostVolumes, StateReads } from '@steppe/region';
 import { Clock, provide, Random } from '@steppe/runtime/di';
-import { ContainerModule } from 'inversify';
 import { StateStore } from '@steppe/state/di';
-import { HostVolumes } from '@steppe/region';
+import { ContainerModule } from 'inversify';
+import { VOLUMES_API } from './contract.js';
+import { VolumeHandlers } from './handlers.js';
 
 export const volumesModule = new ContainerModule(({ bind }) => {
   provide(bind(HostVolumes), { state: StateStore, clock: Clock, random: Random }, (deps) => new HostVolumes(deps));
+  provide(bind(VOLUMES_API.handlers), { reads: StateReads, volumes: HostVolumes }, (deps) => new VolumeHandlers(deps));
 });

@@ -1,22 +1,16 @@
 import type { AclCheck, Explanation, NamedPolicy, RuleReference } from '@steppe/acl';
 import { explain, parseCheck } from '@steppe/acl';
-import type { HttpRouteContribution, MountedRoutes, Reply, Requirement } from '@steppe/http';
-import { decodeJsonObject, json, LEADER_OF_REGION, Query, requirementOf } from '@steppe/http';
+import type { ApiRequest, MountedRoutes, Reply, Requirement } from '@steppe/http';
+import { decodeJsonObject, json, Query, requirementOf } from '@steppe/http';
 import { roleByName } from '@steppe/region';
 import type { StateReader, StateStore } from '@steppe/state';
 import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS } from '@steppe/state';
-import type { AclRouteContext } from './acl-route.js';
-import { defineAclRoute } from './acl-route.js';
 import { aclError } from './errors.js';
-import { EXPLAIN_REQUEST, EXPLANATION } from './schemas.js';
 
-export interface AclExplainRoutesOptions extends AclRouteContext {
+interface ExplainHandlerDeps {
   /** The agent's `enable_debug` setting. */
   readonly enableDebug: boolean;
-}
-
-export interface AclExplainRoutesDeps {
-  readonly state: () => StateStore;
+  readonly state: StateStore;
   readonly mounted: MountedRoutes;
 }
 
@@ -35,35 +29,23 @@ interface Subject {
   readonly policies: readonly NamedPolicy[];
 }
 
-/** `POST /v1/acl/explain`: explains why a token, a role or policies pass a check or not, and what would change that. */
-export class AclExplainRoutes implements HttpRouteContribution {
-  readonly routes;
-  readonly #options: AclExplainRoutesOptions;
-  readonly #deps: AclExplainRoutesDeps;
+/** Explains why a token, a role or policies pass a check or not, and what would change that. */
+export class ExplainHandler {
+  readonly #deps: ExplainHandlerDeps;
 
-  constructor(options: AclExplainRoutesOptions, deps: AclExplainRoutesDeps) {
-    this.#options = options;
+  constructor(deps: ExplainHandlerDeps) {
     this.#deps = deps;
-    this.routes = [
-      defineAclRoute(options, {
-        path: '/v1/acl/explain',
-        methods: ['PUT', 'POST'],
-        summary: 'Explain why a token, a role or policies pass a check or not.',
-        describes: { body: EXPLAIN_REQUEST, reply: EXPLANATION },
-        answeredBy: LEADER_OF_REGION,
-        acl: { requires: [], later: 'Mgmt, except for the own token', tokenErrors: 'denied' },
-        handle: async (request) => {
-          const fields = decodeJsonObject(await request.body());
-          const { accessorId } = await request.caller();
-          if (!isAbout(accessorId, fields)) await request.demand('Mgmt');
-          return this.#explain(fields);
-        },
-      }),
-    ];
+  }
+
+  async handle(request: ApiRequest): Promise<Reply> {
+    const fields = decodeJsonObject(await request.body());
+    const { accessorId } = await request.caller();
+    if (!isAbout(accessorId, fields)) await request.demand('Mgmt');
+    return this.#explain(fields);
   }
 
   #explain(fields: Fields): Reply {
-    const subject = subjectOf(fields, this.#deps.state().snapshot());
+    const subject = subjectOf(fields, this.#deps.state.snapshot());
     const { checks, later } = this.#checksOf(fields);
     const answers = checks.map((check) => ({ check, ...explanationOf(subject, check) }));
     return json({
@@ -109,7 +91,7 @@ export class AclExplainRoutes implements HttpRouteContribution {
   #checkOf(requirement: Requirement): AclCheck {
     if (typeof requirement !== 'string') return requirement;
     return requirement === 'AgentDebug'
-      ? { check: requirement, enableDebug: this.#options.enableDebug }
+      ? { check: requirement, enableDebug: this.#deps.enableDebug }
       : { check: requirement };
   }
 }

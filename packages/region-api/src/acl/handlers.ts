@@ -1,0 +1,84 @@
+import { encodeAclToken, Secret } from '@steppe/domain';
+import type { ApiRequest, MountedRoutes, Reply } from '@steppe/http';
+import { decodeJsonObject, json } from '@steppe/http';
+import type { AclBootstrap, AclPolicies, AclRoles, AclTokens, OneTimeTokens, StateReads } from '@steppe/region';
+import type { StateStore } from '@steppe/state';
+import type { HandlersOf } from '../resource.js';
+import { readHeaders } from '../shared/read-headers.js';
+import { blockingReadOptions } from '../shared/read-options.js';
+import type { ACL_API } from './contract.js';
+import { aclError } from './errors.js';
+import { ExplainHandler } from './explain-handler.js';
+import { PolicyHandlers } from './policy-handlers.js';
+import { RoleHandlers } from './role-handlers.js';
+import { TokenHandlers } from './token-handlers.js';
+import { writeHeaders } from './write-headers.js';
+
+interface AclHandlersDeps {
+  readonly aclEnabled: boolean;
+  readonly enableDebug: boolean;
+  readonly mounted: MountedRoutes;
+  readonly reads: StateReads;
+  readonly state: StateStore;
+  readonly bootstrap: AclBootstrap;
+  readonly policies: AclPolicies;
+  readonly roles: AclRoles;
+  readonly tokens: AclTokens;
+  readonly oneTime: OneTimeTokens;
+}
+
+export function aclHandlers(deps: AclHandlersDeps): HandlersOf<typeof ACL_API> {
+  const explain = new ExplainHandler(deps);
+  const policies = new PolicyHandlers(deps);
+  const roles = new RoleHandlers(deps);
+  const tokens = new TokenHandlers(deps);
+  return {
+    bootstrap: (request) => bootstrap(deps.bootstrap, request),
+    explain: (request) => explain.handle(request),
+    listAuthMethods: (request) => emptyList(deps.reads, request),
+    listBindingRules: (request) => emptyList(deps.reads, request),
+    listPolicies: (request) => policies.listPolicies(request),
+    listOwnPolicies: (request) => policies.listOwnPolicies(request),
+    readPolicy: (request) => policies.readPolicy(request),
+    upsertPolicy: (request) => policies.upsertPolicy(request),
+    deletePolicy: (request) => policies.deletePolicy(request),
+    listRoles: (request) => roles.listRoles(request),
+    readRole: (request) => roles.readRole(request),
+    readRoleByName: (request) => roles.readRoleByName(request),
+    createRole: (request) => roles.createRole(request),
+    updateRole: (request) => roles.updateRole(request),
+    deleteRole: (request) => roles.deleteRole(request),
+    listTokens: (request) => tokens.listTokens(request),
+    readToken: (request) => tokens.readToken(request),
+    readOwnToken: (request) => tokens.readOwnToken(request),
+    createOneTimeToken: (request) => tokens.createOneTimeToken(request),
+    exchangeOneTimeToken: (request) => tokens.exchangeOneTimeToken(request),
+    createToken: tokens.createToken,
+    updateToken: tokens.updateToken,
+    deleteToken: tokens.deleteToken,
+  };
+}
+
+async function bootstrap(service: AclBootstrap, request: ApiRequest): Promise<Reply> {
+  const { index, value } = await service.run(requestedSecret(await request.body()));
+  return json(encodeAclToken(value), writeHeaders(index));
+}
+
+/** A list that never changes. Nomad's empty tables have index 1. */
+async function emptyList(reads: StateReads, request: ApiRequest): Promise<Reply> {
+  const read = await reads.read([], blockingReadOptions(request), () => ({ index: 1, value: [] }));
+  return json(read.value, readHeaders(read));
+}
+
+/** The secret that the operator chose; `undefined` for a random one. @throws ACL_BODY_INVALID */
+function requestedSecret(body: Buffer): Secret | undefined {
+  if (body.toString('utf8').trim() === '') return undefined;
+  let secret: unknown;
+  try {
+    secret = decodeJsonObject(body).get('bootstrapsecret') ?? '';
+  } catch (error) {
+    throw aclError('ACL_BODY_INVALID', (error as Error).message);
+  }
+  if (typeof secret !== 'string') throw aclError('ACL_BODY_INVALID', 'BootstrapSecret must be a string');
+  return secret === '' ? undefined : new Secret(secret);
+}

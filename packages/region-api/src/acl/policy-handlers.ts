@@ -1,0 +1,99 @@
+import { encodeRules, parsePolicy } from '@steppe/acl';
+import type { AclPolicy } from '@steppe/domain';
+import { decodeAclPolicy, encodeAclPolicy, encodeAclPolicyStub, isUuid } from '@steppe/domain';
+import type { ApiRequest, Reply, RouteHandlers } from '@steppe/http';
+import { apiError, empty, json, jsonBody } from '@steppe/http';
+import type { AclPolicies, StateReads } from '@steppe/region';
+import { ownPolicyNames } from '@steppe/region';
+import { ACL_POLICIES, ACL_ROLES } from '@steppe/state';
+import { readHeaders } from '../shared/read-headers.js';
+import { blockingReadOptions } from '../shared/read-options.js';
+import { knownCaller } from './callers.js';
+import { aclError } from './errors.js';
+import type { policyContracts } from './policy-contract.js';
+import { writeHeaders } from './write-headers.js';
+
+interface PolicyHandlersDeps {
+  readonly aclEnabled: boolean;
+  readonly reads: StateReads;
+  readonly policies: AclPolicies;
+}
+
+const TABLES = [{ table: ACL_POLICIES }, { table: ACL_ROLES }];
+
+export class PolicyHandlers implements RouteHandlers<ReturnType<typeof policyContracts>> {
+  readonly #deps: PolicyHandlersDeps;
+
+  constructor(deps: PolicyHandlersDeps) {
+    this.#deps = deps;
+  }
+
+  async listPolicies(request: ApiRequest): Promise<Reply> {
+    return this.#list(request, []);
+  }
+
+  async listOwnPolicies(request: ApiRequest): Promise<Reply> {
+    // Nomad: a credential that is not a UUID belongs to a workload, which has no policies here.
+    if (request.token === undefined || !isUuid(request.token.reveal())) throw apiError('PERMISSION_DENIED');
+    if (!this.#deps.aclEnabled) throw aclError('ACL_DISABLED');
+    return this.#list(request, null);
+  }
+
+  async readPolicy(request: ApiRequest): Promise<Reply> {
+    const name = nameOf(request);
+    const key = { table: ACL_POLICIES, key: name };
+    await knownCaller(request);
+    const read = await this.#deps.reads.read(key, blockingReadOptions(request), (snapshot) => ({
+      index: snapshot.get(ACL_POLICIES, name)?.modifyIndex ?? snapshot.tableIndex(ACL_POLICIES),
+      value: snapshot,
+    }));
+    const caller = await knownCaller(request);
+    const policy = read.value.get(ACL_POLICIES, name);
+    const isOwn = caller.acl.isManagement() || name === 'anonymous' || caller.token?.policies.includes(name) === true;
+    // A policy that comes from a role only counts while it exists.
+    const isOfRole = policy !== undefined && ownPolicyNames(caller, read.value).has(name);
+    if (!isOwn && !isOfRole) throw apiError('PERMISSION_DENIED');
+    if (policy === undefined) throw aclError('ACL_POLICY_UNKNOWN');
+    return json(encodeAclPolicy(policy, rulesOf(policy)), readHeaders(read));
+  }
+
+  async upsertPolicy(request: ApiRequest): Promise<Reply> {
+    const policy = decodeAclPolicy(jsonBody(await request.body()));
+    if (policy.name !== nameOf(request)) throw aclError('ACL_POLICY_NAME_MISMATCH');
+    const { index } = await this.#deps.policies.upsert(policy);
+    return empty(200, writeHeaders(index));
+  }
+
+  async deletePolicy(request: ApiRequest): Promise<Reply> {
+    const { index } = await this.#deps.policies.delete(nameOf(request));
+    return empty(200, writeHeaders(index));
+  }
+
+  /** @param none - the value returned if there are no policies */
+  async #list(request: ApiRequest, none: readonly [] | null): Promise<Reply> {
+    const { prefix } = request.common;
+    await knownCaller(request);
+    const read = await this.#deps.reads.read(TABLES, blockingReadOptions(request), (snapshot) => ({
+      index: Math.max(snapshot.tableIndex(ACL_POLICIES), snapshot.tableIndex(ACL_ROLES)),
+      value: snapshot,
+    }));
+    // Resolves the caller again, because its token may have expired during the wait.
+    const caller = await knownCaller(request);
+    const own = caller.acl.isManagement() ? undefined : ownPolicyNames(caller, read.value);
+    const stubs = Array.from(read.value.range(ACL_POLICIES, { prefix }))
+      .filter(({ name }) => own?.has(name) !== false)
+      .map(encodeAclPolicyStub);
+    return json(stubs.length === 0 ? none : stubs, readHeaders(read));
+  }
+}
+
+const nameOf = ({ path }: Pick<ApiRequest, 'path'>): string => path['name'] ?? '';
+
+/** The rules as data; `null` if they can no longer be parsed. */
+function rulesOf({ rules }: AclPolicy): unknown {
+  try {
+    return encodeRules(parsePolicy(rules));
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,83 @@
+import type { AclRole } from '@steppe/domain';
+import { decodeAclRole, encodeAclRole } from '@steppe/domain';
+import type { ApiRequest, Reply, RouteHandlers } from '@steppe/http';
+import { apiError, empty, json, jsonBody } from '@steppe/http';
+import type { AclRoles, StateReads } from '@steppe/region';
+import { ownRoleIds, roleByName } from '@steppe/region';
+import type { StateReader } from '@steppe/state';
+import { ACL_ROLES } from '@steppe/state';
+import { readHeaders } from '../shared/read-headers.js';
+import { blockingReadOptions } from '../shared/read-options.js';
+import { knownCaller } from './callers.js';
+import { aclError } from './errors.js';
+import type { roleContracts } from './role-contract.js';
+import { writeHeaders } from './write-headers.js';
+
+interface RoleHandlersDeps {
+  readonly reads: StateReads;
+  readonly roles: AclRoles;
+}
+
+export class RoleHandlers implements RouteHandlers<ReturnType<typeof roleContracts>> {
+  readonly #deps: RoleHandlersDeps;
+
+  constructor(deps: RoleHandlersDeps) {
+    this.#deps = deps;
+  }
+
+  async listRoles(request: ApiRequest): Promise<Reply> {
+    const prefix = request.common.prefix.toLowerCase();
+    await knownCaller(request);
+    const read = await this.#deps.reads.read({ table: ACL_ROLES }, blockingReadOptions(request), (snapshot) => ({
+      index: snapshot.tableIndex(ACL_ROLES),
+      value: Array.from(snapshot.range(ACL_ROLES, { prefix })),
+    }));
+    const caller = await knownCaller(request);
+    const own = caller.acl.isManagement() ? undefined : ownRoleIds(caller);
+    return json(read.value.filter(({ id }) => own?.has(id) !== false).map(encodeAclRole), readHeaders(read));
+  }
+
+  readRole(request: ApiRequest): Promise<Reply> {
+    return this.#read(request, (reader) => reader.get(ACL_ROLES, idOf(request)));
+  }
+
+  readRoleByName(request: ApiRequest): Promise<Reply> {
+    return this.#read(request, (reader) => roleByName(reader, request.path['name'] ?? ''));
+  }
+
+  async createRole(request: ApiRequest): Promise<Reply> {
+    return this.#upsert(decodeAclRole(jsonBody(await request.body())));
+  }
+
+  async updateRole(request: ApiRequest): Promise<Reply> {
+    const role = decodeAclRole(jsonBody(await request.body()));
+    if (role.id !== idOf(request)) throw aclError('ACL_ROLE_ID_MISMATCH');
+    return this.#upsert(role);
+  }
+
+  async deleteRole(request: ApiRequest): Promise<Reply> {
+    const { index } = await this.#deps.roles.delete(idOf(request));
+    return empty(200, writeHeaders(index));
+  }
+
+  async #read(request: ApiRequest, find: (reader: StateReader) => AclRole | undefined): Promise<Reply> {
+    await knownCaller(request);
+    const read = await this.#deps.reads.read({ table: ACL_ROLES }, blockingReadOptions(request), (snapshot) => {
+      const value = find(snapshot);
+      return { index: value?.modifyIndex ?? snapshot.tableIndex(ACL_ROLES), value };
+    });
+    const caller = await knownCaller(request);
+    const role = read.value;
+    const isOwn = caller.acl.isManagement() || (role !== undefined && ownRoleIds(caller).has(role.id));
+    if (!isOwn) throw apiError('PERMISSION_DENIED');
+    if (role === undefined) throw aclError('ACL_ROLE_UNKNOWN');
+    return json(encodeAclRole(role), readHeaders(read));
+  }
+
+  async #upsert(input: AclRole): Promise<Reply> {
+    const { index, value } = await this.#deps.roles.upsert(input);
+    return json(encodeAclRole(value), writeHeaders(index));
+  }
+}
+
+const idOf = ({ path }: Pick<ApiRequest, 'path'>): string => path['id'] ?? '';

@@ -1,0 +1,149 @@
+import type { AclToken } from '@steppe/domain';
+import {
+  decodeAclToken,
+  encodeAclToken,
+  encodeAclTokenStub,
+  encodeOneTimeToken,
+  isSameDigest,
+  Secret,
+  secretDigest,
+} from '@steppe/domain';
+import type { ApiRequest, ChoosingHandler, Reply, RouteHandlers } from '@steppe/http';
+import { apiError, decodeJsonObject, empty, json, jsonBody } from '@steppe/http';
+import type { AclTokens, OneTimeTokens, StateReads } from '@steppe/region';
+import { withRoleNames } from '@steppe/region';
+import type { StateStore } from '@steppe/state';
+import { ACL_TOKENS, creationOrder, readList } from '@steppe/state';
+import { readHeaders } from '../shared/read-headers.js';
+import { blockingReadOptions, listQuery } from '../shared/read-options.js';
+import { knownCaller, lookedUpCaller } from './callers.js';
+import { aclError } from './errors.js';
+import type { tokenContracts } from './token-contract.js';
+import { writeHeaders } from './write-headers.js';
+
+interface TokenHandlersDeps {
+  readonly reads: StateReads;
+  readonly state: StateStore;
+  readonly tokens: AclTokens;
+  readonly oneTime: OneTimeTokens;
+}
+
+const UUID_LENGTH = 36;
+const MALFORMED_ID = 'index error: UUID must be 36 characters';
+const BY_CREATION = creationOrder<AclToken>('created');
+
+export class TokenHandlers implements RouteHandlers<ReturnType<typeof tokenContracts>> {
+  readonly #deps: TokenHandlersDeps;
+
+  constructor(deps: TokenHandlersDeps) {
+    this.#deps = deps;
+  }
+
+  async listTokens(request: ApiRequest): Promise<Reply> {
+    const list = listQuery(request.common);
+    const prefix = list.prefix?.toLowerCase() ?? '';
+    // Nomad: the index only accepts complete bytes.
+    if (!/^[0-9a-f-]*$/.test(prefix) || prefix.replaceAll('-', '').length % 2 === 1) {
+      throw aclError('ACL_TOKEN_PREFIX_INVALID', `index error: invalid prefix "${prefix}"`);
+    }
+    const options = blockingReadOptions(request);
+    const read = await this.#deps.reads.read({ table: ACL_TOKENS }, options, (snapshot) => {
+      const { index, ...page } = readList(
+        snapshot,
+        ACL_TOKENS,
+        { ...list, prefix },
+        {
+          order: BY_CREATION,
+          view: encodeAclTokenStub,
+        },
+      );
+      return { index, value: page };
+    });
+    return json(read.value.rows.map(encodeAclTokenStub), readHeaders(read, read.value.nextToken));
+  }
+
+  async readToken(request: ApiRequest): Promise<Reply> {
+    const accessor = accessorOf(request);
+    const caller = await lookedUpCaller(request);
+    if (accessor.length !== UUID_LENGTH) throw aclError('ACL_TOKEN_LOOKUP_FAILED', MALFORMED_ID);
+    const key = { table: ACL_TOKENS, key: accessor };
+    const read = await this.#deps.reads.read(key, blockingReadOptions(request), (snapshot) => ({
+      index: snapshot.get(ACL_TOKENS, accessor)?.modifyIndex ?? snapshot.tableIndex(ACL_TOKENS),
+      value: snapshot,
+    }));
+    const token = read.value.get(ACL_TOKENS, accessor);
+    // Hides the existence of a token from unauthorized callers.
+    if (!caller.acl.isManagement() && !(token !== undefined && isHolder(request, token))) {
+      throw apiError('PERMISSION_DENIED');
+    }
+    if (token === undefined) throw aclError('ACL_TOKEN_UNKNOWN');
+    return json(encodeAclToken(withRoleNames(read.value, token)), readHeaders(read));
+  }
+
+  async readOwnToken(request: ApiRequest): Promise<Reply> {
+    const { token } = await lookedUpCaller(request);
+    if (token === undefined) throw aclError('ACL_TOKEN_UNKNOWN');
+    const read = await this.#deps.reads.read({ table: ACL_TOKENS }, blockingReadOptions(request), (snapshot) => ({
+      index: token.modifyIndex,
+      value: snapshot,
+    }));
+    return json(encodeAclToken(withRoleNames(read.value, token)), readHeaders(read));
+  }
+
+  readonly createToken = this.#inOwningRegion(async (request) =>
+    this.#upsert(decodeAclToken(jsonBody(await request.body()))),
+  );
+
+  readonly updateToken = this.#inOwningRegion(async (request) => {
+    const token = decodeAclToken(jsonBody(await request.body()));
+    if (token.accessorId !== accessorOf(request)) throw aclError('ACL_TOKEN_ACCESSOR_MISMATCH');
+    return this.#upsert(token);
+  });
+
+  readonly deleteToken = this.#inOwningRegion(async (request) => {
+    const accessor = accessorOf(request);
+    if (accessor.length !== UUID_LENGTH) throw aclError('ACL_TOKEN_DELETE_FAILED', MALFORMED_ID);
+    const { index } = await this.#deps.tokens.delete(accessor);
+    return empty(200, writeHeaders(index));
+  });
+
+  async createOneTimeToken(request: ApiRequest): Promise<Reply> {
+    if (request.token === undefined) throw aclError('ACL_TOKEN_LOOKUP_FAILED', 'missing secret id');
+    const { token, nodeId } = await knownCaller(request);
+    if (token === undefined || nodeId !== undefined) throw apiError('PERMISSION_DENIED');
+    const { index, value } = await this.#deps.oneTime.create(token);
+    return json({ Index: index, OneTimeToken: encodeOneTimeToken(value) }, writeHeaders(index));
+  }
+
+  async exchangeOneTimeToken(request: ApiRequest): Promise<Reply> {
+    const secret = decodeJsonObject(await request.body()).get('onetimesecretid') ?? '';
+    if (typeof secret !== 'string') throw aclError('ACL_BODY_INVALID', 'OneTimeSecretID must be a string');
+    if (secret === '') throw aclError('ACL_ONE_TIME_SECRET_MISSING');
+    const { index, value } = await this.#deps.oneTime.exchange(new Secret(secret));
+    return json({ Index: index, Token: encodeAclToken(value) }, writeHeaders(index));
+  }
+
+  /** Global tokens belong to the authoritative region, local ones to the region where they are created. */
+  #inOwningRegion(handle: (request: ApiRequest) => Promise<Reply>): ChoosingHandler<undefined> {
+    return { choose: async (request) => ((await this.#isGlobal(request)) ? 'authoritative' : 'leader'), handle };
+  }
+
+  async #upsert(input: AclToken): Promise<Reply> {
+    const { index, value } = await this.#deps.tokens.upsert(input);
+    return json(encodeAclToken(value), writeHeaders(index));
+  }
+
+  /** Whether a request concerns a global token: an existing token is looked up, a new one is read from the body. */
+  async #isGlobal(request: ApiRequest): Promise<boolean> {
+    const reader = this.#deps.state.snapshot();
+    const stored = reader.get(ACL_TOKENS, accessorOf(request));
+    if (stored !== undefined || request.method === 'DELETE') return stored?.isGlobal === true;
+    const body = await request.body();
+    return body.length > 0 && decodeAclToken(jsonBody(body)).isGlobal;
+  }
+}
+
+const accessorOf = ({ path }: Pick<ApiRequest, 'path'>): string => path['accessor']?.toLowerCase() ?? '';
+
+const isHolder = ({ token }: ApiRequest, { secretId }: AclToken): boolean =>
+  token !== undefined && isSameDigest(secretDigest(token), secretDigest(secretId));

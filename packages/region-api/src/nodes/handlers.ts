@@ -1,0 +1,98 @@
+import { encodeNode } from '@steppe/domain';
+import type { ApiRequest, Reply } from '@steppe/http';
+import { json } from '@steppe/http';
+import type { NodeAvailability, NodeChange, NodeWork, StateReads } from '@steppe/region';
+import { regionError } from '@steppe/region';
+import { ALLOCATIONS } from '@steppe/state';
+import { fullAllocation } from '../allocations/allocation-shapes.js';
+import type { HandlersOf } from '../resource.js';
+import type { ClusterView } from '../shared/cluster-view.js';
+import { EncodedLists } from '../shared/encoded-lists.js';
+import { listReply } from '../shared/list-reply.js';
+import { readHeaders } from '../shared/read-headers.js';
+import { blockingReadOptions, listQuery } from '../shared/read-options.js';
+import { readTables } from '../shared/scheduling-reads.js';
+import type { NODES_API } from './contract.js';
+import type { NodeStubOptions } from './node-stub.js';
+import { nodeStub } from './node-stub.js';
+import { decodeDrain, decodeEligibility } from './requests.js';
+
+interface NodeHandlersDeps {
+  readonly view: ClusterView;
+  readonly reads: StateReads;
+  readonly availability: NodeAvailability;
+  readonly operations: NodeWork;
+}
+
+export class NodeHandlers implements HandlersOf<typeof NODES_API> {
+  readonly #deps: NodeHandlersDeps;
+  readonly #lists = new EncodedLists();
+
+  constructor(deps: NodeHandlersDeps) {
+    this.#deps = deps;
+  }
+
+  async list(request: ApiRequest<NodeStubOptions>): Promise<Reply> {
+    const { common, parameters } = request;
+    // IDs are lowercase, but the prefix is user input.
+    const list = { ...listQuery(common), prefix: common.prefix.toLowerCase() };
+    const read = await this.#deps.view.nodes(list, blockingReadOptions(request));
+    const { rows, nextToken } = read.value;
+    const source = { read, version: read.value, parameters: [parameters.os, parameters.resources] };
+    return listReply(this.#lists, request, source, () => ({
+      rows: rows.map((node) => nodeStub(node, parameters)),
+      nextToken,
+    }));
+  }
+
+  async read(request: ApiRequest): Promise<Reply> {
+    const read = await this.#deps.view.node(idOf(request), blockingReadOptions(request));
+    if (read.value === undefined) throw regionError('NODE_NOT_FOUND');
+    return json(encodeNode(read.value), readHeaders(read));
+  }
+
+  async setEligibility(request: ApiRequest): Promise<Reply> {
+    const eligibility = decodeEligibility(await request.body());
+    return nodeChanged(await this.#deps.availability.setEligibility(idOf(request), eligibility));
+  }
+
+  async setDrain(request: ApiRequest): Promise<Reply> {
+    const drain = decodeDrain(await request.body());
+    return nodeChanged(await this.#deps.availability.setDrain(idOf(request), drain));
+  }
+
+  async listAllocations(request: ApiRequest): Promise<Reply> {
+    const read = await readTables(this.#deps.reads, request, [ALLOCATIONS]);
+    const acl = await request.permissions();
+    const allocations = [...read.value.find(ALLOCATIONS, 'node', idOf(request).toLowerCase())]
+      .filter(({ namespace }) => acl.allowNamespaceOperation(namespace, 'read-job'))
+      .toSorted((a, b) => a.createIndex - b.createIndex);
+    return json(
+      allocations.map((each) => fullAllocation(read.value, each)),
+      readHeaders(read),
+    );
+  }
+
+  async evaluate(request: ApiRequest): Promise<Reply> {
+    return nodeChanged(await this.#deps.operations.evaluate(idOf(request).toLowerCase()));
+  }
+
+  async purge(request: ApiRequest): Promise<Reply> {
+    return nodeChanged(await this.#deps.operations.purge(idOf(request).toLowerCase()));
+  }
+}
+
+const idOf = ({ path }: Pick<ApiRequest, 'path'>): string => path['id'] ?? '';
+
+/** The reply to every change of a node. */
+function nodeChanged({ index, value: evaluations }: NodeChange): Reply {
+  return json(
+    {
+      EvalCreateIndex: evaluations.length === 0 ? 0 : index,
+      EvalIDs: evaluations.length === 0 ? null : evaluations.map(({ id }) => id),
+      Index: index,
+      NodeModifyIndex: index,
+    },
+    { 'X-Nomad-Index': `${index}` },
+  );
+}

@@ -1,0 +1,103 @@
+import type { AclCheck } from '@steppe/acl';
+import type { ApiRequest, Reply } from '@steppe/http';
+import { json, namespaceOf } from '@steppe/http';
+import type { StateReads } from '@steppe/region';
+import { chooseInstances, hideInstance } from '@steppe/region';
+import type { StateStore } from '@steppe/state';
+import { pageOf, SERVICE_INSTANCES, serviceKey, SERVICES } from '@steppe/state';
+import type { HandlersOf } from '../resource.js';
+import type { StateRead } from '../shared/cluster-view.js';
+import { readHeaders } from '../shared/read-headers.js';
+import { listQuery } from '../shared/read-options.js';
+import { readAround, readTables, visibleNamespaces } from '../shared/scheduling-reads.js';
+import type { SERVICES_API } from './contract.js';
+import { serviceError } from './errors.js';
+import { encodeInstance, instancesNamed, instancesOf } from './instances.js';
+
+interface ServiceHandlersDeps {
+  readonly reads: StateReads;
+  readonly state: StateStore;
+}
+
+export class ServiceHandlers implements HandlersOf<typeof SERVICES_API> {
+  readonly #deps: ServiceHandlersDeps;
+
+  constructor(deps: ServiceHandlersDeps) {
+    this.#deps = deps;
+  }
+
+  async list(request: ApiRequest): Promise<Reply> {
+    const isVisible = await visibleServices(request);
+    const read = await readTables(this.#deps.reads, request, [SERVICES]);
+    const namespaces = new Map<string, object[]>();
+    for (const { namespace, serviceName } of read.value.rows(SERVICES)) {
+      if (!isVisible(namespace)) continue;
+      const tags = new Set(instancesOf(read.value, { namespace, serviceName }).flatMap((each) => each.tags));
+      const services = namespaces.get(namespace) ?? [];
+      services.push({ ServiceName: serviceName, Tags: [...tags] });
+      namespaces.set(namespace, services);
+    }
+    return json(
+      [...namespaces].map(([Namespace, Services]) => ({ Namespace, Services })),
+      headersOf(read),
+    );
+  }
+
+  async read(request: ApiRequest): Promise<Reply> {
+    const { common, query } = request;
+    const [serviceName = ''] = partsOf(request, 1);
+    const choice = choiceOf(query.get('choose'));
+    const isVisible = await visibleServices(request);
+    const namespace = namespaceOf(query);
+    const read =
+      namespace === '*'
+        ? await readTables(this.#deps.reads, request, [SERVICES])
+        : await readAround(this.#deps.reads, request, {
+            table: SERVICES,
+            key: serviceKey({ namespace, serviceName }),
+          });
+    const found = instancesNamed(read.value, { namespace, serviceName }).filter((row) => isVisible(row.namespace));
+    const { rows, nextToken } = pageOf(SERVICE_INSTANCES, found, listQuery(common), { view: encodeInstance });
+    const chosen = choice === undefined ? rows : chooseInstances(rows, choice);
+    return json(chosen.map(encodeInstance), headersOf(read, nextToken));
+  }
+
+  async delete(request: ApiRequest): Promise<Reply> {
+    const [, id = ''] = partsOf(request, 2);
+    if (id === '') throw serviceError('SERVICE_ID_MISSING');
+    const instance = { id, namespace: namespaceOf(request.query) };
+    const { index } = await this.#deps.state.transact((tx) => {
+      if (!hideInstance(tx, instance)) throw serviceError('SERVICE_UNKNOWN');
+    });
+    return json(null, { 'X-Nomad-Index': `${index}` });
+  }
+}
+
+/** Splits the path after `/v1/service/`. @throws SERVICE_PATH_INVALID if it has more parts */
+function partsOf({ path }: ApiRequest, most: number): readonly string[] {
+  const parts = (path['path'] ?? '').split('/');
+  if (parts.length > most) throw serviceError('SERVICE_PATH_INVALID');
+  return parts;
+}
+
+/** Nomad: these lists are never older than index 1. */
+const headersOf = (read: StateRead<unknown>, nextToken?: string) =>
+  readHeaders({ ...read, index: Math.max(1, read.index) }, nextToken);
+
+/** Returns in which namespaces the caller may see services. @throws PERMISSION_DENIED for a single one */
+async function visibleServices(request: ApiRequest): Promise<(namespace: string) => boolean> {
+  const named = namespaceOf(request.query);
+  // Nomad: a task sees the services of a namespace that it names, but needs a policy to discover namespaces.
+  if (named === '*') return visibleNamespaces(request, 'read-job');
+  const isWorkload = (await request.caller()).workload !== undefined;
+  await request.demand({ check: 'Svc', namespace: named, isWorkload } satisfies AclCheck);
+  return (namespace) => namespace === named;
+}
+
+/** Reads `<number>|<key>`; `undefined` if the parameter is missing. @throws SERVICE_CHOICE_INVALID */
+function choiceOf(text: string): { readonly count: number; readonly key: string } | undefined {
+  if (text === '') return undefined;
+  const [, count = '', key = ''] = /^(\d{1,9})\|(.+)$/s.exec(text) ?? [];
+  if (key === '') throw serviceError('SERVICE_CHOICE_INVALID');
+  return { count: Number(count), key };
+}

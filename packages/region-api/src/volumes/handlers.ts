@@ -1,0 +1,131 @@
+import type { DynamicVolume } from '@steppe/domain';
+import { DEFAULT_NAMESPACE, DYNAMIC_VOLUME_WIRE, VOLUME_CLAIM_WIRE } from '@steppe/domain';
+import type { ApiRequest, Reply } from '@steppe/http';
+import { anyOf, apiError, json, jsonBody, namespaceOf } from '@steppe/http';
+import type { HostVolumes, StateReads } from '@steppe/region';
+import { decodeVolume, unknownClaim, usersOf, withState } from '@steppe/region';
+import { ALLOCATIONS, HOST_VOLUMES, NODES, VOLUME_CLAIMS } from '@steppe/state';
+import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
+import type { HandlersOf } from '../resource.js';
+import { readHeaders } from '../shared/read-headers.js';
+import { blockingReadOptions } from '../shared/read-options.js';
+import { readTables, visibleNamespaces } from '../shared/scheduling-reads.js';
+import type { VOLUMES_API } from './contract.js';
+import { CSI_LIST_CAPABILITIES, READ_CAPABILITY } from './contract.js';
+import { volumeError } from './errors.js';
+
+interface VolumeHandlersDeps {
+  readonly reads: StateReads;
+  readonly volumes: HostVolumes;
+}
+
+export class VolumeHandlers implements HandlersOf<typeof VOLUMES_API> {
+  readonly #deps: VolumeHandlersDeps;
+
+  constructor(deps: VolumeHandlersDeps) {
+    this.#deps = deps;
+  }
+
+  async list(request: ApiRequest): Promise<Reply> {
+    const { query, common } = request;
+    switch (query.get('type')) {
+      case '':
+        // Nomad: without a type, the list is empty whatever the permissions are.
+        await request.permissions();
+        return json([]);
+      case 'csi': {
+        await request.demand(anyOf(namespaceOf(query), CSI_LIST_CAPABILITIES));
+        const read = await this.#deps.reads.read([], blockingReadOptions(request), () => ({ index: 0, value: [] }));
+        return json(read.value, readHeaders(read));
+      }
+      case 'host': {
+        if (namespaceOf(query) !== '*') await request.demand(anyOf(namespaceOf(query), [READ_CAPABILITY]));
+        const isVisible = await visibleNamespaces(request, READ_CAPABILITY);
+        const read = await readTables(this.#deps.reads, request, [HOST_VOLUMES, NODES]);
+        const [nodeId, nodePool] = [query.get('node_id'), query.get('node_pool')];
+        const volumes = read.value
+          .rows(HOST_VOLUMES)
+          .filter(({ id, namespace }) => isVisible(namespace) && id.startsWith(common.prefix))
+          .filter((volume) => volume.nodeId.startsWith(nodeId) && (nodePool === '' || volume.nodePool === nodePool));
+        return json(
+          volumes.map((volume) => stubOf(withState(read.value, volume))),
+          // Nomad: this list is never older than index 1.
+          readHeaders({ ...read, index: Math.max(1, read.index) }),
+        );
+      }
+      default:
+        throw apiError('OBJECT_TYPE_UNKNOWN');
+    }
+  }
+
+  async listClaims(request: ApiRequest): Promise<Reply> {
+    const { query, common } = request;
+    if (namespaceOf(query) !== '*') await request.demand(anyOf(namespaceOf(query), [READ_CAPABILITY]));
+    const isVisible = await visibleNamespaces(request, READ_CAPABILITY);
+    const read = await readTables(this.#deps.reads, request, [VOLUME_CLAIMS]);
+    const [jobId, taskGroup, volumeName] = ['job_id', 'task_group', 'volume_name'].map((name) => query.get(name));
+    const isAsked = (asked: string | undefined, value: string): boolean => !asked || asked === value;
+    const claims = read.value
+      .rows(VOLUME_CLAIMS)
+      .filter(({ id, namespace }) => isVisible(namespace) && id.startsWith(common.prefix))
+      .filter((claim) => isAsked(jobId, claim.jobId) && isAsked(taskGroup, claim.taskGroup))
+      .filter((claim) => isAsked(volumeName, claim.volumeName));
+    return json(
+      claims.map((claim) => VOLUME_CLAIM_WIRE.encode(claim)),
+      readHeaders({ ...read, index: Math.max(1, read.index) }),
+    );
+  }
+
+  async deleteClaim(request: ApiRequest): Promise<Reply> {
+    const id = request.path['id'] ?? '';
+    const read = await readTables(this.#deps.reads, request, [VOLUME_CLAIMS]);
+    const claim = read.value.get(VOLUME_CLAIMS, id);
+    await request.demand(anyOf(claim?.namespace ?? namespaceOf(request.query), ['host-volume-delete']));
+    if (claim === undefined) throw unknownClaim();
+    const { index } = await this.#deps.volumes.releaseClaim(claim);
+    return json({ Index: index }, indexHeader(index));
+  }
+
+  async read(request: ApiRequest): Promise<Reply> {
+    const read = await readTables(this.#deps.reads, request, [HOST_VOLUMES, NODES, ALLOCATIONS]);
+    const volume = read.value.get(HOST_VOLUMES, request.path['id'] ?? '');
+    if (volume?.namespace !== namespaceOf(request.query)) throw volumeError('VOLUME_UNKNOWN');
+    const Allocations = usersOf(read.value, volume).map((allocation) =>
+      encodeAllocationStub(allocation, { taskStates: true, resources: false }),
+    );
+    return json({ ...DYNAMIC_VOLUME_WIRE.encode(withState(read.value, volume)), Allocations }, readHeaders(read));
+  }
+
+  create(request: ApiRequest): Promise<Reply> {
+    return this.#write(request, 'create');
+  }
+
+  register(request: ApiRequest): Promise<Reply> {
+    return this.#write(request, 'register');
+  }
+
+  async delete(request: ApiRequest<{ readonly force: boolean }>): Promise<Reply> {
+    const { force } = request.parameters;
+    const volume = { id: request.path['id'] ?? '', namespace: namespaceOf(request.query) };
+    const { index } = await this.#deps.volumes.delete(volume, { force, signal: request.signal });
+    return json({ Index: index }, indexHeader(index));
+  }
+
+  async #write(request: ApiRequest, operation: 'create' | 'register'): Promise<Reply> {
+    // The body may be `null`.
+    const body = jsonBody(await request.body()) as { readonly Volume?: unknown } | null;
+    const given = decodeVolume(body?.Volume ?? {});
+    const namespace = given.namespace || request.query.get('namespace') || DEFAULT_NAMESPACE;
+    await request.demand(anyOf(namespace, [`host-volume-${operation}`]));
+    const { index, value } = await this.#deps.volumes[operation]({ ...given, namespace }, { signal: request.signal });
+    return json({ Index: index, Volume: DYNAMIC_VOLUME_WIRE.encode(value), Warnings: '' }, indexHeader(index));
+  }
+}
+
+const indexHeader = (index: number) => ({ 'X-Nomad-Index': `${index}` });
+
+/** Definitions of volumes are only shown one by one. */
+function stubOf(volume: DynamicVolume) {
+  const { Constraints: _, Parameters: __, RequestedCapabilities: ___, ...stub } = DYNAMIC_VOLUME_WIRE.encode(volume);
+  return stub;
+}
