@@ -61,9 +61,9 @@ export const AGENT_WRITE: AclRule = { requires: ['AgentWrite'], tokenErrors: 'pl
 export const MANAGEMENT: AclRule = { requires: ['Mgmt'], tokenErrors: 'plain' };
 /** Requires permission to read or change client nodes. */
 export const NODE_READ: AclRule = { requires: ['NodeRead'], tokenErrors: 'plain' };
+export const NODE_WRITE: AclRule = { requires: ['NodeWrite'], tokenErrors: 'plain' };
 export const OPERATOR_READ: AclRule = { requires: ['OperatorRead'], tokenErrors: 'plain' };
 export const OPERATOR_WRITE: AclRule = { requires: ['OperatorWrite'], tokenErrors: 'plain' };
-export const NODE_WRITE: AclRule = { requires: ['NodeWrite'], tokenErrors: 'plain' };
 /** Accepts every valid credential; the handler must check permissions. @param later - see {@link AclRule} */
 export const decidedLater = (later: string): AclRule => ({ requires: [], later, strict: true, tokenErrors: 'plain' });
 

@@ -3,11 +3,21 @@ import { isAuthoritative, serverFolder } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { msToNanoseconds } from '@steppe/domain';
 import { MountedRoutes } from '@steppe/http';
-import { AclBootstrap, AclPolicies, AclRoles, AclTokenGc, AclTokens, OneTimeTokens, StateReads } from '@steppe/region';
+import {
+  AclBootstrap,
+  AclPolicies,
+  AclRoles,
+  AclTokenGc,
+  AclTokens,
+  EVENT_SOURCES,
+  OneTimeTokens,
+  StateReads,
+} from '@steppe/region';
 import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { join } from 'node:path';
+import { EventSource } from '../shared/tokens.js';
 import { ACL_API } from './contract.js';
 import { aclHandlers } from './handlers.js';
 
@@ -68,4 +78,7 @@ export const aclModule = new ContainerModule(({ bind }) => {
     },
     ({ config: { acl, enableDebug }, ...deps }) => aclHandlers({ aclEnabled: acl.enabled, enableDebug, ...deps }),
   );
+  bind(EventSource).toConstantValue(EVENT_SOURCES.aclPolicies);
+  bind(EventSource).toConstantValue(EVENT_SOURCES.aclRoles);
+  bind(EventSource).toConstantValue(EVENT_SOURCES.aclTokens);
 });

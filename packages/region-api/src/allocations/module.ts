@@ -1,7 +1,8 @@
-import { AllocationStops, StateReads } from '@steppe/region';
+import { AllocationStops, SEARCH_CONTEXTS, StateReads } from '@steppe/region';
 import { Clock, provide, Random } from '@steppe/runtime/di';
 import { StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
+import { SearchContext } from '../shared/tokens.js';
 import { ALLOCATIONS_API } from './contract.js';
 import { AllocationHandlers } from './handlers.js';
 
@@ -16,4 +17,5 @@ export const allocationsModule = new ContainerModule(({ bind }) => {
     { reads: StateReads, state: StateStore, stops: AllocationStops },
     (deps) => new AllocationHandlers(deps),
   );
+  bind(SearchContext).toConstantValue(SEARCH_CONTEXTS.allocations);
 });

@@ -4,16 +4,13 @@ import type { RouteContracts, RouteHandlers } from '@steppe/http';
 import { routesOf } from '@steppe/http';
 import { optional, provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
-import { LEGACY } from '../legacy/all.js';
 import type { AnyResourceContract } from '../resource.js';
 import { RESOURCE_CONTRACTS } from './list.js';
 
 /** Binds the routes and errors of resources. An agent without their handlers forwards the requests. */
 export function contractsModule(contracts: readonly AnyResourceContract[] = RESOURCE_CONTRACTS): ContainerModule {
-  return new ContainerModule((options) => {
-    const { bind } = options;
+  return new ContainerModule(({ bind }) => {
     for (const contract of contracts) {
-      void LEGACY[contract.name as keyof typeof LEGACY]?.load(options);
       bind(ErrorTable).toConstantValue(contract.errors);
       provide(
         bind(HttpRouteContribution),

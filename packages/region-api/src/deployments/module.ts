@@ -1,10 +1,16 @@
 import { AgentConfig } from '@steppe/config/di';
-import { Deployments, DeploymentService, StateBackedDeploymentStore, StateReads } from '@steppe/region';
+import {
+  Deployments,
+  DeploymentService,
+  SEARCH_CONTEXTS,
+  StateBackedDeploymentStore,
+  StateReads,
+} from '@steppe/region';
 import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { DeploymentWatcher } from '@steppe/scheduler';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
-import { JobSettings } from '../shared/tokens.js';
+import { JobSettings, SearchContext } from '../shared/tokens.js';
 import { DEPLOYMENTS_API } from './contract.js';
 import { DeploymentHandlers } from './handlers.js';
 
@@ -40,4 +46,5 @@ export const deploymentsModule = new ContainerModule(({ bind }) => {
     { reads: StateReads, state: StateStore, deployments: Deployments },
     (deps) => new DeploymentHandlers(deps),
   );
+  bind(SearchContext).toConstantValue(SEARCH_CONTEXTS.deployments);
 });

@@ -1,7 +1,8 @@
-import { EvaluationDeletes, StateReads } from '@steppe/region';
+import { EvaluationDeletes, SEARCH_CONTEXTS, StateReads } from '@steppe/region';
 import { provide } from '@steppe/runtime/di';
 import { StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
+import { SearchContext } from '../shared/tokens.js';
 import { EVALUATIONS_API } from './contract.js';
 import { EvaluationHandlers } from './handlers.js';
 
@@ -12,4 +13,5 @@ export const evaluationsModule = new ContainerModule(({ bind }) => {
     { reads: StateReads, deletes: EvaluationDeletes },
     (deps) => new EvaluationHandlers(deps),
   );
+  bind(SearchContext).toConstantValue(SEARCH_CONTEXTS.evaluations);
 });

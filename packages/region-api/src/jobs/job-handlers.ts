@@ -16,7 +16,7 @@ import {
   SERVICES,
 } from '@steppe/state';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
-import { encodeServicesOfJob } from '../services/service-routes.js';
+import { encodeServicesOfJob } from '../services/instances.js';
 import type { StateRead } from '../shared/cluster-view.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readAround, readTables } from '../shared/scheduling-reads.js';

@@ -7,13 +7,14 @@ import {
   JobRegistry,
   PeriodicJobs,
   PeriodicLauncher,
+  SEARCH_CONTEXTS,
   StateReads,
 } from '@steppe/region';
 import { Clock, many, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { SchedulerContribution } from '@steppe/scheduler/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
-import { JobSettings, ServerHost } from '../shared/tokens.js';
+import { JobSettings, SearchContext, ServerHost } from '../shared/tokens.js';
 import { JOBS_API } from './contract.js';
 import { jobsHandlers } from './handlers.js';
 
@@ -77,4 +78,5 @@ export const jobsModule = new ContainerModule(({ bind }) => {
     },
     jobsHandlers,
   );
+  bind(SearchContext).toConstantValue(SEARCH_CONTEXTS.jobs);
 });

@@ -1,8 +1,9 @@
 import { AgentIdentity } from '@steppe/agent-core/di';
-import { Namespaces, StateReads } from '@steppe/region';
+import { Namespaces, SEARCH_CONTEXTS, StateReads } from '@steppe/region';
 import { provide } from '@steppe/runtime/di';
 import { StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
+import { SearchContext } from '../shared/tokens.js';
 import { NAMESPACES_API } from './contract.js';
 import { NamespaceHandlers } from './handlers.js';
 
@@ -17,4 +18,5 @@ export const namespacesModule = new ContainerModule(({ bind }) => {
     { reads: StateReads, namespaces: Namespaces },
     (deps) => new NamespaceHandlers(deps),
   );
+  bind(SearchContext).toConstantValue(SEARCH_CONTEXTS.namespaces);
 });

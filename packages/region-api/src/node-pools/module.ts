@@ -1,8 +1,9 @@
 import { AgentIdentity } from '@steppe/agent-core/di';
-import { NodePools, StateReads } from '@steppe/region';
+import { EVENT_SOURCES, NodePools, SEARCH_CONTEXTS, StateReads } from '@steppe/region';
 import { provide } from '@steppe/runtime/di';
 import { StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
+import { EventSource, SearchContext } from '../shared/tokens.js';
 import { NODE_POOLS_API } from './contract.js';
 import { NodePoolHandlers } from './handlers.js';
 
@@ -13,4 +14,6 @@ export const nodePoolsModule = new ContainerModule(({ bind }) => {
     ({ identity: { region }, state }) => new NodePools({ region }, state),
   );
   provide(bind(NODE_POOLS_API.handlers), { reads: StateReads, pools: NodePools }, (deps) => new NodePoolHandlers(deps));
+  bind(SearchContext).toConstantValue(SEARCH_CONTEXTS.nodePools);
+  bind(EventSource).toConstantValue(EVENT_SOURCES.nodePools);
 });

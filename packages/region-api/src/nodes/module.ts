@@ -1,8 +1,8 @@
-import { NodeAvailability, NodeDrainer, NodeWork, StateReads } from '@steppe/region';
+import { NodeAvailability, NodeDrainer, NodeWork, SEARCH_CONTEXTS, StateReads } from '@steppe/region';
 import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
-import { ClusterView } from '../shared/tokens.js';
+import { ClusterView, SearchContext } from '../shared/tokens.js';
 import { NODES_API } from './contract.js';
 import { NodeHandlers } from './handlers.js';
 
@@ -31,4 +31,5 @@ export const nodesModule = new ContainerModule(({ bind }) => {
     { view: ClusterView, reads: StateReads, availability: NodeAvailability, operations: NodeWork },
     (deps) => new NodeHandlers(deps),
   );
+  bind(SearchContext).toConstantValue(SEARCH_CONTEXTS.nodes);
 });

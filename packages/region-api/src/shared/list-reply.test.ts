@@ -35,7 +35,8 @@ import { COLLECTION_ROUTES } from '../jobs/collection-contract.js';
 import { collectionHandlers } from '../jobs/collection-handlers.js';
 import { STATUS_ROUTES } from '../jobs/status-contract.js';
 import { statusHandlers } from '../jobs/status-handlers.js';
-import { NodesRoutes } from '../nodes/nodes-routes.js';
+import { NODES_API } from '../nodes/contract.js';
+import { NodeHandlers } from '../nodes/handlers.js';
 import { EncodedLists } from './encoded-lists.js';
 import { LocalClusterView } from './local-cluster-view.js';
 
@@ -76,13 +77,19 @@ function newApi(): ApiDispatcher {
   const others = { identity: unused as never, membership: unused as never, servers: unused as never };
   const parts = { state: store, reads, leadership, clock, ...others };
   const deps = { reads, state: store, jobs: unused as never, stops: unused as never, deletes: unused as never };
+  const nodeDeps = {
+    view: new LocalClusterView(parts),
+    reads,
+    availability: unused as never,
+    operations: unused as never,
+  };
   const config = defaultAgentConfig();
   const table = new RouteTable([
     { routes: routesOf(COLLECTION_ROUTES, collectionHandlers(deps)) },
     { routes: routesOf(STATUS_ROUTES, statusHandlers(deps)) },
     { routes: routesOf(ALLOCATIONS_API.routes(config), new AllocationHandlers(deps)) },
     { routes: routesOf(EVALUATIONS_API.routes(config), new EvaluationHandlers(deps)) },
-    new NodesRoutes({ view: () => new LocalClusterView(parts), availability: unused }),
+    { routes: routesOf(NODES_API.routes(config), new NodeHandlers(nodeDeps)) },
   ]);
   const here = { kind: 'here', agentId: 'a' } as const;
   const pipeline = new RequestPipeline(

@@ -1,3 +1,0 @@
-import { ContainerModule } from 'inversify';
-
-export const evaluationsLegacy = new ContainerModule(() => undefined);
