@@ -440,6 +440,9 @@ importers:
       '@types/express':
         specifier: 5.0.6
         version: 5.0.6
+      express:
+        specifier: 5.3.0
+        version: 5.3.0(supports-color@8.1.1)
       valibot:
         specifier: 1.6.0
         version: 1.6.0(typescript@7.0.2)

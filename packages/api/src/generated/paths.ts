@@ -3230,56 +3230,6 @@ export interface Paths {
     /** Show the web console. */
     head: { parameters: { rest: string } };
   };
-  '/v1/acl/auth-method': {
-    /** Not supported: auth methods. */
-    get: {
-      parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
-        /** Whether any server may answer, not only the leader. */
-        stale?: boolean;
-      };
-    };
-    /** Not supported: auth methods. */
-    put: {
-      parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
-      };
-    };
-    /** Not supported: auth methods. */
-    delete: {
-      parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
-      };
-    };
-  };
-  '/v1/acl/auth-method/{rest}': {
-    /** Not supported: auth methods. */
-    get: {
-      parameters: {
-        rest: string;
-        /** Region that answers. Default: that of the agent. */
-        region?: string;
-        /** Whether any server may answer, not only the leader. */
-        stale?: boolean;
-      };
-    };
-    /** Not supported: auth methods. */
-    put: {
-      parameters: {
-        rest: string;
-        /** Region that answers. Default: that of the agent. */
-        region?: string;
-      };
-    };
-    /** Not supported: auth methods. */
-    delete: {
-      parameters: {
-        rest: string;
-        /** Region that answers. Default: that of the agent. */
-        region?: string;
-      };
-    };
-  };
   '/v1/acl/auth-methods': {
     /** List auth methods; Steppe has none. */
     get: {
@@ -3293,68 +3243,6 @@ export interface Paths {
         wait?: string;
       };
       reply: readonly unknown[];
-    };
-    /** Not supported: auth methods. */
-    put: {
-      parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
-      };
-    };
-    /** Not supported: auth methods. */
-    delete: {
-      parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
-      };
-    };
-  };
-  '/v1/acl/binding-rule': {
-    /** Not supported: binding rules. */
-    get: {
-      parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
-        /** Whether any server may answer, not only the leader. */
-        stale?: boolean;
-      };
-    };
-    /** Not supported: binding rules. */
-    put: {
-      parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
-      };
-    };
-    /** Not supported: binding rules. */
-    delete: {
-      parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
-      };
-    };
-  };
-  '/v1/acl/binding-rule/{rest}': {
-    /** Not supported: binding rules. */
-    get: {
-      parameters: {
-        rest: string;
-        /** Region that answers. Default: that of the agent. */
-        region?: string;
-        /** Whether any server may answer, not only the leader. */
-        stale?: boolean;
-      };
-    };
-    /** Not supported: binding rules. */
-    put: {
-      parameters: {
-        rest: string;
-        /** Region that answers. Default: that of the agent. */
-        region?: string;
-      };
-    };
-    /** Not supported: binding rules. */
-    delete: {
-      parameters: {
-        rest: string;
-        /** Region that answers. Default: that of the agent. */
-        region?: string;
-      };
     };
   };
   '/v1/acl/binding-rules': {
@@ -3370,18 +3258,6 @@ export interface Paths {
         wait?: string;
       };
       reply: readonly unknown[];
-    };
-    /** Not supported: binding rules. */
-    put: {
-      parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
-      };
-    };
-    /** Not supported: binding rules. */
-    delete: {
-      parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
-      };
     };
   };
   '/v1/acl/bootstrap': {
@@ -3406,78 +3282,6 @@ export interface Paths {
       reply: ACLExplanation;
     };
   };
-  '/v1/acl/identity/client-introduction-token': {
-    /** Not supported: client introduction tokens. */
-    get: {
-      parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
-        /** Whether any server may answer, not only the leader. */
-        stale?: boolean;
-      };
-    };
-    /** Not supported: client introduction tokens. */
-    put: {
-      parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
-      };
-    };
-    /** Not supported: client introduction tokens. */
-    delete: {
-      parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
-      };
-    };
-  };
-  '/v1/acl/login': {
-    /** Not supported: JWT logins. */
-    get: {
-      parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
-        /** Whether any server may answer, not only the leader. */
-        stale?: boolean;
-      };
-    };
-    /** Not supported: JWT logins. */
-    put: {
-      parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
-      };
-    };
-    /** Not supported: JWT logins. */
-    delete: {
-      parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
-      };
-    };
-  };
-  '/v1/acl/oidc/{rest}': {
-    /** Not supported: OIDC logins. */
-    get: {
-      parameters: {
-        rest: string;
-        /** Region that answers. Default: that of the agent. */
-        region?: string;
-        /** Whether any server may answer, not only the leader. */
-        stale?: boolean;
-      };
-    };
-    /** Not supported: OIDC logins. */
-    put: {
-      parameters: {
-        rest: string;
-        /** Region that answers. Default: that of the agent. */
-        region?: string;
-      };
-    };
-    /** Not supported: OIDC logins. */
-    delete: {
-      parameters: {
-        rest: string;
-        /** Region that answers. Default: that of the agent. */
-        region?: string;
-      };
-    };
-  };
   '/v1/acl/policies': {
     /** List policies without rules: all for management tokens, otherwise those of the caller. */
     get: {
@@ -3493,28 +3297,6 @@ export interface Paths {
         wait?: string;
       };
       reply: readonly ACLPolicyListStub[];
-    };
-  };
-  '/v1/acl/policy/': {
-    /** Report a missing policy name. */
-    get: {
-      parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
-        /** Whether any server may answer, not only the leader. */
-        stale?: boolean;
-      };
-    };
-    /** Report a missing policy name. */
-    put: {
-      parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
-      };
-    };
-    /** Report a missing policy name. */
-    delete: {
-      parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
-      };
     };
   };
   '/v1/acl/policy/self': {
@@ -3576,38 +3358,6 @@ export interface Paths {
       };
       body: ACLRoleRequest;
       reply: ACLRole;
-    };
-  };
-  '/v1/acl/role/': {
-    /** Report a missing role id. */
-    get: {
-      parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
-        /** Whether any server may answer, not only the leader. */
-        stale?: boolean;
-      };
-    };
-    /** Report a missing role id. */
-    put: {
-      parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
-      };
-    };
-    /** Report a missing role id. */
-    delete: {
-      parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
-      };
-    };
-  };
-  '/v1/acl/role/name/': {
-    /** Report a missing role name. */
-    get: {
-      parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
-        /** Whether any server may answer, not only the leader. */
-        stale?: boolean;
-      };
     };
   };
   '/v1/acl/role/name/{name}': {
@@ -3687,28 +3437,6 @@ export interface Paths {
       };
       body: ACLTokenRequest;
       reply: ACLToken;
-    };
-  };
-  '/v1/acl/token/': {
-    /** Report a missing token accessor. */
-    get: {
-      parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
-        /** Whether any server may answer, not only the leader. */
-        stale?: boolean;
-      };
-    };
-    /** Report a missing token accessor. */
-    put: {
-      parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
-      };
-    };
-    /** Report a missing token accessor. */
-    delete: {
-      parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
-      };
     };
   };
   '/v1/acl/token/onetime': {
@@ -4208,9 +3936,6 @@ export interface Paths {
       reply: {};
     };
   };
-  '/v1/client/allocation/{id}/pause': {
-    /** Only in Nomad Enterprise. */ get: { parameters: { id: string } };
-  };
   '/v1/client/allocation/{id}/restart': {
     /** Restart tasks of an allocation. */
     put: {
@@ -4390,8 +4115,6 @@ export interface Paths {
       };
       reply: NodeMetaResponse;
     };
-    /** Not supported: changes of the metadata of running nodes. */
-    put: { parameters: {} };
   };
   '/v1/client/stats': {
     /** Read the resource usage of a node. */
@@ -4404,16 +4127,6 @@ export interface Paths {
         stale?: boolean;
       };
       reply: HostStats;
-    };
-  };
-  '/v1/deployment/': {
-    /** Refuse an empty deployment id. */
-    get: {
-      parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
-        /** Whether any server may answer, not only the leader. */
-        stale?: boolean;
-      };
     };
   };
   '/v1/deployment/allocation-health/{id}': {
@@ -5000,34 +4713,6 @@ export interface Paths {
       reply: JobSummary;
     };
   };
-  '/v1/job/{id}/tag': {
-    /** Refuse an incomplete path of a tag. */
-    get: {
-      parameters: {
-        id: string;
-        /** Region that answers. Default: that of the agent. */
-        region?: string;
-        /** Whether any server may answer, not only the leader. */
-        stale?: boolean;
-      };
-    };
-    /** Refuse an incomplete path of a tag. */
-    put: {
-      parameters: {
-        id: string;
-        /** Region that answers. Default: that of the agent. */
-        region?: string;
-      };
-    };
-    /** Refuse an incomplete path of a tag. */
-    delete: {
-      parameters: {
-        id: string;
-        /** Region that answers. Default: that of the agent. */
-        region?: string;
-      };
-    };
-  };
   '/v1/job/{id}/versions': {
     /** List the stored versions of a job, the newest first. */
     get: {
@@ -5553,7 +5238,7 @@ export interface Paths {
     /** Let another server lead the region. */
     put: {
       parameters: {
-        /** The server that shall lead. */ id?: string;
+        /** The next leader. */ id?: string;
         /** Its RPC address, instead of its id. */
         address?: string;
         /** Region that answers. Default: that of the agent. */
@@ -5624,21 +5309,6 @@ export interface Paths {
       };
     };
   };
-  '/v1/operator/utilization': {
-    /** Only in Nomad Enterprise. */ get: { parameters: {} };
-  };
-  '/v1/plugin/{id}': {
-    /** Find no plugin. */
-    get: {
-      parameters: {
-        id: string;
-        /** Region that answers. Default: that of the agent. */
-        region?: string;
-        /** Whether any server may answer, not only the leader. */
-        stale?: boolean;
-      };
-    };
-  };
   '/v1/plugins': {
     /** List plugins; Steppe has none. */
     get: {
@@ -5655,30 +5325,6 @@ export interface Paths {
       };
       reply: readonly unknown[];
     };
-  };
-  '/v1/quota': {
-    /** Only in Nomad Enterprise. */ get: { parameters: {} };
-  };
-  '/v1/quota-usages': {
-    /** Only in Nomad Enterprise. */ get: { parameters: {} };
-  };
-  '/v1/quota/{rest}': {
-    /** Only in Nomad Enterprise. */ get: { parameters: { rest: string } };
-  };
-  '/v1/quotas': {
-    /** Only in Nomad Enterprise. */ get: { parameters: {} };
-  };
-  '/v1/recommendation': {
-    /** Only in Nomad Enterprise. */ get: { parameters: {} };
-  };
-  '/v1/recommendation/{rest}': {
-    /** Only in Nomad Enterprise. */ get: { parameters: { rest: string } };
-  };
-  '/v1/recommendations': {
-    /** Only in Nomad Enterprise. */ get: { parameters: {} };
-  };
-  '/v1/recommendations/apply': {
-    /** Only in Nomad Enterprise. */ get: { parameters: {} };
   };
   '/v1/regions': {
     /** List the regions with an alive server. */
@@ -5761,28 +5407,6 @@ export interface Paths {
       };
       body: FuzzySearchRequest;
       reply: FuzzySearchResponse;
-    };
-  };
-  '/v1/sentinel/policies': {
-    /** Only in Nomad Enterprise. */ get: { parameters: {} };
-  };
-  '/v1/sentinel/policy/{rest}': {
-    /** Only in Nomad Enterprise. */ get: { parameters: { rest: string } };
-  };
-  '/v1/service/': {
-    /** Answer that the name of a service is missing. */
-    get: {
-      parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
-        /** Whether any server may answer, not only the leader. */
-        stale?: boolean;
-      };
-    };
-    /** Answer that the name of a service is missing. */
-    delete: {
-      parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
-      };
     };
   };
   '/v1/service/{path}': {
@@ -5894,13 +5518,6 @@ export interface Paths {
       reply: JobValidateResponse;
     };
   };
-  '/v1/var/': {
-    /** Refuse a request without a path. */ get: { parameters: {} };
-    /** Refuse a request without a path. */
-    put: { parameters: {} };
-    /** Refuse a request without a path. */
-    delete: { parameters: {} };
-  };
   '/v1/var/{path}': {
     /** Read a variable. */
     get: {
@@ -5978,26 +5595,6 @@ export interface Paths {
         reverse?: boolean;
       };
       reply: readonly VariableMetadata[];
-    };
-  };
-  '/v1/volume/csi/{id}': {
-    /** Find no CSI volume. */
-    get: {
-      parameters: {
-        id: string;
-        /** Region that answers. Default: that of the agent. */
-        region?: string;
-        /** Whether any server may answer, not only the leader. */
-        stale?: boolean;
-      };
-    };
-    /** Refuse a CSI volume. */
-    put: {
-      parameters: {
-        id: string;
-        /** Region that answers. Default: that of the agent. */
-        region?: string;
-      };
     };
   };
   '/v1/volume/host/create': {
