@@ -59,7 +59,7 @@ export function encodeAllocationStub(allocation: Allocation, { taskStates, resou
 }
 
 /** Encodes an allocation for filters, with the fields that Steppe never sets. */
-export function filteredAllocation(reader: StateReader, allocation: Allocation): object {
+export function encodeForFilter(reader: StateReader, allocation: Allocation): object {
   return {
     DeploymentStatus: null,
     PreemptedAllocations: null,

@@ -11,7 +11,7 @@ import { listQuery } from '../shared/read-options.js';
 import { readAround } from '../shared/scheduling-reads.js';
 import { TableList } from '../shared/table-list.js';
 import type { StubOptions } from './allocation-shapes.js';
-import { encodeAllocationStub, filteredAllocation, fullAllocation } from './allocation-shapes.js';
+import { encodeAllocationStub, encodeForFilter, fullAllocation } from './allocation-shapes.js';
 import type { ALLOCATIONS_API } from './contract.js';
 import { allocationError } from './errors.js';
 
@@ -44,7 +44,7 @@ export class AllocationHandlers implements HandlersOf<typeof ALLOCATIONS_API> {
       const { rows, nextToken } = readList(snapshot, ALLOCATIONS, query, {
         order: ORDER,
         where: ({ namespace }) => isVisible(namespace),
-        view: (row) => filteredAllocation(snapshot, row),
+        view: (row) => encodeForFilter(snapshot, row),
       });
       return { rows: rows.map((row) => encodeAllocationStub(row, parameters)), nextToken };
     });

@@ -3,7 +3,7 @@ import { decidedLater, defineContract, defineRoute, inNamespace, LEADER_OF_REGIO
 import type { Shape } from '@steppe/http/schema';
 import { listOf, NAMESPACE } from '@steppe/http/schema';
 import { ALLOCATION_STUB } from '../allocations/schemas.js';
-import { VOLUME_RIGHTS } from '../jobs/volume-rights.js';
+import { VOLUME_CHECKS } from '../jobs/volume-checks.js';
 import { defineResource } from '../resource.js';
 import type { DeploymentAction } from './capabilities.js';
 import { capabilitiesFor } from './capabilities.js';
@@ -84,6 +84,6 @@ function writeContract(
     methods: ['PUT', 'POST'],
     summary,
     describes: { ...(body === undefined ? {} : { body }), reply: DEPLOYMENT_CHANGED },
-    acl: decidedLater(reverts ? `${check}, for a revert ${VOLUME_RIGHTS}` : check),
+    acl: decidedLater(reverts ? `${check}, for a revert ${VOLUME_CHECKS}` : check),
   };
 }

@@ -2,7 +2,7 @@ import { jsonBody } from '@steppe/http';
 import { regionError } from '@steppe/region';
 import { HEALTH_WIRE, PAUSE_WIRE, PROMOTE_WIRE, UNBLOCK_WIRE } from './request-schemas.js';
 
-/** Decodes the groups to promote; none if the body names none. @throws DEPLOYMENT_REFUSED */
+/** Decodes the groups to promote, which may be none. @throws DEPLOYMENT_REFUSED */
 export function decodePromote(body: Buffer, id: string): { readonly groups: readonly string[] | 'all' } {
   const { all, groups, id: named } = PROMOTE_WIRE.decode(jsonBody(body), 'Request');
   demandSame(named, id);

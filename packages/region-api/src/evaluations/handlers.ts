@@ -98,7 +98,7 @@ export class EvaluationHandlers implements HandlersOf<typeof EVALUATIONS_API> {
   }
 }
 
-/** Selects evaluations by the route's own parameters; empty texts select all. */
+/** Selects evaluations by the route's own parameters; an empty string matches all. */
 interface Selection {
   readonly jobId: string;
   readonly status: string;

@@ -15,7 +15,7 @@ import type { Clock } from '@steppe/runtime';
 import { Turns } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
-import { allowedJob, largeBody } from './allowed-job.js';
+import { authorizedJob, largeBody } from './authorized-job.js';
 import type { CHECK_ROUTES } from './check-contract.js';
 import { decodeParse, demandPlannedId } from './job-requests.js';
 
@@ -27,7 +27,7 @@ interface CheckHandlersDeps {
   readonly clock: Clock;
 }
 
-const PLAN_RIGHTS = ['submit-job', 'plan-job'];
+const PLAN_CAPABILITIES = ['submit-job', 'plan-job'];
 const SIZE_ERRORS: ReadonlySet<string> = new Set(['JOB_TOO_LARGE', 'JOB_GROUPS_TOO_MANY', 'JOB_REQUEST_INVALID']);
 
 export const checkHandlers = ({
@@ -52,28 +52,28 @@ export const checkHandlers = ({
 
   plan: async (request) => {
     const check = (given: Job): void => demandPlannedId(given, request.path['id']);
-    const { job, diff, warnings } = await allowedJob(request, { rights: PLAN_RIGHTS, check });
+    const { job, diff, warnings } = await authorizedJob(request, { capabilities: PLAN_CAPABILITIES, check });
     const plan = await plans.plan(job, { diff, signal: request.signal });
-    const encoded = plan.diff && (await encodedInTurns(plan.diff, new Turns(clock)));
-    return planned({ ...plan, warnings: [...plan.warnings, ...warnings] }, encoded);
+    const encoded = plan.diff && (await encodeDiff(plan.diff, new Turns(clock)));
+    return planReply({ ...plan, warnings: [...plan.warnings, ...warnings] }, encoded);
   },
 });
 
 async function validate(request: ApiRequest, examine: (job: Job) => ExaminedJob): Promise<Reply> {
   try {
     // Nomad: its command line sends the namespace of its environment, even if the job names another one.
-    const { job, warnings } = await allowedJob(request, { rights: ['read-job'], inOwnNamespace: true });
+    const { job, warnings } = await authorizedJob(request, { capabilities: ['read-job'], prefersJobNamespace: true });
     const examined = examine(job);
-    return validated({ ...examined, warnings: [...examined.warnings, ...warnings] });
+    return validationReply({ ...examined, warnings: [...examined.warnings, ...warnings] });
   } catch (error) {
     if (!isSteppeError(error) || !SIZE_ERRORS.has(error.code)) throw error;
     // After an error status, Nomad's command line validates the job itself, and would call it valid.
     await request.demand(anyOf(namespaceOf(request.query), ['read-job']));
-    return validated({ problems: [error.message], warnings: [] });
+    return validationReply({ problems: [error.message], warnings: [] });
   }
 }
 
-const validated = ({ problems, warnings }: Pick<ExaminedJob, 'problems' | 'warnings'>): Reply =>
+const validationReply = ({ problems, warnings }: Pick<ExaminedJob, 'problems' | 'warnings'>): Reply =>
   json({
     DriverConfigValidated: true,
     ValidationErrors: problems.length === 0 ? null : problems,
@@ -88,8 +88,8 @@ const encodeCreated = (created: Evaluation) =>
     waitMs: created.waitUntilMs === 0 ? created.waitMs : Math.max(0, created.waitUntilMs - created.createTimeMs),
   });
 
-/** Encodes the groups of a diff one by one, because there can be many. */
-async function encodedInTurns(diff: JobDiff, turns: Turns): Promise<object> {
+/** Encodes the groups of a diff in time slices, because there can be many. */
+async function encodeDiff(diff: JobDiff, turns: Turns): Promise<object> {
   const groups = diff.TaskGroups?.map((group) => new JsonSnapshot(group)) ?? null;
   for (const group of groups ?? []) {
     void group.compact;
@@ -98,19 +98,19 @@ async function encodedInTurns(diff: JobDiff, turns: Turns): Promise<object> {
   return { ...diff, TaskGroups: groups };
 }
 
-const preemptedStubs = (preempted: readonly Allocation[]): readonly object[] | null =>
+const encodePreempted = (preempted: readonly Allocation[]): readonly object[] | null =>
   preempted.length === 0
     ? null
     : preempted.map((each) => encodeAllocationStub(each, { taskStates: false, resources: false }));
 
-function planned(
+function planReply(
   { updates, preempted, evaluation, created, jobModifyIndex, index, warnings, nextLaunch }: JobPlan,
   diff: object | undefined,
 ): Reply {
   const failed = Object.entries(evaluation.failedTgAllocs);
   return json(
     {
-      Annotations: { DesiredTGUpdates: updates, PreemptedAllocs: preemptedStubs(preempted) },
+      Annotations: { DesiredTGUpdates: updates, PreemptedAllocs: encodePreempted(preempted) },
       FailedTGAllocs:
         failed.length === 0
           ? null

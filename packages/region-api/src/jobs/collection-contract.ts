@@ -2,9 +2,9 @@ import { decidedLater, defineContract, flagParameter, inNamespace } from '@stepp
 import { FLAG, listOf, NAMESPACE } from '@steppe/http/schema';
 import { COMMON } from './common-contract.js';
 import { JOB_COUNT, JOB_STUB, JOB_WRITTEN, REGISTER_REQUEST } from './schemas.js';
-import { VOLUME_RIGHTS } from './volume-rights.js';
+import { VOLUME_CHECKS } from './volume-checks.js';
 
-const REGISTER = decidedLater(`NsOpAnyOf(namespace of the job, submit-job, register-job), ${VOLUME_RIGHTS}`);
+const REGISTER = decidedLater(`NsOpAnyOf(namespace of the job, submit-job, register-job), ${VOLUME_CHECKS}`);
 
 /** Lists, counts and registers jobs. */
 export const COLLECTION_ROUTES = {

@@ -7,7 +7,7 @@ import { jobOfRow } from '@steppe/region';
 import { ALLOCATIONS, EVALUATIONS, JOB_CHILDREN, JOB_VERSIONS, JOBS, readList } from '@steppe/state';
 import { listQuery } from '../shared/read-options.js';
 import { TableList } from '../shared/table-list.js';
-import { allowedJob } from './allowed-job.js';
+import { authorizedJob } from './authorized-job.js';
 import type { COLLECTION_ROUTES } from './collection-contract.js';
 import { asAuthor } from './job-author.js';
 import { demandJobId } from './job-requests.js';
@@ -19,7 +19,7 @@ interface CollectionHandlersDeps {
 }
 
 /** A caller needs one of these capabilities to register a job. */
-const REGISTER_RIGHTS = ['submit-job', 'register-job'];
+const REGISTER_CAPABILITIES = ['submit-job', 'register-job'];
 
 export function collectionHandlers({ reads, jobs }: CollectionHandlersDeps): RouteHandlers<typeof COLLECTION_ROUTES> {
   const listed = new TableList(
@@ -30,7 +30,7 @@ export function collectionHandlers({ reads, jobs }: CollectionHandlersDeps): Rou
 
   async function register(request: ApiRequest, id: string | undefined): Promise<Reply> {
     const check = (given: Job): void => demandJobId(given, id);
-    const { job, ...options } = await allowedJob(request, { rights: REGISTER_RIGHTS, check });
+    const { job, ...options } = await authorizedJob(request, { capabilities: REGISTER_CAPABILITIES, check });
     return jobWritten(await asAuthor(request, (author) => jobs.register(job, { ...options, ...author })));
   }
 

@@ -4,13 +4,12 @@ import { errorFactory, inMib } from '@steppe/http';
 export const JOB_ERRORS = {
   JOB_TOO_LARGE: {
     status: 413,
-    text: (limit: number) =>
-      `the job is too large: its JSON and the text of its file, which is kept with it, may have up to ${inMib(limit)} together`,
+    text: (limit: number) => `the job is too large: its JSON, including the submitted source, exceeds ${inMib(limit)}`,
   },
   JOB_GROUPS_TOO_MANY: {
     status: 400,
     text: (count: number, limit: number) =>
-      `the job has ${count} groups, but may have up to ${limit}: use the count of a group, or several jobs`,
+      `the job has ${count} groups, but the limit is ${limit}: raise a group's count instead, or split the job`,
   },
   JOB_MISSING: { status: 400, text: 'Job must be specified' },
   JOB_ID_MISSING: { status: 400, text: "Job ID hasn't been provided" },
@@ -22,7 +21,7 @@ export const JOB_ERRORS = {
   JOB_SOURCE_EMPTY: { status: 400, text: 'Job spec is empty' },
   JOB_SOURCE_TOO_LARGE: {
     status: 413,
-    text: (limit: number) => `the job is too large: its file and its variables may have up to ${inMib(limit)} together`,
+    text: (limit: number) => `the job is too large: its source and variables together exceed ${inMib(limit)}`,
   },
   JOB_PARSE_FAILED: { status: 400 },
   JOB_NOT_FOUND: { status: 404 },

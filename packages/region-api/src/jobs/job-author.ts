@@ -4,9 +4,9 @@ import type { Job } from '@steppe/domain';
 import type { ApiRequest } from '@steppe/http';
 import { apiError } from '@steppe/http';
 import type { JobAuthor } from '@steppe/region';
-import { volumeChecks } from './volume-rights.js';
+import { volumeChecks } from './volume-checks.js';
 
-class MissingRight extends Error {
+class MissingCapability extends Error {
   readonly check: AclCheck;
 
   constructor(check: AclCheck) {
@@ -24,12 +24,12 @@ export async function asAuthor<T>(request: ApiRequest, write: (author: JobAuthor
   const { acl } = await request.caller();
   const authorize = (job: Job): void => {
     const missing = volumeChecks(job, acl).find((check) => !allows(acl, check));
-    if (missing !== undefined) throw new MissingRight(missing);
+    if (missing !== undefined) throw new MissingCapability(missing);
   };
   try {
     return await write({ isManagement: acl.isManagement(), authorize });
   } catch (error) {
-    if (!(error instanceof MissingRight)) throw error;
+    if (!(error instanceof MissingCapability)) throw error;
     // Logs the denial like any other.
     await request.demand(error.check);
     throw apiError('PERMISSION_DENIED');

@@ -8,12 +8,12 @@ import { SERVICE } from '../services/schemas.js';
 import { COMMON } from './common-contract.js';
 import { EVALUATE_REQUEST, REVERT_REQUEST, SCALE_REQUEST } from './request-schemas.js';
 import { JOB_ACTION, JOB_SCALE, JOB_SOURCE, JOB_SUMMARY, JOB_WRITTEN } from './schemas.js';
-import { withVolumeRights } from './volume-rights.js';
+import { withVolumeChecks } from './volume-checks.js';
 
 const READ_JOB = inNamespace('read-job');
-const REVERT = withVolumeRights(inNamespace('submit-job', 'revert-job'));
+const REVERT = withVolumeChecks(inNamespace('submit-job', 'revert-job'));
 const EVALUATE = inNamespace('submit-job', 'evaluate-job');
-const SCALE = withVolumeRights(inNamespace('scale-job', 'submit-job'));
+const SCALE = withVolumeChecks(inNamespace('scale-job', 'submit-job'));
 const SCALE_STATUS = inNamespace('read-job', 'read-job-scaling');
 /** Purging a job requires stronger permissions than stopping it. */
 const DEREGISTER: AclRule = {

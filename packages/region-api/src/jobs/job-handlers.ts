@@ -47,7 +47,7 @@ export const jobHandlers = ({ reads, jobs }: JobHandlersDeps): RouteHandlers<typ
       noShutdownDelay: flagParameter(query, 'no_shutdown_delay'),
     };
     const write = await jobs.deregister(keyOf(request), options);
-    // Nomad: also names the index if the job has no evaluations, because it is only launched.
+    // Nomad: sets this index even for periodic and parameterized jobs, which get no evaluation.
     return jobWritten({ ...write, evalCreateIndex: write.evalCreateIndex || write.jobModifyIndex });
   },
 
@@ -56,9 +56,9 @@ export const jobHandlers = ({ reads, jobs }: JobHandlersDeps): RouteHandlers<typ
     const read = await readTables(reads, request, [ALLOCATIONS]);
     const key = keyOf(request);
     const job = readJob(read.value, key);
-    const allocations = inOrder(allocationsOfJob(read.value, key));
-    // Allocations of an earlier job with the same id have an older job index.
-    const own = all || job === undefined ? allocations : allocations.filter((each) => isOf(each, job));
+    const allocations = byCreateIndex(allocationsOfJob(read.value, key));
+    // Allocations of an earlier job with the same id have an older job modify index.
+    const own = all || job === undefined ? allocations : allocations.filter((each) => belongsTo(each, job));
     const options = { taskStates: true, resources: false };
     return json(
       own.map((each) => encodeAllocationStub(each, options)),
@@ -68,7 +68,7 @@ export const jobHandlers = ({ reads, jobs }: JobHandlersDeps): RouteHandlers<typ
 
   evaluations: async (request) => {
     const read = await readTables(reads, request, [EVALUATIONS]);
-    const evaluations = inOrder(evaluationsOfJob(read.value, keyOf(request)));
+    const evaluations = byCreateIndex(evaluationsOfJob(read.value, keyOf(request)));
     return json(
       evaluations.map((each) => EVALUATION_WIRE.encodeSparse(each)),
       readHeaders(read),
@@ -137,7 +137,7 @@ export const jobHandlers = ({ reads, jobs }: JobHandlersDeps): RouteHandlers<typ
 const readJobRow = (reads: StateReads, request: ApiRequest): Promise<StateRead<StateSnapshot>> =>
   readAround(reads, request, { table: JOBS, key: jobKey(keyOf(request)) });
 
-const inOrder = <T extends Allocation | Evaluation>(rows: Iterable<T>): readonly T[] =>
+const byCreateIndex = <T extends Allocation | Evaluation>(rows: Iterable<T>): readonly T[] =>
   [...rows].toSorted((a, b) => a.createIndex - b.createIndex);
 
 const actionsOf = ({ taskGroups }: Job) =>
@@ -153,4 +153,4 @@ const actionsOf = ({ taskGroups }: Job) =>
     ),
   );
 
-const isOf = ({ jobModifyIndex }: Allocation, { createIndex }: Job): boolean => jobModifyIndex >= createIndex;
+const belongsTo = ({ jobModifyIndex }: Allocation, { createIndex }: Job): boolean => jobModifyIndex >= createIndex;

@@ -16,7 +16,7 @@ import {
 } from '@steppe/domain';
 import type { Query } from '@steppe/http';
 import { apiError, fieldsOf, jsonBody } from '@steppe/http';
-import type { ParseRequest, ScaleOptions } from '@steppe/region';
+import type { ParseRequest, ScaleRequest } from '@steppe/region';
 import { jobError } from './errors.js';
 import { boundedJsonBody } from './large-job-body.js';
 import { EVALUATE_WIRE, PARSE_WIRE, REVERT_WIRE, SCALE_WIRE, STABLE_WIRE, TAG_WIRE } from './request-schemas.js';
@@ -47,14 +47,14 @@ export interface RegisterRequest {
   readonly diff: boolean;
 }
 
-export interface JobPlacement {
+export interface DecodeOptions {
   /** Whether the namespace of the job takes precedence over that of the request. Default false. */
-  readonly inOwnNamespace?: boolean;
+  readonly prefersJobNamespace?: boolean;
 }
 
 /**
- * Maximum number of groups in a job. A server examines, compares and writes all groups of a job together, and answers
- * no other requests meanwhile.
+ * Maximum number of groups in a job. A server validates, diffs and writes all groups of a job at once, which blocks its
+ * event loop.
  */
 const MAX_GROUPS = 1_000;
 
@@ -66,7 +66,7 @@ const MAX_GROUPS = 1_000;
 export function decodeRegister(
   body: Buffer,
   query: Query,
-  { inOwnNamespace = false }: JobPlacement = {},
+  { prefersJobNamespace = false }: DecodeOptions = {},
 ): RegisterRequest {
   const json = boundedJsonBody(body);
   const { region, namespace, submission, enforceIndex, jobModifyIndex, ...rest } = REGISTER_WIRE.decode(
@@ -86,7 +86,7 @@ export function decodeRegister(
   const placed = {
     ...document,
     Region: region || query.get('region') || document['Region'],
-    Namespace: (inOwnNamespace && own) || query.get('namespace') || namespace || own,
+    Namespace: (prefersJobNamespace && own) || query.get('namespace') || namespace || own,
   };
   const job = JOB_WIRE.decode(fillJob(placed), 'Job');
   const warnings = unknownFieldWarnings(given);
@@ -114,26 +114,26 @@ export function decodeEvaluate(body: Buffer, id: string): { readonly forceResche
 }
 
 /** Maximum size of the message and metadata of a scaling event, bytes of JSON: 20 events per group share one row. */
-const MAX_TOLD_BYTES = 16 * 1_024;
+const MAX_EVENT_BYTES = 16 * 1_024;
 
 /** Decodes the body of `/v1/job/:id/scale`. @throws JOB_REQUEST_INVALID naming the missing or conflicting field */
-export function decodeScale(body: Buffer, { namespace, id }: JobKey): Omit<ScaleOptions, 'isManagement'> {
-  const { count, target, jobModifyIndex, ...told } = SCALE_WIRE.decode(jsonBody(body), 'Request');
+export function decodeScale(body: Buffer, { namespace, id }: JobKey): Omit<ScaleRequest, 'isManagement'> {
+  const { count, target, jobModifyIndex, ...event } = SCALE_WIRE.decode(jsonBody(body), 'Request');
   if (target['Job'] !== undefined) demandSame(target['Job'], id);
   if ((target['Namespace'] || namespace) !== namespace) {
     throw apiError('JOB_REQUEST_INVALID', 'namespace in payload did not match header');
   }
   const group = target['Group'] ?? '';
   if (group === '') throw apiError('JOB_REQUEST_INVALID', 'missing task group name for scaling action');
-  if (told.error && count !== undefined) {
+  if (event.error && count !== undefined) {
     throw apiError('JOB_REQUEST_INVALID', 'scaling action should not contain count if error is true');
   }
   if (count !== undefined && count < 0) throw apiError('JOB_REQUEST_INVALID', "scaling action count can't be negative");
-  const size = Buffer.byteLength(JSON.stringify(told));
-  if (size > MAX_TOLD_BYTES) {
-    throw apiError('JOB_REQUEST_INVALID', `Message and Meta have ${size} bytes, more than ${MAX_TOLD_BYTES}`);
+  const size = Buffer.byteLength(JSON.stringify(event));
+  if (size > MAX_EVENT_BYTES) {
+    throw apiError('JOB_REQUEST_INVALID', `Message and Meta total ${size} bytes, but the limit is ${MAX_EVENT_BYTES}`);
   }
-  return { group, count, told, enforceIndex: jobModifyIndex === 0 ? undefined : jobModifyIndex };
+  return { group, count, event, enforceIndex: jobModifyIndex === 0 ? undefined : jobModifyIndex };
 }
 
 /** Decodes the body of `/v1/job/:id/revert`. */

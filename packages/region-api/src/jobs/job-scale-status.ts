@@ -3,7 +3,7 @@ import { isTerminalAllocation, SCALING_EVENT_WIRE } from '@steppe/domain';
 import { allocationsOfJob, scalingEvents } from '@steppe/region';
 import type { StateReader } from '@steppe/state';
 
-/** Allocations of a group that have not ended, without canaries. The names are the API's. */
+/** Counts of a group's non-terminal allocations, excluding canaries. The names are the API's. */
 interface LiveCounts {
   Placed: number;
   Running: number;
@@ -24,20 +24,20 @@ export function scaleStatus(reader: StateReader, job: Job) {
       job.taskGroups.map(({ name, count }) => {
         const events = scalingEvents(reader, job, name).map((event) => SCALING_EVENT_WIRE.encode(event));
         const Events = events.length === 0 ? null : events;
-        return [name, { Desired: count ?? 1, ...(counts.get(name) ?? noneOf()), Events }];
+        return [name, { Desired: count ?? 1, ...(counts.get(name) ?? zeroCounts()), Events }];
       }),
     ),
   };
 }
 
-const noneOf = (): LiveCounts => ({ Placed: 0, Running: 0, Healthy: 0, Unhealthy: 0 });
+const zeroCounts = (): LiveCounts => ({ Placed: 0, Running: 0, Healthy: 0, Unhealthy: 0 });
 
 function liveCounts(reader: StateReader, job: Job): ReadonlyMap<string, LiveCounts> {
   const groups = new Map<string, LiveCounts>();
   for (const allocation of allocationsOfJob(reader, job)) {
     const { taskGroup, clientStatus, deploymentStatus } = allocation;
     if (isTerminalAllocation(allocation) || deploymentStatus?.canary === true) continue;
-    const group = groups.get(taskGroup) ?? noneOf();
+    const group = groups.get(taskGroup) ?? zeroCounts();
     groups.set(taskGroup, group);
     group.Placed += 1;
     if (clientStatus === 'running') group.Running += 1;

@@ -4,17 +4,17 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 
 /** Maximum number of values. A job with all defaults written out stays below it within the size limit of a body. */
 const MAX_VALUES = 500_000;
-/** Maximum number of keys in an object, because each key of a very large one costs many times as much. */
+/** Maximum number of keys in an object, because very large objects are many times slower to parse per key. */
 const MAX_KEYS = 10_000;
 
-/** Smaller bodies do not wait for a turn, bytes. */
-const SMALL_BODY = 4_096;
+/** Bodies up to this size are not throttled. */
+const SMALL_BODY_BYTES = 4_096;
 /** Shared by all agents of a process, like the event loop. */
 const TURNS = new FairSemaphore([1]);
 
 /** Admits one large body per turn of the event loop, so that heartbeats are answered between concurrent ones. */
-export async function turnFor(body: Buffer): Promise<void> {
-  if (body.length > SMALL_BODY) await TURNS.run([], () => nextTurn());
+export async function throttleLargeBody(body: Buffer): Promise<void> {
+  if (body.length > SMALL_BODY_BYTES) await TURNS.run([], () => nextTurn());
 }
 
 /**
@@ -22,13 +22,13 @@ export async function turnFor(body: Buffer): Promise<void> {
  * @throws BODY_EMPTY, BODY_INVALID, JOB_REQUEST_INVALID
  */
 export function boundedJsonBody(body: Buffer): unknown {
-  const excess = body.length > MAX_KEYS ? excessOf(bodyText(body)) : undefined;
+  const excess = body.length > MAX_KEYS ? exceededLimit(bodyText(body)) : undefined;
   if (excess !== undefined) throw apiError('JOB_REQUEST_INVALID', `the job is too large: its JSON has ${excess}`);
   return jsonBody(body);
 }
 
-/** Names the first limit that a JSON text exceeds. */
-function excessOf(text: string): string | undefined {
+/** Names the first limit that the JSON exceeds. */
+function exceededLimit(text: string): string | undefined {
   const keysOfOuter: number[] = [];
   let keys = 0;
   let commas = 0;

@@ -3,7 +3,7 @@ import { NAMESPACE, TEXT } from '@steppe/http/schema';
 import { COMMON } from './common-contract.js';
 import { DISPATCH_REQUEST } from './request-schemas.js';
 import { DISPATCHED, FORCED } from './schemas.js';
-import { withVolumeRights } from './volume-rights.js';
+import { withVolumeChecks } from './volume-checks.js';
 
 const DISPATCH = {
   ...NAMESPACE,
@@ -18,7 +18,7 @@ export const LAUNCH_ROUTES = {
     methods: ['PUT', 'POST'],
     summary: 'Launch a periodic job now.',
     describes: { query: NAMESPACE, reply: FORCED },
-    acl: withVolumeRights(inNamespace('dispatch-job', 'submit-job', 'force-periodic-job')),
+    acl: withVolumeChecks(inNamespace('dispatch-job', 'submit-job', 'force-periodic-job')),
   }),
   dispatch: defineContract({
     ...COMMON,
@@ -26,7 +26,7 @@ export const LAUNCH_ROUTES = {
     methods: ['PUT', 'POST'],
     summary: 'Run a parameterized job with a payload and metadata.',
     describes: { query: DISPATCH, body: DISPATCH_REQUEST, reply: DISPATCHED },
-    acl: withVolumeRights(inNamespace('dispatch-job')),
+    acl: withVolumeChecks(inNamespace('dispatch-job')),
   }),
   dispatchPayload: defineContract({
     ...COMMON,
@@ -39,6 +39,6 @@ export const LAUNCH_ROUTES = {
       bodyIsOptional: true,
       reply: DISPATCHED,
     },
-    acl: withVolumeRights(inNamespace('dispatch-job')),
+    acl: withVolumeChecks(inNamespace('dispatch-job')),
   }),
 };

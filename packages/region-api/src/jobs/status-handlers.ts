@@ -18,7 +18,7 @@ interface StatusHandlersDeps {
 }
 
 const READ_JOB = 'read-job';
-/** Their changes end a blocking query. */
+/** The tables that a blocking query watches. */
 const CHANGES = [JOBS, ALLOCATIONS, DEPLOYMENTS];
 const BY_CHANGE = modificationOrder<JobRow>('modified');
 
@@ -109,7 +109,7 @@ function encodeDeployment(deployment: Deployment | undefined) {
   const isActive = isActiveDeployment(deployment);
   const waiting = isActive ? Object.values(deployment.taskGroups).filter(isCanarying) : [];
   return {
-    // Nomad: also if no group waits for promotion.
+    // Nomad: also true if no group awaits promotion.
     AllAutoPromote: isActive && waiting.every(({ autoPromote }) => autoPromote),
     ID: deployment.id,
     IsActive: isActive,

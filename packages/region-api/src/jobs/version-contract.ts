@@ -5,9 +5,9 @@ import { COMMON } from './common-contract.js';
 import { jobError } from './errors.js';
 import { STABLE_REQUEST, TAG_REQUEST } from './request-schemas.js';
 import { JOB_VERSIONS, TAGGED } from './schemas.js';
-import { withVolumeRights } from './volume-rights.js';
+import { withVolumeChecks } from './volume-checks.js';
 
-const STABLE = withVolumeRights(inNamespace('submit-job', 'stable-job'));
+const STABLE = withVolumeChecks(inNamespace('submit-job', 'stable-job'));
 const TAG = inNamespace('submit-job', 'tag-job-version');
 
 const COMPARISON = {

@@ -11,7 +11,7 @@ import { asAuthor } from './job-author.js';
 import { keyOf } from './job-in-path.js';
 import { decodeStable, decodeTag } from './job-requests.js';
 import type { VERSION_ROUTES } from './version-contract.js';
-import { comparisonOf, versionDifferences } from './version-differences.js';
+import { comparisonOf, versionDiffs } from './version-diffs.js';
 
 interface VersionHandlersDeps {
   readonly reads: StateReads;
@@ -30,7 +30,7 @@ export const versionHandlers = ({ reads, jobs }: VersionHandlersDeps): RouteHand
     const shown = versions.map((each) =>
       JOB_WIRE.encode({ ...each, createIndex, status: each.version === version ? status : '' }),
     );
-    const diffs = await versionDifferences(versions, comparison);
+    const diffs = await versionDiffs(versions, comparison);
     return json({ Versions: shown, Diffs: diffs.length > 0 ? diffs : null, ...queryMeta(read) }, readHeaders(read));
   },
 

@@ -7,7 +7,7 @@ export const CAS = {
 } as const;
 
 /**
- * The index that an object must have for a write; `undefined` for any.
+ * Parses the check-and-set index of a write; `undefined` if the write is unconditional.
  * @param invalid - creates the error for a value that is not an index
  */
 export function casParameter(

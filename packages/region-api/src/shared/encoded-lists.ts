@@ -2,7 +2,7 @@ import { encodeJson } from '@steppe/domain';
 import { whenReady } from '@steppe/http';
 import type { KeyPart } from './list-key.js';
 import { listKey } from './list-key.js';
-import { LoopTurns } from './loop-turns.js';
+import { EventLoopQueue } from './event-loop-queue.js';
 
 /** One page of a list, as it is sent. */
 export interface EncodedList {
@@ -17,34 +17,31 @@ export interface ListRows {
 }
 
 export interface ListIdentity {
-  /** The request, and its caller if that matters. Objects are equal only if they are the same one. */
+  /** The request's parameters, and the caller's ACL if the list depends on it. Objects are compared by identity. */
   readonly query: readonly (KeyPart | object)[];
-  /** Differs after every change of the data. An object or a text. */
+  /** Changes whenever the data changes. Compared with `===`. */
   readonly version: unknown;
   readonly pretty: boolean;
 }
 
-interface Known extends EncodedList {
+interface Entry extends EncodedList {
   readonly version: unknown;
 }
 
-/** Memory for the lists of one route, without their compressed forms, which are about a tenth as long. */
+/** Cache size for one route, excluding compressed bodies, which add about a tenth. */
 const MAX_BYTES = 16 * 1024 * 1024;
-/** Memory that an entry needs besides its body. */
+/** Overhead of an entry besides its body. */
 const ENTRY_BYTES = 1024;
 
 /** All lists share one event loop. */
-const turns = new LoopTurns();
+const queue = new EventLoopQueue();
 
-/**
- * Encodes each list once for all callers that get the same, for example after they have waited for the same change. Keeps
- * the lists that were asked for last.
- */
+/** An LRU cache of encoded lists, so that blocking queries that wake up together share one encoding. */
 export class EncodedLists {
   readonly #maxBytes: number;
-  /** Ordered by their last use, the newest last. */
-  readonly #known = new Map<string, Known>();
-  #newest: Known | undefined;
+  /** In order of use, the most recent last. */
+  readonly #entries = new Map<string, Entry>();
+  #newest: Entry | undefined;
   readonly #ids = new WeakMap<object, number>();
   #lastId = 0;
   #bytes = 0;
@@ -54,44 +51,44 @@ export class EncodedLists {
   }
 
   /**
-   * Returns synchronously if the list is known, or no other one has just been read.
-   * @param list - reads the list; only called if it has changed since, or was not asked for recently
+   * Returns synchronously on a cache hit, or if no other list was encoded in this event loop iteration.
+   * @param list - reads the list; only called on a cache miss
    */
   encoded({ query, version, pretty }: ListIdentity, list: () => ListRows): EncodedList | Promise<EncodedList> {
     const key = listKey([pretty, ...query.map((part) => (typeof part === 'object' ? this.#idOf(part) : part))]);
-    const known = this.#recall(key, version);
-    if (known !== undefined) return known;
-    return whenReady(turns.next(), () => {
-      // Another caller may have asked for the same in the meantime.
-      const read = this.#recall(key, version);
+    const entry = this.#lookUp(key, version);
+    if (entry !== undefined) return entry;
+    return whenReady(queue.next(), () => {
+      // Another caller may have cached it in the meantime.
+      const read = this.#lookUp(key, version);
       if (read !== undefined) return read;
       const { rows, nextToken } = list();
-      return this.#keep(key, { version, nextToken, body: Buffer.from(encodeJson(rows, { pretty })) });
+      return this.#insert(key, { version, nextToken, body: Buffer.from(encodeJson(rows, { pretty })) });
     });
   }
 
-  #recall(key: string, version: unknown): EncodedList | undefined {
-    const known = this.#known.get(key);
-    if (known === undefined) return undefined;
+  #lookUp(key: string, version: unknown): EncodedList | undefined {
+    const entry = this.#entries.get(key);
+    if (entry === undefined) return undefined;
     // Already the newest.
-    if (known === this.#newest && known.version === version) return known;
-    this.#forget(key, known);
-    return known.version === version ? this.#keep(key, known) : undefined;
+    if (entry === this.#newest && entry.version === version) return entry;
+    this.#evict(key, entry);
+    return entry.version === version ? this.#insert(key, entry) : undefined;
   }
 
-  #keep(key: string, list: Known): Known {
-    this.#known.set(key, list);
+  #insert(key: string, list: Entry): Entry {
+    this.#entries.set(key, list);
     this.#newest = list;
     this.#bytes += sizeOf(key, list);
-    for (const [oldest, each] of this.#known) {
+    for (const [oldest, each] of this.#entries) {
       if (this.#bytes <= this.#maxBytes) break;
-      this.#forget(oldest, each);
+      this.#evict(oldest, each);
     }
     return list;
   }
 
-  #forget(key: string, list: Known): void {
-    this.#known.delete(key);
+  #evict(key: string, list: Entry): void {
+    this.#entries.delete(key);
     this.#bytes -= sizeOf(key, list);
   }
 

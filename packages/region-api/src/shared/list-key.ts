@@ -1,10 +1,10 @@
-/** A part of what identifies a list. */
+/** A component of a list's cache key. */
 export type KeyPart = string | number | boolean | undefined;
 
-/** Joins parts to a key that no other parts have, faster than JSON. */
+/** Builds a collision-free cache key, faster than `JSON.stringify`. */
 export function listKey(parts: readonly KeyPart[]): string {
   let key = '';
-  // With its length, a text cannot be mistaken for other parts.
+  // Length-prefix strings so that keys cannot collide.
   for (const part of parts) key += typeof part === 'string' ? `${part.length}:${part}` : `${part};`;
   return key;
 }

@@ -13,7 +13,7 @@ export interface ListSource {
 }
 
 /**
- * Replies with one page of a list, which is encoded once for all callers that get the same.
+ * Responds with one page of a list, which is encoded once for all identical requests.
  * @param list - reads the page
  */
 export function listReply(

@@ -1,7 +1,7 @@
 import { FLAG, INTEGER, named, NANOSECONDS, objectOf, TEXT } from '@steppe/http/schema';
 
-/** Fields of replies that also contain what the headers of other reads say. */
+/** Query metadata in the body of a response; other reads return it only in headers. */
 export const READ_META = { Index: INTEGER, KnownLeader: FLAG, LastContact: NANOSECONDS, NextToken: TEXT };
 
-/** The reply to changes that have nothing else to tell. */
+/** The response of writes that return only their index. */
 export const INDEX = named('WriteMeta', objectOf({ Index: INTEGER }));

@@ -13,7 +13,7 @@ const indexOf = (snapshot: StateSnapshot, table: Table): number =>
   NEVER_EMPTY.has(table) ? snapshot.tableIndex(table) : writtenIndex(snapshot, table);
 
 /**
- * Reads the state once one of these tables is newer than the index that the caller knows. Returns synchronously if there
+ * A blocking query on tables: waits until one of them is newer than the request's index. Returns synchronously if there
  * is nothing to wait for.
  */
 export function readTables(
@@ -28,12 +28,12 @@ export function readTables(
   }));
 }
 
-/** Index of the newest change of these tables, as clients see it. */
+/** The latest index of these tables, as the API reports it. */
 export const newestIndex = (snapshot: StateSnapshot, tables: readonly Table[]): number =>
   Math.max(...tables.map((table) => indexOf(snapshot, table)));
 
 /**
- * Reads the state once a row is newer than the index that the caller knows, or its table if the row does not exist.
+ * A blocking query on one row, or on its table if the row does not exist.
  * @param around - `also`: another table whose changes end the wait
  */
 export function readAround(

@@ -17,7 +17,7 @@ export interface TableListOptions {
   readonly operation: string;
 }
 
-/** What a list may be read from, besides the parameters of its request. */
+/** The inputs of a list, besides the parameters of its request. */
 export interface ListView {
   readonly snapshot: StateSnapshot;
   /** Index of the newest change that a blocking query waits for. */
@@ -26,14 +26,14 @@ export interface ListView {
   readonly isVisible: (namespace: string) => boolean;
 }
 
-/** What all lists have in common that are read from the same snapshot. */
+/** Computed once for all lists that are read from the same snapshot. */
 interface Source {
   readonly snapshot: StateSnapshot;
   readonly version: string;
   readonly index: number;
 }
 
-/** Lists of rows that belong to namespaces. Each is encoded once, until one of the tables changes. */
+/** Serves lists of namespaced rows. Each is cached until one of its tables changes. */
 export class TableList {
   readonly #options: TableListOptions;
   readonly #reads: StateReads;
@@ -67,8 +67,8 @@ export class TableList {
     });
     return whenReady(found, (read) => {
       const { snapshot, version, index } = read.value;
-      const replyTo = (isVisible: ListView['isVisible'], rights: object | undefined): Reply | Promise<Reply> =>
-        listReply(this.#lists, request, { read, version, parameters: [named, rights, ...parameters] }, () =>
+      const replyTo = (isVisible: ListView['isVisible'], callerAcl: object | undefined): Reply | Promise<Reply> =>
+        listReply(this.#lists, request, { read, version, parameters: [named, callerAcl, ...parameters] }, () =>
           list({ snapshot, index, isVisible }),
         );
       if (named !== '*') return replyTo((namespace) => namespace === named, undefined);

@@ -2,10 +2,10 @@ import type { Allocation, Job } from '@steppe/domain';
 import { isClientTerminal, isSteppeError, newEvaluation } from '@steppe/domain';
 import type { DeploymentChange, DeploymentView } from '@steppe/scheduler';
 import type { Indexed, StateStore, StateTransaction } from '@steppe/state';
-import { registerAgain } from '../jobs/put-job.js';
+import { revertToVersion } from '../jobs/put-job.js';
 import type { JobAuthor } from '../jobs/store-job.js';
 import { SERVER_AUTHOR } from '../jobs/store-job.js';
-import { inParts } from '../scheduling/in-parts.js';
+import { inBatches } from '../scheduling/in-batches.js';
 import { putDesiredAllocations, putEvaluations } from '../scheduling/region-writes.js';
 import { putDeployments, readDeployment } from './deployment-rows.js';
 
@@ -22,7 +22,7 @@ export interface ChangeStamp extends Pick<JobAuthor, 'authorize'> {
 
 type Decide = (view: DeploymentView, tx: StateTransaction) => DeploymentChange | undefined;
 
-/** Writes a change of a deployment with the evaluation that continues from there. */
+/** Writes a deployment change together with its follow-up evaluation. */
 export function putDeploymentChange(
   tx: StateTransaction,
   view: DeploymentView,
@@ -41,7 +41,7 @@ export function putDeploymentChange(
   );
   // A rollback must be possible while registration is disabled.
   const author = { ...SERVER_AUTHOR, authorize: stamp.authorize };
-  const job: Job | undefined = revertTo === undefined ? view.job : registerAgain(tx, revertTo, { ...stamp, author });
+  const job: Job | undefined = revertTo === undefined ? view.job : revertToVersion(tx, revertTo, { ...stamp, author });
   if (job === undefined || evalId === '') return;
   const { id: deploymentId, evalPriority } = view.deployment;
   const evaluated = { ...job, priority: evalPriority || job.priority };
@@ -55,7 +55,7 @@ const changedAt = (allocation: Allocation, nowMs: number): Allocation =>
   isClientTerminal(allocation) ? allocation : { ...allocation, modifyTimeMs: nowMs };
 
 /**
- * Decides about a deployment on the newest state, and writes the change in one transaction.
+ * Computes a deployment change from the latest state, and writes it in the same transaction.
  * @returns the change; `undefined` if there was none, or no such deployment
  */
 export function changeDeployment(
@@ -75,7 +75,7 @@ export function changeDeployment(
  * Like {@link changeDeployment}. If the change is too large for the engine, the allocations are written first, so that
  * the evaluation finds all of them.
  */
-export async function changeDeploymentInParts(
+export async function changeDeploymentInBatches(
   state: StateStore,
   id: string,
   decide: Decide,
@@ -88,7 +88,7 @@ export async function changeDeploymentInParts(
   }
   const allocationsIn = (tx: StateTransaction) => decided(tx, id, decide).change?.allocations ?? [];
   const { value: ids } = await state.transact((tx) => allocationsIn(tx).map((each) => each.id));
-  await inParts(ids, async (part) => {
+  await inBatches(ids, async (part) => {
     const { index } = await state.transact((tx) => {
       const allocations = allocationsIn(tx).filter((each) => part.includes(each.id));
       putDesiredAllocations(

@@ -12,7 +12,7 @@ import {
 } from '../scheduling/job-rows.js';
 import { markVersion } from '../scheduling/version-marks.js';
 
-/** Reads a deployment with everything that decides about it. */
+/** Reads a deployment with its job, revertible versions, allocations and evaluations. */
 export function readDeployment(reader: StateReader, id: string): DeploymentView | undefined {
   const deployment = reader.get(DEPLOYMENTS, id);
   if (deployment === undefined) return undefined;

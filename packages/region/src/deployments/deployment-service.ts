@@ -9,7 +9,7 @@ export interface DeploymentServiceDeps {
   readonly leadership: Leadership;
 }
 
-/** Lets the deployment watcher work while this server leads, and tells it what has changed. */
+/** Runs the deployment watcher while this server is the leader, and feeds it state changes. */
 export class DeploymentService implements Startable {
   readonly name = 'deployment-watcher';
   readonly phase: Phase = 'work';
@@ -23,10 +23,10 @@ export class DeploymentService implements Startable {
   async start(): Promise<void> {
     const { state, leadership } = this.#deps;
     this.#unlisten.push(
-      leadership.onDidChange((isLeader) => this.#follow(isLeader)),
-      state.onDidCommit((commit) => this.#committed(commit)),
+      leadership.onDidChange((isLeader) => this.#onLeadershipChange(isLeader)),
+      state.onDidCommit((commit) => this.#onCommit(commit)),
     );
-    this.#follow(leadership.isLeader);
+    this.#onLeadershipChange(leadership.isLeader);
   }
 
   async stop(): Promise<void> {
@@ -34,12 +34,12 @@ export class DeploymentService implements Startable {
     this.#deps.watcher.lose();
   }
 
-  #follow(isLeader: boolean): void {
+  #onLeadershipChange(isLeader: boolean): void {
     if (isLeader) this.#deps.watcher.gain();
     else this.#deps.watcher.lose();
   }
 
-  #committed(commit: Commit | undefined): void {
+  #onCommit(commit: Commit | undefined): void {
     const { watcher, state, leadership } = this.#deps;
     if (!leadership.isLeader) return;
     if (commit === undefined) {

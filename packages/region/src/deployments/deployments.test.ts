@@ -6,7 +6,7 @@ import type { DeployOptions } from '../testing/deploy.js';
 import { deploy, PROGRESS_MS } from '../testing/deploy.js';
 import { RegionFixture } from '../testing/region-fixture.js';
 
-/** Commits as little at once as etcd. */
+/** Limits the size of a transaction, as etcd does. */
 class SmallEngine extends MemoryEngine {
   override readonly limits = { mutations: 127, bytes: 1_048_576 };
 }
@@ -36,7 +36,7 @@ test('health by request is counted, and evaluated at once', async () => {
   expect(region.evaluations().find((each) => each.id === written.evalId)).toMatchObject({ deploymentId: id });
   expect(groupOf(id)).toMatchObject({ healthyAllocs: 1, unhealthyAllocs: 0 });
   expect(region.allocation(first)?.deploymentStatus).toMatchObject({ healthy: true, modifyIndex: written.index });
-  // What the node thinks about it later does not count.
+  // Later health reports of the node are ignored.
   await region.report({ id: first, nodeId: 'n1' }, 'failed', { isHealthy: false, atMs: 1 });
   expect(groupOf(id)).toMatchObject({ healthyAllocs: 1, unhealthyAllocs: 0 });
   await region.deployments.setHealth(id, { healthy: [second], unhealthy: [first] });

@@ -8,7 +8,7 @@ import { ALLOCATIONS } from '@steppe/state';
 import { regionError } from '../errors.js';
 import type { JobSettings } from '../jobs/job-settings.js';
 import type { JobAuthor } from '../jobs/store-job.js';
-import { changeDeployment, changeDeploymentInParts } from './deployment-changes.js';
+import { changeDeployment, changeDeploymentInBatches } from './deployment-changes.js';
 
 export interface DeploymentsDeps {
   readonly state: StateStore;
@@ -28,22 +28,25 @@ export interface DeploymentWrite {
   readonly index: number;
 }
 
-/** Ids of allocations by the health that somebody reports for them. */
+/** Ids of the allocations that a request marks as healthy or unhealthy. */
 export interface ReportedHealth {
   readonly healthy: readonly string[];
   readonly unhealthy: readonly string[];
 }
 
-/** Types of the events of each request, by what the request does. */
-const EVENT_TYPES = {
-  promote: 'DeploymentPromotion',
-  pause: 'DeploymentStatusUpdate',
-  resume: 'DeploymentStatusUpdate',
-  fail: 'DeploymentStatusUpdate',
-  'set health of allocations for a': 'DeploymentAllocHealth',
+/** For each action: the type of its events, and its error if the deployment is terminal. */
+const ACTIONS = {
+  promote: { eventType: 'DeploymentPromotion', ifTerminal: "can't promote terminal deployment" },
+  pause: { eventType: 'DeploymentStatusUpdate', ifTerminal: "can't pause terminal deployment" },
+  resume: { eventType: 'DeploymentStatusUpdate', ifTerminal: "can't resume terminal deployment" },
+  fail: { eventType: 'DeploymentStatusUpdate', ifTerminal: "can't fail terminal deployment" },
+  setHealth: {
+    eventType: 'DeploymentAllocHealth',
+    ifTerminal: "can't set health of allocations for a terminal deployment",
+  },
 } as const;
 
-/** Changes to active deployments by request, each in one write with the evaluation that continues from there. */
+/** Applies API requests to active deployments, each in one transaction with its follow-up evaluation. */
 export class Deployments {
   readonly #settings: Pick<JobSettings, 'trackedVersions'>;
   readonly #deps: DeploymentsDeps;
@@ -84,7 +87,7 @@ export class Deployments {
     return this.#write(id, 'fail', decide, { authorize });
   }
 
-  /** Notes the health of allocations. An unhealthy one fails the deployment. @throws as {@link pause} */
+  /** Sets the health of allocations. An unhealthy one fails the deployment. @throws as {@link pause} */
   async setHealth(
     id: string,
     health: ReportedHealth,
@@ -97,15 +100,14 @@ export class Deployments {
     }
     if (both !== undefined) throw refused(`alloc ${goQuote(both)} cannot be healthy and unhealthy`);
     const decide: Decide = (view, nowMs, tx) => withReportedHealth(view, health, { nowMs, tx });
-    return this.#write(id, 'set health of allocations for a', decide, { isDivisible: false, authorize });
+    return this.#write(id, 'setHealth', decide, { allowsBatches: false, authorize });
   }
 
-  /** @param action - for the error if the deployment has ended */
   async #write(
     id: string,
-    action: keyof typeof EVENT_TYPES,
+    action: keyof typeof ACTIONS,
     decide: Decide,
-    { isEvaluated = true, isDivisible = true, authorize }: WriteOptions = {},
+    { isEvaluated = true, allowsBatches = true, authorize }: WriteOptions = {},
   ): Promise<DeploymentWrite> {
     const { state, clock, random } = this.#deps;
     const nowMs = clock.now();
@@ -113,14 +115,14 @@ export class Deployments {
       evalId: isEvaluated ? random.uuid() : '',
       nowMs,
       trackedVersions: this.#settings.trackedVersions,
-      changeName: EVENT_TYPES[action],
+      changeName: ACTIONS[action].eventType,
       authorize,
     };
     const decideIfActive = (view: DeploymentView, tx: StateTransaction): DeploymentChange => {
-      if (!isActiveDeployment(view.deployment)) throw refused(`can't ${action} terminal deployment`);
+      if (!isActiveDeployment(view.deployment)) throw refused(ACTIONS[action].ifTerminal);
       return decide(view, nowMs, tx);
     };
-    const write = isDivisible ? changeDeploymentInParts : changeDeployment;
+    const write = allowsBatches ? changeDeploymentInBatches : changeDeployment;
     const { index, value: change } = await write(state, id, decideIfActive, stamp);
     if (change === undefined) throw regionError('DEPLOYMENT_NOT_FOUND');
     return {
@@ -136,7 +138,7 @@ export class Deployments {
 interface WriteOptions extends Pick<JobAuthor, 'authorize'> {
   readonly isEvaluated?: boolean;
   /** Whether changed allocations may be written before the rest. */
-  readonly isDivisible?: boolean;
+  readonly allowsBatches?: boolean;
 }
 
 type Decide = (view: DeploymentView, nowMs: number, tx: StateTransaction) => DeploymentChange;

@@ -5,7 +5,7 @@ import type { StateStore } from '@steppe/state';
 import { DEPLOYMENTS } from '@steppe/state';
 import type { JobSettings } from '../jobs/job-settings.js';
 import type { ChangeStamp } from './deployment-changes.js';
-import { changeDeploymentInParts, putDeploymentChange } from './deployment-changes.js';
+import { changeDeploymentInBatches, putDeploymentChange } from './deployment-changes.js';
 import { readDeployment } from './deployment-rows.js';
 
 export interface StateBackedDeploymentStoreDeps {
@@ -14,7 +14,7 @@ export interface StateBackedDeploymentStoreDeps {
   readonly random: Random;
 }
 
-/** Keeps deployments in the region's {@link StateStore}. Only writes of the leader succeed. */
+/** Stores deployments in the region's {@link StateStore}. Only the leader can write. */
 export class StateBackedDeploymentStore implements DeploymentStore {
   readonly #settings: Pick<JobSettings, 'trackedVersions'>;
   readonly #deps: StateBackedDeploymentStoreDeps;
@@ -47,7 +47,7 @@ export class StateBackedDeploymentStore implements DeploymentStore {
     } catch (error) {
       if (!isSteppeError(error, 'STATE_TRANSACTION_TOO_LARGE')) throw error;
     }
-    for (const { id, stamp } of stamped) await changeDeploymentInParts(state, id, decide, stamp);
+    for (const { id, stamp } of stamped) await changeDeploymentInBatches(state, id, decide, stamp);
   }
 
   #stamp(): ChangeStamp {

@@ -105,7 +105,7 @@ function changeProblemOf(reader: StateReader, job: Job): string | undefined {
   return job.dispatched ? "job can't be submitted with 'Dispatched' set" : undefined;
 }
 
-/** Why the counts of a job cannot be scaled as it asks; `undefined` if they can. */
+/** Why the job's `scaling` blocks are invalid; `undefined` if they are valid. */
 export const scalingProblem = ({ type, taskGroups }: Job): string | undefined =>
   type === 'system' && taskGroups.some(({ scaling }) => scaling !== undefined)
     ? 'Task groups with job type system do not support scaling blocks'
@@ -113,12 +113,13 @@ export const scalingProblem = ({ type, taskGroups }: Job): string | undefined =>
 
 /** Whether a job is the same as the existing one. */
 export const isUnchanged = (existing: Job, job: Job): boolean =>
-  existing.stop === job.stop && (sameSpecification(existing, job) || sameSpecification(asKeptToday(existing), job));
+  existing.stop === job.stop &&
+  (sameSpecification(existing, job) || sameSpecification(normalizeStoredJob(existing), job));
 
 /** Normalizes a job that an earlier version of Steppe may have stored. */
-export const asKeptToday = (job: Job): Job => canonicalJob(job, job);
+export const normalizeStoredJob = (job: Job): Job => canonicalJob(job, job);
 
 const regionProblems = ({ id, region }: Job, settings: JobSettings): readonly string[] =>
   region === settings.region
     ? []
-    : [`job ${goQuote(id)} is for region ${goQuote(region)}, and this is ${goQuote(settings.region)}`];
+    : [`job ${goQuote(id)} is for region ${goQuote(region)}, but this server is in ${goQuote(settings.region)}`];

@@ -13,7 +13,7 @@ export interface AllocationStopsDeps {
 }
 
 export interface StopOptions {
-  /** Ends the allocation's tasks immediately, ignoring their shutdown delay. */
+  /** Kills the allocation's tasks immediately, ignoring their shutdown delay. */
   readonly noShutdownDelay: boolean;
   /** Marks the allocation for rescheduling on another node. */
   readonly reschedule: boolean;

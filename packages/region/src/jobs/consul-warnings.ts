@@ -10,7 +10,7 @@ const ONLY_IN_CONSUL: readonly (readonly [key: string, isIn: (service: Service) 
   ['kind', ({ kind }) => kind !== ''],
 ];
 
-/** Most job files mean Consul without naming it, so that they also run without it. */
+/** Consul is the default service provider, so a job gets a warning, not an error, if no node has Consul. */
 export function consulWarnings(reader: StateReader, { taskGroups }: Job): readonly string[] {
   const services = taskGroups
     .flatMap((group) => [...group.services, ...group.tasks.flatMap((task) => task.services)])

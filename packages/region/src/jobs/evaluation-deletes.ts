@@ -9,7 +9,7 @@ import {
   SCHEDULER_CONFIGURATION_KEY,
 } from '@steppe/state';
 import { regionError } from '../errors.js';
-import { inParts } from '../scheduling/in-parts.js';
+import { inBatches } from '../scheduling/in-batches.js';
 import { refreshJobStatus } from '../scheduling/job-rows.js';
 
 /** Maximum number of evaluations deleted in one write or named in one request. */
@@ -49,7 +49,7 @@ export class EvaluationDeletes {
   async #delete(ids: readonly string[]): Promise<Indexed<number>> {
     let index = this.#state.index;
     for (let from = 0; from < ids.length; from += MAX_DELETED) {
-      index = await inParts(ids.slice(from, from + MAX_DELETED), async (part) => {
+      index = await inBatches(ids.slice(from, from + MAX_DELETED), async (part) => {
         const deleted = await this.#state.transact((tx) => {
           demandPaused(tx);
           remove(tx, part);

@@ -1,7 +1,7 @@
 import type { Job } from '@steppe/domain';
 import { SteppeError } from '@steppe/domain';
 
-/** Size of an RPC message, in which a node receives each allocation together with its whole job. */
+/** Maximum size of an RPC message. A node receives each allocation together with its whole job. */
 const MAX_BYTES = 4 * 1_024 * 1_024;
 
 const sizeOf = (job: Job): number => Buffer.byteLength(JSON.stringify(job));
@@ -9,7 +9,7 @@ const sizeOf = (job: Job): number => Buffer.byteLength(JSON.stringify(job));
 /** Rejects a job that no node could ever receive. */
 export const deliveryProblems = (job: Job): readonly string[] =>
   sizeOf(job) > MAX_BYTES
-    ? [`the job is too large: with its defaults it has more than ${MAX_BYTES} bytes, which nodes cannot receive`]
+    ? [`the job is too large: with its defaults it exceeds ${MAX_BYTES} bytes, the most that a node can receive`]
     : [];
 
 /**

@@ -4,7 +4,7 @@ import { ALLOCATIONS, DEPLOYMENTS, JOB_VERSIONS, MemoryEngine } from '@steppe/st
 import { RegionFixture } from '../testing/region-fixture.js';
 import { JobRegistry } from './job-registry.js';
 
-/** Commits as little at once as etcd. */
+/** Limits the size of a transaction, as etcd does. */
 class SmallEngine extends MemoryEngine {
   override readonly limits = { mutations: 127, bytes: 1_048_576 };
 }

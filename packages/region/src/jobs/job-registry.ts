@@ -22,7 +22,7 @@ import type { Clock, Random } from '@steppe/runtime';
 import type { StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS } from '@steppe/state';
 import { regionError } from '../errors.js';
-import { inParts } from '../scheduling/in-parts.js';
+import { inBatches } from '../scheduling/in-batches.js';
 import {
   allocationsOfJob,
   deleteJob,
@@ -69,18 +69,23 @@ export interface DeregisterOptions {
   readonly purge: boolean;
   /** Evaluation priority; 0 uses the job's. */
   readonly evalPriority: number;
-  /** Ends tasks immediately, ignoring their shutdown delay. */
+  /** Kills tasks immediately, ignoring their shutdown delay. */
   readonly noShutdownDelay: boolean;
 }
 
-export interface ScaleOptions extends JobAuthor {
+export interface ScaleRequest extends JobAuthor {
   readonly group: string;
   /** `undefined` leaves the count unchanged. */
   readonly count: number | undefined;
   /** Details recorded in the group's scaling event. */
-  readonly told: Pick<ScalingEvent, 'error' | 'message' | 'meta'>;
+  readonly event: Pick<ScalingEvent, 'error' | 'message' | 'meta'>;
   /** Writes only if the job has this index; `undefined` accepts any. */
   readonly enforceIndex: number | undefined;
+}
+
+/** @deprecated Use {@link ScaleRequest}. */
+export interface ScaleOptions extends Omit<ScaleRequest, 'event'> {
+  readonly told: ScaleRequest['event'];
 }
 
 export interface RevertOptions extends JobAuthor {
@@ -148,20 +153,20 @@ export class JobRegistry {
     this.#demandPriority(evalPriority);
     // Nomad: has no effect on a purge.
     if (noShutdownDelay && !purge && readJob(this.#deps.state.snapshot(), key) !== undefined) {
-      await this.#mark(key, { noShutdownDelay: true }, (each) => !isTerminalAllocation(each));
+      await this.#setDesiredTransition(key, { noShutdownDelay: true }, (each) => !isTerminalAllocation(each));
     }
     try {
-      return await this.#end(key, options);
+      return await this.#stopOrPurge(key, options);
     } catch (error) {
       if (!purge || !isSteppeError(error, 'STATE_TRANSACTION_TOO_LARGE')) throw error;
     }
     // The job is stopped first, so that no scheduler replaces the allocations that are deleted before it.
-    await this.#end(key, { ...options, purge: false });
-    await this.#deleteParts(key);
-    return this.#end(key, options);
+    await this.#stopOrPurge(key, { ...options, purge: false });
+    await this.#deleteAllocationsAndDeployments(key);
+    return this.#stopOrPurge(key, options);
   }
 
-  #end(key: JobKey, { purge, evalPriority }: DeregisterOptions): Promise<JobWrite> {
+  #stopOrPurge(key: JobKey, { purge, evalPriority }: DeregisterOptions): Promise<JobWrite> {
     return this.#write((tx, stamp) => {
       const job = readJob(tx, key);
       if (job === undefined) return { jobModifyIndex: 0, evaluation: undefined };
@@ -169,7 +174,7 @@ export class JobRegistry {
       const jobModifyIndex = purge ? tx.index : stopJob(tx, job, { nowMs: stamp.nowMs, trackedVersions });
       if (purge) {
         deleteJob(tx, job);
-        endEvaluations(tx, job, stamp.nowMs);
+        completeEvaluations(tx, job, stamp.nowMs);
       }
       const priority = evalPriority || job.priority || UNSET_PRIORITY;
       const evaluated = { ...job, type: STOPPING_TYPE, priority, jobModifyIndex };
@@ -188,7 +193,7 @@ export class JobRegistry {
       throw regionError('JOB_ONLY_LAUNCHED', existing.periodic === undefined ? 'parameterized' : 'periodic');
     }
     if (forceReschedule) {
-      await this.#mark(key, { forceReschedule: true }, ({ clientStatus }) => clientStatus === 'failed');
+      await this.#setDesiredTransition(key, { forceReschedule: true }, ({ clientStatus }) => clientStatus === 'failed');
     }
     return this.#write((tx, stamp) => {
       const job = demandJob(tx, key);
@@ -200,8 +205,9 @@ export class JobRegistry {
    * Changes the count of a group, or only records a scaling event if there is no new count.
    * @throws JOB_NOT_FOUND, JOB_INDEX_ENFORCED, JOB_INVALID, JOB_REGISTRATION_REJECTED, and what a transaction throws
    */
-  scale(key: JobKey, options: ScaleOptions): Promise<JobWrite> {
-    const { group: name, count, told } = options;
+  scale(key: JobKey, options: ScaleRequest | ScaleOptions): Promise<JobWrite> {
+    const { group: name, count } = options;
+    const details = 'told' in options ? options.told : options.event;
     return this.#write((tx, stamp) => {
       requireRegistration(tx, options);
       const existing = demandJob(tx, key);
@@ -213,7 +219,7 @@ export class JobRegistry {
           `task group ${goQuote(name)} specified for scaling does not exist in job`,
         );
       }
-      const event = { ...told, count, previousCount: scaled.count ?? 1, timeMs: stamp.nowMs };
+      const event = { ...details, count, previousCount: scaled.count ?? 1, timeMs: stamp.nowMs };
       if (count === undefined) {
         putScalingEvent(tx, existing, name, { ...event, evalId: undefined });
         return { jobModifyIndex: existing.jobModifyIndex, evaluation: undefined };
@@ -223,7 +229,7 @@ export class JobRegistry {
       const taskGroups = existing.taskGroups.map((group) => (group === scaled ? { ...group, count } : group));
       const { job } = admitJob(tx, { ...existing, taskGroups }, this.#settings);
       const source = sourceOf(tx, existing);
-      // Like stopping, scaling in starts nothing, so it needs no rights to what the job uses.
+      // Like stopping, scaling in starts nothing, so it needs no permission for the job's volumes.
       const author = count > event.previousCount ? options : { isManagement: options.isManagement };
       const jobModifyIndex = this.#put(tx, job, existing, { author, nowMs: stamp.nowMs, source });
       const evaluation = evaluationOf({ ...job, jobModifyIndex }, stamp.of('job-scaling'));
@@ -258,7 +264,7 @@ export class JobRegistry {
   }
 
   /**
-   * Marks a version as stable or not, which makes no new version. Failed deployments return to the newest stable one.
+   * Sets the stability of a version without creating a new one. Failed deployments revert to the newest stable version.
    * @throws JOB_VERSION_UNKNOWN, and what a transaction throws
    */
   async setStable(
@@ -270,7 +276,7 @@ export class JobRegistry {
   }
 
   /**
-   * Gives a version a tag, or its tag a new description.
+   * Tags a version, or updates the description of its tag.
    * @throws JOB_NOT_FOUND, JOB_TAG_REFUSED, JOB_TAG_UNKNOWN, and what a transaction throws
    */
   async tagVersion(key: JobKey, options: TagOptions): Promise<{ readonly tag: VersionTag; readonly index: number }> {
@@ -287,19 +293,19 @@ export class JobRegistry {
   }
 
   /** Sets a desired transition on a job's allocations, in as many writes as the engine needs. */
-  async #mark(
+  async #setDesiredTransition(
     key: JobKey,
     transition: Partial<DesiredTransition>,
-    isMeant: (allocation: Allocation) => boolean,
+    matches: (allocation: Allocation) => boolean,
   ): Promise<void> {
     const { state } = this.#deps;
-    const meant = [...allocationsOfJob(state.snapshot(), key)].filter(isMeant);
-    await inParts(meant, async (part) => {
+    const matching = [...allocationsOfJob(state.snapshot(), key)].filter(matches);
+    await inBatches(matching, async (batch) => {
       const { index } = await state.transact((tx) => {
-        const current = part.map(({ id }) => tx.get(ALLOCATIONS, id)).filter((each) => each !== undefined);
+        const current = batch.map(({ id }) => tx.get(ALLOCATIONS, id)).filter((each) => each !== undefined);
         putDesiredAllocations(
           tx,
-          current.filter(isMeant).map((each) => withTransition(each, transition)),
+          current.filter(matches).map((each) => withTransition(each, transition)),
         );
       });
       return index;
@@ -307,17 +313,17 @@ export class JobRegistry {
   }
 
   /** Deletes a job's allocations and deployments, in as many writes as the engine needs. */
-  async #deleteParts(key: JobKey): Promise<void> {
+  async #deleteAllocationsAndDeployments(key: JobKey): Promise<void> {
     const { state } = this.#deps;
-    await inParts([...deploymentsOfJob(state.snapshot(), key)], async (part) => {
+    await inBatches([...deploymentsOfJob(state.snapshot(), key)], async (batch) => {
       const { index } = await state.transact((tx) => {
-        for (const { id } of part) tx.delete(DEPLOYMENTS, id);
+        for (const { id } of batch) tx.delete(DEPLOYMENTS, id);
       });
       return index;
     });
-    await inParts([...allocationsOfJob(state.snapshot(), key)], async (part) => {
+    await inBatches([...allocationsOfJob(state.snapshot(), key)], async (batch) => {
       const { index } = await state.transact((tx) => {
-        deleteAllocations(tx, part);
+        deleteAllocations(tx, batch);
       });
       return index;
     });
@@ -357,7 +363,7 @@ export class JobRegistry {
     const size = Buffer.byteLength(submission?.source ?? '') + Buffer.byteLength(submission?.variables ?? '');
     if (size <= maxSourceBytes) return [];
     return [
-      `job source size of ${shownSize(size)} exceeds maximum of ${shownSize(maxSourceBytes)} and will be discarded`,
+      `job source size of ${formatSize(size)} exceeds maximum of ${formatSize(maxSourceBytes)} and will be discarded`,
     ];
   }
 
@@ -379,8 +385,8 @@ interface JobChange {
 const evaluationOf = (job: Job, details: NewEvaluation): Evaluation | undefined =>
   isLaunchedOnly(job) ? undefined : newEvaluation(job, details);
 
-/** Ends the evaluations that wait for a deleted job. */
-function endEvaluations(tx: StateTransaction, key: JobKey, nowMs: number): void {
+/** Completes the pending evaluations of a purged job. */
+function completeEvaluations(tx: StateTransaction, key: JobKey, nowMs: number): void {
   const statusDescription = `job ${key.id} deleted`;
   for (const each of evaluationsOfJob(tx, key)) {
     if (each.status !== 'pending') continue;
@@ -395,7 +401,7 @@ function demandScalable(job: Job): void {
 }
 
 /** A size in readable units: `1.2 MB`. */
-const shownSize = (bytes: number): string =>
+const formatSize = (bytes: number): string =>
   bytes < 1_000
     ? `${bytes} B`
     : bytes < 1_000_000

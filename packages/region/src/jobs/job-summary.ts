@@ -5,7 +5,7 @@ import { allocationsOfJob, evaluationsOfJob } from '../scheduling/job-rows.js';
 
 /** Number of allocations of a group by status. The names are the API's. */
 export interface GroupSummary {
-  /** Wanted but not yet placed. */
+  /** Desired but not yet placed. */
   Queued: number;
   Complete: number;
   Failed: number;
@@ -26,11 +26,11 @@ const COUNTED: Readonly<Record<string, keyof GroupSummary>> = {
 
 /** Counts a job's allocations by group and status, with the queued ones from its newest evaluation. */
 export function groupSummaries(reader: StateReader, job: Job): Readonly<Record<string, Readonly<GroupSummary>>> {
-  const groups = new Map(job.taskGroups.map(({ name }) => [name, noneOf()]));
+  const groups = new Map(job.taskGroups.map(({ name }) => [name, zeroCounts()]));
   for (const { taskGroup, clientStatus } of allocationsOfJob(reader, job)) {
     const field = COUNTED[clientStatus];
     if (field === undefined) continue;
-    const group = groups.get(taskGroup) ?? noneOf();
+    const group = groups.get(taskGroup) ?? zeroCounts();
     groups.set(taskGroup, group);
     group[field] += 1;
   }
@@ -42,7 +42,7 @@ export function groupSummaries(reader: StateReader, job: Job): Readonly<Record<s
   return Object.fromEntries(groups);
 }
 
-const noneOf = (): GroupSummary => ({
+const zeroCounts = (): GroupSummary => ({
   Queued: 0,
   Complete: 0,
   Failed: 0,
@@ -67,7 +67,7 @@ function newestCount(reader: StateReader, job: Job): Evaluation | undefined {
   return newest;
 }
 
-/** The summary as the API shows it. @param index - the latest index of the data it is based on */
+/** Encodes the summary for the API. @param index - the latest index of the data it is based on */
 export function jobSummary(reader: StateReader, job: Job, index: number) {
   const { dead, pending, running } = childCounts(reader, job);
   return {

@@ -14,7 +14,7 @@ export const namespacesOf = (reader: StateReader): readonly Namespace[] =>
     { ...NAMESPACE_WIRE.empty, name: DEFAULT_NAMESPACE, description: 'Default shared namespace' },
   ]);
 
-/** Id of a job in the namespace that is not dead, or whose allocations have not ended yet, if there is one. */
+/** Id of any job in the namespace that is not dead or still has non-terminal allocations. */
 export function jobThatUses(reader: StateReader, namespace: string): string | undefined {
   for (const { id, status } of reader.range(JOBS, { prefix: `${namespace}/` })) {
     if (status !== 'dead' || ![...allocationsOfJob(reader, { namespace, id })].every(isClientTerminal)) return id;
@@ -51,7 +51,7 @@ export class Namespaces {
     return this.#state.transact((tx) => {
       if (!tx.delete(NAMESPACES, name)) throw regionError('NAMESPACE_NOT_FOUND');
       if (jobThatUses(tx, name) !== undefined) {
-        // Terraform's provider tries again if the text contains `has non-terminal jobs`.
+        // Terraform's provider retries if the message contains `has non-terminal jobs`.
         throw refused(`namespace ${goQuote(name)} has non-terminal jobs in regions: [${region}]`);
       }
       for (const _ of tx.range(VARIABLES, { prefix: `${name}/` })) {

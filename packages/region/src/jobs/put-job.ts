@@ -10,12 +10,12 @@ export interface PutJobOptions {
   readonly nowMs: number;
   /** `server.job_tracked_versions`. */
   readonly trackedVersions: number;
-  /** The text that the version was submitted as, if it is known. */
+  /** The job file that the version was submitted as, if it is known. */
   readonly source: JobSubmission | undefined;
 }
 
 /** Fields that only servers may set. */
-const NOTED_BY_SERVERS = {
+const SERVER_OWNED_FIELDS = {
   statusDescription: '',
   nomadTokenId: '',
 };
@@ -34,8 +34,8 @@ export function putJob(
   }
   // A launched job keeps its parent.
   const { parentId = '', dispatchIdempotencyToken = '' } = existing ?? {};
-  const noted = { ...NOTED_BY_SERVERS, parentId, dispatchIdempotencyToken, submitTimeMs: nowMs };
-  storeJob(tx, { ...job, ...noted }, author, { keep: trackedVersions });
+  const serverFields = { ...SERVER_OWNED_FIELDS, parentId, dispatchIdempotencyToken, submitTimeMs: nowMs };
+  storeJob(tx, { ...job, ...serverFields }, author, { keep: trackedVersions });
   if (source !== undefined) putSubmission(tx, job, source);
   return tx.index;
 }
@@ -48,13 +48,13 @@ export function stopJob(
 ): number {
   if (job.stop) return job.jobModifyIndex;
   const source = sourceOf(tx, job);
-  storeStoppedJob(tx, { ...job, ...NOTED_BY_SERVERS, submitTimeMs: nowMs }, { keep: trackedVersions });
+  storeStoppedJob(tx, { ...job, ...SERVER_OWNED_FIELDS, submitTimeMs: nowMs }, { keep: trackedVersions });
   if (source !== undefined) putSubmission(tx, job, source);
   return tx.index;
 }
 
-/** Registers an older version of a job again, which is stable from the start. @returns the job with its new index */
-export function registerAgain(
+/** Registers an older version again as a new, stable version. @returns the job with its new index */
+export function revertToVersion(
   tx: StateTransaction,
   earlier: Job,
   { author, nowMs, trackedVersions }: Omit<PutJobOptions, 'source'>,

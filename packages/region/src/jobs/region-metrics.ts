@@ -43,7 +43,7 @@ export class RegionMetrics implements MetricSource {
     if (!leadership.isLeader) return;
     const reader = state.snapshot();
     const turns = new Turns(clock);
-    const wanted = new WantedResources();
+    const blocked = new BlockedResources();
     const byStatus = { pending: 0, running: 0, dead: 0 };
     for (const row of reader.rows(JOBS)) {
       if (turns.isOver) await turns.next();
@@ -51,9 +51,9 @@ export class RegionMetrics implements MetricSource {
       const job = jobOfRow(reader, row);
       if (job.dispatched && this.#options.omitDispatched) continue;
       reportSummary(metrics, reader, job);
-      wanted.report(metrics, reader, job);
+      blocked.report(metrics, reader, job);
     }
-    wanted.reportClasses(metrics);
+    blocked.reportClasses(metrics);
     for (const [status, count] of Object.entries(byStatus)) {
       metrics.setGauge(`${REGION_METRICS.jobStatus}.${status}`, count);
     }
@@ -70,29 +70,29 @@ function reportSummary(metrics: Target, reader: StateReader, job: Job): void {
 }
 
 /** Resources that blocked evaluations wait for. */
-interface Wanted {
+interface Resources {
   cpu: number;
   memory: number;
 }
 
-/** The wanted resources by what has too little of them: a class of nodes in a datacenter and a node pool. */
-class WantedResources {
-  readonly #byClass = new Map<string, Wanted & { readonly labels: MetricLabels }>();
+/** Sums the resources that blocked evaluations wait for, by node class, datacenter and node pool. */
+class BlockedResources {
+  readonly #byClass = new Map<string, Resources & { readonly labels: MetricLabels }>();
 
-  /** Reports what a job waits for, and adds it to the classes of nodes that are full. */
+  /** Reports the resources that a job is blocked on, and adds them to the exhausted node classes. */
   report(metrics: Target, reader: StateReader, job: Job): void {
     for (const { status, queuedAllocations, failedTgAllocs } of evaluationsOfJob(reader, job)) {
       if (status !== 'blocked') continue;
-      const wanted: Wanted = { cpu: 0, memory: 0 };
+      const blocked: Resources = { cpu: 0, memory: 0 };
       for (const [name, metric] of Object.entries(failedTgAllocs)) {
-        const ofGroup = wantedBy(job, name, { count: queuedAllocations[name] ?? 0, metric });
-        wanted.cpu += ofGroup.cpu;
-        wanted.memory += ofGroup.memory;
+        const ofGroup = blockedResourcesOf(job, name, { count: queuedAllocations[name] ?? 0, metric });
+        blocked.cpu += ofGroup.cpu;
+        blocked.memory += ofGroup.memory;
         this.#add(ofGroup, job, metric);
       }
       const labels = { job: job.id, namespace: job.namespace };
-      metrics.setGauge(REGION_METRICS.blockedJobCpu, wanted.cpu, labels);
-      metrics.setGauge(REGION_METRICS.blockedJobMemory, wanted.memory, labels);
+      metrics.setGauge(REGION_METRICS.blockedJobCpu, blocked.cpu, labels);
+      metrics.setGauge(REGION_METRICS.blockedJobMemory, blocked.memory, labels);
     }
   }
 
@@ -103,7 +103,7 @@ class WantedResources {
     }
   }
 
-  #add({ cpu, memory }: Wanted, { nodePool }: Job, { nodesAvailable, classExhausted }: AllocMetric): void {
+  #add({ cpu, memory }: Resources, { nodePool }: Job, { nodesAvailable, classExhausted }: AllocMetric): void {
     const classes = Object.keys(classExhausted);
     for (const datacenter of Object.keys(nodesAvailable)) {
       // Nodes without a class are not counted by class.
@@ -120,11 +120,11 @@ class WantedResources {
 }
 
 /** Only resources that are exhausted count. */
-function wantedBy(
+function blockedResourcesOf(
   { taskGroups }: Job,
   group: string,
   { count, metric }: { readonly count: number; readonly metric: AllocMetric },
-): Wanted {
+): Resources {
   const tasks = taskGroups.find(({ name }) => name === group)?.tasks ?? [];
   const sum = (dimension: 'cpu' | 'memory', of: (resources: Task['resources']) => number | undefined): number =>
     dimension in metric.dimensionExhausted

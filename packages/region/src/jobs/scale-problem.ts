@@ -3,7 +3,7 @@ import type { StateReader } from '@steppe/state';
 import { DEPLOYMENTS, jobKey } from '@steppe/state';
 import { isActiveDeployment } from '@steppe/domain';
 
-/** Why a group cannot get a new count now; `undefined` if it can. */
+/** Why a group cannot be scaled to `count` now; `undefined` if it can. */
 export function scaleProblem(reader: StateReader, job: Job, { scaling }: TaskGroup, count: number): string | undefined {
   if (job.type === 'system' && count > 1) return 'jobs of type "system" can only be scaled between 0 and 1';
   // The limits also apply to a policy that is not enabled.

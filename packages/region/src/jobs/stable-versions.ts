@@ -4,7 +4,7 @@ import { regionError } from '../errors.js';
 import { jobVersions } from '../scheduling/job-rows.js';
 import { markVersion } from '../scheduling/version-marks.js';
 import type { JobAuthor } from './store-job.js';
-import { refusalOf } from './store-job.js';
+import { rejectionReason } from './store-job.js';
 
 interface StableMark extends Pick<JobAuthor, 'authorize'> {
   readonly version: number;
@@ -13,11 +13,11 @@ interface StableMark extends Pick<JobAuthor, 'authorize'> {
 
 /** The versions of a job, the newest first, without stable ones that their namespace or node pool no longer allows. */
 export const revertibleVersions = (reader: StateReader, key: JobKey): readonly Job[] =>
-  jobVersions(reader, key).filter((version) => !version.stable || refusalOf(reader, version) === undefined);
+  jobVersions(reader, key).filter((version) => !version.stable || rejectionReason(reader, version) === undefined);
 
 /**
- * Marks a version as stable or not. Marks choose what an automatic revert registers, so the caller must be allowed to run
- * the version that it marks, and the one that takes the place of an unmarked one.
+ * Sets the stability of a version. That selects the target of an auto-revert, so the caller must be allowed to run the
+ * version that it marks as stable, or the one that becomes the target instead.
  * @throws JOB_VERSION_UNKNOWN, and what `authorize` throws
  */
 export function markStable(tx: StateTransaction, key: JobKey, { version, isStable, authorize }: StableMark): void {

@@ -34,7 +34,7 @@ export function storeJob(tx: StateTransaction, job: Job, author: JobAuthor, opti
   putJobVersion(tx, job, options);
 }
 
-/** Writes the stopped version of a job, which must be possible whatever the job uses. */
+/** Writes the stopped version of a job. Stopping skips the checks, because it must always succeed. */
 export function storeStoppedJob(tx: StateTransaction, job: Job, options: VersionOptions): void {
   putJobVersion(tx, { ...job, stop: true }, options);
 }
@@ -43,7 +43,7 @@ export function storeStoppedJob(tx: StateTransaction, job: Job, options: Version
 export function checkJobWrite(reader: StateReader, job: Job, author: JobAuthor): void {
   requireRegistration(reader, author);
   author.authorize?.(job);
-  const refusal = refusalOf(reader, job);
+  const refusal = rejectionReason(reader, job);
   if (refusal !== undefined) throw regionError('JOB_INVALID', refusal);
 }
 
@@ -54,8 +54,8 @@ export function requireRegistration(reader: StateReader, { isManagement }: JobAu
   if (settings?.rejectJobRegistration === true) throw regionError('JOB_REGISTRATION_REJECTED');
 }
 
-/** The reason why its namespace or node pool rules out a job now; `undefined` if the job may run. */
-export function refusalOf(reader: StateReader, job: Job): string | undefined {
+/** Why the job's namespace or node pool now rejects it; `undefined` if the job may run. */
+export function rejectionReason(reader: StateReader, job: Job): string | undefined {
   // An empty name stands for the default pool.
   const placed = job.nodePool === '' ? { ...job, nodePool: DEFAULT_NODE_POOL } : job;
   const surroundings = {

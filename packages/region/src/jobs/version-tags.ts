@@ -14,7 +14,7 @@ export interface TagOptions {
   readonly version: number | undefined;
 }
 
-/** Gives a version a tag, which replaces its earlier one. @throws JOB_NOT_FOUND, JOB_TAG_REFUSED, JOB_TAG_UNKNOWN */
+/** Tags a version, replacing its previous tag. @throws JOB_NOT_FOUND, JOB_TAG_REFUSED, JOB_TAG_UNKNOWN */
 export function putTag(tx: StateTransaction, key: JobKey, options: TagOptions, nowMs: number): VersionTag {
   const { name, description } = options;
   if (description.length > MAX_DESCRIPTION) {

@@ -1,7 +1,7 @@
 import type { Job } from '@steppe/domain';
 import { goQuote } from '@steppe/domain';
 
-/** What a caller gives a parameterized job to run with. */
+/** The arguments of a dispatch. */
 export interface DispatchRequest {
   /** Base64; empty for none. */
   readonly payload: string;

@@ -2,7 +2,7 @@ import type { Job, JobKey } from '@steppe/domain';
 import type { JobChildrenRow, JobRow, StateReader, StateTransaction } from '@steppe/state';
 import { JOB_CHILDREN, JOB_VERSIONS, jobKey, JOBS, jobVersionKey } from '@steppe/state';
 
-/** How the ids of children continue after that of their parent. */
+/** In the id of a child, one of these follows the id of its parent. */
 const KINDS = ['periodic', 'dispatch'] as const;
 type Kind = (typeof KINDS)[number];
 
@@ -27,8 +27,8 @@ const NONE: Counts = { pending: 0, running: 0, dead: 0 };
 export const childCounts = (reader: StateReader, parent: JobKey): Counts =>
   reader.get(JOB_CHILDREN, jobKey(parent)) ?? NONE;
 
-/** Whether a child waits or runs. */
-export function hasOpenChild(reader: StateReader, parent: JobKey): boolean {
+/** Whether a child is pending or running. */
+export function hasActiveChild(reader: StateReader, parent: JobKey): boolean {
   const { pending, running } = childCounts(reader, parent);
   if (pending + running === 0) return false;
   for (const { status } of childrenOf(reader, parent)) if (status !== 'dead') return true;

@@ -36,9 +36,10 @@ export class JobDispatches {
   }
 
   /**
-   * Registers a copy of a parameterized job. A request with the token of an earlier one launches nothing, and gets the
-   * job that the earlier one launched, as long as it is stored.
-   * @throws JOB_REGISTRATION_REJECTED, PARAMETERIZED_JOB_NOT_FOUND, JOB_REQUEST_INVALID, JOB_INVALID, and what a transaction throws
+   * Registers a copy of a parameterized job. A request that repeats an idempotency token launches nothing, and returns
+   * the job of the first request as long as that exists.
+   * @throws JOB_REGISTRATION_REJECTED, PARAMETERIZED_JOB_NOT_FOUND, JOB_REQUEST_INVALID, JOB_INVALID, and what a
+   * transaction throws
    */
   async dispatch(key: JobKey, request: DispatchRequest, author: JobAuthor): Promise<DispatchWrite> {
     const { state, clock, random } = this.#deps;
@@ -84,7 +85,7 @@ const changesBy = (request: DispatchRequest, { meta, priority }: Job): Partial<J
   meta: { ...meta, ...request.meta },
 });
 
-/** The stored job that a request with the same token has launched. */
+/** The job that an earlier request with the same idempotency token dispatched. */
 function earlierDispatch(reader: StateReader, { namespace, id }: JobKey, token: string): JobRow | undefined {
   const key = dispatchKey({ namespace, parentId: id, dispatchIdempotencyToken: token });
   if (key === undefined) return undefined;

@@ -31,7 +31,7 @@ export function launchChild(
     name: id,
     parentId: parent.id,
     stable: false,
-    // The children of a tagged version can be collected.
+    // A tag would protect the child from garbage collection.
     versionTag: undefined,
     submitTimeMs: evaluation.nowMs,
     jobModifyIndex: tx.index,

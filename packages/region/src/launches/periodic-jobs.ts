@@ -6,10 +6,10 @@ import { jobKey, PERIODIC_LAUNCHES } from '@steppe/state';
 import { regionError } from '../errors.js';
 import type { JobSettings } from '../jobs/job-settings.js';
 import type { JobAuthor } from '../jobs/store-job.js';
-import { refusalOf, SERVER_AUTHOR } from '../jobs/store-job.js';
+import { rejectionReason, SERVER_AUTHOR } from '../jobs/store-job.js';
 import { readJob } from '../scheduling/job-rows.js';
-import { childPrefix, hasOpenChild } from './job-children.js';
-import { dueTime, isTimed } from './launch-times.js';
+import { childPrefix, hasActiveChild } from './job-children.js';
+import { dueTime, isScheduled } from './launch-times.js';
 import { freeId, launchChild } from './launch-child.js';
 
 export interface PeriodicJobsDeps {
@@ -26,7 +26,7 @@ export interface LaunchWrite {
   readonly index: number;
 }
 
-/** What became of a job that was due. */
+/** The outcome of a scheduled launch. */
 export interface DueLaunch {
   /** The launched job; `undefined` if the launch was refused, or skipped because an earlier one still runs. */
   readonly childId: string | undefined;
@@ -41,10 +41,10 @@ interface Launch {
   readonly evalId: string;
 }
 
-/** A launch that is later than this, in milliseconds, also makes up for those that were due since. */
+/** A launch delayed by more than this also covers all launches that were due since. */
 const MAX_LATE_MS = 5_000;
 
-/** Launches periodic jobs. Each launch is one write, which also moves on the time of the next one. */
+/** Launches periodic jobs. Each launch is one transaction, which also advances the schedule. */
 export class PeriodicJobs {
   readonly #settings: Pick<JobSettings, 'trackedVersions'>;
   readonly #deps: PeriodicJobsDeps;
@@ -69,7 +69,7 @@ export class PeriodicJobs {
   }
 
   /**
-   * Launches a job if it is due. Repeating it does no harm, because the state decides.
+   * Launches a job if it is due. Idempotent, because the stored time of the last launch decides.
    * @param leaderSinceMs - a job that was due earlier has missed its time, and is launched once for all missed times
    * @returns `undefined` if the job is not due
    * @throws what a transaction throws
@@ -86,8 +86,8 @@ export class PeriodicJobs {
       const isMissed = dueMs < leaderSinceMs || (nowMs - dueMs > MAX_LATE_MS && isDueAgain(job, { dueMs, nowMs }));
       const launchMs = isMissed ? nowMs : dueMs;
       tx.put(PERIODIC_LAUNCHES, { namespace, id, launchMs });
-      if (job.periodic?.prohibitOverlap === true && hasOpenChild(tx, job)) return { childId: undefined };
-      const refusal = refusalOf(tx, job);
+      if (job.periodic?.prohibitOverlap === true && hasActiveChild(tx, job)) return { childId: undefined };
+      const refusal = rejectionReason(tx, job);
       if (refusal !== undefined) return { childId: undefined, refusal };
       return { childId: this.#launch(tx, job, { author: SERVER_AUTHOR, launchMs, nowMs, evalId }) };
     });
@@ -117,7 +117,7 @@ function demandLaunchable(reader: StateReader, key: JobKey): Job {
   const job = readJob(reader, key);
   if (job === undefined) throw regionError('JOB_NOT_FOUND');
   if (job.periodic === undefined) throw regionError('JOB_REQUEST_INVALID', "can't force launch non-periodic job");
-  if (!job.stop && job.periodic.enabled && isTimed(job)) return job;
+  if (!job.stop && job.periodic.enabled && isScheduled(job)) return job;
   const name = goQuote(job.id);
   throw regionError(
     'JOB_REQUEST_INVALID',

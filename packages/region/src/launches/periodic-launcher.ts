@@ -4,7 +4,7 @@ import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
 import { Pause, Turns } from '@steppe/runtime';
 import type { Leadership, StateStore } from '@steppe/state';
 import { PERIODIC_LAUNCHES } from '@steppe/state';
-import { adoptStoredJobs } from './adopt-stored-jobs.js';
+import { backfillJobs } from './backfill-jobs.js';
 import { dueTime } from './launch-times.js';
 import type { PeriodicJobs } from './periodic-jobs.js';
 
@@ -16,11 +16,11 @@ export interface PeriodicLauncherDeps {
   readonly logger: Logger;
 }
 
-/** How often the times are compared with the clock at least, in milliseconds, because the clock may be set. */
+/** Longest sleep between checks, because the wall clock can jump. */
 const MAX_WAIT_MS = 30_000;
 const RETRY_MS = 1_000;
-/** Number of launches that may be committed together. Other requests are answered in between. */
-const AT_ONCE = 8;
+/** Number of concurrent launches. The launcher yields to the event loop between batches. */
+const BATCH_SIZE = 8;
 
 /** Launches periodic jobs when they are due. Runs on the leader. */
 export class PeriodicLauncher implements Startable {
@@ -29,7 +29,7 @@ export class PeriodicLauncher implements Startable {
   readonly #deps: PeriodicLauncherDeps;
   readonly #pause: Pause;
   readonly #unlisten: (() => void)[] = [];
-  /** The term in which this server leads, and when it noticed. */
+  /** The current leadership term, and when the launcher first saw it. */
   #lead: { readonly term: number; readonly sinceMs: number } | undefined;
   #isStopped = false;
   #done: Promise<void> | undefined;
@@ -44,8 +44,8 @@ export class PeriodicLauncher implements Startable {
     this.#unlisten.push(
       leadership.onDidChange(() => this.#pause.wake()),
       state.onDidCommit((commit) => {
-        const isNews = commit?.mutations.some(({ table }) => table === PERIODIC_LAUNCHES.name) ?? true;
-        if (isNews && leadership.isLeader) this.#pause.wake();
+        const isRelevant = commit?.mutations.some(({ table }) => table === PERIODIC_LAUNCHES.name) ?? true;
+        if (isRelevant && leadership.isLeader) this.#pause.wake();
       }),
     );
     this.#done = this.#run();
@@ -78,7 +78,7 @@ export class PeriodicLauncher implements Startable {
     const { term } = leadership;
     if (this.#lead?.term !== term) {
       const sinceMs = clock.now();
-      await adoptStoredJobs(state, clock);
+      await backfillJobs(state, clock);
       this.#lead = { term, sinceMs };
     }
     const { sinceMs } = this.#lead;
@@ -93,9 +93,9 @@ export class PeriodicLauncher implements Startable {
       else nextMs = Math.min(nextMs, dueMs ?? Infinity);
     }
     let areDone = true;
-    for (let at = 0; at < due.length; at += AT_ONCE) {
+    for (let at = 0; at < due.length; at += BATCH_SIZE) {
       if (turns.isOver) await turns.next();
-      const launches = due.slice(at, at + AT_ONCE).map((job) => this.#launch(job, sinceMs));
+      const launches = due.slice(at, at + BATCH_SIZE).map((job) => this.#launch(job, sinceMs));
       areDone = (await Promise.all(launches)).every(Boolean) && areDone;
     }
     if (!areDone) return RETRY_MS;
@@ -109,9 +109,9 @@ export class PeriodicLauncher implements Startable {
       const launch = await jobs.launchDue({ namespace, id }, leaderSinceMs);
       if (launch === undefined) return false;
       const { childId, refusal } = launch;
-      if (refusal !== undefined) this.#warn('periodic job may not be launched', refusal, { namespace, job: id });
+      if (refusal !== undefined) this.#warn('periodic job launch rejected', refusal, { namespace, job: id });
       else if (childId === undefined)
-        logger.debug('launch skipped, because the job still runs', { namespace, job: id });
+        logger.debug('skipped launch because the previous one is still running', { namespace, job: id });
       else logger.debug('launched periodic job', { namespace, job: id, child: childId });
       return true;
     } catch (error) {
@@ -120,7 +120,7 @@ export class PeriodicLauncher implements Startable {
     }
   }
 
-  /** The next leader does what this one could not. */
+  /** Stays silent after losing leadership, because the next leader retries. */
   #warn(message: string, error: unknown, fields = {}): void {
     const { leadership, logger } = this.#deps;
     if (leadership.isLeader && !this.#isStopped) logger.warn(message, { ...fields, error: errorMessage(error) });

@@ -3,7 +3,7 @@ import { SCALING_WIRE } from '@steppe/domain';
 import type { StateTransaction } from '@steppe/state';
 import { jobKey, SCALING_POLICIES } from '@steppe/state';
 
-/** Stores the scaling policies of a job's groups instead of those of its earlier version. */
+/** Replaces the scaling policies of a job with those of its new version. */
 export function putPolicies(tx: StateTransaction, job: Job): void {
   // Launched jobs have the policies of their parent.
   const policies = job.parentId === '' ? job.taskGroups.flatMap(({ scaling }) => scaling ?? []) : [];
@@ -15,7 +15,7 @@ export function putPolicies(tx: StateTransaction, job: Job): void {
   }
 }
 
-/** Deletes a job's scaling policies. @param kept - ids of those that stay */
+/** Deletes a job's scaling policies. @param kept - ids of the policies to keep */
 export function deletePolicies(tx: StateTransaction, job: JobKey, kept: ReadonlySet<string> = new Set()): void {
   const policies = [...tx.find(SCALING_POLICIES, 'job', jobKey(job))];
   for (const { id } of policies) if (!kept.has(id)) tx.delete(SCALING_POLICIES, id);

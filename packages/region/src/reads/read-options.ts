@@ -5,7 +5,7 @@ import type { Indexed } from '@steppe/state';
 export interface StateRead<T> extends Indexed<T> {
   /** Whether the answering server knew a leader. */
   readonly knownLeader: boolean;
-  /** Milliseconds since the answering server last heard of the leader; 0 on the leader itself. */
+  /** Milliseconds since the answering server last heard from the leader; 0 on the leader itself. */
   readonly lastContactMs: number;
 }
 

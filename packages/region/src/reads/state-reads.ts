@@ -79,7 +79,7 @@ export class StateReads {
     return stale || this.#deps.leadership.leader() !== undefined;
   }
 
-  /** The requested wait, limited to the maximum, plus up to a sixteenth, so that many waiters do not return at once. */
+  /** The requested wait, capped at the maximum, plus up to 1/16 of jitter so that waiters do not all return at once. */
   #waitMs({ waitMs }: BlockingReadOptions): number {
     const base = waitMs === 0 ? MAX_WAIT_MS : Math.min(waitMs, MAX_WAIT_MS);
     return base + (this.#deps.random.next() * base) / 16;

@@ -12,7 +12,7 @@ import {
   jobVersionKey,
 } from '@steppe/state';
 import { countChild } from '../launches/job-children.js';
-import { forgetJob, noteVersion } from '../launches/job-notes.js';
+import { deleteDerivedRows, putDerivedRows } from '../launches/derived-rows.js';
 import { isUnreadable } from '../unreadable/unreadable-rows.js';
 import { deleteClaimsOfJob } from '../volumes/volume-claims.js';
 import { deleteAllocations } from './allocation-deletes.js';
@@ -42,19 +42,19 @@ export function jobOfRow(reader: StateReader, row: JobRow): Job {
   return job;
 }
 
-/** The versions that a job can return to, the newest first. */
+/** The versions that a job can be reverted to, the newest first. */
 export function jobVersions(reader: StateReader, key: JobKey): readonly Job[] {
   const row = reader.get(JOBS, jobKey(key));
   return [...reader.find(JOB_VERSIONS, 'job', jobKey(key))]
     .filter((job) => row?.dropped?.includes(job.version) !== true && !isPlaceholder(reader, job))
-    .map((version) => asKept(withMarks(version, row)))
+    .map((version) => withJobModifyIndex(withMarks(version, row)))
     .toReversed();
 }
 
 /** The version with this index, see `Job.jobModifyIndex`. */
 export function jobVersion(reader: StateReader, key: JobKey, jobModifyIndex: number): Job | undefined {
   for (const version of reader.find(JOB_VERSIONS, 'job', jobKey(key))) {
-    if (version.modifyIndex === jobModifyIndex && !isPlaceholder(reader, version)) return asKept(version);
+    if (version.modifyIndex === jobModifyIndex && !isPlaceholder(reader, version)) return withJobModifyIndex(version);
   }
   return undefined;
 }
@@ -72,7 +72,7 @@ export function jobOfAllocation(
 const isPlaceholder = (reader: StateReader, job: Job): boolean =>
   job.taskGroups.length === 0 && isUnreadable(reader, JOB_VERSIONS, jobVersionKey(job, job.version));
 
-const asKept = (version: Job): Job => ({ ...version, jobModifyIndex: version.modifyIndex });
+const withJobModifyIndex = (version: Job): Job => ({ ...version, jobModifyIndex: version.modifyIndex });
 
 export const evaluationsOfJob = (reader: StateReader, key: JobKey): Iterable<Evaluation> =>
   reader.find(EVALUATIONS, 'job', jobKey(key));
@@ -107,7 +107,7 @@ export function putJobVersion(
   const row = { namespace, id, version, ...keptMarks(before, tx.find(JOB_VERSIONS, 'job', jobKey(job))) };
   const status = statusOf(tx, job);
   tx.put(JOBS, { ...row, status, ...(dropped.length > 0 ? { dropped } : {}) });
-  noteVersion(tx, job, { before: before?.status, after: status });
+  putDerivedRows(tx, job, { before: before?.status, after: status });
   if (isStable) markVersion(tx, job, version, { stable: true });
 }
 
@@ -126,15 +126,15 @@ export function refreshJobStatus(tx: StateTransaction, key: JobKey): void {
 }
 
 /**
- * Deletes a job with its versions, deployments, scaling events, claims of volumes and allocations, which ends the
- * allocations on their nodes. Evaluations stay.
+ * Deletes a job with its versions, deployments, scaling events, volume claims and allocations, which stops the
+ * allocations on their nodes. Evaluations are kept.
  */
 export function deleteJob(tx: StateTransaction, key: JobKey): void {
   const job = readJob(tx, key);
   if (job !== undefined) countChild(tx, job, { before: job.status, after: 'dead' });
   deleteAllocations(tx, [...allocationsOfJob(tx, key)]);
   tx.delete(JOBS, jobKey(key));
-  forgetJob(tx, key);
+  deleteDerivedRows(tx, key);
   for (const { id } of deploymentsOfJob(tx, key)) tx.delete(DEPLOYMENTS, id);
   deleteScalingEvents(tx, key);
   deleteClaimsOfJob(tx, key);
@@ -145,12 +145,12 @@ export function deleteJob(tx: StateTransaction, key: JobKey): void {
  * Deletes the remaining versions of a purged job after its allocations have been deleted. Earlier versions of Steppe
  * left both when a job was purged.
  */
-export function forgetPurged(tx: StateTransaction, key: JobKey): void {
+export function deletePurgedVersions(tx: StateTransaction, key: JobKey): void {
   if (tx.get(JOBS, jobKey(key)) !== undefined || isUnreadable(tx, JOBS, jobKey(key))) return;
   deleteUnused(tx, key, [...tx.find(JOB_VERSIONS, 'job', jobKey(key))]);
 }
 
-/** Drops the versions that are too many. @returns those that allocations still use, which are deleted later */
+/** Drops excess versions. @returns those that allocations still use, which are deleted later */
 function dropVersions(tx: StateTransaction, key: JobKey, keep: number): readonly number[] {
   const row = tx.get(JOBS, jobKey(key));
   const stored = [...tx.find(JOB_VERSIONS, 'job', jobKey(key))];

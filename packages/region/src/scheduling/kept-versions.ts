@@ -1,8 +1,8 @@
 import type { Job } from '@steppe/domain';
 
 /**
- * Chooses versions to drop: the oldest ones without a tag. The newest stable version stays, because the job may have to
- * return to it.
+ * Chooses versions to drop: the oldest ones without a tag. The newest stable version is kept as the target of an
+ * auto-revert.
  * @param versions - the oldest first
  * @param keep - how many versions without a tag are kept
  */

@@ -59,21 +59,21 @@ export class LeaderSchedulingClient implements EvalSource, PlannerBackend, CoreS
   async dequeue(types: readonly string[], options: DequeueOptions): Promise<Delivery | undefined> {
     const { timeoutMs, signal } = options;
     const request = { types, timeoutMs, schedulerVersion: SCHEDULER_VERSION };
-    const { delivery } = await this.#ask(EvalDequeue, request, {
+    const { delivery } = await this.#call(EvalDequeue, request, {
       here: async (entrance) => ({ delivery: (await entrance.dequeue(types, options)) ?? null }),
       timeoutMs: timeoutMs + CALL_TIMEOUT_MS,
       signal,
-      whileItLeads: true,
+      abortOnLeaderChange: true,
     });
     return delivery ?? undefined;
   }
 
   async ack(evalId: string, token: string): Promise<void> {
-    await this.#ask(EvalAck, { evalId, token }, { here: (entrance) => entrance.ack(evalId, token).then(nothing) });
+    await this.#call(EvalAck, { evalId, token }, { here: (entrance) => entrance.ack(evalId, token).then(nothing) });
   }
 
   async nack(evalId: string, token: string): Promise<void> {
-    await this.#ask(EvalNack, { evalId, token }, { here: (entrance) => entrance.nack(evalId, token).then(nothing) });
+    await this.#call(EvalNack, { evalId, token }, { here: (entrance) => entrance.nack(evalId, token).then(nothing) });
   }
 
   stateAt(index: number, options: AwaitIndexOptions): Promise<SchedulingState> {
@@ -81,22 +81,22 @@ export class LeaderSchedulingClient implements EvalSource, PlannerBackend, CoreS
   }
 
   submitPlan(plan: Plan): Promise<PlanResult> {
-    return this.#ask(PlanSubmit, plan, { here: (entrance) => entrance.submitPlan(plan), timeoutMs: PLAN_TIMEOUT_MS });
+    return this.#call(PlanSubmit, plan, { here: (entrance) => entrance.submitPlan(plan), timeoutMs: PLAN_TIMEOUT_MS });
   }
 
   async updateEval(evaluation: Evaluation, token: string): Promise<void> {
     const here = (entrance: WorkerRequestHandler) => entrance.updateEval(evaluation, token).then(nothing);
-    await this.#ask(EvalUpdate, { evaluation, token }, { here });
+    await this.#call(EvalUpdate, { evaluation, token }, { here });
   }
 
   async createEval(evaluation: Evaluation, token: string): Promise<void> {
     const here = (entrance: WorkerRequestHandler) => entrance.createEval(evaluation, token).then(nothing);
-    await this.#ask(EvalCreate, { evaluation, token }, { here });
+    await this.#call(EvalCreate, { evaluation, token }, { here });
   }
 
   async reblockEval(evaluation: Evaluation, token: string): Promise<void> {
     const here = (entrance: WorkerRequestHandler) => entrance.reblockEval(evaluation, token).then(nothing);
-    await this.#ask(EvalReblock, { evaluation, token }, { here });
+    await this.#call(EvalReblock, { evaluation, token }, { here });
   }
 
   state(): CoreState {
@@ -105,23 +105,23 @@ export class LeaderSchedulingClient implements EvalSource, PlannerBackend, CoreS
 
   async deleteEvaluations(evaluationIds: readonly string[], allocationIds: readonly string[]): Promise<void> {
     const here = () => this.#deps.store.deleteEvaluations(evaluationIds, allocationIds).then(nothing);
-    await this.#ask(EvalReap, { evaluationIds, allocationIds }, { here });
+    await this.#call(EvalReap, { evaluationIds, allocationIds }, { here });
   }
 
   async deleteJobs(jobs: readonly JobKey[]): Promise<void> {
-    await this.#ask(JobBatchDeregister, { jobs }, { here: () => this.#deps.store.deleteJobs(jobs).then(nothing) });
+    await this.#call(JobBatchDeregister, { jobs }, { here: () => this.#deps.store.deleteJobs(jobs).then(nothing) });
   }
 
   async deleteNodes(ids: readonly string[]): Promise<void> {
-    await this.#ask(NodeBatchDeregister, { ids }, { here: () => this.#deps.store.deleteNodes(ids).then(nothing) });
+    await this.#call(NodeBatchDeregister, { ids }, { here: () => this.#deps.store.deleteNodes(ids).then(nothing) });
   }
 
   async deleteDeployments(ids: readonly string[]): Promise<void> {
-    await this.#ask(DeploymentReap, { ids }, { here: () => this.#deps.store.deleteDeployments(ids).then(nothing) });
+    await this.#call(DeploymentReap, { ids }, { here: () => this.#deps.store.deleteDeployments(ids).then(nothing) });
   }
 
   /** @throws NO_LEADER, and what the leader throws */
-  async #ask<Request, Reply>(
+  async #call<Request, Reply>(
     method: RpcMethod<Request, Reply>,
     request: Request,
     how: {
@@ -129,7 +129,7 @@ export class LeaderSchedulingClient implements EvalSource, PlannerBackend, CoreS
       readonly timeoutMs?: number;
       readonly signal?: AbortSignal;
       /** Aborts the call when another server becomes the leader. */
-      readonly whileItLeads?: boolean;
+      readonly abortOnLeaderChange?: boolean;
     },
   ): Promise<Reply> {
     const { leadership, serverId, entrance, rpc, clock } = this.#deps;
@@ -138,11 +138,11 @@ export class LeaderSchedulingClient implements EvalSource, PlannerBackend, CoreS
     const leader = await awaitLeader(leadership, { clock, timeoutMs: RPC_HOLD_MS, ...withSignal });
     if (leader.id === serverId) return how.here(entrance);
     const call = (options: RpcCallOptions) => rpc.call(leader.rpcAddress, method, request, { timeoutMs, ...options });
-    return how.whileItLeads === true ? this.#whileLeading(leader, signal, call) : call(withSignal);
+    return how.abortOnLeaderChange === true ? this.#untilLeaderChange(leader, signal, call) : call(withSignal);
   }
 
   /** Aborts the call when another server becomes the leader, so that an unresponsive server does not block a worker. */
-  async #whileLeading<T>(
+  async #untilLeaderChange<T>(
     leader: Leader,
     signal: AbortSignal | undefined,
     call: (options: RpcCallOptions) => Promise<T>,

@@ -404,7 +404,7 @@ describe('reports', () => {
     await region.run({}, { Count: 3 });
     await region.settle();
     const before = region.state.index;
-    const told = region.live().map(({ id }) => ({
+    const updates = region.live().map(({ id }) => ({
       id,
       clientStatus: 'failed' as const,
       clientDescription: '',
@@ -413,7 +413,7 @@ describe('reports', () => {
     region.scheduling.leader.lose();
     // The first report is sent twice, and the last one just before the window ends.
     const reported: Promise<void>[] = [];
-    for (const each of [told[0] as AllocReport, ...told]) {
+    for (const each of [updates[0] as AllocReport, ...updates]) {
       reported.push(region.reports.report({ id: 'n1', secret: NODE_SECRET }, [each]));
       await region.clock.advance(12);
     }
@@ -432,8 +432,8 @@ describe('reports', () => {
     await region.state.transact((tx) => tx.put(NODES, { ...(tx.get(NODES, 'n1') as Node), status }));
     const [allocation] = region.live() as [Allocation];
     const before = region.allocation(allocation.id);
-    const told = { id: allocation.id, clientStatus: 'running' as const, clientDescription: '', taskStates: {} };
-    expect(() => region.reports.report({ id: 'n1', secret: NODE_SECRET }, [told])).toThrow(
+    const update = { id: allocation.id, clientStatus: 'running' as const, clientDescription: '', taskStates: {} };
+    expect(() => region.reports.report({ id: 'n1', secret: NODE_SECRET }, [update])).toThrow(
       `node n1 is not allowed to update allocs while in status ${status}`,
     );
     await region.clock.advance(50);
@@ -444,7 +444,7 @@ describe('reports', () => {
     ['a node without an id', { id: '', secret: NODE_SECRET }, 'missing node ID'],
     ['an unknown node', { id: 'x', secret: NODE_SECRET }, 'node x not found'],
   ])('of %s are refused', (_, node, message) => {
-    const told = { id: 'a', clientStatus: 'running' as const, clientDescription: '', taskStates: {} };
-    expect(() => region.reports.report(node, [told])).toThrow(message);
+    const update = { id: 'a', clientStatus: 'running' as const, clientDescription: '', taskStates: {} };
+    expect(() => region.reports.report(node, [update])).toThrow(message);
   });
 });

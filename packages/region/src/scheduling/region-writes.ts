@@ -4,7 +4,7 @@ import { pointlessAfter } from '@steppe/scheduler';
 import type { Indexed, PreparedRow, StateStore, StateTransaction } from '@steppe/state';
 import { ALLOCATIONS, EVALUATIONS, jobKey, prepareRow } from '@steppe/state';
 import { deleteServices } from '../services/service-writes.js';
-import { inParts } from './in-parts.js';
+import { inBatches } from './in-batches.js';
 import { evaluationsOfJob, refreshJobStatus } from './job-rows.js';
 
 /** Writes evaluations, cancels the blocked evaluations they supersede, and updates the status of their jobs. */
@@ -30,7 +30,7 @@ export function putDesiredAllocations(
 ): void {
   for (const allocation of allocations) {
     tx.putPrepared(prepared.get(allocation) ?? prepareRow(ALLOCATIONS, asDesired(allocation)));
-    // The node of a lost allocation cannot say that its services are gone.
+    // The node of a lost allocation cannot deregister its services.
     if (isClientTerminal(allocation)) deleteServices(tx, allocation.id);
   }
   refreshJobsOf(tx, allocations);
@@ -46,7 +46,7 @@ export function putReportedAllocations(tx: StateTransaction, allocations: readon
 }
 
 /** Maximum number of evaluations written together with their change; more might be too large for the engine. */
-const WITH_CHANGE = 50;
+const MAX_INLINE_EVALUATIONS = 50;
 
 /**
  * Writes a change with the evaluations it causes: as many as fit in the same transaction, and the others right after
@@ -58,21 +58,21 @@ export async function transactWithEvaluations(
   change: (tx: StateTransaction) => readonly Evaluation[],
 ): Promise<Indexed<readonly Evaluation[]>> {
   const { index, value: evaluations } = await state.transact((tx) => {
-    const asked = change(tx);
-    putEvaluations(tx, asked.slice(0, WITH_CHANGE));
-    return asked;
+    const created = change(tx);
+    putEvaluations(tx, created.slice(0, MAX_INLINE_EVALUATIONS));
+    return created;
   });
-  await writeEvaluations(state, evaluations.slice(WITH_CHANGE));
+  await writeEvaluations(state, evaluations.slice(MAX_INLINE_EVALUATIONS));
   return { index, value: evaluations };
 }
 
 /** Writes evaluations, in one transaction if the engine can. */
 export async function writeEvaluations(state: StateStore, evaluations: readonly Evaluation[]): Promise<void> {
-  await inParts(evaluations, async (part) => (await state.transact((tx) => putEvaluations(tx, part))).index);
+  await inBatches(evaluations, async (batch) => (await state.transact((tx) => putEvaluations(tx, batch))).index);
 }
 
-function refreshJobsOf(tx: StateTransaction, things: readonly { namespace: string; jobId: string }[]): void {
+function refreshJobsOf(tx: StateTransaction, rows: readonly { namespace: string; jobId: string }[]): void {
   const jobs = new Map<string, JobKey>();
-  for (const { namespace, jobId } of things) jobs.set(jobKey({ namespace, id: jobId }), { namespace, id: jobId });
+  for (const { namespace, jobId } of rows) jobs.set(jobKey({ namespace, id: jobId }), { namespace, id: jobId });
   for (const key of jobs.values()) refreshJobStatus(tx, key);
 }

@@ -5,7 +5,7 @@ import type { Delivery } from '@steppe/scheduler';
 /** Calls from scheduler workers of other servers. Only the leader answers them. */
 const callers = ['server'] as const;
 
-interface Handed {
+interface EvalWithToken {
   readonly evaluation: Evaluation;
   readonly token: string;
 }
@@ -20,9 +20,9 @@ export const EvalAck = defineRpcMethod<{ readonly evalId: string; readonly token
 export const EvalNack = defineRpcMethod<{ readonly evalId: string; readonly token: string }, null>('Eval.Nack', {
   callers,
 });
-export const EvalUpdate = defineRpcMethod<Handed, null>('Eval.Update', { callers });
-export const EvalCreate = defineRpcMethod<Handed, null>('Eval.Create', { callers });
-export const EvalReblock = defineRpcMethod<Handed, null>('Eval.Reblock', { callers });
+export const EvalUpdate = defineRpcMethod<EvalWithToken, null>('Eval.Update', { callers });
+export const EvalCreate = defineRpcMethod<EvalWithToken, null>('Eval.Create', { callers });
+export const EvalReblock = defineRpcMethod<EvalWithToken, null>('Eval.Reblock', { callers });
 export const PlanSubmit = defineRpcMethod<Plan, PlanResult>('Plan.Submit', { callers });
 
 /** Deletes evaluations and allocations that garbage collection has selected. */

@@ -28,8 +28,8 @@ export class SchedulingService implements Startable {
   readonly phase: Phase = 'membership';
   readonly #deps: SchedulingServiceDeps;
   readonly #unlisten: (() => void)[] = [];
-  /** The state after the last commit, because the next one does not tell what a deleted row contained. */
-  #known: StateSnapshot | undefined;
+  /** The state after the previous commit, because a commit does not include the contents of deleted rows. */
+  #previous: StateSnapshot | undefined;
 
   constructor(deps: SchedulingServiceDeps) {
     this.#deps = deps;
@@ -37,12 +37,12 @@ export class SchedulingService implements Startable {
 
   async start(): Promise<void> {
     const { leadership, state } = this.#deps;
-    this.#known = state.snapshot();
+    this.#previous = state.snapshot();
     this.#unlisten.push(
-      leadership.onDidChange((isLeader) => this.#follow(isLeader)),
-      state.onDidCommit((commit) => this.#committed(commit)),
+      leadership.onDidChange((isLeader) => this.#onLeadershipChange(isLeader)),
+      state.onDidCommit((commit) => this.#onCommit(commit)),
     );
-    this.#follow(leadership.isLeader);
+    this.#onLeadershipChange(leadership.isLeader);
   }
 
   async stop(): Promise<void> {
@@ -50,7 +50,7 @@ export class SchedulingService implements Startable {
     this.#deps.leader.lose();
   }
 
-  #follow(isLeader: boolean): void {
+  #onLeadershipChange(isLeader: boolean): void {
     const { leader, logger } = this.#deps;
     if (isLeader === leader.isLeading) return;
     if (isLeader) leader.gain();
@@ -58,10 +58,10 @@ export class SchedulingService implements Startable {
     logger.debug(isLeader ? 'started scheduling as leader' : 'stopped scheduling after losing leadership');
   }
 
-  #committed(commit: Commit | undefined): void {
+  #onCommit(commit: Commit | undefined): void {
     const { leader, state } = this.#deps;
-    const before = this.#known;
-    const snapshot = (this.#known = state.snapshot());
+    const before = this.#previous;
+    const snapshot = (this.#previous = state.snapshot());
     if (!leader.isLeading) return;
     if (commit === undefined) {
       // The state was reset, so everything in progress is outdated.
@@ -69,14 +69,14 @@ export class SchedulingService implements Startable {
       leader.gain();
       return;
     }
-    for (const mutation of commit.mutations) this.#changed(mutation, snapshot, before);
+    for (const mutation of commit.mutations) this.#onMutation(mutation, snapshot, before);
     // A group without its claim may be placed on any node.
     if (commit.mutations.some(({ op, table }) => op === 'delete' && table === VOLUME_CLAIMS.name)) {
       for (const node of snapshot.rows(NODES)) if (isReady(node)) leader.feed.roomOn(node, snapshot.index);
     }
   }
 
-  #changed({ op, table, key }: Mutation, snapshot: StateSnapshot, before: StateSnapshot | undefined): void {
+  #onMutation({ op, table, key }: Mutation, snapshot: StateSnapshot, before: StateSnapshot | undefined): void {
     const { leader } = this.#deps;
     switch (table) {
       case EVALUATIONS.name: {

@@ -26,8 +26,8 @@ import {
 import { putDeployments } from '../deployments/deployment-rows.js';
 import { requireReadableJob } from '../unreadable/readable-job.js';
 import { claimVolumes, deleteVolume } from '../volumes/volume-claims.js';
-import { inParts } from './in-parts.js';
-import { deleteJob, evaluationsOfJob, forgetPurged, readJob } from './job-rows.js';
+import { inBatches } from './in-batches.js';
+import { deleteJob, evaluationsOfJob, deletePurgedVersions, readJob } from './job-rows.js';
 import { deleteServices } from '../services/service-writes.js';
 import { asDesired, putDesiredAllocations, putEvaluations, writeEvaluations } from './region-writes.js';
 import { SchedulingStateView } from './scheduling-state-view.js';
@@ -50,7 +50,7 @@ type PlanStep =
 
 type DeploymentChanges = Pick<PlanResult, 'deployment' | 'deploymentUpdates'>;
 
-/** Keeps the data of scheduling in the region's {@link StateStore}. Only writes of the leader succeed. */
+/** Stores evaluations and plan results in the region's {@link StateStore}. Only the leader can write. */
 export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
   readonly #state: StateStore;
   readonly #clock: Clock;
@@ -88,7 +88,7 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
   }
 
   /**
-   * Writes a plan, in parts if it is too large for the engine. Each part also updates the index of the plan's
+   * Writes a plan, in batches if it is too large for the engine. Each batch also updates the index of the plan's
    * evaluation.
    */
   async write(plan: Plan, result: PlanResult, turns: Turns): Promise<number> {
@@ -98,12 +98,12 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
     const evictions = Object.values(result.nodePreemptions ?? {}).flat();
     const evaluationIds = new Map(evictions.map(({ allocationId }) => [allocationId, this.#random.uuid()]));
     const evaluationId = (allocationId: string): string => evaluationIds.get(allocationId) ?? '';
-    return inParts(stepsOf(result), async (steps) => {
+    return inBatches(stepsOf(result), async (steps) => {
       const { index, value: isWritten } = await this.#state.transact((tx) => {
         requireReadableJob(tx, plan.job);
         const view = new SchedulingStateView(tx);
         const part = resultOf(steps);
-        // A volume may have been deleted since the plan was checked, by a change that is only written with this one.
+        // A volume may have been deleted since the plan was checked, by a write in the same commit.
         if (volumeConflicts(view, { ...plan, ...part }).size > 0) return false;
         const writes = planWrites(view, plan, { ...result, ...part }, nowMs, place);
         claimVolumes(tx, writes, view);
@@ -147,7 +147,7 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
       ...evaluationIds.map((key) => ({ table: EVALUATIONS, key })),
       ...allocationIds.map((key) => ({ table: ALLOCATIONS, key })),
     ];
-    await inParts(rows, async (part) => {
+    await inBatches(rows, async (part) => {
       const { index } = await this.#state.transact((tx) => {
         const jobs = new Map<string, JobKey>();
         for (const { table, key } of part) {
@@ -158,14 +158,14 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
           const job = { namespace: allocation.namespace, id: allocation.jobId };
           jobs.set(jobKey(job), job);
         }
-        for (const job of jobs.values()) forgetPurged(tx, job);
+        for (const job of jobs.values()) deletePurgedVersions(tx, job);
       });
       return index;
     });
   }
 
   async deleteJobs(jobs: readonly JobKey[]): Promise<void> {
-    await inParts(jobs, async (part) => {
+    await inBatches(jobs, async (part) => {
       const { index } = await this.#state.transact((tx) => {
         for (const job of part) if (readJob(tx, job)?.status === 'dead') deleteJob(tx, job);
       });
@@ -174,7 +174,7 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
   }
 
   async deleteNodes(ids: readonly string[]): Promise<void> {
-    await inParts(ids, async (part) => {
+    await inBatches(ids, async (part) => {
       const { index } = await this.#state.transact((tx) => {
         for (const id of part) {
           const node = tx.get(NODES, id);
@@ -190,7 +190,7 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
   }
 
   async deleteDeployments(ids: readonly string[]): Promise<void> {
-    await inParts(ids, async (part) => {
+    await inBatches(ids, async (part) => {
       const { index } = await this.#state.transact((tx) => {
         for (const id of part) {
           const deployment = tx.get(DEPLOYMENTS, id);

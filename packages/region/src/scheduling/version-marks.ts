@@ -3,7 +3,7 @@ import type { JobRow, StateTransaction, VersionMarks } from '@steppe/state';
 import { JOB_VERSIONS, jobKey, JOBS, jobVersionKey } from '@steppe/state';
 
 /**
- * Changes whether a version of a job is stable, or its tag (`undefined` removes it). The version itself stays as it is.
+ * Sets the stability or the tag (`undefined` removes it) of a job version, without rewriting the version.
  * @returns whether the job has this version
  */
 export function markVersion(tx: StateTransaction, key: JobKey, version: number, changes: VersionMarks): boolean {
@@ -14,7 +14,7 @@ export function markVersion(tx: StateTransaction, key: JobKey, version: number, 
   return true;
 }
 
-/** Adds to a version of a job what was noted about it since it was written. */
+/** Applies the stability and tag that were set after the version was written. */
 export function withMarks(version: Job, row: JobRow | undefined): Job {
   const marks = row?.marks?.[version.version];
   return marks === undefined ? version : { ...version, ...marks };

@@ -17,10 +17,10 @@ export interface InitialRowDeps {
   readonly logger: Logger;
 }
 
-/** How long the defaults apply until a failed write is tried again. */
+/** Delay before a failed write is retried; the defaults apply meanwhile. */
 const RETRY_MS = 5_000;
 
-/** Lets the first leader of a region create a row from its own configuration. Later leaders keep it. */
+/** Creates a row from the configuration of a region's first leader. Later leaders keep it. */
 export class InitialRow<Row extends RowIndexes> {
   readonly #options: InitialRowOptions<Row>;
   readonly #deps: InitialRowDeps;

@@ -1,7 +1,7 @@
 import type { Allocation, Deployment, GroupDeployment } from '@steppe/domain';
 import { allocationName, DEPLOYMENT_TEXTS, DEPLOYMENT_WIRE, STORED_ALLOCATION_WIRE } from '@steppe/domain';
 import { ALLOCATIONS, DEPLOYMENTS } from '@steppe/state';
-import { inParts } from '../scheduling/in-parts.js';
+import { inBatches } from '../scheduling/in-batches.js';
 import type { RegionFixture } from './region-fixture.js';
 
 export interface DeployOptions {
@@ -13,7 +13,7 @@ export interface DeployOptions {
   readonly changes?: Partial<Deployment>;
 }
 
-/** How long the groups of {@link deploy} may take for the next healthy allocation, milliseconds. */
+/** Progress deadline of the groups of {@link deploy}. */
 export const PROGRESS_MS = 60_000;
 
 /** Writes a running deployment of a job's current version, with allocations on node `n1`, as a scheduler would. */
@@ -79,9 +79,9 @@ export async function deploy(region: RegionFixture, options: DeployOptions = {})
       ...options.changes,
     });
   });
-  await inParts(allocations, async (part) => {
+  await inBatches(allocations, async (batch) => {
     const { index } = await region.state.transact((tx) => {
-      for (const allocation of part) tx.put(ALLOCATIONS, allocation);
+      for (const allocation of batch) tx.put(ALLOCATIONS, allocation);
     });
     return index;
   });

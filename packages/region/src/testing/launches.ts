@@ -20,7 +20,7 @@ const SETTINGS = {
 };
 
 /** A clock whose time of day can be set. */
-class SetClock implements Clock {
+class SettableClock implements Clock {
   readonly #clock: Clock;
   aheadMs = 0;
 
@@ -45,8 +45,8 @@ class SetClock implements Clock {
   }
 }
 
-/** The leadership of one server, which tests give and take. */
-class SetLeadership implements Leadership {
+/** The leadership of one server, controlled by the test. */
+class FakeLeadership implements Leadership {
   readonly #listeners = new Set<(isLeader: boolean) => void>();
   isLeader = false;
   term = 0;
@@ -73,13 +73,13 @@ class SetLeadership implements Leadership {
 
 /** A server that launches periodic jobs. Several may share the state of a region. */
 export class LaunchingServer {
-  readonly clock: SetClock;
-  readonly leadership = new SetLeadership();
+  readonly clock: SettableClock;
+  readonly leadership = new FakeLeadership();
   readonly periodic: PeriodicJobs;
   readonly launcher: PeriodicLauncher;
 
   constructor({ state, clock, random, logger }: RegionFixture) {
-    this.clock = new SetClock(clock);
+    this.clock = new SettableClock(clock);
     const deps = { state, clock: this.clock, random, logger, leadership: this.leadership };
     this.periodic = new PeriodicJobs(SETTINGS, deps);
     this.launcher = new PeriodicLauncher({ ...deps, jobs: this.periodic });

@@ -45,7 +45,7 @@ export class RegionFixture {
   readonly state: EngineStateStore;
   readonly store: StateBackedSchedulingStore;
   readonly scheduling: RegionScheduling;
-  readonly #leadership = new OnlyServer();
+  readonly #leadership = new SingleServerLeadership();
   readonly leadership: Leadership = this.#leadership;
   readonly nodes: NodeRegistry;
   readonly reports: AllocReports;
@@ -210,8 +210,14 @@ export class RegionFixture {
     clientStatus: ClientStatus,
     health?: AllocReport['health'],
   ): Promise<void> {
-    const told = { id: allocation.id, clientStatus, clientDescription: '', taskStates: {}, ...(health && { health }) };
-    const reported = this.reports.report({ id: allocation.nodeId, secret: SECRET }, [told]);
+    const update = {
+      id: allocation.id,
+      clientStatus,
+      clientDescription: '',
+      taskStates: {},
+      ...(health && { health }),
+    };
+    const reported = this.reports.report({ id: allocation.nodeId, secret: SECRET }, [update]);
     await this.clock.advance(50);
     await reported;
   }
@@ -251,7 +257,7 @@ export class RegionFixture {
 }
 
 /** The leadership of a region that has one server. */
-class OnlyServer implements Leadership {
+class SingleServerLeadership implements Leadership {
   isLeader = true;
   term = 1;
   readonly #listeners = new Set<(isLeader: boolean) => void>();

@@ -11,7 +11,7 @@ export interface ThreadPort<To, From> {
   end(): Promise<void>;
 }
 
-/** Starts a program of this package in a thread of Node.js. @throws an `Error` if a bundled app lacks it */
+/** Starts a program of this package in a worker thread. @throws an `Error` if a bundled app lacks it */
 export function spawnThread<To, From>(
   name: 'scheduler' | 'parser',
   resourceLimits: ResourceLimits = {},

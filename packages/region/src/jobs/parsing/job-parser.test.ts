@@ -5,7 +5,7 @@ import { parseJobSource } from './parse-job-source.js';
 import type { FromParserThread, ParserThreadPort, ParseRequest } from './parser-messages.js';
 
 /** A parser thread that runs in the test's thread. It never answers the source `endless`. */
-class NearThread implements ParserThreadPort {
+class InProcessParser implements ParserThreadPort {
   isOver = false;
   #listener: (message: FromParserThread) => void = () => undefined;
   #exit: (reason: string) => void = () => undefined;
@@ -32,12 +32,12 @@ class NearThread implements ParserThreadPort {
 }
 
 const clock = new SimClock();
-let threads: NearThread[];
+let threads: InProcessParser[];
 let parser: JobParser;
 beforeEach(() => {
   threads = [];
   const spawn = (): ParserThreadPort => {
-    const thread = new NearThread();
+    const thread = new InProcessParser();
     threads.push(thread);
     return thread;
   };
@@ -70,7 +70,7 @@ test('reports a parse error with its position', async () => {
 });
 
 test('ends the thread after two seconds, and parses the next file in a new one', async () => {
-  const endless = expect(parse('endless')).rejects.toThrow('Failed to parse job: it takes longer than 2 seconds');
+  const endless = expect(parse('endless')).rejects.toThrow('Failed to parse job: timed out after 2 seconds');
   const next = idOf(parse('job "b" {}'));
   await clock.advance(2_000);
   await endless;

@@ -13,8 +13,8 @@ export interface JobParserDeps {
 const LIMIT_MS = 2_000;
 
 /**
- * Parses job files sent to an agent. A file can be crafted to take long, so parsing runs in a separate thread: one file
- * at a time, for two seconds at most. The first file starts the thread; a file that exceeds the limit ends it.
+ * Parses job files sent to a server. A file can be crafted to parse slowly, so parsing runs in a worker thread: one
+ * file at a time, for two seconds at most. The first file starts the thread; a timeout terminates it.
  */
 export class JobParser implements Startable {
   readonly name = 'job-parser';
@@ -34,7 +34,7 @@ export class JobParser implements Startable {
   }
 
   /**
-   * @param caller - callers take turns, so that the files of one do not hold up all others
+   * @param caller - callers are served round-robin, so that one cannot starve the others
    * @throws JOB_PARSE_FAILED for a file that takes too much time or memory
    */
   async parse(request: ParseRequest, caller = '', signal?: AbortSignal): Promise<ParseAnswer> {
@@ -48,7 +48,7 @@ export class JobParser implements Startable {
     const thread = this.#thread;
     await thread.ready();
     const timer = this.#deps.clock.setTimer(LIMIT_MS, () => {
-      void thread.end(`it takes longer than ${LIMIT_MS / 1_000} seconds`);
+      void thread.end(`timed out after ${LIMIT_MS / 1_000} seconds`);
     });
     try {
       return await thread.parse(request);

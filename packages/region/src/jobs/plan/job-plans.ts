@@ -6,9 +6,9 @@ import type { SchedulerContribution } from '@steppe/scheduler';
 import { desiredUpdates } from '@steppe/scheduler';
 import type { StateStore } from '@steppe/state';
 import { ALLOCATIONS } from '@steppe/state';
-import { shownNextLaunch } from '../../launches/launch-times.js';
+import { encodeNextLaunch } from '../../launches/launch-times.js';
 import { readJob } from '../../scheduling/job-rows.js';
-import { admitSubmittedJob, asKeptToday, isUnchanged } from '../admit-job.js';
+import { admitSubmittedJob, normalizeStoredJob, isUnchanged } from '../admit-job.js';
 import type { JobSettings } from '../job-settings.js';
 import { annotatedDiff } from './annotated-diff.js';
 import { PlannedView } from './planned-view.js';
@@ -24,7 +24,7 @@ export interface JobPlansDeps {
 /** Expected effects of registering a job. */
 export interface JobPlan {
   readonly updates: Readonly<Record<string, Readonly<DesiredUpdates>>>;
-  /** Allocations of other jobs that would be evicted. */
+  /** Allocations of other jobs that would be preempted. */
   readonly preempted: readonly Allocation[];
   /** The evaluation as its scheduler would leave it. */
   readonly evaluation: Evaluation;
@@ -41,8 +41,8 @@ export interface JobPlan {
 }
 
 /**
- * Plans jobs: runs the real scheduler on the state as it would be, without writing anything. Other requests are answered
- * in between, because the plan of a job with many groups takes long.
+ * Dry-runs the real scheduler on the state as it would be after a registration. Yields to the event loop, because
+ * planning a job with many groups is slow.
  */
 export class JobPlans {
   readonly #settings: JobSettings;
@@ -70,7 +70,7 @@ export class JobPlans {
     const planner = new RecordingPlanner(view, evaluation);
     await this.#schedulerOf(planned).process(evaluation, planner, { signal });
     if (turns.isOver) await turns.next({ signal });
-    const before = existing && asKeptToday(existing);
+    const before = existing && normalizeStoredJob(existing);
     const updates = desiredUpdates(planned, view.allocationsOfJob(planned.namespace, planned.id), planner);
     const after = planned === existing && before ? before : planned;
     const evictions = planner.drafts.flatMap(({ nodePreemptions = {} }) => Object.values(nodePreemptions).flat());
@@ -84,7 +84,7 @@ export class JobPlans {
       jobModifyIndex: existing?.jobModifyIndex ?? 0,
       index: snapshot.index,
       warnings,
-      nextLaunch: shownNextLaunch(planned, clock.now()),
+      nextLaunch: encodeNextLaunch(planned, clock.now()),
     };
   }
 

@@ -15,7 +15,7 @@ export interface SchedulerThreadDeps {
   readonly post: (message: FromThread) => void;
 }
 
-interface Awaited {
+interface IndexWaiter {
   readonly index: number;
   resolve(snapshot: StateSnapshot): void;
 }
@@ -33,7 +33,7 @@ export class SchedulerThread {
   readonly #deps: SchedulerThreadDeps;
   readonly #schedulers: ReadonlyMap<string, SchedulerContribution>;
   readonly #projection: Projection;
-  readonly #awaited = new Set<Awaited>();
+  readonly #waiters = new Set<IndexWaiter>();
   readonly #calls = new Map<number, Call>();
   /** Pieces of a state that is being received. */
   #pieces: ImagePiece[] = [];
@@ -93,26 +93,26 @@ export class SchedulerThread {
 
   async #planner(index: number): Promise<Planner> {
     const state = new SchedulingStateView(await this.#stateAt(index));
-    const tell = async (ask: PlannerCall): Promise<void> => {
-      await this.#ask(ask);
+    const send = async (ask: PlannerCall): Promise<void> => {
+      await this.#call(ask);
     };
     return {
       state,
       submitPlan: (plan) => this.#submit(plan),
-      updateEval: (evaluation) => tell({ method: 'updateEval', evaluation }),
-      createEval: (evaluation) => tell({ method: 'createEval', evaluation }),
-      reblockEval: (evaluation) => tell({ method: 'reblockEval', evaluation }),
+      updateEval: (evaluation) => send({ method: 'updateEval', evaluation }),
+      createEval: (evaluation) => send({ method: 'createEval', evaluation }),
+      reblockEval: (evaluation) => send({ method: 'reblockEval', evaluation }),
     };
   }
 
   async #submit(plan: DraftPlan): Promise<PlanOutcome> {
-    const result = await this.#ask({ method: 'submitPlan', plan });
+    const result = await this.#call({ method: 'submitPlan', plan });
     if (result === undefined) throw new Error('no result for the submitted plan');
     if (result.refreshIndex === 0) return { result, newState: undefined };
     return { result, newState: new SchedulingStateView(await this.#stateAt(result.refreshIndex)) };
   }
 
-  #ask(ask: PlannerCall): Promise<PlanResult | undefined> {
+  #call(ask: PlannerCall): Promise<PlanResult | undefined> {
     this.#lastCall += 1;
     const call = this.#lastCall;
     return new Promise((resolve, reject) => {
@@ -132,15 +132,15 @@ export class SchedulerThread {
     const { snapshot } = this.#projection;
     if (snapshot.index >= index) return Promise.resolve(snapshot);
     return new Promise((resolve) => {
-      this.#awaited.add({ index, resolve });
+      this.#waiters.add({ index, resolve });
     });
   }
 
   #wake(): void {
     const { snapshot } = this.#projection;
-    for (const waiting of this.#awaited) {
+    for (const waiting of this.#waiters) {
       if (snapshot.index < waiting.index) continue;
-      this.#awaited.delete(waiting);
+      this.#waiters.delete(waiting);
       waiting.resolve(snapshot);
     }
   }

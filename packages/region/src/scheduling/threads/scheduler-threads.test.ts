@@ -64,7 +64,7 @@ test('replaces a thread that dies, and processes its evaluation again', async ()
   await region.settle(100);
   expect(region.live()).toEqual([]);
   expect(region.logger.messages('error')).toEqual(
-    expect.arrayContaining(['scheduler thread ended', 'failed to process evaluation']),
+    expect.arrayContaining(['scheduler thread exited', 'failed to process evaluation']),
   );
   await region.settle(2_000);
   expect(region.live()).toHaveLength(1);
@@ -85,20 +85,20 @@ test('sends threads only the tables that schedulers need', async () => {
   await region.run();
   await region.settle();
   const [thread] = threads;
-  const told: string[] = [];
+  const received: string[] = [];
   if (thread === undefined) throw new Error('no thread was started');
   const post = thread.post.bind(thread);
   thread.post = (message) => {
-    told.push(JSON.stringify(message));
+    received.push(JSON.stringify(message));
     post(message);
   };
   const policy = { name: 'secret-policy', description: '', rules: '', hash: '', jobAcl: undefined };
   await region.state.transact((tx) => tx.put(ACL_POLICIES, policy as never));
   const { index } = region.state;
-  // A thread without work is told with its next evaluation.
-  expect(told).toEqual([]);
+  // An idle thread receives commits with its next evaluation.
+  expect(received).toEqual([]);
   await region.run();
   await region.settle();
-  expect(told[0]).toBe(JSON.stringify({ kind: 'commit', commit: { index, mutations: [] } }));
-  expect(told.join()).not.toContain('secret-policy');
+  expect(received[0]).toBe(JSON.stringify({ kind: 'commit', commit: { index, mutations: [] } }));
+  expect(received.join()).not.toContain('secret-policy');
 });

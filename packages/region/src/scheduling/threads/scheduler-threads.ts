@@ -26,11 +26,11 @@ interface Thread {
   readonly port: SchedulerThreadPort;
   readonly feed: StateFeed;
   work: Work | undefined;
-  /** Ends the thread after it has been idle for long. */
+  /** Terminates the thread after the idle timeout. */
   idle: Timer | undefined;
 }
 
-/** Idle threads are ended because each keeps a copy of the state. */
+/** Idle threads are terminated because each holds a copy of the state. */
 const IDLE_MS = 10 * 60_000;
 
 /**
@@ -76,7 +76,7 @@ export class SchedulerThreads implements Startable {
 
   async stop(): Promise<void> {
     this.#unlisten?.();
-    await Promise.all([...this.#threads].map((thread) => this.#end(thread)));
+    await Promise.all([...this.#threads].map((thread) => this.#terminate(thread)));
   }
 
   /** Creates a scheduler of this type that runs in the threads. */
@@ -86,7 +86,7 @@ export class SchedulerThreads implements Startable {
 
   async #process(evaluation: Evaluation, planner: Planner, signal: AbortSignal): Promise<void> {
     signal.throwIfAborted();
-    const thread = this.#free() ?? this.#spawn();
+    const thread = this.#idleThread() ?? this.#spawn();
     const abort = (): void => thread.feed.post({ kind: 'abort', message: errorMessage(signal.reason) });
     signal.addEventListener('abort', abort, { once: true });
     try {
@@ -98,12 +98,12 @@ export class SchedulerThreads implements Startable {
       signal.removeEventListener('abort', abort);
       thread.work = undefined;
       if (this.#threads.has(thread)) {
-        thread.idle = this.#deps.clock.setTimer(IDLE_MS, () => void this.#end(thread));
+        thread.idle = this.#deps.clock.setTimer(IDLE_MS, () => void this.#terminate(thread));
       }
     }
   }
 
-  #free(): Thread | undefined {
+  #idleThread(): Thread | undefined {
     for (const thread of this.#threads) {
       if (thread.work !== undefined) continue;
       thread.idle?.cancel();
@@ -136,8 +136,8 @@ export class SchedulerThreads implements Startable {
       thread.idle?.cancel();
       feed.end();
       if (!this.#threads.delete(thread)) return;
-      logger.error('scheduler thread ended', { reason });
-      thread.work?.reject(new Error(`scheduler thread ended: ${reason}`));
+      logger.error('scheduler thread exited', { reason });
+      thread.work?.reject(new Error(`scheduler thread exited: ${reason}`));
     });
     void feed.load(state.snapshot());
     this.#threads.add(thread);
@@ -148,13 +148,13 @@ export class SchedulerThreads implements Startable {
     const { feed, work } = thread;
     if (work === undefined) return;
     try {
-      feed.post({ kind: 'answer', call, result: await carryOut(work.planner, ask) });
+      feed.post({ kind: 'answer', call, result: await callPlanner(work.planner, ask) });
     } catch (error) {
       feed.post({ kind: 'refused', call, message: errorMessage(error) });
     }
   }
 
-  async #end(thread: Thread): Promise<void> {
+  async #terminate(thread: Thread): Promise<void> {
     this.#threads.delete(thread);
     thread.idle?.cancel();
     thread.feed.end();
@@ -163,7 +163,7 @@ export class SchedulerThreads implements Startable {
   }
 }
 
-async function carryOut(planner: Planner, ask: PlannerCall): Promise<PlanResult | undefined> {
+async function callPlanner(planner: Planner, ask: PlannerCall): Promise<PlanResult | undefined> {
   if (ask.method === 'submitPlan') return (await planner.submitPlan(ask.plan)).result;
   await planner[ask.method](ask.evaluation);
   return undefined;

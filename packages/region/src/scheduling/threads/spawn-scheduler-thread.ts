@@ -1,5 +1,5 @@
 import { spawnThread } from '../../threads/spawn-thread.js';
 import type { SchedulerThreadPort } from './thread-messages.js';
 
-/** Starts a scheduler thread of Node.js. */
+/** Starts the schedulers in a worker thread. */
 export const spawnSchedulerThread = (): SchedulerThreadPort => spawnThread('scheduler');

@@ -11,9 +11,9 @@ export interface StateFeedDeps {
 }
 
 /** Rows prepared at once, which takes a few milliseconds. */
-const ROWS_AT_ONCE = 200;
-/** Maximum number of messages that wait for the next one. */
-const MAX_WAITING = 100;
+const ROWS_PER_PIECE = 200;
+/** Maximum number of buffered messages. */
+const MAX_BUFFERED = 100;
 
 /**
  * Sends messages to one thread in order. A complete state is sent in pieces, each in its own event loop turn; later
@@ -23,23 +23,23 @@ export class StateFeed {
   readonly #deps: StateFeedDeps;
   /** Messages held back while a state is being sent. */
   #held: ToThread[] | undefined;
-  /** Messages that wait for the next one. */
-  #waiting: ToThread[] = [];
+  /** Messages buffered until the next `post`. */
+  #buffered: ToThread[] = [];
 
   constructor(deps: StateFeedDeps) {
     this.#deps = deps;
   }
 
   post(message: ToThread): void {
-    for (const each of [...this.#waiting.splice(0), message]) {
+    for (const each of [...this.#buffered.splice(0), message]) {
       if (this.#held === undefined) this.#deps.send(each);
       else this.#held.push(each);
     }
   }
 
-  /** Sends a message just before the next one, so that a thread without work need not wake up for each. */
+  /** Buffers a message until the next `post`, so that an idle thread does not wake up for each. */
   postWithNext(message: ToThread): void {
-    if (this.#waiting.length < MAX_WAITING) this.#waiting.push(message);
+    if (this.#buffered.length < MAX_BUFFERED) this.#buffered.push(message);
     else this.post(message);
   }
 
@@ -49,11 +49,11 @@ export class StateFeed {
    */
   async load(snapshot: StateSnapshot): Promise<void> {
     const { send, clock } = this.#deps;
-    this.#waiting = this.#waiting.filter(({ kind }) => kind !== 'commit');
+    this.#buffered = this.#buffered.filter(({ kind }) => kind !== 'commit');
     const held = this.#held?.filter(({ kind }) => kind !== 'commit') ?? [];
     this.#held = held;
     send({ kind: 'load' });
-    for (const piece of imagePieces(snapshot, { tables: SCHEDULING_TABLES, rows: ROWS_AT_ONCE })) {
+    for (const piece of imagePieces(snapshot, { tables: SCHEDULING_TABLES, rows: ROWS_PER_PIECE })) {
       send({ kind: 'piece', piece });
       await sleep(clock, 0);
       if (this.#held !== held) return;

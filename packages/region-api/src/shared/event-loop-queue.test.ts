@@ -1,14 +1,14 @@
 import { expect, test } from '@jest/globals';
-import { LoopTurns } from './loop-turns.js';
+import { EventLoopQueue } from './event-loop-queue.js';
 
 const nextRound = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 test('lets one piece of work run in each round, in order, and the next one at once when nothing waits', async () => {
-  const turns = new LoopTurns();
+  const queue = new EventLoopQueue();
   const ran: { readonly name: string; readonly round: number }[] = [];
   let round = 0;
-  expect(turns.next()).toBeUndefined();
-  for (const name of ['a', 'b', 'c']) void turns.next()?.then(() => ran.push({ name, round }));
+  expect(queue.next()).toBeUndefined();
+  for (const name of ['a', 'b', 'c']) void queue.next()?.then(() => ran.push({ name, round }));
   while (ran.length < 3) {
     await nextRound();
     round += 1;
@@ -17,5 +17,5 @@ test('lets one piece of work run in each round, in order, and the next one at on
   expect(new Set(ran.map((each) => each.round)).size).toBe(3);
   await nextRound();
   await nextRound();
-  expect(turns.next()).toBeUndefined();
+  expect(queue.next()).toBeUndefined();
 });

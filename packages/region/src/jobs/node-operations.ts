@@ -6,17 +6,17 @@ import type { NodeChange } from '../nodes/node-availability.js';
 import { evaluationsOfNode } from '../nodes/node-evaluations.js';
 import { transactWithEvaluations } from '../scheduling/region-writes.js';
 
-export interface NodeWorkDeps {
+export interface NodeOperationsDeps {
   readonly state: StateStore;
   readonly clock: Clock;
   readonly random: Random;
 }
 
 /** Re-evaluates the jobs on a node, and purges nodes. */
-export class NodeWork {
-  readonly #deps: NodeWorkDeps;
+export class NodeOperations {
+  readonly #deps: NodeOperationsDeps;
 
-  constructor(deps: NodeWorkDeps) {
+  constructor(deps: NodeOperationsDeps) {
     this.#deps = deps;
   }
 

@@ -7,10 +7,10 @@ import { beginSchedule } from './launch-times.js';
 import { deletePolicies, putPolicies } from './scaling-policies.js';
 
 /**
- * Updates what other tables know about a job, in the write of a new version.
+ * Updates the rows derived from a job, in the transaction that writes a new version.
  * @param change - the job's status `before` and `after`; `undefined` for a new job
  */
-export function noteVersion(
+export function putDerivedRows(
   tx: StateTransaction,
   job: Job,
   change: { readonly before: string | undefined; readonly after: string },
@@ -21,8 +21,8 @@ export function noteVersion(
   putPolicies(tx, job);
 }
 
-/** Deletes what other tables know about a job. Its children stay. */
-export function forgetJob(tx: StateTransaction, key: JobKey): void {
+/** Deletes the rows derived from a job. Its children are kept. */
+export function deleteDerivedRows(tx: StateTransaction, key: JobKey): void {
   tx.delete(PERIODIC_LAUNCHES, jobKey(key));
   tx.delete(JOB_CHILDREN, jobKey(key));
   deletePolicies(tx, key);

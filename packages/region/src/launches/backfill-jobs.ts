@@ -3,37 +3,37 @@ import type { Clock } from '@steppe/runtime';
 import { Turns } from '@steppe/runtime';
 import type { StateReader, StateStore } from '@steppe/state';
 import { jobKey, JOBS, PERIODIC_LAUNCHES, SCALING_POLICIES } from '@steppe/state';
-import { asKeptToday } from '../jobs/admit-job.js';
-import { inParts } from '../scheduling/in-parts.js';
+import { normalizeStoredJob } from '../jobs/admit-job.js';
+import { inBatches } from '../scheduling/in-batches.js';
 import { jobOfRow, readJob } from '../scheduling/job-rows.js';
-import { beginSchedule, isTimed } from './launch-times.js';
+import { beginSchedule, isScheduled } from './launch-times.js';
 import { putPolicies } from './scaling-policies.js';
 
-/** Schedules the periodic jobs, and lists the scaling policies, that earlier versions of Steppe only stored. */
-export async function adoptStoredJobs(state: StateStore, clock: Clock): Promise<void> {
+/** Backfills the launch schedules and scaling policies of jobs that earlier versions of Steppe stored. */
+export async function backfillJobs(state: StateStore, clock: Clock): Promise<void> {
   const snapshot = state.snapshot();
   const turns = new Turns(clock);
   const found: JobKey[] = [];
   for (const row of snapshot.rows(JOBS)) {
     if (turns.isOver) await turns.next();
-    if (isOnlyStored(snapshot, jobOfRow(snapshot, row))) found.push(row);
+    if (needsBackfill(snapshot, jobOfRow(snapshot, row))) found.push(row);
   }
   const submitTimeMs = clock.now();
-  await inParts(found, async (part) => {
+  await inBatches(found, async (batch) => {
     const { index } = await state.transact((tx) => {
-      for (const key of part) {
+      for (const key of batch) {
         const job = readJob(tx, key);
-        if (job === undefined || !isOnlyStored(tx, job)) continue;
+        if (job === undefined || !needsBackfill(tx, job)) continue;
         beginSchedule(tx, { ...job, submitTimeMs });
-        putPolicies(tx, asKeptToday(job));
+        putPolicies(tx, normalizeStoredJob(job));
       }
     });
     return index;
   });
 }
 
-function isOnlyStored(reader: StateReader, job: Job): boolean {
-  if (isTimed(job)) return reader.get(PERIODIC_LAUNCHES, jobKey(job)) === undefined;
+function needsBackfill(reader: StateReader, job: Job): boolean {
+  if (isScheduled(job)) return reader.get(PERIODIC_LAUNCHES, jobKey(job)) === undefined;
   const hasPolicies = job.parentId === '' && job.taskGroups.some(({ scaling }) => scaling !== undefined);
   return hasPolicies && [...reader.find(SCALING_POLICIES, 'job', jobKey(job))].length === 0;
 }

@@ -4,38 +4,38 @@ import type { ApiRequest } from '@steppe/http';
 import { anyOf } from '@steppe/http';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { jobError } from './errors.js';
-import type { JobPlacement, RegisterRequest } from './job-requests.js';
+import type { DecodeOptions, RegisterRequest } from './job-requests.js';
 import { decodeRegister } from './job-requests.js';
-import { turnFor } from './large-job-body.js';
+import { throttleLargeBody } from './large-job-body.js';
 
-export interface JobDemands extends JobPlacement {
+export interface JobRequirements extends DecodeOptions {
   /** The caller needs one of these capabilities in the job's namespace. */
-  readonly rights: readonly string[];
+  readonly capabilities: readonly string[];
   /** Throws if the job does not match the request. */
   readonly check?: (job: Job) => void;
 }
 
 /** Maximum size of a job in JSON, which includes its source, bytes. */
 const MAX_JOB_BYTES = 8 * 1_024 * 1_024;
-/** From this number of groups on, decoding a job takes so long that other requests are answered afterwards. */
+/** Decoding a job with this many groups is slow enough to yield to the event loop afterwards. */
 const MANY_GROUPS = 50;
 
 /**
  * Decodes the job in a request's body and checks the caller's permission.
  * @throws JOB_TOO_LARGE, PERMISSION_DENIED, TOKEN_REFUSED, and as `decodeRegister`
  */
-export async function allowedJob(
+export async function authorizedJob(
   request: ApiRequest,
-  { rights, check, ...placement }: JobDemands,
+  { capabilities, check, ...options }: JobRequirements,
 ): Promise<RegisterRequest> {
   const body = await largeBody(request).catch((error: unknown) => {
     throw isSteppeError(error, 'BODY_TOO_LARGE') ? jobError('JOB_TOO_LARGE', MAX_JOB_BYTES) : error;
   });
-  await turnFor(body);
-  const decoded = decodeRegister(body, request.query, placement);
+  await throttleLargeBody(body);
+  const decoded = decodeRegister(body, request.query, options);
   if (decoded.job.taskGroups.length >= MANY_GROUPS) await nextTurn();
   check?.(decoded.job);
-  await request.demand(anyOf(decoded.job.namespace, rights));
+  await request.demand(anyOf(decoded.job.namespace, capabilities));
   return decoded;
 }
 

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { allows, compileAcl, parsePolicy } from '@steppe/acl';
 import { JOB_WIRE } from '@steppe/domain';
-import { volumeChecks } from './volume-rights.js';
+import { volumeChecks } from './volume-checks.js';
 
 const acl = compileAcl([
   parsePolicy('host_volume "logs*" { policy = "read" } host_volume "data" { policy = "write" }'),

@@ -2,14 +2,14 @@ import type { Job, JobDiff } from '@steppe/domain';
 import { goQuote, jobDiffSteps } from '@steppe/domain';
 import type { Query } from '@steppe/http';
 import { flagParameter } from '@steppe/http';
-import { asKeptToday } from '@steppe/region';
+import { normalizeStoredJob } from '@steppe/region';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { jobError } from './errors.js';
 import { versionParameter } from './job-requests.js';
 
 /** Which versions of a job to compare. */
 export interface Comparison {
-  /** Without it, nothing is compared. */
+  /** Whether the request asks for diffs. */
   readonly isWanted: boolean;
   /** Tag or number of the version to compare all with. Without both, each is compared with the next older one. */
   readonly tag: string;
@@ -23,24 +23,21 @@ export const comparisonOf = (query: Query): Comparison => ({
   version: versionParameter(query, 'diff_version'),
 });
 
-/** After this many groups, other requests are answered. */
-const GROUPS_AT_ONCE = 50;
+/** Yields to the event loop after this many groups. */
+const GROUPS_PER_SLICE = 50;
 
 /**
  * Compares versions of a job, of which the newest comes first.
  * @throws JOB_COMPARISON_UNKNOWN if the version to compare with does not exist
  */
-export async function versionDifferences(
-  versions: readonly Job[],
-  comparison: Comparison,
-): Promise<readonly JobDiff[]> {
+export async function versionDiffs(versions: readonly Job[], comparison: Comparison): Promise<readonly JobDiff[]> {
   if (!comparison.isWanted) return [];
   const reference = referenceOf(versions, comparison);
-  const kept = versions.map(asKeptToday);
+  const kept = versions.map(normalizeStoredJob);
   const pairs =
     reference === undefined
       ? kept.slice(0, -1).map((each, age) => [kept[age + 1], each] as const)
-      : kept.map((each) => [asKeptToday(reference), each] as const);
+      : kept.map((each) => [normalizeStoredJob(reference), each] as const);
   const differences: JobDiff[] = [];
   for (const [before, after] of pairs) {
     differences.push(await difference(before, after));
@@ -66,6 +63,6 @@ async function difference(before: Job | undefined, after: Job): Promise<JobDiff>
   for (let groups = 1; ; groups += 1) {
     const step = steps.next();
     if (step.done === true) return step.value;
-    if (groups % GROUPS_AT_ONCE === 0) await nextTurn();
+    if (groups % GROUPS_PER_SLICE === 0) await nextTurn();
   }
 }

@@ -6,19 +6,19 @@ const READ = 'mount-readonly';
 const WRITE = 'mount-readwrite';
 
 /** Describes the check that `asAuthor` adds. */
-export const VOLUME_RIGHTS = 'HvOp(host volumes of the job)';
+export const VOLUME_CHECKS = 'HvOp(host volumes of the job)';
 
 /** The rule of a route whose handler uses `asAuthor`. */
-export const withVolumeRights = (rule: AclRule): AclRule => ({ ...rule, later: VOLUME_RIGHTS });
+export const withVolumeChecks = (rule: AclRule): AclRule => ({ ...rule, later: VOLUME_CHECKS });
 
-/** Checks for the host volumes of a job, which give its tasks access to folders of the nodes. */
+/** The ACL checks for a job's host volumes, which give its tasks access to directories of the nodes. */
 export const volumeChecks = ({ taskGroups }: Job, acl: Acl): readonly AclCheck[] =>
   taskGroups.flatMap((group) =>
     Object.entries(group.volumes)
       .filter(([, { type }]) => type === 'host')
       .map(([name, request]) => {
         const { source: volume } = request;
-        // The right to write includes the right to read.
+        // Write access implies read access.
         const mayWrite = acl.allowHostVolumeOperation(volume, WRITE);
         return { check: 'HvOp', volume, operation: mayWrite || writes(group, name, request) ? WRITE : READ } as const;
       }),
