@@ -94,7 +94,7 @@ function newApi(): ApiDispatcher {
         { resolver, watch: new CallerWatch({}, { clock, resolver }), logger: silentLogger },
       ),
       targets: { resolve: () => here, resolveAllocation: () => here },
-      relay: { pass: unused } as never,
+      relay: { pass: unused },
       errors: new TableErrorMapper(),
       audit: { begin: () => undefined },
       logger: silentLogger,
