@@ -13,7 +13,10 @@ module.exports = {
       name: 'container-only-in-di',
       comment: 'Core classes never see the container (docs: style of dependency injection).',
       severity: 'error',
-      from: { path: '^packages/', pathNot: '/src/(di|testing)/|\\.test\\.ts$|^packages/testing/' },
+      from: { path: '^packages/', pathNot: [
+'/src/(di|testing)/|\\.test\\.ts$|^packages/testing/',
+// A resource keeps its module in its own directory.
+'^packages/region-api/src/(.*module|resources?)\\.ts$'] },
       to: { path: 'inversify' },
     },
     {

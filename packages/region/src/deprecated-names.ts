@@ -1,3 +1,5 @@
+import { normalizeStoredJob } from './jobs/admit-job.js';
+import { NodeOperations } from './jobs/node-operations.js';
 import { LeaderSchedulingClient } from './scheduling/leader-scheduling-client.js';
 import { StateBackedSchedulingStore } from './scheduling/state-backed-scheduling-store.js';
 
@@ -10,3 +12,11 @@ export type LeaderLink = LeaderSchedulingClient;
 export const StateRegionStore = StateBackedSchedulingStore;
 /** @deprecated Use {@link StateBackedSchedulingStore}. */
 export type StateRegionStore = StateBackedSchedulingStore;
+
+/** @deprecated Use {@link NodeOperations}. */
+export const NodeWork = NodeOperations;
+/** @deprecated Use {@link NodeOperations}. */
+export type NodeWork = NodeOperations;
+
+/** @deprecated Use {@link normalizeStoredJob}. */
+export const asKeptToday = normalizeStoredJob;

@@ -162,7 +162,7 @@ test('validating a job reports everything for which it could not be registered',
   const errorsOf = async (job: object) =>
     ((await agent.put('/v1/validate/job', { Job: job })).json() as { ValidationErrors: unknown }).ValidationErrors;
   expect(await errorsOf(jobOf('far', { Region: 'mars' }))).toEqual([
-    'job "far" is for region "mars", and this is "global"',
+    'job "far" is for region "mars", but this server is in "global"',
   ]);
   expect(await errorsOf(jobOf('taken', { Type: 'batch' }))).toEqual([
     'cannot update job from type "service" to "batch"',
@@ -182,7 +182,7 @@ test('answers for a job with as many groups as allowed, and refuses more', async
     const { status, text } = await agent.put(path, { Job: withGroups(1_001) });
     expect([status, text]).toEqual([
       400,
-      'the job has 1001 groups, but may have up to 1000: use the count of a group, or several jobs',
+      "the job has 1001 groups, but the limit is 1000: raise a group's count instead, or split the job",
     ]);
   }
 });
@@ -210,5 +210,7 @@ test('refuses a job file that generates too many tasks', async () => {
 test('refuses a job that no node could receive', async () => {
   const Templates = [{ DestPath: 'a', EmbeddedTmpl: 'a'.repeat(4 * 1_024 * 1_024) }];
   const Job = jobOf('bulky', { TaskGroups: [{ Name: 'g', Tasks: [{ ...TASK, Templates }] }] });
-  expect((await agent.put('/v1/jobs', { Job })).text).toContain('more than 4194304 bytes, which nodes cannot receive');
+  expect((await agent.put('/v1/jobs', { Job })).text).toContain(
+    'exceeds 4194304 bytes, the most that a node can receive',
+  );
 });

@@ -219,7 +219,7 @@ describe('registering a job', () => {
     [
       { Job: jobOf('bad', { Region: 'mars' }) },
       500,
-      '1 error occurred:\n\t* job "bad" is for region "mars", and this is "global"\n\n',
+      '1 error occurred:\n\t* job "bad" is for region "mars", but this server is in "global"\n\n',
     ],
     [
       { Job: jobOf('bad', { TaskGroups: [{ ...jobOf('x').TaskGroups[0], Count: 50_001 }] }) },
@@ -325,7 +325,7 @@ describe('the source of a job', () => {
     const large = await agent.put('/v1/jobs/parse', { JobHCL, Variables: ' '.repeat(2 * 1_024 * 1_024) });
     expect([large.status, large.text]).toEqual([
       413,
-      'the job is too large: its file and its variables may have up to 2 MiB together',
+      'the job is too large: its source and variables together exceed 2 MiB',
     ]);
   });
 });
@@ -334,7 +334,7 @@ test('rejects a job that is too large and explains the limit', async () => {
   const reply = await agent.put('/v1/jobs', { Job: jobOf('large', { Meta: { text: 'x'.repeat(8 * 1_024 * 1_024) } }) });
   expect([reply.status, reply.text]).toEqual([
     413,
-    'the job is too large: its JSON and the text of its file, which is kept with it, may have up to 8 MiB together',
+    'the job is too large: its JSON, including the submitted source, exceeds 8 MiB',
   ]);
 });
 
@@ -477,7 +477,7 @@ describe('changing a job', () => {
     [
       { Count: 1, Message: 'm'.repeat(17_000), Target: { Group: 'front' } },
       400,
-      'Message and Meta have 17038 bytes, more than 16384',
+      'Message and Meta total 17038 bytes, but the limit is 16384',
     ],
     [{ Count: 1, Target: { Group: 'back' } }, 400, 'task group "back" specified for scaling does not exist in job'],
     [{ Count: 1, Target: { Group: 'front', Namespace: 'other' } }, 400, 'namespace in payload did not match header'],

@@ -4,7 +4,7 @@ import { markVersion } from '../scheduling/version-marks.js';
 import type { DeployOptions } from '../testing/deploy.js';
 import { deploy, PROGRESS_MS } from '../testing/deploy.js';
 import { RegionFixture } from '../testing/region-fixture.js';
-import { toldBy } from '../testing/told-events.js';
+import { summarizeEvents } from '../testing/summarize-events.js';
 import { StateEvents } from './state-events.js';
 
 const WEB = { namespace: 'default', id: 'web' };
@@ -27,7 +27,7 @@ afterEach(async () => {
   await events.stop();
 });
 
-const told = () => toldBy(events, commits.splice(0));
+const told = () => summarizeEvents(events, commits.splice(0));
 
 /** Starts a deployment, and forgets the events until the job counts as running. */
 async function start(options: DeployOptions): Promise<string> {

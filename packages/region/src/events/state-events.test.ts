@@ -4,7 +4,7 @@ import type { Commit } from '@steppe/state';
 import { NODE_POOLS } from '@steppe/state';
 import { deleteJob } from '../scheduling/job-rows.js';
 import { RegionFixture } from '../testing/region-fixture.js';
-import { toldBy } from '../testing/told-events.js';
+import { summarizeEvents } from '../testing/summarize-events.js';
 import type { StateEvent } from './state-event.js';
 import { StateEvents } from './state-events.js';
 
@@ -25,7 +25,7 @@ afterEach(async () => {
 });
 
 /** The events since the last call. */
-const told = () => toldBy(events, commits.splice(0));
+const told = () => summarizeEvents(events, commits.splice(0));
 
 const of = (topic: string, from: readonly Commit[]): readonly StateEvent[] =>
   from.flatMap((commit) => events.of(commit).filter(({ Topic }) => Topic === topic));

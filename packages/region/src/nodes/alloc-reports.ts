@@ -19,7 +19,7 @@ import { isReplaceable, withHealth } from '@steppe/scheduler';
 import type { StateStore, StateTransaction } from '@steppe/state';
 import { ALLOCATIONS, DEPLOYMENTS, jobKey, NODES } from '@steppe/state';
 import { isInEpoch, requireEpoch } from '../backups/region-identity.js';
-import { inParts } from '../scheduling/in-parts.js';
+import { inBatches } from '../scheduling/in-batches.js';
 import { jobOfAllocation, jobVersion, readJob } from '../scheduling/job-rows.js';
 import { putEvaluations, putReportedAllocations } from '../scheduling/region-writes.js';
 import { permittedServices } from '../services/permitted-services.js';
@@ -95,7 +95,7 @@ export class AllocReports {
     const { state, logger } = this.#deps;
     const store = async (part: readonly Reported[]): Promise<number> =>
       (await state.transact((tx) => this.#apply(tx, part))).index;
-    await inParts(reported, async (part) => {
+    await inBatches(reported, async (part) => {
       try {
         return await store(part);
       } catch (error) {

@@ -3,7 +3,7 @@ import { errorMessage, isTerminalAllocation, withTransition } from '@steppe/doma
 import type { Clock, Logger, Phase, Random, Startable, Timer } from '@steppe/runtime';
 import type { Leadership, StateStore, StateTransaction } from '@steppe/state';
 import { ALLOCATIONS, jobKey, JOBS, NODES } from '@steppe/state';
-import { inParts } from '../scheduling/in-parts.js';
+import { inBatches } from '../scheduling/in-batches.js';
 import { allocationsOfJob } from '../scheduling/job-rows.js';
 import { putDesiredAllocations, putEvaluations } from '../scheduling/region-writes.js';
 import { confirmedMigrations, drainChoice } from './drain-choice.js';
@@ -104,7 +104,7 @@ export class NodeDrainer implements Startable {
         );
       }
       for (const [id, allocations] of migrate) {
-        await inParts(allocations, (part) => this.#mark(id, part)).catch((error: unknown) =>
+        await inBatches(allocations, (part) => this.#mark(id, part)).catch((error: unknown) =>
           failed(error, { node_id: id }),
         );
       }
