@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { testPattern } from './scripts/test-tiers.mjs';
 
 const here = (path) => fileURLToPath(new URL(path, import.meta.url));
 
@@ -17,7 +18,7 @@ const compiled = (module) => [
   },
 ];
 
-/** The package whose tests run. Jest is started in its folder. */
+/** The package whose tests run. Jest is started in its directory. */
 const own = JSON.parse(readFileSync('package.json', 'utf8')).name.replace('@steppe/', '');
 const bundled = here('./.cache/packages');
 
@@ -25,7 +26,7 @@ const bundled = here('./.cache/packages');
 export default {
   testEnvironment: here('./scripts/test-environment.mjs'),
   roots: ['<rootDir>/src'],
-  testRegex: '\\.(test|prop|sim)\\.ts$',
+  testRegex: testPattern(process.env.STEPPE_TEST_TIER),
   extensionsToTreatAsEsm: ['.ts'],
   // A package that imports itself by name gets its sources, so that no build is needed before a test.
   testEnvironmentOptions: { customExportConditions: ['@steppe/source', 'node', 'node-addons'] },
@@ -42,6 +43,8 @@ export default {
     '^.+\\.ts$': compiled('es6'),
     '^.+\\.cts$': compiled('commonjs'),
   },
+  // Turbo runs several packages at once.
+  maxWorkers: 1,
   workerIdleMemoryLimit: '768MB',
   // Well above what any test takes, so that a busy machine fails none.
   testTimeout: 180_000,

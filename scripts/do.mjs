@@ -2,13 +2,16 @@
 // pinned pnpm and all packages first when they are missing or out of date.
 import { spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { AFTER_BUILD, DURING_BUILD, runChecks } from './checks.mjs';
 import { runQuietly } from './quiet-run.mjs';
+import { missingPeers } from './required-peers.mjs';
 import { suiteCommand } from './suites.mjs';
-import { clearResults, summarize } from './test-summary.mjs';
+import { checkEntry, clearResults, loadReport, readResults, saveReport } from './test-reports.mjs';
+import { summarize } from './test-summary.mjs';
+import { CONCURRENCY, suitesOf, TIERS, workspaceDirectories } from './test-tiers.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const bin = join(root, 'node_modules', '.bin');
@@ -20,6 +23,7 @@ const env = {
   TURBO_TELEMETRY_DISABLED: '1',
   DO_NOT_TRACK: '1',
 };
+const PACKAGING = join(root, 'scripts/packaging/main.mjs');
 const windows = process.platform === 'win32';
 const [task = '', ...args] = process.argv.slice(2);
 
@@ -30,19 +34,18 @@ const examples = folder.includes(',') ? [] : [`-meta=examples=${folder}`];
 /** Tasks that print only the output of their program, because users may redirect it to a file. */
 const PROGRAMS = new Set(['start', 'steppe', 'bench', 'compare', 'fuzz', 'example:shop']);
 
-/**
- * Suites that start processes, in the order in which they begin. All lanes end at about the same time. Containers come long
- * before the suites with a browser, which gives up its requests when the networks of the machine change.
- */
-const IN_ORDER = ['containers', 'processes', 'install', 'api', 'regions', 'console', 'interop'].map(
-  (name) => `test:${name}`,
-);
+const force = args.includes('--force') ? ['--force'] : [];
 
 const tasks = {
   /** Only installs, which every task does first. */
   setup: () => undefined,
   build: () => turbo('run', 'build', 'bundle', ...args),
   test,
+  'test:unit': testUnit,
+  'test:integration': () => testBuilt('integration'),
+  'test:system': () => testBuilt('system'),
+  /** Sums up the last run of the checks and of each tier. */
+  'test:summary': () => printSummary(['checks', ...TIERS].flatMap((name) => loadReport(root, name))),
   start: () => runApp('server', ['agent', '-dev', ...examples, ...args]),
   steppe: () => runApp('server', args),
   'example:shop': async () => {
@@ -67,7 +70,7 @@ const tasks = {
 };
 
 requireNode();
-if (!Object.hasOwn(tasks, task)) fail(`unknown task "${task}"; there is ${Object.keys(tasks).join(', ')}`);
+if (!Object.hasOwn(tasks, task)) fail(`unknown task "${task}"; use one of ${Object.keys(tasks).join(', ')}`);
 await install();
 await tasks[task]();
 
@@ -94,39 +97,79 @@ async function install() {
   writeFileSync(stampFile, stamp);
 }
 
-/** Runs the static checks and all jest suites, even after a failure, so that one run shows every problem. */
+/** Runs the static checks and the unit and integration tiers, even after a failure, so that one run shows every problem. */
 async function test() {
-  const force = args.includes('--force') ? ['--force'] : [];
-  clearResults(root);
-  const quiet = '--output-logs=errors-only';
   // The compiler uses one core most of the time.
   const first = runChecks({ root, env, only: DURING_BUILD });
-  // One compiler for all packages reads each file once.
-  const steps = [
-    ended(join(bin, 'tsc'), ['-b', ...projects(), ...force]),
-    ended(join(bin, 'turbo'), ['run', 'bundle', 'vendor', quiet, ...force]),
-  ];
-  const built = (await Promise.all(steps)).every((code) => code === 0);
-  // Not loaded at the start, because it needs installed packages.
-  const { bundleTestLibraries } = await import('./test-libraries.mjs');
+  const built = await compileAndBundle(force);
   const rest = runChecks({ root, env, only: AFTER_BUILD });
   const [checked] = await Promise.all([Promise.all([first, rest]), built ? bundleTestLibraries() : undefined]);
   const checks = [{ name: 'types and build', passed: built }, ...checked.flat()];
-  if (built) {
-    // More suites than cores run at the same time, because those that start processes spend much of their time waiting. With a
-    // sixth one, tests exceed their time.
-    const suites = (name, concurrency) => {
-      const command = suiteCommand([name, `--concurrency=${concurrency}`, ...force]);
-      return ended(join(bin, 'turbo'), command.args, command.env);
-    };
-    const waiting = [...IN_ORDER];
-    const lane = async () => {
-      for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) await suites(next, 1);
-    };
-    const packages = suites('test', 2).then(() => Promise.all([lane(), lane()]));
-    await Promise.all([packages, lane(), lane(), lane()]);
+  const entries = checks.map(({ name, passed }) => checkEntry(name, passed));
+  saveReport(root, 'checks', entries);
+  if (built) entries.push(...(await runTier('unit')), ...(await runTier('integration')));
+  printSummary(entries);
+}
+
+/** Unit tests load sources, so they need no build. */
+async function testUnit() {
+  await Promise.all([build('vendor'), bundleTestLibraries()]);
+  printSummary(await runTier('unit'));
+}
+
+async function testBuilt(tier) {
+  if (!(await compileAndBundle([]))) return printSummary([checkEntry('types and build', false)]);
+  await bundleTestLibraries();
+  printSummary(await runTier(tier));
+}
+
+/** @returns whether the build succeeded */
+async function compileAndBundle(flags) {
+  // One compiler for all packages reads each file once.
+  const projects = workspaceDirectories(root).filter((directory) => existsSync(join(root, directory, 'tsconfig.json')));
+  const codes = await Promise.all([
+    ended(join(bin, 'tsc'), ['-b', ...projects, ...flags]),
+    ended(join(bin, 'turbo'), ['run', 'bundle', 'vendor', '--output-logs=errors-only', ...flags]),
+  ]);
+  return codes.every((code) => code === 0);
+}
+
+async function bundleTestLibraries() {
+  // Not loaded at the start, because it needs installed packages.
+  await (await import('./test-libraries.mjs')).bundleTestLibraries();
+}
+
+/** Runs the suites that have files of a tier. @returns the entries of its report */
+async function runTier(tier) {
+  const started = performance.now();
+  const suites = suitesOf(root, tier);
+  clearResults(root, suites);
+  const runSuites = (directories, concurrency) => {
+    // Without a filter, turbo would run every suite.
+    if (directories.length === 0) return 0;
+    const filters = directories.map((directory) => `--filter=./${directory}`);
+    const command = suiteCommand(tier, [...filters, `--concurrency=${concurrency}`, ...force]);
+    return ended(join(bin, 'turbo'), command.args, command.env);
+  };
+  const runFromOutside = async () => {
+    if (tier === 'system') await ended(process.execPath, [PACKAGING, 'pack', join(root, 'test/.cache/tarballs')]);
+    return runSuites(['test'], 1);
+  };
+  const packages = suites.map(({ directory }) => directory).filter((directory) => directory !== 'test');
+  const codes = await Promise.all([runSuites(packages, CONCURRENCY[tier].packages), runFromOutside()]);
+  const entries = readResults(root, suites);
+  if (codes.some((code) => code !== 0) && entries.every(({ failed }) => failed === 0)) {
+    entries.push(checkEntry(`${tier} tier`, false, 'a suite exited with an error after its tests had passed'));
   }
-  exitWith(summarize({ root, checks }));
+  saveReport(root, tier, entries);
+  process.stdout.write(`The ${tier} tier took ${Math.round((performance.now() - started) / 1_000)} s.\n`);
+  return entries;
+}
+
+function printSummary(entries) {
+  const { text, ok } = summarize([...entries, ...missingPeers(entries, process.env)]);
+  process.stdout.write(text);
+  exitWith(ok);
 }
 
 async function bench() {
@@ -153,7 +196,7 @@ function chaos() {
 }
 
 function packaging(what, ...options) {
-  run(process.execPath, join(root, 'scripts/packaging/main.mjs'), what, join(root, 'tarballs'), ...options);
+  run(process.execPath, PACKAGING, what, join(root, 'tarballs'), ...options);
 }
 
 /** Builds an app if necessary and runs it. */
@@ -218,14 +261,6 @@ function ended(file, fileArgs, moreEnv = {}) {
   return new Promise((resolve) => {
     for (const event of ['error', 'close']) child.once(event, resolve);
   });
-}
-
-/** Folders with TypeScript projects. */
-function projects() {
-  const parents = ['packages', 'apps', 'docs'].flatMap((parent) =>
-    readdirSync(join(root, parent)).map((name) => join(parent, name)),
-  );
-  return [...parents, 'test', 'bench'].filter((folder) => existsSync(join(root, folder, 'tsconfig.json')));
 }
 
 function exitWith(success) {

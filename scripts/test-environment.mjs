@@ -4,6 +4,8 @@ import vm from 'node:vm';
 import './code-cache.mjs';
 import { TestEnvironment } from 'jest-environment-node';
 import { TEST_KEYS } from './test-keys.mjs';
+import { tierOf } from './test-tiers.mjs';
+import { guardUnitTest } from './unit-guard.mjs';
 
 const { subtle } = globalThis.crypto;
 const generateKey = subtle.generateKey.bind(subtle);
@@ -59,13 +61,27 @@ asyncHooks.AsyncLocalStorage = new Proxy(asyncHooks.AsyncLocalStorage, {
  * as `Map` slow: tests that compute took half as much time again.
  */
 export default class OrdinaryGlobals extends TestEnvironment {
-  constructor(...settings) {
+  #stopGuard;
+
+  constructor(config, context) {
     const { createContext } = vm;
     vm.createContext = () => createContext(vm.constants.DONT_CONTEXTIFY);
     try {
-      super(...settings);
+      super(config, context);
     } finally {
       vm.createContext = createContext;
     }
+    if (tierOf(context.testPath) === 'unit') this.#stopGuard = guardUnitTest(context.testPath);
+  }
+
+  handleTestEvent({ name }, state) {
+    const violation = name === 'run_finish' ? this.#stopGuard?.() : undefined;
+    if (violation !== undefined) state.unhandledErrors.push(violation);
+  }
+
+  async teardown() {
+    // A file that fails to load has no `run_finish`.
+    this.#stopGuard?.();
+    await super.teardown();
   }
 }

@@ -11,6 +11,7 @@ export { ContainerEngine } from './container-engine.js';
 export { Program } from './program.js';
 export type { ProgramOptions } from './program.js';
 export { programOnPath } from './program-on-path.js';
+export { skipUnless } from './skip-unless.js';
 export { removeDirectory } from './remove-directory.js';
 export { closedPort } from './closed-port.js';
 export { ownLoopbackHost } from './loopback-host.js';

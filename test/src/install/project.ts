@@ -7,7 +7,7 @@ import { root } from '../workspace/workspace-folders.js';
 /** Package managers download packages, which can take long. */
 export const INSTALL_TIMEOUT_MS = 180_000;
 
-/** Folder of the tarballs that the command `test:install` has packed. */
+/** Folder of the tarballs that `npm run test:system` has packed. */
 export const TARBALLS = join(root, 'test', '.cache', 'tarballs');
 
 /** Paths of packed tarballs: those of the named packages, or all. */

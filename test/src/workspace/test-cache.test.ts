@@ -15,28 +15,24 @@ interface PlannedTask {
 }
 
 const GENERATED: ReadonlySet<string> = new Set(['.git', '.cache', '.turbo', 'node_modules', 'dist', 'tarballs']);
-const { scripts } = JSON.parse(readFileSync(join(root, 'test/package.json'), 'utf8')) as { scripts: Variables };
-const SUITES = Object.keys(scripts).filter((name) => name.startsWith('test'));
-const FROM_OUTSIDE = SUITES.map((name) => `@steppe/test#${name}`);
+const FROM_OUTSIDE = ['@steppe/test#test', '@steppe/docs-extending#test'];
 
 /** Files are edited in a copy, because other suites are using the checkout. */
 let copy: string;
-let command: { readonly args: readonly string[]; readonly env: Variables };
+let suiteCommand: (tier: string, args: readonly string[]) => { readonly args: string[]; readonly env: Variables };
 let before: readonly PlannedTask[];
 
 beforeAll(async () => {
-  const { suiteCommand } = (await import(join(root, 'scripts/suites.mjs'))) as {
-    suiteCommand: (args: readonly string[]) => typeof command;
-  };
-  command = suiteCommand([...SUITES, '--dry=json']);
+  ({ suiteCommand } = (await import(join(root, 'scripts/suites.mjs'))) as { suiteCommand: typeof suiteCommand });
   copy = mkdtempSync(join(tmpdir(), 'steppe-test-cache-'));
   cpSync(root, copy, { recursive: true, filter: (path) => path === root || !GENERATED.has(basename(path)) });
   before = plan();
 });
 afterAll(() => rmSync(copy, { recursive: true, force: true }));
 
-/** The commands that turbo would run for `npm test`. */
-function plan(variables: Variables = {}): readonly PlannedTask[] {
+/** The commands that turbo would run for a tier. */
+function plan(variables: Variables = {}, tier = 'unit'): readonly PlannedTask[] {
+  const command = suiteCommand(tier, ['--dry=json']);
   const output = execFileSync(join(root, 'node_modules/.bin/turbo'), command.args, {
     cwd: copy,
     env: { PATH: process.env['PATH'], TURBO_TELEMETRY_DISABLED: '1', ...command.env, ...variables },
@@ -64,7 +60,7 @@ function invalidatedBy(path: string): readonly string[] {
 }
 
 test('suites run no build steps, which would rewrite files under the suites of other turbo processes', () => {
-  expect(new Set(before.map(({ task }) => task))).toEqual(new Set(SUITES));
+  expect(new Set(before.map(({ task }) => task))).toEqual(new Set(['test']));
 });
 
 test('a source file invalidates the suites that depend on its package, and no others', () => {
@@ -90,4 +86,8 @@ test('the scripts that run tests invalidate every suite', () => {
 
 test('a switch for more tests invalidates every suite', () => {
   expect(invalidated(plan({ STEPPE_TEST_GO: '1' }))).toHaveLength(before.length);
+});
+
+test('no tier replays the results of another', () => {
+  expect(invalidated(plan({}, 'integration'))).toHaveLength(before.length);
 });

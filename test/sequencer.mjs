@@ -1,0 +1,22 @@
+import Sequencer from '@jest/test-sequencer';
+
+/** The order of files, which keeps Jest's own order within each group. Files that match nothing take the place of `undefined`. */
+const GROUPS = [
+  // They profile the worker that runs them, which takes longer the more code it has loaded.
+  /\/src\/(api\/(pprof|permission-matrix|canary|forwarding)|fuzz\/requests)\./,
+  // They change the networks of the machine, which makes Chromium abort its requests.
+  /\/src\/e2e\/(container|group-networks)/,
+  // The longest files, so that none of them runs alone at the end.
+  /\/src\/(install\/|e2e\/(scheduling|example-shop|cluster|chaos|own-etcd))/,
+  undefined,
+  /\/src\/console\//,
+];
+
+const rank = ({ path }) => GROUPS.indexOf(GROUPS.find((group) => group?.test(path)));
+
+export default class GroupSequencer extends Sequencer {
+  async sort(tests) {
+    const sorted = await super.sort(tests);
+    return sorted.toSorted((a, b) => rank(a) - rank(b));
+  }
+}

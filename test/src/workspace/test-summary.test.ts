@@ -1,0 +1,97 @@
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { root } from './workspace-folders.js';
+
+type Entries = readonly object[];
+
+const { readResults, loadReport, saveReport } = (await import(join(root, 'scripts/test-reports.mjs'))) as {
+  readResults: (root: string, suites: readonly { directory: string; files: readonly string[] }[]) => Entries;
+  loadReport: (root: string, name: string) => Entries;
+  saveReport: (root: string, name: string, entries: Entries) => void;
+};
+const { summarize } = (await import(join(root, 'scripts/test-summary.mjs'))) as {
+  summarize: (entries: Entries) => { text: string; ok: boolean };
+};
+const { missingPeers } = (await import(join(root, 'scripts/required-peers.mjs'))) as {
+  missingPeers: (entries: Entries, environment: Readonly<Record<string, string>>) => Entries;
+};
+
+let checkout: string;
+beforeEach(() => {
+  checkout = mkdtempSync(join(tmpdir(), 'steppe-summary-'));
+  mkdirSync(join(checkout, 'p/.cache'), { recursive: true });
+});
+afterEach(() => rmSync(checkout, { recursive: true }));
+
+const outcome = (status: string, title = 'a test', ...ancestorTitles: readonly string[]) => ({
+  status,
+  title,
+  ancestorTitles,
+});
+const file = (name: string, seconds: number, ...assertionResults: readonly object[]) => ({
+  name: `/another/worktree/p/${name}`,
+  status: 'passed',
+  message: '',
+  startTime: 5_000,
+  endTime: 5_000 + seconds * 1_000,
+  assertionResults,
+});
+
+/** The entries of a package with these files, for which Jest has written these results. */
+function entriesOf(names: readonly string[], ...testResults: readonly object[]): Entries {
+  writeFileSync(join(checkout, 'p/.cache/test-results.json'), JSON.stringify({ testResults }));
+  return readResults(checkout, [{ directory: 'p', files: names.map((name) => `p/${name}`) }]);
+}
+
+test('the summary has the slowest files, one line for each reason to skip, and the totals', () => {
+  const entries = entriesOf(
+    ['a.ts', 'b.ts'],
+    file('a.ts', 1, outcome('passed'), outcome('pending'), outcome('pending', 'x (skipped: needs root (uid 0))')),
+    file('b.ts', 12.5, outcome('pending', 'y', 'mounts (skipped: needs root (uid 0))')),
+  );
+  expect(summarize(entries)).toEqual({
+    ok: true,
+    text: `
+Slowest files:
+   12.5 s  p/b.ts
+    1.0 s  p/a.ts
+
+Skipped:
+        2  needs root (uid 0)
+        1  no reason given in p/a.ts
+
+1 passed, 0 failed, 3 skipped
+`,
+  });
+});
+
+test('failed tests, files that do not load and files that did not run are failures', () => {
+  const entries = entriesOf(
+    ['a.ts', 'b.ts', 'c.ts'],
+    { ...file('a.ts', 1, outcome('failed'), outcome('failed')), status: 'failed', message: 'expected 1' },
+    { ...file('b.ts', 1), status: 'failed', message: 'syntax error' },
+  );
+  const { text, ok } = summarize(entries);
+  expect(text).toContain('failed: p/a.ts\nexpected 1\n\nfailed: p/b.ts\nsyntax error\n\nfailed: p/c.ts\ndid not run\n');
+  expect(text).toMatch(/\n0 passed, 4 failed, 0 skipped\n$/);
+  expect(ok).toBe(false);
+});
+
+test('stored reports add up, and a tier without one has failed', () => {
+  const entries = entriesOf(['a.ts'], file('a.ts', 1, outcome('passed')));
+  for (const tier of ['unit', 'integration']) saveReport(checkout, tier, entries);
+  const { text } = summarize(['unit', 'integration', 'system'].flatMap((tier) => loadReport(checkout, tier)));
+  expect(text).toContain('failed: system\ndid not run\n\n2 passed, 1 failed, 0 skipped\n');
+});
+
+test('a required peer fails the run if it is not on the path, or if a test did not find it', () => {
+  for (const peer of ['etcd', 'zsh']) writeFileSync(join(checkout, peer), '');
+  const entries = entriesOf(['a.ts'], file('a.ts', 1, outcome('pending', 'x (skipped: etcd is not installed)')));
+  expect(missingPeers(entries, { PATH: checkout })).toEqual([]);
+  expect(missingPeers(entries, { PATH: checkout, STEPPE_REQUIRED_PEERS: 'etcd serf zsh' })).toMatchObject([
+    { name: 'peer etcd', failed: 1 },
+    { name: 'peer serf', failed: 1 },
+  ]);
+});

@@ -1,0 +1,57 @@
+import { expect, test } from '@jest/globals';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join, sep } from 'node:path';
+import { root, workspaceFolders } from './workspace-folders.js';
+
+const { TIERS, suitesOf, testPattern } = (await import(join(root, 'scripts/test-tiers.mjs'))) as {
+  TIERS: readonly string[];
+  suitesOf: (root: string, tier: string) => readonly { directory: string; files: readonly string[] }[];
+  testPattern: (tier?: string) => string;
+};
+
+const suites = TIERS.flatMap((tier) => suitesOf(root, tier));
+const scheduled = suites.flatMap(({ files }) => files);
+const sources = workspaceFolders
+  .map((directory) => join(directory, 'src'))
+  .filter((directory) => existsSync(join(root, directory)))
+  .flatMap((directory) =>
+    readdirSync(join(root, directory), { recursive: true, encoding: 'utf8' }).map((name) =>
+      join(directory, name).replaceAll(sep, '/'),
+    ),
+  )
+  .filter((path) => /\.[cm]?[jt]sx?$/.test(path));
+
+test.each([
+  ['src/a.test.ts', ['unit']],
+  ['src/a.prop.ts', ['unit']],
+  ['src/system/file-system.test.ts', ['unit']],
+  ['src/a.integration.test.ts', ['integration']],
+  ['src/a.integration.sim.ts', ['integration']],
+  ['src/a.system.test.ts', ['system']],
+  ['src/a.system.ts', []],
+])('%s is in the tiers %j, and a run without a tier agrees', (path, tiers) => {
+  expect(TIERS.filter((tier) => new RegExp(testPattern(tier)).test(path))).toEqual(tiers);
+  expect(new RegExp(testPattern()).test(path)).toBe(tiers.length > 0);
+});
+
+test('every file that is named like a test, or declares tests at its top level, is in exactly one tier', () => {
+  const tests = sources.filter(
+    (path) =>
+      /\.(test|spec|prop|sim|integration|system)\./.test(path) ||
+      /^(test|describe)[.(]/m.test(readFileSync(join(root, path), 'utf8')),
+  );
+  expect(tests.length).toBeGreaterThan(500);
+  expect(scheduled.toSorted()).toEqual(tests.toSorted());
+});
+
+test('no name has an unknown tier, which would make the file a unit test', () => {
+  expect(scheduled.filter((path) => !/\/[\w-]+(\.integration|\.system)?\.\w+\.ts$/.test(path))).toEqual([]);
+});
+
+test('every package with tests has a script that runs them', () => {
+  const without = suites.filter(({ directory }) => {
+    const manifest = readFileSync(join(root, directory, 'package.json'), 'utf8');
+    return !/"test": "node [./]+scripts\/jest\.mjs"/.test(manifest);
+  });
+  expect(without.map(({ directory }) => directory)).toEqual([]);
+});
