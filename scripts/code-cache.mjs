@@ -1,4 +1,4 @@
-// Keeps the compiled forms of large modules, because Jest compiles all modules again for every test file.
+// Keeps V8's code cache for large modules, because Jest compiles all modules again for every test file.
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,21 +7,21 @@ import { cachedDataVersionTag } from 'node:v8';
 import vm from 'node:vm';
 
 const { SourceTextModule, compileFunction } = vm;
-/** Reading the compiled form of a smaller module takes as long as compiling it. */
+/** Reading the code cache of a smaller module takes as long as compiling it. */
 const LARGE = 10_000;
-/** Other versions and settings of V8 have other forms. */
+/** A code cache is valid for one version of V8 and one set of flags. */
 const folder = fileURLToPath(new URL(`../.cache/compiled/${cachedDataVersionTag()}`, import.meta.url));
-/** The code of each file that this process has loaded, and its compiled form unless it must not have one. */
+/** The code of each file that this process has loaded, and its code cache if it can have one. */
 const loaded = new Map();
 
 vm.SourceTextModule = new Proxy(SourceTextModule, {
   construct(_, [code, options]) {
-    const { data, keep } = compiledForm(options.identifier, code);
+    const { data, keep } = codeCache(options.identifier, code);
     if (data !== undefined) {
       try {
         return new SourceTextModule(code, { ...options, cachedData: data });
       } catch (error) {
-        // A test has changed the settings of V8.
+        // A test has changed V8's flags.
         if (error.code !== 'ERR_VM_MODULE_CACHED_DATA_REJECTED') throw error;
       }
     }
@@ -32,7 +32,7 @@ vm.SourceTextModule = new Proxy(SourceTextModule, {
 });
 
 vm.compileFunction = (code, parameters, options) => {
-  const { data, keep } = compiledForm(options.filename, code);
+  const { data, keep } = codeCache(options.filename, code);
   const compiled = compileFunction(code, parameters, {
     ...options,
     cachedData: data,
@@ -42,14 +42,14 @@ vm.compileFunction = (code, parameters, options) => {
   return compiled;
 };
 
-/** The compiled form of a file, or a function that stores it if there is none yet. */
-function compiledForm(name, code) {
+/** The code cache of a file, or a function that stores it if there is none yet. */
+function codeCache(name, code) {
   if (code.length < LARGE) return {};
   const last = loaded.get(name);
   if (last?.code === code) return last;
   const known = { code };
   loaded.set(name, known);
-  if (importsLater(code)) return known;
+  if (hasDynamicImport(code)) return known;
   const file = join(folder, createHash('sha1').update(code).digest('hex'));
   try {
     known.data = readFileSync(file);
@@ -67,7 +67,7 @@ function compiledForm(name, code) {
   return { keep };
 }
 
-/** Whether code calls `import()`, which fails in modules from a compiled form. Comments may mention it. */
-function importsLater(code) {
+/** Whether code calls `import()`, which fails in modules restored from a code cache. Comments may mention it. */
+function hasDynamicImport(code) {
   return [...code.matchAll(/^(.*)\bimport\(/gm)].some(([, before]) => !/^\s*\*|\/\*(?!.*\*\/)/.test(before));
 }

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 
 /** Delay before the user is told what is running, milliseconds. */
-const PATIENCE_MS = 2_000;
+const NOTICE_DELAY_MS = 2_000;
 
 /**
  * Runs a program and writes its output to standard error only if it fails. Standard output stays free for the program that
@@ -14,7 +14,7 @@ export function runQuietly(what, file, args, options) {
     const output = [];
     const child = spawn(file, args, { ...options, stdio: ['ignore', 'pipe', 'pipe'] });
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => output.push(chunk));
-    const timer = setTimeout(() => process.stderr.write(`${what}, which can take a minute …\n`), PATIENCE_MS);
+    const timer = setTimeout(() => process.stderr.write(`${what}, which can take a minute …\n`), NOTICE_DELAY_MS);
     const end = (code, problem = '') => {
       clearTimeout(timer);
       if (code !== 0) process.stderr.write(Buffer.concat([...output, Buffer.from(problem)]));

@@ -1,11 +1,11 @@
-// Stores RSA keys that the regions of all tests take as new ones, because generating a key costs more than starting an agent.
+// Stores RSA keys that the regions of all tests reuse, because generating a key costs more than starting an agent.
 // Agents that run as processes still generate their own.
 import { generateKeyPairSync } from 'node:crypto';
-import { existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-export const TEST_KEYS = fileURLToPath(new URL('../.cache/test-keys.json', import.meta.url));
+const TEST_KEYS = fileURLToPath(new URL('../.cache/test-keys.json', import.meta.url));
 /** More than any test uses at the same time. */
 const COUNT = 8;
 
@@ -20,4 +20,25 @@ export function createTestKeys() {
   const unfinished = `${TEST_KEYS}.${process.pid}`;
   writeFileSync(unfinished, JSON.stringify(keys));
   renameSync(unfinished, TEST_KEYS);
+}
+
+/** Makes Web Crypto return the stored keys in turn. It still generates keys of other kinds. */
+export function reuseTestKeys() {
+  const { subtle } = globalThis.crypto;
+  const generateKey = subtle.generateKey.bind(subtle);
+  let keys;
+  let next = 0;
+  subtle.generateKey = async (algorithm, extractable, usages) => {
+    if (algorithm.name !== 'RSASSA-PKCS1-v1_5' || algorithm.modulusLength !== 2048) {
+      return generateKey(algorithm, extractable, usages);
+    }
+    keys ??= JSON.parse(readFileSync(TEST_KEYS, 'utf8'));
+    const pair = keys[next % keys.length];
+    next += 1;
+    const [publicKey, privateKey] = await Promise.all([
+      subtle.importKey('jwk', pair.publicKey, algorithm, true, ['verify']),
+      subtle.importKey('jwk', pair.privateKey, algorithm, extractable, ['sign']),
+    ]);
+    return { publicKey, privateKey };
+  };
 }

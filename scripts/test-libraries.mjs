@@ -40,7 +40,7 @@ export async function bundleTestLibraries() {
     logLevel: 'warning',
     write: false,
   });
-  // Other tests may be loading the previous version. Shared parts come first; their names contain their hashes.
+  // Other tests may be loading the previous version. Shared chunks come first; their names contain their hashes.
   const [shared, entries] = [true, false].map((isShared) =>
     outputFiles.filter(({ path }) => (dirname(path) === out) === isShared),
   );

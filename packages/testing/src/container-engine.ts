@@ -14,7 +14,7 @@ const run = promisify(execFile);
 const START_MS = 10_000;
 
 /**
- * An engine of the tests, apart from everything else on this machine: podman, or Docker if the environment variable
+ * A container engine for tests, isolated from the rest of this machine: podman, or Docker if the environment variable
  * `STEPPE_TEST_ENGINE` is `docker`.
  */
 export class ContainerEngine {
@@ -76,7 +76,7 @@ export class ContainerEngine {
     await eventually(START_MS, () => ping(this.socket));
   }
 
-  /** Ends the service, as if the engine had crashed. */
+  /** Kills the service, as if the engine had crashed. */
   async kill(): Promise<void> {
     await ended(this.#service, 'SIGKILL');
     this.#service = undefined;
@@ -132,7 +132,7 @@ export class ContainerEngine {
   }
 }
 
-/** Ends a process that may have ended before. */
+/** Signals a process unless it has exited, and waits for its exit. */
 async function ended(child: ChildProcess | undefined, signal: NodeJS.Signals): Promise<void> {
   if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
   const exit = new Promise((resolve) => child.once('exit', resolve));

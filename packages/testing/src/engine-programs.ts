@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** How to run one kind of engine, apart from everything else on this machine. */
+/** How to run one kind of engine, isolated from the rest of this machine. */
 export interface EngineProgram {
   /** Programs that the machine must have. */
   readonly needed: readonly string[];

@@ -5,7 +5,7 @@ const PAUSE_MS = { min: 25, max: 250 } as const;
 
 /**
  * Repeats `check` until it no longer throws, to wait for another process. Checks less often the longer it takes, so that
- * the other process gets most of the computing time. After the timeout, fails with the last error of `check`.
+ * the other process gets most of the CPU time. After the timeout, fails with the last error of `check`.
  */
 export async function eventually<T>(withinMs: number, check: () => T | Promise<T>): Promise<T> {
   const begunMs = performance.now();

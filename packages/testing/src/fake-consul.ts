@@ -16,7 +16,7 @@ export interface ConsulRequest {
   readonly body?: Readonly<Record<string, unknown>>;
 }
 
-/** A small Consul agent on loopback that keeps what is registered, and writes down the requests. */
+/** A small Consul agent on loopback that keeps registrations in memory and records the requests. */
 export class FakeConsul {
   readonly requests: ConsulRequest[] = [];
   readonly tokens = new Set<string | undefined>();

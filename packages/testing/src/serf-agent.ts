@@ -66,7 +66,7 @@ export class SerfAgent {
     return Object.fromEntries((await this.members()).map(({ name, status }) => [name, status]));
   }
 
-  /** Ends the process immediately, without notifying the pool. */
+  /** Kills the process, without notifying the pool. */
   async kill(): Promise<void> {
     this.program.kill('SIGKILL');
     await this.program.exit;

@@ -37,7 +37,7 @@ test.each([
 test('every file that is named like a test, or declares tests at its top level, is in exactly one tier', () => {
   const tests = sources.filter(
     (path) =>
-      /\.(test|spec|prop|sim|integration|system)\./.test(path) ||
+      /\.(test|spec|prop|sim|integration|system)\.\w+$/.test(path) ||
       /^(test|describe)[.(]/m.test(readFileSync(join(root, path), 'utf8')),
   );
   expect(tests.length).toBeGreaterThan(500);
