@@ -34,7 +34,8 @@ beforeAll(async () => {
     transform: {},
   };
   const args = ['--json', '--runInBand', '--no-watchman', `--config=${JSON.stringify(config)}`];
-  const jest = new Program(join(root, 'node_modules/jest/bin/jest.js'), args, { cwd: project });
+  const runner = [process.execPath, '--experimental-vm-modules'];
+  const jest = new Program(join(root, 'node_modules/jest/bin/jest.js'), args, { cwd: project, runner });
   await jest.exit;
   const { testResults } = JSON.parse(jest.stdout) as { testResults: { name: string; message: string }[] };
   messages = Object.fromEntries(testResults.map(({ name, message }) => [basename(name), message]));
