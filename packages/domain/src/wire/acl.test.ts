@@ -1,15 +1,15 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { Secret } from '../values/secret.js';
-import { decodeAclPolicy, encodeAclPolicy, encodeAclPolicyStub } from './acl-policy.js';
-import { decodeAclRole, encodeAclRole } from './acl-role.js';
+import { decodeAclPolicy, encodeAclPolicy, encodeAclPolicyStub } from '../acl/acl-policy.js';
+import { decodeAclRole, encodeAclRole } from '../acl/acl-role.js';
 import {
   decodeAclToken,
   decodeOneTimeToken,
   encodeAclToken,
   encodeAclTokenStub,
   encodeOneTimeToken,
-} from './acl-token.js';
+} from '../acl/acl-token.js';
+import { Secret } from '../values/secret.js';
 
 const SAMPLE = {
   ExpirationTTL: '8h0m0s',

@@ -1,233 +1,138 @@
 import { msToNanoseconds } from '@steppe/values';
-import type {
-  DrainRecord,
-  DrainStrategy,
-  DriverInfo,
-  Node,
-  NodeEvent,
-  NodeNetwork,
-  NodeResources,
-} from '../node/node.js';
+import type { DrainRecord, DrainStrategy, DriverInfo, HostNetwork, HostVolume, Node, NodeEvent } from '../node/node.js';
 import { drainDeadlineMs } from '../node/node.js';
-import { encodeTimestamp } from './timestamp.js';
+import { LEGACY_RESOURCES, NODE_RESOURCES, RESERVED_RESOURCES } from './node-resources.js';
+import { GO_ZERO_TIME_MS } from './timestamp.js';
+import type { WireView } from './wire-view.js';
+import {
+  absent,
+  arrayOf,
+  BOOLEAN,
+  enumOf,
+  field,
+  fieldsOf,
+  INTEGER,
+  mapValues,
+  nullable,
+  objectView,
+  plain,
+  recordOf,
+  STRING,
+  STRING_MAP,
+  TIME,
+} from './wire-view.js';
 
-const encodeDriver = (driver: DriverInfo) => ({
-  Attributes: driver.attributes,
-  Detected: driver.detected,
-  HealthDescription: driver.healthDescription,
-  Healthy: driver.healthy,
-  UpdateTime: encodeTimestamp(driver.updateTimeMs),
+const NANOSECONDS = plain<number>({ type: 'integer', format: 'int64', description: 'Nanoseconds.' });
+const UNIX_SECONDS = plain<number>({ type: 'integer', description: 'Unix time in seconds.' });
+const CSI_PLUGINS = plain<Record<string, unknown>>({ type: 'object', additionalProperties: {} });
+
+const unlessEmpty = <T extends object>(map: T): T | undefined => (Object.keys(map).length === 0 ? undefined : map);
+
+const DRIVER = objectView<DriverInfo>('DriverInfo')({
+  Attributes: field(STRING_MAP, (driver) => driver.attributes),
+  Detected: field(BOOLEAN, (driver) => driver.detected),
+  HealthDescription: field(STRING, (driver) => driver.healthDescription),
+  Healthy: field(BOOLEAN, (driver) => driver.healthy),
+  UpdateTime: field(TIME, (driver) => driver.updateTimeMs),
 });
 
-const encodeDrivers = (node: Node) =>
-  Object.fromEntries(Object.entries(node.drivers).map(([name, driver]) => [name, encodeDriver(driver)]));
-
-const encodeEvent = (event: NodeEvent) => ({
-  CreateIndex: event.createIndex,
-  Details: Object.keys(event.details).length === 0 ? null : event.details,
-  Message: event.message,
-  Subsystem: event.subsystem,
-  Timestamp: encodeTimestamp(event.timestampMs),
+const EVENT = objectView<NodeEvent>('NodeEvent')({
+  CreateIndex: field(INTEGER, (event) => event.createIndex),
+  Details: field(nullable(STRING_MAP), (event) => unlessEmpty(event.details)),
+  Message: field(STRING, (event) => event.message),
+  Subsystem: field(STRING, (event) => event.subsystem),
+  Timestamp: field(TIME, (event) => event.timestampMs),
 });
 
-const encodeHostVolumes = ({ hostVolumes = {} }: Node) =>
-  Object.fromEntries(
-    Object.entries(hostVolumes).map(([name, { path, readOnly, created }]) => [
-      name,
-      { ID: created?.id ?? '', Name: name, Path: path, ReadOnly: readOnly },
-    ]),
-  );
-
-/** Go's zero time, Unix milliseconds. */
-const NO_TIME_MS = -62_135_596_800_000;
-
-const encodeDrainStrategy = (drain: DrainStrategy) => ({
-  Deadline: drain.deadlineMs < 0 ? -1 : Number(msToNanoseconds(drain.deadlineMs)),
-  ForceDeadline: encodeTimestamp(drainDeadlineMs(drain) ?? NO_TIME_MS),
-  IgnoreSystemJobs: drain.ignoreSystemJobs,
-  StartedAt: encodeTimestamp(drain.startedAtMs),
+const HOST_VOLUME = objectView<readonly [name: string, volume: HostVolume]>('ClientHostVolume')({
+  ID: field(STRING, ([, volume]) => volume.created?.id ?? ''),
+  Name: field(STRING, ([name]) => name),
+  Path: field(STRING, ([, volume]) => volume.path),
+  ReadOnly: field(BOOLEAN, ([, volume]) => volume.readOnly),
 });
 
-const encodeDrainRecord = (drain: DrainRecord) => ({
-  AccessorID: drain.accessorId,
-  Meta: drain.meta,
-  StartedAt: encodeTimestamp(drain.startedAtMs),
-  Status: drain.status,
-  UpdatedAt: encodeTimestamp(drain.updatedAtMs),
-});
-
-/** One row of `GET /v1/nodes`. */
-export function encodeNodeStub(node: Node) {
-  return {
-    Address: node.httpAddress.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1'),
-    Attributes: null,
-    CreateIndex: node.createIndex,
-    Datacenter: node.datacenter,
-    Drain: node.drain !== undefined,
-    Drivers: encodeDrivers(node),
-    HostVolumes: encodeHostVolumes(node),
-    ID: node.id,
-    LastDrain: node.lastDrain === undefined ? null : encodeDrainRecord(node.lastDrain),
-    ModifyIndex: node.modifyIndex,
-    Name: node.name,
-    NodeClass: node.nodeClass,
-    NodePool: node.nodePool,
-    NodeResources: null,
-    ReservedResources: null,
-    SchedulingEligibility: node.schedulingEligibility,
-    Status: node.status,
-    StatusDescription: node.statusDescription,
-    Version: node.attributes['nomad.version'] ?? '',
-  };
-}
-
-const encodeNetworks = ({ networks, interfaces = [] }: NodeResources) => [
-  ...interfaces.filter(({ mode }) => mode !== 'host').map(({ mode }) => ({ Mode: mode })),
-  ...networks.map(({ cidr, device, ip, mbits }) => ({
-    CIDR: cidr,
-    Device: device,
-    IP: ip,
-    MBits: mbits,
-    Mode: 'host',
-  })),
-];
-
-/** Nodes of earlier versions have only the addresses of their main interface. */
-const encodeInterfaces = ({ interfaces, networks }: NodeResources) =>
-  interfaces?.map(({ mode, device, macAddress, speedMbits, addresses }) => ({
-    Addresses:
-      addresses.length === 0
-        ? null
-        : addresses.map(({ family, alias, address, reservedPorts }) => ({
-            Address: address,
-            Alias: alias,
-            Family: family,
-            Gateway: '',
-            ReservedPorts: reservedPorts,
-          })),
-    Device: device,
-    MacAddress: macAddress,
-    Mode: mode,
-    Speed: speedMbits,
-  })) ?? networks.map(encodeNodeNetwork);
-
-const encodeHostNetworks = ({ hostNetworks = {} }: Node) => {
-  const entries = Object.entries(hostNetworks);
-  if (entries.length === 0) return null;
-  return Object.fromEntries(
-    entries.map(([key, { name, cidr, interface: device, reservedPorts }]) => [
-      key,
-      { CIDR: cidr, Interface: device, Name: name, ReservedPorts: reservedPorts },
-    ]),
-  );
+/** Each volume repeats its key as its name. Nullable, because Nomad sends `null` for a node without volumes. */
+const HOST_VOLUMES: WireView<Node, Record<string, ReturnType<typeof HOST_VOLUME.encode>>> = {
+  schema: nullable(recordOf(HOST_VOLUME)).schema,
+  encode: ({ hostVolumes = {} }) => mapValues(hostVolumes, (volume, name) => HOST_VOLUME.encode([name, volume])),
 };
 
-/** Resource totals, as included in both the list entry and the full node. */
-export function encodeNodeResources(node: Node) {
-  const { resources, reserved } = node;
-  return {
-    NodeResources: {
-      Cpu: {
-        CpuShares: resources.cpuShares,
-        ReservableCpuCores: resources.reservableCores ?? [],
-        TotalCpuCores: resources.totalCores - (resources.disabledCores?.length ?? 0),
-      },
-      Devices: null,
-      Disk: { DiskMB: resources.diskMb },
-      MaxDynamicPort: resources.maxDynamicPort,
-      Memory: { MemoryMB: resources.memoryMb },
-      MinDynamicPort: resources.minDynamicPort,
-      Networks: encodeNetworks(resources),
-      NodeNetworks: encodeInterfaces(resources),
-      Processors: { Topology: encodeTopology(resources) },
-    },
-    ReservedResources: {
-      Cpu: { CpuShares: reserved.cpuShares, ReservedCpuCores: reserved.cores ?? null },
-      Disk: { DiskMB: reserved.diskMb },
-      Memory: { MemoryMB: reserved.memoryMb },
-      Networks: { ReservedHostPorts: reserved.ports },
-    },
-  };
-}
-
-const encodeNodeNetwork = ({ device, ip, mbits }: NodeNetwork) => ({
-  Addresses: [
-    { Address: ip, Alias: 'default', Family: ip.includes(':') ? 'ipv6' : 'ipv4', Gateway: '', ReservedPorts: '' },
-  ],
-  Device: device,
-  MacAddress: '',
-  Mode: 'host',
-  Speed: mbits,
+const HOST_NETWORK = objectView<HostNetwork>()({
+  CIDR: field(STRING, (network) => network.cidr),
+  Interface: field(STRING, (network) => network.interface),
+  Name: field(STRING, (network) => network.name),
+  ReservedPorts: field(STRING, (network) => network.reservedPorts),
 });
 
-/** Steppe does not detect where cores are, so it shows them as one NUMA node. */
-const encodeTopology = (
-  { totalCores, cpuShares, coreMhz, disabledCores }: NodeResources,
-  disabled = new Set(disabledCores),
-) => ({
-  Cores: Array.from({ length: totalCores }, (_, id) => ({
-    BaseSpeed: coreMhz ?? Math.round(cpuShares / totalCores),
-    Disable: disabled.has(id),
-    Grade: true,
-    GuessSpeed: 0,
-    ID: id,
-    MaxSpeed: 0,
-    NodeID: 0,
-    SocketID: 0,
-  })),
-  Distances: null,
-  Nodes: [0],
-  OverrideTotalCompute: 0,
-  OverrideWitholdCompute: 0,
+const DRAIN_STRATEGY = objectView<DrainStrategy>('DrainStrategy')({
+  Deadline: field(NANOSECONDS, ({ deadlineMs }) => (deadlineMs < 0 ? -1 : Number(msToNanoseconds(deadlineMs)))),
+  ForceDeadline: field(TIME, (drain) => drainDeadlineMs(drain) ?? GO_ZERO_TIME_MS),
+  IgnoreSystemJobs: field(BOOLEAN, (drain) => drain.ignoreSystemJobs),
+  StartedAt: field(TIME, (drain) => drain.startedAtMs),
+});
+
+const DRAIN_RECORD = objectView<DrainRecord>('DrainMetadata')({
+  AccessorID: field(STRING, (drain) => drain.accessorId),
+  Meta: field(STRING_MAP, (drain) => drain.meta),
+  StartedAt: field(TIME, (drain) => drain.startedAtMs),
+  Status: field(enumOf('draining', 'complete', 'canceled'), (drain) => drain.status),
+  UpdatedAt: field(TIME, (drain) => drain.updatedAtMs),
+});
+
+const COMMON = fieldsOf<Node>()({
+  CreateIndex: field(INTEGER, (node) => node.createIndex),
+  Datacenter: field(STRING, (node) => node.datacenter),
+  Drain: field(BOOLEAN, (node) => node.drain !== undefined),
+  Drivers: field(recordOf(DRIVER), (node) => node.drivers),
+  HostVolumes: HOST_VOLUMES,
+  ID: field(STRING, (node) => node.id),
+  LastDrain: field(nullable(DRAIN_RECORD), (node) => node.lastDrain),
+  ModifyIndex: field(INTEGER, (node) => node.modifyIndex),
+  Name: field(STRING, (node) => node.name),
+  NodeClass: field(STRING, (node) => node.nodeClass),
+  NodePool: field(STRING, (node) => node.nodePool),
+  SchedulingEligibility: field(enumOf('eligible', 'ineligible'), (node) => node.schedulingEligibility),
+  Status: field(enumOf('initializing', 'ready', 'down', 'disconnected'), (node) => node.status),
+  StatusDescription: field(STRING, (node) => node.statusDescription),
+});
+
+/** One row of `GET /v1/nodes`. The absent fields are filled in if the query asks for them. */
+export const NODE_STUB_VIEW = objectView<Node>('NodeListStub')({
+  ...COMMON,
+  Address: field(STRING, (node) => node.httpAddress.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1')),
+  Attributes: absent(STRING_MAP),
+  NodeResources: absent(NODE_RESOURCES),
+  ReservedResources: absent(RESERVED_RESOURCES),
+  Version: field(STRING, (node) => node.attributes['nomad.version'] ?? ''),
 });
 
 /** `GET /v1/node/:id`. A {@link Node} never contains the node's secret, so `SecretID` is always empty. */
-export function encodeNode(node: Node) {
-  const { resources, reserved } = node;
-  return {
-    ...encodeNodeResources(node),
-    Attributes: node.attributes,
-    CSIControllerPlugins: {},
-    CSINodePlugins: {},
-    CgroupParent: '',
-    ComputedClass: node.computedClass,
-    CreateIndex: node.createIndex,
-    Datacenter: node.datacenter,
-    Drain: node.drain !== undefined,
-    DrainStrategy: node.drain === undefined ? null : encodeDrainStrategy(node.drain),
-    Drivers: encodeDrivers(node),
-    Events: node.events.map(encodeEvent),
-    GCVolumesOnNodeGC: node.gcVolumesOnNodeGc ?? false,
-    HTTPAddr: node.httpAddress,
-    HostNetworks: encodeHostNetworks(node),
-    HostVolumes: encodeHostVolumes(node),
-    ID: node.id,
-    IdentitySigningKeyID: '',
-    LastAllocUpdateIndex: node.lastAllocUpdateIndex ?? 0,
-    LastDrain: node.lastDrain === undefined ? null : encodeDrainRecord(node.lastDrain),
-    LastMissedHeartbeatIndex: node.lastMissedHeartbeatIndex ?? 0,
-    Links: {},
-    Meta: node.meta,
-    ModifyIndex: node.modifyIndex,
-    Name: node.name,
-    NodeClass: node.nodeClass,
-    NodeMaxAllocs: node.maxAllocs ?? 0,
-    NodePool: node.nodePool,
-    Reserved: {
-      CPU: reserved.cpuShares,
-      DiskMB: reserved.diskMb,
-      MemoryMB: reserved.memoryMb,
-    },
-    Resources: {
-      CPU: resources.cpuShares,
-      DiskMB: resources.diskMb,
-      MemoryMB: resources.memoryMb,
-    },
-    SchedulingEligibility: node.schedulingEligibility,
-    SecretID: '',
-    Status: node.status,
-    StatusDescription: node.statusDescription,
-    StatusUpdatedAt: node.statusUpdatedAt,
-    TLSEnabled: node.tlsEnabled,
-  };
-}
+export const NODE_VIEW = objectView<Node>('Node')({
+  ...COMMON,
+  Attributes: field(STRING_MAP, (node) => node.attributes),
+  CSIControllerPlugins: field(CSI_PLUGINS, () => ({})),
+  CSINodePlugins: field(CSI_PLUGINS, () => ({})),
+  CgroupParent: field(STRING, () => ''),
+  ComputedClass: field(STRING, (node) => node.computedClass),
+  DrainStrategy: field(nullable(DRAIN_STRATEGY), (node) => node.drain),
+  Events: field(arrayOf(EVENT), (node) => node.events),
+  GCVolumesOnNodeGC: field(BOOLEAN, (node) => node.gcVolumesOnNodeGc ?? false),
+  HTTPAddr: field(STRING, (node) => node.httpAddress),
+  HostNetworks: field(nullable(recordOf(HOST_NETWORK)), (node) => unlessEmpty(node.hostNetworks ?? {})),
+  IdentitySigningKeyID: field(STRING, () => ''),
+  LastAllocUpdateIndex: field(INTEGER, (node) => node.lastAllocUpdateIndex ?? 0),
+  LastMissedHeartbeatIndex: field(INTEGER, (node) => node.lastMissedHeartbeatIndex ?? 0),
+  Links: field(STRING_MAP, () => ({})),
+  Meta: field(STRING_MAP, (node) => node.meta),
+  NodeMaxAllocs: field(INTEGER, (node) => node.maxAllocs ?? 0),
+  NodeResources: field(NODE_RESOURCES, (node) => node.resources),
+  Reserved: field(LEGACY_RESOURCES, (node) => node.reserved),
+  ReservedResources: field(RESERVED_RESOURCES, (node) => node.reserved),
+  Resources: field(LEGACY_RESOURCES, (node) => node.resources),
+  SecretID: field(STRING, () => ''),
+  StatusUpdatedAt: field(UNIX_SECONDS, (node) => node.statusUpdatedAt),
+  TLSEnabled: field(BOOLEAN, (node) => node.tlsEnabled),
+});
+
+export const encodeNodeStub = NODE_STUB_VIEW.encode;
+export const encodeNode = NODE_VIEW.encode;

@@ -26,46 +26,59 @@ export class WireFields {
   }
 
   text(name: string): string {
-    const value = this.value(name);
-    if (value === undefined) return '';
-    return typeof value === 'string' ? value : this.#refuse(name, value, 'string');
+    return readString(this.value(name) ?? '', this.#path(name));
   }
 
   flag(name: string): boolean {
-    const value = this.value(name) ?? false;
-    return typeof value === 'boolean' ? value : this.#refuse(name, value, 'bool');
+    return readBool(this.value(name) ?? false, this.#path(name));
   }
 
   /** A non-negative integer, such as a table index. */
   index(name: string): number {
-    const value = this.value(name) ?? 0;
-    return typeof value === 'number' && Number.isSafeInteger(value) && value >= 0
-      ? value
-      : this.#refuse(name, value, 'uint64');
+    return readIndex(this.value(name) ?? 0, this.#path(name));
   }
 
   list<T>(name: string, decode: (item: unknown, place: string) => T): readonly T[] {
-    const value = this.value(name) ?? [];
-    if (!Array.isArray(value)) return this.#refuse(name, value, 'list');
-    const place = `${this.#type}.${name}`;
-    if (value.length > MAX_ITEMS) throw wireInvalid(`${place}: more than ${MAX_ITEMS} items`, place);
-    return value.map((item) => decode(item, place));
+    return readList(this.value(name) ?? [], this.#path(name), decode);
   }
 
   texts(name: string): readonly string[] {
-    return this.list(name, (item) => (typeof item === 'string' ? item : this.#refuse(name, item, 'string')));
+    return this.list(name, readString);
   }
 
-  /** The unconverted value; `undefined` if it is missing or `null`. */
+  /** The raw value; `undefined` if it is missing or `null`. */
   value(name: string): unknown {
     return this.#fields.get(name.toLowerCase()) ?? undefined;
   }
 
-  #refuse(name: string, value: unknown, wanted: string): never {
-    const field = `${this.#type}.${name}`;
-    throw wireInvalid(`json: cannot unmarshal ${kindOf(value)} into Go struct field ${field} of type ${wanted}`, field);
+  #path(name: string): string {
+    return `${this.#type}.${name}`;
   }
 }
+
+export function readString(value: unknown, path: string): string {
+  if (typeof value !== 'string') throw typeMismatch(path, value, 'string');
+  return value;
+}
+
+export function readBool(value: unknown, path: string): boolean {
+  if (typeof value !== 'boolean') throw typeMismatch(path, value, 'bool');
+  return value;
+}
+
+export function readIndex(value: unknown, path: string): number {
+  if (typeof value !== 'number' || !Number.isSafeInteger(value) || value < 0) throw typeMismatch(path, value, 'uint64');
+  return value;
+}
+
+export function readList<T>(value: unknown, path: string, decode: (item: unknown, path: string) => T): readonly T[] {
+  if (!Array.isArray(value)) throw typeMismatch(path, value, 'list');
+  if (value.length > MAX_ITEMS) throw wireInvalid(`${path}: more than ${MAX_ITEMS} items`, path);
+  return value.map((item) => decode(item, path));
+}
+
+const typeMismatch = (path: string, value: unknown, expected: string): SteppeError<DomainErrorDetail> =>
+  wireInvalid(`json: cannot unmarshal ${kindOf(value)} into Go struct field ${path} of type ${expected}`, path);
 
 export const wireInvalid = (message: string, field: string): SteppeError<DomainErrorDetail> =>
   new SteppeError({ code: 'WIRE_INVALID', field }, message);

@@ -1,6 +1,8 @@
-import type { Shape } from '@steppe/http/schema';
+import { ACL_POLICY_WIRE, ACL_ROLE_WIRE, ACL_TOKEN_WIRE, ONE_TIME_TOKEN_WIRE } from '@steppe/domain';
+import type { JsonSchema, ObjectSchema, Shape } from '@steppe/http/schema';
 import {
   ANYTHING,
+  called,
   FLAG,
   INTEGER,
   listOf,
@@ -9,63 +11,36 @@ import {
   oneOf,
   orNull,
   TEXT,
-  TIME,
+  withFields,
   withoutFields,
+  written,
 } from '@steppe/http/schema';
 
-const HASH: Shape = { type: ['string', 'null'], contentEncoding: 'base64' };
-const TOKEN_TYPE = oneOf('client', 'management');
+const TOKEN_TYPE = { Type: oneOf('client', 'management') };
 
 /** A token, with its secret. */
-export const ACL_TOKEN = named(
-  'ACLToken',
-  objectOf({
-    AccessorID: TEXT,
-    CreateIndex: INTEGER,
-    CreateTime: TIME,
-    ExpirationTTL: { type: 'string', description: 'A duration such as `8h0m0s`; empty for none.' },
-    ExpirationTime: orNull(TIME),
-    Global: FLAG,
-    Hash: HASH,
-    ModifyIndex: INTEGER,
-    Name: TEXT,
-    Policies: orNull(listOf(TEXT)),
-    Roles: orNull(listOf(named('ACLTokenRoleLink', objectOf({ ID: TEXT, Name: TEXT })))),
-    SecretID: TEXT,
-    Type: TOKEN_TYPE,
+export const ACL_TOKEN = written(
+  ACL_TOKEN_WIRE,
+  withFields('ACLToken', {
+    ...TOKEN_TYPE,
+    ExpirationTTL: { ...TEXT, description: 'A duration such as `8h0m0s`; empty for none.' },
   }),
 );
 
 /** A token in lists. */
-export const ACL_TOKEN_STUB = withoutFields('ACLTokenListStub', 'ExpirationTTL', 'SecretID')(ACL_TOKEN);
-
-export const ACL_TOKEN_REQUEST = named(
-  'ACLTokenRequest',
-  objectOf(
-    { Type: TOKEN_TYPE },
-    {
-      AccessorID: { type: 'string', description: 'Empty for a new token.' },
-      CreateIndex: INTEGER,
-      CreateTime: TIME,
-      ExpirationTTL: { type: ['string', 'integer'], description: 'A text such as `8h`, or nanoseconds.' },
-      ExpirationTime: orNull(TIME),
-      Global: FLAG,
-      Hash: HASH,
-      ModifyIndex: INTEGER,
-      Name: TEXT,
-      Policies: orNull(listOf(TEXT)),
-      Roles: orNull(listOf(objectOf({}, { ID: TEXT, Name: TEXT }))),
-      SecretID: { type: 'string', description: 'Only for a token that is imported.' },
-    },
-  ),
+export const ACL_TOKEN_STUB = written(ACL_TOKEN_WIRE, (schema) =>
+  withFields('ACLTokenListStub', TOKEN_TYPE)(withoutFields('', 'ExpirationTTL', 'SecretID')(schema)),
 );
 
-export const ONE_TIME_TOKEN = named(
-  'OneTimeToken',
-  objectOf({ AccessorID: TEXT, CreateIndex: INTEGER, ExpiresAt: TIME, ModifyIndex: INTEGER, OneTimeSecretID: TEXT }),
+export const ACL_TOKEN_REQUEST = written(ACL_TOKEN_WIRE, (schema) =>
+  withFields('ACLTokenRequest', TOKEN_TYPE, {
+    AccessorID: { ...TEXT, description: 'Empty for a new token.' },
+    ExpirationTTL: { type: ['string', 'integer'], description: 'A text such as `8h`, or nanoseconds.' },
+    SecretID: { ...TEXT, description: 'Only for a token that is imported.' },
+  })(partial(schema)),
 );
 
-const JOB_ACL = named('JobACL', objectOf({ Group: TEXT, JobID: TEXT, Namespace: TEXT, Task: TEXT }));
+export const ONE_TIME_TOKEN = written(ONE_TIME_TOKEN_WIRE);
 
 const LEVEL = orNull(objectOf({ Policy: TEXT }));
 const CAPABILITIES = { Capabilities: orNull(listOf(TEXT)), Policy: TEXT };
@@ -99,66 +74,35 @@ const RULES = named(
   }),
 );
 
-export const ACL_POLICY = named(
-  'ACLPolicy',
-  objectOf({
-    CreateIndex: INTEGER,
-    Description: TEXT,
-    Hash: HASH,
-    JobACL: orNull(JOB_ACL),
-    ModifyIndex: INTEGER,
-    Name: TEXT,
-    Rules: TEXT,
-    RulesJSON: orNull(RULES),
-  }),
-);
+export const ACL_POLICY = written(ACL_POLICY_WIRE, withFields('ACLPolicy', { RulesJSON: orNull(RULES) }));
 
 /** A policy in lists. */
-export const ACL_POLICY_STUB = withoutFields('ACLPolicyListStub', 'Rules', 'RulesJSON')(ACL_POLICY);
+export const ACL_POLICY_STUB = written(ACL_POLICY_WIRE, withoutFields('ACLPolicyListStub', 'Rules'));
 
-export const ACL_POLICY_REQUEST = named(
-  'ACLPolicyRequest',
-  objectOf(
-    { Name: TEXT },
-    {
-      CreateIndex: INTEGER,
-      Description: TEXT,
-      Hash: HASH,
-      JobACL: orNull(objectOf({}, { Group: TEXT, JobID: TEXT, Namespace: TEXT, Task: TEXT })),
-      ModifyIndex: INTEGER,
-      Rules: { type: 'string', description: 'HCL or JSON.' },
-    },
-  ),
+export const ACL_POLICY_REQUEST = written(ACL_POLICY_WIRE, (schema) =>
+  withFields('ACLPolicyRequest', { Name: TEXT }, { Rules: { ...TEXT, description: 'HCL or JSON.' } })(partial(schema)),
 );
 
-const POLICY_LINKS = listOf(named('ACLRolePolicyLink', objectOf({ Name: TEXT })));
+export const ACL_ROLE = written(ACL_ROLE_WIRE);
 
-export const ACL_ROLE = named(
-  'ACLRole',
-  objectOf({
-    CreateIndex: INTEGER,
-    Description: TEXT,
-    Hash: HASH,
-    ID: TEXT,
-    ModifyIndex: INTEGER,
-    Name: TEXT,
-    Policies: orNull(POLICY_LINKS),
-  }),
-);
+export const ACL_ROLE_REQUEST = written(ACL_ROLE_WIRE, (schema) => {
+  // A role needs a policy, so the list cannot be `null`.
+  const Policies = { ...(schema.properties['Policies'] as JsonSchema), type: 'array' };
+  const ID = { ...TEXT, description: 'Empty for a new role.' };
+  return withFields('ACLRoleRequest', { Policies }, { ID })(called('', 'Name')(schema));
+});
 
-export const ACL_ROLE_REQUEST = named(
-  'ACLRoleRequest',
-  objectOf(
-    { Name: TEXT, Policies: POLICY_LINKS },
-    {
-      CreateIndex: INTEGER,
-      Description: TEXT,
-      Hash: HASH,
-      ID: { type: 'string', description: 'Empty for a new role.' },
-      ModifyIndex: INTEGER,
-    },
-  ),
-);
+/** Makes all fields optional, also those of nested objects. */
+function partial({ properties }: ObjectSchema): ObjectSchema {
+  const entries = Object.entries(properties).map(([name, shape]) => [name, partialShape(shape)] as const);
+  return objectOf({}, Object.fromEntries(entries));
+}
+
+function partialShape(shape: Shape): Shape {
+  if ('wire' in shape) return { ...shape, change: partial };
+  if (shape.items !== undefined) return { ...shape, items: partialShape(shape.items) };
+  return shape.anyOf === undefined ? shape : { ...shape, anyOf: shape.anyOf.map(partialShape) };
+}
 
 export const EXPLAIN_REQUEST = named(
   'ACLExplainRequest',

@@ -14,8 +14,11 @@ export const nodeStubOptions = (query: Query): NodeStubOptions => ({
 });
 
 /** Encodes a node for lists. */
-export const nodeStub = (node: Node, { os, resources }: NodeStubOptions) => ({
-  ...encodeNodeStub(node),
-  ...(resources ? encodeNodeResources(node) : {}),
-  ...(os ? { Attributes: { 'os.name': node.attributes['os.name'] ?? '' } } : {}),
-});
+export function nodeStub(node: Node, { os, resources }: NodeStubOptions): object {
+  // The stub is a new object, so it need not be copied.
+  return Object.assign(
+    encodeNodeStub(node),
+    resources ? encodeNodeResources(node) : undefined,
+    os ? { Attributes: { 'os.name': node.attributes['os.name'] ?? '' } } : undefined,
+  );
+}
