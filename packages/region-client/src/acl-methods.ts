@@ -5,26 +5,26 @@ import * as v from 'valibot';
 /** Servers are included because they may have a client role. */
 const callers = ['server', 'client'] as const;
 
-/** The secret in question; empty for the anonymous caller. */
+/** The secret to resolve; empty for the anonymous caller. */
 interface OfSecret {
   readonly secretId: string;
 }
 
-/** Maximum number of names in one request; far above what a token has. */
+/** Maximum number of names in one request; far more than any token has. */
 const MAX_NAMES = 1_024;
 
 const secretId = v.pipe(v.string(), v.maxLength(64 * 1_024));
-// Stops at the first issue, because a message can contain a million.
+// Stops at the first invalid name, because a message can contain a million.
 const names = v.config(v.pipe(v.array(v.pipe(v.string(), v.maxLength(1_024))), v.maxLength(MAX_NAMES)), {
   abortEarly: true,
 });
 
-/** The holder of a secret: a token as the API shows it, without its secret; `null` if it is no token. */
+/** Resolves a secret to its token, in API form and without the secret; `null` if there is none. */
 export const AclWhoAmI = defineRpcMethod<OfSecret, { readonly token: unknown }>('ACL.WhoAmI', {
   callers,
   schema: v.object({ secretId }),
 });
-/** The task that holds a signed token, and the policies that apply to it. */
+/** The workload that a signed token identifies, and the policies attached to it. */
 export const AclWorkload = defineRpcMethod<
   OfSecret,
   { readonly workload: WorkloadIdentity; readonly policies: readonly unknown[] }

@@ -6,7 +6,7 @@ import type { JSONWebKeySet, JWTVerifyGetKey } from 'jose';
 import { createLocalJWKSet, errors, jwtVerify } from 'jose';
 
 interface PublishedKeysDeps {
-  /** Reads the text of `/.well-known/jwks.json`. */
+  /** Fetches the body of `/.well-known/jwks.json`. */
   readonly fetchKeys: () => Promise<string>;
   readonly clock: Clock;
 }
@@ -17,7 +17,7 @@ export const CLOCK_LEEWAY_MS = 60_000;
 /** A removed key is accepted for at most this long while servers can be reached, milliseconds. */
 const MAX_AGE_MS = 60_000;
 
-/** Verifies the tokens of tasks with the public keys of the region, on an agent that has no copy of the state. */
+/** Verifies workload identities with the region's public keys, on an agent that has no copy of the state. */
 export class PublishedKeys {
   readonly #deps: PublishedKeysDeps;
   #known: { readonly keys: JWTVerifyGetKey; readonly atMs: number } | undefined;
@@ -39,7 +39,7 @@ export class PublishedKeys {
       throw error instanceof errors.JOSEError ? signedTokenInvalid(errorMessage(error)) : error;
     });
     const id = payload['nomad_allocation_id'];
-    if (typeof id !== 'string') throw signedTokenInvalid('invalid claims: this is not the token of a task');
+    if (typeof id !== 'string') throw signedTokenInvalid('invalid claims: not a workload identity');
     return id;
   }
 
@@ -63,7 +63,7 @@ export class PublishedKeys {
     const { fetchKeys, clock } = this.#deps;
     this.#loading ??= fetchKeys()
       .then((text) => {
-        // The library validates the set.
+        // `jose` validates the key set.
         const keys = createLocalJWKSet(JSON.parse(text) as JSONWebKeySet);
         this.#known = { keys, atMs: clock.monotonic() };
         return keys;

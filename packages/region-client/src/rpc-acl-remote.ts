@@ -11,10 +11,10 @@ export interface RpcAclRemoteDeps {
   readonly servers: () => readonly string[];
 }
 
-/** Keeps a request from hanging on a server that does not answer. */
+/** Keeps a request from hanging on an unresponsive server. */
 const TIMEOUT_MS = 5_000;
 
-/** Asks the servers that a client agent knows, one by one until one answers. */
+/** Tries the servers that a client agent knows in order, until one responds. */
 export class RpcAclRemote implements AclRemote {
   readonly #deps: RpcAclRemoteDeps;
 

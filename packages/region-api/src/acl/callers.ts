@@ -18,7 +18,7 @@ export async function knownCaller(request: ApiRequest): Promise<ResolvedCaller> 
  * Nomad: routes that read tokens report an invalid credential as a server error with the reason; an unknown one is
  * denied.
  */
-export async function lookedUpCaller(request: ApiRequest): Promise<ResolvedCaller> {
+export async function tokenLookupCaller(request: ApiRequest): Promise<ResolvedCaller> {
   try {
     return await request.caller();
   } catch (error) {

@@ -17,9 +17,9 @@ interface ExplainHandlerDeps {
 type Fields = ReadonlyMap<string, unknown>;
 
 /** The checks of a request. */
-interface Asked {
+interface RequestedChecks {
   readonly checks: readonly AclCheck[];
-  /** Checks that depend on the object of the request, in words. */
+  /** Describes the checks that the route's handler makes, which depend on the requested object. */
   readonly later?: string | undefined;
 }
 
@@ -40,7 +40,7 @@ export class ExplainHandler {
   async handle(request: ApiRequest): Promise<Reply> {
     const fields = decodeJsonObject(await request.body());
     const { accessorId } = await request.caller();
-    if (!isAbout(accessorId, fields)) await request.demand('Mgmt');
+    if (!isOwnToken(accessorId, fields)) await request.demand('Mgmt');
     return this.#explain(fields);
   }
 
@@ -66,16 +66,16 @@ export class ExplainHandler {
   }
 
   /** The checks of the given route, or the given check. */
-  #checksOf(fields: Fields): Asked {
-    const check = text(fields, 'Check');
-    const path = text(fields, 'Path');
+  #checksOf(fields: Fields): RequestedChecks {
+    const check = stringField(fields, 'Check');
+    const path = stringField(fields, 'Path');
     if ((check === '') === (path === '')) throw invalid('either Check or Path must be given');
     if (check !== '') {
       const args = fields.get('args') ?? [];
       if (!Array.isArray(args)) throw invalid(`Args must be a list, got ${JSON.stringify(args)}`);
       return { checks: [parseCheck(check, args)] };
     }
-    const method = text(fields, 'Method').toUpperCase() || 'GET';
+    const method = stringField(fields, 'Method').toUpperCase() || 'GET';
     const match = this.#deps.mounted.match(path.replace(/\?.*/s, ''));
     const entry = match?.entry;
     const route = entry?.any ?? entry?.byMethod.get(method);
@@ -97,10 +97,10 @@ export class ExplainHandler {
 }
 
 /** Whether a caller asks only about its own permissions. Without a subject, a request is about anonymous callers. */
-const isAbout = (accessorId: string, fields: Fields): boolean =>
-  text(fields, 'Role') === '' &&
+const isOwnToken = (accessorId: string, fields: Fields): boolean =>
+  stringField(fields, 'Role') === '' &&
   fields.get('policies') === undefined &&
-  (text(fields, 'Token').toLowerCase() || 'anonymous') === accessorId;
+  (stringField(fields, 'Token').toLowerCase() || 'anonymous') === accessorId;
 
 function explanationOf(subject: Subject, check: AclCheck): Explanation {
   if (!subject.isManagement) return explain(subject.policies, check);
@@ -116,23 +116,23 @@ function explanationOf(subject: Subject, check: AclCheck): Explanation {
 }
 
 function subjectOf(fields: Fields, reader: StateReader): Subject {
-  const [token, role, policies] = [text(fields, 'Token'), text(fields, 'Role'), fields.get('policies')];
+  const [token, role, policies] = [stringField(fields, 'Token'), stringField(fields, 'Role'), fields.get('policies')];
   const given = [token !== '', role !== '', policies !== undefined].filter(Boolean).length;
   if (given > 1) throw invalid('only one of Token, Role and Policies may be given');
-  if (token !== '') return ofToken(token, reader);
+  if (token !== '') return tokenSubject(token, reader);
   if (role !== '') {
     const known = reader.get(ACL_ROLES, role) ?? roleByName(reader, role);
-    if (known === undefined) throw invalid(`there is no role ${role}`);
+    if (known === undefined) throw invalid(`role ${role} not found`);
     return { isManagement: false, policies: storedPolicies(known.policies, reader) };
   }
   // Without a subject, the anonymous caller is used.
   if (policies === undefined) return { isManagement: false, policies: storedPolicies(['anonymous'], reader) };
-  return { isManagement: false, policies: givenPolicies(policies) };
+  return { isManagement: false, policies: inlinePolicies(policies) };
 }
 
-function ofToken(accessorId: string, reader: StateReader): Subject {
+function tokenSubject(accessorId: string, reader: StateReader): Subject {
   const token = reader.get(ACL_TOKENS, accessorId.toLowerCase());
-  if (token === undefined) throw invalid(`there is no token with the accessor ${accessorId}`);
+  if (token === undefined) throw invalid(`token with accessor ${accessorId} not found`);
   const ofRoles = token.roles.flatMap(({ id }) => reader.get(ACL_ROLES, id)?.policies ?? []);
   return {
     isManagement: token.type === 'management',
@@ -148,10 +148,10 @@ function storedPolicies(names: readonly string[], reader: StateReader): readonly
   });
 }
 
-/** Policies given as text, named by their position. */
-function givenPolicies(value: unknown): readonly NamedPolicy[] {
+/** Inline policies, named by their position. */
+function inlinePolicies(value: unknown): readonly NamedPolicy[] {
   if (!Array.isArray(value) || !value.every((rules) => typeof rules === 'string')) {
-    throw invalid('Policies must be a list of policy texts');
+    throw invalid('Policies must be a list of strings');
   }
   return value.map((rules, index) => ({ name: `${index}`, rules }));
 }
@@ -163,7 +163,7 @@ const encodeReference = ({ policy, line, column, block }: RuleReference) => ({
   Policy: policy,
 });
 
-function text(fields: Fields, name: string): string {
+function stringField(fields: Fields, name: string): string {
   const value = fields.get(name.toLowerCase()) ?? '';
   if (typeof value === 'string') return value;
   throw invalid(`${name} must be a string, got ${JSON.stringify(value)}`);

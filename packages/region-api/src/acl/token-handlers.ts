@@ -16,7 +16,7 @@ import type { StateStore } from '@steppe/state';
 import { ACL_TOKENS, creationOrder, readList } from '@steppe/state';
 import { readHeaders } from '../shared/read-headers.js';
 import { blockingReadOptions, listQuery } from '../shared/read-options.js';
-import { knownCaller, lookedUpCaller } from './callers.js';
+import { knownCaller, tokenLookupCaller } from './callers.js';
 import { aclError } from './errors.js';
 import type { tokenContracts } from './token-contract.js';
 import { writeHeaders } from './write-headers.js';
@@ -64,7 +64,7 @@ export class TokenHandlers implements RouteHandlers<ReturnType<typeof tokenContr
 
   async readToken(request: ApiRequest): Promise<Reply> {
     const accessor = accessorOf(request);
-    const caller = await lookedUpCaller(request);
+    const caller = await tokenLookupCaller(request);
     if (accessor.length !== UUID_LENGTH) throw aclError('ACL_TOKEN_LOOKUP_FAILED', MALFORMED_ID);
     const key = { table: ACL_TOKENS, key: accessor };
     const read = await this.#deps.reads.read(key, blockingReadOptions(request), (snapshot) => ({
@@ -81,7 +81,7 @@ export class TokenHandlers implements RouteHandlers<ReturnType<typeof tokenContr
   }
 
   async readOwnToken(request: ApiRequest): Promise<Reply> {
-    const { token } = await lookedUpCaller(request);
+    const { token } = await tokenLookupCaller(request);
     if (token === undefined) throw aclError('ACL_TOKEN_UNKNOWN');
     const read = await this.#deps.reads.read({ table: ACL_TOKENS }, blockingReadOptions(request), (snapshot) => ({
       index: token.modifyIndex,

@@ -13,7 +13,7 @@ const EMPTY_LIST = {
   answeredBy: LEADER_OF_REGION,
 } as const;
 
-/** Parts of Nomad's ACL system that Steppe lacks. Their lists are empty, and all else is a clear error, not a 404. */
+/** Parts of Nomad's ACL system that Steppe lacks. Lists are empty; other requests get a clear error, not a 404. */
 export function unsupportedContracts(config: AgentConfig) {
   const unsupported = (path: string, feature: string, methods: readonly HttpMethod[] = ['GET', ...WRITES]) =>
     failingAclRoute(config, { path, methods, summary: `Not supported: ${feature}.` }, () =>

@@ -5,7 +5,7 @@ import { NODES, readList } from '@steppe/state';
 import type { NodePage } from '../shared/cluster-view.js';
 import { listKey } from '../shared/list-key.js';
 
-/** Number of pages to remember. */
+/** Maximum number of cached pages. */
 const MAX_PAGES = 100;
 
 /** Reads pages of the node list. Returns the same object for the same query until a node changes. */
@@ -35,5 +35,5 @@ function nodeFields(node: Node): object {
   return fields;
 }
 
-/** Nodes never change, but every change of a node replaces it. */
+/** Node objects are immutable, so entries never go stale. */
 const FIELDS = new WeakMap<Node, object>();

@@ -53,11 +53,11 @@ function decodeDeadline(value: unknown): number {
 
 function decodeMeta(value: unknown): Readonly<Record<string, string>> {
   const entries = value !== null && typeof value === 'object' && !Array.isArray(value) ? Object.entries(value) : [];
-  const isText = (entry: readonly [string, unknown]): entry is [string, string] => typeof entry[1] === 'string';
-  if (typeof value !== 'object' || Array.isArray(value) || !entries.every(isText)) {
-    throw invalid(`Meta must be an object of texts, got ${JSON.stringify(value)}`);
+  const isString = (entry: readonly [string, unknown]): entry is [string, string] => typeof entry[1] === 'string';
+  if (typeof value !== 'object' || Array.isArray(value) || !entries.every(isString)) {
+    throw invalid(`Meta must be a map of strings, got ${JSON.stringify(value)}`);
   }
-  return Object.fromEntries(entries.filter(isText));
+  return Object.fromEntries(entries.filter(isString));
 }
 
 function flag(fields: Fields, name: string): boolean {

@@ -67,7 +67,7 @@ export class RootKeyHandlers implements HandlersOf<typeof ROOT_KEYS_API> {
 const publicKey = ({ id, algorithm, publicKey: key }: SigningKey) => ({ ...key, alg: algorithm, kid: id, use: 'sig' });
 
 const meta = ({ id, state, createTimeMs, publishTimeMs = 0, createIndex, modifyIndex }: SigningKey) => ({
-  // Nomad names only the algorithm for variables.
+  // Nomad reports only the algorithm that encrypts variables.
   Algorithm: 'aes256-gcm',
   CreateIndex: createIndex,
   CreateTime: createTimeMs * 1_000_000,

@@ -1,6 +1,6 @@
 import { INTEGER, listOf, named, objectOf, oneOf, TEXT, UNIX_TIME } from '@steppe/http/schema';
 
-/** Public keys as other programs read them. */
+/** The public keys as a JWK Set. */
 export const PUBLIC_KEYS = named(
   'JSONWebKeySet',
   objectOf({
@@ -19,7 +19,7 @@ export const OIDC_CONFIGURATION = named(
   }),
 );
 
-/** A root key without its secret parts. */
+/** The metadata of a root key. */
 export const ROOT_KEY = named(
   'RootKeyMeta',
   objectOf({

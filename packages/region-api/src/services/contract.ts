@@ -4,7 +4,7 @@ import { defineResource } from '../resource.js';
 import { SERVICE_ERRORS, serviceError } from './errors.js';
 import { SERVICE, SERVICE_NAMES } from './schemas.js';
 
-/** Every task may read the services of a namespace that it names. */
+/** A workload may read the services of any namespace that it requests by name. */
 const READ = decidedLater(
   'Svc(namespace, whether the caller is a task), with * of each namespace NsOp(name, read-job)',
 );

@@ -45,8 +45,8 @@ export class ServiceHandlers implements HandlersOf<typeof SERVICES_API> {
 
   async read(request: ApiRequest): Promise<Reply> {
     const { common, query } = request;
-    const [serviceName = ''] = partsOf(request, 1);
-    const choice = choiceOf(query.get('choose'));
+    const [serviceName = ''] = segmentsOf(request, 1);
+    const choice = parseChoose(query.get('choose'));
     const isVisible = await visibleServices(request);
     const namespace = namespaceOf(query);
     const read =
@@ -63,7 +63,7 @@ export class ServiceHandlers implements HandlersOf<typeof SERVICES_API> {
   }
 
   async delete(request: ApiRequest): Promise<Reply> {
-    const [, id = ''] = partsOf(request, 2);
+    const [, id = ''] = segmentsOf(request, 2);
     if (id === '') throw serviceError('SERVICE_ID_MISSING');
     const instance = { id, namespace: namespaceOf(request.query) };
     const { index } = await this.#deps.state.transact((tx) => {
@@ -73,11 +73,11 @@ export class ServiceHandlers implements HandlersOf<typeof SERVICES_API> {
   }
 }
 
-/** Splits the path after `/v1/service/`. @throws SERVICE_PATH_INVALID if it has more parts */
-function partsOf({ path }: ApiRequest, most: number): readonly string[] {
-  const parts = (path['path'] ?? '').split('/');
-  if (parts.length > most) throw serviceError('SERVICE_PATH_INVALID');
-  return parts;
+/** Splits the path after `/v1/service/`. @throws SERVICE_PATH_INVALID if it has too many segments */
+function segmentsOf({ path }: ApiRequest, maxSegments: number): readonly string[] {
+  const segments = (path['path'] ?? '').split('/');
+  if (segments.length > maxSegments) throw serviceError('SERVICE_PATH_INVALID');
+  return segments;
 }
 
 /** Nomad: these lists are never older than index 1. */
@@ -87,7 +87,7 @@ const headersOf = (read: StateRead<unknown>, nextToken?: string) =>
 /** Returns in which namespaces the caller may see services. @throws PERMISSION_DENIED for a single one */
 async function visibleServices(request: ApiRequest): Promise<(namespace: string) => boolean> {
   const named = namespaceOf(request.query);
-  // Nomad: a task sees the services of a namespace that it names, but needs a policy to discover namespaces.
+  // Nomad: a workload can read a namespace by name, but needs a policy to discover namespaces.
   if (named === '*') return visibleNamespaces(request, 'read-job');
   const isWorkload = (await request.caller()).workload !== undefined;
   await request.demand({ check: 'Svc', namespace: named, isWorkload } satisfies AclCheck);
@@ -95,9 +95,9 @@ async function visibleServices(request: ApiRequest): Promise<(namespace: string)
 }
 
 /** Reads `<number>|<key>`; `undefined` if the parameter is missing. @throws SERVICE_CHOICE_INVALID */
-function choiceOf(text: string): { readonly count: number; readonly key: string } | undefined {
-  if (text === '') return undefined;
-  const [, count = '', key = ''] = /^(\d{1,9})\|(.+)$/s.exec(text) ?? [];
+function parseChoose(value: string): { readonly count: number; readonly key: string } | undefined {
+  if (value === '') return undefined;
+  const [, count = '', key = ''] = /^(\d{1,9})\|(.+)$/s.exec(value) ?? [];
   if (key === '') throw serviceError('SERVICE_CHOICE_INVALID');
   return { count: Number(count), key };
 }

@@ -64,12 +64,12 @@ export class VolumeHandlers implements HandlersOf<typeof VOLUMES_API> {
     const isVisible = await visibleNamespaces(request, READ_CAPABILITY);
     const read = await readTables(this.#deps.reads, request, [VOLUME_CLAIMS]);
     const [jobId, taskGroup, volumeName] = ['job_id', 'task_group', 'volume_name'].map((name) => query.get(name));
-    const isAsked = (asked: string | undefined, value: string): boolean => !asked || asked === value;
+    const matches = (filter: string | undefined, value: string): boolean => !filter || filter === value;
     const claims = read.value
       .rows(VOLUME_CLAIMS)
       .filter(({ id, namespace }) => isVisible(namespace) && id.startsWith(common.prefix))
-      .filter((claim) => isAsked(jobId, claim.jobId) && isAsked(taskGroup, claim.taskGroup))
-      .filter((claim) => isAsked(volumeName, claim.volumeName));
+      .filter((claim) => matches(jobId, claim.jobId) && matches(taskGroup, claim.taskGroup))
+      .filter((claim) => matches(volumeName, claim.volumeName));
     return json(
       claims.map((claim) => VOLUME_CLAIM_WIRE.encode(claim)),
       readHeaders({ ...read, index: Math.max(1, read.index) }),
@@ -124,7 +124,7 @@ export class VolumeHandlers implements HandlersOf<typeof VOLUMES_API> {
 
 const indexHeader = (index: number) => ({ 'X-Nomad-Index': `${index}` });
 
-/** Definitions of volumes are only shown one by one. */
+/** Lists omit the specification of a volume. */
 function stubOf(volume: DynamicVolume) {
   const { Constraints: _, Parameters: __, RequestedCapabilities: ___, ...stub } = DYNAMIC_VOLUME_WIRE.encode(volume);
   return stub;

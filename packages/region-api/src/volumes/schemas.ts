@@ -21,7 +21,7 @@ export const VOLUME_STUB = written(DYNAMIC_VOLUME_WIRE, (schema) =>
   withFields('HostVolumeStub', STATE)(withoutFields('', 'Constraints', 'Parameters', 'RequestedCapabilities')(schema)),
 );
 
-/** A volume; only reads of a single one name its allocations. */
+/** A volume; `Allocations` is present only when a single one is read. */
 export const VOLUME = written(
   DYNAMIC_VOLUME_WIRE,
   withFields('HostVolume', STATE, { Allocations: listOf(ALLOCATION_STUB) }),

@@ -20,7 +20,7 @@ export interface AclBootstrapDeps {
   readonly logger: Logger;
 }
 
-/** Far above the length of any index in a reset file. */
+/** Far longer than any index in a reset file. */
 const MAX_RESET_FILE_BYTES = 4_096;
 
 /**
@@ -60,7 +60,7 @@ export class AclBootstrap {
     try {
       return parseResetIndex(decodeAsciiText(readFileSync(resetFile).subarray(0, MAX_RESET_FILE_BYTES)));
     } catch {
-      // No file is the normal case.
+      // Normally the file does not exist.
       return 0;
     }
   }

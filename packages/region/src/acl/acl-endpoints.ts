@@ -10,7 +10,7 @@ import { regionError } from '../errors.js';
 import { ownPolicyNames, ownRoleIds } from './own-rights.js';
 import { attachablePolicies, policyNamed } from './stored-policies.js';
 
-/** Answers client agents that ask about secrets presented to them. Any server answers, from its copy of the state. */
+/** Resolves tokens, policies and roles for client agents. Any server can respond, from its copy of the state. */
 export class AclEndpoints implements RpcContribution {
   readonly endpoints: readonly RpcEndpoint[];
 
@@ -20,7 +20,7 @@ export class AclEndpoints implements RpcContribution {
     this.endpoints = [
       rpcEndpoint(AclWhoAmI, async ({ secretId }) => {
         const { token } = await callerOf(secretId);
-        // The caller either has the secret, or must not learn it.
+        // The caller either already has the secret or must not learn it.
         return { token: token === undefined ? null : encodeAclToken({ ...token, secretId: new Secret('') }) };
       }),
       rpcEndpoint(AclWorkload, async ({ secretId }) => {

@@ -17,7 +17,7 @@ export function isSecretTaken(reader: StateReader, secret: Secret): boolean {
   return token !== undefined || node !== undefined;
 }
 
-/** Adds the role names to a token; deleted roles are left out. */
+/** Adds the role names to a token; deleted roles are omitted. */
 export function withRoleNames(reader: StateReader, token: AclToken): AclToken {
   if (token.roles.length === 0) return token;
   const roles = token.roles.flatMap(({ id }) => {

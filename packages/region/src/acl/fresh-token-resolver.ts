@@ -31,11 +31,11 @@ export class FreshTokenResolver implements TokenResolver {
       return resolver.resolve(secret);
     } catch (error) {
       if (leadership.isLeader || !isSteppeError(error, 'ACL_PERMISSION_DENIED')) throw error;
-      return this.#again(secret, error);
+      return this.#retryAfterCatchUp(secret, error);
     }
   }
 
-  async #again(secret: Secret | undefined, refusal: unknown): Promise<ResolvedCaller> {
+  async #retryAfterCatchUp(secret: Secret | undefined, denial: unknown): Promise<ResolvedCaller> {
     const { state } = this.#deps;
     this.#catchingUp ??= state.catchUp().finally(() => {
       this.#catchingUp = undefined;
@@ -43,8 +43,8 @@ export class FreshTokenResolver implements TokenResolver {
     try {
       await this.#catchingUp;
     } catch (error) {
-      // Without any state, every token is unknown. Otherwise the first refusal stands.
-      throw state.snapshot().index <= EMPTY_INDEX ? error : refusal;
+      // Without any state, every token is unknown. Otherwise the original denial stands.
+      throw state.snapshot().index <= EMPTY_INDEX ? error : denial;
     }
     return this.#deps.resolver.resolve(secret);
   }

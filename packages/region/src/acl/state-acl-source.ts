@@ -4,7 +4,7 @@ import type { StateStore } from '@steppe/state';
 import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS } from '@steppe/state';
 import { attachablePolicies, policyNamed } from './stored-policies.js';
 
-/** Looks up secrets and rights in this server's current copy of the state. */
+/** Looks up tokens, roles and policies in this server's copy of the state. */
 export class StateAclSource implements AclSource {
   readonly #state: StateStore;
 
@@ -35,14 +35,14 @@ export class StateAclSource implements AclSource {
   }
 
   /**
-   * Differs from Nomad: the secret of a node is no token. Every client agent chooses its own, and would otherwise read
+   * Differs from Nomad: a node secret is not a token. Every client agent chooses its own, and could otherwise read
    * all nodes and the logs and settings of all agents.
    */
   nodeBySecret(_digest: string): NodeIdentity | undefined {
     return undefined;
   }
 
-  /** Servers authenticate each other in calls between them, so the leader needs no secret. */
+  /** Servers authenticate each other at the RPC layer, so the leader needs no token. */
   leaderSecret(): undefined {
     return undefined;
   }

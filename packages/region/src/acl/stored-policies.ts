@@ -3,11 +3,11 @@ import type { StateReader } from '@steppe/state';
 import { ACL_POLICIES, UNREADABLE_POLICY } from '@steppe/state';
 import { rowUnreadable, unreadableIn } from '../unreadable/unreadable-rows.js';
 
-/** Looks up a policy of a token or role, including the one that an unreadable role names. */
+/** Looks up a policy of a token or role, including the placeholder that an unreadable role refers to. */
 export const policyNamed = (reader: StateReader, name: string): AclPolicy | undefined =>
   name === UNREADABLE_POLICY.name ? UNREADABLE_POLICY : reader.get(ACL_POLICIES, name);
 
-/** All policies, to find those of a task. @throws ROW_UNREADABLE if an unreadable one could be attached to any job */
+/** All policies, to find those attached to a workload. @throws ROW_UNREADABLE if an unreadable one might be */
 export function attachablePolicies(reader: StateReader): readonly AclPolicy[] {
   for (const { table, key, value } of unreadableIn(reader, ACL_POLICIES)) {
     const isKnown = value.includes('"JobACL":null') || reader.get(ACL_POLICIES, key)?.jobAcl !== undefined;

@@ -22,7 +22,7 @@ export function availableFromMs(allocation: Allocation, group: TaskGroup | undef
   const { healthCheck, minHealthyTimeMs, healthyDeadlineMs } = rulesOf(allocation, group);
   const stableMs = runningSinceMs(allocation) + minHealthyTimeMs;
   if (deploymentStatus?.healthy === false) return stableMs;
-  // Health may never arrive: early releases report none, and with `manual` it is up to the operator.
+  // Health may never be reported: early releases report none, and with `manual` it is up to the operator.
   const overdueMs = Math.max(stableMs, createTimeMs + healthyDeadlineMs) + REPORT_GRACE_MS;
   if (healthCheck !== 'task_states' && hasChecks(group)) return overdueMs;
   return Math.min(overdueMs, modifyTimeMs + minHealthyTimeMs + REPORT_GRACE_MS);
@@ -39,7 +39,7 @@ function hasChecks(group: TaskGroup | undefined): boolean {
   return owners.some(({ services }) => services.some(({ checks }) => checks.length > 0));
 }
 
-/** The last start of a task, clamped to times of the servers because the node's clock may be wrong. */
+/** The last start of a task, clamped to server timestamps because the node's clock may be wrong. */
 function runningSinceMs({ taskStates, createTimeMs, modifyTimeMs }: Allocation): number {
   const starts = Object.values(taskStates).map(({ state, startedAtMs }) =>
     state === 'pending' && startedAtMs > 0 ? modifyTimeMs : startedAtMs,

@@ -39,7 +39,7 @@ interface Reported {
   readonly epoch: string | undefined;
 }
 
-/** Reports that arrive within this time are written together, milliseconds. */
+/** Reports that arrive within this window are written as one batch, milliseconds. */
 const WINDOW_MS = 50;
 const STATUSES: readonly string[] = ['pending', 'running', 'complete', 'failed', 'unknown'] satisfies ClientStatus[];
 const DEFAULT_PRIORITY = 50;
@@ -57,7 +57,7 @@ export class AllocReports {
 
   /**
    * Resolves when the reports are stored.
-   * @param epoch - of the state that the node follows; an end that an earlier state has ordered must not reach this one
+   * @param epoch - of the node's view of the state; a stop ordered before a restore must not affect the restored state
    * @throws ALLOC_REPORT_INVALID, EPOCH_MISMATCH, NODE_SECRET_MISMATCH, and what a transaction throws
    */
   report(node: NodeCredentials, reports: readonly AllocReport[], epoch?: string): Promise<void> {
@@ -101,7 +101,7 @@ export class AllocReports {
       } catch (error) {
         const [only] = part;
         if (part.length > 1 || only === undefined || !isSteppeError(error, 'STATE_TRANSACTION_TOO_LARGE')) throw error;
-        // One oversized report must not fail those of other nodes and jobs that are written with it.
+        // One oversized report must not fail the other reports in its batch.
         const { id, clientStatus, clientDescription, health } = only.report;
         logger?.warn('storing only the status of an allocation', { alloc_id: id, error: errorMessage(error) });
         const report = { id, clientStatus, clientDescription, taskStates: {}, ...(health && { health }) };
@@ -160,8 +160,8 @@ function reportedAllocation(before: Allocation, report: AllocReport, nowMs: numb
 }
 
 /**
- * The health of an allocation, if its node reports it for the first time. Each deployment has one verdict, and what was
- * decided for an earlier one does not count.
+ * The health of an allocation, if its node reports it for the first time. Health is decided once per deployment, and a
+ * result for an earlier deployment is ignored.
  */
 function newHealth(
   { deploymentStatus, deploymentId }: Allocation,
@@ -170,11 +170,11 @@ function newHealth(
   if (health === undefined || deploymentStatus?.healthy !== undefined) return undefined;
   if (health.deploymentId !== undefined && health.deploymentId !== deploymentId) return undefined;
   const canary = deploymentStatus?.canary ?? false;
-  // The index becomes that of the write.
+  // The index is set by the write.
   return { deploymentStatus: { healthy: health.isHealthy, timestampMs: health.atMs, canary, modifyIndex: 0 } };
 }
 
-/** Counts new health in the allocation's deployment, even if that has ended. */
+/** Adds a new health result to the counts of the allocation's deployment, even if that has finished. */
 function countHealth(tx: StateTransaction, before: Allocation, after: Allocation, nowMs: number): void {
   const deployment = after.deploymentId === '' ? undefined : tx.get(DEPLOYMENTS, after.deploymentId);
   if (deployment === undefined) return;

@@ -13,7 +13,7 @@ import { awaitIndex } from '@steppe/scheduler';
 import type { StateStore } from '@steppe/state';
 import { ALLOCATIONS, NODES } from '@steppe/state';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
-import { demandFor } from './disk-needs.js';
+import { diskDemandOf } from './disk-needs.js';
 import { demandNodeSecret } from './node-registry.js';
 import { predecessorsOf } from './predecessors.js';
 
@@ -29,7 +29,7 @@ interface Cancellable {
   readonly signal: AbortSignal;
 }
 
-/** Tells nodes which allocations their own ones replace, and decides who may read an ephemeral disk. */
+/** Tells nodes about the predecessors of their allocations, and authorizes reads of ephemeral disks. */
 export class DiskHandovers {
   readonly #deps: DiskHandoversDeps;
 
@@ -38,7 +38,7 @@ export class DiskHandovers {
   }
 
   /**
-   * Answers once none of the predecessors runs, or after `maxWaitMs`.
+   * Blocks until none of the predecessors is running, or for `maxWaitMs`.
    * @throws NODE_SECRET_MISMATCH, STATE_BEHIND, HANDOVER_REFUSED
    */
   async predecessors(node: NodeCredentials, query: PredecessorsQuery & Cancellable): Promise<readonly Predecessor[]> {
@@ -62,7 +62,7 @@ export class DiskHandovers {
 
   /**
    * Checks that a node may read the disk of a predecessor.
-   * @returns the node that has it, and what that node is to send
+   * @returns the node that has the disk, and what that node should send
    * @throws NODE_SECRET_MISMATCH, STATE_BEHIND, HANDOVER_REFUSED, HANDOVER_TOO_EARLY
    */
   async authorize(
@@ -72,20 +72,20 @@ export class DiskHandovers {
     const successor = await this.#successor(node, query);
     const snapshot = this.#deps.state.snapshot();
     const group = jobOfAllocation(snapshot, successor)?.taskGroups.find(({ name }) => name === successor.taskGroup);
-    if (isTerminalAllocation(successor)) throw refused('the allocation has ended');
+    if (isTerminalAllocation(successor)) throw refused('the allocation is terminal');
     if (group?.ephemeralDisk?.migrate !== true) throw refused('the group does not migrate its ephemeral disk');
     const predecessors = predecessorsOf(snapshot, successor);
     const source = predecessors.find(({ id }) => id === query.predecessorId);
-    if (source === undefined) throw refused('the servers do not know it as a predecessor');
+    if (source === undefined) throw refused('it is not a known predecessor');
     if (!source.isReachable) throw refused('its node is down');
-    if (source.isRunning) throw new SteppeError({ code: 'HANDOVER_TOO_EARLY' }, 'its tasks still run');
+    if (source.isRunning) throw new SteppeError({ code: 'HANDOVER_TOO_EARLY' }, 'its tasks are still running');
     const tasks = group.tasks.map(({ name }) => name);
     return { nodeId: source.nodeId, allocId: source.id, tasks, wasSetUp: source.wasSetUp };
   }
 
   /**
-   * Returns those of a node's allocations whose disks a replacement still needs, by id. A server that lags behind takes
-   * them for running, which counts as needed.
+   * Returns, by ID, the node's allocations whose disks a replacement still needs. A stale server sees them as running,
+   * which counts as needed.
    * @throws NODE_SECRET_MISMATCH
    */
   demands(node: NodeCredentials, ids: readonly string[]): Readonly<Record<string, DiskDemand>> {
@@ -95,7 +95,7 @@ export class DiskHandovers {
     const demands = [...new Set(ids)].flatMap((id) => {
       const source = snapshot.get(ALLOCATIONS, id);
       if (source?.nodeId !== node.id) return [];
-      const demand = demandFor(snapshot, source, nowMs);
+      const demand = diskDemandOf(snapshot, source, nowMs);
       return demand === undefined ? [] : [[id, demand] as const];
     });
     return Object.fromEntries(demands);
@@ -110,7 +110,7 @@ export class DiskHandovers {
     await awaitIndex(minIndex, () => state.index, { timeoutMs: STATE_TIMEOUT_MS, signal, clock });
     const allocation = state.snapshot().get(ALLOCATIONS, allocId);
     // Does not reveal whether another node has the allocation.
-    if (allocation?.nodeId !== node.id) throw refused('this node does not have the allocation');
+    if (allocation?.nodeId !== node.id) throw refused('the allocation is not on this node');
     return allocation;
   }
 }

@@ -1,6 +1,6 @@
 import type { Allocation } from '@steppe/domain';
 
-/** An allocation on a draining node that has not been told to leave. */
+/** An allocation on a draining node that is not yet marked for migration. */
 export interface Candidate {
   readonly allocation: Allocation;
   readonly isAvailable: boolean;
@@ -8,9 +8,9 @@ export interface Candidate {
 
 /** The state of a task group on all nodes. */
 export interface GroupCapacity {
-  /** Allocations that the group should have. */
+  /** The desired count of the group. */
   readonly desired: number;
-  /** Allocations that are available and have not been told to leave. */
+  /** Allocations that are available and not marked for migration. */
   readonly available: number;
   readonly maxParallel: number;
 }
@@ -28,7 +28,7 @@ export function groupMigrations(candidates: readonly Candidate[], capacity: Grou
   return chosen;
 }
 
-/** Whether the allocation serves nobody and is not about to, so that moving it costs nothing. */
+/** Whether the allocation is not serving and is not about to, so that migrating it costs no capacity. */
 const isIdle = ({ clientStatus, deploymentStatus }: Allocation): boolean =>
   clientStatus !== 'running' && !(clientStatus === 'pending' && deploymentStatus?.healthy === true);
 

@@ -19,11 +19,11 @@ import { unreadableIn } from '../unreadable/unreadable-rows.js';
 import type { WorkloadTokens } from '../workload/workload-tokens.js';
 import { demandNodeSecret } from './node-registry.js';
 
-/** Maximum duration of a blocking query, milliseconds; after that the node asks again. */
+/** Maximum duration of a blocking query, milliseconds; the node then polls again. */
 const MAX_WAIT_MS = 300_000;
 const STATE_TIMEOUT_MS = 5_000;
-/** An `allocModifyIndex` for which nodes of all releases keep an allocation that they have, and fetch none that they lack. */
-const KEEP_AS_IT_IS = -1;
+/** A sentinel `allocModifyIndex`: nodes of every release keep the allocation if they have it, and never fetch it. */
+const UNCHANGED_INDEX = -1;
 
 export interface NodeAllocationsDeps {
   readonly state: StateStore;
@@ -45,8 +45,8 @@ export class NodeAllocations {
   }
 
   /**
-   * Answers once one of the node's allocations is newer than `minIndex` or has been removed. Status reports from nodes
-   * do not count as changes. Answers at once if the state is not the one that the node has seen.
+   * Blocks until one of the node's allocations is newer than `minIndex` or has been removed. Status reports from nodes
+   * do not count as changes. Returns immediately if the node last saw a different state.
    * @param query - `count`: the number of allocations that the node knows; default: those that it has when it asks
    * @throws NODE_SECRET_MISMATCH
    */
@@ -61,7 +61,7 @@ export class NodeAllocations {
     const known = count ?? before.count;
     for (let now = before; ; now = this.#read(node.id)) {
       const leftMs = deadline - this.#clock.monotonic();
-      // A server that lags behind may still have fewer or more allocations than the node knows.
+      // A stale server may still have fewer or more allocations than the node knows.
       const isNews = minIndex === 0 || (now.index > minIndex && (now.newest > minIndex || now.count !== known));
       const isOtherEpoch = epoch !== undefined && epoch !== '' && epoch !== (now.stamp.region?.epoch ?? epoch);
       if (isNews || isRolledBack || isOtherEpoch || leftMs <= 0 || signal.aborted) {
@@ -107,7 +107,7 @@ export class NodeAllocations {
     await awaitIndex(minIndex, () => this.#state.index, options);
     const found = ofNode(this.#state.snapshot(), node.id, allocId);
     // Does not reveal whether another node has the allocation.
-    if (found === undefined) throw regionError('SIGNING_REFUSED', allocId, 'this node does not have it');
+    if (found === undefined) throw regionError('SIGNING_REFUSED', allocId, 'it is not on this node');
     const { allocation, job } = found;
     if (isTerminalAllocation(allocation)) throw regionError('SIGNING_REFUSED', allocId, 'it is terminal');
     const wanted = new Set(names.map(({ task, identity }) => JSON.stringify([task, identity])));
@@ -139,7 +139,7 @@ export class NodeAllocations {
       allocs: () =>
         Object.fromEntries([
           ...rows.map(({ id, allocModifyIndex }) => [id, allocModifyIndex] as const),
-          ...unreadable.map(({ key }) => [key, KEEP_AS_IT_IS] as const),
+          ...unreadable.map(({ key }) => [key, UNCHANGED_INDEX] as const),
         ]),
     };
   }
@@ -152,7 +152,7 @@ interface NodeRead {
   readonly newest: number;
   readonly count: number;
   readonly stamp: Pick<AllocationIndexes, 'region'>;
-  /** Lists them, which takes longer than everything else and is rarely needed. */
+  /** Lists them lazily, because that is the slowest part and is rarely needed. */
   readonly allocs: () => AllocationIndexes['allocs'];
 }
 

@@ -6,7 +6,7 @@ import { NODES } from '@steppe/state';
 import { regionError } from '../errors.js';
 import { transactWithEvaluations } from '../scheduling/region-writes.js';
 import { systemEvaluationsOfNode } from './node-evaluations.js';
-import type { NodeHappening } from './node-events.js';
+import type { NodeEventInput } from './node-events.js';
 import { putNode } from './node-events.js';
 
 /** Options of a drain. */
@@ -98,7 +98,7 @@ export class NodeAvailability {
 interface Change {
   readonly node: Node;
   readonly message: string;
-  readonly subsystem: NodeHappening['subsystem'];
+  readonly subsystem: NodeEventInput['subsystem'];
 }
 
 /** The node with a new or changed drain. */
@@ -131,7 +131,7 @@ function ended(node: Node, status: 'canceled' | 'complete', ending: Ending): Cha
   const { markEligible, nowMs, ...by } = ending;
   const schedulingEligibility = markEligible ? 'eligible' : node.schedulingEligibility;
   if (drain === undefined) {
-    // Nomad: canceling a drain that has ended can still make the node eligible.
+    // Nomad: canceling a finished drain can still make the node eligible.
     return schedulingEligibility === node.schedulingEligibility
       ? undefined
       : {

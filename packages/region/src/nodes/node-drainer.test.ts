@@ -40,7 +40,7 @@ async function runService(group: object, hosts: readonly string[] = ['n1']): Pro
   await region.run({}, { Count: 2, Migrate: MIGRATE, ...group });
   await wait(1);
   await region.passAll();
-  // Ends the deployment, so that replacements follow the migrate block.
+  // Finishes the deployment, so that replacements follow the migrate block.
   await wait(3);
   await addNode('spare');
 }
@@ -106,7 +106,7 @@ describe('a drain', () => {
     await startDrain();
     await region.report(replacement(), 'running', { isHealthy: false, atMs: region.clock.now() });
     await wait(12);
-    expect(region.node('n1')?.events.at(-1)?.message).toMatch(/^Drain goes on although allocation .* is unhealthy$/);
+    expect(region.node('n1')?.events.at(-1)?.message).toMatch(/^Drain continues although allocation .* is unhealthy$/);
   });
 
   test('stops the next allocation when the replacement is healthy, not when it runs', async () => {

@@ -6,7 +6,7 @@ import { ALLOCATIONS, jobKey, JOBS, NODES } from '@steppe/state';
 import { inParts } from '../scheduling/in-parts.js';
 import { allocationsOfJob } from '../scheduling/job-rows.js';
 import { putDesiredAllocations, putEvaluations } from '../scheduling/region-writes.js';
-import { confirmedMigrations, drainChoice } from './drain-choice.js';
+import { confirmedMigrations, planDrains } from './drain-plan.js';
 import type { NodeAvailability } from './node-availability.js';
 import { evaluationFor } from './node-evaluations.js';
 import { putNode } from './node-events.js';
@@ -20,7 +20,7 @@ export interface NodeDrainerDeps {
   readonly logger: Logger;
 }
 
-/** Changes that arrive within this time are checked together, milliseconds. */
+/** Changes are debounced for this long, milliseconds. */
 const WINDOW_MS = 100;
 
 /**
@@ -34,8 +34,8 @@ export class NodeDrainer implements Startable {
   readonly #unlisten: (() => void)[] = [];
   #timer: Timer | undefined;
   #deadline: Timer | undefined;
-  #isWorking = false;
-  #isAskedAgain = false;
+  #isChecking = false;
+  #needsRecheck = false;
 
   constructor(deps: NodeDrainerDeps) {
     this.#deps = deps;
@@ -44,12 +44,12 @@ export class NodeDrainer implements Startable {
   async start(): Promise<void> {
     const { state, leadership } = this.#deps;
     this.#unlisten.push(
-      leadership.onDidChange(() => this.#ask()),
+      leadership.onDidChange(() => this.#scheduleCheck()),
       state.onDidCommit((commit) => {
-        if (commit === undefined || commit.mutations.some(({ table }) => WATCHED.has(table))) this.#ask();
+        if (commit === undefined || commit.mutations.some(({ table }) => WATCHED.has(table))) this.#scheduleCheck();
       }),
     );
-    this.#ask();
+    this.#scheduleCheck();
   }
 
   async stop(): Promise<void> {
@@ -59,7 +59,7 @@ export class NodeDrainer implements Startable {
     this.#timer = undefined;
   }
 
-  #ask(): void {
+  #scheduleCheck(): void {
     if (!this.#deps.leadership.isLeader) return;
     this.#timer ??= this.#deps.clock.setTimer(WINDOW_MS, () => {
       this.#timer = undefined;
@@ -68,22 +68,22 @@ export class NodeDrainer implements Startable {
   }
 
   async #check(): Promise<void> {
-    if (this.#isWorking) {
-      this.#isAskedAgain = true;
+    if (this.#isChecking) {
+      this.#needsRecheck = true;
       return;
     }
-    this.#isWorking = true;
+    this.#isChecking = true;
     this.#deadline?.cancel();
     const { clock, leadership } = this.#deps;
     const recheckAtMs = leadership.isLeader ? await this.#drain() : Infinity;
     if (recheckAtMs < Infinity && this.#unlisten.length > 0) {
       const delayMs = Math.min(MAX_DELAY_MS, Math.max(0, recheckAtMs - clock.now()));
-      this.#deadline = clock.setTimer(delayMs, () => this.#ask());
+      this.#deadline = clock.setTimer(delayMs, () => this.#scheduleCheck());
     }
-    this.#isWorking = false;
-    if (this.#isAskedAgain) {
-      this.#isAskedAgain = false;
-      this.#ask();
+    this.#isChecking = false;
+    if (this.#needsRecheck) {
+      this.#needsRecheck = false;
+      this.#scheduleCheck();
     }
   }
 
@@ -96,7 +96,7 @@ export class NodeDrainer implements Startable {
       retryAtMs = clock.now() + RETRY_MS;
     };
     try {
-      const { migrate, drainedNodeIds, recheckAtMs } = drainChoice(state.snapshot(), clock.now());
+      const { migrate, drainedNodeIds, recheckAtMs } = planDrains(state.snapshot(), clock.now());
       for (const id of drainedNodeIds) {
         await availability.completeDrain(id).then(
           () => logger.info('node drain complete', { node_id: id }),
@@ -129,7 +129,7 @@ export class NodeDrainer implements Startable {
       );
       const keys = confirmed.map(({ namespace, jobId }): JobKey => ({ namespace, id: jobId }));
       const jobs = new Map(keys.map((key) => [jobKey(key), key]));
-      for (const key of jobs.values()) noteUnhealthy(tx, nodeId, key, nowMs);
+      for (const key of jobs.values()) recordUnhealthy(tx, nodeId, key, nowMs);
       const context = { trigger: 'node-drain', nowMs, random } as const;
       putEvaluations(
         tx,
@@ -140,18 +140,18 @@ export class NodeDrainer implements Startable {
   }
 }
 
-/** Tells the operator that a drain goes on past `healthy_deadline`, which can take a service down. */
-function noteUnhealthy(tx: StateTransaction, nodeId: string, job: JobKey, nowMs: number): void {
+/** Tells the operator that a drain continues past `healthy_deadline`, which can take a service down. */
+function recordUnhealthy(tx: StateTransaction, nodeId: string, job: JobKey, nowMs: number): void {
   const node = tx.get(NODES, nodeId);
   const unhealthy = [...allocationsOfJob(tx, job)].find(
     (each) => each.nodeId !== nodeId && each.deploymentStatus?.healthy === false && !isTerminalAllocation(each),
   );
   if (node === undefined || unhealthy === undefined) return;
-  const message = `Drain goes on although allocation ${unhealthy.id.slice(0, 8)} (${unhealthy.name}) is unhealthy`;
+  const message = `Drain continues although allocation ${unhealthy.id.slice(0, 8)} (${unhealthy.name}) is unhealthy`;
   if (node.events.at(-1)?.message !== message) putNode(node, { message, subsystem: 'Drain' }, { tx, nowMs });
 }
 
 const WATCHED: ReadonlySet<string> = new Set([NODES.name, ALLOCATIONS.name, JOBS.name]);
 const RETRY_MS = 5_000;
-/** Deadlines are wall-clock times, which a long timer misses if the clock is set. */
+/** Deadlines are wall-clock times, which a long timer would miss if the clock is adjusted. */
 const MAX_DELAY_MS = 60_000;

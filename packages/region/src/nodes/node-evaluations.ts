@@ -40,7 +40,7 @@ function withSystemJobs(reader: StateReader, node: Node, jobs: Map<string, JobKe
   return jobs;
 }
 
-/** Creates the evaluation of one job because of a node. */
+/** Creates a node-triggered evaluation for one job. */
 export function evaluationFor(
   reader: StateReader,
   node: Pick<Node, 'id'>,

@@ -12,13 +12,13 @@ interface EventContext {
 }
 
 /** An event of a node, without its index and time. */
-export interface NodeHappening {
+export interface NodeEventInput {
   readonly message: string;
   readonly subsystem: 'Cluster' | 'Drain' | 'Scheduler';
 }
 
 /** Writes a changed node with its new event, if there is one. */
-export function putNode(node: Node, happening: NodeHappening | undefined, { tx, nowMs }: EventContext): void {
+export function putNode(node: Node, happening: NodeEventInput | undefined, { tx, nowMs }: EventContext): void {
   const events =
     happening === undefined
       ? node.events

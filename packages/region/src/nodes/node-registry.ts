@@ -19,10 +19,10 @@ import { ensureRegionIdentity, regionIdentity, stampFor } from '../backups/regio
 import { hasNodePool } from '../jobs/node-pools.js';
 import { evaluationsOfJob, jobVersion } from '../scheduling/job-rows.js';
 import { transactWithEvaluations, writeEvaluations } from '../scheduling/region-writes.js';
-import { Arrivals } from './arrivals.js';
+import { HeartbeatStagger } from './heartbeat-stagger.js';
 import type { NodeEvaluationContext } from './node-evaluations.js';
 import { evaluationFor, evaluationsOfNode } from './node-evaluations.js';
-import type { NodeHappening } from './node-events.js';
+import type { NodeEventInput } from './node-events.js';
 import { putNode } from './node-events.js';
 import { registeredNode } from './registered-node.js';
 
@@ -53,7 +53,7 @@ const STATUSES: readonly NodeStatus[] = ['initializing', 'ready', 'down', 'disco
 /** The pool that contains all nodes, which nodes cannot register in. */
 const ALL_POOLS = 'all';
 
-const cluster = (message: string): NodeHappening => ({ message, subsystem: 'Cluster' });
+const cluster = (message: string): NodeEventInput => ({ message, subsystem: 'Cluster' });
 
 /** Manages client nodes on servers: accepts registrations and heartbeats, and marks nodes down when heartbeats stop. */
 export class NodeRegistry implements Startable {
@@ -62,7 +62,7 @@ export class NodeRegistry implements Startable {
   readonly #options: NodeRegistryOptions;
   readonly #deps: NodeRegistryDeps;
   readonly #timers = new Map<string, Timer>();
-  readonly #arrivals: Arrivals;
+  readonly #stagger: HeartbeatStagger;
   readonly #unlisten: (() => void)[] = [];
   /** Changes whenever leadership is gained or lost. */
   #term = 0;
@@ -70,17 +70,17 @@ export class NodeRegistry implements Startable {
   constructor(options: NodeRegistryOptions, deps: NodeRegistryDeps) {
     this.#options = options;
     this.#deps = deps;
-    this.#arrivals = new Arrivals(options);
+    this.#stagger = new HeartbeatStagger(options);
   }
 
   async start(): Promise<void> {
     const { leadership, state } = this.#deps;
     this.#unlisten.push(
-      leadership.onDidChange((leads) => (leads ? void this.#takeOver() : this.#cancelTimers())),
+      leadership.onDidChange((leads) => (leads ? void this.#startFailoverTimers() : this.#cancelTimers())),
       // A restore can bring back nodes that will never send a heartbeat.
-      state.onDidCommit((commit) => void (commit === undefined && leadership.isLeader && this.#takeOver())),
+      state.onDidCommit((commit) => void (commit === undefined && leadership.isLeader && this.#startFailoverTimers())),
     );
-    if (leadership.isLeader) void this.#takeOver();
+    if (leadership.isLeader) void this.#startFailoverTimers();
   }
 
   async stop(): Promise<void> {
@@ -95,7 +95,7 @@ export class NodeRegistry implements Startable {
     const { state, clock } = this.#deps;
     let isNew = false;
     const { index } = await transactWithEvaluations(state, (tx) => {
-      claim(tx, registration.id, secret);
+      bindSecret(tx, registration.id, secret);
       ensureRegionIdentity(tx, this.#deps.random);
       const known = tx.get(NODES, registration.id);
       isNew = known === undefined;
@@ -108,10 +108,13 @@ export class NodeRegistry implements Startable {
       const isWaiting = !this.#hasPool(tx, node.nodePool);
       const message = isWaiting ? 'Node registered but waiting for node pool to be created' : 'Node registered';
       putNode(node, known === undefined ? cluster(message) : undefined, { tx, nowMs });
-      return known?.status === 'ready' && mattersToSchedulers(known, node) ? this.#evaluations(tx, node) : [];
+      return known?.status === 'ready' && affectsFeasibility(known, node) ? this.#evaluations(tx, node) : [];
     });
     if (isNew) this.#deps.logger.info('node registered', { node_id: registration.id, name: registration.name });
-    return { ...this.#beat(registration.id, index), firstHeartbeatWithinMs: this.#arrivals.note(clock.monotonic()) };
+    return {
+      ...this.#resetHeartbeat(registration.id, index),
+      firstHeartbeatWithinMs: this.#stagger.record(clock.monotonic()),
+    };
   }
 
   /**
@@ -131,25 +134,25 @@ export class NodeRegistry implements Startable {
     demandNodeSecret(state.snapshot(), nodeId, secret);
     // Most heartbeats change nothing and need no write.
     const isSame = nextStatus(state.snapshot(), node, status) === node.status && description === node.statusDescription;
-    if (isSame && regionIdentity(state.snapshot()) !== undefined) return this.#beat(nodeId, 0);
+    if (isSame && regionIdentity(state.snapshot()) !== undefined) return this.#resetHeartbeat(nodeId, 0);
     const { index } = await transactWithEvaluations(state, (tx) => {
       ensureRegionIdentity(tx, this.#deps.random);
       const before = tx.get(NODES, nodeId);
       if (before === undefined) return [];
       const next = nextStatus(tx, before, status);
       const isBack = before.status === 'down' && next === 'ready';
-      const news = description === before.statusDescription ? '' : description;
-      const message = isBack ? 'Node reregistered by heartbeat' : news;
+      const newDescription = description === before.statusDescription ? '' : description;
+      const message = isBack ? 'Node reregistered by heartbeat' : newDescription;
       return this.#setStatus(tx, { ...before, statusDescription: description }, { status: next, message });
     });
-    return this.#beat(nodeId, index);
+    return this.#resetHeartbeat(nodeId, index);
   }
 
   /**
    * Restarts the node's heartbeat timer.
    * @throws HEARTBEAT_NOT_RESET if leadership was lost after the write, so that no timer runs
    */
-  #beat(nodeId: string, index: number): HeartbeatReply {
+  #resetHeartbeat(nodeId: string, index: number): HeartbeatReply {
     // Leadership may have been lost during the write; the new leader runs the timers then.
     if (!this.#deps.leadership.isLeader) {
       throw invalid('HEARTBEAT_NOT_RESET', 'failed to reset heartbeat since server is not leader');
@@ -176,13 +179,13 @@ export class NodeRegistry implements Startable {
     };
   }
 
-  /** Number of nodes whose heartbeats this server waits for; 0 unless it leads. */
+  /** Number of running heartbeat timers; 0 unless this server is the leader. */
   get activeHeartbeats(): number {
     return this.#timers.size;
   }
 
   /** Starts a failover timer for every node, because a new leader does not know the time of their last heartbeats. */
-  async #takeOver(): Promise<void> {
+  async #startFailoverTimers(): Promise<void> {
     const { state, clock } = this.#deps;
     const turns = new Turns(clock);
     const term = (this.#term += 1);
@@ -191,11 +194,11 @@ export class NodeRegistry implements Startable {
       if (term !== this.#term) return;
       if (status !== 'down' && !this.#timers.has(id)) this.#arm(id, this.#options.failoverHeartbeatTtlMs);
     }
-    await this.#makeUp();
+    await this.#createMissingEvaluations();
   }
 
   /** Creates evaluations that the previous leader may have failed to write after it marked a node down. */
-  async #makeUp(): Promise<void> {
+  async #createMissingEvaluations(): Promise<void> {
     const { state, clock, logger } = this.#deps;
     const snapshot = state.snapshot();
     const turns = new Turns(clock);
@@ -220,7 +223,7 @@ export class NodeRegistry implements Startable {
     this.#timers.get(nodeId)?.cancel();
     this.#timers.set(
       nodeId,
-      this.#deps.clock.setTimer(delayMs, () => void this.#missed(nodeId)),
+      this.#deps.clock.setTimer(delayMs, () => void this.#expireHeartbeat(nodeId)),
     );
   }
 
@@ -230,7 +233,7 @@ export class NodeRegistry implements Startable {
     this.#timers.clear();
   }
 
-  async #missed(nodeId: string): Promise<void> {
+  async #expireHeartbeat(nodeId: string): Promise<void> {
     this.#timers.delete(nodeId);
     const { state, leadership, logger, clock } = this.#deps;
     const node = state.snapshot().get(NODES, nodeId);
@@ -241,7 +244,7 @@ export class NodeRegistry implements Startable {
         const before = tx.get(NODES, nodeId);
         // A heartbeat may have arrived while this transaction was waiting.
         if (before === undefined || this.#timers.has(nodeId)) return [];
-        const status = mayReturn(tx, nodeId, clock.now()) ? 'disconnected' : 'down';
+        const status = mayReconnect(tx, nodeId, clock.now()) ? 'disconnected' : 'down';
         if (status === before.status) return [];
         const missed = { ...before, lastMissedHeartbeatIndex: tx.index };
         return this.#setStatus(tx, missed, { status, message: 'Node heartbeat missed' });
@@ -271,7 +274,7 @@ export class NodeRegistry implements Startable {
     const nowMs = this.#deps.clock.now();
     const node = { ...before, status, statusUpdatedAt: Math.floor(nowMs / 1_000) };
     putNode(node, message === '' ? undefined : cluster(message), { tx, nowMs });
-    return asksForEvaluations(before.status, status) ? this.#evaluations(tx, node) : [];
+    return needsEvaluations(before.status, status) ? this.#evaluations(tx, node) : [];
   }
 
   #evaluations(tx: StateTransaction, node: Node): readonly Evaluation[] {
@@ -289,7 +292,7 @@ export class NodeRegistry implements Startable {
 }
 
 /** Binds a node id to the secret of its first registration. */
-function claim(tx: StateTransaction, nodeId: string, secret: Secret): void {
+function bindSecret(tx: StateTransaction, nodeId: string, secret: Secret): void {
   const known = tx.get(NODE_SECRETS, nodeId)?.digest;
   if (known === undefined) tx.put(NODE_SECRETS, { nodeId, digest: secretDigest(secret) });
   else demandSecret(known, secret, 'node secret ID does not match. Not registering node.');
@@ -315,14 +318,14 @@ function nextStatus(reader: StateReader, node: Node, told: NodeStatus): NodeStat
   // A node that missed heartbeats must report its allocations before it gets new ones.
   const { lastMissedHeartbeatIndex = 0, lastAllocUpdateIndex = 0 } = node;
   const isInformed = lastMissedHeartbeatIndex === 0 || lastAllocUpdateIndex > lastMissedHeartbeatIndex;
-  return isInformed || allEnded(reader, node.id) ? 'ready' : 'initializing';
+  return isInformed || allTerminal(reader, node.id) ? 'ready' : 'initializing';
 }
 
-const allEnded = (reader: StateReader, nodeId: string): boolean =>
+const allTerminal = (reader: StateReader, nodeId: string): boolean =>
   [...reader.find(ALLOCATIONS, 'node', nodeId)].every(isTerminalAllocation);
 
 /** Whether an allocation of the node may still reconnect. */
-function mayReturn(reader: StateReader, nodeId: string, nowMs: number): boolean {
+function mayReconnect(reader: StateReader, nodeId: string, nowMs: number): boolean {
   return [...reader.find(ALLOCATIONS, 'node', nodeId)].some((allocation) => {
     const { namespace, jobId, jobModifyIndex, taskGroup } = allocation;
     const job = jobVersion(reader, { namespace, id: jobId }, jobModifyIndex);
@@ -331,11 +334,11 @@ function mayReturn(reader: StateReader, nodeId: string, nowMs: number): boolean 
   });
 }
 
-const asksForEvaluations = (before: NodeStatus, after: NodeStatus): boolean =>
+const needsEvaluations = (before: NodeStatus, after: NodeStatus): boolean =>
   before !== after && (after === 'down' || after === 'ready' || before === 'disconnected' || after === 'disconnected');
 
-/** Whether a new registration changes anything that schedulers match on. Resources are not compared. */
-function mattersToSchedulers(before: Node, after: Node): boolean {
+/** Whether a new registration changes anything that affects feasibility. Resources are not compared. */
+function affectsFeasibility(before: Node, after: Node): boolean {
   const relevant = (node: Node) => [
     [node.datacenter, node.name, node.nodeClass, node.nodePool, node.maxAllocs],
     node.attributes,
@@ -368,8 +371,8 @@ const networksOf = ({ resources: { interfaces = [] } }: NodeRegistration): reado
   [...new Set(interfaces.flatMap(({ mode, addresses }) => [mode, ...addresses.map(({ alias }) => alias)]))].toSorted();
 
 /**
- * Hash of the properties that schedulers match on, so that nodes of the same class are checked only once. Attributes
- * named `unique.…` are left out, because they differ between machines.
+ * Hash of the properties that affect feasibility, so that nodes of the same class are checked only once. Attributes
+ * named `unique.…` are excluded, because they differ between machines.
  */
 function computedClass(node: NodeRegistration): string {
   const { datacenter, nodeClass, nodePool, attributes, meta, drivers } = node;
@@ -377,7 +380,7 @@ function computedClass(node: NodeRegistration): string {
     Object.entries(values)
       .filter(([key]) => !key.startsWith('unique.'))
       .toSorted(([a], [b]) => (a < b ? -1 : 1));
-  // Schedulers apply their verdict on one node to its whole class, so the class must cover every input of that verdict.
+  // Schedulers cache feasibility per class, so the class must cover every input of the feasibility check.
   const usable = Object.entries(drivers).map(([name, { detected, healthy }]) => `${name} ${detected && healthy}`);
   const { networks, interfaces = [] } = node.resources;
   const modes = [...new Set(interfaces.map(({ mode }) => mode))];

@@ -3,7 +3,7 @@ import { isTerminalAllocation, wasSetUp } from '@steppe/domain';
 import type { StateReader } from '@steppe/state';
 import { ALLOCATIONS, NODES } from '@steppe/state';
 
-/** Bounds the work and the reply for one allocation. */
+/** Bounds the work and the response size for one allocation. */
 const MAX_PREDECESSORS = 1_024;
 
 /**

@@ -33,10 +33,10 @@ test('the first health of an allocation is counted in the write that stores it',
 test('each deployment of an allocation has its own health', async () => {
   await tell(true, id);
   const next = await deploy(region, { count: 0 });
-  // An update in place moves the allocation.
+  // An in-place update moves the allocation.
   const moved = { ...allocation, deploymentId: next, deploymentStatus: undefined };
   await region.state.transact((tx) => tx.put(ALLOCATIONS, moved));
-  // The node has not heard of it yet.
+  // The node has not seen the update yet.
   await tell(true, id);
   expect(region.allocation(allocation.id)?.deploymentStatus).toBeUndefined();
   await tell(false, next);

@@ -20,7 +20,7 @@ export class SelfDrains {
   }
 
   /**
-   * Starts a drain, or tightens the running one. A node can never relax what an operator ordered.
+   * Starts a drain, or tightens the one in progress. A node can never relax a drain that an operator started.
    * @throws NODE_NOT_FOUND, NODE_SECRET_MISMATCH, and what a transaction throws
    */
   async start(credentials: NodeCredentials, spec: DrainSpec): Promise<void> {

@@ -12,7 +12,7 @@ export interface RegionReplicationDeps extends ReplicaDeps {
 const RETRIES = { baseMs: 1_000, maxMs: 30_000 };
 
 /**
- * Copies data shared by all regions from the authoritative region: waits for changes there, and applies the differences
+ * Replicates global data from the authoritative region: waits for changes there, and applies the differences
  * here. Runs on the region's leader.
  */
 export class RegionReplication implements Startable {
@@ -33,37 +33,37 @@ export class RegionReplication implements Startable {
   async start(): Promise<void> {
     const { leadership, state } = this.#deps;
     this.#unlisten.push(
-      leadership.onDidChange((leads) => (leads ? this.#begin() : this.#end())),
+      leadership.onDidChange((leads) => (leads ? this.#startLoops() : this.#stopLoops())),
       state.onDidCommit((commit) => {
         // A restore can bring back rows that the other region has deleted, such as revoked tokens.
         if (commit !== undefined || this.#running === undefined) return;
-        this.#end();
-        this.#begin();
+        this.#stopLoops();
+        this.#startLoops();
       }),
     );
-    if (leadership.isLeader) this.#begin();
+    if (leadership.isLeader) this.#startLoops();
   }
 
   async stop(): Promise<void> {
     for (const unlisten of this.#unlisten.splice(0)) unlisten();
-    this.#end();
+    this.#stopLoops();
     await Promise.all(this.#loops);
   }
 
-  #begin(): void {
+  #startLoops(): void {
     if (this.#running !== undefined) return;
     this.#running = new AbortController();
     const { signal } = this.#running;
-    this.#loops = this.#replicas.map((replica) => this.#follow(replica, signal));
+    this.#loops = this.#replicas.map((replica) => this.#replicate(replica, signal));
   }
 
-  #end(): void {
+  #stopLoops(): void {
     this.#running?.abort(new Error('no longer the leader'));
     this.#running = undefined;
   }
 
-  /** Copies until aborted. Never rejects. */
-  async #follow(replica: Replica, signal: AbortSignal): Promise<void> {
+  /** Replicates until aborted. Never rejects. */
+  async #replicate(replica: Replica, signal: AbortSignal): Promise<void> {
     let index = 0;
     const backoff = new Backoff(RETRIES);
     while (!signal.aborted) {

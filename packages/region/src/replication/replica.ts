@@ -15,7 +15,7 @@ export interface RegionSource {
   demandManagement(signal: AbortSignal): Promise<void>;
 }
 
-/** Describes rows that are copied to every region. */
+/** Describes rows that are replicated to every region. */
 export interface SharedRows<Row extends RowIndexes> {
   /** Their name in log messages. */
   readonly what: string;
@@ -26,7 +26,7 @@ export interface SharedRows<Row extends RowIndexes> {
   readonly fetchPath: ((key: string) => string) | undefined;
   /** A hash of the row's content, to compare rows. */
   readonly hashOf: (row: Row) => string;
-  /** Whether a row is shared; other rows are left alone. */
+  /** Whether a row is global; other rows are left alone. */
   readonly isShared: (row: Row) => boolean;
   /** Whether this region still uses the row with this key, so that it must not be deleted. */
   readonly isUsed: (reader: StateReader, key: string) => boolean;
@@ -39,7 +39,7 @@ export interface ReplicaDeps {
   readonly logger: Logger;
 }
 
-/** Rows written in one transaction; small enough for every engine. */
+/** Rows written in one transaction; small enough for every storage engine. */
 const BATCH = 100;
 
 /** A copy of another region's rows. */

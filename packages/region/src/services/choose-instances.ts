@@ -1,7 +1,7 @@
 import type { ServiceRegistration } from '@steppe/domain';
 import { createHash } from 'node:crypto';
 
-/** Chooses instances of a service: always the same ones for the same key, as long as none comes or goes. */
+/** Chooses instances of a service: always the same ones for a key, as long as the set of instances is unchanged. */
 export function chooseInstances<T extends ServiceRegistration>(
   instances: readonly T[],
   { count, key }: { readonly count: number; readonly key: string },

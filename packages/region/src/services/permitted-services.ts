@@ -1,6 +1,6 @@
 import type { Allocation, Job, ReportedService } from '@steppe/domain';
 
-/** Start of the ids that nodes give to services, followed by the id of the allocation. */
+/** Prefix of the service IDs that nodes generate; the allocation ID follows. */
 const ID_PREFIX = '_nomad-task-';
 const MAX_SERVICE_BYTES = 256 * 1_024;
 
@@ -17,10 +17,10 @@ export function permittedServices(
   const declared = group === undefined ? [] : [group, ...group.tasks].flatMap(({ services }) => services);
   const names = declared.map(({ name }) => name);
   const literal = new Set(names);
-  const patterns = [...literal].filter((name) => name.includes('${')).map(fixedEnds);
+  const patterns = [...literal].filter((name) => name.includes('${')).map(literalAffixes);
   const isDeclared = (name: string): boolean =>
     literal.has(name) || patterns.some(([start, end]) => name.startsWith(start) && name.endsWith(end));
-  // The id of another allocation's service would keep that one from being registered.
+  // Taking the ID of another allocation's service would block that service's registration.
   const isOwn = (id: string): boolean => !id.startsWith(ID_PREFIX) || id.startsWith(`${ID_PREFIX}${allocId}-`);
   return reported
     .filter((service) => isOwn(service.id) && isDeclared(service.serviceName))
@@ -28,8 +28,8 @@ export function permittedServices(
     .filter((service) => Buffer.byteLength(JSON.stringify(service)) <= MAX_SERVICE_BYTES);
 }
 
-/** The text before the first reference and after the last one. Only the node knows their values. */
-const fixedEnds = (name: string): readonly [start: string, end: string] => [
+/** The literal prefix and suffix around the interpolations, whose values only the node knows. */
+const literalAffixes = (name: string): readonly [start: string, end: string] => [
   name.slice(0, name.indexOf('${')),
   name.slice(name.lastIndexOf('}') + 1),
 ];

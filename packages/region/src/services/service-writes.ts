@@ -5,7 +5,7 @@ import { NODES, SERVICE_INSTANCES, serviceKey, SERVICES } from '@steppe/state';
 import { isIP } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 
-/** Replaces the instances of an allocation with those that its node reports. An allocation that has ended has none. */
+/** Replaces the instances of an allocation with those that its node reports. A terminal allocation has none. */
 export function putServices(
   tx: StateTransaction,
   allocation: Pick<Allocation, 'id' | 'namespace' | 'jobId' | 'nodeId' | 'clientStatus'>,
@@ -24,7 +24,7 @@ export function putServices(
   const datacenter = tx.get(NODES, nodeId)?.datacenter ?? '';
   for (const service of wanted.values()) {
     const known = tx.get(SERVICE_INSTANCES, service.id);
-    // Ids are only unique as long as nodes tell the truth.
+    // IDs are unique only as long as nodes are honest.
     if (known !== undefined && known.allocId !== allocId) continue;
     const { id, serviceName, tags, address, port, consul } = service;
     const instance = { id, serviceName, tags, address, port, ...(consul && { consul }) };
@@ -33,13 +33,13 @@ export function putServices(
   }
 }
 
-/** Removes the instances of an allocation that has ended or is deleted. */
+/** Removes the instances of a terminal or deleted allocation. */
 export function deleteServices(tx: StateTransaction, allocId: string): void {
   const known = [...tx.find(SERVICE_INSTANCES, 'allocation', allocId)];
   for (const instance of known) removeInstance(tx, instance);
 }
 
-/** Hides an instance until its node reports another content. @returns whether it was there */
+/** Hides an instance until its node reports a change to it. @returns whether it existed */
 export function hideInstance(
   tx: StateTransaction,
   { id, namespace }: Pick<StoredService, 'id' | 'namespace'>,
@@ -56,7 +56,7 @@ function removeInstance(tx: StateTransaction, instance: StoredService): void {
   if (!instance.isDeleted) count(tx, instance, -1);
 }
 
-/** Marks a service as changed, which wakes its readers. */
+/** Marks a service as changed, which wakes its blocking queries. */
 function count(
   tx: StateTransaction,
   { namespace, serviceName }: Pick<StoredService, 'namespace' | 'serviceName'>,
@@ -72,10 +72,10 @@ const isSame = (before: StoredService, { consul, ...reported }: ReportedService)
   isDeepStrictEqual(before.consul, consul) &&
   Object.entries(reported).every(([name, value]) => isDeepStrictEqual(before[name as keyof StoredService], value));
 
-/** Keys of the state have up to 1,024 bytes of UTF-8 and no NUL. That of a service also contains its namespace. */
+/** State keys are limited to 1,024 bytes of UTF-8 without NUL. A service's key also contains its namespace. */
 const isKey = (text: string, maxBytes: number): boolean =>
   text !== '' && !/[\0\p{Surrogate}]/u.test(text) && Buffer.byteLength(text) <= maxBytes;
 
-/** An address that stands for every address leads nowhere. */
+/** A wildcard address cannot be connected to. */
 const isUsable = ({ id, serviceName, address }: ReportedService): boolean =>
   isKey(id, 512) && isKey(serviceName, 512) && !(isIP(address) !== 0 && /^[0:.]+$/.test(address));

@@ -7,22 +7,22 @@ import { regionError } from '../errors.js';
 import { activeKey, demandKey } from '../workload/active-key.js';
 import { openItems, sealItems } from './items-cipher.js';
 
-/** Why a conditional write was not made. */
+/** Why a conditional write was rejected. */
 export type VariableObstacle =
-  /** The variable has another index. */
+  /** The check-and-set index does not match. */
   | { readonly kind: 'changed'; readonly current: Variable | undefined }
   /** The caller does not hold the lock of the variable. */
   | { readonly kind: 'locked' };
 
-/** What became of a conditional write. */
+/** The outcome of a conditional write. */
 export type VariableOutcome<T> = (Indexed<T> & { readonly kind: 'done' }) | VariableObstacle;
 
-/** What a write makes of a variable. */
+/** The new contents of a variable. */
 interface VariableChange {
   /** `undefined` to keep them. */
   readonly items: VariableItems | undefined;
   readonly lock: VariableLock | undefined;
-  /** Until when nobody can lock the variable, Unix milliseconds; default 0. */
+  /** The end of the lock delay, Unix milliseconds; default 0. */
   readonly delayedUntilMs?: number;
 }
 
@@ -31,7 +31,7 @@ const KEY_TIMEOUT_MS = 10_000;
 
 /**
  * Writes a variable.
- * @param decide - returns the change, or why there is none; runs in the transaction
+ * @param decide - returns the change or the conflict; runs in the transaction
  * @throws VARIABLE_REFUSED, SIGNING_KEY_MISSING, and what `decide` and a transaction throw
  */
 export async function changeVariable(

@@ -12,7 +12,7 @@ const TAG_BYTES = 16;
 /** Derived keys are cached, because the keys of a row never change. */
 const derived = new WeakMap<Secret, Buffer>();
 
-/** The same root key signs tokens, so the key that encrypts is derived from it. */
+/** The root key also signs tokens, so a separate encryption key is derived from it. */
 function encryptionKey({ privateKey }: SigningKey): Buffer {
   const known =
     derived.get(privateKey) ?? Buffer.from(hkdfSync('sha256', privateKey.reveal(), '', 'steppe variables', KEY_BYTES));
@@ -42,7 +42,7 @@ export function openItems(reader: StateReader, { path, keyId, sealed }: Variable
     const text = Buffer.concat([decipher.update(bytes.subarray(NONCE_BYTES, end)), decipher.final()]);
     return JSON.parse(text.toString()) as VariableItems;
   } catch {
-    // The cause would add nothing: the tag does not match.
+    // The cause would add nothing: the authentication tag does not match.
     throw regionError('VARIABLE_UNREADABLE', path, 'its content is damaged');
   }
 }

@@ -51,7 +51,7 @@ test('only the holder of a lock can change the variable until it releases the lo
   expect(current()).toMatchObject({ items: { k: id }, lock: undefined });
   // A holder that has lost its lock notices it.
   expect(await put(id)).toEqual({ kind: 'locked' });
-  // Without items, those of the variable stay.
+  // If no items are given, the existing ones are kept.
   expect(await locked()).not.toBe(id);
   expect(current()?.items).toEqual({ k: id });
 });

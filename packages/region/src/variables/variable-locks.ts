@@ -18,9 +18,9 @@ export interface VariableLocksDeps {
 
 /** A variable to be locked. */
 export interface LockRequest extends VariableKey {
-  /** The id is chosen here if it is empty, and durations of 0 stand for the defaults. */
+  /** An empty ID is generated here, and a duration of 0 selects the default. */
   readonly lock: VariableLock;
-  /** Replace those of the variable, unless there are none. */
+  /** Replace the variable's items, unless empty. */
   readonly items: VariableItems;
 }
 
@@ -39,8 +39,8 @@ const MAX_TTL_MS = 86_400_000;
 const CHECK_MS = 1_000;
 
 /**
- * Locks of variables, which end if they are not renewed for two TTLs. The state contains the locks, and the leader
- * remembers the renewals. A new leader does not know them, so it gives every lock two more TTLs.
+ * Variable locks, which expire if they are not renewed for two TTLs. The locks are in the state, but renewals are only
+ * in the leader's memory, so a new leader gives every lock two more TTLs.
  */
 export class VariableLocks implements Startable {
   readonly name = 'variable-locks';
@@ -81,11 +81,11 @@ export class VariableLocks implements Startable {
       throw refused('TTL must be between 10 seconds and 24 hours');
     }
     const outcome = await changeVariable(this.#deps, variable, (current, reader) => {
-      // Somebody may hold its lock.
+      // It may be locked.
       requireReadable(reader, VARIABLES, variableKey(variable));
       const holder = current?.lock?.id ?? lock.id;
       if (holder !== lock.id || clock.now() < (current?.delayedUntilMs ?? 0)) return { kind: 'locked' };
-      // Before the commit, because the end of the holder's earlier lease may be the next transaction.
+      // Before the commit, because the next transaction may be the expiry of the holder's previous lease.
       this.#renew(variableKey(variable), lock.id);
       return { items: Object.keys(items).length === 0 ? undefined : items, lock };
     });
@@ -94,7 +94,7 @@ export class VariableLocks implements Startable {
   }
 
   /**
-   * Keeps a lock for another two TTLs.
+   * Renews a lock for another two TTLs.
    * @throws NO_LEADER, VARIABLE_REFUSED, VARIABLE_MISSING, VARIABLE_NOT_LOCKED, VARIABLE_LOCKED
    */
   renew(variable: VariableKey, lockId: string): VariableMetadata {
@@ -103,14 +103,14 @@ export class VariableLocks implements Startable {
     const key = variableKey(variable);
     const row = state.snapshot().get(VARIABLES, key);
     if (demandLock(row, lockId).id !== lockId) throw regionError('VARIABLE_LOCKED');
-    // The end of the lock may be on its way to the storage, where this renewal would not stop it.
-    if (this.#hasEnded(row as VariableRow)) throw regionError('VARIABLE_NOT_LOCKED');
+    // The lock's expiry may already be in flight, and this renewal would not stop it.
+    if (this.#hasExpired(row as VariableRow)) throw regionError('VARIABLE_NOT_LOCKED');
     this.#renew(key, lockId);
     return variableMetadata(row as VariableRow);
   }
 
   /**
-   * Ends a lock. The variable can be locked again at once.
+   * Releases a lock. The variable can be locked again immediately.
    * @throws VARIABLE_REFUSED, VARIABLE_MISSING, VARIABLE_NOT_LOCKED, and what a transaction throws
    */
   release(variable: VariableKey, lockId: string): Promise<VariableOutcome<Variable>> {
@@ -130,11 +130,11 @@ export class VariableLocks implements Startable {
     const locked = [...state.snapshot().find(VARIABLES, 'locked', 'true')];
     const keys = new Set(locked.map(variableKey));
     for (const key of this.#renewals.keys()) if (!keys.has(key)) this.#renewals.delete(key);
-    for (const row of locked) if (this.#hasEnded(row)) void this.#end(row);
+    for (const row of locked) if (this.#hasExpired(row)) void this.#expire(row);
   }
 
-  /** Whether a lock has not been renewed in time. One that is not known yet has just been renewed. */
-  #hasEnded(row: VariableRow): boolean {
+  /** Whether a lock has not been renewed in time. A lock seen for the first time counts as just renewed. */
+  #hasExpired(row: VariableRow): boolean {
     const { id = '', ttlMs = 0 } = row.lock ?? {};
     const key = variableKey(row);
     const renewal = this.#renewals.get(key);
@@ -145,17 +145,17 @@ export class VariableLocks implements Startable {
     return false;
   }
 
-  async #end(row: VariableRow): Promise<void> {
+  async #expire(row: VariableRow): Promise<void> {
     const { clock, logger } = this.#deps;
     const { namespace, path, lock } = row;
     try {
       await changeVariable(this.#deps, { namespace, path }, (current) => {
         // The holder may have renewed or released it in the meantime.
-        if (current?.lock?.id !== lock?.id || !this.#hasEnded(row)) return { kind: 'locked' };
+        if (current?.lock?.id !== lock?.id || !this.#hasExpired(row)) return { kind: 'locked' };
         return { items: undefined, lock: undefined, delayedUntilMs: clock.now() + (lock?.delayMs ?? 0) };
       });
     } catch (error) {
-      logger.warn('failed to end a lock', { namespace, path, error: errorMessage(error) });
+      logger.warn('failed to expire lock', { namespace, path, error: errorMessage(error) });
     }
   }
 }

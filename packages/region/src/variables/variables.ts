@@ -40,7 +40,7 @@ export class Variables {
     }
     return changeVariable(this.#deps, variable, (current, reader) => {
       const kept = { lock: current?.lock, delayedUntilMs: current?.delayedUntilMs ?? 0 };
-      return obstacleTo(reader, current, conditions) ?? { items, ...kept };
+      return conflictWith(reader, current, conditions) ?? { items, ...kept };
     });
   }
 
@@ -48,7 +48,7 @@ export class Variables {
   async delete(variable: VariableKey, conditions: VariableConditions): Promise<VariableOutcome<void>> {
     const { index, value } = await this.#deps.state.transact((tx) => {
       const key = variableKey(variable);
-      const obstacle = obstacleTo(tx, tx.get(VARIABLES, key), conditions);
+      const obstacle = conflictWith(tx, tx.get(VARIABLES, key), conditions);
       if (obstacle === undefined) tx.delete(VARIABLES, key);
       return obstacle;
     });
@@ -56,7 +56,7 @@ export class Variables {
   }
 }
 
-function obstacleTo(
+function conflictWith(
   reader: StateReader,
   current: VariableRow | undefined,
   { checkIndex, lockId }: VariableConditions,
@@ -64,6 +64,6 @@ function obstacleTo(
   if (checkIndex !== undefined && checkIndex !== (current?.valueIndex ?? 0)) {
     return { kind: 'changed', current: current === undefined ? undefined : readVariable(reader, current) };
   }
-  // A caller whose lock has ended must notice it.
+  // A caller whose lock has expired must find out.
   return (current?.lock?.id ?? '') === lockId ? undefined : { kind: 'locked' };
 }

@@ -39,7 +39,7 @@ test('a volume whose node does not answer stays marked for deletion, because the
   const volume = decodeVolume({ ID: id, Name: 'data', Namespace: 'default', NodeID: 'n1', PluginID: 'mkdir' });
   await state.transact((tx) => tx.put(HOST_VOLUMES, { ...volume, step: 'keep', problem: '' }));
   const deleted = volumes.delete(volume, { force: false, signal });
-  const refusal = expect(deleted).rejects.toThrow('its node has not answered yet, and will delete it later');
+  const refusal = expect(deleted).rejects.toThrow('its node has not responded yet and will delete it later');
   await clock.advance(61_000);
   await refusal;
   expect(state.snapshot().get(HOST_VOLUMES, id)?.step).toBe('delete');

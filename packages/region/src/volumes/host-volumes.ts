@@ -24,7 +24,7 @@ const NODE_TIMEOUT_MS = 60_000;
 const DEFAULT_PLUGIN = 'mkdir';
 const DEFAULT_CAPABILITIES = [{ accessMode: 'single-node-writer', attachmentMode: 'file-system' }];
 
-/** Volumes of single nodes that are created through the API. Their nodes fetch the work and report the result. */
+/** Dynamic host volumes, which are created through the API. Nodes poll for pending operations and report the results. */
 export class HostVolumes {
   readonly #deps: HostVolumesDeps;
 
@@ -41,7 +41,7 @@ export class HostVolumes {
     return this.#write({ ...volume, pluginId: volume.pluginId || DEFAULT_PLUGIN, hostPath: '' }, options);
   }
 
-  /** Offers an existing folder of a node as a volume. @throws VOLUME_REFUSED, and what a transaction throws */
+  /** Registers an existing directory on a node as a volume. @throws VOLUME_REFUSED, and what a transaction throws */
   register(volume: DynamicVolume, options: WriteOptions): Promise<Indexed<DynamicVolume>> {
     const missing = volume.nodeId === '' ? 'node ID' : 'host path';
     if (volume.nodeId === '' || volume.hostPath === '') {
@@ -51,8 +51,8 @@ export class HostVolumes {
   }
 
   /**
-   * Deletes a volume with its content; folders that were registered stay.
-   * @param options - `force`: forgets the volume even if its node is gone
+   * Deletes a volume and its contents; registered directories are kept.
+   * @param options - `force`: removes the volume from the state even if its node is gone
    * @throws VOLUME_REFUSED, and what a transaction throws
    */
   async delete(
@@ -66,7 +66,7 @@ export class HostVolumes {
       const users = usersOf(tx, volume).map((allocation) => allocation.id);
       if (users.length > 0) throw refused(`volume ${id} in use by allocations: [${users.join(' ')}]`);
       const isDone = force || volume.pluginId === '';
-      // A node that was removed would never do the work.
+      // A purged node would never perform the deletion.
       if (!isDone && tx.get(NODES, volume.nodeId) === undefined) {
         throw refused('volume cannot be removed from unknown node without force=true');
       }
@@ -75,14 +75,14 @@ export class HostVolumes {
       return { isDone, volume };
     });
     if (begun.value.isDone) return { index: begun.index, value: undefined };
-    const left = await this.#afterNode(id, begun.index, signal);
+    const left = await this.#awaitNodeReport(id, begun.index, signal);
     if (left === undefined) return { index: state.snapshot().tableIndex(HOST_VOLUMES), value: undefined };
     const failed = (reason: string) => refused(`could not delete volume ${goQuote(left.name)}: ${reason}`);
     // The node may still delete it, so the volume must not be offered again.
-    if (left.problem === '') throw failed('its node has not answered yet, and will delete it later');
+    if (left.problem === '') throw failed('its node has not responded yet and will delete it later');
     await state.transact((tx) => {
       const current = tx.get(HOST_VOLUMES, id);
-      // Another request may have tried again in the meantime.
+      // Another request may have retried in the meantime.
       if (current !== undefined && current.problem !== '')
         tx.put(HOST_VOLUMES, { ...current, step: 'keep', problem: '' });
     });
@@ -125,17 +125,17 @@ export class HostVolumes {
       tx.put(HOST_VOLUMES, { ...row, state: '', step: 'create', problem: '' });
       return known;
     });
-    const made = await this.#afterNode(id, index, signal);
+    const made = await this.#awaitNodeReport(id, index, signal);
     const done = made?.step === 'keep' ? made : await this.#revert(id, before);
     if (done !== undefined) return { index: done.modifyIndex, value: withState(state.snapshot(), done) };
-    const reason = made?.problem || 'its node did not answer';
-    // The text for a missing folder is complete.
+    const reason = made?.problem || 'its node did not respond';
+    // The message for a missing directory needs no prefix.
     throw refused(
       made?.problem && volume.pluginId === '' ? reason : `could not create volume ${goQuote(volume.name)}: ${reason}`,
     );
   }
 
-  /** Undoes a change. @returns the volume if its node has made the change after all, because jobs may use it by now */
+  /** Rolls back a change. @returns the volume if its node applied the change after all, because jobs may use it by now */
   async #revert(id: string, before: StoredVolume | undefined): Promise<StoredVolume | undefined> {
     const { value } = await this.#deps.state.transact((tx) => {
       const current = tx.get(HOST_VOLUMES, id);
@@ -147,8 +147,8 @@ export class HostVolumes {
     return value;
   }
 
-  /** Waits for the report of the node, unless that is down. @returns the volume after that; `undefined` if it is gone */
-  async #afterNode(id: string, since: number, signal: AbortSignal): Promise<StoredVolume | undefined> {
+  /** Waits for the node's report, unless the node is down. @returns the volume afterwards; `undefined` if it is gone */
+  async #awaitNodeReport(id: string, since: number, signal: AbortSignal): Promise<StoredVolume | undefined> {
     const { state, clock } = this.#deps;
     const deadline = clock.monotonic() + NODE_TIMEOUT_MS;
     for (let index = since; ; index = state.snapshot().tableIndex(HOST_VOLUMES)) {
@@ -173,7 +173,7 @@ export function withState(reader: StateReader, stored: StoredVolume): DynamicVol
   return { ...volume, state: !isUp(node) ? 'unavailable' : isThere && step !== 'create' ? 'ready' : 'pending' };
 }
 
-/** Allocations that use a volume and have not ended. Tasks that are being stopped may still write to it. */
+/** Allocations that still use a volume. Tasks that are being stopped may still write to it. */
 export const usersOf = (reader: StateReader, volume: DynamicVolume): readonly Allocation[] =>
   [...reader.find(ALLOCATIONS, 'node', volume.nodeId)].filter((allocation) => {
     if (allocation.namespace !== volume.namespace || isClientTerminal(allocation)) return false;

@@ -5,7 +5,7 @@ import { HOST_VOLUMES } from '@steppe/state';
 import { demandNodeSecret } from '../nodes/node-registry.js';
 import { deleteVolume } from './volume-claims.js';
 
-/** Maximum duration of a blocking query, milliseconds; after that the node asks again. */
+/** Maximum duration of a blocking query, milliseconds; the node then polls again. */
 const MAX_WAIT_MS = 300_000;
 
 /** Tells client nodes which volumes to create and delete, and stores their reports. */
@@ -18,7 +18,7 @@ export class NodeVolumes {
     this.#clock = clock;
   }
 
-  /** Answers once the table of volumes has changed after `minIndex`. @throws NODE_SECRET_MISMATCH */
+  /** Blocks until the volume table has changed after `minIndex`. @throws NODE_SECRET_MISMATCH */
   async list(
     node: NodeCredentials,
     { minIndex, maxWaitMs, signal }: VolumesQuery & { readonly signal: AbortSignal },

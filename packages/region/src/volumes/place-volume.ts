@@ -5,10 +5,10 @@ import type { StateReader } from '@steppe/state';
 import { HOST_VOLUMES, NODES } from '@steppe/state';
 import { regionError } from '../errors.js';
 
-/** Attribute of nodes that have a plugin for volumes; its value is the plugin's version. */
+/** The node attribute that announces a volume plugin; its value is the plugin's version. */
 const pluginAttribute = (plugin: string): string => `plugins.host_volume.${plugin}.version`;
 
-/** Selects the node for a new volume. @throws VOLUME_REFUSED with the numbers of nodes that are unsuitable */
+/** Selects the node for a new volume. @throws VOLUME_REFUSED with the counts of filtered nodes */
 export function nodeForVolume(reader: StateReader, volume: DynamicVolume): Pick<DynamicVolume, 'nodeId' | 'nodePool'> {
   const { name, nodeId, nodePool, constraints, pluginId } = volume;
   const cache = new ConditionCache();

@@ -5,7 +5,7 @@ import type { StateReader, StateTransaction } from '@steppe/state';
 import { HOST_VOLUMES, jobKey, VOLUME_CLAIMS } from '@steppe/state';
 import { createHash } from 'node:crypto';
 
-/** Claims the sticky volumes of new allocations for their groups. Groups keep the claims that they have. */
+/** Claims the sticky volumes of new allocations for their groups. Existing claims are kept. */
 export function claimVolumes(tx: StateTransaction, allocations: readonly Allocation[], state: SchedulingState): void {
   const groupOf = groupFinder(state);
   for (const allocation of allocations) {
@@ -20,7 +20,7 @@ export function claimVolumes(tx: StateTransaction, allocations: readonly Allocat
   }
 }
 
-/** The same for each claim of a volume by a group, so that a repeated write cannot claim it twice. */
+/** Deterministic for a group and a volume, so that a retried write cannot create a second claim. */
 function claimId(claim: Pick<VolumeClaim, 'namespace' | 'jobId' | 'taskGroup' | 'volumeId'>): string {
   const { namespace, jobId, taskGroup, volumeId } = claim;
   const digest = createHash('sha256')

@@ -8,11 +8,11 @@ import { exportJWK, exportPKCS8, generateKeyPair } from 'jose';
 import { regionError } from '../errors.js';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
 import { unreadableIn } from '../unreadable/unreadable-rows.js';
-import { encryptAgain } from '../variables/encrypt-again.js';
+import { rekeyVariables } from '../variables/rekey.js';
 import { activeKey } from './active-key.js';
 
 /**
- * Maximum clock difference between servers, milliseconds: extends the validity of tokens in both directions, as in
+ * Tolerated clock skew between servers, milliseconds: extends the validity of tokens in both directions, as in
  * Nomad.
  */
 
@@ -34,9 +34,9 @@ export interface SigningKeysDeps {
 }
 
 export interface RotationOptions {
-  /** Encrypts all variables with the new key, after the rotation has resolved; default false. */
+  /** Rekeys all variables in the background after the rotation; default false. */
   readonly full?: boolean;
-  /** Unix milliseconds. Until then the key is only published, so that third parties know it in time; default: none. */
+  /** Unix milliseconds. Until then the key is prepublished, so that third parties can fetch it in time; default: none. */
   readonly publishTimeMs?: number | undefined;
 }
 
@@ -44,7 +44,7 @@ export interface RotationOptions {
 const ALGORITHM = 'RS256';
 
 /**
- * Creates and rotates the root keys, which sign the tokens of tasks and encrypt variables. Deletes old keys once all
+ * Creates and rotates the root keys, which sign workload identities and encrypt variables. Deletes old keys once all
  * tokens they may have signed are invalid and no variable needs them. Runs on the leader.
  */
 export class SigningKeys implements Startable {
@@ -53,7 +53,7 @@ export class SigningKeys implements Startable {
   readonly #options: SigningKeysOptions;
   readonly #deps: SigningKeysDeps;
   #isStopped = false;
-  #isEncrypting = false;
+  #isRekeying = false;
   #ticker: Timer | undefined;
   readonly #unlisten: (() => void)[] = [];
 
@@ -109,7 +109,7 @@ export class SigningKeys implements Startable {
       tx.put(SIGNING_KEYS, row);
     });
     logger.info(publishTimeMs === undefined ? 'root key rotated' : 'root key prepublished', { key_id: id });
-    if (full) void this.#encryptAgain();
+    if (full) void this.#rekey();
     return { index, value: { ...row, createIndex: index, modifyIndex: index } };
   }
 
@@ -140,15 +140,15 @@ export class SigningKeys implements Startable {
       const active = activeKey(state.snapshot());
       const sinceMs = active?.publishTimeMs ?? active?.createTimeMs ?? 0;
       if (active === undefined || clock.now() - sinceMs >= this.#options.rotationThresholdMs) await this.rotate();
-      await this.#encryptAgain();
+      await this.#rekey();
       await this.#collect();
     } catch (error) {
-      // The state closes while the last check still runs.
+      // The state may close while the last check is still running.
       if (!this.#isStopped) logger.warn('root key maintenance failed', { error: errorMessage(error) });
     }
   }
 
-  /** Activates the first prepublished key whose time has come. */
+  /** Activates the first prepublished key that is due. */
   async #publish(): Promise<void> {
     const { state, clock, logger } = this.#deps;
     const nowMs = clock.now();
@@ -166,16 +166,16 @@ export class SigningKeys implements Startable {
   }
 
   /** Finishes full rotations, including those that another leader began. */
-  async #encryptAgain(): Promise<void> {
-    if (this.#isEncrypting) return;
-    this.#isEncrypting = true;
+  async #rekey(): Promise<void> {
+    if (this.#isRekeying) return;
+    this.#isRekeying = true;
     const { state, clock, logger } = this.#deps;
     try {
       for (;;) {
         const [old] = state.snapshot().find(SIGNING_KEYS, 'state', 'rekeying');
         if (old === undefined) return;
         const { id } = old;
-        await encryptAgain(id, { state, clock });
+        await rekeyVariables(id, { state, clock });
         await state.transact((tx) => {
           const key = tx.get(SIGNING_KEYS, id);
           if (key !== undefined) tx.put(SIGNING_KEYS, { ...key, state: 'inactive' });
@@ -183,9 +183,9 @@ export class SigningKeys implements Startable {
         logger.info('variables encrypted with the new root key', { old_key_id: id });
       }
     } catch (error) {
-      if (!this.#isStopped) logger.warn('failed to encrypt variables again', { error: errorMessage(error) });
+      if (!this.#isStopped) logger.warn('failed to rekey variables', { error: errorMessage(error) });
     } finally {
-      this.#isEncrypting = false;
+      this.#isRekeying = false;
     }
   }
 
@@ -208,7 +208,7 @@ export class SigningKeys implements Startable {
   #tokenUses(reader: StateReader): (key: SigningKey, signedForMs: number) => boolean {
     const uses = reader
       .rows(ALLOCATIONS)
-      .map((each) => ({ createTimeMs: each.createTimeMs, untilMs: lifeOf(reader, each) }));
+      .map((each) => ({ createTimeMs: each.createTimeMs, untilMs: tokenLifetimeMs(reader, each) }));
     const nowMs = this.#deps.clock.now();
     return ({ retiredAtMs }, signedForMs) =>
       uses.some(
@@ -217,7 +217,7 @@ export class SigningKeys implements Startable {
   }
 }
 
-/** Ends the use of the active key. @param options - `full`: marks all old keys, so that no variable stays encrypted with them */
+/** Retires the active key. @param options - `full`: marks all old keys for rekeying */
 function retireKeys(tx: StateTransaction, { full, nowMs }: { readonly full: boolean; readonly nowMs: number }): void {
   for (const old of tx.rows(SIGNING_KEYS)) {
     if (old.state === 'prepublished' || (old.state !== 'active' && !full)) continue;
@@ -228,7 +228,7 @@ function retireKeys(tx: StateTransaction, { full, nowMs }: { readonly full: bool
 
 function encryptsVariables(reader: StateReader, { id }: SigningKey): boolean {
   for (const _ of reader.find(VARIABLES, 'key', id)) return true;
-  // Somebody may still repair an unreadable variable.
+  // An unreadable variable may still be repaired.
   return unreadableIn(reader, VARIABLES).some(({ value }) => value.includes(id));
 }
 
@@ -237,7 +237,7 @@ function encryptsVariables(reader: StateReader, { id }: SigningKey): boolean {
  * allocation has ended, so they accept an expiring token until it expires; other tokens are valid as long as the
  * allocation lives.
  */
-function lifeOf(reader: StateReader, allocation: Allocation): number {
+function tokenLifetimeMs(reader: StateReader, allocation: Allocation): number {
   const isLive = !isClientTerminal(allocation);
   const groups = jobOfAllocation(reader, allocation)?.taskGroups ?? [];
   const tasks = groups.find(({ name }) => name === allocation.taskGroup)?.tasks ?? [];

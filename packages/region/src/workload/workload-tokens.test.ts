@@ -135,7 +135,7 @@ test('renews tokens only for the node of the allocation, while the allocation ru
   await region.addNode('n2');
   await expect(renewed(id, { node: 'n2' })).rejects.toMatchObject({
     code: 'SIGNING_REFUSED',
-    message: `no token for a task of allocation "${id}": this node does not have it`,
+    message: `no token for a task of allocation "${id}": it is not on this node`,
   });
   await expect(renewed('no-such')).rejects.toMatchObject({ code: 'SIGNING_REFUSED' });
   await expect(renewed(id, { secret: new Secret('guessed') })).rejects.toMatchObject({ code: 'NODE_SECRET_MISMATCH' });
@@ -158,7 +158,7 @@ test.each<[string, (token: string) => string, string]>([
   ['changed content', (token) => token.replace(/\.[^.]+\./, `.${part({ nomad_task: 'root' })}.`), 'invalid signature'],
   ['another signature', (token) => token.replace(/\.[^.]+$/, '.AAAA'), 'invalid signature'],
   ['no algorithm', (token) => token.replace(/^[^.]+/, part({ alg: 'none', kid: keys()[0]?.id })), 'invalid signature'],
-  ['an unknown key', (token) => token.replace(/^[^.]+/, part({ alg: 'RS256', kid: 'x' })), 'the key is not known'],
+  ['an unknown key', (token) => token.replace(/^[^.]+/, part({ alg: 'RS256', kid: 'x' })), 'unknown signing key'],
   ['an invalid header', (token) => token.replace(/^[^.]+/, 'xx'), 'failed to parse signed token'],
 ])('a token with %s is refused', async (_, change, message) => {
   const { token } = await running();

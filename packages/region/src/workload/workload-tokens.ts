@@ -26,7 +26,7 @@ type CryptoKey = Awaited<ReturnType<typeof importPKCS8>>;
 
 const seconds = (ms: number): number => Math.floor(ms / 1_000);
 
-/** Claims of Nomad's tokens, besides the registered ones. */
+/** Nomad's private JWT claims. */
 interface Claims extends JWTPayload {
   readonly nomad_namespace?: unknown;
   readonly nomad_job_id?: unknown;
@@ -35,8 +35,8 @@ interface Claims extends JWTPayload {
 }
 
 /**
- * Signs the tokens that identify running tasks, and verifies presented tokens. A token is valid as long as its
- * allocation lives, and at most for the `ttl` of its identity, if that is set.
+ * Signs and verifies workload identity tokens. A token is valid as long as its
+ * allocation is live, and at most for the `ttl` of its identity, if that is set.
  */
 export class WorkloadTokens implements WorkloadVerifier {
   readonly #options: WorkloadTokensOptions;
@@ -79,7 +79,7 @@ export class WorkloadTokens implements WorkloadVerifier {
     const { payload } = await this.#checked(token.reveal());
     const { nomad_namespace: namespace, nomad_job_id: jobId, nomad_allocation_id: id, nomad_task: task } = payload;
     if ([namespace, jobId, id, task].some((claim) => typeof claim !== 'string')) {
-      throw signedTokenInvalid('invalid claims: this is not the token of a task');
+      throw signedTokenInvalid('invalid claims: not a workload identity');
     }
     const allocation = this.#deps.state.snapshot().get(ALLOCATIONS, String(id));
     if (allocation === undefined) throw signedTokenInvalid('allocation does not exist');
@@ -128,7 +128,7 @@ export class WorkloadTokens implements WorkloadVerifier {
       throw tokenMalformed(errorMessage(error));
     }
     const key = this.#deps.state.snapshot().get(SIGNING_KEYS, kid ?? '');
-    if (key === undefined) throw signedTokenInvalid('invalid signature: the key is not known');
+    if (key === undefined) throw signedTokenInvalid('invalid signature: unknown signing key');
     try {
       const currentDate = new Date(this.#deps.clock.now());
       // Differs from Nomad: a token with another audience is not accepted.

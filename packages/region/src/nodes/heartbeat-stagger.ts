@@ -1,7 +1,7 @@
 const WINDOW_MS = 10_000;
 
-/** Counts the nodes that have just registered, to spread their first heartbeats when a whole fleet returns at once. */
-export class Arrivals {
+/** Staggers the first heartbeats of nodes when a whole fleet registers at once. */
+export class HeartbeatStagger {
   readonly #maxPerSecond: number;
   /** Monotonic milliseconds. */
   readonly #times: number[] = [];
@@ -10,8 +10,8 @@ export class Arrivals {
     this.#maxPerSecond = maxHeartbeatsPerSecond;
   }
 
-  /** Notes a registration. @returns within which time its first heartbeat should come, milliseconds */
-  note(nowMs: number): number {
+  /** Records a registration. @returns the window for its first heartbeat, milliseconds */
+  record(nowMs: number): number {
     while (nowMs - (this.#times[0] ?? nowMs) >= WINDOW_MS) this.#times.shift();
     this.#times.push(nowMs);
     return Math.min(WINDOW_MS, Math.round((this.#times.length / this.#maxPerSecond) * 1_000));

@@ -5,19 +5,19 @@ import { variableKey, VARIABLES } from '@steppe/state';
 import { demandKey } from '../workload/active-key.js';
 import { openItems, sealItems } from './items-cipher.js';
 
-/** Variables that are written at the same time; the store puts as many into one commit as fit. */
-const AT_ONCE = 32;
+/** Concurrent writes; the store batches as many into one commit as fit. */
+const CONCURRENCY = 32;
 
-/** Encrypts all variables of an old root key with the active one. @throws the first error, after trying all variables */
-export async function encryptAgain(
+/** Re-encrypts all variables of an old root key with the active one. @throws the first error, after trying them all */
+export async function rekeyVariables(
   keyId: string,
   { state, clock }: { readonly state: StateStore; readonly clock: Clock },
 ): Promise<void> {
   const rows = [...state.snapshot().find(VARIABLES, 'key', keyId)];
   const errors: unknown[] = [];
   const turns = new Turns(clock);
-  for (let from = 0; from < rows.length; from += AT_ONCE) {
-    const written = rows.slice(from, from + AT_ONCE).map((row) =>
+  for (let from = 0; from < rows.length; from += CONCURRENCY) {
+    const written = rows.slice(from, from + CONCURRENCY).map((row) =>
       state.transact((tx) => {
         const current = tx.get(VARIABLES, variableKey(row));
         // It may have been written or deleted in the meantime.

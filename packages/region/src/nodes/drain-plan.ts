@@ -5,16 +5,16 @@ import { ALLOCATIONS, jobKey, NODES } from '@steppe/state';
 import { allocationsOfJob, jobOfAllocation, readJob } from '../scheduling/job-rows.js';
 import { isJobUnreadable } from '../unreadable/unreadable-rows.js';
 import { availableFromMs } from './alloc-availability.js';
-import { demandFor } from './disk-needs.js';
+import { diskDemandOf } from './disk-needs.js';
 import { groupMigrations } from './group-migrations.js';
 
 /** Next steps for all draining nodes. */
-export interface DrainChoice {
+export interface DrainPlan {
   /** Allocations to migrate, by node ID. */
   readonly migrate: ReadonlyMap<string, readonly Allocation[]>;
-  /** Nodes whose machines are free: everything that must leave has ended, and its ephemeral disk has been fetched. */
+  /** Fully drained nodes: every allocation that must leave is terminal, and its ephemeral disk has been fetched. */
   readonly drainedNodeIds: readonly string[];
-  /** When the choice changes without a write, Unix milliseconds; `Infinity` for never. */
+  /** When the plan changes even without a write, Unix milliseconds; `Infinity` for never. */
   readonly recheckAtMs: number;
 }
 
@@ -23,8 +23,8 @@ export interface DrainChoice {
  * nodes together; system allocations move after all others; batch allocations stay until the deadline. At the deadline
  * everything moves.
  */
-export function drainChoice(reader: StateReader, nowMs: number): DrainChoice {
-  const round = new DrainRound(reader, nowMs);
+export function planDrains(reader: StateReader, nowMs: number): DrainPlan {
+  const round = new DrainPlanner(reader, nowMs);
   const nodes = [...reader.find(NODES, 'draining', 'true')].map(({ id }) => ({ id, ...round.drainOf(id) }));
   const chosen = round.choose(nodes.flatMap(({ remaining = [] }) => remaining));
   const migrate = groupBy(chosen, ({ nodeId }) => nodeId);
@@ -34,24 +34,24 @@ export function drainChoice(reader: StateReader, nowMs: number): DrainChoice {
   return { migrate, drainedNodeIds, recheckAtMs: round.recheckAtMs };
 }
 
-/** Repeats the choice for some allocations, in a state that may have changed since. */
+/** Revalidates planned migrations against a state that may have changed since. */
 export function confirmedMigrations(reader: StateReader, ids: readonly string[], nowMs: number): readonly Allocation[] {
-  return new DrainRound(reader, nowMs).choose(ids.flatMap((id) => reader.get(ALLOCATIONS, id) ?? []));
+  return new DrainPlanner(reader, nowMs).choose(ids.flatMap((id) => reader.get(ALLOCATIONS, id) ?? []));
 }
 
 /** How long a drain that is forced, or past its deadline, still waits for a disk after its allocation has ended. */
 const DISK_GRACE_MS = 300_000;
 
 interface NodeDrain {
-  /** Allocations that must still end. */
+  /** Allocations that must still stop. */
   readonly remaining: readonly Allocation[];
   /** Whether all of them leave now: at the deadline, or when only system allocations remain. */
   readonly isFinal: boolean;
   readonly ignoreSystemJobs: boolean;
 }
 
-/** One look at the state, in which each node and each job is read once. */
-class DrainRound {
+/** One pass over the state, in which each node and each job is read once. */
+class DrainPlanner {
   recheckAtMs = Infinity;
   readonly #reader: StateReader;
   readonly #nowMs: number;
@@ -93,7 +93,7 @@ class DrainRound {
     return [...reader.find(ALLOCATIONS, 'node', nodeId)].some((source) => {
       const untilMs = isForced ? source.modifyTimeMs + DISK_GRACE_MS : Infinity;
       if (source.nextAllocation === '' || untilMs <= nowMs) return false;
-      if (demandFor(reader, source, nowMs) !== 'fetch') return false;
+      if (diskDemandOf(reader, source, nowMs) !== 'fetch') return false;
       this.#recheckAt(untilMs);
       return true;
     });
@@ -109,10 +109,10 @@ class DrainRound {
   }
 
   #chooseInJob(candidates: Some<Allocation>): readonly Allocation[] {
-    // Its pace is unknown, and nothing could replace its allocations.
+    // Its migrate block is unknown, and nothing could replace its allocations.
     if (isJobUnreadable(this.#reader, keyOf(candidates[0]))) return [];
     const job = readJob(this.#reader, keyOf(candidates[0]));
-    // Allocations that are stopped anyway need no limit.
+    // Allocations that will be stopped anyway are not rate-limited.
     if (job === undefined || job.stop) return candidates;
     const live = [...allocationsOfJob(this.#reader, job)].filter((each) => !isTerminalAllocation(each));
     const pools = groupBy(live, poolOf);

@@ -4,7 +4,7 @@ import { ALLOCATION_WIRE, withTransition } from '@steppe/domain';
 import { ALLOCATIONS, NODES } from '@steppe/state';
 import fc from 'fast-check';
 import { RegionFixture } from '../testing/region-fixture.js';
-import { confirmedMigrations, drainChoice } from './drain-choice.js';
+import { confirmedMigrations, planDrains } from './drain-plan.js';
 
 const DRAINING = ['n1', 'n2', 'n3'];
 const HOUR_MS = 3_600_000;
@@ -25,7 +25,7 @@ const groups = fc.record({
 });
 type Group = typeof groups extends fc.Arbitrary<infer T> ? T : never;
 
-/** A region without a leader, so that only the test chooses. */
+/** A region without a leader, so that no drainer runs besides the test. */
 async function withGroup(group: Group, check: (region: RegionFixture) => Promise<void>): Promise<void> {
   const region = new RegionFixture({ isScheduling: false });
   await region.start();
@@ -59,7 +59,7 @@ async function withGroup(group: Group, check: (region: RegionFixture) => Promise
 }
 
 const choose = (region: RegionFixture, afterMs = 0): readonly Allocation[] =>
-  [...drainChoice(region.state.snapshot(), region.clock.now() + afterMs).migrate.values()].flat();
+  [...planDrains(region.state.snapshot(), region.clock.now() + afterMs).migrate.values()].flat();
 
 const unmarked = (region: RegionFixture): readonly Allocation[] =>
   region.live().filter(({ desiredTransition }) => desiredTransition?.migrate !== true);
@@ -108,7 +108,7 @@ test('a choice stays the same until the time that it names, and takes everything
   await fc.assert(
     fc.asyncProperty(groups, (group) =>
       withGroup(group, async (region) => {
-        const { recheckAtMs } = drainChoice(region.state.snapshot(), region.clock.now());
+        const { recheckAtMs } = planDrains(region.state.snapshot(), region.clock.now());
         expect(ids(choose(region, recheckAtMs - region.clock.now() - 1))).toEqual(ids(choose(region)));
         expect(ids(choose(region, HOUR_MS))).toEqual(ids(unmarked(region).filter(({ nodeId }) => nodeId !== 'spare')));
       }),
