@@ -268,7 +268,8 @@ export type { SchedulerType } from './scheduling/scheduler-types.js';
 
 export { encodeJson, JsonSnapshot } from '@steppe/values';
 export type { JsonEncodeOptions } from '@steppe/values';
-export { encodeNode, encodeNodeResources, encodeNodeStub } from './wire/node.js';
+export { encodeNodeResources } from './wire/node-resources.js';
+export { encodeNode, encodeNodeStub, NODE_STUB_VIEW, NODE_VIEW } from './wire/node.js';
 export { encodeAllocation } from './wire/allocation.js';
 export { encodeTaskStates } from './wire/task-states.js';
 export { encodeTimestamp, GO_ZERO_TIME_MS } from './wire/timestamp.js';
@@ -307,15 +308,17 @@ export type {
 export type { AclPolicy, JobAcl } from './acl/acl-policy.js';
 export type { AclRole } from './acl/acl-role.js';
 export type { AclToken, OneTimeToken, RoleLink } from './acl/acl-token.js';
-export { decodeAclPolicy, encodeAclPolicy, encodeAclPolicyStub } from './wire/acl-policy.js';
-export { decodeAclRole, encodeAclRole } from './wire/acl-role.js';
+export { ACL_POLICY_WIRE, decodeAclPolicy, encodeAclPolicy, encodeAclPolicyStub } from './acl/acl-policy.js';
+export { ACL_ROLE_WIRE, decodeAclRole, encodeAclRole } from './acl/acl-role.js';
 export {
+  ACL_TOKEN_WIRE,
   decodeAclToken,
   decodeOneTimeToken,
   encodeAclToken,
   encodeAclTokenStub,
   encodeOneTimeToken,
-} from './wire/acl-token.js';
+  ONE_TIME_TOKEN_WIRE,
+} from './acl/acl-token.js';
 export { WireFields } from './wire/wire-fields.js';
 export { decodeStored } from './wire/stored-value.js';
 export type { StoredOptions } from './wire/stored-value.js';

@@ -91,12 +91,12 @@ test('only the node of a live successor with migrate may read a disk', async () 
   await eventually(20_000, () => read(target, fresh, old));
 
   const refusal = (message: string) => ({ code: 'HANDOVER_REFUSED', message: expect.stringContaining(message) });
-  await expect(read(stranger, fresh, old)).rejects.toMatchObject(refusal('does not have the allocation'));
-  await expect(read(stranger, own, old)).rejects.toMatchObject(refusal('not know it as a predecessor'));
-  await expect(read(target, fresh, stickyOld)).rejects.toMatchObject(refusal('not know it as a predecessor'));
+  await expect(read(stranger, fresh, old)).rejects.toMatchObject(refusal('not on this node'));
+  await expect(read(stranger, own, old)).rejects.toMatchObject(refusal('not a known predecessor'));
+  await expect(read(target, fresh, stickyOld)).rejects.toMatchObject(refusal('not a known predecessor'));
   await expect(read(target, stickyFresh, stickyOld)).rejects.toMatchObject(refusal('does not migrate'));
   const forged = { nodeId: target.id, allocId: fresh, predecessorId: old };
   await expect(call(stranger, 'Disk.Read', forged, 'stream')).rejects.toMatchObject({ code: 'NODE_SECRET_MISMATCH' });
   await report(target, fresh, 'complete', ['dead', 'dead']);
-  await expect(read(target, fresh, old)).rejects.toMatchObject(refusal('has ended'));
+  await expect(read(target, fresh, old)).rejects.toMatchObject(refusal('is terminal'));
 });
