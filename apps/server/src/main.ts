@@ -1,17 +1,11 @@
 #!/usr/bin/env node
 import './early-signals.js';
-import { answerShell } from '@steppe/command-line';
+import { runSteppe } from '@steppe/cli';
 
-// Everything else is loaded on demand, because a shell asks for candidates while its user is typing.
-const answered = await answerShell(
-  {
-    name: 'steppe',
-    candidates: async (line) => {
-      const { steppeCandidates } = await import('./cli/completion/steppe-candidates.js');
-      return steppeCandidates(line, { environment: process.env });
-    },
+const exitCode = await runSteppe({
+  loadAgentFactory: async () => {
+    const { createServerAgent } = await import('./create-server-agent.js');
+    return (config, host) => createServerAgent({ config, host });
   },
-  process,
-);
-if (answered !== undefined) process.exit(answered);
-await import('./run-steppe.js');
+});
+process.exit(exitCode);

@@ -1,0 +1,20 @@
+import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { tokenDetails } from './acl-format.js';
+import { explained, readSecret } from '../shared/acl-input.js';
+import type { AclTokenWire } from './acl-wire.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+
+export const aclBootstrap = defineCommand({
+  flags: { ...CLIENT_FLAGS, ...OUTPUT_FLAGS },
+  takes: '[<secret file, or ->]',
+  help: 'Creates the first management token.',
+  run: async ({ flags, args, io }) => {
+    const [path] = args;
+    const BootstrapSecret = path === undefined ? '' : await readSecret(path, io);
+    const token = (await explained('Error bootstrapping: ', () =>
+      clientOf({ flags, io }).put('/v1/acl/bootstrap', {}, { BootstrapSecret }),
+    )) as AclTokenWire;
+    io.writeOut(formatted(flags, token) ?? tokenDetails(token));
+    return 0;
+  },
+});

@@ -1,0 +1,50 @@
+import type { FlagTable, FlagValues } from '@steppe/config';
+import { errorMessage } from '@steppe/domain';
+import type { CliIo } from '../shared/cli-io.js';
+import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+
+/** Exit code of a problem, as monitoring programs expect it. */
+const CRITICAL = 2;
+
+const FLAGS = {
+  ...CLIENT_FLAGS,
+  'min-peers': { kind: 'int', usage: 'number of other servers that a server must know; default 0' },
+  'min-servers': { kind: 'int', usage: 'number of servers that a client must know; default 1' },
+} as const satisfies FlagTable;
+
+interface SelfWire {
+  readonly stats?: Readonly<Record<string, Readonly<Record<string, string>>>>;
+}
+
+/** Answers monitoring programs. */
+export const check = defineCommand({
+  flags: FLAGS,
+  takes: '',
+  help: 'Checks for a monitoring program whether an agent answers and knows enough servers. Exits with 2 if not.',
+  run: async ({ flags, io }) => {
+    const problem = await problemOf(flags, io);
+    if (problem !== undefined) io.writeOut(`${problem}\n`);
+    return problem === undefined ? 0 : CRITICAL;
+  },
+});
+
+async function problemOf(flags: FlagValues<typeof FLAGS>, io: CliIo): Promise<string | undefined> {
+  let stats: SelfWire['stats'];
+  try {
+    ({ stats } = (await clientOf({ flags, io }).get('/v1/agent/self')) as SelfWire);
+  } catch (error) {
+    return `unable to query agent info: failed querying self endpoint: ${errorMessage(error)}`;
+  }
+  const { raft, client } = stats ?? {};
+  const { 'min-peers': minPeers = 0, 'min-servers': minServers = 1 } = flags;
+  const peers = Number(raft?.['num_peers']);
+  if (raft !== undefined && peers < minPeers) {
+    return `known peers: ${peers}, is less than expected number of peers: ${minPeers}`;
+  }
+  const servers = (client?.['known_servers'] ?? '').split(',').filter(Boolean).length;
+  // A server with the role of a client counts its peers.
+  if (raft === undefined && servers < minServers) {
+    return `known servers: ${servers}, is less than expected number of servers: ${minServers}`;
+  }
+  return undefined;
+}

@@ -1,0 +1,77 @@
+import type { ApiClient } from '@steppe/api';
+import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { formatColumns, formatKeyValues } from '../format/columns.js';
+import { section } from '../format/section.js';
+import { formatMoment } from '../format/time.js';
+import { explained } from '../shared/acl-input.js';
+import { findAlloc } from './alloc-lookup.js';
+import type { AllocWire } from './alloc-wire.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+
+interface CheckWire {
+  readonly ID: string;
+  readonly Check: string;
+  readonly Group: string;
+  readonly Service: string;
+  readonly Task?: string;
+  readonly Status: string;
+  readonly StatusCode?: number;
+  readonly Mode: string;
+  readonly Timestamp: number;
+  readonly Output?: string;
+}
+
+type ChecksWire = Readonly<Record<string, CheckWire>> | null;
+
+const NS_PER_SECOND = 1e9;
+
+const checksOf = async (client: ApiClient, { ID, Namespace }: AllocWire): Promise<readonly CheckWire[]> => {
+  const checks = (await client.get(`/v1/client/allocation/${ID}/checks`, { namespace: Namespace })) as ChecksWire;
+  return Object.values(checks ?? {});
+};
+
+const ownerOf = ({ Task = '' }: CheckWire): string => Task || '(group)';
+
+export const allocChecks = defineCommand({
+  flags: {
+    ...CLIENT_FLAGS,
+    ...OUTPUT_FLAGS,
+    verbose: { kind: 'bool', usage: 'accepted for Nomad; everything is always shown' },
+  },
+  takes: '<allocation id or prefix>',
+  help: 'Shows the latest results of the health checks of an allocation.',
+  run: async ({ flags, args, io }) => {
+    const [prefix] = args;
+    if (prefix === undefined) throw new UsageError('This command takes one argument: <allocation>');
+    const client = clientOf({ flags, io });
+    const alloc = await findAlloc(client, prefix);
+    const checks = await explained('Error querying allocation checks: ', () => checksOf(client, alloc));
+    const text =
+      formatted(flags, Object.fromEntries(checks.map((check) => [check.ID, check]))) ??
+      `${[`Status of ${checks.length} Nomad Service Checks`, ...checks.map(details)].join('\n\n')}\n`;
+    io.writeOut(text);
+    return 0;
+  },
+});
+
+const details = (check: CheckWire): string =>
+  formatKeyValues([
+    ['ID', check.ID],
+    ['Name', check.Check],
+    ['Group', check.Group],
+    ['Task', ownerOf(check)],
+    ['Service', check.Service],
+    ['Status', check.Status],
+    ...(check.StatusCode === undefined ? [] : [['StatusCode', `${check.StatusCode}`] as const]),
+    ['Mode', check.Mode],
+    ['Timestamp', formatMoment(check.Timestamp * NS_PER_SECOND)],
+    ['Output', check.Output ?? ''],
+  ]);
+
+/** The section about checks in the status of an allocation; empty if it has none, or if its node cannot be reached. */
+export async function checkSection(client: ApiClient, alloc: AllocWire): Promise<string> {
+  const checks = await checksOf(client, alloc).catch(() => []);
+  if (checks.length === 0) return '';
+  const rows = checks.map((check) => [check.Service, ownerOf(check), check.Check, check.Mode, check.Status]);
+  return section('Nomad Service Checks', formatColumns([['Service', 'Task', 'Name', 'Mode', 'Status'], ...rows]));
+}

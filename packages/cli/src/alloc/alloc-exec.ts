@@ -1,0 +1,30 @@
+import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { explained } from '../shared/acl-input.js';
+import { allocOfJob, findAlloc, taskOf } from './alloc-lookup.js';
+import { runRemotely, SESSION_FLAGS } from './remote-command.js';
+
+export const allocExec = defineCommand({
+  flags: {
+    ...CLIENT_FLAGS,
+    ...SESSION_FLAGS,
+    task: { kind: 'string', usage: 'task beside which the command runs; required if there are several' },
+    group: { kind: 'string', usage: 'with -job: use an allocation of this group' },
+    job: { kind: 'bool', usage: 'the first argument is a job; use one of its running allocations' },
+  },
+  takes: '<allocation id or prefix> <command> [<arguments>...]',
+  help: 'Runs a command with the files, user and environment of a running task, and exits with its code.',
+  runsAnother: true,
+  run: async ({ flags, args, io }) => {
+    const [prefix, ...words] = args;
+    // As in similar programs, `--` may stand before the command.
+    const command = words[0] === '--' ? words.slice(1) : words;
+    if (prefix === undefined || command.length === 0) {
+      throw new UsageError('This command takes at least two arguments: <allocation> <command>');
+    }
+    const client = clientOf({ flags, io });
+    const alloc = await (flags.job === true ? allocOfJob(client, prefix, flags.group) : findAlloc(client, prefix));
+    const query = { namespace: alloc.Namespace, task: taskOf(alloc, flags.task), command: JSON.stringify(command) };
+    const path = `/v1/client/allocation/${alloc.ID}/exec`;
+    return explained('failed to exec into task: ', () => runRemotely(client, { path, query }, { flags, io }));
+  },
+});

@@ -1,0 +1,69 @@
+import type { ApiClient } from '@steppe/api';
+import { goQuote } from '@steppe/domain';
+import { UsageError } from '../shared/command.js';
+import { explained } from '../shared/acl-input.js';
+import { allocTable } from './alloc-table.js';
+import type { AllocStubWire, AllocWire } from './alloc-wire.js';
+import { demandById } from '../shared/id-lookup.js';
+import { findJob } from '../job/job-lookup.js';
+
+/** Finds an allocation by id or prefix in all namespaces that the caller may read. @throws an `Error` without a single match */
+export async function findAlloc(client: ApiClient, prefix: string): Promise<AllocWire> {
+  const stub = await explained('Error querying allocation: ', () =>
+    demandById<AllocStubWire>(client, prefix, {
+      path: '/v1/allocations',
+      query: client.anyNamespace,
+      one: 'allocation',
+      many: 'allocations',
+      table: (allocs) => allocTable(allocs, { isVerbose: true, nowMs: Date.now() }),
+    }),
+  );
+  return fullAlloc(client, stub);
+}
+
+/**
+ * The newest running allocation of a job, or the newest one if none is running.
+ * @param group - of the allocation; default: any
+ */
+export async function allocOfJob(client: ApiClient, jobId: string, group?: string): Promise<AllocWire> {
+  const { id, path, query } = await findJob(client, jobId);
+  const allocs = (await explained('Error querying job: ', () =>
+    client.get(`${path}/allocations`, query),
+  )) as readonly AllocStubWire[];
+  const isRunning = ({ ClientStatus }: AllocStubWire): number => Number(ClientStatus === 'running');
+  const [stub] = allocs
+    .filter(({ TaskGroup }) => group === undefined || TaskGroup === group)
+    .toSorted((a, b) => isRunning(b) - isRunning(a) || (b.CreateIndex ?? 0) - (a.CreateIndex ?? 0));
+  if (stub === undefined) throw new Error(`No allocations for job ${goQuote(id)} found`);
+  return fullAlloc(client, stub);
+}
+
+const fullAlloc = (client: ApiClient, { ID, Namespace }: AllocStubWire): Promise<AllocWire> =>
+  explained(
+    'Error querying allocation: ',
+    async () => (await client.get(`/v1/allocation/${ID}`, { namespace: Namespace })) as AllocWire,
+  );
+
+/** Task names in the order of the job. */
+export function tasksOf({ Job, TaskGroup, TaskStates }: AllocWire): readonly string[] {
+  const group = (Job?.TaskGroups ?? []).find(({ Name }) => Name === TaskGroup);
+  return group?.Tasks?.map(({ Name }) => Name) ?? Object.keys(TaskStates ?? {}).toSorted();
+}
+
+/** The named task, or the only task if no name is given. @throws an `Error` that lists the tasks */
+export function taskOf(alloc: AllocWire, named: string | undefined): string {
+  const tasks = tasksOf(alloc);
+  const [only] = tasks;
+  if (named === undefined && only !== undefined && tasks.length === 1) return only;
+  if (named !== undefined && tasks.includes(named)) return named;
+  const problem = named === undefined ? 'has more than one task, or none' : `has no task ${goQuote(named)}`;
+  throw new Error(`Allocation ${goQuote(alloc.ID)} ${problem}. Its tasks: ${tasks.join(', ')}`);
+}
+
+/** The task from the argument or `-task`, if any. @throws UsageError if both are given and differ */
+export function namedTask(argument: string | undefined, flag: string | undefined): string | undefined {
+  if (argument !== undefined && flag !== undefined && argument !== flag) {
+    throw new UsageError('The argument and -task name different tasks');
+  }
+  return argument ?? flag;
+}

@@ -1,0 +1,71 @@
+import type { ApiClient } from '@steppe/api';
+import type { FlagTable } from '@steppe/config';
+import type { CliIo } from '../shared/cli-io.js';
+import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { explained } from '../shared/acl-input.js';
+import { checkSection } from './alloc-checks.js';
+import { allocDetails } from './alloc-details.js';
+import type { AllocUsageWire } from './alloc-usage.js';
+import { usagePath } from './alloc-usage.js';
+import type { AllocWire } from './alloc-wire.js';
+import { findAlloc } from './alloc-lookup.js';
+import type { EvalWire } from '../eval/eval-wire.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+import { retrieveStats } from '../shared/retrieve-stats.js';
+import { openIfWanted, PAGE_FLAG } from '../shared/web-page.js';
+
+const FLAGS = {
+  ...CLIENT_FLAGS,
+  ...OUTPUT_FLAGS,
+  ...PAGE_FLAG,
+  short: { kind: 'bool', usage: 'show only a summary' },
+  stats: { kind: 'bool', usage: 'show detailed resource usage of each task' },
+  verbose: { kind: 'bool', usage: 'show all details and full ids' },
+} as const satisfies FlagTable;
+
+export const allocStatus = defineCommand({
+  flags: FLAGS,
+  takes: '<allocation id or prefix>',
+  help: 'Shows an allocation: its node, the state of its tasks, and their resource usage.',
+  run: async ({ flags, args, io }) => {
+    const [prefix] = args;
+    if (prefix === undefined) throw new UsageError('This command takes one argument: <allocation>');
+    const client = clientOf({ flags, io });
+    const alloc = await findAlloc(client, prefix);
+    await openIfWanted({ flags, io }, 'allocations', alloc.ID);
+    const other = formatted(flags, alloc);
+    if (other !== undefined) {
+      io.writeOut(other);
+      return 0;
+    }
+    const isShort = flags.short === true;
+    const isRunning = alloc.ClientStatus === 'running';
+    const usage = isRunning && !isShort ? await usageOf(client, alloc, io) : undefined;
+    const shown = {
+      isVerbose: flags.verbose === true,
+      isShort,
+      withStats: flags.stats === true,
+      nowMs: Date.now(),
+      usage,
+      checks: isRunning && !isShort ? await checkSection(client, alloc) : '',
+      rescheduleAt: isShort ? undefined : await rescheduleTime(client, alloc),
+    };
+    io.writeOut(`${allocDetails(alloc, shown)}\n`);
+    return 0;
+  },
+});
+
+/** When the evaluation that will replace a failed allocation is due. */
+async function rescheduleTime(client: ApiClient, alloc: AllocWire): Promise<string | undefined> {
+  const { FollowupEvalID = '', NextAllocation = '', Namespace } = alloc;
+  if (FollowupEvalID === '' || NextAllocation !== '') return undefined;
+  const found = await explained('Error querying evaluation: ', () =>
+    client.get(`/v1/evaluation/${FollowupEvalID}`, { namespace: Namespace }),
+  );
+  return (found as EvalWire).WaitUntil;
+}
+
+/** Resource usage of the tasks. */
+async function usageOf(client: ApiClient, alloc: AllocWire, io: CliIo): Promise<AllocUsageWire | undefined> {
+  return (await retrieveStats(client, usagePath(alloc), io)) as AllocUsageWire | undefined;
+}

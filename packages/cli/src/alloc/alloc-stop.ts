@@ -1,0 +1,32 @@
+import type { FlagTable } from '@steppe/config';
+import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { explained } from '../shared/acl-input.js';
+import { findAlloc } from './alloc-lookup.js';
+import { MONITOR_FLAGS, tellOfEvaluation } from '../job/job-written.js';
+
+const FLAGS = {
+  ...CLIENT_FLAGS,
+  ...MONITOR_FLAGS,
+  'no-shutdown-delay': { kind: 'bool', usage: 'skip the shutdown delays of the group and its tasks' },
+  reschedule: { kind: 'bool', usage: 'replace the allocation according to its reschedule policy' },
+} as const satisfies FlagTable;
+
+export const allocStop = defineCommand({
+  flags: FLAGS,
+  takes: '<allocation id or prefix>',
+  help: 'Stops an allocation. The scheduler evaluates the job again and replaces the allocation.',
+  run: async ({ flags, args, io }) => {
+    const [prefix] = args;
+    if (prefix === undefined) throw new UsageError('This command takes one argument: <allocation>');
+    const client = clientOf({ flags, io });
+    const { ID, Namespace } = await findAlloc(client, prefix);
+    const written = (await explained('Error stopping allocation: ', () =>
+      client.put(`/v1/allocation/${ID}/stop`, {
+        namespace: Namespace,
+        no_shutdown_delay: `${flags['no-shutdown-delay'] === true}`,
+        reschedule: `${flags.reschedule === true}`,
+      }),
+    )) as { readonly EvalID: string };
+    return tellOfEvaluation(client, written, { flags, io, namespace: Namespace, success: 'Stopping allocation' });
+  },
+});

@@ -1,0 +1,41 @@
+import { formatColumns } from '../format/columns.js';
+import { formatAge, formatMoment } from '../format/time.js';
+import type { AllocStubWire } from './alloc-wire.js';
+import { shownId } from '../node/node-table.js';
+
+interface Shown {
+  readonly isVerbose: boolean;
+  readonly nowMs: number;
+  /** Owner of the allocations, whose id a verbose table leaves out. Default: a job. */
+  readonly of?: 'job' | 'node' | 'evaluation';
+  /** Whether the allocations belong to several jobs, which the table names. */
+  readonly withJobs?: boolean;
+}
+
+/** A table of allocations, newest first. */
+export function allocTable(
+  allocs: readonly AllocStubWire[],
+  { isVerbose, nowMs, of = 'job', withJobs = false }: Shown,
+): string {
+  if (allocs.length === 0) return 'No allocations placed';
+  const time = (moment: number | undefined): string =>
+    isVerbose && of !== 'evaluation' ? formatMoment(moment) : formatAge(moment, nowMs);
+  const columns: readonly (readonly [title: string, cell: (alloc: AllocStubWire) => string])[] = [
+    ['ID', ({ ID }) => shownId(ID, isVerbose)],
+    ...(isVerbose && of !== 'evaluation' ? [['Eval ID', ({ EvalID = '' }: AllocStubWire) => EvalID] as const] : []),
+    ...(withJobs ? [['Job ID', ({ JobID }: AllocStubWire) => JobID] as const] : []),
+    ['Node ID', ({ NodeID }) => shownId(NodeID, isVerbose)],
+    ...(isVerbose && of === 'job' ? [['Node Name', ({ NodeName = '' }: AllocStubWire) => NodeName] as const] : []),
+    ['Task Group', ({ TaskGroup }) => TaskGroup],
+    ['Version', ({ JobVersion = 0 }) => `${JobVersion}`],
+    ['Desired', ({ DesiredStatus }) => DesiredStatus],
+    ['Status', ({ ClientStatus }) => ClientStatus],
+    ['Created', ({ CreateTime }) => time(CreateTime)],
+    ['Modified', ({ ModifyTime }) => time(ModifyTime)],
+  ];
+  const newestFirst = allocs.toSorted((a, b) => (b.CreateIndex ?? 0) - (a.CreateIndex ?? 0));
+  return formatColumns([
+    columns.map(([title]) => title),
+    ...newestFirst.map((alloc) => columns.map(([, cell]) => cell(alloc))),
+  ]);
+}

@@ -1,0 +1,76 @@
+import type { ApiClient } from '@steppe/api';
+import type { FlagTable, FlagValues } from '@steppe/config';
+import { constants } from 'node:os';
+import type { CliIo } from '../shared/cli-io.js';
+import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { explained } from '../shared/acl-input.js';
+import { findAlloc, namedTask, taskOf } from './alloc-lookup.js';
+
+const TASK_FLAGS = {
+  ...CLIENT_FLAGS,
+  verbose: { kind: 'bool', usage: 'accepted for compatibility: ids are always shown in full' },
+  task: { kind: 'string', usage: 'select only this task' },
+} as const satisfies FlagTable;
+
+const RESTART_FLAGS = {
+  ...TASK_FLAGS,
+  'all-tasks': { kind: 'bool', usage: 'restart all tasks in order, including those that have ended' },
+} as const satisfies FlagTable;
+
+export const allocRestart = defineCommand({
+  flags: RESTART_FLAGS,
+  takes: '<allocation id or prefix> [<task>]',
+  help: 'Restarts the running tasks of an allocation, or one of them, on the same node.',
+  run: async (invocation) => {
+    const { flags, args } = invocation;
+    const allTasks = flags['all-tasks'] === true;
+    if (allTasks && (args[1] ?? flags.task) !== undefined)
+      throw new UsageError('-all-tasks cannot be used with a task');
+    await tell(invocation, { operation: 'restart', body: (TaskName) => ({ TaskName, AllTasks: allTasks }) });
+    return 0;
+  },
+});
+
+const SIGNAL_FLAGS = {
+  ...TASK_FLAGS,
+  s: { kind: 'string', oneOf: Object.keys(constants.signals), usage: 'signal to send; default SIGKILL' },
+} as const satisfies FlagTable;
+
+export const allocSignal = defineCommand({
+  flags: SIGNAL_FLAGS,
+  takes: '<allocation id or prefix> [<task>]',
+  help: 'Sends a signal to the running tasks of an allocation, or to one of them.',
+  run: async (invocation) => {
+    const Signal = invocation.flags.s ?? 'SIGKILL';
+    await tell(invocation, { operation: 'signal', body: (Task) => ({ Task, Signal }) });
+    return 0;
+  },
+});
+
+interface Invocation {
+  readonly flags: FlagValues<typeof TASK_FLAGS>;
+  readonly args: readonly string[];
+  readonly io: CliIo;
+}
+
+interface Told {
+  readonly operation: 'restart' | 'signal';
+  /** @param task - task name; empty if no task is selected */
+  readonly body: (task: string) => object;
+}
+
+/** Sends an operation on the tasks to the node of the allocation. */
+async function tell({ flags, args, io }: Invocation, { operation, body }: Told): Promise<void> {
+  const [prefix] = args;
+  if (prefix === undefined) {
+    throw new UsageError('This command takes one or two arguments: <allocation> [<task>]');
+  }
+  const named = namedTask(args[1], flags.task);
+  const client: ApiClient = clientOf({ flags, io });
+  const alloc = await findAlloc(client, prefix);
+  const task = named === undefined ? '' : taskOf(alloc, named);
+  const what = operation === 'restart' ? 'restarting' : 'signalling';
+  await explained(`Error ${what} allocation: `, () =>
+    client.put(`/v1/client/allocation/${alloc.ID}/${operation}`, { namespace: alloc.Namespace }, body(task)),
+  );
+}

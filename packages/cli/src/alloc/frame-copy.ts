@@ -1,0 +1,121 @@
+import type { ApiClient, RequestParameters } from '@steppe/api';
+import { UnexpectedResponse } from '@steppe/api';
+import { FrameReader } from '@steppe/log-stream';
+import type { FlagTable, FlagValues } from '@steppe/config';
+import { buffer } from 'node:stream/consumers';
+import type { CliIo } from '../shared/cli-io.js';
+import { UsageError } from '../shared/command.js';
+import { LineTail } from './line-tail.js';
+
+/** Flags of commands that print a file which may still grow. */
+export const TAIL_FLAGS = {
+  f: { kind: 'bool', usage: 'follow the file as it grows' },
+  tail: { kind: 'bool', usage: 'start near the end: with the last 10 lines unless -n or -c is given' },
+  n: { kind: 'int', usage: 'start with the last N lines' },
+  c: { kind: 'int', usage: 'start with the last N bytes' },
+} as const satisfies FlagTable;
+
+/** Start position in a file. */
+export interface Beginning {
+  readonly origin: 'start' | 'end';
+  /** Offset from `origin`, bytes. */
+  readonly offset: number;
+  /** Number of existing lines to print; `undefined` for all. */
+  readonly lines: number | undefined;
+}
+
+const DEFAULT_LINES = 10;
+/** Bytes to read before the end for each requested line. */
+const BYTES_PER_LINE = 1_024;
+const MAX_BYTES = 16 * 1_024 * 1_024;
+/** The existing content counts as complete when nothing has arrived for this long. */
+const QUIET_MS = 250;
+/** The same after the task has ended. Long enough for agents to check for new output several times. */
+const SILENCE_MS = 1_000;
+
+/** Start position from the flags. @throws UsageError naming an invalid flag */
+export function beginningOf({ tail, n, c }: FlagValues<typeof TAIL_FLAGS>): Beginning {
+  if (n !== undefined && c !== undefined) throw new UsageError('-n and -c are mutually exclusive');
+  for (const [flag, value] of [
+    ['-n', n],
+    ['-c', c],
+  ] as const) {
+    if (value !== undefined && value < 0) throw new UsageError(`${flag} must not be below 0, got ${value}`);
+  }
+  // Agents send the whole newest log file for the offset 0.
+  if (c !== undefined) return { origin: 'end', offset: c, lines: c === 0 ? 0 : undefined };
+  if (tail !== true && n === undefined) return { origin: 'start', offset: 0, lines: undefined };
+  const lines = n ?? DEFAULT_LINES;
+  return { origin: 'end', offset: Math.min(lines * BYTES_PER_LINE, MAX_BYTES), lines };
+}
+
+interface Copy {
+  readonly path: string;
+  readonly query: RequestParameters;
+  readonly lines: number | undefined;
+  readonly signal: AbortSignal;
+  /** Output for the bytes; default standard output. */
+  readonly write?: (bytes: Uint8Array) => void;
+  /** Aborts when the file no longer grows; copying then ends after the remaining content. Absent: the stream ends by itself. */
+  readonly ended?: AbortSignal;
+}
+
+/** Writes the content of a stream of frames until it ends or the signal aborts. */
+export async function copyFrames(client: ApiClient, copy: Copy, io: CliIo): Promise<void> {
+  const { path, query, lines, write = io.writeOut, ended } = copy;
+  const silence = new AbortController();
+  const signal = AbortSignal.any([copy.signal, silence.signal]);
+  const tail = lines === undefined ? undefined : new LineTail(lines);
+  const reader = new FrameReader();
+  let quiet: NodeJS.Timeout | undefined;
+  let last: NodeJS.Timeout | undefined;
+  const awaitSilence = (): void => {
+    clearTimeout(last);
+    if (ended?.aborted === true) last = setTimeout(() => silence.abort(), SILENCE_MS);
+  };
+  const open = (): void => {
+    clearTimeout(quiet);
+    if (tail !== undefined && !tail.isOpen) write(tail.open());
+  };
+  try {
+    const { body } = await client.download(path, query, { signal });
+    awaitSilence();
+    ended?.addEventListener('abort', awaitSilence, { once: true });
+    for await (const chunk of body) {
+      const frames = reader.push(chunk);
+      const hasData = frames.some(({ data }) => data.length > 0);
+      if (hasData) clearTimeout(last);
+      for (const { data, fileEvent } of frames) {
+        const shown = tail === undefined ? data : tail.push(data);
+        if (shown.length > 0) write(shown);
+        // A heartbeat, or an event about the file.
+        if (data.length === 0) open();
+        if (fileEvent !== '') io.writeError(`${fileEvent}\n`);
+      }
+      clearTimeout(quiet);
+      if (tail?.isOpen === false) quiet = setTimeout(open, QUIET_MS);
+      // Waits for a slow terminal, so that the agent slows down and memory stays bounded.
+      await io.written();
+      if (hasData) awaitSilence();
+    }
+    reader.end();
+    if (query['follow'] === 'true') await throwIfDenied(client, copy);
+  } catch (error) {
+    // Errors after an interrupt are its consequence.
+    if (!signal.aborted) throw error;
+  } finally {
+    clearTimeout(last);
+    ended?.removeEventListener('abort', awaitSilence);
+    open();
+  }
+}
+
+/** A stream ends without a reason when its token loses the permission. Asking again reveals it. */
+async function throwIfDenied(client: ApiClient, { path, query, signal }: Copy): Promise<void> {
+  try {
+    const { body } = await client.download(path, { ...query, follow: 'false', origin: 'end', offset: '1' }, { signal });
+    await buffer(body);
+  } catch (error) {
+    if (error instanceof UnexpectedResponse && error.status === 403) throw error;
+  }
+}

@@ -1,0 +1,23 @@
+import { errorMessage } from '@steppe/domain';
+import { CLIENT_FLAGS, defineCommand, UsageError } from '../shared/command.js';
+
+/** A command that Nomad does not have: checks that an audit log has not been changed. */
+export const auditVerify = defineCommand({
+  flags: { 'no-color': CLIENT_FLAGS['no-color'] },
+  takes: '<file>',
+  help: 'Checks that no record of an audit log was changed, removed or moved.',
+  run: async ({ args, io }) => {
+    const [path] = args;
+    if (path === undefined) throw new UsageError('This command takes one argument: <file>');
+    const { verifyAuditLog } = await import('@steppe/agent');
+    const { records, hash, problem } = await verifyAuditLog(path).catch((error: unknown) => {
+      throw new Error(`Error reading the audit log: ${errorMessage(error)}`, { cause: error });
+    });
+    if (problem !== undefined) {
+      io.writeError(`${path}:${problem.line}: ${problem.reason}\nthe ${records} records before it are unchanged\n`);
+      return 1;
+    }
+    io.writeOut(`${records} records, all unchanged\nLast hash: ${hash}\n`);
+    return 0;
+  },
+});

@@ -1,0 +1,30 @@
+import type { TypedLine } from '@steppe/command-line';
+import { commandCandidates } from '@steppe/command-line';
+import type { FlagTable, FlagValues } from '@steppe/values';
+import { parseGoFlags } from '@steppe/values';
+import type { CliIo } from '../shared/cli-io.js';
+import type { CLIENT_FLAGS, Command } from '../shared/command.js';
+import { clientOf } from '../shared/command.js';
+import { agentNames } from './agent-names.js';
+
+/** Everything that a word after the name of a command can become. Asks the agent that the command would ask. */
+export function argumentCandidates(
+  command: Command,
+  line: Pick<TypedLine, 'words' | 'word'>,
+  io: Pick<CliIo, 'environment'>,
+): Promise<readonly string[]> {
+  const connect = () => clientOf({ flags: connectionFlags(line.words, command.flags), io });
+  return commandCandidates(command, line, agentNames(connect));
+}
+
+/** Flags that have been typed so far; the last one may still lack its value. */
+function connectionFlags(words: readonly string[], flags: FlagTable): FlagValues<typeof CLIENT_FLAGS> {
+  for (const typed of [words, words.slice(0, -1)]) {
+    try {
+      return parseGoFlags(typed, flags).values;
+    } catch {
+      // Without the flag at the cursor, the others may be valid.
+    }
+  }
+  return {};
+}

@@ -1,0 +1,29 @@
+import type { FlagTable } from '@steppe/config';
+import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { explained } from '../shared/acl-input.js';
+import { deploymentTable } from './deployment-table.js';
+import type { DeploymentWire } from './deployment-wire.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+
+const FLAGS = {
+  ...CLIENT_FLAGS,
+  ...OUTPUT_FLAGS,
+  filter: { kind: 'string', usage: 'list only deployments that match this expression' },
+  verbose: { kind: 'bool', usage: 'show ids in full' },
+} as const satisfies FlagTable;
+
+export const deploymentList = defineCommand({
+  flags: FLAGS,
+  takes: '',
+  help: 'Lists deployments, newest first.',
+  run: async ({ flags, io }) => {
+    const query: Readonly<Record<string, string>> = flags.filter === undefined ? {} : { filter: flags.filter };
+    const deployments = await explained(
+      'Error retrieving deployments: ',
+      async () => (await clientOf({ flags, io }).get('/v1/deployments', query)) as readonly DeploymentWire[],
+    );
+    const shown = { isVerbose: flags.verbose === true, withNamespace: flags.namespace === '*' };
+    io.writeOut(formatted(flags, deployments) ?? `${deploymentTable(deployments, shown)}\n`);
+    return 0;
+  },
+});

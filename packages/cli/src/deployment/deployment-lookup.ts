@@ -1,0 +1,22 @@
+import type { ApiClient } from '@steppe/api';
+import { goQuote } from '@steppe/domain';
+import { UsageError } from '../shared/command.js';
+import { explained } from '../shared/acl-input.js';
+import { deploymentTable } from './deployment-table.js';
+import type { DeploymentWire } from './deployment-wire.js';
+import { demandById } from '../shared/id-lookup.js';
+
+/** Finds the deployment that the only argument names by its id or prefix. @throws an `Error` without a single match */
+export async function findDeployment(client: ApiClient, [prefix]: readonly string[]): Promise<DeploymentWire> {
+  if (prefix === undefined) throw new UsageError('This command takes one argument: <deployment id>');
+  return explained('Error retrieving deployment: ', () =>
+    demandById<DeploymentWire>(client, prefix, {
+      path: '/v1/deployments',
+      query: client.anyNamespace,
+      one: 'deployment',
+      many: 'deployments',
+      none: `Deployment ID ${goQuote(prefix)} matched no deployments`,
+      table: (deployments) => deploymentTable(deployments, { isVerbose: true }),
+    }),
+  );
+}

@@ -1,0 +1,102 @@
+import type { ApiClient, RequestParameters } from '@steppe/api';
+import { goQuote } from '@steppe/domain';
+import { setTimeout as wait } from 'node:timers/promises';
+import type { CliIo } from '../shared/cli-io.js';
+import { section } from '../format/section.js';
+import { formatMoment } from '../format/time.js';
+import { allocTable } from '../alloc/alloc-table.js';
+import type { AllocStubWire } from '../alloc/alloc-wire.js';
+import { deploymentDetails } from './deployment-table.js';
+import type { DeploymentWire } from './deployment-wire.js';
+import { LiveText } from './live-text.js';
+import { shownId } from '../node/node-table.js';
+
+/** Statuses that do not change any more without a user. */
+const FINAL: ReadonlySet<string> = new Set(['successful', 'cancelled', 'blocked', 'failed']);
+/** How long servers may take to register an older version after a failure. */
+const REVERT_MS = 1_000;
+/** Pauses after consecutive failed reads while a person watches. */
+const PATIENCE_MS: readonly number[] = [1_000, 2_000, 4_000, 8_000, ...Array.from({ length: 6 }, () => 12_000)];
+
+interface MonitorOptions {
+  readonly isVerbose: boolean;
+  readonly namespace?: string | undefined;
+  /** Longest time between two reads, such as `2s`; default: until the deployment changes. */
+  readonly every?: string;
+  /** Text before the empty line that separates two states. */
+  readonly indent?: string;
+}
+
+/** Shows the state of a deployment after each change until it has ended. */
+export class DeploymentMonitor {
+  readonly #client: ApiClient;
+  readonly #io: CliIo;
+  readonly #options: MonitorOptions;
+  readonly #query: RequestParameters;
+
+  constructor(client: ApiClient, io: CliIo, options: MonitorOptions) {
+    this.#client = client;
+    this.#io = io;
+    this.#options = options;
+    this.#query = options.namespace === undefined ? {} : { namespace: options.namespace };
+  }
+
+  /** Also follows the deployments that bring back an older version after a failure. @returns whether the first one succeeded */
+  async follow(deploymentId: string, signal: AbortSignal): Promise<boolean> {
+    const first = await this.#end(deploymentId, signal);
+    let next = await this.#revertOf(first, signal);
+    while (next !== undefined) {
+      this.#io.writeOut('\n');
+      next = await this.#revertOf(await this.#end(next.ID, signal), signal);
+    }
+    return first.Status === 'successful';
+  }
+
+  /** Shows each state of a deployment. @returns its final state */
+  async #end(id: string, signal: AbortSignal): Promise<DeploymentWire> {
+    const { isVerbose, every, indent = '' } = this.#options;
+    const live = this.#io.isTerminal ? new LiveText(this.#io) : undefined;
+    const name = `Deployment ${goQuote(shownId(id, isVerbose))}`;
+    const watched = {
+      whileWaiting: { stale: 'true', ...(every === undefined ? {} : { wait: every }) },
+      signal,
+      retryPausesMs: live === undefined ? [] : PATIENCE_MS,
+    };
+    try {
+      const states = this.#client.watch('/v1/deployment/{id}', { id, ...this.#query }, watched);
+      for await (const now of states as AsyncIterable<DeploymentWire>) {
+        const text = `${formatMoment(Date.now() * 1e6)}\n${await this.#stateOf(now)}`;
+        const isFinal = FINAL.has(now.Status);
+        if (live === undefined) this.#io.writeOut(`${indent}\n${text}\n`);
+        else if (isFinal) live.end(now.Status === 'successful' ? '✓' : '!', `${name} ${now.Status}`, `\n${text}`);
+        else live.show(`${name} in progress...`, `\n${text}`);
+        if (isFinal) return now;
+      }
+    } finally {
+      live?.stop();
+    }
+    throw signal.reason;
+  }
+
+  async #stateOf(deployment: DeploymentWire): Promise<string> {
+    const { isVerbose } = this.#options;
+    const state = deploymentDetails(deployment, { isVerbose });
+    if (!isVerbose) return state;
+    const allocs = (await this.#client.get(`/v1/deployment/allocations/${deployment.ID}`, this.#query)) as
+      | readonly AllocStubWire[]
+      | null;
+    return `${state}\n\n${section('Allocations', allocTable(allocs ?? [], { isVerbose, nowMs: Date.now() }))}`;
+  }
+
+  /** The deployment that brings back an older version after this one has failed; `undefined` if there is none. */
+  async #revertOf(ended: DeploymentWire, signal: AbortSignal): Promise<DeploymentWire | undefined> {
+    const mayRevert = Object.values(ended.TaskGroups ?? {}).some(({ AutoRevert }) => AutoRevert);
+    if (ended.Status !== 'failed' || !mayRevert) return undefined;
+    await wait(REVERT_MS, undefined, { signal });
+    const newest = (await this.#client.get(
+      `/v1/job/${encodeURIComponent(ended.JobID)}/deployment`,
+      this.#query,
+    )) as DeploymentWire | null;
+    return newest === null || newest.ID === ended.ID ? undefined : newest;
+  }
+}

@@ -1,0 +1,50 @@
+import { goQuote } from '@steppe/domain';
+import type { FlagTable } from '@steppe/config';
+import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { formatMoment } from '../format/time.js';
+import { deploymentList } from './deployment-list.js';
+import { findDeployment } from './deployment-lookup.js';
+import { DeploymentMonitor } from './deployment-monitor.js';
+import { deploymentDetails } from './deployment-table.js';
+import { positiveDuration } from '../shared/duration-flag.js';
+import { untilInterrupted } from '../shared/until-interrupted.js';
+import { shownId } from '../node/node-table.js';
+import { jobPage, openIfWanted, PAGE_FLAG } from '../shared/web-page.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+
+const FLAGS = {
+  ...CLIENT_FLAGS,
+  ...OUTPUT_FLAGS,
+  monitor: { kind: 'bool', usage: 'follow the deployment until it has ended' },
+  wait: { kind: 'string', value: 'duration', usage: 'with -monitor: longest time between two reads; default 2s' },
+  ...PAGE_FLAG,
+  verbose: { kind: 'bool', usage: 'show ids in full, and with -monitor also the allocations' },
+} as const satisfies FlagTable;
+
+export const deploymentStatus = defineCommand({
+  flags: FLAGS,
+  takes: '[<deployment id or prefix>]',
+  help: 'Lists deployments, or shows the state of one: how many allocations of each group are placed, healthy and unhealthy.',
+  run: async ({ flags, args, io }) => {
+    if (args.length === 0) return deploymentList.run({ flags, args, io });
+    const isMonitoring = flags.monitor === true;
+    if (isMonitoring && (flags.json === true || flags.t !== undefined)) {
+      throw new Error("The monitor flag cannot be used with the '-json' or '-t' flags");
+    }
+    const every = flags.wait ?? '2s';
+    positiveDuration('-wait', every);
+    const client = clientOf({ flags, io });
+    const isVerbose = flags.verbose === true;
+    const deployment = await findDeployment(client, args);
+    const { ID, Namespace, JobID } = deployment;
+    await openIfWanted({ flags, io }, 'jobs', jobPage({ id: JobID, query: { namespace: Namespace } }));
+    if (!isMonitoring) {
+      io.writeOut(formatted(flags, deployment) ?? `${deploymentDetails(deployment, { isVerbose })}\n`);
+      return 0;
+    }
+    io.writeOut(`${formatMoment(Date.now() * 1e6)}: Monitoring deployment ${goQuote(shownId(ID, isVerbose))}\n`);
+    const monitor = new DeploymentMonitor(client, io, { isVerbose, namespace: Namespace, every });
+    await untilInterrupted(io, (signal) => monitor.follow(ID, signal));
+    return 0;
+  },
+});

@@ -1,0 +1,83 @@
+import { formatColumns, formatKeyValues } from '../format/columns.js';
+import { section } from '../format/section.js';
+import { formatMoment } from '../format/time.js';
+import type { DeploymentWire } from './deployment-wire.js';
+import { shownId } from '../node/node-table.js';
+
+interface Shown {
+  readonly isVerbose: boolean;
+  readonly withNamespace?: boolean;
+}
+
+/** A table of deployments, newest first. */
+export function deploymentTable(
+  deployments: readonly DeploymentWire[],
+  { isVerbose, withNamespace = false }: Shown,
+): string {
+  if (deployments.length === 0) return 'No deployments found';
+  const newestFirst = deployments.toSorted((a, b) => b.CreateIndex - a.CreateIndex);
+  return formatColumns([
+    ['ID', ...(withNamespace ? ['Namespace'] : []), 'Job ID', 'Job Version', 'Status', 'Description'],
+    ...newestFirst.map((each) => [
+      shownId(each.ID, isVerbose),
+      ...(withNamespace ? [each.Namespace] : []),
+      each.JobID,
+      `${each.JobVersion}`,
+      each.Status,
+      each.StatusDescription,
+    ]),
+  ]);
+}
+
+/** The state of a deployment and of each of its groups. @param options - `isOfJob` leaves out what the job's own state shows */
+export function deploymentDetails(
+  deployment: DeploymentWire,
+  { isVerbose, isOfJob = false }: { readonly isVerbose: boolean; readonly isOfJob?: boolean },
+): string {
+  const basics = formatKeyValues([
+    ['ID', shownId(deployment.ID, isVerbose)],
+    ...(isOfJob
+      ? []
+      : ([
+          ['Job ID', deployment.JobID],
+          ['Job Version', `${deployment.JobVersion}`],
+        ] as const)),
+    ['Status', deployment.Status],
+    ['Description', deployment.StatusDescription],
+  ]);
+  const groups = groupTable(deployment);
+  return groups === '' ? basics : `${basics}\n\n${section('Deployed', groups)}`;
+}
+
+/** One row per group. Columns that say nothing about any of the groups are left out. */
+function groupTable({ TaskGroups }: DeploymentWire): string {
+  const groups = Object.entries(TaskGroups ?? {}).toSorted(([a], [b]) => (a < b ? -1 : 1));
+  if (groups.length === 0) return '';
+  const hasRevert = groups.some(([, { AutoRevert }]) => AutoRevert);
+  const hasCanaries = groups.some(([, { DesiredCanaries }]) => DesiredCanaries > 0);
+  const hasDeadline = groups.some(([, { ProgressDeadline }]) => ProgressDeadline > 0);
+  return formatColumns([
+    [
+      'Task Group',
+      ...(hasRevert ? ['Auto Revert'] : []),
+      ...(hasCanaries ? ['Promoted'] : []),
+      'Desired',
+      ...(hasCanaries ? ['Canaries'] : []),
+      'Placed',
+      'Healthy',
+      'Unhealthy',
+      ...(hasDeadline ? ['Progress Deadline'] : []),
+    ],
+    ...groups.map(([name, group]) => [
+      name,
+      ...(hasRevert ? [`${group.AutoRevert}`] : []),
+      ...(hasCanaries ? [group.DesiredCanaries > 0 ? `${group.Promoted}` : 'N/A'] : []),
+      `${group.DesiredTotal}`,
+      ...(hasCanaries ? [`${group.DesiredCanaries}`] : []),
+      `${group.PlacedAllocs}`,
+      `${group.HealthyAllocs}`,
+      `${group.UnhealthyAllocs}`,
+      ...(hasDeadline ? [formatMoment(group.RequireProgressBy)] : []),
+    ]),
+  ]);
+}

@@ -1,0 +1,35 @@
+import type { CommandEntry } from './command-entry.js';
+import { AGENT, COMMANDS } from '../commands.js';
+import { FORMER_NAMES, SHORT_NAMES } from './short-names.js';
+
+interface FoundCommand {
+  readonly entry: CommandEntry;
+  /** Words after the name of the command. */
+  readonly rest: readonly string[];
+}
+
+/** The command that a command line names in full, by its short name or by a former one. */
+export function findCommand(argv: readonly string[]): FoundCommand | undefined {
+  const words = inFull(argv);
+  // `monitor export` is another command than `monitor`.
+  const [entry] = [AGENT, ...COMMANDS]
+    .filter(({ name }) => startsWith(words, name.split(' ')))
+    .toSorted((a, b) => b.name.length - a.name.length);
+  return entry === undefined ? undefined : { entry, rest: words.slice(entry.name.split(' ').length) };
+}
+
+/** Words that can follow the first words of a command. */
+export function wordsAfter(group: readonly string[]): ReadonlySet<string> {
+  const names = [AGENT, ...COMMANDS].map(({ name }) => name.split(' ')).filter((words) => startsWith(words, group));
+  const next = names.flatMap((words) => words[group.length] ?? []);
+  return new Set(group.length === 0 ? [...next, ...SHORT_NAMES.keys()] : next);
+}
+
+function inFull(argv: readonly string[]): readonly string[] {
+  const [first = '', ...others] = argv;
+  const name = SHORT_NAMES.get(first) ?? FORMER_NAMES.get(first);
+  return name === undefined ? argv : [...name.split(' '), ...others];
+}
+
+const startsWith = (words: readonly string[], start: readonly string[]): boolean =>
+  start.every((word, index) => words[index] === word);

@@ -1,0 +1,53 @@
+import type { FlagTable } from '@steppe/config';
+import type { ApiClient } from '@steppe/api';
+import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { explained } from '../shared/acl-input.js';
+import { confirmed } from '../shared/confirm.js';
+import { evalTable } from './eval-table.js';
+import type { EvalWire } from './eval-wire.js';
+import { demandById } from '../shared/id-lookup.js';
+
+const FLAGS = {
+  ...CLIENT_FLAGS,
+  filter: { kind: 'string', usage: 'delete all evaluations that match this expression' },
+  yes: { kind: 'bool', usage: 'do not ask for confirmation with -filter' },
+} as const satisfies FlagTable;
+
+export const evalDelete = defineCommand({
+  flags: FLAGS,
+  takes: '[<evaluation id or prefix>]',
+  help: 'Deletes evaluations that are no longer needed, while the scheduling is paused: `steppe operator scheduler set-config -pause-eval-broker`.',
+  run: async ({ flags, args, io }) => {
+    const [prefix] = args;
+    const { filter } = flags;
+    if ((prefix === undefined) === (filter === undefined)) {
+      throw new UsageError('This command takes either one argument, <evaluation>, or -filter');
+    }
+    const client = clientOf({ flags, io });
+    if (filter !== undefined && flags.yes !== true) {
+      const { Count: count } = (await explained('Error querying evaluations: ', () =>
+        client.get('/v1/evaluations/count', { ...client.anyNamespace, filter }),
+      )) as { readonly Count: number };
+      const question = `Are you sure you want to delete ${count} evaluation${count === 1 ? '' : 's'}?`;
+      if (count > 0 && !(await confirmed(io, question))) return 0;
+    }
+    const { Count: deleted } = (await explained('Error deleting evaluations: ', async () => {
+      const selected = prefix === undefined ? { Filter: filter ?? '' } : { EvalIDs: [await fullId(client, prefix)] };
+      return client.delete('/v1/evaluations', {}, selected);
+    })) as { readonly Count: number };
+    const sum = deleted === 1 ? '1 evaluation' : `${deleted} evaluations`;
+    io.writeOut(deleted === 0 ? 'No evaluations were deleted\n' : `Successfully deleted ${sum}\n`);
+    return 0;
+  },
+});
+
+async function fullId(client: ApiClient, prefix: string): Promise<string> {
+  const { ID } = await demandById<EvalWire>(client, prefix, {
+    path: '/v1/evaluations',
+    query: client.anyNamespace,
+    one: 'evaluation',
+    many: 'evaluations',
+    table: (evals) => evalTable(evals, { isVerbose: true }),
+  });
+  return ID;
+}

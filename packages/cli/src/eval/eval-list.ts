@@ -1,0 +1,40 @@
+import type { FlagTable } from '@steppe/config';
+import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { explained } from '../shared/acl-input.js';
+import { evalTable } from './eval-table.js';
+import type { EvalWire } from './eval-wire.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+import { openIfWanted, PAGE_FLAG } from '../shared/web-page.js';
+import { nextPage, PAGE_FLAGS, pageOf } from '../shared/pages.js';
+
+const FLAGS = {
+  ...CLIENT_FLAGS,
+  ...OUTPUT_FLAGS,
+  job: { kind: 'string', value: 'job', usage: 'list only evaluations of this job' },
+  status: { kind: 'string', usage: 'list only evaluations with this status' },
+  ...PAGE_FLAGS,
+  ...PAGE_FLAG,
+  verbose: { kind: 'bool', usage: 'show ids in full' },
+} as const satisfies FlagTable;
+
+export const evalList = defineCommand({
+  flags: FLAGS,
+  takes: '',
+  help: 'Lists evaluations.',
+  run: async ({ flags, io }) => {
+    await openIfWanted({ flags, io }, 'evaluations');
+    const query = {
+      ...(flags.job === undefined ? {} : { job: flags.job }),
+      ...(flags.status === undefined ? {} : { status: flags.status }),
+      ...pageOf(flags),
+    };
+    const page = await explained('Error listing evaluations: ', () =>
+      clientOf({ flags, io }).page('/v1/evaluations', query),
+    );
+    const evals = page.value as readonly EvalWire[];
+    const isVerbose = flags.verbose === true;
+    const table = evals.length === 0 ? 'No evals found' : evalTable(evals, { isVerbose });
+    io.writeOut(formatted(flags, evals) ?? `${table}${nextPage(page, 'evaluations')}\n`);
+    return 0;
+  },
+});

@@ -1,0 +1,171 @@
+import type { ApiClient } from '@steppe/api';
+import { goQuote } from '@steppe/domain';
+import { setTimeout as wait } from 'node:timers/promises';
+import type { CliIo } from '../shared/cli-io.js';
+import { oneLine } from '../format/control-characters.js';
+import { formatMoment, formatSpan, momentMs } from '../format/time.js';
+import type { AllocStubWire } from '../alloc/alloc-wire.js';
+import { DeploymentMonitor } from '../deployment/deployment-monitor.js';
+import type { EvalWire } from './eval-wire.js';
+import { shownId } from '../node/node-table.js';
+import { placementFailures } from './placement-failure.js';
+import { untilInterrupted } from '../shared/until-interrupted.js';
+
+/** Exit code if the evaluation has finished but some allocations could not be placed. */
+const NOT_ALL_PLACED = 2;
+const NS_PER_MS = 1e6;
+
+interface MonitorOptions {
+  readonly isVerbose: boolean;
+  /** Namespace of the evaluation, if it differs from that of the request. */
+  readonly namespace?: string | undefined;
+  /** Whether to follow the deployment of the evaluation, too; default false. */
+  readonly withDeployment?: boolean;
+}
+
+/** Reports the progress of an evaluation and its follow-ups until the last one has finished, and then of their deployment. */
+export class EvalMonitor {
+  readonly #client: ApiClient;
+  readonly #io: CliIo;
+  readonly #isVerbose: boolean;
+  readonly #withDeployment: boolean;
+  readonly #namespace: string | undefined;
+  readonly #query: Readonly<Record<string, string>>;
+
+  constructor(client: ApiClient, io: CliIo, { isVerbose, namespace, withDeployment = false }: MonitorOptions) {
+    this.#client = client;
+    this.#io = io;
+    this.#isVerbose = isVerbose;
+    this.#withDeployment = withDeployment;
+    this.#namespace = namespace;
+    this.#query = namespace === undefined ? {} : { namespace };
+  }
+
+  /**
+   * @returns the exit code: 0 if the deployment succeeded, or everything was placed without one; 2 if something could not be
+   * placed; 1 if the deployment failed or the user interrupted
+   */
+  async follow(evalId: string): Promise<number> {
+    return (await untilInterrupted(this.#io, (signal) => this.#followAll(evalId, signal))) ?? 1;
+  }
+
+  async #followAll(evalId: string, signal: AbortSignal): Promise<number> {
+    let code = 0;
+    let deploymentId = '';
+    for (let id: string | undefined = evalId; id !== undefined; ) {
+      const evaluation: EvalWire = await this.#end(id, signal);
+      code = await this.#conclude(evaluation);
+      // It may have begun another one than that which caused it.
+      deploymentId = evaluation.DeploymentID ?? deploymentId;
+      id = await this.#following(evaluation, signal);
+    }
+    if (deploymentId === '' || !this.#withDeployment) return code;
+    this.#headline(`Monitoring deployment ${this.#shown(deploymentId)}`);
+    const options = { isVerbose: this.#isVerbose, namespace: this.#namespace, indent: '    ' };
+    const isSuccessful = await new DeploymentMonitor(this.#client, this.#io, options).follow(deploymentId, signal);
+    return isSuccessful ? 0 : 1;
+  }
+
+  /** Reports each change of an evaluation. @returns its final state */
+  async #end(id: string, signal: AbortSignal): Promise<EvalWire> {
+    this.#headline(`Monitoring evaluation ${this.#shown(id)}`);
+    let before: EvalWire | undefined;
+    const asked = { id, ...this.#query, related: true };
+    for await (const now of this.#client.watch('/v1/evaluation/{id}', asked, { signal }) as AsyncIterable<EvalWire>) {
+      if (before === undefined) this.#line(triggerOf(now));
+      const { DeploymentID = '' } = now;
+      if (DeploymentID !== '' && (before?.DeploymentID ?? '') === '') {
+        this.#line(`Evaluation within deployment: ${this.#shown(DeploymentID)}`);
+      }
+      if (now.Status !== 'pending') await this.#tellAllocs(now);
+      const { Status = 'pending' } = before ?? {};
+      if (Status !== now.Status) {
+        this.#line(`Evaluation status changed: ${goQuote(Status)} -> ${goQuote(now.Status)}`);
+      }
+      before = now;
+      // A blocked evaluation may wait for capacity indefinitely.
+      if (now.Status !== 'pending') break;
+    }
+    return before as EvalWire;
+  }
+
+  /** Reports what an evaluation has done with allocations. */
+  async #tellAllocs(evaluation: EvalWire): Promise<void> {
+    const allocs = (await this.#client.get(`/v1/evaluation/${evaluation.ID}/allocations`, this.#query)) as
+      | readonly AllocStubWire[]
+      | null;
+    for (const alloc of allocs ?? []) this.#line(this.#fateOf(alloc, evaluation));
+  }
+
+  /** Reports the result of an evaluation. */
+  async #conclude(evaluation: EvalWire): Promise<number> {
+    const { ID, Status, StatusDescription = '', FailedTGAllocs, BlockedEval = '' } = evaluation;
+    const failed = FailedTGAllocs ?? {};
+    if (Status === 'blocked') {
+      this.#headline(`Evaluation ${this.#shown(ID)} is waiting for capacity`);
+    } else if (Object.keys(failed).length === 0) {
+      const why = StatusDescription === '' ? '' : `: ${StatusDescription}`;
+      this.#headline(`Evaluation ${this.#shown(ID)} finished with status ${goQuote(Status)}${why}`);
+      return Status === 'complete' ? 0 : NOT_ALL_PLACED;
+    } else {
+      this.#headline(
+        `Evaluation ${this.#shown(ID)} finished with status ${goQuote(Status)} but failed to place all allocations:`,
+      );
+    }
+    if (Object.keys(failed).length > 0) this.#io.writeOut(`${indented(placementFailures(failed))}\n`);
+    if (BlockedEval !== '') {
+      this.#io.writeOut(
+        `    Evaluation ${this.#shown(BlockedEval)} waiting for additional capacity to place remainder\n`,
+      );
+    }
+    return NOT_ALL_PLACED;
+  }
+
+  /** Waits until the follow-up evaluation is due, if there is one. @returns its id */
+  async #following({ NextEval = '', Wait = 0 }: EvalWire, signal: AbortSignal): Promise<string | undefined> {
+    if (NextEval === '') return undefined;
+    const next = (await this.#client.get(`/v1/evaluation/${NextEval}`, this.#query)) as EvalWire;
+    const until = momentMs(next.WaitUntil);
+    const pauseMs = Math.max(0, until === undefined ? (next.Wait ?? Wait) / NS_PER_MS : until - Date.now());
+    this.#headline(`Monitoring next evaluation ${this.#shown(NextEval)} in ${formatSpan(pauseMs)}`);
+    // Timers are limited to this delay, and nobody waits for weeks.
+    await wait(Math.min(pauseMs, 2 ** 31 - 1), undefined, { signal });
+    return NextEval;
+  }
+
+  #fateOf(alloc: AllocStubWire, { CreateIndex = 0 }: EvalWire): string {
+    const { ID, NodeID, TaskGroup, DesiredStatus } = alloc;
+    const where = `node ${this.#shown(NodeID)}, group ${goQuote(TaskGroup)}`;
+    if (DesiredStatus !== 'run') return `Allocation ${this.#shown(ID)} marked to ${DesiredStatus}: ${where}`;
+    // An allocation that is older than the evaluation was updated in place.
+    return (alloc.CreateIndex ?? 0) >= CreateIndex
+      ? `Allocation ${this.#shown(ID)} created: ${where}`
+      : `Allocation ${this.#shown(ID)} modified: ${where}`;
+  }
+
+  #shown(id: string): string {
+    return goQuote(shownId(id, this.#isVerbose));
+  }
+
+  #headline(text: string): void {
+    this.#io.writeOut(`==> ${now()}: ${oneLine(text)}\n`);
+  }
+
+  #line(text: string): void {
+    this.#io.writeOut(`    ${now()}: ${oneLine(text)}\n`);
+  }
+}
+
+function triggerOf({ TriggeredBy, NodeID = '', JobID = '' }: EvalWire): string {
+  return TriggeredBy === 'node-update' && NodeID !== ''
+    ? `Evaluation triggered by node ${goQuote(NodeID)}`
+    : `Evaluation triggered by job ${goQuote(JobID)}`;
+}
+
+const now = (): string => formatMoment(Date.now() * 1e6);
+
+const indented = (text: string): string =>
+  text
+    .split('\n')
+    .map((line) => (line === '' ? '' : `    ${line}`))
+    .join('\n');

@@ -1,0 +1,144 @@
+import type { FlagTable } from '@steppe/config';
+import { goQuote } from '@steppe/domain';
+import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { formatColumns, formatKeyValues } from '../format/columns.js';
+import { section } from '../format/section.js';
+import { formatAge, formatMoment, momentMs } from '../format/time.js';
+import { explained } from '../shared/acl-input.js';
+import { allocTable } from '../alloc/alloc-table.js';
+import type { AllocStubWire } from '../alloc/alloc-wire.js';
+import { EvalMonitor } from './eval-monitor.js';
+import { evalTable, placementFailed, relatedTable } from './eval-table.js';
+import type { EvalWire } from './eval-wire.js';
+import { demandById } from '../shared/id-lookup.js';
+import { orNone, shownId } from '../node/node-table.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+import { openIfWanted, PAGE_FLAG } from '../shared/web-page.js';
+import { placementFailures } from './placement-failure.js';
+
+const FLAGS = {
+  ...CLIENT_FLAGS,
+  ...OUTPUT_FLAGS,
+  ...PAGE_FLAG,
+  monitor: { kind: 'bool', usage: 'follow the evaluation until it has finished' },
+  verbose: { kind: 'bool', usage: 'show all details and full ids' },
+} as const satisfies FlagTable;
+
+export const evalStatus = defineCommand({
+  flags: FLAGS,
+  takes: '<evaluation id or prefix>',
+  help: 'Shows an evaluation: its trigger, its allocations, and the reasons for placement failures.',
+  run: async ({ flags, args, io }) => {
+    const [prefix] = args;
+    if (prefix === undefined) throw new UsageError('This command takes one argument: <evaluation>');
+    const client = clientOf({ flags, io });
+    const isVerbose = flags.verbose === true;
+    const found = await explained('Error querying evaluation: ', () =>
+      demandById<EvalWire>(client, prefix, {
+        path: '/v1/evaluations',
+        query: client.anyNamespace,
+        one: 'evaluation',
+        many: 'evaluations',
+        table: (evals) => evalTable(evals, { isVerbose: true }),
+      }),
+    );
+    await openIfWanted({ flags, io }, 'evaluations', found.ID);
+    if (flags.monitor === true)
+      return new EvalMonitor(client, io, { isVerbose, namespace: found.Namespace }).follow(found.ID);
+    const query = found.Namespace === undefined ? {} : { namespace: found.Namespace };
+    const [evaluation, allocs] = await explained('Error querying evaluation: ', () =>
+      Promise.all([
+        client.get(`/v1/evaluation/${found.ID}`, { ...query, related: 'true' }) as Promise<EvalWire>,
+        client.get(`/v1/evaluation/${found.ID}/allocations`, query) as Promise<readonly AllocStubWire[] | null>,
+      ]),
+    );
+    const shown = { isVerbose, nowMs: Date.now() };
+    io.writeOut(formatted(flags, evaluation) ?? `${evalDetails(evaluation, allocs ?? [], shown)}\n`);
+    return 0;
+  },
+});
+
+interface Shown {
+  readonly isVerbose: boolean;
+  readonly nowMs: number;
+}
+
+function evalDetails(evaluation: EvalWire, allocs: readonly AllocStubWire[], { isVerbose, nowMs }: Shown): string {
+  const { ID, Status, StatusDescription = '', NodeID = '', PreviousEval = '', NextEval = '' } = evaluation;
+  const { BlockedEval = '', RelatedEvals, FailedTGAllocs, PlanAnnotations } = evaluation;
+  const time = (moment: number | undefined): string =>
+    orNone(isVerbose ? formatMoment(moment) : formatAge(moment, nowMs));
+  const id = (text: string): string => orNone(shownId(text, isVerbose));
+  const isWaiting = momentMs(evaluation.WaitUntil) !== undefined;
+  const basics = formatKeyValues([
+    ['ID', shownId(ID, isVerbose)],
+    ['Create Time', time(evaluation.CreateTime)],
+    ['Modify Time', time(evaluation.ModifyTime)],
+    ['Status', Status],
+    ['Status Description', StatusDescription === '' ? Status : StatusDescription],
+    ['Type', evaluation.Type],
+    ['TriggeredBy', evaluation.TriggeredBy],
+    ['Job ID', orNone(evaluation.JobID ?? '')],
+    ['Namespace', orNone(evaluation.Namespace ?? '')],
+    ...(NodeID === '' ? [] : ([['Node ID', NodeID]] as const)),
+    ['Priority', `${evaluation.Priority}`],
+    ['Placement Failures', placementFailed(evaluation)],
+    ...(isWaiting ? ([['Wait Until', formatMoment(evaluation.WaitUntil)]] as const) : []),
+    ['Previous Eval', id(PreviousEval)],
+    ['Next Eval', id(NextEval)],
+    ['Blocked Eval', id(BlockedEval)],
+  ]);
+  const parts = [basics];
+  const planned = Object.entries(PlanAnnotations?.DesiredTGUpdates ?? {});
+  const failed = Object.entries(FailedTGAllocs ?? {}).toSorted(byName);
+  if ((RelatedEvals ?? []).length > 0)
+    parts.push(section('Related Evaluations', relatedTable(RelatedEvals ?? [], { isVerbose })));
+  if (planned.length > 0) parts.push(section('Plan Annotations', plannedTable(planned.toSorted(byName), isVerbose)));
+  const evicted = PlanAnnotations?.PreemptedAllocs ?? [];
+  if (evicted.length > 0) {
+    const table = allocTable(evicted, { isVerbose, nowMs, of: 'evaluation', withJobs: true });
+    parts.push(section('Preempted Allocations', table));
+  }
+  if (failed.length > 0) {
+    const groups = failed.map(([group, metric]) => placementFailures({ [group]: metric }));
+    parts.push(section('Failed Placements', groups.join('\n')));
+  }
+  if (allocs.length > 0)
+    parts.push(section('Placed Allocations', allocTable(allocs, { isVerbose, nowMs, of: 'evaluation' })));
+  if (failed.length > 0 && BlockedEval !== '')
+    parts.push(`Evaluation ${goQuote(id(BlockedEval))} waiting for additional capacity to place remainder`);
+  return parts.join('\n\n');
+}
+
+const byName = ([a]: readonly [string, unknown], [b]: readonly [string, unknown]): number => (a < b ? -1 : 1);
+
+/** Columns of planned changes and their fields. The first ones are always shown, the others if there are any. */
+const PLANNED = [
+  ['Ignore', 'Ignore'],
+  ['Place', 'Place'],
+  ['Stop', 'Stop'],
+  ['InPlace', 'InPlaceUpdate'],
+  ['Destructive', 'DestructiveUpdate'],
+  ['Migrate', 'Migrate'],
+  ['Canary', 'Canary'],
+  ['Preemptions', 'Preemptions'],
+  ['Reschedule Now', 'RescheduleNow'],
+  ['Reschedule Later', 'RescheduleLater'],
+  ['Disconnect', 'Disconnect'],
+  ['Reconnect', 'Reconnect'],
+] as const;
+const ALWAYS_SHOWN = 5;
+
+/** Numbers of planned changes by group. */
+function plannedTable(
+  planned: readonly (readonly [group: string, counts: Readonly<Record<string, number>>])[],
+  isVerbose: boolean,
+): string {
+  const columns = PLANNED.filter(
+    ([, field], n) => n < ALWAYS_SHOWN || isVerbose || planned.some(([, counts]) => (counts[field] ?? 0) > 0),
+  );
+  return formatColumns([
+    ['Task Group', ...columns.map(([title]) => title)],
+    ...planned.map(([group, counts]) => [group, ...columns.map(([, field]) => `${counts[field] ?? 0}`)]),
+  ]);
+}

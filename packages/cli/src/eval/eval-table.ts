@@ -1,0 +1,52 @@
+import { formatColumns } from '../format/columns.js';
+import type { EvalStubWire, EvalWire } from './eval-wire.js';
+import { orNone, shownId } from '../node/node-table.js';
+
+type Shown = Readonly<Record<'isVerbose', boolean>>;
+
+/** Whether placements failed, as far as is known yet. */
+export const placementFailed = ({ Status, FailedTGAllocs }: EvalWire): string =>
+  Status === 'blocked' ? 'N/A - In Progress' : `${Object.keys(FailedTGAllocs ?? {}).length > 0}`;
+
+/** A table of evaluations of one job. */
+export const jobEvalTable = (evals: readonly EvalWire[], { isVerbose }: Shown): string =>
+  formatColumns([
+    ['ID', 'Priority', 'Triggered By', 'Status', 'Placement Failures'],
+    ...evals.map((each) => [
+      shownId(each.ID, isVerbose),
+      `${each.Priority}`,
+      each.TriggeredBy,
+      each.Status,
+      placementFailed(each),
+    ]),
+  ]);
+
+/** A table of evaluations of several jobs. */
+export const evalTable = (evals: readonly EvalWire[], { isVerbose }: Shown): string =>
+  formatColumns([
+    ['ID', 'Priority', 'Triggered By', 'Job ID', 'Namespace', 'Node ID', 'Status', 'Placement Failures'],
+    ...evals.map((each) => [
+      shownId(each.ID, isVerbose),
+      `${each.Priority}`,
+      each.TriggeredBy,
+      each.JobID ?? '',
+      each.Namespace ?? '',
+      shownId(each.NodeID ?? '', isVerbose),
+      each.Status,
+      placementFailed(each),
+    ]),
+  ]);
+
+/** A table of the evaluations that caused or followed another one. */
+export const relatedTable = (evals: readonly EvalStubWire[], { isVerbose }: Shown): string =>
+  formatColumns([
+    ['ID', 'Priority', 'Triggered By', 'Node ID', 'Status', 'Description'],
+    ...evals.map((each) => [
+      shownId(each.ID, isVerbose),
+      `${each.Priority}`,
+      each.TriggeredBy,
+      orNone(shownId(each.NodeID ?? '', isVerbose)),
+      each.Status,
+      orNone(each.StatusDescription ?? ''),
+    ]),
+  ]);

@@ -1,0 +1,49 @@
+import { goQuote } from '@steppe/domain';
+import type { AllocMetricWire } from '../alloc/alloc-metric-wire.js';
+import type { FailedGroupsWire } from './eval-wire.js';
+
+type Counts = Readonly<Record<string, number>> | null | undefined;
+
+/** Reasons for placement failures, one paragraph per group, the most common reasons first. */
+export const placementFailures = (failed: FailedGroupsWire, { withCounts = true } = {}): string =>
+  sorted(failed)
+    .map(([group, metric]) => {
+      const count = (metric.CoalescedFailures ?? 0) + 1;
+      const failures = withCounts ? ` (failed to place ${count} allocation${count === 1 ? '' : 's'})` : '';
+      return `Task Group ${goQuote(group)}${failures}:\n${placementReasons(metric)}`;
+    })
+    .join('\n\n');
+
+/** Reasons why nodes were not suitable, one per line. */
+export function placementReasons(metric: AllocMetricWire): string {
+  const { NodesEvaluated = 0, NodesExhausted = 0, NodePool = '' } = metric;
+  const lines: string[] = [];
+  if (NodesEvaluated === 0) lines.push('No nodes were eligible for evaluation');
+  if (metric.NodesInPool === 0 && NodePool !== '') lines.push(`No nodes in node pool ${goQuote(NodePool)}`);
+  for (const [datacenter, count] of sorted(metric.NodesAvailable)) {
+    if (count === 0) lines.push(`No nodes are available in datacenter ${goQuote(datacenter)}`);
+  }
+  lines.push(...counted('Class', metric.ClassFiltered, 'excluded by filter'));
+  lines.push(...counted('Constraint', metric.ConstraintFiltered, 'excluded by filter'));
+  if (NodesExhausted > 0) lines.push(`Resources exhausted on ${nodes(NodesExhausted)}`);
+  lines.push(...exhausted('Class', metric.ClassExhausted));
+  lines.push(...exhausted('Dimension', metric.DimensionExhausted));
+  lines.push(...(metric.QuotaExhausted ?? []).map((dimension) => `Quota limit hit ${goQuote(dimension)}`));
+  return lines.map((line) => `  * ${line}`).join('\n');
+}
+
+/** Nomad always uses the plural. */
+const nodes = (count: number): string => `${count} nodes`;
+
+const counted = (what: string, counts: Counts, outcome: string): readonly string[] =>
+  sorted(counts)
+    .toSorted(([, a], [, b]) => b - a)
+    .map(([name, count]) => `${what} ${goQuote(name)}: ${nodes(count)} ${outcome}`);
+
+const exhausted = (what: string, counts: Counts): readonly string[] =>
+  sorted(counts)
+    .toSorted(([, a], [, b]) => b - a)
+    .map(([name, count]) => `${what} ${goQuote(name)} exhausted on ${nodes(count)}`);
+
+const sorted = <T>(map: Readonly<Record<string, T>> | null | undefined): readonly (readonly [string, T])[] =>
+  Object.entries(map ?? {}).toSorted(([a], [b]) => (a < b ? -1 : 1));

@@ -1,0 +1,44 @@
+import type { CliIo } from '../shared/cli-io.js';
+
+/** C0, DEL and C1, bidirectional controls, and Unicode's line separators. */
+const CONTROL = /[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu;
+const CONTROL_BESIDES_LAYOUT = new RegExp(`(?![\\n\\t]|\\r\\n)${CONTROL.source}`, 'gu');
+const NAMED: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' };
+
+/** These escapes mean the same in strings of JSON and HCL, so such output stays valid and keeps its values. */
+const escaped = (character: string): string =>
+  NAMED[character] ?? `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+
+/** Escapes the characters that a terminal would interpret, except for line ends and tabs. */
+export const printable = (text: string): string => text.replace(CONTROL_BESIDES_LAYOUT, escaped);
+
+/** Also escapes line ends and tabs, so that a name cannot imitate other lines or columns. */
+export const oneLine = (text: string): string => text.replace(CONTROL, escaped);
+
+/** Returns a function that decodes the chunks of a stream of UTF-8 as {@link printable} text. */
+export function printableChunks(): (chunk: Uint8Array) => string {
+  const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
+  return (chunk) => printable(decoder.decode(chunk, { stream: true }));
+}
+
+/** Makes all text that commands write {@link printable}. Bytes are raw data, such as the logs of a task, and pass unchanged. */
+export function withPrintableText(io: CliIo): CliIo {
+  const safe = (output: string | Uint8Array): string | Uint8Array =>
+    typeof output === 'string' ? printable(output) : output;
+  return {
+    ...io,
+    writeOut: (output) => io.writeOut(safe(output)),
+    writeError: (output) => io.writeError(safe(output)),
+  };
+}
+
+/** Writes a stored value, which files and pipes must get exactly. Only a terminal gets it escaped. */
+export function writeValue(io: Pick<CliIo, 'writeOut' | 'isTerminal'>, value: string): void {
+  io.writeOut(io.isTerminal ? printable(value) : Buffer.from(value));
+}
+
+/** Makes all standard output a value, because scripts extract fields with templates. */
+export const withExactValues = (io: CliIo): CliIo => ({
+  ...io,
+  writeOut: (output) => (typeof output === 'string' ? writeValue(io, output) : io.writeOut(output)),
+});

@@ -1,0 +1,66 @@
+import { goQuote } from '@steppe/domain';
+import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { oneLine } from '../format/control-characters.js';
+import { explained } from '../shared/acl-input.js';
+import { allocOfJob, findAlloc } from '../alloc/alloc-lookup.js';
+import { findJob } from './job-lookup.js';
+import { runRemotely, SESSION_FLAGS } from '../alloc/remote-command.js';
+
+interface ActionWire {
+  readonly Name: string;
+  readonly TaskName: string;
+  readonly TaskGroupName: string;
+}
+
+export const action = defineCommand({
+  flags: {
+    ...CLIENT_FLAGS,
+    ...SESSION_FLAGS,
+    job: { kind: 'string', value: 'job', usage: 'job with the action; required' },
+    group: { kind: 'string', usage: 'task group of the action; required if several have it' },
+    task: { kind: 'string', usage: 'task of the action; required if several have it' },
+    alloc: { kind: 'string', value: 'id', usage: 'allocation to use; default: a running one of the group' },
+  },
+  takes: '<action>',
+  help: 'Runs an action of a job beside one of its tasks, and exits with its code.',
+  run: async ({ flags, args, io }) => {
+    const [name] = args;
+    if (name === undefined) throw new UsageError('This command takes one argument: <action>');
+    if (flags.job === undefined) throw new UsageError('A job is required: -job=<job>');
+    const client = clientOf({ flags, io });
+    const { id, path, query } = await findJob(client, flags.job);
+    const all = (await explained('Error querying job: ', () => client.get(`${path}/actions`, query))) as
+      | readonly ActionWire[]
+      | null;
+    const { group, task } = choose(all ?? [], { name, job: id, ...flags });
+    const alloc = await (flags.alloc === undefined ? allocOfJob(client, id, group) : findAlloc(client, flags.alloc));
+    const request = { ...query, action: name, allocID: alloc.ID, group, task };
+    return explained('failed to run action: ', () =>
+      runRemotely(client, { path: `${path}/action`, query: request }, { flags, io }),
+    );
+  },
+});
+
+interface Choice {
+  readonly name: string;
+  readonly job: string;
+  readonly group?: string | undefined;
+  readonly task?: string | undefined;
+}
+
+/** The task with the action. @throws an `Error` that lists the actions without a single match */
+function choose(all: readonly ActionWire[], { group, job, name, task }: Choice): { group: string; task: string } {
+  const found = all.filter(
+    (each) =>
+      each.Name === name &&
+      (group === undefined || each.TaskGroupName === group) &&
+      (task === undefined || each.TaskName === task),
+  );
+  const [only] = found;
+  if (only !== undefined && found.length === 1) return { group: only.TaskGroupName, task: only.TaskName };
+  const list = (found.length === 0 ? all : found)
+    .map((each) => `\n  ${each.Name} of group ${oneLine(each.TaskGroupName)}, task ${oneLine(each.TaskName)}`)
+    .join('');
+  if (found.length > 1) throw new Error(`Several tasks have the action ${goQuote(name)}; use -group or -task:${list}`);
+  throw new Error(`Job ${goQuote(job)} has no such action ${goQuote(name)}${list === '' ? '' : `. It has:${list}`}`);
+}

@@ -1,0 +1,33 @@
+import type { ApiClient } from '@steppe/api';
+import type { JobDocument } from '@steppe/domain';
+import type { FlagValues } from '@steppe/config';
+import type { CliIo } from '../shared/cli-io.js';
+import type { CLIENT_FLAGS } from '../shared/command.js';
+import { clientOf } from '../shared/command.js';
+
+interface Connecting<Flags extends FlagValues<typeof CLIENT_FLAGS> = FlagValues<typeof CLIENT_FLAGS>> {
+  readonly flags: Flags;
+  readonly io: CliIo;
+}
+
+/** Replaces region and namespace of the flags by those of a job, if it names any. */
+export const placeOfJob = <Flags extends FlagValues<typeof CLIENT_FLAGS>>(
+  { Region, Namespace }: JobDocument,
+  connecting: Connecting<Flags>,
+): Connecting<Flags> => choosing({ region: Region, namespace: Namespace }, connecting);
+
+/** API client for the region and namespace of a job, or those of the flags and the environment if the job names none. */
+export const clientForJob = (job: JobDocument, connecting: Connecting): ApiClient =>
+  clientOf(placeOfJob(job, connecting));
+
+/** Like {@link clientForJob}, but uses only the region of the job. */
+export const clientForRegion = ({ Region }: JobDocument, connecting: Connecting): ApiClient =>
+  clientOf(choosing({ region: Region }, connecting));
+
+function choosing<Flags extends FlagValues<typeof CLIENT_FLAGS>>(
+  named: JobDocument,
+  { flags, io }: Connecting<Flags>,
+): Connecting<Flags> {
+  const given = Object.entries(named).filter(([, value]) => typeof value === 'string' && value !== '');
+  return { flags: { ...flags, ...Object.fromEntries(given) }, io };
+}

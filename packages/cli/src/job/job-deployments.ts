@@ -1,0 +1,50 @@
+import type { ApiClient } from '@steppe/api';
+import type { FlagTable } from '@steppe/config';
+import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { explained } from '../shared/acl-input.js';
+import { deploymentDetails, deploymentTable } from '../deployment/deployment-table.js';
+import type { DeploymentWire } from '../deployment/deployment-wire.js';
+import type { FoundJob } from './job-lookup.js';
+import { demandJobId, findJob } from './job-lookup.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+
+const FLAGS = {
+  ...CLIENT_FLAGS,
+  ...OUTPUT_FLAGS,
+  latest: { kind: 'bool', usage: 'show only the latest deployment, with its groups' },
+  all: { kind: 'bool', usage: 'include deployments of earlier jobs with the same name' },
+  verbose: { kind: 'bool', usage: 'show ids in full' },
+} as const satisfies FlagTable;
+
+export const jobDeployments = defineCommand({
+  flags: FLAGS,
+  takes: '<job>',
+  help: 'Lists the deployments of a job, newest first, or shows the latest one.',
+  run: async ({ flags, args, io }) => {
+    const client = clientOf({ flags, io });
+    const job = await findJob(client, demandJobId(args));
+    const isVerbose = flags.verbose === true;
+    if (flags.latest === true) {
+      const latest = await latestDeployment(client, job);
+      const text = latest === null ? 'No deployment found' : deploymentDetails(latest, { isVerbose });
+      io.writeOut(formatted(flags, latest) ?? `${text}\n`);
+      return 0;
+    }
+    const deployments = await explained('Error retrieving deployments: ', async () => {
+      const query = { ...job.query, all: `${flags.all === true}` };
+      return (await client.get(`${job.path}/deployments`, query)) as readonly DeploymentWire[];
+    });
+    io.writeOut(formatted(flags, deployments) ?? `${deploymentTable(deployments, { isVerbose })}\n`);
+    return 0;
+  },
+});
+
+/** `null` if the job has none. */
+export const latestDeployment = (
+  client: ApiClient,
+  { path, query }: Pick<FoundJob, 'path' | 'query'>,
+): Promise<DeploymentWire | null> =>
+  explained(
+    'Error retrieving deployments: ',
+    async () => (await client.get(`${path}/deployment`, query)) as DeploymentWire | null,
+  );

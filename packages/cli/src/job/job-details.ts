@@ -1,0 +1,110 @@
+import { formatColumns, formatKeyValues } from '../format/columns.js';
+import { section } from '../format/section.js';
+import { formatMoment } from '../format/time.js';
+import { allocTable } from '../alloc/alloc-table.js';
+import type { AllocStubWire } from '../alloc/alloc-wire.js';
+import { deploymentDetails } from '../deployment/deployment-table.js';
+import type { DeploymentWire } from '../deployment/deployment-wire.js';
+import { jobEvalTable } from '../eval/eval-table.js';
+import type { EvalWire, FailedGroupsWire } from '../eval/eval-wire.js';
+import { isParameterized, nextLaunchText } from './job-launches.js';
+import { jobStatusText } from './job-table.js';
+import type { JobSummaryWire, JobWire } from './job-wire.js';
+import { placementFailures } from '../eval/placement-failure.js';
+
+/** The parts of a job that runs itself. */
+interface JobParts {
+  readonly job: JobWire;
+  readonly summary: JobSummaryWire;
+  readonly allocs: readonly AllocStubWire[];
+  readonly evals: readonly EvalWire[];
+  /** The latest one. */
+  readonly deployment: DeploymentWire | null;
+}
+
+interface Shown {
+  readonly isVerbose: boolean;
+  readonly withEvals: boolean;
+  readonly nowMs: number;
+}
+
+/** The fields of a job. */
+export function jobBasics(job: JobWire, nowMs: number): string {
+  const launch = nextLaunchText(job, nowMs);
+  const token = job.DispatchIdempotencyToken ?? '';
+  return formatKeyValues([
+    ['ID', job.ID],
+    ['Name', job.Name],
+    ['Submit Date', formatMoment(job.SubmitTime)],
+    ['Type', job.Type],
+    ['Priority', `${job.Priority}`],
+    ['Datacenters', (job.Datacenters ?? []).join(',')],
+    ['Namespace', job.Namespace],
+    ['Node Pool', job.NodePool],
+    ['Status', jobStatusText(job)],
+    ['Periodic', `${(job.Periodic ?? null) !== null}`],
+    ['Parameterized', `${isParameterized(job)}`],
+    ...(launch === undefined ? [] : ([['Next Periodic Launch', launch]] as const)),
+    ...(token === '' ? [] : ([['Idempotency Token', token]] as const)),
+  ]);
+}
+
+/** Sections about the state of a job. */
+export function jobDetails(
+  { job, summary, allocs, evals, deployment }: JobParts,
+  { isVerbose, withEvals, nowMs }: Shown,
+): string {
+  const newestFirst = evals.toSorted((a, b) => (b.CreateIndex ?? 0) - (a.CreateIndex ?? 0));
+  const failed = stillFailing(newestFirst) ?? unsupportedGroups(job, newestFirst);
+  return [
+    section('Summary', summaryTable(summary)),
+    ...(withEvals || isVerbose ? [section('Evaluations', jobEvalTable(newestFirst, { isVerbose }))] : []),
+    ...(failed === undefined ? [] : [section('Placement Failure', placementFailures(failed, { withCounts: false }))]),
+    ...(deployment === null
+      ? []
+      : [section('Latest Deployment', deploymentDetails(deployment, { isVerbose, isOfJob: true }))]),
+    ...actionsOf(job),
+    section('Allocations', allocTable(allocs, { isVerbose, nowMs })),
+  ].join('\n\n');
+}
+
+/** The section about what users can run beside the tasks of a job; none if the job has no actions. */
+function actionsOf({ TaskGroups }: JobWire): readonly string[] {
+  const rows = (TaskGroups ?? []).flatMap((group) =>
+    (group.Tasks ?? []).flatMap((task) => (task.Actions ?? []).map(({ Name }) => [Name, group.Name, task.Name])),
+  );
+  return rows.length === 0 ? [] : [section('Actions', formatColumns([['Action Name', 'Task Group', 'Task'], ...rows]))];
+}
+
+/** Placement failures that are still waiting for capacity. */
+function stillFailing(newestFirst: readonly EvalWire[]): FailedGroupsWire | undefined {
+  const isWaiting = newestFirst.some(({ Status }) => Status === 'blocked');
+  if (!isWaiting) return undefined;
+  return (
+    newestFirst.find(({ FailedTGAllocs }) => Object.keys(FailedTGAllocs ?? {}).length > 0)?.FailedTGAllocs ?? undefined
+  );
+}
+
+/** Placement failures of groups that need a missing feature. */
+const UNSUPPORTED = / is not supported$|^missing (?:devices|CSI)/;
+
+/** Failures of system and sysbatch jobs that no capacity would resolve, so they have no blocked evaluation. */
+function unsupportedGroups({ Type, Stop }: JobWire, newestFirst: readonly EvalWire[]): FailedGroupsWire | undefined {
+  if (Stop || (Type !== 'system' && Type !== 'sysbatch')) return undefined;
+  const latest = newestFirst.find(({ Status }) => Status === 'complete');
+  const groups = Object.entries(latest?.FailedTGAllocs ?? {}).filter(([, { ConstraintFiltered }]) =>
+    Object.keys(ConstraintFiltered ?? {}).some((reason) => UNSUPPORTED.test(reason)),
+  );
+  return groups.length === 0 ? undefined : Object.fromEntries(groups);
+}
+
+const summaryTable = ({ Summary }: JobSummaryWire): string =>
+  formatColumns([
+    ['Task Group', 'Queued', 'Starting', 'Running', 'Failed', 'Complete', 'Lost', 'Unknown'],
+    ...Object.entries(Summary ?? {})
+      .toSorted(([a], [b]) => (a < b ? -1 : 1))
+      .map(([name, { Queued, Starting, Running, Failed, Complete, Lost, Unknown }]) => [
+        name,
+        ...[Queued, Starting, Running, Failed, Complete, Lost, Unknown].map(String),
+      ]),
+  ]);

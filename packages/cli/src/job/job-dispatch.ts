@@ -1,0 +1,113 @@
+import type { ApiClient } from '@steppe/api';
+import { goQuote } from '@steppe/domain';
+import type { FlagTable } from '@steppe/config';
+import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { formatKeyValues } from '../format/columns.js';
+import { explained, readBytes } from '../shared/acl-input.js';
+import type { FoundJob } from './job-lookup.js';
+import { findJob } from './job-lookup.js';
+import { MONITOR_FLAGS, tellOfEvaluation } from './job-written.js';
+import type { JobSummaryWire } from './job-wire.js';
+import { jobPage, openIfWanted, PAGE_FLAG } from '../shared/web-page.js';
+import { shownId } from '../node/node-table.js';
+import { untilInterrupted } from '../shared/until-interrupted.js';
+
+const FLAGS = {
+  ...CLIENT_FLAGS,
+  ...MONITOR_FLAGS,
+  meta: { kind: 'strings', usage: 'metadata for the job, as KEY=VALUE; may be repeated' },
+  'idempotency-token': {
+    kind: 'string',
+    usage: 'dispatch the job only once with this token: repeated calls show the job of the first one',
+  },
+  'id-prefix-template': { kind: 'string', usage: 'text within the id of the dispatched job' },
+  priority: { kind: 'int', usage: 'priority of the dispatched job; default that of the parameterized one' },
+  ...PAGE_FLAG,
+  wait: { kind: 'bool', usage: 'wait until the dispatched job has ended, for at most 5 minutes' },
+} as const satisfies FlagTable;
+
+/** Exit code if an allocation of the dispatched job has failed. */
+const FAILED = 2;
+/** Longest wait for its end. */
+const MAX_WAIT_MS = 5 * 60_000;
+
+/** Reply to a dispatch. */
+interface DispatchedWire {
+  readonly DispatchedJobID: string;
+  /** Empty if nothing was launched: the job is periodic as well, or the token had been used. */
+  readonly EvalID: string;
+}
+
+export const jobDispatch = defineCommand({
+  flags: FLAGS,
+  takes: '<job> [<file, or ->]',
+  help: 'Starts a parameterized job with metadata and with the content of a file, or of standard input, as its payload. Exit code 2 if something could not be placed, or with -wait if it failed.',
+  run: async ({ flags, args, io }) => {
+    const [id, file] = args;
+    if (id === undefined) throw new UsageError('This command takes one or two arguments: <job> [<file, or ->]');
+    const meta = metaOf(flags.meta ?? []);
+    const payload = file === undefined ? undefined : await readBytes(file, io);
+    const client = clientOf({ flags, io });
+    const job = await findJob(client, id, {
+      what: 'parameterized job',
+      isMeant: ({ ParameterizedJob }) => ParameterizedJob === true,
+    });
+    const token = flags['idempotency-token'];
+    const { DispatchedJobID, EvalID } = (await explained('Failed to dispatch job: ', () =>
+      client.put(
+        `${job.path}/dispatch`,
+        { ...job.query, ...(token === undefined ? {} : { idempotency_token: token }) },
+        {
+          JobID: job.id,
+          Payload: payload === undefined ? null : Buffer.from(payload).toString('base64'),
+          Meta: meta,
+          IdPrefixTemplate: flags['id-prefix-template'] ?? '',
+          Priority: flags.priority ?? 0,
+        },
+      ),
+    )) as DispatchedWire;
+    await openIfWanted({ flags, io }, 'jobs', jobPage({ id: DispatchedJobID, query: job.query }));
+    const shown = EvalID === '' ? [] : ([['Evaluation ID', shownId(EvalID, flags.verbose === true)]] as const);
+    io.writeOut(`${formatKeyValues([['Dispatched Job ID', DispatchedJobID], ...shown])}\n`);
+    if (flags.detach === true) return 0;
+    let code = 0;
+    if (EvalID !== '') {
+      io.writeOut('\n');
+      code = await tellOfEvaluation(client, { EvalID }, { flags, io, namespace: job.query.namespace });
+    }
+    if (flags.wait !== true) return code;
+    const hasSucceeded = await untilInterrupted(io, (signal) => endOfJob(client, DispatchedJobID, job.query, signal));
+    return hasSucceeded === undefined ? 1 : hasSucceeded ? 0 : FAILED;
+  },
+});
+
+/** Waits until a job has ended. @returns whether all of its allocations have succeeded */
+async function endOfJob(
+  client: ApiClient,
+  id: string,
+  query: FoundJob['query'],
+  interrupted: AbortSignal,
+): Promise<boolean> {
+  const tooLate = AbortSignal.timeout(MAX_WAIT_MS);
+  const signal = AbortSignal.any([interrupted, tooLate]);
+  try {
+    for await (const { Status } of client.watch('/v1/job/{id}', { id, ...query }, { signal })) {
+      if (Status === 'dead') break;
+    }
+  } catch (error) {
+    if (tooLate.aborted) throw new Error(`Job ${goQuote(id)} has not ended within 5 minutes`, { cause: error });
+    throw error;
+  }
+  const { Summary } = (await client.get('/v1/job/{id}/summary', { id, ...query })) as JobSummaryWire;
+  return Object.values(Summary ?? {}).every(({ Failed, Lost }) => Failed === 0 && Lost === 0);
+}
+
+function metaOf(pairs: readonly string[]): Readonly<Record<string, string>> {
+  return Object.fromEntries(
+    pairs.map((pair) => {
+      const mark = pair.indexOf('=');
+      if (mark === -1) throw new Error(`Error parsing meta value: ${pair}`);
+      return [pair.slice(0, mark), pair.slice(mark + 1)] as const;
+    }),
+  );
+}

@@ -1,0 +1,38 @@
+import type { FlagTable } from '@steppe/config';
+import { goQuote } from '@steppe/domain';
+import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { explained } from '../shared/acl-input.js';
+import { demandJobId, findJob } from './job-lookup.js';
+import { MONITOR_FLAGS, tellOfEvaluation } from './job-written.js';
+import type { JobWrittenWire } from './job-wire.js';
+import { shownId } from '../node/node-table.js';
+
+const FLAGS = {
+  ...CLIENT_FLAGS,
+  ...MONITOR_FLAGS,
+  'force-reschedule': {
+    kind: 'bool',
+    usage: 'replace failed allocations even if their reschedule policy does not allow it yet',
+  },
+} as const satisfies FlagTable;
+
+export const jobEval = defineCommand({
+  flags: FLAGS,
+  takes: '<job>',
+  help: 'Evaluates a job again.',
+  run: async ({ flags, args, io }) => {
+    const client = clientOf({ flags, io });
+    const { id, path, query } = await findJob(client, demandJobId(args));
+    const written = (await explained('Error evaluating job: ', () =>
+      client.put(`${path}/evaluate`, query, {
+        JobID: id,
+        EvalOptions: { ForceReschedule: flags['force-reschedule'] === true },
+      }),
+    )) as JobWrittenWire;
+    if (flags.detach === true) {
+      io.writeOut(`Created eval ID: ${goQuote(shownId(written.EvalID, flags.verbose === true))}\n`);
+      return 0;
+    }
+    return tellOfEvaluation(client, written, { flags, io, namespace: query.namespace });
+  },
+});

@@ -1,0 +1,79 @@
+import type { ApiClient } from '@steppe/api';
+import { UnexpectedResponse } from '@steppe/api';
+import { shellWord } from '@steppe/command-line';
+import { encodeJson, goQuote } from '@steppe/domain';
+import type { FlagTable, FlagValues } from '@steppe/config';
+import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { writeValue } from '../format/control-characters.js';
+import { explained } from '../shared/acl-input.js';
+import type { FoundJob } from './job-lookup.js';
+import { demandJobId, findJob } from './job-lookup.js';
+import type { JobWire } from './job-wire.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+import type { SubmissionWire } from './submission-flags.js';
+import { flagsOfSubmission } from './submission-flags.js';
+
+const FLAGS = {
+  ...CLIENT_FLAGS,
+  ...OUTPUT_FLAGS,
+  version: { kind: 'int', usage: 'show this version of the job' },
+  hcl: { kind: 'bool', usage: 'print the file from which the job was registered' },
+  'with-vars': {
+    kind: 'bool',
+    usage: 'with -hcl: also print a command that registers the job with the same variables',
+  },
+} as const satisfies FlagTable;
+
+export const jobInspect = defineCommand({
+  flags: FLAGS,
+  takes: '<job>',
+  help: 'Prints a job as JSON, in an object with the key "Job" unless -json is given. "steppe job run" accepts both forms.',
+  run: async ({ flags, args, io }) => {
+    demandOneForm(flags);
+    const client = clientOf({ flags, io });
+    const found = await findJob(client, demandJobId(args));
+    if (flags.hcl !== true) {
+      const job = await explained('Error inspecting job: ', () => jobOf(client, found, flags.version));
+      io.writeOut(formatted(flags, job) ?? encodeJson({ Job: job }, { pretty: true }));
+      return 0;
+    }
+    const submission = await explained('Error inspecting job: ', () => submissionOf(client, found, flags.version));
+    writeValue(io, submission.Source.endsWith('\n') ? submission.Source : `${submission.Source}\n`);
+    if (flags['with-vars'] === true) io.writeError(`\n${howToRegister(submission, found, flags.version)}\n`);
+    return 0;
+  },
+});
+
+function demandOneForm({ hcl, json, t, 'with-vars': withVariables }: FlagValues<typeof FLAGS>): void {
+  if (hcl === true && json === true) throw new UsageError('can only use one of -hcl or -json');
+  if (hcl === true && t !== undefined) throw new UsageError('can only use one of -hcl or -t');
+  if (hcl !== true && withVariables === true) throw new UsageError('can only use -with-vars with -hcl');
+}
+
+async function jobOf(client: ApiClient, { id, path, query }: FoundJob, version: number | undefined): Promise<JobWire> {
+  if (version === undefined) return (await client.get(path, query)) as JobWire;
+  const { Versions } = (await client.get(`${path}/versions`, query)) as { readonly Versions: readonly JobWire[] };
+  const job = Versions.find(({ Version }) => Version === version);
+  if (job !== undefined) return job;
+  throw new Error(`job ${goQuote(id)} with version ${version} couldn't be found`);
+}
+
+async function submissionOf(client: ApiClient, found: FoundJob, version: number | undefined): Promise<SubmissionWire> {
+  const { Version } = await jobOf(client, found, version);
+  try {
+    const query = { ...found.query, version: `${Version}` };
+    return (await client.get(`${found.path}/submission`, query)) as SubmissionWire;
+  } catch (error) {
+    if (!(error instanceof UnexpectedResponse) || error.status !== 404) throw error;
+    const problem = `job ${goQuote(found.id)} with version ${Version} was registered without its source`;
+    throw new Error(problem, { cause: error });
+  }
+}
+
+/** A shell command that registers the same job again. */
+function howToRegister(submission: SubmissionWire, { id, query }: FoundJob, version: number | undefined): string {
+  const namespace = `-namespace=${query.namespace}`;
+  const inspect = [namespace, ...(version === undefined ? [] : [`-version=${version}`]), '-hcl', id];
+  const run = [namespace, ...flagsOfSubmission(submission), '-'];
+  return `To run this job as originally submitted:\n\nsteppe job inspect ${inspect.map(shellWord).join(' ')} | steppe job run ${run.map(shellWord).join(' ')}`;
+}

@@ -1,0 +1,81 @@
+import type { ApiClient } from '@steppe/api';
+import type { JobDocument } from '@steppe/domain';
+import { encodeLaunch, nextLaunch, PERIODIC_WIRE } from '@steppe/domain';
+import { formatColumns, formatKeyValues } from '../format/columns.js';
+import { section } from '../format/section.js';
+import { formatUpcoming } from '../format/time.js';
+import { orNone } from '../node/node-table.js';
+import type { JobStubWire, JobSummaryWire, JobWire } from './job-wire.js';
+
+/** Whether a job runs only when it is dispatched. */
+export const isParameterized = ({
+  ParameterizedJob = null,
+  Dispatched = false,
+}: Pick<JobWire, 'ParameterizedJob' | 'Dispatched'>): boolean => ParameterizedJob !== null && !Dispatched;
+
+/** Whether a job only launches others: at certain times, or when it is dispatched. */
+export const isParent = (job: JobWire): boolean => (job.Periodic ?? null) !== null || isParameterized(job);
+
+/** When the schedule of a periodic job launches it next; `undefined` if never. */
+function nextLaunchOf(periodic: object, nowMs: number): string | undefined {
+  const launches = PERIODIC_WIRE.decode(periodic, 'Periodic');
+  const next = nextLaunch(launches, nowMs);
+  return next === undefined ? undefined : formatUpcoming(encodeLaunch(launches, next), nowMs);
+}
+
+/** A message about a new job, with the time of its first launch if it is launched by time. */
+export function withFirstLaunch(message: string, job: JobDocument | JobWire): string {
+  const { Periodic = null, ParameterizedJob = null } = job;
+  const isScheduled = typeof Periodic === 'object' && Periodic !== null && ParameterizedJob === null;
+  const launch = isScheduled ? nextLaunchOf(Periodic, Date.now()) : undefined;
+  return launch === undefined ? message : `${message}\nApproximate next launch time: ${launch}`;
+}
+
+/** When a periodic job is launched next; `undefined` for jobs that are not launched by time. */
+export function nextLaunchText(job: JobWire, nowMs: number): string | undefined {
+  const { Periodic = null, Stop } = job;
+  if (Periodic === null || isParameterized(job)) return undefined;
+  return Stop ? 'none (job stopped)' : (nextLaunchOf(Periodic, nowMs) ?? 'none');
+}
+
+/** The jobs that a job has launched. */
+export async function launchedJobs(client: ApiClient, job: JobWire): Promise<readonly JobStubWire[]> {
+  const prefix = `${job.ID}/${isParameterized(job) ? 'dispatch' : 'periodic'}-`;
+  const jobs = (await client.get('/v1/jobs', { prefix, namespace: job.Namespace })) as readonly JobStubWire[];
+  // A dispatched job can launch others itself.
+  return jobs.filter(({ ParentID }) => ParentID === job.ID);
+}
+
+/** Sections about a job that only launches others. */
+export function launchDetails(job: JobWire, summary: JobSummaryWire, launched: readonly JobStubWire[]): string {
+  const counts = childrenTable(summary);
+  if (!isParameterized(job)) {
+    return [
+      section('Children Job Summary', counts),
+      launched.length === 0
+        ? 'No instances of periodic job found'
+        : section('Previously Launched Jobs', launchedTable(launched)),
+    ].join('\n\n');
+  }
+  const { Payload = '', MetaRequired, MetaOptional } = job.ParameterizedJob ?? {};
+  const parameters = formatKeyValues([
+    ['Payload', Payload],
+    ['Required Metadata', orNone((MetaRequired ?? []).join(', '))],
+    ['Optional Metadata', orNone((MetaOptional ?? []).join(', '))],
+  ]);
+  return [
+    section('Parameterized Job', parameters),
+    section('Parameterized Job Summary', counts),
+    launched.length === 0
+      ? 'No dispatched instances of parameterized job found'
+      : section('Dispatched Jobs', launchedTable(launched)),
+  ].join('\n\n');
+}
+
+const childrenTable = ({ Children }: JobSummaryWire): string => {
+  const { Pending = 0, Running = 0, Dead = 0 } = Children ?? {};
+  return formatColumns([['Pending', 'Running', 'Dead'], [Pending, Running, Dead].map(String)]);
+};
+
+const launchedTable = (jobs: readonly JobStubWire[]): string =>
+  formatColumns([['ID', 'Status'], ...jobs.map(({ ID, Status }) => [ID, Status])]);

@@ -1,0 +1,127 @@
+import type { JobDiff } from '@steppe/domain';
+import type { FlagTable, FlagValues } from '@steppe/config';
+import type { CliIo } from '../shared/cli-io.js';
+import { CLIENT_FLAGS, defineCommand } from '../shared/command.js';
+import { oneLine } from '../format/control-characters.js';
+import { formatUpcoming, momentMs } from '../format/time.js';
+import { explained } from '../shared/acl-input.js';
+import type { AllocStubWire } from '../alloc/alloc-wire.js';
+import type { EvalWire, FailedGroupsWire } from '../eval/eval-wire.js';
+import { clientForJob } from './job-client.js';
+import { formatJobDiff } from './job-diff.js';
+import { JOB_FILE_FLAGS, readJob } from './job-input.js';
+import { warn } from './job-written.js';
+import { formatted } from '../shared/output-formats.js';
+import { placementFailures } from '../eval/placement-failure.js';
+import { preemptionTable } from './preemptions.js';
+import { submitCommand } from './submit-command.js';
+
+const FLAGS = {
+  ...CLIENT_FLAGS,
+  ...JOB_FILE_FLAGS,
+  diff: { kind: 'bool', usage: 'show the differences from the registered job; default true' },
+  'json-output': { kind: 'bool', usage: 'print the plan as JSON' },
+  t: { kind: 'string', usage: 'format the plan with a Go template' },
+  'policy-override': { kind: 'bool', usage: 'plan as if soft-mandatory policies were overridden' },
+  verbose: {
+    kind: 'bool',
+    usage: 'show the content of added and removed parts, and the changes of each group by kind',
+  },
+} as const satisfies FlagTable;
+
+type UpdatesWire = Readonly<Record<string, number>>;
+
+interface PlanWire {
+  readonly Annotations: {
+    readonly DesiredTGUpdates: Readonly<Record<string, UpdatesWire>> | null;
+    readonly PreemptedAllocs?: readonly AllocStubWire[] | null;
+  } | null;
+  readonly FailedTGAllocs: FailedGroupsWire | null;
+  readonly CreatedEvals: readonly EvalWire[] | null;
+  readonly Diff: JobDiff | null;
+  readonly JobModifyIndex: number;
+  /** RFC 3339; the zero time or `null` for jobs that are not periodic. */
+  readonly NextPeriodicLaunch?: string | null;
+  readonly Warnings: string;
+}
+
+/** Exit codes; the same as in Nomad. */
+const UNCHANGED = 0;
+const CHANGED = 1;
+const FAILED = 255;
+/** Kinds of updates that start or stop allocations. */
+const CHANGING = ['Stop', 'Place', 'Migrate', 'DestructiveUpdate', 'Canary'];
+
+export const jobPlan = defineCommand({
+  flags: FLAGS,
+  takes: '<file, or ->',
+  help: 'Shows what registering a job would change. Exit codes: 0 if the job is unchanged or no allocation would start or stop, 1 if some would, 255 after an error.',
+  failure: FAILED,
+  run: async ({ flags, args, io }) => {
+    if (flags['json-output'] === true && flags.t !== undefined) {
+      throw new Error('Both -json-output and -t formatting are not allowed');
+    }
+    const { path, job } = await readJob({ flags, args, io });
+    const request = { Job: job, Diff: flags.diff !== false, PolicyOverride: flags['policy-override'] === true };
+    const client = clientForJob(job, { flags, io });
+    const plan = (await explained('Error during plan: ', () =>
+      client.put(`/v1/job/${encodeURIComponent(job.ID)}/plan`, {}, request),
+    )) as PlanWire;
+    const data = formatted(
+      flags['json-output'] === true ? { json: true } : flags.t === undefined ? {} : { t: flags.t },
+      plan,
+    );
+    if (data === undefined) tell(plan, { path, flags, io });
+    else io.writeOut(data);
+    // An unchanged job counts as unchanged even if some of its allocations still wait for a place.
+    if (plan.Diff?.Type === 'None') return UNCHANGED;
+    const updates = Object.values(plan.Annotations?.DesiredTGUpdates ?? {});
+    return updates.some((kinds) => CHANGING.some((kind) => (kinds[kind] ?? 0) > 0)) ? CHANGED : UNCHANGED;
+  },
+});
+
+interface Telling {
+  /** Path of the job file. */
+  readonly path: string;
+  readonly flags: FlagValues<typeof FLAGS>;
+  readonly io: CliIo;
+}
+
+function tell(plan: PlanWire, { path, flags, io }: Telling): void {
+  const { Annotations, Diff, JobModifyIndex } = plan;
+  const isVerbose = flags.verbose === true;
+  if (flags.diff !== false && Diff !== null) io.writeOut(`${formatJobDiff(Diff, { isVerbose })}\n\n`);
+  if (isVerbose) io.writeOut(`Changes:\n${updateLines(Annotations?.DesiredTGUpdates ?? {})}\n`);
+  io.writeOut(`Scheduler dry-run:\n${outcome(plan)}\n\n`);
+  const evicted = Annotations?.PreemptedAllocs ?? [];
+  if (evicted.length > 0) io.writeOut(`Preemptions:\n\n${preemptionTable(evicted)}\n\n`);
+  warn(plan, io);
+  io.writeOut(
+    `Job Modify Index: ${JobModifyIndex}\n` +
+      `To submit the job with version verification run:\n\n${submitCommand({ path, checkIndex: JobModifyIndex, flags })}\n\n` +
+      'With -check-index, the job is only registered if it has not changed since this plan.\n',
+  );
+}
+
+function outcome({ FailedTGAllocs, CreatedEvals, NextPeriodicLaunch }: PlanWire): string {
+  const failed = FailedTGAllocs ?? {};
+  const lines =
+    Object.keys(failed).length === 0
+      ? ['- All tasks successfully allocated.']
+      : [`- WARNING: Failed to place all allocations.\n${placementFailures(failed)}`];
+  const later = (CreatedEvals ?? []).filter(({ WaitUntil }) => momentMs(WaitUntil) !== undefined);
+  lines.push(...later.map(({ WaitUntil }) => `- A follow-up evaluation is due at ${WaitUntil}.`));
+  if (momentMs(NextPeriodicLaunch) !== undefined) {
+    lines.push(`- If submitted now, next periodic launch would be at ${formatUpcoming(NextPeriodicLaunch ?? '')}.`);
+  }
+  return lines.join('\n');
+}
+
+const updateLines = (updates: Readonly<Record<string, UpdatesWire>>): string =>
+  Object.entries(updates)
+    .toSorted(([a], [b]) => (a < b ? -1 : 1))
+    .map(([group, kinds]) => {
+      const counted = Object.entries(kinds).filter(([, count]) => count > 0);
+      return `- ${oneLine(group)}: ${counted.length === 0 ? 'nothing' : counted.map(([kind, count]) => `${count} ${kind}`).join(', ')}\n`;
+    })
+    .join('');

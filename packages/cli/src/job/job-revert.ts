@@ -1,0 +1,35 @@
+import type { ApiClient } from '@steppe/api';
+import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { explained } from '../shared/acl-input.js';
+import type { FoundJob } from './job-lookup.js';
+import { findJob } from './job-lookup.js';
+import { jobVersions } from './job-versions.js';
+import { MONITOR_FLAGS, tellOfEvaluation, warn } from './job-written.js';
+import type { JobWrittenWire } from './job-wire.js';
+
+export const jobRevert = defineCommand({
+  flags: { ...CLIENT_FLAGS, ...MONITOR_FLAGS },
+  takes: '<job> <version or tag>',
+  help: 'Registers an older version of a job again. A whole number names a version, any other text a tag.',
+  run: async ({ flags, args, io }) => {
+    const [id, wanted] = args;
+    if (id === undefined || wanted === undefined) {
+      throw new UsageError('This command takes two arguments: <job> <version or tag>');
+    }
+    const client = clientOf({ flags, io });
+    const job = await findJob(client, id);
+    const version = /^\d+$/.test(wanted) ? Number(wanted) : await versionWithTag(client, job, wanted);
+    const written = (await explained('Error retrieving job versions: ', () =>
+      client.put(`${job.path}/revert`, job.query, { JobID: job.id, JobVersion: version }),
+    )) as JobWrittenWire;
+    warn(written, io);
+    return tellOfEvaluation(client, written, { flags, io, namespace: job.query.namespace, isDeploying: true });
+  },
+});
+
+async function versionWithTag(client: ApiClient, job: FoundJob, tag: string): Promise<number> {
+  const versions = await jobVersions(client, job);
+  const tagged = versions.find(({ VersionTag }) => VersionTag?.Name === tag);
+  if (tagged !== undefined) return tagged.Version;
+  throw new Error(`Error retrieving job versions: version tag ${tag} not found for job ${job.id}`);
+}

@@ -1,0 +1,80 @@
+import type { ApiClient } from '@steppe/api';
+import { UnexpectedResponse } from '@steppe/api';
+import type { JobDocument } from '@steppe/domain';
+import { encodeJson, errorMessage } from '@steppe/domain';
+import type { FlagTable, FlagValues } from '@steppe/config';
+import { CLIENT_FLAGS, connectionOf, defineCommand, UsageError } from '../shared/command.js';
+import { clientForJob, placeOfJob } from './job-client.js';
+import type { JobSource } from './job-input.js';
+import { JOB_FILE_FLAGS, readJob } from './job-input.js';
+import { withFirstLaunch } from './job-launches.js';
+import { jobPage, openIfWanted, PAGE_FLAG } from '../shared/web-page.js';
+import { MONITOR_FLAGS, tellOfEvaluation, warn } from './job-written.js';
+import type { JobWrittenWire } from './job-wire.js';
+
+const FLAGS = {
+  ...CLIENT_FLAGS,
+  ...MONITOR_FLAGS,
+  ...JOB_FILE_FLAGS,
+  'check-index': {
+    kind: 'int',
+    usage: 'register only if the job has this modify index, with 0 only if it does not exist',
+  },
+  output: { kind: 'bool', usage: 'print the job as JSON without registering it' },
+  'eval-priority': { kind: 'int', usage: 'priority of the evaluation; default the job’s' },
+  'preserve-counts': { kind: 'bool', usage: 'keep the current counts of the groups' },
+  'preserve-resources': { kind: 'bool', usage: 'keep the current resources of the tasks' },
+  'policy-override': { kind: 'bool', usage: 'override soft-mandatory policies' },
+  'consul-namespace': { kind: 'string', usage: 'Consul namespace of the job' },
+  ...PAGE_FLAG,
+} as const satisfies FlagTable;
+
+export const jobRun = defineCommand({
+  flags: FLAGS,
+  takes: '<file, or ->',
+  help: 'Registers or updates a job from an HCL or JSON file, and follows its evaluation and its deployment. The region and namespace of the job take precedence over flags and environment. Exit code 1 if the deployment has failed, 2 if some allocations could not be placed.',
+  run: async ({ flags, args, io }) => {
+    const { job: read, submission } = await readJob({ flags, args, io });
+    const consulNamespace = flags['consul-namespace'];
+    const job = consulNamespace === undefined ? read : { ...read, ConsulNamespace: consulNamespace };
+    if (flags.output === true) {
+      io.writeOut(encodeJson({ Job: job }, { pretty: true }));
+      return 0;
+    }
+    const client = clientForJob(job, { flags, io });
+    const written = await register(client, { job, submission }, flags);
+    warn(written, io);
+    const place = placeOfJob(job, { flags, io });
+    const namespace = connectionOf(place).namespace || 'default';
+    await openIfWanted(place, 'jobs', jobPage({ id: job.ID, query: { namespace } }));
+    const success = withFirstLaunch('Job registration successful', job);
+    return tellOfEvaluation(client, written, { flags, io, success, isDeploying: true });
+  },
+});
+
+async function register(
+  client: ApiClient,
+  { job, submission }: Pick<JobSource, 'submission'> & { readonly job: JobDocument },
+  flags: FlagValues<typeof FLAGS>,
+): Promise<JobWrittenWire> {
+  const index = flags['check-index'];
+  if (index !== undefined && index < 0) throw new UsageError(`-check-index must not be below 0, got ${index}`);
+  const request = {
+    Job: job,
+    Submission: submission,
+    ...(index === undefined ? {} : { EnforceIndex: true, JobModifyIndex: index }),
+    PolicyOverride: flags['policy-override'] === true,
+    PreserveCounts: flags['preserve-counts'] === true,
+    PreserveResources: flags['preserve-resources'] === true,
+    EvalPriority: flags['eval-priority'] ?? 0,
+  };
+  try {
+    return (await client.put('/v1/jobs', {}, request)) as JobWrittenWire;
+  } catch (error) {
+    const conflict =
+      error instanceof UnexpectedResponse ? /Enforcing job modify index .*/.exec(error.body)?.[0] : undefined;
+    const problem =
+      conflict === undefined ? `Error submitting job: ${errorMessage(error)}` : `${conflict}\nJob not updated`;
+    throw new Error(problem, { cause: error });
+  }
+}

@@ -1,0 +1,51 @@
+import type { FlagTable } from '@steppe/config';
+import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { formatColumns } from '../format/columns.js';
+import { formatMoment } from '../format/time.js';
+import { explained } from '../shared/acl-input.js';
+import { demandJobId, findJob } from './job-lookup.js';
+import type { JobScaleWire, ScalingEventWire } from './job-wire.js';
+import { shownId } from '../node/node-table.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+
+const FLAGS = {
+  ...CLIENT_FLAGS,
+  ...OUTPUT_FLAGS,
+  verbose: { kind: 'bool', usage: 'also show evaluations, messages and errors' },
+} as const satisfies FlagTable;
+
+interface GroupEvent extends ScalingEventWire {
+  readonly group: string;
+}
+
+export const jobScalingEvents = defineCommand({
+  flags: FLAGS,
+  takes: '<job>',
+  help: 'Lists the scaling events of a job, newest first.',
+  run: async ({ flags, args, io }) => {
+    const client = clientOf({ flags, io });
+    const { path, query } = await findJob(client, demandJobId(args));
+    const { TaskGroups } = (await explained('Error listing scaling events: ', () =>
+      client.get(`${path}/scale`, query),
+    )) as JobScaleWire;
+    const events = Object.entries(TaskGroups ?? {})
+      .flatMap(([group, { Events }]) => (Events ?? []).map((event) => ({ ...event, group })))
+      .toSorted((a, b) => b.CreateIndex - a.CreateIndex);
+    io.writeOut(formatted(flags, TaskGroups) ?? `${table(events, flags.verbose === true)}\n`);
+    return 0;
+  },
+});
+
+function table(events: readonly GroupEvent[], isVerbose: boolean): string {
+  if (events.length === 0) return 'No events found';
+  return formatColumns([
+    ['Task Group', 'Count', 'PrevCount', ...(isVerbose ? ['Error', 'Message', 'Eval ID'] : []), 'Date'],
+    ...events.map(({ group, Count, PreviousCount, Error: isError, Message, EvalID, Time }) => [
+      group,
+      `${Count ?? ''}`,
+      `${PreviousCount}`,
+      ...(isVerbose ? [`${isError}`, Message, shownId(EvalID ?? '', true)] : []),
+      formatMoment(Time),
+    ]),
+  ]);
+}

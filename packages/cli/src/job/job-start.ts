@@ -1,0 +1,53 @@
+import type { ApiClient, JobSubmissionInput } from '@steppe/api';
+import { UnexpectedResponse } from '@steppe/api';
+import { goQuote } from '@steppe/domain';
+import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { explained } from '../shared/acl-input.js';
+import { withFirstLaunch } from './job-launches.js';
+import type { FoundJob } from './job-lookup.js';
+import { demandJobId, findJob } from './job-lookup.js';
+import { MONITOR_FLAGS, tellOfEvaluation } from './job-written.js';
+import type { JobWire, JobWrittenWire } from './job-wire.js';
+
+export const jobStart = defineCommand({
+  flags: { ...CLIENT_FLAGS, ...MONITOR_FLAGS },
+  takes: '<job>',
+  help: 'Starts a stopped job again, with its last version.',
+  run: async ({ flags, args, io }) => {
+    const client = clientOf({ flags, io });
+    const found = await findJob(client, demandJobId(args));
+    const job = await explained(
+      'Error querying job: ',
+      async () => (await client.get(found.path, found.query)) as JobWire,
+    );
+    if (!job.Stop) throw new Error(`Job ${goQuote(found.id)} has not been stopped`);
+    const written = await explained('Error starting job: ', async () => {
+      const request = {
+        Job: { ...job, Stop: false },
+        Submission: await submissionOf(client, found, job.Version),
+        // Somebody else may start or change the job at the same time.
+        EnforceIndex: true,
+        JobModifyIndex: job.JobModifyIndex,
+      };
+      return (await client.put('/v1/jobs', found.query, request)) as JobWrittenWire;
+    });
+    const success = withFirstLaunch('Job start successful', job);
+    return tellOfEvaluation(client, written, {
+      flags,
+      io,
+      namespace: found.query.namespace,
+      success,
+      isDeploying: true,
+    });
+  },
+});
+
+/** The file from which a version was registered; `null` if the servers do not have it. */
+async function submissionOf(client: ApiClient, { path, query }: FoundJob, version: number) {
+  try {
+    return (await client.get(`${path}/submission`, { ...query, version: `${version}` })) as JobSubmissionInput;
+  } catch (error) {
+    if (error instanceof UnexpectedResponse && error.status === 404) return null;
+    throw error;
+  }
+}

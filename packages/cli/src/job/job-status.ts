@@ -1,0 +1,80 @@
+import type { ApiClient } from '@steppe/api';
+import type { FlagTable, FlagValues } from '@steppe/config';
+import type { CliIo } from '../shared/cli-io.js';
+import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { explained } from '../shared/acl-input.js';
+import type { AllocStubWire } from '../alloc/alloc-wire.js';
+import type { DeploymentWire } from '../deployment/deployment-wire.js';
+import type { EvalWire } from '../eval/eval-wire.js';
+import { jobBasics, jobDetails } from './job-details.js';
+import { isParent, launchDetails, launchedJobs } from './job-launches.js';
+import { findJob } from './job-lookup.js';
+import { jobTable } from './job-table.js';
+import type { JobStubWire, JobSummaryWire, JobWire } from './job-wire.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+import { jobPage, openIfWanted, PAGE_FLAG } from '../shared/web-page.js';
+
+const FLAGS = {
+  ...CLIENT_FLAGS,
+  ...OUTPUT_FLAGS,
+  ...PAGE_FLAG,
+  short: { kind: 'bool', usage: 'for a single job: show only the job itself' },
+  evals: { kind: 'bool', usage: 'for a single job: also show its evaluations' },
+  'all-allocs': { kind: 'bool', usage: 'for a single job: include allocations of earlier jobs with the same name' },
+  verbose: { kind: 'bool', usage: 'show all details and full ids' },
+} as const satisfies FlagTable;
+type Flags = FlagValues<typeof FLAGS>;
+
+export const jobStatus = defineCommand({
+  flags: FLAGS,
+  takes: '[<job>]',
+  help: 'Lists the jobs of a namespace, or shows the state of one job.',
+  run: async ({ flags, args, io }) => {
+    const [id] = args;
+    const client = clientOf({ flags, io });
+    await (id === undefined ? list(client, flags, io) : show(client, id, flags, io));
+    return 0;
+  },
+});
+
+async function list(client: ApiClient, flags: Flags, io: CliIo): Promise<void> {
+  const jobs = (await explained('Error querying jobs: ', () => client.get('/v1/jobs'))) as readonly JobStubWire[];
+  const table =
+    jobs.length === 0 ? 'No running jobs\n' : `${jobTable(jobs, { withNamespace: flags.namespace === '*' })}\n`;
+  io.writeOut(formatted(flags, jobs) ?? table);
+  await openIfWanted({ flags, io }, 'jobs');
+}
+
+async function show(client: ApiClient, id: string, flags: Flags, io: CliIo): Promise<void> {
+  const found = await findJob(client, id);
+  const { path, query } = found;
+  await openIfWanted({ flags, io }, 'jobs', jobPage(found));
+  const read = <T>(below: string, more = {}): Promise<T> =>
+    explained('Error querying job: ', async () => (await client.get(`${path}${below}`, { ...query, ...more })) as T);
+  const job = await read<JobWire>('');
+  const nowMs = Date.now();
+  if (flags.short === true && flags.json !== true && flags.t === undefined) {
+    io.writeOut(`${jobBasics(job, nowMs)}\n`);
+    return;
+  }
+  const [summary, allocs, evals, deployment, launched] = await Promise.all([
+    read<JobSummaryWire>('/summary'),
+    read<readonly AllocStubWire[]>('/allocations', { all: `${flags['all-allocs'] === true}` }),
+    read<readonly EvalWire[]>('/evaluations'),
+    read<DeploymentWire | null>('/deployment'),
+    isParent(job) ? explained('Error querying jobs: ', () => launchedJobs(client, job)) : [],
+  ]);
+  const shown = { isVerbose: flags.verbose === true, withEvals: flags.evals === true, nowMs };
+  const details = isParent(job)
+    ? launchDetails(job, summary, launched)
+    : jobDetails({ job, summary, allocs, evals, deployment }, shown);
+  io.writeOut(
+    formatted(flags, {
+      ...job,
+      Summary: summary.Summary,
+      Allocations: allocs,
+      Evaluations: evals,
+      LatestDeployment: deployment,
+    }) ?? `${jobBasics(job, nowMs)}\n\n${details}\n`,
+  );
+}

@@ -1,0 +1,61 @@
+import type { ApiClient } from '@steppe/api';
+import { goQuote } from '@steppe/domain';
+import type { FlagTable } from '@steppe/config';
+import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { explained } from '../shared/acl-input.js';
+import type { FoundJob } from './job-lookup.js';
+import { demandJobId, findJob } from './job-lookup.js';
+import type { JobWire } from './job-wire.js';
+
+const FLAGS = {
+  ...CLIENT_FLAGS,
+  name: { kind: 'string', usage: 'name of the tag; required' },
+} as const satisfies FlagTable;
+
+const PROBLEM = 'Error tagging job version: ';
+
+export const jobTagApply = defineCommand({
+  flags: {
+    ...FLAGS,
+    description: { kind: 'string', usage: 'what is special about this version' },
+    version: { kind: 'int', usage: 'version to tag; default the newest' },
+  },
+  takes: '<job>',
+  help: 'Gives a version of a job a name. Versions with a tag are kept until the job is purged.',
+  run: async ({ flags, args, io }) => {
+    const name = demandName(flags.name);
+    if ((flags.version ?? 0) < 0) throw new UsageError(`-version must not be below 0, got ${flags.version}`);
+    const client = clientOf({ flags, io });
+    const job = await findJob(client, demandJobId(args));
+    const version = flags.version ?? (await newestVersion(client, job));
+    await explained(PROBLEM, () =>
+      client.put(tagPath(job, name), job.query, { Version: version, Description: flags.description ?? '' }),
+    );
+    io.writeOut(`Job version ${version} tagged with name ${goQuote(name)}\n`);
+    return 0;
+  },
+});
+
+export const jobTagUnset = defineCommand({
+  flags: FLAGS,
+  takes: '<job>',
+  help: 'Removes a tag from the version of a job that has it.',
+  run: async ({ flags, args, io }) => {
+    const name = demandName(flags.name);
+    const client = clientOf({ flags, io });
+    const job = await findJob(client, demandJobId(args));
+    await explained(PROBLEM, () => client.delete(tagPath(job, name), job.query));
+    io.writeOut(`Tag ${goQuote(name)} removed from job ${goQuote(job.id)}\n`);
+    return 0;
+  },
+});
+
+const newestVersion = async (client: ApiClient, { path, query }: FoundJob): Promise<number> =>
+  (await explained('Error querying job: ', async () => (await client.get(path, query)) as JobWire)).Version;
+
+function demandName(name = ''): string {
+  if (name === '') throw new UsageError('A version tag name is required');
+  return name;
+}
+
+const tagPath = ({ path }: FoundJob, name: string): string => `${path}/versions/${encodeURIComponent(name)}/tag`;

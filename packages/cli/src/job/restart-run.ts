@@ -1,0 +1,168 @@
+import type { ApiClient } from '@steppe/api';
+import { errorMessage, formatGoDuration, goQuote, nanosecondsToMs, parseGoDuration } from '@steppe/domain';
+import { setTimeout as wait } from 'node:timers/promises';
+import type { CliIo } from '../shared/cli-io.js';
+import { oneLine } from '../format/control-characters.js';
+import { formatMoment } from '../format/time.js';
+import type { AllocRestarter } from './alloc-restart.js';
+import { NotReplaced } from './alloc-restart.js';
+import type { AllocStubWire } from '../alloc/alloc-wire.js';
+import { isAgreement } from '../shared/confirm.js';
+import type { DeploymentWire } from '../deployment/deployment-wire.js';
+import type { FoundJob } from './job-lookup.js';
+import { shownId } from '../node/node-table.js';
+import type { RestartOptions } from './restart-options.js';
+import { TypedAnswers } from '../shared/typed-answers.js';
+
+/** A deployment of the job replaces its allocations, so they must be left alone. */
+class DeploymentActive extends Error {}
+
+const ENDED: ReadonlySet<string> = new Set(['successful', 'cancelled', 'failed']);
+
+interface Run {
+  readonly client: ApiClient;
+  readonly io: CliIo;
+  readonly job: FoundJob;
+  readonly restarter: AllocRestarter;
+  readonly options: RestartOptions;
+  readonly isVerbose: boolean;
+  readonly signal: AbortSignal;
+}
+
+/** Restarts allocations in batches, and asks the user between them if wanted. */
+export class RestartRun {
+  readonly #run: Run;
+  readonly #answers: TypedAnswers;
+  readonly #errors: string[] = [];
+  /** Nanoseconds between batches. */
+  #wait: bigint | 'ask';
+
+  constructor(run: Run) {
+    this.#run = run;
+    this.#answers = new TypedAnswers(run.io);
+    this.#wait = run.options.batchWait;
+  }
+
+  /** @returns the exit code */
+  async restart(allocs: readonly AllocStubWire[]): Promise<number> {
+    const { io } = this.#run;
+    this.#headline(`Restarting ${allocs.length} allocation${allocs.length === 1 ? '' : 's'}`);
+    const isCanceled = await this.#restartAll(allocs).finally(() => this.#answers.close());
+    const isClean = this.#errors.length === 0;
+    if (isCanceled) this.#headline('Job restart canceled');
+    else this.#headline(`Job restart finished${isClean ? '' : ' with errors'}`);
+    if (!isClean) io.writeError(`\n${errorList(this.#errors)}\n`);
+    else if (!isCanceled) io.writeOut('\nJob restarted successfully!\n');
+    return isClean ? 0 : 1;
+  }
+
+  /** @returns whether the user has ended it */
+  async #restartAll(allocs: readonly AllocStubWire[]): Promise<boolean> {
+    const size = this.#run.options.batchSize(allocs.length);
+    for (let start = 0; start < allocs.length; start += size) {
+      const batch = allocs.slice(start, start + size);
+      if (start > 0 && !(await this.#mayProceed())) return true;
+      if (size > 1) this.#headline(`Restarting ${ordinal(start / size + 1)} batch of ${batch.length} allocations`);
+      const problems = await this.#restartBatch(batch);
+      this.#errors.push(...problems.map(errorMessage));
+      if (problems.some((problem) => problem instanceof DeploymentActive)) return false;
+      if (problems.some((problem) => problem.cause instanceof NotReplaced)) {
+        this.#headline('Stopping job restart due to unrecoverable error');
+        return false;
+      }
+      const isLast = start + size >= allocs.length;
+      if (problems.length === 0 || isLast || this.#run.options.onError === 'continue') continue;
+      if (this.#run.options.onError === 'fail') {
+        this.#headline('Stopping job restart due to error');
+        return false;
+      }
+      this.#headline(errorList(problems.map(errorMessage)).replaceAll('\n', '\n    '));
+      if (!isAgreement(await this.#ask('Ignore the errors above and proceed with the next batch? [y/N]'))) return true;
+    }
+    return false;
+  }
+
+  async #restartBatch(batch: readonly AllocStubWire[]): Promise<readonly Error[]> {
+    const { restarter, signal, isVerbose } = this.#run;
+    const active = await this.#activeDeployment();
+    if (active !== undefined) return [active];
+    const results = await Promise.all(
+      batch.map((alloc) =>
+        restarter.restart(alloc).then(
+          () => [],
+          (error: unknown) => {
+            signal.throwIfAborted();
+            const what = `Error restarting allocation ${goQuote(shownId(alloc.ID, isVerbose))}`;
+            return [new Error(`${what}: ${errorMessage(error)}`, { cause: error })];
+          },
+        ),
+      ),
+    );
+    return results.flat();
+  }
+
+  async #activeDeployment(): Promise<DeploymentActive | undefined> {
+    const { client, job, isVerbose } = this.#run;
+    const deployments = (await client.get(`${job.path}/deployments`, {
+      ...job.query,
+      all: 'true',
+    })) as readonly DeploymentWire[];
+    const active = deployments.find(({ Status }) => !ENDED.has(Status));
+    return active === undefined
+      ? undefined
+      : new DeploymentActive(`Deployment ${goQuote(shownId(active.ID, isVerbose))} is ${goQuote(active.Status)}`);
+  }
+
+  /** Waits between two batches. @returns whether the next one may begin */
+  async #mayProceed(): Promise<boolean> {
+    const { io, signal } = this.#run;
+    while (this.#wait === 'ask') {
+      const answer = await this.#ask('Proceed with the next batch? [Y/n/<wait duration>]');
+      if (answer === '' || isAgreement(answer)) return true;
+      if (answer === undefined || /^no?$/i.test(answer)) return false;
+      const chosen = waitIn(answer);
+      if (chosen === undefined) {
+        io.writeOut(`    Invalid answer ${goQuote(answer)}\n`);
+        continue;
+      }
+      this.#headline(`Proceeding restarts with new wait time of ${formatGoDuration(chosen)}`);
+      this.#wait = chosen;
+    }
+    if (this.#wait > 0n) {
+      this.#headline(`Waiting ${formatGoDuration(this.#wait)} before restarting the next batch`);
+      await wait(nanosecondsToMs(this.#wait), undefined, { signal });
+    }
+    return true;
+  }
+
+  async #ask(question: string): Promise<string | undefined> {
+    const { io, signal } = this.#run;
+    io.writeOut(`==> ${formatMoment(Date.now() * 1e6)}: ${question} `);
+    const interrupted = new Promise<never>((_, reject) => {
+      signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
+    });
+    return Promise.race([this.#answers.next(), interrupted]);
+  }
+
+  #headline(text: string): void {
+    this.#run.io.writeOut(`==> ${formatMoment(Date.now() * 1e6)}: ${oneLine(text)}\n`);
+  }
+}
+
+const errorList = (errors: readonly string[]): string =>
+  `${errors.length} error${errors.length === 1 ? '' : 's'} occurred while restarting job:\n${errors.map((error) => `* ${error}`).join('\n')}`;
+
+function waitIn(answer: string): bigint | undefined {
+  try {
+    const duration = parseGoDuration(answer);
+    return duration < 0n ? undefined : duration;
+  } catch {
+    return undefined;
+  }
+}
+
+/** `1st`, `2nd`, `11th`. */
+function ordinal(count: number): string {
+  const isTeen = Math.floor(count / 10) % 10 === 1;
+  return `${count}${(isTeen ? undefined : ['th', 'st', 'nd', 'rd'][count % 10]) ?? 'th'}`;
+}

@@ -1,0 +1,158 @@
+import type { ApiClient } from '@steppe/api';
+import { UnexpectedResponse } from '@steppe/api';
+import { goQuote, NAMESPACE_WIRE, parseNamespaceHcl } from '@steppe/domain';
+import type { FlagTable } from '@steppe/config';
+import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { formatColumns, formatKeyValues } from '../format/columns.js';
+import { section } from '../format/section.js';
+import { explained } from '../shared/acl-input.js';
+import { existsSync } from 'node:fs';
+import { looksLikeFile } from '../shared/named-file.js';
+import type { NamespaceWire } from './namespace-wire.js';
+import { orNone } from '../node/node-table.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+import type { NamedBody } from '../shared/spec-file.js';
+import { readNamed } from '../shared/spec-file.js';
+
+const path = (name: string): string => `/v1/namespace/${encodeURIComponent(name)}`;
+
+function demandName(args: readonly string[]): string {
+  const [name] = args;
+  if (name === undefined) throw new UsageError('This command takes one argument: <namespace>');
+  return name;
+}
+
+export const namespaceList = defineCommand({
+  flags: { ...CLIENT_FLAGS, ...OUTPUT_FLAGS },
+  takes: '',
+  help: 'Lists the namespaces that your token may read.',
+  run: async ({ flags, io }) => {
+    const namespaces = (await explained('Error retrieving namespaces: ', () =>
+      clientOf({ flags, io }).get('/v1/namespaces'),
+    )) as readonly NamespaceWire[];
+    const rows = namespaces.map(({ Name, Description }) => [Name, orNone(Description)]);
+    const table = rows.length === 0 ? 'No namespaces found' : formatColumns([['Name', 'Description'], ...rows]);
+    io.writeOut(formatted(flags, namespaces) ?? `${table}\n`);
+    return 0;
+  },
+});
+
+export const namespaceStatus = defineCommand({
+  flags: { ...CLIENT_FLAGS, ...OUTPUT_FLAGS },
+  takes: '<namespace>',
+  help: 'Shows a namespace and its restrictions for jobs.',
+  run: async ({ flags, args, io }) => {
+    const name = demandName(args);
+    const namespace = (await explained('Error retrieving namespace: ', () =>
+      clientOf({ flags, io }).get(path(name)),
+    )) as NamespaceWire;
+    io.writeOut(formatted(flags, namespace) ?? `${namespaceDetails(namespace)}\n`);
+    return 0;
+  },
+});
+
+export const namespaceInspect = defineCommand({
+  flags: { ...CLIENT_FLAGS, t: OUTPUT_FLAGS.t },
+  takes: '<namespace>',
+  help: 'Shows a namespace as JSON.',
+  run: async ({ flags, args, io }) => {
+    const name = demandName(args);
+    const namespace = await explained('Error retrieving namespace: ', () => clientOf({ flags, io }).get(path(name)));
+    io.writeOut(formatted(flags.t === undefined ? { json: true } : { t: flags.t }, namespace) ?? '');
+    return 0;
+  },
+});
+
+export const namespaceApply = defineCommand({
+  flags: {
+    ...CLIENT_FLAGS,
+    description: { kind: 'string', usage: 'description of the namespace' },
+    quota: { kind: 'string', usage: 'quota of the namespace; only Nomad Enterprise has quotas' },
+    json: { kind: 'bool', usage: 'treat the file as JSON' },
+  } as const satisfies FlagTable,
+  takes: '<namespace, file, or ->',
+  help: 'Creates or replaces a namespace, by name or from an HCL or JSON file.',
+  run: async ({ flags, args, io }) => {
+    const given = demandName(args);
+    const client = clientOf({ flags, io });
+    const isFile = given === '-' || flags.json === true || looksLikeFile(given) || existsSync(given);
+    const reading = {
+      isJson: flags.json === true,
+      what: 'namespace',
+      parseHcl: (source: string) => NAMESPACE_WIRE.encode(parseNamespaceHcl(source)),
+    };
+    const body = isFile ? await readNamed(given, reading, io) : await namespaceNamed(client, given);
+    const described = {
+      ...body,
+      ...(flags.description === undefined ? {} : { Description: flags.description }),
+      ...(flags.quota === undefined ? {} : { Quota: flags.quota }),
+    };
+    await explained('Error applying namespace specification: ', () => client.put('/v1/namespace', {}, described));
+    io.writeOut(`Successfully applied namespace ${goQuote(body.Name)}!\n`);
+    return 0;
+  },
+});
+
+export const namespaceDelete = defineCommand({
+  flags: CLIENT_FLAGS,
+  takes: '<namespace>',
+  help: 'Deletes a namespace. All its jobs must be dead.',
+  run: async ({ flags, args, io }) => {
+    const name = demandName(args);
+    await explained('Error deleting namespace: ', () => clientOf({ flags, io }).delete(path(name)));
+    io.writeOut(`Successfully deleted namespace ${goQuote(name)}!\n`);
+    return 0;
+  },
+});
+
+/** The existing namespace, or a new one. */
+async function namespaceNamed(client: ApiClient, name: string): Promise<NamedBody> {
+  try {
+    return (await client.get(path(name))) as NamedBody;
+  } catch (error) {
+    if (error instanceof UnexpectedResponse && error.status === 404) return { Name: name };
+    throw error;
+  }
+}
+
+function namespaceDetails({
+  Name,
+  Description,
+  Quota,
+  Capabilities,
+  NodePoolConfiguration: pools,
+  Meta,
+}: NamespaceWire): string {
+  const names = (list: readonly string[] | null | undefined): string => orNone((list ?? []).join(','));
+  const {
+    EnabledTaskDrivers: enabled,
+    DisabledTaskDrivers: disabled,
+    EnabledNetworkModes: modes,
+    DisabledNetworkModes: noModes,
+  } = Capabilities ?? {};
+  const meta = Object.entries(Meta ?? {}).toSorted(([a], [b]) => (a < b ? -1 : 1));
+  return [
+    formatKeyValues([
+      ['Name', Name],
+      ['Description', orNone(Description)],
+      ['Quota', orNone(Quota ?? '')],
+      ['Enabled Drivers', (enabled ?? []).length === 0 ? '*' : names(enabled)],
+      ['Disabled Drivers', names(disabled)],
+      ['Enabled Network Modes', (modes ?? []).length === 0 ? '*' : names(modes)],
+      ['Disabled Network Modes', names(noModes)],
+    ]),
+    ...(pools
+      ? [
+          section(
+            'Node Pool Configuration',
+            formatKeyValues([
+              ['Default', orNone(pools.Default)],
+              ['Allowed', (pools.Allowed ?? []).length === 0 ? '*' : names(pools.Allowed)],
+              ['Denied', names(pools.Denied)],
+            ]),
+          ),
+        ]
+      : []),
+    ...(meta.length === 0 ? [] : [section('Metadata', formatKeyValues(meta))]),
+  ].join('\n\n');
+}

@@ -1,0 +1,35 @@
+import type { FlagTable } from '@steppe/config';
+import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { formatKeyValues } from '../format/columns.js';
+import { explained } from '../shared/acl-input.js';
+import { nodeIdOf } from './node-lookup.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+
+const FLAGS = {
+  ...CLIENT_FLAGS,
+  ...OUTPUT_FLAGS,
+  'node-id': { kind: 'string', value: 'node id or prefix', usage: 'node to ask; default that of the agent' },
+} as const satisfies FlagTable;
+
+export const nodeMetaRead = defineCommand({
+  flags: FLAGS,
+  takes: '',
+  help: 'Shows the metadata of a node, and which of it the configuration sets.',
+  run: async ({ flags, io }) => {
+    const client = clientOf({ flags, io });
+    const id = await nodeIdOf(client, flags['node-id'] ?? '');
+    const answer = await explained('Error reading dynamic node metadata: ', () =>
+      client.get('/v1/client/metadata', id === '' ? {} : { node_id: id }),
+    );
+    const part = (title: string, values: Readonly<Record<string, string | null>> | null): string => {
+      const rows = Object.entries(values ?? {}).toSorted(([a], [b]) => (a < b ? -1 : 1));
+      return `${title}\n${formatKeyValues(rows.map(([key, value]) => [key, value ?? '<unset>']))}\n`;
+    };
+    const { Meta, Dynamic, Static } = answer;
+    io.writeOut(
+      formatted(flags, answer) ??
+        [part('All Meta', Meta), part('Dynamic Meta', Dynamic), part('Static Meta', Static)].join('\n'),
+    );
+    return 0;
+  },
+});

@@ -1,0 +1,48 @@
+import { encodeJson } from '@steppe/domain';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { defineCommand, UsageError } from '../shared/command.js';
+import { fileProblem } from '../shared/named-file.js';
+
+/** Where the records can be, from the folder that the user gives: the data folder, that of the client, or theirs. */
+const PLACES = ['client/allocs', 'allocs', '.'];
+const SUFFIX = '.json';
+
+/** Reads the files of an agent, which need not run. */
+export const clientState = defineCommand({
+  flags: {},
+  takes: '<data folder>',
+  help: 'Prints what a client agent has stored about its allocations and tasks, as JSON.',
+  run: ({ args, io }) => {
+    const [folder] = args;
+    if (folder === undefined) throw new UsageError('This command takes one argument: <data folder>');
+    const paths = recordsIn(folder);
+    const records = paths.flatMap((path): readonly unknown[] => {
+      try {
+        return [JSON.parse(readFileSync(path, 'utf8'))];
+      } catch (error) {
+        io.writeError(
+          `Error reading ${path}: ${error instanceof SyntaxError ? 'it is not JSON' : fileProblem(path, error)}\n`,
+        );
+        return [];
+      }
+    });
+    io.writeOut(encodeJson(records, { pretty: true }));
+    return Promise.resolve(records.length === paths.length ? 0 : 1);
+  },
+});
+
+/** @throws an `Error` naming the folder if it is not one of a client */
+function recordsIn(folder: string): readonly string[] {
+  const problems: unknown[] = [];
+  for (const place of PLACES) {
+    const path = join(folder, place);
+    try {
+      const files = readdirSync(path).filter((name) => name.endsWith(SUFFIX));
+      return files.map((name) => join(path, name));
+    } catch (error) {
+      problems.push(error);
+    }
+  }
+  throw new Error(`Error reading the client state in ${folder}: ${fileProblem(folder, problems[0])}`);
+}

@@ -1,0 +1,54 @@
+import { createClient } from '@steppe/api/node';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { ScriptedAgent } from '../../testing/scripted-agent.js';
+import { startScriptedAgent } from '../../testing/scripted-agent.js';
+import { DebugBundle } from './debug-bundle.js';
+import { DebugSession } from './debug-session.js';
+import { Redactor } from './redactor.js';
+
+let folder: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'steppe-session-'));
+});
+let agent: ScriptedAgent | undefined;
+afterEach(async () => {
+  await agent?.stop();
+  agent = undefined;
+  rmSync(folder, { recursive: true });
+});
+
+test('a report about something unhealthy is kept as it is, and an error as a text', async () => {
+  agent = await startScriptedAgent({
+    'GET /v1/operator/autopilot/health': () => ({ status: 429, body: { Healthy: false } }),
+    'GET /v1/jobs': () => ({ status: 500, body: 'No cluster leader' }),
+  });
+  const bundle = new DebugBundle(folder, new Redactor([]));
+  const client = createClient({ address: agent.address, retries: 0 }, {});
+  const over = new AbortController().signal;
+  const session = new DebugSession({ client, bundle, over, query: {}, show: () => undefined });
+  await session.json('/v1/operator/autopilot/health', {}, 'health.json');
+  await session.json('/v1/jobs', {}, 'jobs.json');
+  const read = (name: string): unknown => JSON.parse(readFileSync(join(folder, name), 'utf8'));
+  expect(read('health.json')).toEqual({ Healthy: false });
+  expect(read('jobs.json')).toEqual({ Error: 'Unexpected response code: 500 (No cluster leader)' });
+  expect(bundle.failures.map(({ what }) => what)).toEqual(['jobs.json']);
+});
+
+test('numbers its rounds, and repeats them until the capture ends', async () => {
+  const end = new AbortController();
+  const session = new DebugSession({
+    client: createClient({}, {}),
+    bundle: new DebugBundle(folder, new Redactor([])),
+    over: end.signal,
+    query: {},
+    show: () => undefined,
+  });
+  const rounds: string[] = [];
+  await session.repeat(0, async (round) => {
+    if (rounds.push(round) === 3) end.abort();
+  });
+  expect(rounds).toEqual(['0000', '0001', '0002']);
+});

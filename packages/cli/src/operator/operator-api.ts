@@ -1,0 +1,102 @@
+import { NodeTransport } from '@steppe/api/node';
+import type { ConnectionOptions } from '@steppe/api/node';
+import type { FlagTable } from '@steppe/config';
+import type { CliIo } from '../shared/cli-io.js';
+import { CLIENT_FLAGS, connectionOf, defineCommand, UsageError } from '../shared/command.js';
+import { printableChunks } from '../format/control-characters.js';
+import { explained, readBytes } from '../shared/acl-input.js';
+import { curlCommand } from './curl-command.js';
+
+const FLAGS = {
+  ...CLIENT_FLAGS,
+  X: { kind: 'string', value: 'method', usage: 'method; default GET, or POST if there is standard input' },
+  H: { kind: 'strings', value: 'header', usage: 'header such as "Name: value"; may be repeated' },
+  filter: { kind: 'string', usage: 'return only items that match this expression' },
+  dryrun: { kind: 'bool', usage: 'only print the same request for curl' },
+  verbose: { kind: 'bool', usage: 'print the headers of request and response to standard error' },
+} as const satisfies FlagTable;
+
+/** Headers of responses that -verbose shows. */
+const SHOWN_HEADERS = [
+  'content-type',
+  'content-length',
+  'date',
+  'x-nomad-index',
+  'x-nomad-knownleader',
+  'x-nomad-lastcontact',
+  'x-nomad-nexttoken',
+  'x-steppe-error',
+];
+
+export const operatorApi = defineCommand({
+  flags: FLAGS,
+  takes: '<path or url>',
+  help: 'Sends any request to an agent, with the address, token and certificates of the other commands, and prints the response.',
+  run: async ({ flags, args, io }) => {
+    const [given] = args;
+    if (given === undefined) throw new UsageError('A path or URL is required');
+    const { connection, path } = requestOf(given, connectionOf({ flags, io }), flags.filter);
+    const own = (flags.H ?? []).map(parseHeader);
+    const body = flags.X?.toUpperCase() === 'GET' || !hasInput(io) ? new Uint8Array() : await readBytes('-', io);
+    const method = flags.X ?? (body.length === 0 ? 'GET' : 'POST');
+    if (flags.dryrun === true) {
+      io.writeOut(`${curlCommand({ method, path, headers: own, connection, token: flags.token })}\n`);
+      return 0;
+    }
+    const headers = Object.fromEntries([
+      ...(connection.token === '' ? [] : [['X-Nomad-Token', connection.token] as const]),
+      ...own,
+    ]);
+    const tell = (line: string): void => {
+      if (flags.verbose === true) io.writeError(`${line}\n`);
+    };
+    tell(`> ${method} ${path}`);
+    for (const [name, value] of Object.entries(headers)) tell(`> ${name}: ${value}`);
+    const response = await explained('Error performing request: ', () =>
+      new NodeTransport(connection).send({ method, path, headers, ...(body.length === 0 ? {} : { body }) }),
+    );
+    tell(`< ${response.status}`);
+    for (const name of SHOWN_HEADERS) {
+      const value = response.header(name);
+      if (value !== null) tell(`< ${name}: ${value}`);
+    }
+    // Files and pipes get the exact response, which may be binary.
+    const decode = printableChunks();
+    for await (const chunk of response.body) io.writeOut(io.isTerminal ? decode(chunk) : chunk);
+    return 0;
+  },
+});
+
+const hasInput = ({ isInputTerminal = false }: CliIo): boolean => !isInputTerminal;
+
+/** Beginning of an address without its scheme, such as `localhost:4646/v1/jobs`. */
+const HOST_AND_PORT = /^[^/?]+:\d+(\/|$)/;
+
+/** Where the request goes: a path at the agent, or the whole address of another one. */
+function requestOf(
+  text: string,
+  options: ConnectionOptions,
+  filter: string | undefined,
+): { readonly connection: ConnectionOptions; readonly path: string } {
+  const scheme = /^https:/i.test(options.address) ? 'https' : 'http';
+  const given = HOST_AND_PORT.test(text) ? `${scheme}://${text}` : text;
+  const isWhole = /^https?:\/\//i.test(given);
+  if (isWhole && !URL.canParse(given)) throw new UsageError(`Invalid URL: ${given}`);
+  const url = new URL(isWhole ? given : `http://agent/${given.replace(/^\//, '')}`);
+  const { region, namespace } = options;
+  for (const [name, value = ''] of Object.entries({ region, namespace, filter })) {
+    if (value !== '' && !url.searchParams.has(name)) url.searchParams.set(name, value);
+  }
+  return {
+    connection: isWhole ? { ...options, address: url.origin } : options,
+    path: `${url.pathname}${url.search}`,
+  };
+}
+
+/** @throws UsageError for a text without a colon */
+function parseHeader(text: string): readonly [string, string] {
+  const [, name, value = ''] = /^([^\s:]+):\s*(.*)$/.exec(text) ?? [];
+  if (name === undefined)
+    throw new UsageError(`Headers must be in the form 'Key: Value' but found: ${JSON.stringify(text)}`);
+  return [name, value];
+}

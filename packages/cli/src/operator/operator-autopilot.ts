@@ -1,0 +1,177 @@
+import type { ApiClient } from '@steppe/api';
+import { reportIn } from '@steppe/api';
+import type { FlagTable } from '@steppe/config';
+import { errorMessage, parseGoBool, parseGoDuration } from '@steppe/domain';
+import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { formatColumns } from '../format/columns.js';
+import { explained } from '../shared/acl-input.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+
+const CONFIGURATION = '/v1/operator/autopilot/configuration';
+
+/** Settings in `/v1/operator/autopilot/configuration`, in the order in which they are shown. */
+const SETTINGS = [
+  'CleanupDeadServers',
+  'LastContactThreshold',
+  'MaxTrailingLogs',
+  'MinQuorum',
+  'ServerStabilizationTime',
+  'EnableRedundancyZones',
+  'DisableUpgradeMigration',
+  'EnableCustomUpgrades',
+] as const;
+
+export const autopilotGetConfig = defineCommand({
+  flags: { ...CLIENT_FLAGS, ...OUTPUT_FLAGS },
+  takes: '',
+  help: 'Shows the settings for the servers of the region.',
+  run: async ({ flags, io }) => {
+    const settings = await explained('Error querying Autopilot configuration: ', () =>
+      clientOf({ flags, io }).get(CONFIGURATION),
+    );
+    const lines = SETTINGS.map((name) => `${name} = ${settings[name]}\n`);
+    io.writeOut(formatted(flags, settings) ?? lines.join(''));
+    return 0;
+  },
+});
+
+/** A flag that needs a value, unlike other flags with the values true and false. */
+const choice = (usage: string) => ({ kind: 'string', oneOf: ['true', 'false'], usage }) as const;
+
+const SET_FLAGS = {
+  ...CLIENT_FLAGS,
+  'cleanup-dead-servers': choice('remove dead servers from the storage when others replace them'),
+  'last-contact-threshold': { kind: 'string', usage: 'age of its state at which a server is unhealthy, such as 200ms' },
+  'max-trailing-logs': { kind: 'int', usage: 'number of changes that a healthy server may be behind the leader' },
+  'min-quorum': { kind: 'int', usage: 'number of servers that remain when dead ones are removed' },
+  'server-stabilization-time': {
+    kind: 'string',
+    usage: 'how long a new server must be healthy before it counts for the majority, such as 10s',
+  },
+  'enable-redundancy-zones': choice('no effect'),
+  'disable-upgrade-migration': choice('no effect'),
+  'enable-custom-upgrades': choice('no effect'),
+} as const satisfies FlagTable;
+
+export const autopilotSetConfig = defineCommand({
+  flags: SET_FLAGS,
+  takes: '',
+  help: 'Changes the settings for the servers of the region. Other settings keep their values.',
+  run: async ({ flags, io }) => {
+    const changes = Object.entries({
+      CleanupDeadServers: flagValue(flags, 'cleanup-dead-servers'),
+      LastContactThreshold: durationValue(flags, 'last-contact-threshold'),
+      MaxTrailingLogs: flags['max-trailing-logs'],
+      MinQuorum: flags['min-quorum'],
+      ServerStabilizationTime: durationValue(flags, 'server-stabilization-time'),
+      EnableRedundancyZones: flagValue(flags, 'enable-redundancy-zones'),
+      DisableUpgradeMigration: flagValue(flags, 'disable-upgrade-migration'),
+      EnableCustomUpgrades: flagValue(flags, 'enable-custom-upgrades'),
+    }).filter(([, value]) => value !== undefined);
+    const client = clientOf({ flags, io });
+    const now = await explained('Error querying for Autopilot configuration: ', () => client.get(CONFIGURATION));
+    // Does not overwrite concurrent changes.
+    const isUpdated = await explained('Error setting Autopilot configuration: ', () =>
+      client.put(CONFIGURATION, { cas: now.ModifyIndex }, { ...now, ...Object.fromEntries(changes) }),
+    );
+    if (!isUpdated) {
+      io.writeError('Configuration could not be atomically updated, please try again\n');
+      return 1;
+    }
+    io.writeOut('Configuration updated!\n');
+    return 0;
+  },
+});
+
+type Given = Readonly<Record<string, unknown>>;
+
+/** @throws UsageError */
+function flagValue(flags: Given, name: string): boolean | undefined {
+  const text = flags[name];
+  if (typeof text !== 'string') return undefined;
+  const value = parseGoBool(text);
+  if (value === undefined) throw new UsageError(`-${name} must be true or false, got ${text}`);
+  return value;
+}
+
+/** @throws UsageError */
+function durationValue(flags: Given, name: string): string | undefined {
+  const text = flags[name];
+  if (typeof text !== 'string') return undefined;
+  try {
+    parseGoDuration(text);
+  } catch (error) {
+    throw new UsageError(`-${name}: ${errorMessage(error)}`, { cause: error });
+  }
+  return text;
+}
+
+interface HealthWire {
+  readonly Healthy: boolean;
+  readonly FailureTolerance: number;
+  readonly Leader: string;
+  readonly Voters: readonly string[] | null;
+  readonly Servers: readonly ServerHealthWire[] | null;
+}
+
+interface ServerHealthWire {
+  readonly ID: string;
+  readonly Name: string;
+  readonly Address: string;
+  readonly SerfStatus: string;
+  readonly Version: string;
+  readonly Leader: boolean;
+  readonly Voter: boolean;
+  readonly Healthy: boolean;
+  readonly LastContact: string;
+  readonly LastTerm: number;
+  readonly LastIndex: number;
+  readonly StableSince: string;
+}
+
+export const autopilotHealth = defineCommand({
+  flags: { ...CLIENT_FLAGS, json: OUTPUT_FLAGS.json },
+  takes: '',
+  help: 'Shows the health of the servers of the region. Returns 1 if one of them is not healthy.',
+  run: async ({ flags, io }) => {
+    const health = await explained('Error querying Autopilot configuration: ', () => healthOf(clientOf({ flags, io })));
+    io.writeOut(formatted(flags, health) ?? healthText(health));
+    return health.Healthy ? 0 : 1;
+  },
+});
+
+const healthOf = async (client: ApiClient): Promise<HealthWire> =>
+  (await client.get('/v1/operator/autopilot/health').catch(reportIn)) as HealthWire;
+
+const COLUMNS = [
+  'ID',
+  'Name',
+  'Address',
+  'SerfStatus',
+  'Version',
+  'Leader',
+  'Voter',
+  'Healthy',
+  'LastContact',
+  'LastTerm',
+  'LastIndex',
+  'StableSince',
+] as const;
+
+function healthText({ Healthy, FailureTolerance, Leader, Voters, Servers }: HealthWire): string {
+  const rows = (Servers ?? []).map((server) =>
+    COLUMNS.map((name) => (name === 'StableSince' ? timeText(server.StableSince) : `${server[name]}`)),
+  );
+  return [
+    `Healthy: ${Healthy}`,
+    `FailureTolerance: ${FailureTolerance}`,
+    `Leader: ${Leader}`,
+    // Nomad: only the first voter is indented.
+    `Voters:  \n\t${(Voters ?? []).join('\n')}`,
+    `Servers: \n${formatColumns([COLUMNS, ...rows])}`,
+    '\n',
+  ].join('\n');
+}
+
+/** `2031-05-06T07:08:09Z` as `2031-05-06 07:08:09 +0000 UTC`. */
+const timeText = (time: string): string => time.replace('T', ' ').replace('Z', ' +0000 UTC');

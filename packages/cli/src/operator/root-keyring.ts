@@ -1,0 +1,102 @@
+import type { ApiClient } from '@steppe/api';
+import { errorMessage, goQuote, msToNanoseconds, parseGoDuration } from '@steppe/domain';
+import { SystemClock } from '@steppe/runtime';
+import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { formatColumns } from '../format/columns.js';
+import { explained } from '../shared/acl-input.js';
+import { timeText } from '../variable/variable-output.js';
+
+interface RootKeyWire {
+  readonly KeyID: string;
+  readonly State: string;
+  /** Unix nanoseconds. */
+  readonly CreateTime: number;
+  /** 0 for keys that were not prepublished. */
+  readonly PublishTime?: number;
+}
+
+const KEYS = '/v1/operator/keyring/keys';
+const SHORT_ID = 8;
+const VERBOSE = { verbose: { kind: 'bool', usage: 'show full ids' } } as const;
+
+const keyTable = (keys: readonly RootKeyWire[], isVerbose: boolean): string => {
+  const rows = keys.map(({ KeyID, State, CreateTime, PublishTime = 0 }) => [
+    isVerbose ? KeyID : KeyID.slice(0, SHORT_ID),
+    State,
+    timeText(CreateTime),
+    PublishTime === 0 ? '<none>' : timeText(PublishTime),
+  ]);
+  return `${formatColumns([['Key', 'State', 'Create Time', 'Publish Time'], ...rows])}\n`;
+};
+
+const readKeys = async (client: ApiClient): Promise<readonly RootKeyWire[]> =>
+  (await explained('error: ', () => client.get(KEYS))) as readonly RootKeyWire[];
+
+export const rootKeyList = defineCommand({
+  flags: { ...CLIENT_FLAGS, ...VERBOSE },
+  takes: '',
+  help: 'Lists the root keys, which encrypt variables and sign the tokens of tasks.',
+  run: async ({ flags, io }) => {
+    io.writeOut(keyTable(await readKeys(clientOf({ flags, io })), flags.verbose === true));
+    return 0;
+  },
+});
+
+export const rootKeyRotate = defineCommand({
+  flags: {
+    ...CLIENT_FLAGS,
+    ...VERBOSE,
+    full: { kind: 'bool', usage: 'encrypt all variables with the new key, in the background' },
+    now: { kind: 'bool', usage: 'use the new key at once (the default)' },
+    prepublish: {
+      kind: 'string',
+      value: 'duration',
+      usage: 'use the new key only after this time, so that everybody who verifies tokens knows it by then',
+    },
+  },
+  takes: '',
+  help: 'Creates a new root key. Old keys stay until nothing needs them.',
+  run: async ({ flags, io }) => {
+    const query = {
+      ...(flags.full === true ? { full: true } : {}),
+      ...(flags.prepublish === undefined ? {} : { publish_time: timeAfter(flags.prepublish) }),
+    };
+    const { Key: key } = (await explained('error: ', () =>
+      clientOf({ flags, io }).put('/v1/operator/keyring/rotate', query),
+    )) as { readonly Key: RootKeyWire };
+    io.writeOut(keyTable([key], flags.verbose === true));
+    return 0;
+  },
+});
+
+/** Unix nanoseconds. @throws UsageError */
+function timeAfter(duration: string): bigint {
+  try {
+    return msToNanoseconds(new SystemClock().now()) + parseGoDuration(duration);
+  } catch (error) {
+    throw new UsageError(`-prepublish: ${errorMessage(error)}`, { cause: error });
+  }
+}
+
+export const rootKeyRemove = defineCommand({
+  flags: {
+    ...CLIENT_FLAGS,
+    force: { kind: 'bool', usage: 'even if running tasks have tokens that the key signed' },
+  },
+  takes: '<key id or prefix>',
+  help: 'Deletes an old root key that no variable needs.',
+  run: async ({ flags, args, io }) => {
+    const [given] = args;
+    if (given === undefined) throw new UsageError('This command requires one argument: <key ID>');
+    const client = clientOf({ flags, io });
+    const found = (await readKeys(client)).map(({ KeyID }) => KeyID).filter((id) => id.startsWith(given));
+    const [id] = found;
+    if (id === undefined) throw new Error(`No encryption key(s) with prefix or ID ${goQuote(given)} found`);
+    if (found.length > 1) throw new Error(`Prefix ${goQuote(given)} matches several keys: ${found.join(', ')}`);
+    await explained('error: ', () =>
+      client.delete(`/v1/operator/keyring/key/${id}`, flags.force === true ? { force: 'true' } : {}),
+    );
+    io.writeOut(`Removed encryption key ${id}\n`);
+    return 0;
+  },
+});

@@ -1,0 +1,56 @@
+import type { FlagTable } from '@steppe/config';
+import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { formatColumns } from '../format/columns.js';
+import { section } from '../format/section.js';
+import { explained } from '../shared/acl-input.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+
+const FLAGS = {
+  ...CLIENT_FLAGS,
+  ...OUTPUT_FLAGS,
+  type: { kind: 'string', oneOf: ['csi'], usage: 'type of the plugins; only "csi" exists' },
+  short: { kind: 'bool', usage: 'accepted for compatibility' },
+  verbose: { kind: 'bool', usage: 'accepted for compatibility' },
+} as const satisfies FlagTable;
+
+interface PluginWire {
+  readonly ID: string;
+  readonly Provider: string;
+  readonly ControllersHealthy: number;
+  readonly ControllersExpected: number;
+  readonly NodesHealthy: number;
+  readonly NodesExpected: number;
+}
+
+/** Only Nomad's agents have plugins for volumes. */
+export const pluginStatus = defineCommand({
+  flags: FLAGS,
+  takes: '[<plugin>]',
+  help: 'Lists plugins for volumes, or shows one.',
+  run: async ({ flags, args, io }) => {
+    const [prefix = ''] = args;
+    if (flags.type !== undefined && flags.type !== 'csi') {
+      throw new UsageError(`Unsupported plugin type: ${flags.type}`);
+    }
+    const plugins = (await explained('Error listing plugins: ', async () => {
+      const all = (await clientOf({ flags, io }).get('/v1/plugins', { type: 'csi' })) as readonly PluginWire[];
+      const meant = all.filter(({ ID }) => ID.startsWith(prefix));
+      if (prefix !== '' && meant.length === 0) throw new Error(`no plugins with prefix or ID "${prefix}" found`);
+      return meant;
+    })) as readonly PluginWire[];
+    const rows = plugins.map((plugin) => [
+      plugin.ID,
+      plugin.Provider,
+      `${plugin.ControllersHealthy}/${plugin.ControllersExpected}`,
+      `${plugin.NodesHealthy}/${plugin.NodesExpected}`,
+    ]);
+    const table = formatColumns([
+      ['ID', 'Provider', 'Controllers Healthy/Expected', 'Nodes Healthy/Expected'],
+      ...rows,
+    ]);
+    const text = formatted(flags, plugins);
+    io.writeOut(text ?? `${section('Container Storage Interface', rows.length === 0 ? '' : table)}\n`);
+    if (text === undefined && rows.length === 0) io.writeError('No CSI plugins\n');
+    return 0;
+  },
+});

@@ -1,0 +1,146 @@
+import type { ApiClient, RequestParameters } from '@steppe/api';
+import { errorMessage, parseGoDuration } from '@steppe/domain';
+import type { ProfileFormat } from '@steppe/profiling';
+import { decodePprof, formatProfile, parseProfileFormat, PROFILE_FORMATS } from '@steppe/profiling';
+import { readBody } from '../shared/read-body.js';
+import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { profileTable } from '../format/profile-table.js';
+import { datedName, demandNewFile } from '../shared/new-file.js';
+import { nodeIdOf } from '../node/node-lookup.js';
+import { FILE_EXTENSIONS, MAX_PROFILE_BYTES, saveProfile, TOP_FLAG, topOf } from './profile-output.js';
+
+const TARGET_FLAGS = {
+  ...CLIENT_FLAGS,
+  'node-id': { kind: 'string', value: 'node id or prefix', usage: 'the client node with this id or prefix' },
+  'server-id': { kind: 'string', value: 'member name', usage: 'the server with this name or id, or leader' },
+  o: {
+    kind: 'string',
+    value: 'file',
+    usage: 'file to write; by default named after kind and time, in the current directory',
+  },
+} as const;
+const STACK_FLAGS = {
+  ...TARGET_FLAGS,
+  format: {
+    kind: 'string',
+    oneOf: PROFILE_FORMATS,
+    usage: 'pprof, collapsed, speedscope or html; for new CPU profiles also cpuprofile',
+  },
+  top: TOP_FLAG,
+} as const;
+const SECONDS_FLAG = { kind: 'int', usage: 'duration of the capture; default 1' } as const;
+
+interface Target {
+  readonly 'node-id'?: string | undefined;
+  readonly 'server-id'?: string | undefined;
+}
+
+export const profileCpu = defineCommand({
+  flags: {
+    ...STACK_FLAGS,
+    seconds: SECONDS_FLAG,
+    since: { kind: 'string', usage: 'profile the recent past, such as 5m; requires profiling.history on the agent' },
+  },
+  takes: '',
+  help: 'Saves a CPU profile of an agent and shows its top functions.',
+  run: async ({ flags, io }) => {
+    const { since } = flags;
+    if (since !== undefined && flags.seconds !== undefined) {
+      throw new UsageError('-since cannot be used with -seconds');
+    }
+    const time: RequestParameters =
+      since === undefined ? { seconds: secondsOf(flags) } : { since: durationOf('-since', since) };
+    const client = clientOf({ flags, io });
+    return saveStacks('cpu', flags, io.writeOut, async (extra) =>
+      download(client, 'profile', flags, { ...time, ...extra }),
+    );
+  },
+});
+
+/** Profiles of the current state, by their names in the API. */
+export const lookupProfile = (name: string) =>
+  defineCommand({
+    flags: STACK_FLAGS,
+    takes: '',
+    help: `Saves the profile "${name}" of an agent and shows its top functions.`,
+    run: async ({ flags, io }) => {
+      const client = clientOf({ flags, io });
+      return saveStacks(name, flags, io.writeOut, async (extra) => download(client, name, flags, extra));
+    },
+  });
+
+export const profileTrace = defineCommand({
+  flags: { ...TARGET_FLAGS, seconds: SECONDS_FLAG },
+  takes: '',
+  help: 'Saves a trace of an agent for ui.perfetto.dev or chrome://tracing.',
+  run: async ({ flags, io }) => {
+    const file = flags.o ?? datedName('steppe-trace', '.json');
+    await demandNewFile(file);
+    const client = clientOf({ flags, io });
+    await saveProfile(file, await download(client, 'trace', flags, { seconds: secondsOf(flags) }));
+    io.writeOut(`Trace written to ${file}\n`);
+    return 0;
+  },
+});
+
+async function saveStacks(
+  kind: string,
+  flags: { readonly o?: string; readonly format?: string; readonly top?: number },
+  writeOut: (text: string) => void,
+  fetchProfile: (query: RequestParameters) => Promise<Buffer>,
+): Promise<number> {
+  const format = formatOf(flags.format);
+  const top = topOf(flags);
+  const file = flags.o ?? datedName(`steppe-${kind}`, FILE_EXTENSIONS[format]);
+  // Checks the file before the capture, which takes time.
+  await demandNewFile(file);
+  if (format === 'cpuprofile') {
+    // This format contains the samples in order, unlike pprof, so only the agent can produce it.
+    await saveProfile(file, await fetchProfile({ format }));
+    writeOut(`Profile written to ${file}\n`);
+    return 0;
+  }
+  const bytes = await fetchProfile({});
+  const profile = decodePprof(bytes);
+  await saveProfile(file, format === 'pprof' ? bytes : (await formatProfile(profile, format, kind)).bytes);
+  writeOut(`Profile written to ${file}\n`);
+  if (top > 0) writeOut(`\n${profileTable(profile, top)}`);
+  return 0;
+}
+
+async function download(client: ApiClient, name: string, target: Target, query: RequestParameters): Promise<Buffer> {
+  const nodeId = await nodeIdOf(client, target['node-id'] ?? '');
+  try {
+    const { body } = await client.download(`/v1/agent/pprof/${name}`, {
+      node_id: nodeId,
+      server_id: target['server-id'] ?? '',
+      ...query,
+    });
+    return await readBody(body, MAX_PROFILE_BYTES);
+  } catch (error) {
+    throw new Error(`Error taking profile: ${errorMessage(error)}`, { cause: error });
+  }
+}
+
+function secondsOf({ seconds = 1 }: { readonly seconds?: number }): string {
+  if (seconds < 1) throw new UsageError(`-seconds must be at least 1, got ${seconds}`);
+  return `${seconds}`;
+}
+
+/** Validates the duration here, so that the error shows the flag and its value. */
+function durationOf(flag: string, text: string): string {
+  try {
+    parseGoDuration(text);
+    return text;
+  } catch (error) {
+    throw new UsageError(`${flag}: ${errorMessage(error)}`, { cause: error });
+  }
+}
+
+function formatOf(text: string | undefined): ProfileFormat {
+  try {
+    return parseProfileFormat(text ?? 'pprof');
+  } catch (error) {
+    throw new UsageError(`-format: ${errorMessage(error)}`, { cause: error });
+  }
+}

@@ -1,0 +1,103 @@
+import { encodeJson, goQuote } from '@steppe/domain';
+import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { formatColumns, formatKeyValues } from '../format/columns.js';
+import { explained } from '../shared/acl-input.js';
+import { demandById } from '../shared/id-lookup.js';
+import { shownId } from '../node/node-table.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+
+/** A row of `GET /v1/scaling/policies`. */
+interface PolicyStubWire {
+  readonly ID: string;
+  readonly Enabled: boolean;
+  readonly Type: string;
+  readonly Target: Readonly<Record<string, string>> | null;
+}
+
+/** `GET /v1/scaling/policy/:id`. */
+interface PolicyWire extends PolicyStubWire {
+  readonly Min: number | null;
+  readonly Max: number | null;
+  /** Settings for an autoscaler. */
+  readonly Policy: Readonly<Record<string, unknown>> | null;
+}
+
+const SHOWN_FLAGS = {
+  ...CLIENT_FLAGS,
+  ...OUTPUT_FLAGS,
+  verbose: { kind: 'bool', usage: 'show ids in full' },
+} as const;
+
+export const scalingPolicyList = defineCommand({
+  flags: {
+    ...SHOWN_FLAGS,
+    job: { kind: 'string', value: 'job', usage: 'list only policies of this job' },
+    type: { kind: 'string', usage: 'list only policies of this type' },
+  },
+  takes: '',
+  help: 'Lists the scaling policies of groups, which an autoscaler reads.',
+  run: async ({ flags, io }) => {
+    const query = {
+      ...(flags.job === undefined ? {} : { job: flags.job }),
+      ...(flags.type === undefined ? {} : { type: flags.type }),
+    };
+    const policies = await explained(
+      'Error listing scaling policies: ',
+      async () => (await clientOf({ flags, io }).get('/v1/scaling/policies', query)) as readonly PolicyStubWire[],
+    );
+    const table = policies.length === 0 ? 'No policies found' : policyTable(policies, flags.verbose === true);
+    io.writeOut(formatted(flags, policies) ?? `${table}\n`);
+    return 0;
+  },
+});
+
+export const scalingPolicyInfo = defineCommand({
+  flags: SHOWN_FLAGS,
+  takes: '<scaling policy id or prefix>',
+  help: 'Shows a scaling policy: the limits of a group’s count, and the settings for an autoscaler.',
+  run: async ({ flags, args, io }) => {
+    const [prefix] = args;
+    if (prefix === undefined) throw new UsageError('This command takes one argument: <scaling policy>');
+    const client = clientOf({ flags, io });
+    const policy = await explained('Error querying scaling policy: ', async () => {
+      const { ID, Target } = await demandById<PolicyStubWire>(client, prefix, {
+        path: '/v1/scaling/policies',
+        query: client.anyNamespace,
+        one: 'scaling policy',
+        many: 'scaling policies',
+        none: `no scaling policies with prefix or ID ${goQuote(prefix)} found`,
+        table: (policies) => policyTable(policies, true),
+      });
+      const namespace = Target?.['Namespace'];
+      return (await client.get(`/v1/scaling/policy/${ID}`, namespace === undefined ? {} : { namespace })) as PolicyWire;
+    });
+    io.writeOut(formatted(flags, policy) ?? policyText(policy, flags.verbose === true));
+    return 0;
+  },
+});
+
+const policyTable = (policies: readonly PolicyStubWire[], isVerbose: boolean): string =>
+  formatColumns([
+    ['ID', 'Enabled', 'Type', 'Target'],
+    ...policies.map((each) => [shownId(each.ID, isVerbose), `${each.Enabled}`, each.Type, targetText(each)]),
+  ]);
+
+function policyText(policy: PolicyWire, isVerbose: boolean): string {
+  const basics = formatKeyValues([
+    ['ID', shownId(policy.ID, isVerbose)],
+    ['Enabled', `${policy.Enabled}`],
+    ['Target', targetText(policy)],
+    ['Min', `${policy.Min ?? 0}`],
+    ['Max', `${policy.Max ?? 0}`],
+  ]);
+  return `${basics}\n\nPolicy:\n${encodeJson(policy.Policy ?? {}, { pretty: true })}`;
+}
+
+/** Parts of a policy's target, from the largest to the smallest. */
+const PARTS = ['Namespace', 'Job', 'Group', 'Task'];
+
+const targetText = ({ Target }: PolicyStubWire): string =>
+  Object.entries(Target ?? {})
+    .toSorted(([a], [b]) => PARTS.indexOf(a) - PARTS.indexOf(b))
+    .map(([part, name]) => `${part}:${name}`)
+    .join(',');

@@ -1,0 +1,140 @@
+import type { ApiClient } from '@steppe/api';
+import { errorMessage } from '@steppe/domain';
+import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { formatColumns } from '../format/columns.js';
+import type { GossipWire } from './gossip-wire.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+import { openIfWanted, PAGE_FLAG } from '../shared/web-page.js';
+
+interface MemberWire {
+  readonly Name: string;
+  readonly Addr: string;
+  readonly Port: number;
+  readonly Status: string;
+  readonly ProtocolCur?: number;
+  readonly Tags: Readonly<Record<string, string>>;
+}
+
+/** Leaders by region, and errors for regions whose leader is unknown. */
+interface Leaders {
+  readonly addresses: ReadonlyMap<string, string>;
+  readonly failures: readonly string[];
+}
+
+export const serverMembers = defineCommand({
+  flags: {
+    ...CLIENT_FLAGS,
+    ...OUTPUT_FLAGS,
+    ...PAGE_FLAG,
+    verbose: { kind: 'bool', usage: 'show all tags' },
+    detailed: { kind: 'bool', usage: 'the same as -verbose' },
+  },
+  takes: '',
+  help: 'Lists the servers of the gossip pool as seen by the agent that receives the request.',
+  run: async ({ flags, io }) => {
+    const client = clientOf({ flags, io });
+    const members = await membersOf(client);
+    if (members === undefined) {
+      io.writeError("Agent doesn't know about server members\n");
+      return 0;
+    }
+    await openIfWanted({ flags, io }, 'servers');
+    const leaders = await leadersOf(client, members);
+    const sorted = members.toSorted((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1));
+    const data = sorted.map((member) => ({
+      ...member,
+      Tags: { ...member.Tags, Leader: `${isLeader(member, leaders)}` },
+    }));
+    const other = formatted(flags, data);
+    if (other !== undefined) {
+      io.writeOut(other);
+      return 0;
+    }
+    const isDetailed = flags.verbose === true || flags.detailed === true;
+    const rows = isDetailed
+      ? detailedRows(sorted, leaders)
+      : withRtts(standardRows(sorted, leaders), await rttsOf(client));
+    io.writeOut(`${formatColumns(rows)}\n`);
+    if (leaders.failures.length === 0) return 0;
+    io.writeError(`\nError determining leaders: ${leaders.failures.join('\n')}\n`);
+    return 1;
+  },
+});
+
+async function membersOf(client: ApiClient): Promise<readonly MemberWire[] | undefined> {
+  try {
+    const reply = (await client.get('/v1/agent/members')) as { readonly Members: readonly MemberWire[] | null } | null;
+    return reply?.Members ?? undefined;
+  } catch (error) {
+    throw new Error(`Error querying servers: ${errorMessage(error)}`, { cause: error });
+  }
+}
+
+/** Requests the leader of each region that still has members. */
+async function leadersOf(client: ApiClient, members: readonly MemberWire[]): Promise<Leaders> {
+  const regions = new Set(members.filter(({ Status }) => Status !== 'left').map(({ Tags }) => Tags['region'] ?? ''));
+  const addresses = new Map<string, string>();
+  const failures: string[] = [];
+  for (const region of regions) {
+    try {
+      addresses.set(region, await client.get('/v1/status/leader', { region }));
+    } catch (error) {
+      failures.push(`Region "${region}": ${errorMessage(error)}`);
+    }
+  }
+  return { addresses, failures };
+}
+
+/** Round-trip estimates by member name, formatted; empty if the agent does not provide them. */
+async function rttsOf(client: ApiClient): Promise<ReadonlyMap<string, string>> {
+  try {
+    const { Members } = (await client.get('/v1/agent/gossip')) as GossipWire;
+    return new Map(Members.map(({ Name, RTT }) => [Name, RTT === null ? '-' : `${(RTT / 1e6).toFixed(2)} ms`]));
+  } catch {
+    // The estimates are optional: other agents than Steppe's and agents without the server role do not provide them.
+    return new Map();
+  }
+}
+
+function withRtts(rows: readonly (readonly string[])[], rtts: ReadonlyMap<string, string>) {
+  if (rtts.size === 0) return rows;
+  return rows.map((row, i) => [...row, i === 0 ? 'RTT' : (rtts.get(row[0] ?? '') ?? '-')]);
+}
+
+const isLeader = ({ Addr, Tags }: MemberWire, { addresses }: Leaders): boolean => {
+  const host = Addr.includes(':') ? `[${Addr}]` : Addr;
+  return addresses.get(Tags['region'] ?? '') === `${host}:${Tags['port']}`;
+};
+
+const sortKey = ({ Name, Tags }: MemberWire): string => [Tags['region'], Tags['dc'], Name].join('\0');
+
+const standardRows = (members: readonly MemberWire[], leaders: Leaders): readonly (readonly string[])[] => [
+  ['Name', 'Address', 'Port', 'Status', 'Leader', 'Raft Version', 'Build', 'Datacenter', 'Region'],
+  ...members.map((member) => {
+    const { Name, Addr, Port, Status, Tags } = member;
+    const tag = (name: string): string => Tags[name] ?? '';
+    return [
+      Name,
+      Addr,
+      `${Port}`,
+      Status,
+      `${isLeader(member, leaders)}`,
+      tag('raft_vsn'),
+      tag('build'),
+      tag('dc'),
+      tag('region'),
+    ];
+  }),
+];
+
+function detailedRows(members: readonly MemberWire[], leaders: Leaders): readonly (readonly string[])[] {
+  const last = (member: MemberWire | undefined): readonly string[] => {
+    if (member === undefined) return ['Protocol', 'Tags'];
+    const pairs = Object.entries(member.Tags).map((pair) => pair.join('='));
+    return [`${member.ProtocolCur ?? ''}`, pairs.toSorted().join(',')];
+  };
+  return standardRows(members, leaders).map((row, index) => {
+    const [protocol = '', tags = ''] = last(index === 0 ? undefined : members[index - 1]);
+    return [...row.slice(0, 5), protocol, ...row.slice(5), tags];
+  });
+}

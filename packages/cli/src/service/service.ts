@@ -1,0 +1,113 @@
+import { shellWord } from '@steppe/command-line';
+import { goQuote } from '@steppe/domain';
+import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { formatColumns } from '../format/columns.js';
+import { explained } from '../shared/acl-input.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+
+interface ServicesWire {
+  readonly Namespace: string;
+  readonly Services: readonly { readonly ServiceName: string; readonly Tags: readonly string[] | null }[];
+}
+
+interface InstanceWire {
+  readonly JobID: string;
+  readonly Address: string;
+  readonly Port: number;
+  readonly Tags: readonly string[] | null;
+  readonly NodeID: string;
+  readonly AllocID: string;
+}
+
+const SHORT_ID = 8;
+const NONE = 'No service registrations found';
+
+const tagsOf = (tags: readonly string[] | null): string => `[${(tags ?? []).join(',')}]`;
+const path = (...parts: readonly string[]): string => `/v1/service/${parts.map(encodeURIComponent).join('/')}`;
+
+export const serviceList = defineCommand({
+  flags: { ...CLIENT_FLAGS, ...OUTPUT_FLAGS },
+  takes: '',
+  help: 'Lists the services that tasks have registered, with their tags.',
+  run: async ({ flags, io }) => {
+    const namespaces = (await explained('Error listing service registrations: ', () =>
+      clientOf({ flags, io }).get('/v1/services', {}),
+    )) as readonly ServicesWire[];
+    const text = formatted(flags, namespaces);
+    if (text !== undefined || namespaces.length === 0) {
+      io.writeOut(text ?? `${NONE}\n`);
+      return 0;
+    }
+    const isWide = flags.namespace === '*';
+    const rows = namespaces.flatMap(({ Namespace, Services }) =>
+      Services.toSorted((a, b) => (a.ServiceName < b.ServiceName ? -1 : 1)).map(({ ServiceName, Tags }) => [
+        ServiceName,
+        ...(isWide ? [Namespace] : []),
+        tagsOf(Tags),
+      ]),
+    );
+    io.writeOut(`${formatColumns([['Service Name', ...(isWide ? ['Namespace'] : []), 'Tags'], ...rows])}\n`);
+    return 0;
+  },
+});
+
+export const serviceInfo = defineCommand({
+  flags: {
+    ...CLIENT_FLAGS,
+    ...OUTPUT_FLAGS,
+    filter: { kind: 'string', usage: 'show only instances that match this expression' },
+    'per-page': { kind: 'int', usage: 'show at most this many instances' },
+    'page-token': { kind: 'string', usage: 'continue with this token of the previous page' },
+    verbose: { kind: 'bool', usage: 'show full ids' },
+  },
+  takes: '<service name>',
+  help: 'Lists the instances of a service.',
+  run: async ({ flags, args, io }) => {
+    const [name] = args;
+    if (name === undefined || args.length > 1) throw new UsageError('This command takes one argument: <service_name>');
+    const { value, nextToken } = await explained('Error listing service registrations: ', () =>
+      clientOf({ flags, io }).page(path(name), {
+        ...(flags.filter === undefined ? {} : { filter: flags.filter }),
+        ...(flags['per-page'] === undefined ? {} : { per_page: `${flags['per-page']}` }),
+        ...(flags['page-token'] === undefined ? {} : { next_token: flags['page-token'] }),
+      }),
+    );
+    const instances = value as readonly InstanceWire[];
+    if (instances.length === 0 && flags.filter === undefined && flags['page-token'] === undefined) {
+      throw new Error(`Error listing service registrations: No service registrations of ${goQuote(name)} found`);
+    }
+    const text = formatted(flags, instances);
+    if (text !== undefined || instances.length === 0) {
+      io.writeOut(text ?? `${NONE}\n`);
+      return 0;
+    }
+    const idOf = (id: string): string => (flags.verbose === true ? id : id.slice(0, SHORT_ID));
+    const rows = instances.map(({ JobID, Address, Port, Tags, NodeID, AllocID }) => [
+      JobID,
+      `${Address.includes(':') ? `[${Address}]` : Address}:${Port}`,
+      tagsOf(Tags),
+      idOf(NodeID),
+      idOf(AllocID),
+    ]);
+    io.writeOut(`${formatColumns([['Job ID', 'Address', 'Tags', 'Node ID', 'Alloc ID'], ...rows])}\n`);
+    if (nextToken !== undefined) {
+      io.writeOut(`\n\nMore instances are available. Show the next page with -page-token=${shellWord(nextToken)}\n`);
+    }
+    return 0;
+  },
+});
+
+export const serviceDelete = defineCommand({
+  flags: CLIENT_FLAGS,
+  takes: '<service name> <service id>',
+  help: 'Deletes an instance of a service. Its node registers it again when the task restarts.',
+  run: async ({ flags, args, io }) => {
+    const [name, id] = args;
+    if (name === undefined || id === undefined || args.length > 2) {
+      throw new UsageError('This command takes two arguments: <service_name> and <service_id>');
+    }
+    await explained('Error deleting service registration: ', () => clientOf({ flags, io }).delete(path(name, id), {}));
+    io.writeOut('Successfully deleted service registration\n');
+    return 0;
+  },
+});

@@ -1,0 +1,13 @@
+import { isSteppeError, parseGoDuration } from '@steppe/domain';
+import { UsageError } from './command.js';
+
+/** Nanoseconds of a flag's value such as `30m`. @throws UsageError unless it is a positive duration */
+export function positiveDuration(flag: string, text: string): number {
+  try {
+    const nanoseconds = Number(parseGoDuration(text));
+    if (nanoseconds > 0) return nanoseconds;
+  } catch (error) {
+    if (!isSteppeError(error, 'DURATION_INVALID')) throw error;
+  }
+  throw new UsageError(`${flag} must be a positive duration such as 30m, got ${text}`);
+}

@@ -1,0 +1,28 @@
+import { errorMessage, isJsonDocument } from '@steppe/domain';
+import type { CliIo } from './cli-io.js';
+import { readText } from './acl-input.js';
+import { parseJsonFile } from './json-file.js';
+
+/** A named object from a file, in the form that the API accepts. */
+export type NamedBody = Readonly<Record<string, unknown>> & { readonly Name: string };
+
+interface Reading {
+  readonly isJson: boolean;
+  /** Name of the kind of object, for errors. */
+  readonly what: string;
+  /** @throws an `Error` with the position in the text */
+  readonly parseHcl: (source: string) => Readonly<Record<string, unknown>>;
+}
+
+/** Reads a named object from a file, or from standard input for `-`, as the API's JSON or as HCL. */
+export async function readNamed(path: string, { isJson, what, parseHcl }: Reading, io: CliIo): Promise<NamedBody> {
+  const text = await readText(path, io);
+  try {
+    const body = isJson || isJsonDocument(text) ? parseJsonFile(text) : parseHcl(text);
+    const name = (body as { readonly Name?: unknown } | null)?.Name;
+    if (typeof name !== 'string' || name === '') throw new Error('it has no Name');
+    return { ...(body as object), Name: name };
+  } catch (error) {
+    throw new Error(`Error reading ${what} from ${path}: ${errorMessage(error)}`, { cause: error });
+  }
+}

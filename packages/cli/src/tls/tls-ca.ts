@@ -1,0 +1,121 @@
+import type { FlagTable, FlagValues } from '@steppe/values';
+import { createPublicKey, randomBytes } from 'node:crypto';
+import { encodeName } from './certificate-name.js';
+import type { CertificateName } from './certificate-name.js';
+import { signAuthority } from './sign-certificate.js';
+import { defineCommand, UsageError } from '../shared/command.js';
+import { formatColumns } from '../format/columns.js';
+import { daysFrom, newKey, refuseExisting, writeKey, writeCertificate } from './certificate-files.js';
+import { certificateRows, readCertificate } from './tls-info.js';
+import { permittedDomains } from './read-certificate.js';
+
+const DEFAULT_DOMAIN = 'nomad';
+const DEFAULT_DAYS = 1_825;
+const SERIAL_BYTES = 16;
+
+const DEFAULT_NAME = {
+  country: 'US',
+  province: 'CA',
+  locality: 'San Francisco',
+  streetAddress: '101 Second Street',
+  postalCode: '94105',
+  organization: 'HashiCorp Inc.',
+  organizationalUnit: 'Nomad',
+  commonName: 'Nomad Agent CA',
+} as const;
+
+const NAME_FLAGS = {
+  'common-name': { kind: 'string', usage: 'name of the CA; default "Nomad Agent CA"' },
+  country: { kind: 'string', usage: 'country of the CA' },
+  organization: { kind: 'string', usage: 'organization of the CA' },
+  'organizational-unit': { kind: 'string', usage: 'unit of the organization' },
+  locality: { kind: 'string', usage: 'town of the CA' },
+  'postal-code': { kind: 'string', usage: 'postal code of the CA' },
+  province: { kind: 'string', usage: 'province or state of the CA' },
+  'street-address': { kind: 'string', usage: 'street and number of the CA' },
+} as const satisfies FlagTable;
+
+/** A CA with a name of its own needs at least these parts of it. */
+const NEEDED = ['common-name', 'country', 'organization', 'organizational-unit'] as const;
+
+const FLAGS = {
+  ...NAME_FLAGS,
+  days: { kind: 'int', usage: `days until the CA expires; default ${DEFAULT_DAYS}` },
+  domain: { kind: 'string', usage: 'domain of the cluster, with -name-constraint' },
+  'name-constraint': { kind: 'bool', usage: 'limit the CA to certificates for -domain, localhost and nomad' },
+  'additional-domain': { kind: 'strings', usage: 'another domain, with -name-constraint; may be repeated' },
+} as const satisfies FlagTable;
+type Flags = FlagValues<typeof FLAGS>;
+
+export const tlsCaCreate = defineCommand({
+  flags: FLAGS,
+  takes: '',
+  help: 'Creates a certificate authority for the agents of a cluster: <domain>-agent-ca.pem and its key.',
+  run: ({ flags, io }) => {
+    const { domain = DEFAULT_DOMAIN, days } = flags;
+    const isLimited = flags['name-constraint'] === true;
+    if (!isLimited && domain !== DEFAULT_DOMAIN) {
+      throw new Error('Please provide the -name-constraint flag to use a custom domain constraint');
+    }
+    if (isLimited && domain === DEFAULT_DOMAIN) {
+      throw new Error('Please provide the -domain flag if you want to enable custom domain constraints');
+    }
+    const name = nameOf(flags);
+    const validity = daysFrom(new Date(), days, DEFAULT_DAYS);
+    const [file, keyFile] = [`${domain}-agent-ca.pem`, `${domain}-agent-ca-key.pem`];
+    refuseExisting('CA certificate', file);
+    refuseExisting('CA key', keyFile);
+    const key = newKey();
+    const serialNumber = randomBytes(SERIAL_BYTES);
+    // Tells several authorities of the same name apart.
+    const commonName = `${name.commonName} ${BigInt(`0x${serialNumber.toString('hex')}`)}`;
+    const subject = encodeName({ ...name, commonName });
+    const certificate = signAuthority(
+      {
+        serialNumber,
+        issuer: subject,
+        subject,
+        ...validity,
+        publicKey: createPublicKey(key),
+        permittedDomains: isLimited ? [domain, 'localhost', DEFAULT_DOMAIN, ...(flags['additional-domain'] ?? [])] : [],
+      },
+      key,
+    );
+    writeCertificate(file, certificate);
+    io.writeOut(`==> CA certificate saved to: ${file}\n`);
+    writeKey(keyFile, key);
+    io.writeOut(`==> CA certificate key saved to: ${keyFile}\n`);
+    return Promise.resolve(0);
+  },
+});
+
+/** @throws UsageError if only a part of a name is given */
+function nameOf(flags: Flags): CertificateName {
+  if (Object.keys(NAME_FLAGS).every((flag) => flags[flag as keyof typeof NAME_FLAGS] === undefined))
+    return DEFAULT_NAME;
+  const missing = NEEDED.find((flag) => (flags[flag] ?? '') === '');
+  if (missing !== undefined) throw new UsageError(`Please provide the -${missing} flag when customizing the CA`);
+  const parts: CertificateName = {
+    country: flags.country ?? '',
+    province: flags.province ?? '',
+    locality: flags.locality ?? '',
+    streetAddress: flags['street-address'] ?? '',
+    postalCode: flags['postal-code'] ?? '',
+    organization: flags.organization ?? '',
+    organizationalUnit: flags['organizational-unit'] ?? '',
+    commonName: flags['common-name'] ?? '',
+  };
+  return Object.fromEntries(Object.entries(parts).filter(([, text]) => text !== ''));
+}
+
+export const tlsCaInfo = defineCommand({
+  flags: {},
+  takes: '<certificate file>',
+  help: 'Shows the certificate of a certificate authority.',
+  run: async ({ args, io }) => {
+    const certificate = await readCertificate('CA', args, io);
+    const domains = `[${permittedDomains(certificate).join(' ')}]`;
+    io.writeOut(`${formatColumns([...certificateRows(certificate), ['Permitted DNS Domains', domains]])}\n`);
+    return 0;
+  },
+});

@@ -1,0 +1,59 @@
+import type { X509Certificate } from 'node:crypto';
+import { parseCertificate } from './read-certificate.js';
+import type { CliIo } from '../shared/cli-io.js';
+import { defineCommand, UsageError } from '../shared/command.js';
+import { formatColumns } from '../format/columns.js';
+import { readText } from '../shared/acl-input.js';
+
+/** The certificate in the file that is the only argument. @param what - for errors, such as `CA` */
+export async function readCertificate(what: string, args: readonly string[], io: CliIo): Promise<X509Certificate> {
+  const [file] = args;
+  if (file === undefined) throw new UsageError('This command takes one argument: <certificate file>');
+  return parseFile(what, file, await readText(file, io));
+}
+
+export function parseFile(what: string, file: string, text: string): X509Certificate {
+  try {
+    return parseCertificate(text);
+  } catch (error) {
+    throw new Error(`Error reading ${what} file ${file}: ${(error as Error).message}`, { cause: error });
+  }
+}
+
+/** Rows that the descriptions of all certificates begin with. */
+export function certificateRows({ serialNumber, issuer, subject, validTo }: X509Certificate): readonly string[][] {
+  const expiry = new Date(validTo).toISOString().slice(0, 19).replace('T', ' ');
+  return [
+    ['Serial Number', `${BigInt(`0x${serialNumber}`)}`],
+    ['Issuer CN', /^CN=(.*)$/m.exec(issuer)?.[1] ?? ''],
+    ['Common Name', shownName(subject)],
+    ['Expiry Date', `${expiry} +0000 UTC`],
+  ];
+}
+
+/** A name with its most specific part first. */
+const shownName = (name: string): string =>
+  name
+    .split('\n')
+    .toReversed()
+    .map((part) => part.replace(/^(street|postalCode)=/, (key) => key.toUpperCase()))
+    .join(',');
+
+export const tlsCertInfo = defineCommand({
+  flags: {},
+  takes: '<certificate file>',
+  help: 'Shows the certificate of an agent or a user.',
+  run: async ({ args, io }) => {
+    const certificate = await readCertificate('certificate', args, io);
+    const names = Array.from((certificate.subjectAltName ?? '').matchAll(/(DNS|IP Address):([^,]+)/g));
+    const listed = (kind: string): string =>
+      `[${names.flatMap(([, of, name]) => (of === kind ? name : [])).join(' ')}]`;
+    const rows = [
+      ...certificateRows(certificate),
+      ['DNS Names', listed('DNS')],
+      ['IP Addresses', listed('IP Address')],
+    ];
+    io.writeOut(`${formatColumns(rows)}\n`);
+    return 0;
+  },
+});

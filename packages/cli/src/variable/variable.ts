@@ -1,0 +1,228 @@
+import type { ApiClient } from '@steppe/api';
+import { UnexpectedResponse } from '@steppe/api';
+import type { FlagTable } from '@steppe/config';
+import { encodeJson, errorMessage, goQuote, parseGoInt } from '@steppe/domain';
+import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { writeValue } from '../format/control-characters.js';
+import { formatColumns } from '../format/columns.js';
+import { renderGoTemplate } from '../format/go-template.js';
+import { explained } from '../shared/acl-input.js';
+import { describedVariable, inputFormat } from './variable-input.js';
+import type { VariableWire } from './variable-output.js';
+import { openIfWanted, PAGE_FLAG } from '../shared/web-page.js';
+import { outputFormat, timeText, VARIABLE_FORMATS, VARIABLE_OUTPUT_FLAGS, variableText } from './variable-output.js';
+
+const CHECK_INDEX: FlagTable[string] & { readonly kind: 'string' } = {
+  kind: 'string',
+  value: 'index',
+  usage: 'act only if the variable still has this index; 0: only if it does not exist',
+};
+
+export const variablePath = (path: string): string => `/v1/var/${path.split('/').map(encodeURIComponent).join('/')}`;
+
+/** The address of a variable in the web interface, in parts: `a`, `b@default`. */
+const variablePage = ({ Path, Namespace }: VariableWire): readonly string[] => `${Path}@${Namespace}`.split('/');
+
+/** @throws UsageError */
+function demandPath(args: readonly string[]): string {
+  const [path] = args;
+  if (path === undefined) throw new UsageError('This command takes one argument: <path>');
+  return path;
+}
+
+export const varGet = defineCommand({
+  flags: {
+    ...CLIENT_FLAGS,
+    ...VARIABLE_OUTPUT_FLAGS,
+    ...PAGE_FLAG,
+    item: { kind: 'string', value: 'key', usage: 'print only the value of this item, without a line break' },
+  },
+  takes: '<variable path>',
+  help: 'Shows a variable.',
+  run: async ({ flags, args, io }) => {
+    const path = demandPath(args);
+    const format = outputFormat(flags, io, VARIABLE_FORMATS, 'table');
+    const variable = await readVariable(clientOf({ flags, io }), path);
+    await openIfWanted({ flags, io }, 'variables', 'var', ...variablePage(variable));
+    if (flags.item === undefined) {
+      const text = variableText(variable, format, flags.template);
+      if (format === 'go-template') writeValue(io, text);
+      else io.writeOut(text);
+      return 0;
+    }
+    const value = Object.entries(variable.Items ?? {}).find(([key]) => key === flags.item)?.[1];
+    if (value === undefined) throw new Error(`Variable does not contain ${goQuote(flags.item)} item`);
+    writeValue(io, value);
+    return 0;
+  },
+});
+
+async function readVariable(client: ApiClient, path: string): Promise<VariableWire> {
+  try {
+    return (await client.get(variablePath(path))) as VariableWire;
+  } catch (error) {
+    const isMissing = error instanceof UnexpectedResponse && error.status === 404;
+    const problem = isMissing ? 'Variable not found' : `Error retrieving variable: ${errorMessage(error)}`;
+    throw new Error(problem, { cause: error });
+  }
+}
+
+export const varList = defineCommand({
+  flags: {
+    ...CLIENT_FLAGS,
+    ...VARIABLE_OUTPUT_FLAGS,
+    ...PAGE_FLAG,
+    filter: { kind: 'string', usage: 'show only variables that match this expression' },
+    'per-page': { kind: 'int', usage: 'show at most this many variables' },
+    'page-token': { kind: 'string', usage: 'continue with this token of the previous page' },
+  },
+  takes: '[<variable path prefix>]',
+  help: 'Lists variables, without their items.',
+  run: async ({ flags, args, io }) => {
+    const format = outputFormat(flags, io, ['go-template', 'json', 'table', 'terse'], 'table');
+    const client = clientOf({ flags, io });
+    const page = await explained('Error retrieving vars: ', () =>
+      client.page('/v1/vars', {
+        ...(args[0] === undefined ? {} : { prefix: args[0] }),
+        ...(flags.filter === undefined ? {} : { filter: flags.filter }),
+        ...(flags['per-page'] === undefined ? {} : { per_page: flags['per-page'] }),
+        ...(flags['page-token'] === undefined ? {} : { next_token: flags['page-token'] }),
+      }),
+    );
+    const folder = args[0] === undefined ? [] : ['path', ...args[0].split('/').filter((name) => name !== '')];
+    await openIfWanted({ flags, io }, 'variables', ...folder);
+    const variables = page.value as readonly VariableWire[];
+    const { nextToken } = page;
+    if (format === 'json') {
+      const paged = { Data: variables, QueryMeta: { LastIndex: page.index, NextToken: nextToken } };
+      io.writeOut(encodeJson(flags['per-page'] === undefined ? variables : paged, { pretty: true }));
+      return 0;
+    }
+    const isWide = flags.namespace === '*';
+    if (format === 'go-template') io.writeOut(`${renderGoTemplate(flags.template ?? '', variables)}\n`);
+    else if (format === 'terse') {
+      io.writeOut(`${formatColumns(variables.map(({ Namespace, Path }) => [...(isWide ? [Namespace] : []), Path]))}\n`);
+    } else if (variables.length === 0) io.writeOut('No matching variables found\n');
+    else {
+      const rows = variables.map(({ Namespace, Path, ModifyTime }) => [Namespace, Path, timeText(ModifyTime)]);
+      io.writeOut(`${formatColumns([['Namespace', 'Path', 'Last Updated'], ...rows])}\n`);
+    }
+    if (nextToken !== undefined) io.writeError(`Next page token: ${nextToken}\n`);
+    return 0;
+  },
+});
+
+export const varPut = defineCommand({
+  flags: {
+    ...CLIENT_FLAGS,
+    ...VARIABLE_OUTPUT_FLAGS,
+    ...PAGE_FLAG,
+    'check-index': CHECK_INDEX,
+    force: { kind: 'bool', usage: 'replace the variable, whatever its index is' },
+    in: {
+      kind: 'string',
+      oneOf: ['hcl', 'json'],
+      usage: 'format of the specification: hcl or json; default: that of the file’s name, or json',
+    },
+    verbose: { kind: 'bool', usage: 'report to standard error what happens' },
+  },
+  takes: '[<variable path>] [@<specification>] [<key>=<value>]...',
+  help: 'Creates a variable, or replaces all of its items. Values may be @file, or - for standard input.',
+  run: async ({ flags, args, io }) => {
+    const format = outputFormat(flags, io, VARIABLE_FORMATS, 'none');
+    const input = inputFormat(flags.in);
+    if (args.length === 0) throw new UsageError('Not enough arguments (expected >1, got 0)');
+    const tell = (text: string): void => void (flags.verbose === true && io.writeError(`${text}\n`));
+    const { ModifyIndex = 0, ...variable } = await describedVariable(args, input, io);
+    if (args.length === 1 && args[0] === variable.Path) throw new UsageError('Must supply data');
+    const { Path = '', Items = {} } = variable;
+    const checkIndex = flags.force === true ? undefined : (checkIndexOf(flags['check-index']) ?? ModifyIndex);
+    tell(`Writing to path ${goQuote(Path)}`);
+    warnAbout(Object.keys(Items), (text) => io.writeError(text));
+    const namespace = flags.namespace ?? variable.Namespace;
+    const query = {
+      ...(namespace === undefined ? {} : { namespace }),
+      ...(checkIndex === undefined ? {} : { cas: `${checkIndex}` }),
+    };
+    const written = (await withConflicts('Error creating variable: ', { path: Path, checkIndex }, () =>
+      clientOf({ flags, io }).put(variablePath(Path), query, { Path, Items }),
+    )) as VariableWire;
+    await openIfWanted({ flags, io }, 'variables', 'var', ...variablePage(written));
+    const done = `Created variable ${goQuote(Path)} with modify index ${written.ModifyIndex}`;
+    if (format === 'none') io.writeOut(`${done}\n`);
+    else tell(done);
+    io.writeOut(variableText(written, format, flags.template));
+    return 0;
+  },
+});
+
+export const varPurge = defineCommand({
+  flags: { ...CLIENT_FLAGS, 'check-index': CHECK_INDEX },
+  takes: '<variable path>',
+  help: 'Deletes a variable.',
+  run: async ({ flags, args, io }) => {
+    const path = demandPath(args);
+    const checkIndex = checkIndexOf(flags['check-index']);
+    await withConflicts('Error purging variable: ', { path, checkIndex }, () =>
+      clientOf({ flags, io }).delete(variablePath(path), checkIndex === undefined ? {} : { cas: `${checkIndex}` }),
+    );
+    io.writeOut(`Successfully purged variable ${goQuote(path)}!\n`);
+    return 0;
+  },
+});
+
+/** @throws an `Error` for a text that is no index */
+function checkIndexOf(given: string | undefined): number | undefined {
+  if (given === undefined) return undefined;
+  const index = parseGoInt(given);
+  if (index === undefined || index < 0n) {
+    throw new Error(`Invalid -check-index value ${goQuote(given)}: not parsable as uint64`);
+  }
+  return Number(index);
+}
+
+interface Condition {
+  readonly path: string;
+  readonly checkIndex: number | undefined;
+}
+
+/** Explains why a write was not made. @throws an `Error` with `prefix`, or one that describes the conflict */
+async function withConflicts<T>(prefix: string, condition: Condition, write: () => Promise<T>): Promise<T> {
+  try {
+    return await write();
+  } catch (error) {
+    const isConflict = error instanceof UnexpectedResponse && error.status === 409;
+    const problem = isConflict
+      ? conflictText(JSON.parse(error.body) as VariableWire, condition)
+      : `${prefix}${errorMessage(error)}`;
+    throw new Error(problem, { cause: error });
+  }
+}
+
+function conflictText({ ModifyIndex: index, ModifyTime }: VariableWire, { path, checkIndex }: Condition): string {
+  if (index === 0 && (checkIndex === undefined || checkIndex === 0)) return `Variable ${goQuote(path)} is locked`;
+  const updated =
+    index === 0 ? ' It does not exist, or is locked.' : ` It was last updated on ${timeText(ModifyTime)}.`;
+  return [
+    'Check-and-Set conflict',
+    '',
+    `    Your provided check-index (${checkIndex}) does not match the server-side index (${index}).`,
+    `   ${updated} If you are sure, repeat the command with -check-index=${index}.`,
+  ].join('\n');
+}
+
+/** Templates cannot write these names after a dot. */
+function warnAbout(keys: readonly string[], tell: (text: string) => void): void {
+  const warnings = keys.flatMap((key) => {
+    const characters = new Set(key.match(/[^\p{L}\p{N}_]/gu));
+    if (characters.size === 0) return [];
+    const shown = [...characters].map(goQuote).join(' ');
+    return [
+      `* ${goQuote(key)} contains characters [${shown}] that require the 'index' function for direct access in templates`,
+    ];
+  });
+  if (warnings.length === 0) return;
+  tell(
+    `Variable Warnings:\n${warnings.length} warning${warnings.length === 1 ? '' : 's'}:\n\n${warnings.join('\n')}\n\n`,
+  );
+}

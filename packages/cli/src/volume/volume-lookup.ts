@@ -1,0 +1,59 @@
+import type { ApiClient } from '@steppe/api';
+import { isUuid } from '@steppe/domain';
+import { formatColumns } from '../format/columns.js';
+import { demandById } from '../shared/id-lookup.js';
+
+export interface VolumeStubWire {
+  readonly ID: string;
+  readonly Name: string;
+  readonly Namespace: string;
+  readonly PluginID: string;
+  readonly NodeID: string;
+  readonly NodePool: string;
+  readonly State: string;
+}
+
+const SHORT_ID = 8;
+
+/** Shortens ids unless the user wants them in full. */
+export const idShower =
+  (isVerbose: boolean) =>
+  (id: string): string =>
+    isVerbose ? id : id.slice(0, SHORT_ID);
+
+export function volumeTable(
+  volumes: readonly VolumeStubWire[],
+  { isVerbose }: { readonly isVerbose: boolean },
+): string {
+  const shown = idShower(isVerbose);
+  const rows = volumes.map(({ ID, Name, Namespace, PluginID, NodeID, NodePool, State }) => [
+    shown(ID),
+    Name,
+    Namespace,
+    PluginID,
+    shown(NodeID),
+    NodePool,
+    State,
+  ]);
+  return formatColumns([['ID', 'Name', 'Namespace', 'Plugin ID', 'Node ID', 'Node Pool', 'State'], ...rows]);
+}
+
+/** Finds the only volume with an id or prefix. @throws an `Error` without a single match */
+export const findVolume = (client: ApiClient, prefix: string): Promise<VolumeStubWire> =>
+  demandById<VolumeStubWire>(client, prefix, {
+    path: '/v1/volumes',
+    query: { ...client.anyNamespace, type: 'host' },
+    one: 'volume',
+    many: 'volumes',
+    table: (volumes) => volumeTable(volumes, { isVerbose: true }),
+  });
+
+/** Full id and namespace of a volume. A full id is taken as it is, because the caller may not be allowed to list volumes. */
+export async function volumeKey(
+  client: ApiClient,
+  id: string,
+): Promise<{ readonly id: string; readonly query: { readonly namespace?: string } }> {
+  if (isUuid(id)) return { id, query: {} };
+  const { ID, Namespace } = await findVolume(client, id);
+  return { id: ID, query: { namespace: Namespace } };
+}

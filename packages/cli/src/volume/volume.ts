@@ -1,0 +1,180 @@
+import type { ApiClient } from '@steppe/api';
+import { DYNAMIC_VOLUME_WIRE, goQuote, parseVolumeHcl } from '@steppe/domain';
+import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import type { Command } from '../shared/command.js';
+import { oneLine } from '../format/control-characters.js';
+import { formatColumns, formatKeyValues } from '../format/columns.js';
+import { section } from '../format/section.js';
+import { explained } from '../shared/acl-input.js';
+import { allocTable } from '../alloc/alloc-table.js';
+import type { AllocStubWire } from '../alloc/alloc-wire.js';
+import { nodeIdOf } from '../node/node-lookup.js';
+import { orNone } from '../node/node-table.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+import { readNamed } from '../shared/spec-file.js';
+import type { VolumeStubWire } from './volume-lookup.js';
+import { findVolume, volumeKey, volumeTable } from './volume-lookup.js';
+
+interface VolumeWire extends VolumeStubWire {
+  readonly HostPath: string;
+  readonly CapacityBytes: number;
+  readonly RequestedCapabilities?: readonly { readonly AccessMode: string; readonly AttachmentMode: string }[] | null;
+  readonly Allocations?: readonly AllocStubWire[] | null;
+}
+
+const path = (id: string): string => `/v1/volume/host/${encodeURIComponent(id)}`;
+
+const writeCommand = (what: 'create' | 'register', help: string): Command =>
+  defineCommand({
+    flags: {
+      ...CLIENT_FLAGS,
+      json: { kind: 'bool', usage: 'treat the file as JSON' },
+      detach: { kind: 'bool', usage: 'do not wait until jobs can use the volume' },
+      id: { kind: 'string', usage: 'change the volume with this id or prefix' },
+      verbose: { kind: 'bool', usage: 'accepted for compatibility: ids are always shown in full' },
+    },
+    takes: '<file, or ->',
+    help,
+    run: async ({ flags, args, io }) => {
+      const [file] = args;
+      if (file === undefined) throw new UsageError('This command takes one argument: <path>');
+      const parseHcl = (source: string) => {
+        const { type, volume } = parseVolumeHcl(source);
+        if (type !== 'host') throw new Error(`volumes of the type ${goQuote(type)} are not supported`);
+        return DYNAMIC_VOLUME_WIRE.encode(volume);
+      };
+      const given = await readNamed(file, { isJson: flags.json === true, what: 'volume', parseHcl }, io);
+      const client = clientOf({ flags, io });
+      const { Volume: volume } = (await explained(
+        `Error ${what === 'create' ? 'creating' : 'registering'} volume: `,
+        async () => {
+          const known = flags.id === undefined ? {} : { ID: (await volumeKey(client, flags.id)).id };
+          return client.put(`/v1/volume/host/${what}`, {}, { Volume: { ...given, ...known } });
+        },
+      )) as { readonly Volume: VolumeWire };
+      const done = what === 'create' ? 'Created' : 'Registered';
+      io.writeOut(`${done} host volume ${oneLine(volume.Name)} with ID ${volume.ID}\n`);
+      if (flags.detach !== true) await untilReady(client, volume);
+      return 0;
+    },
+  });
+
+export const volumeCreate = writeCommand('create', 'Creates a volume on a node, from an HCL or JSON file.');
+export const volumeRegister = writeCommand(
+  'register',
+  'Offers an existing folder of a node as a volume, as described by an HCL or JSON file.',
+);
+
+/** Waits until the node offers the volume to jobs. */
+async function untilReady(client: ApiClient, { ID, Namespace }: VolumeWire): Promise<void> {
+  for (let index: number | undefined; ; ) {
+    const page = await client.page(path(ID), {
+      namespace: Namespace,
+      ...(index === undefined ? {} : { index: `${index}`, wait: '10s' }),
+    });
+    if ((page.value as VolumeWire).State !== 'pending') return;
+    ({ index } = page);
+  }
+}
+
+export const volumeDelete = defineCommand({
+  flags: {
+    ...CLIENT_FLAGS,
+    force: { kind: 'bool', usage: 'forget the volume even if its node is gone' },
+    type: { kind: 'string', usage: 'type of the volume; only "host" is supported' },
+  },
+  takes: '<volume id or prefix>',
+  help: 'Deletes a volume with its content. No allocation may use it.',
+  run: async ({ flags, args, io }) => {
+    const [given] = args;
+    if (given === undefined) throw new UsageError('This command takes one argument: <vol id>');
+    const force = flags.force === true ? { force: 'true' } : {};
+    const client = clientOf({ flags, io });
+    const id = await explained('Error deleting volume: ', async () => {
+      const volume = await volumeKey(client, given);
+      await client.delete(path(volume.id), { ...volume.query, ...force });
+      return volume.id;
+    });
+    io.writeOut(`Successfully deleted volume ${goQuote(id)}!\n`);
+    return 0;
+  },
+});
+
+export const volumeStatus = defineCommand({
+  flags: {
+    ...CLIENT_FLAGS,
+    ...OUTPUT_FLAGS,
+    type: { kind: 'string', oneOf: ['host', 'csi'], usage: 'list only volumes of this type: host or csi' },
+    node: { kind: 'string', value: 'node id or prefix', usage: 'list only volumes of this node' },
+    'node-pool': { kind: 'string', value: 'node pool', usage: 'list only volumes of nodes in this pool' },
+    short: { kind: 'bool', usage: 'leave out the allocations of a volume' },
+    verbose: { kind: 'bool', usage: 'show full ids' },
+  },
+  takes: '[<volume id or prefix>]',
+  help: 'Lists the volumes of nodes, or shows one and the allocations that use it.',
+  run: async ({ flags, args, io }) => {
+    const client = clientOf({ flags, io });
+    const isVerbose = flags.verbose === true;
+    const { type } = flags;
+    if (type !== undefined && type !== 'host' && type !== 'csi') throw new UsageError(`No such volume type "${type}"`);
+    const [given] = args;
+    if (given === undefined || type === 'csi') {
+      const volumes = await explained('Error querying volumes: ', async () => {
+        const selected = {
+          ...(flags.node === undefined ? {} : { node_id: await nodeIdOf(client, flags.node) }),
+          ...(flags['node-pool'] === undefined ? {} : { node_pool: flags['node-pool'] }),
+        };
+        return client.get('/v1/volumes', { type: type ?? 'host', prefix: given ?? '', ...selected });
+      });
+      const [title, none] = type === 'csi' ? CSI : HOST;
+      const table = section(title, volumes.length === 0 ? '' : volumeTable(volumes, { isVerbose }));
+      const text = formatted(flags, volumes);
+      io.writeOut(text ?? `${table}\n`);
+      if (text === undefined && volumes.length === 0) io.writeError(`${none}\n`);
+      return 0;
+    }
+    const first = await explained('Error querying volumes: ', () => findVolume(client, given));
+    const volume = (await explained('Error querying volume: ', () =>
+      client.get(path(first.ID), { namespace: first.Namespace }),
+    )) as VolumeWire;
+    io.writeOut(formatted(flags, volume) ?? `${details(volume, { isVerbose, isShort: flags.short === true })}\n`);
+    return 0;
+  },
+});
+
+/** Titles of the lists of volumes, and what stands for empty ones. */
+const HOST = ['Dynamic Host Volumes', 'No dynamic host volumes'] as const;
+const CSI = ['Container Storage Interface', 'No CSI volumes'] as const;
+
+interface Shown {
+  readonly isVerbose: boolean;
+  readonly isShort: boolean;
+}
+
+function details(volume: VolumeWire, { isVerbose, isShort }: Shown): string {
+  const capabilities = (volume.RequestedCapabilities ?? []).map((each) => [each.AccessMode, each.AttachmentMode]);
+  const allocations = volume.Allocations ?? [];
+  return [
+    formatKeyValues([
+      ['ID', volume.ID],
+      ['Name', volume.Name],
+      ['Namespace', volume.Namespace],
+      ['Plugin ID', orNone(volume.PluginID)],
+      ['Node ID', volume.NodeID],
+      ['Node Pool', volume.NodePool],
+      ['State', volume.State],
+      ['Host Path', volume.HostPath],
+    ]),
+    section('Capabilities', formatColumns([['Access Mode', 'Attachment Mode'], ...capabilities])),
+    ...(isShort
+      ? []
+      : [
+          section(
+            'Allocations',
+            allocations.length === 0
+              ? 'No allocations placed'
+              : allocTable(allocations, { isVerbose, nowMs: Date.now() }),
+          ),
+        ]),
+  ].join('\n\n');
+}
