@@ -1,6 +1,7 @@
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { explained } from '../shared/error-prefix.js';
 import { tokenDetails } from './acl-format.js';
-import { explained, readSecret } from '../shared/acl-input.js';
+import { readSecret } from '../shared/read-input.js';
 import type { AclTokenWire } from './acl-wire.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 

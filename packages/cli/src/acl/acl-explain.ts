@@ -6,7 +6,8 @@ import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
-import { explained, readText } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
+import { readText } from '../shared/read-input.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,

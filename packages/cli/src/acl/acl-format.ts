@@ -1,11 +1,10 @@
+import { orNone } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { formatPrecise } from '../format/time.js';
 import type { AclPolicyWire, AclRoleWire, AclTokenWire } from './acl-wire.js';
 
 const MANAGEMENT = 'management';
-const orNone = (text: string): string => (text === '' ? '<none>' : text);
-
 /** The fields of a token. */
 export function tokenDetails(token: AclTokenWire): string {
   const isManagement = token.Type === MANAGEMENT;

@@ -1,6 +1,7 @@
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { explained } from '../shared/error-prefix.js';
 import { policyDetails, policyTable } from './acl-format.js';
-import { explained, readText } from '../shared/acl-input.js';
+import { readText } from '../shared/read-input.js';
 import type { AclPolicyWire, AclTokenWire } from './acl-wire.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 

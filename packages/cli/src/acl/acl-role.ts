@@ -1,7 +1,7 @@
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { explained } from '../shared/error-prefix.js';
 import { roleDetails, roleTable } from './acl-format.js';
-import { explained } from '../shared/acl-input.js';
 import type { AclRoleWire } from './acl-wire.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 

@@ -2,8 +2,9 @@ import type { ApiClient } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
 import { isUuid } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { explained } from '../shared/error-prefix.js';
 import { tokenDetails, tokenTable } from './acl-format.js';
-import { explained, readSecret } from '../shared/acl-input.js';
+import { readSecret } from '../shared/read-input.js';
 import type { AclTokenWire } from './acl-wire.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 

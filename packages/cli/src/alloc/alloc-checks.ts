@@ -3,7 +3,7 @@ import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/com
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { formatMoment } from '../format/time.js';
-import { explained } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
 import { findAlloc } from './alloc-lookup.js';
 import type { AllocWire } from './alloc-wire.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';

@@ -1,4 +1,5 @@
 import { formatGoDuration } from '@steppe/domain';
+import { orNone, shownId } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { formatAge, formatMoment, formatSpan, momentMs } from '../format/time.js';
@@ -6,7 +7,6 @@ import type { AllocUsageWire } from './alloc-usage.js';
 import type { AllocWire } from './alloc-wire.js';
 import { taskSections, taskTable } from './alloc-task-details.js';
 import type { AllocMetricWire } from './alloc-metric-wire.js';
-import { orNone, shownId } from '../node/node-table.js';
 
 interface Shown {
   readonly isVerbose: boolean;

@@ -1,5 +1,5 @@
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
-import { explained } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
 import { allocOfJob, findAlloc, taskOf } from './alloc-lookup.js';
 import { runRemotely, SESSION_FLAGS } from './remote-command.js';
 

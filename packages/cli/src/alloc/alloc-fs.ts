@@ -3,7 +3,7 @@ import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/com
 import { formatBytes } from '../format/bytes.js';
 import { formatColumns } from '../format/columns.js';
 import { formatMoment } from '../format/time.js';
-import { explained } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
 import { allocOfJob, findAlloc } from './alloc-lookup.js';
 import { beginningOf, copyFrames, TAIL_FLAGS } from './frame-copy.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';

@@ -2,7 +2,7 @@ import type { ApiClient } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
-import { explained } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
 import { allocOfJob, findAlloc, namedTask, taskOf } from './alloc-lookup.js';
 import type { AllocWire } from './alloc-wire.js';
 import { isEnded } from './alloc-wire.js';

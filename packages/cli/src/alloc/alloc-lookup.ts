@@ -1,7 +1,7 @@
 import type { ApiClient } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import { UsageError } from '../shared/command.js';
-import { explained } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
 import { allocTable } from './alloc-table.js';
 import type { AllocStubWire, AllocWire } from './alloc-wire.js';
 import { demandById } from '../shared/id-lookup.js';

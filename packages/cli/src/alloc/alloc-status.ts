@@ -2,7 +2,7 @@ import type { ApiClient } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
-import { explained } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
 import { checkSection } from './alloc-checks.js';
 import { allocDetails } from './alloc-details.js';
 import type { AllocUsageWire } from './alloc-usage.js';
@@ -12,7 +12,7 @@ import { findAlloc } from './alloc-lookup.js';
 import type { EvalWire } from '../eval/eval-wire.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { retrieveStats } from '../shared/retrieve-stats.js';
-import { openIfWanted, PAGE_FLAG } from '../shared/web-page.js';
+import { openIfWanted, PAGE_FLAG } from '../shared/web-ui.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,

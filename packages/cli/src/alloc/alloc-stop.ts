@@ -1,8 +1,8 @@
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
-import { explained } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
 import { findAlloc } from './alloc-lookup.js';
-import { MONITOR_FLAGS, tellOfEvaluation } from '../job/job-written.js';
+import { MONITOR_FLAGS, tellOfEvaluation } from '../eval/report-evaluation.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,

@@ -1,7 +1,7 @@
+import { shownId } from '../format/cells.js';
 import { formatColumns } from '../format/columns.js';
 import { formatAge, formatMoment } from '../format/time.js';
 import type { AllocStubWire } from './alloc-wire.js';
-import { shownId } from '../node/node-table.js';
 
 interface Shown {
   readonly isVerbose: boolean;

@@ -1,5 +1,6 @@
 import { goQuote } from '@steppe/domain';
 import { formatBytes, MIB } from '../format/bytes.js';
+import { orNone } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { formatMoment } from '../format/time.js';
@@ -7,7 +8,6 @@ import type { AllocUsageWire, StatsWire } from './alloc-usage.js';
 import { used } from './alloc-usage.js';
 import type { AllocWire, TaskStateWire } from './alloc-wire.js';
 import { tasksOf } from './alloc-lookup.js';
-import { orNone } from '../node/node-table.js';
 
 interface Shown {
   /** Whether to show all measured values. */

@@ -3,7 +3,7 @@ import type { FlagTable, FlagValues } from '@steppe/config';
 import { constants } from 'node:os';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
-import { explained } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
 import { findAlloc, namedTask, taskOf } from './alloc-lookup.js';
 
 const TASK_FLAGS = {

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
-import { AGENT, COMMANDS } from '../commands.js';
+import { COMMANDS } from '../commands.js';
 import type { ScriptedAgent } from '../testing/scripted-agent.js';
 import { startScriptedAgent } from '../testing/scripted-agent.js';
 import { kindsFor } from './agent-names.js';
@@ -108,7 +108,7 @@ const FREE =
 
 test('the source of every argument and value is known', async () => {
   const placeholders: string[] = [];
-  for (const entry of [AGENT, ...COMMANDS]) {
+  for (const entry of COMMANDS) {
     const { takes, flags } = await entry.load();
     placeholders.push(...Array.from(takes.matchAll(/<([^>]+)>/g), ([, name = '']) => name));
     placeholders.push(...Object.values(flags).flatMap(({ value = [] }) => value));

@@ -3,10 +3,10 @@ import { goQuote } from '@steppe/domain';
 import type { FlagTable } from '@steppe/config';
 import type { Command } from '../shared/command.js';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
-import { explained } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
 import { findDeployment } from './deployment-lookup.js';
 import type { DeploymentWire, DeploymentWrittenWire } from './deployment-wire.js';
-import { MONITOR_FLAGS, tellOfEvaluation } from '../job/job-written.js';
+import { MONITOR_FLAGS, tellOfEvaluation } from '../eval/report-evaluation.js';
 
 /** Flags that select groups whose canaries are promoted. */
 export const PROMOTION_FLAGS = {

@@ -1,6 +1,6 @@
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
-import { explained } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
 import { deploymentTable } from './deployment-table.js';
 import type { DeploymentWire } from './deployment-wire.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';

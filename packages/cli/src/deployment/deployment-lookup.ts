@@ -1,7 +1,7 @@
 import type { ApiClient } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import { UsageError } from '../shared/command.js';
-import { explained } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
 import { deploymentTable } from './deployment-table.js';
 import type { DeploymentWire } from './deployment-wire.js';
 import { demandById } from '../shared/id-lookup.js';

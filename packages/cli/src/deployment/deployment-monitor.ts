@@ -1,6 +1,7 @@
 import type { ApiClient, RequestParameters } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import { setTimeout as wait } from 'node:timers/promises';
+import { shownId } from '../format/cells.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { section } from '../format/section.js';
 import { formatMoment } from '../format/time.js';
@@ -9,7 +10,6 @@ import type { AllocStubWire } from '../alloc/alloc-wire.js';
 import { deploymentDetails } from './deployment-table.js';
 import type { DeploymentWire } from './deployment-wire.js';
 import { LiveText } from './live-text.js';
-import { shownId } from '../node/node-table.js';
 
 /** Statuses that do not change any more without a user. */
 const FINAL: ReadonlySet<string> = new Set(['successful', 'cancelled', 'blocked', 'failed']);

@@ -1,5 +1,6 @@
 import { goQuote } from '@steppe/domain';
 import type { FlagTable } from '@steppe/config';
+import { shownId } from '../format/cells.js';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { formatMoment } from '../format/time.js';
 import { deploymentList } from './deployment-list.js';
@@ -8,8 +9,7 @@ import { DeploymentMonitor } from './deployment-monitor.js';
 import { deploymentDetails } from './deployment-table.js';
 import { positiveDuration } from '../shared/duration-flag.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';
-import { shownId } from '../node/node-table.js';
-import { jobPage, openIfWanted, PAGE_FLAG } from '../shared/web-page.js';
+import { jobPage, openIfWanted, PAGE_FLAG } from '../shared/web-ui.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const FLAGS = {

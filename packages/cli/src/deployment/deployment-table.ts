@@ -1,8 +1,8 @@
+import { shownId } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { formatMoment } from '../format/time.js';
 import type { DeploymentWire } from './deployment-wire.js';
-import { shownId } from '../node/node-table.js';
 
 interface Shown {
   readonly isVerbose: boolean;

@@ -1,6 +1,10 @@
-import type { CommandEntry } from './command-entry.js';
-import { AGENT, COMMANDS } from '../commands.js';
-import { FORMER_NAMES, SHORT_NAMES } from './short-names.js';
+import type { CommandEntry } from '../shared/command-group.js';
+import { COMMANDS } from '../commands.js';
+
+/** Full command names by alias. */
+export const ALIASES: ReadonlyMap<string, string> = new Map(
+  COMMANDS.flatMap(({ alias, name }) => (alias === undefined ? [] : [[alias, name]])),
+);
 
 interface FoundCommand {
   readonly entry: CommandEntry;
@@ -12,22 +16,22 @@ interface FoundCommand {
 export function findCommand(argv: readonly string[]): FoundCommand | undefined {
   const words = inFull(argv);
   // `monitor export` is another command than `monitor`.
-  const [entry] = [AGENT, ...COMMANDS]
-    .filter(({ name }) => startsWith(words, name.split(' ')))
-    .toSorted((a, b) => b.name.length - a.name.length);
+  const [entry] = COMMANDS.filter(({ name }) => startsWith(words, name.split(' '))).toSorted(
+    (a, b) => b.name.length - a.name.length,
+  );
   return entry === undefined ? undefined : { entry, rest: words.slice(entry.name.split(' ').length) };
 }
 
 /** Words that can follow the first words of a command. */
 export function wordsAfter(group: readonly string[]): ReadonlySet<string> {
-  const names = [AGENT, ...COMMANDS].map(({ name }) => name.split(' ')).filter((words) => startsWith(words, group));
+  const names = COMMANDS.map(({ name }) => name.split(' ')).filter((words) => startsWith(words, group));
   const next = names.flatMap((words) => words[group.length] ?? []);
-  return new Set(group.length === 0 ? [...next, ...SHORT_NAMES.keys()] : next);
+  return new Set(group.length === 0 ? [...next, ...ALIASES.keys()] : next);
 }
 
 function inFull(argv: readonly string[]): readonly string[] {
   const [first = '', ...others] = argv;
-  const name = SHORT_NAMES.get(first) ?? FORMER_NAMES.get(first);
+  const name = COMMANDS.find(({ alias, legacyAlias }) => alias === first || legacyAlias === first)?.name;
   return name === undefined ? argv : [...name.split(' '), ...others];
 }
 

@@ -1,8 +1,8 @@
 import { flagHelp, PROGRAM_FLAGS } from '@steppe/command-line';
-import { absenceOf } from './absent-commands.js';
+import type { CommandEntry } from '../shared/command-group.js';
+import { invoke } from './invoke.js';
+import { absenceOf } from './unsupported-commands.js';
 import type { CliIo } from '../shared/cli-io.js';
-import { invoke } from '../shared/command.js';
-import { AGENT } from '../commands.js';
 import { findCommand, wordsAfter } from './find-command.js';
 import { withPrintableText } from '../format/control-characters.js';
 import { overview } from './overview.js';
@@ -17,8 +17,8 @@ export async function runCli(argv: readonly string[], streams: CliIo): Promise<n
   if (/^(-v|--?version)$/.test(first)) return runCli(['version', ...argv.slice(1)], streams);
   const io = withPrintableText(streams);
   const found = findCommand(argv);
-  if (found?.entry === AGENT) return runAgent(found.rest, io);
-  if (found !== undefined) return invoke(found.entry.name, await found.entry.load(), found.rest, io);
+  if (found?.entry.name === 'agent') return runAgent(found.entry, found.rest, io);
+  if (found !== undefined) return invoke(found.entry, found.rest, io);
   return answerGroup(argv, io);
 }
 
@@ -51,7 +51,7 @@ function knownWords(argv: readonly string[]): number {
 
 const isHelp = (word: string): boolean => /^(help|--?h(elp)?)$/.test(word);
 
-async function runAgent(words: readonly string[], io: CliIo): Promise<number> {
+async function runAgent(entry: CommandEntry, words: readonly string[], io: CliIo): Promise<number> {
   const wantsHelp = words.some((word, index) => isHelp(word) && (index === 0 || word.startsWith('-')));
-  return wantsHelp ? invoke(AGENT.name, await AGENT.load(), ['-help'], io) : io.runAgentCommand(words);
+  return wantsHelp ? invoke(entry, ['-help'], io) : io.runAgentCommand(words);
 }

@@ -1,7 +1,5 @@
-import { AGENT, COMMANDS } from '../commands.js';
-import { findCommand, wordsAfter } from './find-command.js';
-import { GROUPS } from './groups.js';
-import { SHORT_NAMES } from './short-names.js';
+import { PARENT_SYNOPSES } from '../commands.js';
+import { ALIASES, findCommand, wordsAfter } from './find-command.js';
 
 /** What most users need first. */
 const COMMON = ['run', 'stop', 'status', 'alloc', 'job', 'node', 'agent'];
@@ -11,7 +9,7 @@ export function overview(group: readonly string[]): string {
   const usage = `Usage: ${['steppe', ...group].join(' ')} <command> [options] [arguments]\n`;
   const words = [...wordsAfter(group)].toSorted();
   if (group.length > 0) return `${usage}\nCommands:\n${rows(group, words)}`;
-  const others = words.filter((word) => !COMMON.includes(word) && !SHORT_NAMES.has(word));
+  const others = words.filter((word) => !COMMON.includes(word) && !ALIASES.has(word));
   return `${usage}\nCommon commands:\n${rows(group, COMMON)}\nOther commands:\n${rows(group, others)}`;
 }
 
@@ -21,7 +19,5 @@ function rows(group: readonly string[], words: readonly string[]): string {
 }
 
 function synopsis(words: readonly string[]): string {
-  const name = words.join(' ');
-  const command = [AGENT, ...COMMANDS].find((entry) => entry.name === name) ?? findCommand(words)?.entry;
-  return GROUPS.get(name) ?? command?.synopsis ?? '';
+  return PARENT_SYNOPSES.get(words.join(' ')) ?? findCommand(words)?.entry.synopsis ?? '';
 }

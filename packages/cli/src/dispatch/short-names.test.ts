@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { SHORT_NAMES } from './short-names.js';
 import { runInMemory } from '../testing/scripted-agent.js';
+import { ALIASES } from './find-command.js';
 
-test.each([...SHORT_NAMES])('%s is short for %s', async (shortName, name) => {
+test.each([...ALIASES])('%s is short for %s', async (shortName, name) => {
   const short = await runInMemory([shortName, '-help']);
   expect(short).toEqual(await runInMemory([...name.split(' '), '-help']));
   expect(short.out).toMatch(new RegExp(`^Usage: steppe ${name} .*\nAlias: steppe ${shortName}\n\n`));

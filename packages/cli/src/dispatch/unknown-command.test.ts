@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { COMMANDS } from '../commands.js';
-import { GROUPS } from './groups.js';
+import { COMMANDS, PARENT_SYNOPSES } from '../commands.js';
 import { runInMemory } from '../testing/scripted-agent.js';
 
 test.each([
@@ -55,5 +54,5 @@ test('every group of commands says what it is for', () => {
     return words.slice(1).map((_, index) => words.slice(0, index + 1).join(' '));
   });
   const needed = new Set(groups.filter((group) => !names.has(group)));
-  expect([...GROUPS.keys()].toSorted()).toEqual([...needed].toSorted());
+  expect([...PARENT_SYNOPSES.keys()].toSorted()).toEqual([...needed].toSorted());
 });

@@ -1,8 +1,8 @@
 import type { FlagTable } from '@steppe/config';
 import type { ApiClient } from '@steppe/api';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
-import { explained } from '../shared/acl-input.js';
 import { confirmed } from '../shared/confirm.js';
+import { explained } from '../shared/error-prefix.js';
 import { evalTable } from './eval-table.js';
 import type { EvalWire } from './eval-wire.js';
 import { demandById } from '../shared/id-lookup.js';

@@ -1,11 +1,11 @@
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
-import { explained } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
 import { evalTable } from './eval-table.js';
 import type { EvalWire } from './eval-wire.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
-import { openIfWanted, PAGE_FLAG } from '../shared/web-page.js';
-import { nextPage, PAGE_FLAGS, pageOf } from '../shared/pages.js';
+import { openIfWanted, PAGE_FLAG } from '../shared/web-ui.js';
+import { nextPage, PAGE_FLAGS, pageOf } from '../shared/pagination.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,

@@ -1,13 +1,13 @@
 import type { ApiClient } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import { setTimeout as wait } from 'node:timers/promises';
+import { shownId } from '../format/cells.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { oneLine } from '../format/control-characters.js';
 import { formatMoment, formatSpan, momentMs } from '../format/time.js';
 import type { AllocStubWire } from '../alloc/alloc-wire.js';
 import { DeploymentMonitor } from '../deployment/deployment-monitor.js';
 import type { EvalWire } from './eval-wire.js';
-import { shownId } from '../node/node-table.js';
 import { placementFailures } from './placement-failure.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';
 

@@ -1,19 +1,19 @@
 import type { FlagTable } from '@steppe/config';
 import { goQuote } from '@steppe/domain';
+import { orNone, shownId } from '../format/cells.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { formatAge, formatMoment, momentMs } from '../format/time.js';
-import { explained } from '../shared/acl-input.js';
 import { allocTable } from '../alloc/alloc-table.js';
 import type { AllocStubWire } from '../alloc/alloc-wire.js';
+import { explained } from '../shared/error-prefix.js';
 import { EvalMonitor } from './eval-monitor.js';
 import { evalTable, placementFailed, relatedTable } from './eval-table.js';
 import type { EvalWire } from './eval-wire.js';
 import { demandById } from '../shared/id-lookup.js';
-import { orNone, shownId } from '../node/node-table.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
-import { openIfWanted, PAGE_FLAG } from '../shared/web-page.js';
+import { openIfWanted, PAGE_FLAG } from '../shared/web-ui.js';
 import { placementFailures } from './placement-failure.js';
 
 const FLAGS = {

@@ -1,6 +1,6 @@
+import { orNone, shownId } from '../format/cells.js';
 import { formatColumns } from '../format/columns.js';
 import type { EvalStubWire, EvalWire } from './eval-wire.js';
-import { orNone, shownId } from '../node/node-table.js';
 
 type Shown = Readonly<Record<'isVerbose', boolean>>;
 

@@ -7,7 +7,7 @@ import type { CliIo } from '../shared/cli-io.js';
 import { defineCommand, UsageError } from '../shared/command.js';
 import { writeValue } from '../format/control-characters.js';
 import { encodedAs } from '../format/same-encoding.js';
-import { readBytes } from '../shared/acl-input.js';
+import { readBytes } from '../shared/read-input.js';
 import { fileProblem } from '../shared/named-file.js';
 
 const FLAGS = {

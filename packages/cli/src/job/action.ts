@@ -1,8 +1,8 @@
 import { goQuote } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { oneLine } from '../format/control-characters.js';
-import { explained } from '../shared/acl-input.js';
 import { allocOfJob, findAlloc } from '../alloc/alloc-lookup.js';
+import { explained } from '../shared/error-prefix.js';
 import { findJob } from './job-lookup.js';
 import { runRemotely, SESSION_FLAGS } from '../alloc/remote-command.js';
 

@@ -3,9 +3,9 @@ import { goQuote } from '@steppe/domain';
 import type { AllocStubWire, AllocWire } from '../alloc/alloc-wire.js';
 import { isEnded } from '../alloc/alloc-wire.js';
 import type { EvalWire } from '../eval/eval-wire.js';
+import { shownId } from '../format/cells.js';
 import type { FoundJob } from './job-lookup.js';
 import type { JobWrittenWire } from './job-wire.js';
-import { shownId } from '../node/node-table.js';
 import { placementReasons } from '../eval/placement-failure.js';
 import type { RestartOptions } from './restart-options.js';
 

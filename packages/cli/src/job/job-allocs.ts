@@ -1,8 +1,8 @@
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
-import { explained } from '../shared/acl-input.js';
 import { allocTable } from '../alloc/alloc-table.js';
 import type { AllocStubWire } from '../alloc/alloc-wire.js';
+import { explained } from '../shared/error-prefix.js';
 import { demandJobId, findJob } from './job-lookup.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 

@@ -1,9 +1,9 @@
 import type { ApiClient } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
-import { explained } from '../shared/acl-input.js';
 import { deploymentDetails, deploymentTable } from '../deployment/deployment-table.js';
 import type { DeploymentWire } from '../deployment/deployment-wire.js';
+import { explained } from '../shared/error-prefix.js';
 import type { FoundJob } from './job-lookup.js';
 import { demandJobId, findJob } from './job-lookup.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';

@@ -7,7 +7,7 @@ import { deploymentDetails } from '../deployment/deployment-table.js';
 import type { DeploymentWire } from '../deployment/deployment-wire.js';
 import { jobEvalTable } from '../eval/eval-table.js';
 import type { EvalWire, FailedGroupsWire } from '../eval/eval-wire.js';
-import { isParameterized, nextLaunchText } from './job-launches.js';
+import { isParameterized, nextLaunchText } from './child-jobs.js';
 import { jobStatusText } from './job-table.js';
 import type { JobSummaryWire, JobWire } from './job-wire.js';
 import { placementFailures } from '../eval/placement-failure.js';

@@ -1,15 +1,16 @@
 import type { ApiClient } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import type { FlagTable } from '@steppe/config';
+import { shownId } from '../format/cells.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { formatKeyValues } from '../format/columns.js';
-import { explained, readBytes } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
+import { readBytes } from '../shared/read-input.js';
 import type { FoundJob } from './job-lookup.js';
 import { findJob } from './job-lookup.js';
-import { MONITOR_FLAGS, tellOfEvaluation } from './job-written.js';
+import { MONITOR_FLAGS, tellOfEvaluation } from '../eval/report-evaluation.js';
 import type { JobSummaryWire } from './job-wire.js';
-import { jobPage, openIfWanted, PAGE_FLAG } from '../shared/web-page.js';
-import { shownId } from '../node/node-table.js';
+import { jobPage, openIfWanted, PAGE_FLAG } from '../shared/web-ui.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';
 
 const FLAGS = {

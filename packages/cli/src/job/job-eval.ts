@@ -1,11 +1,11 @@
 import type { FlagTable } from '@steppe/config';
 import { goQuote } from '@steppe/domain';
+import { shownId } from '../format/cells.js';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
-import { explained } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
 import { demandJobId, findJob } from './job-lookup.js';
-import { MONITOR_FLAGS, tellOfEvaluation } from './job-written.js';
+import { MONITOR_FLAGS, tellOfEvaluation } from '../eval/report-evaluation.js';
 import type { JobWrittenWire } from './job-wire.js';
-import { shownId } from '../node/node-table.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,

@@ -16,7 +16,7 @@ import { homedir } from 'node:os';
 import { basename } from 'node:path';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
-import { readBytes } from '../shared/acl-input.js';
+import { readBytes } from '../shared/read-input.js';
 import type { SubmittedVariables } from './job-variables.js';
 import { environmentVariables, readVariableFiles, submittedVariables } from './job-variables.js';
 import { parseJsonFile } from '../shared/json-file.js';

@@ -5,7 +5,7 @@ import { encodeJson, goQuote } from '@steppe/domain';
 import type { FlagTable, FlagValues } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { writeValue } from '../format/control-characters.js';
-import { explained } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
 import type { FoundJob } from './job-lookup.js';
 import { demandJobId, findJob } from './job-lookup.js';
 import type { JobWire } from './job-wire.js';

@@ -1,7 +1,7 @@
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
-import { explained } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
 import { demandJobId, findJob } from './job-lookup.js';
-import { MONITOR_FLAGS, tellOfEvaluation } from './job-written.js';
+import { MONITOR_FLAGS, tellOfEvaluation } from '../eval/report-evaluation.js';
 import type { JobWrittenWire } from './job-wire.js';
 
 export const jobPeriodicForce = defineCommand({

@@ -4,15 +4,15 @@ import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, defineCommand } from '../shared/command.js';
 import { oneLine } from '../format/control-characters.js';
 import { formatUpcoming, momentMs } from '../format/time.js';
-import { explained } from '../shared/acl-input.js';
 import type { AllocStubWire } from '../alloc/alloc-wire.js';
 import type { EvalWire, FailedGroupsWire } from '../eval/eval-wire.js';
+import { explained } from '../shared/error-prefix.js';
 import { clientForJob } from './job-client.js';
 import { formatJobDiff } from './job-diff.js';
 import { JOB_FILE_FLAGS, readJob } from './job-input.js';
-import { warn } from './job-written.js';
 import { formatted } from '../shared/output-formats.js';
 import { placementFailures } from '../eval/placement-failure.js';
+import { warn } from './job-warnings.js';
 import { preemptionTable } from './preemptions.js';
 import { submitCommand } from './submit-command.js';
 

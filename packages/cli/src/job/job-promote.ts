@@ -3,7 +3,7 @@ import { clientOf, defineCommand } from '../shared/command.js';
 import { promote, PROMOTION_FLAGS } from '../deployment/deployment-change.js';
 import { latestDeployment } from './job-deployments.js';
 import { demandJobId, findJob } from './job-lookup.js';
-import { tellOfEvaluation } from './job-written.js';
+import { tellOfEvaluation } from '../eval/report-evaluation.js';
 
 export const jobPromote = defineCommand({
   flags: PROMOTION_FLAGS,

@@ -1,14 +1,14 @@
 import { goQuote } from '@steppe/domain';
 import type { FlagTable } from '@steppe/config';
+import { shownId } from '../format/cells.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { formatMoment } from '../format/time.js';
-import { explained } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
 import { AllocRestarter, hasTask } from './alloc-restart.js';
 import type { AllocStubWire } from '../alloc/alloc-wire.js';
 import { demandJobId, findJob } from './job-lookup.js';
 import type { JobWire } from './job-wire.js';
-import { shownId } from '../node/node-table.js';
 import type { RestartOptions } from './restart-options.js';
 import { RESTART_FLAGS, restartOptions } from './restart-options.js';
 import { RestartRun } from './restart-run.js';

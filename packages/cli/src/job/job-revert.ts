@@ -1,10 +1,11 @@
 import type { ApiClient } from '@steppe/api';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
-import { explained } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
 import type { FoundJob } from './job-lookup.js';
 import { findJob } from './job-lookup.js';
 import { jobVersions } from './job-versions.js';
-import { MONITOR_FLAGS, tellOfEvaluation, warn } from './job-written.js';
+import { MONITOR_FLAGS, tellOfEvaluation } from '../eval/report-evaluation.js';
+import { warn } from './job-warnings.js';
 import type { JobWrittenWire } from './job-wire.js';
 
 export const jobRevert = defineCommand({

@@ -7,9 +7,10 @@ import { CLIENT_FLAGS, connectionOf, defineCommand, UsageError } from '../shared
 import { clientForJob, placeOfJob } from './job-client.js';
 import type { JobSource } from './job-input.js';
 import { JOB_FILE_FLAGS, readJob } from './job-input.js';
-import { withFirstLaunch } from './job-launches.js';
-import { jobPage, openIfWanted, PAGE_FLAG } from '../shared/web-page.js';
-import { MONITOR_FLAGS, tellOfEvaluation, warn } from './job-written.js';
+import { withFirstLaunch } from './child-jobs.js';
+import { jobPage, openIfWanted, PAGE_FLAG } from '../shared/web-ui.js';
+import { MONITOR_FLAGS, tellOfEvaluation } from '../eval/report-evaluation.js';
+import { warn } from './job-warnings.js';
 import type { JobWrittenWire } from './job-wire.js';
 
 const FLAGS = {

@@ -2,10 +2,11 @@ import type { ApiClient } from '@steppe/api';
 import { goQuote, parseGoInt } from '@steppe/domain';
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
-import { explained } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
 import type { FoundJob } from './job-lookup.js';
 import { findJob } from './job-lookup.js';
-import { MONITOR_FLAGS, tellOfEvaluation, warn } from './job-written.js';
+import { MONITOR_FLAGS, tellOfEvaluation } from '../eval/report-evaluation.js';
+import { warn } from './job-warnings.js';
 import type { JobWire, JobWrittenWire } from './job-wire.js';
 
 const FLAGS = {

@@ -1,11 +1,11 @@
 import type { FlagTable } from '@steppe/config';
+import { shownId } from '../format/cells.js';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
 import { formatMoment } from '../format/time.js';
-import { explained } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
 import { demandJobId, findJob } from './job-lookup.js';
 import type { JobScaleWire, ScalingEventWire } from './job-wire.js';
-import { shownId } from '../node/node-table.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const FLAGS = {

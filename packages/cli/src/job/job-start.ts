@@ -2,11 +2,11 @@ import type { ApiClient, JobSubmissionInput } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
-import { explained } from '../shared/acl-input.js';
-import { withFirstLaunch } from './job-launches.js';
+import { explained } from '../shared/error-prefix.js';
+import { withFirstLaunch } from './child-jobs.js';
 import type { FoundJob } from './job-lookup.js';
 import { demandJobId, findJob } from './job-lookup.js';
-import { MONITOR_FLAGS, tellOfEvaluation } from './job-written.js';
+import { MONITOR_FLAGS, tellOfEvaluation } from '../eval/report-evaluation.js';
 import type { JobWire, JobWrittenWire } from './job-wire.js';
 
 export const jobStart = defineCommand({

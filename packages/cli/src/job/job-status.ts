@@ -2,17 +2,17 @@ import type { ApiClient } from '@steppe/api';
 import type { FlagTable, FlagValues } from '@steppe/config';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
-import { explained } from '../shared/acl-input.js';
 import type { AllocStubWire } from '../alloc/alloc-wire.js';
 import type { DeploymentWire } from '../deployment/deployment-wire.js';
 import type { EvalWire } from '../eval/eval-wire.js';
+import { explained } from '../shared/error-prefix.js';
 import { jobBasics, jobDetails } from './job-details.js';
-import { isParent, launchDetails, launchedJobs } from './job-launches.js';
+import { isParent, launchDetails, launchedJobs } from './child-jobs.js';
 import { findJob } from './job-lookup.js';
 import { jobTable } from './job-table.js';
 import type { JobStubWire, JobSummaryWire, JobWire } from './job-wire.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
-import { jobPage, openIfWanted, PAGE_FLAG } from '../shared/web-page.js';
+import { jobPage, openIfWanted, PAGE_FLAG } from '../shared/web-ui.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,

@@ -3,10 +3,10 @@ import { goQuote } from '@steppe/domain';
 import type { FlagTable, FlagValues } from '@steppe/config';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
-import { explained } from '../shared/acl-input.js';
 import { confirmed } from '../shared/confirm.js';
+import { explained } from '../shared/error-prefix.js';
 import { findJob } from './job-lookup.js';
-import { MONITOR_FLAGS, tellOfEvaluation } from './job-written.js';
+import { MONITOR_FLAGS, tellOfEvaluation } from '../eval/report-evaluation.js';
 import type { JobWrittenWire } from './job-wire.js';
 
 const FLAGS = {

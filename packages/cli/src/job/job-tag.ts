@@ -2,7 +2,7 @@ import type { ApiClient } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
-import { explained } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
 import type { FoundJob } from './job-lookup.js';
 import { demandJobId, findJob } from './job-lookup.js';
 import type { JobWire } from './job-wire.js';

@@ -1,5 +1,5 @@
 import type { ApiClient } from '@steppe/api';
-import { explained } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
 import type { FoundJob } from './job-lookup.js';
 import type { JobWire } from './job-wire.js';
 

@@ -1,6 +1,7 @@
 import type { ApiClient } from '@steppe/api';
 import { errorMessage, formatGoDuration, goQuote, nanosecondsToMs, parseGoDuration } from '@steppe/domain';
 import { setTimeout as wait } from 'node:timers/promises';
+import { shownId } from '../format/cells.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { oneLine } from '../format/control-characters.js';
 import { formatMoment } from '../format/time.js';
@@ -10,9 +11,8 @@ import type { AllocStubWire } from '../alloc/alloc-wire.js';
 import { isAgreement } from '../shared/confirm.js';
 import type { DeploymentWire } from '../deployment/deployment-wire.js';
 import type { FoundJob } from './job-lookup.js';
-import { shownId } from '../node/node-table.js';
 import type { RestartOptions } from './restart-options.js';
-import { TypedAnswers } from '../shared/typed-answers.js';
+import { TypedAnswers } from '../shared/prompter.js';
 
 /** A deployment of the job replaces its allocations, so they must be left alone. */
 class DeploymentActive extends Error {}

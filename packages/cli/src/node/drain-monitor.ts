@@ -1,10 +1,10 @@
 import type { ApiClient } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
+import { shownId } from '../format/cells.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { oneLine } from '../format/control-characters.js';
 import type { AllocWire } from '../alloc/alloc-wire.js';
 import { isEnded } from '../alloc/alloc-wire.js';
-import { shownId } from './node-table.js';
 
 interface Drained {
   readonly nodeId: string;

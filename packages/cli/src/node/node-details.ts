@@ -1,7 +1,7 @@
 import { formatGoDuration, msToNanoseconds } from '@steppe/domain';
+import { orNone } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
-import { orNone } from './node-table.js';
 import type { DriverWire, NodeEventWire, NodeWire } from './node-wire.js';
 
 interface Shown {

@@ -4,11 +4,11 @@ import type { FlagTable, FlagValues } from '@steppe/config';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { section } from '../format/section.js';
-import { explained } from '../shared/acl-input.js';
 import { allocTable } from '../alloc/alloc-table.js';
 import type { AllocUsageWire } from '../alloc/alloc-usage.js';
 import { usagePath } from '../alloc/alloc-usage.js';
 import type { AllocWire } from '../alloc/alloc-wire.js';
+import { explained } from '../shared/error-prefix.js';
 import { demandTwoCharacters } from '../shared/id-lookup.js';
 import { nodeDetails, nodeProperties } from './node-details.js';
 import { findNode, ownNodeId } from './node-lookup.js';
@@ -19,7 +19,7 @@ import { nodeUsage } from './node-usage.js';
 import type { NodeStubWire, NodeWire } from './node-wire.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { retrieveStats } from '../shared/retrieve-stats.js';
-import { openIfWanted, PAGE_FLAG } from '../shared/web-page.js';
+import { openIfWanted, PAGE_FLAG } from '../shared/web-ui.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,

@@ -4,7 +4,8 @@ import type { FlagTable } from '@steppe/config';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, connectionOf, defineCommand, UsageError } from '../shared/command.js';
 import { printableChunks } from '../format/control-characters.js';
-import { explained, readBytes } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
+import { readBytes } from '../shared/read-input.js';
 import { curlCommand } from './curl-command.js';
 
 const FLAGS = {

@@ -4,7 +4,7 @@ import type { FlagTable } from '@steppe/config';
 import { errorMessage, parseGoBool, parseGoDuration } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
-import { explained } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const CONFIGURATION = '/v1/operator/autopilot/configuration';

@@ -2,7 +2,7 @@ import { goQuote } from '@steppe/domain';
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
-import { explained } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
 
 interface RaftServerWire {
   readonly ID: string;

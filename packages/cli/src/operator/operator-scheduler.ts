@@ -3,7 +3,7 @@ import type { FlagTable } from '@steppe/config';
 import { SCHEDULER_ALGORITHMS } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { formatKeyValues } from '../format/columns.js';
-import { explained } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const PATH = '/v1/operator/scheduler/configuration';

@@ -3,7 +3,7 @@ import { errorMessage, goQuote, msToNanoseconds, parseGoDuration } from '@steppe
 import { SystemClock } from '@steppe/runtime';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
-import { explained } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
 import { timeText } from '../variable/variable-output.js';
 
 interface RootKeyWire {

@@ -1,9 +1,9 @@
 import { encodeJson, goQuote } from '@steppe/domain';
+import { shownId } from '../format/cells.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
-import { explained } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
 import { demandById } from '../shared/id-lookup.js';
-import { shownId } from '../node/node-table.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 /** A row of `GET /v1/scaling/policies`. */

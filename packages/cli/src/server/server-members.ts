@@ -4,7 +4,7 @@ import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
 import type { GossipWire } from './gossip-wire.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
-import { openIfWanted, PAGE_FLAG } from '../shared/web-page.js';
+import { openIfWanted, PAGE_FLAG } from '../shared/web-ui.js';
 
 interface MemberWire {
   readonly Name: string;

@@ -2,7 +2,7 @@ import { shellWord } from '@steppe/command-line';
 import { goQuote } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
-import { explained } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 interface ServicesWire {

@@ -1,13 +1,8 @@
 import type { ConnectionOptions } from '@steppe/api/node';
 import { connectionOptions, createClient } from '@steppe/api/node';
 import type { ApiClient } from '@steppe/api';
-import { flagHelp } from '@steppe/command-line';
 import type { FlagTable, FlagValues } from '@steppe/values';
-import { parseGoFlags } from '@steppe/values';
-import { errorMessage, isSteppeError, shorten } from '@steppe/values';
 import type { CliIo } from './cli-io.js';
-import { withExactValues } from '../format/control-characters.js';
-import { shortNameOf } from '../dispatch/short-names.js';
 
 /** A command: its flags, its arguments and its implementation. */
 export interface Command<Flags extends FlagTable = FlagTable> {
@@ -81,63 +76,3 @@ export function connectionOf({ flags, io }: Connecting): ConnectionOptions {
 /** API client for the connection options of the flags and the environment. */
 export const clientOf = (connecting: Connecting): ApiClient =>
   createClient({ ...connectionOf(connecting), retries: 0 }, connecting.io.environment);
-
-/** Runs a command with the words after its name. @returns the exit code */
-export async function invoke(name: string, command: Command, words: readonly string[], io: CliIo): Promise<number> {
-  const own = command.runsAnother === true ? words.slice(0, 1) : words;
-  if (own.some((word) => /^--?(h|help)$/.test(word))) {
-    io.writeOut(helpText(name, command));
-    return 0;
-  }
-  try {
-    const { values, args } = parseGoFlags(words, command.flags);
-    // Nothing after `--` is a flag.
-    if (command.runsAnother !== true && words.at(-args.length - 1) !== '--') refuseLateFlag(args, command);
-    refuseStray(args, command);
-    const isTemplate = command.flags['t']?.kind === 'string' && values['t'] !== undefined;
-    return await command.run({ flags: values, args, io: isTemplate ? withExactValues(io) : io });
-  } catch (error) {
-    io.writeError(`${errorMessage(error)}\n`);
-    if (error instanceof UsageError || isSteppeError(error, 'FLAG_INVALID')) {
-      io.writeError(`For additional help try 'steppe ${name} -help'\n`);
-    }
-    return command.failure ?? 1;
-  }
-}
-
-/**
- * Refuses flags after the arguments, which would otherwise be treated as further arguments.
- * @throws UsageError
- */
-function refuseLateFlag(args: readonly string[], { flags, takes }: Command): void {
-  const takesMany = takes.includes('...');
-  for (const arg of args.slice(1)) {
-    const name = /^--?([a-z][^=]*)/i.exec(arg)?.[1];
-    if (name === undefined) continue;
-    if (Object.hasOwn(flags, name)) {
-      throw new UsageError(`Flags go before the arguments: ${arg} must come before ${args[0]}`);
-    }
-    if (takesMany) {
-      throw new UsageError(`Unknown flag ${arg}; arguments that begin with a dash go after --`);
-    }
-  }
-}
-
-/** @throws UsageError naming the first argument that the command has no use for */
-function refuseStray(args: readonly string[], { takes }: Command): void {
-  const most = takes.includes('...') ? Infinity : takes.split('<').length - 1;
-  if (args.length <= most) return;
-  const stray = shorten(args[most] ?? '');
-  throw new UsageError(
-    most === 0
-      ? `This command takes no arguments: ${stray}`
-      : `Unexpected argument: ${stray}. This command takes ${takes}`,
-  );
-}
-
-function helpText(name: string, { flags, takes, help }: Command): string {
-  const usage = ['Usage: steppe', name, '[options]', takes].filter((word) => word !== '').join(' ');
-  const shortName = shortNameOf(name);
-  const alias = shortName === undefined ? '' : `Alias: steppe ${shortName}\n`;
-  return `${usage}\n${alias}\n  ${help}\n\n${flagHelp(flags)}`;
-}

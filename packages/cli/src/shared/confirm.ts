@@ -1,5 +1,5 @@
 import type { CliIo } from './cli-io.js';
-import { TypedAnswers } from './typed-answers.js';
+import { TypedAnswers } from './prompter.js';
 
 /** Asks the user a yes/no question; every other answer means no. */
 export async function confirmed(io: CliIo, question: string): Promise<boolean> {

@@ -1,6 +1,6 @@
 import { errorMessage, isJsonDocument } from '@steppe/domain';
 import type { CliIo } from './cli-io.js';
-import { readText } from './acl-input.js';
+import { readText } from './read-input.js';
 import { parseJsonFile } from './json-file.js';
 
 /** A named object from a file, in the form that the API accepts. */

@@ -1,10 +1,11 @@
 import type { FlagTable } from '@steppe/config';
+import type { Command } from '../shared/command.js';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
-import { explained } from '../shared/acl-input.js';
-import { meantObject } from './meant-object.js';
-import { JOB } from '../shared/object-kinds.js';
+import { explained } from '../shared/error-prefix.js';
+import type { ObjectKind } from '../shared/object-kind.js';
 import { OUTPUT_FLAGS } from '../shared/output-formats.js';
-import { PAGE_FLAG } from '../shared/web-page.js';
+import { PAGE_FLAG } from '../shared/web-ui.js';
+import { resolveByPrefix } from './resolve-by-prefix.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -13,15 +14,21 @@ const FLAGS = {
   verbose: { kind: 'bool', usage: 'show all details and full ids' },
 } as const satisfies FlagTable;
 
-export const status = defineCommand({
-  flags: FLAGS,
-  takes: '[<id or prefix>]',
-  help: 'Lists jobs, or shows the object with an id or prefix: a job, an allocation, an evaluation, a deployment, a node, a namespace or a node pool.',
-  run: async (invocation) => {
-    const { args } = invocation;
-    const [id] = args;
-    if (id === undefined) return (await JOB.load()).run(invocation);
-    const { kind, name } = await explained('Error querying: ', () => meantObject(clientOf(invocation), id));
-    return (await kind.load()).run({ ...invocation, args: [name] });
-  },
-});
+export const status = (kinds: readonly ObjectKind[]): Command =>
+  defineCommand({
+    flags: FLAGS,
+    takes: '[<id or prefix>]',
+    help: 'Lists jobs, or shows the object with an id or prefix: a job, an allocation, an evaluation, a deployment, a node, a namespace or a node pool.',
+    run: async (invocation) => {
+      const { args } = invocation;
+      const [id] = args;
+      if (id === undefined) return (await import('../job/job-status.js')).jobStatus.run(invocation);
+      const supported = kinds.flatMap(({ loadStatus, ...kind }) =>
+        loadStatus === undefined ? [] : [{ ...kind, loadStatus }],
+      );
+      const { kind, name } = await explained('Error querying: ', () =>
+        resolveByPrefix(clientOf(invocation), id, supported),
+      );
+      return (await kind.loadStatus()).run({ ...invocation, args: [name] });
+    },
+  });

@@ -1,10 +1,11 @@
 import type { FlagTable } from '@steppe/config';
+import type { Command } from '../shared/command.js';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
-import { explained } from '../shared/acl-input.js';
-import { meantObject } from './meant-object.js';
 import { findJob } from '../job/job-lookup.js';
-import { JOB, SHOWN_KINDS } from '../shared/object-kinds.js';
-import { jobPage, openPage, pageAddress } from '../shared/web-page.js';
+import { explained } from '../shared/error-prefix.js';
+import type { ObjectKind } from '../shared/object-kind.js';
+import { jobPage, openPage, pageAddress } from '../shared/web-ui.js';
+import { resolveByPrefix } from './resolve-by-prefix.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -19,38 +20,39 @@ const FOLDERS: ReadonlyMap<string, string> = new Map([
   ['node', 'clients'],
 ]);
 
-export const ui = defineCommand({
-  flags: FLAGS,
-  takes: '[<id or prefix>]',
-  help: 'Opens the web interface of an agent in the browser, perhaps at a job, an allocation or a node.',
-  run: async ({ flags, args, io }) => {
-    const client = clientOf({ flags, io });
-    const [id] = args;
-    let page = pageAddress({ flags, io });
-    if (id !== undefined) {
-      const kinds = SHOWN_KINDS.filter(({ name }) => FOLDERS.has(name));
-      const { kind, name } = await explained('Error querying: ', () => meantObject(client, id, kinds));
-      // The same id can exist in several namespaces.
-      const shownName = kind === JOB ? jobPage(await findJob(client, name)) : name;
-      page = pageAddress({ flags, io }, FOLDERS.get(kind.name) ?? '', shownName);
-    }
-    const shown = shownAddress(page);
-    if (flags.authenticate === true) {
-      const { OneTimeToken: token } = await explained('Error creating a one-time token: ', () =>
-        client.post('/v1/acl/token/onetime'),
-      );
-      page.searchParams.set('ott', token?.OneTimeSecretID ?? '');
-    }
-    if (flags['show-url'] === true) {
-      io.writeOut(`URL for web UI: ${shownAddress(page)}\n`);
+export const ui = (kinds: readonly ObjectKind[]): Command =>
+  defineCommand({
+    flags: FLAGS,
+    takes: '[<id or prefix>]',
+    help: 'Opens the web interface of an agent in the browser, perhaps at a job, an allocation or a node.',
+    run: async ({ flags, args, io }) => {
+      const client = clientOf({ flags, io });
+      const [id] = args;
+      let page = pageAddress({ flags, io });
+      if (id !== undefined) {
+        const supported = kinds.filter(({ name }) => FOLDERS.has(name));
+        const { kind, name } = await explained('Error querying: ', () => resolveByPrefix(client, id, supported));
+        // The same id can exist in several namespaces.
+        const shownName = kind.name === 'job' ? jobPage(await findJob(client, name)) : name;
+        page = pageAddress({ flags, io }, FOLDERS.get(kind.name) ?? '', shownName);
+      }
+      const shown = shownAddress(page);
+      if (flags.authenticate === true) {
+        const { OneTimeToken: token } = await explained('Error creating a one-time token: ', () =>
+          client.post('/v1/acl/token/onetime'),
+        );
+        page.searchParams.set('ott', token?.OneTimeSecretID ?? '');
+      }
+      if (flags['show-url'] === true) {
+        io.writeOut(`URL for web UI: ${shownAddress(page)}\n`);
+        return 0;
+      }
+      // The token is not printed, because whoever reads it first is logged in.
+      io.writeOut(`Opening URL "${shown}"${flags.authenticate === true ? ' with one-time token' : ''}\n`);
+      await openPage(io, page);
       return 0;
-    }
-    // The token is not printed, because whoever reads it first is logged in.
-    io.writeOut(`Opening URL "${shown}"${flags.authenticate === true ? ' with one-time token' : ''}\n`);
-    await openPage(io, page);
-    return 0;
-  },
-});
+    },
+  });
 
 /** An address without the slash that URLs add to an empty path. */
 const shownAddress = ({ origin, pathname, search }: URL): string =>

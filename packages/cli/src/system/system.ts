@@ -1,5 +1,5 @@
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
-import { explained } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
 
 export const systemGc = defineCommand({
   flags: CLIENT_FLAGS,

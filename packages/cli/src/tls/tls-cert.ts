@@ -7,7 +7,7 @@ import { subjectOf } from './read-certificate.js';
 import { signOwner } from './sign-certificate.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { defineCommand } from '../shared/command.js';
-import { readText } from '../shared/acl-input.js';
+import { readText } from '../shared/read-input.js';
 import { daysFrom, newKey, refuseExisting, writeCertificate, writeKey } from './certificate-files.js';
 import { parseFile } from './tls-info.js';
 

@@ -3,7 +3,7 @@ import { parseCertificate } from './read-certificate.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
-import { readText } from '../shared/acl-input.js';
+import { readText } from '../shared/read-input.js';
 
 /** The certificate in the file that is the only argument. @param what - for errors, such as `CA` */
 export async function readCertificate(what: string, args: readonly string[], io: CliIo): Promise<X509Certificate> {

@@ -2,7 +2,8 @@ import type { VariableSpecification } from '@steppe/domain';
 import { goQuote, parseVariableHcl, VARIABLE_WIRE } from '@steppe/domain';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
-import { explained, readBytes, readText } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
+import { readBytes, readText } from '../shared/read-input.js';
 import { parseJsonFile } from '../shared/json-file.js';
 
 const SPECIFICATION_FORMATS = ['hcl', 'json'] as const;

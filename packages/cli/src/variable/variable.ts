@@ -6,10 +6,10 @@ import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/com
 import { writeValue } from '../format/control-characters.js';
 import { formatColumns } from '../format/columns.js';
 import { renderGoTemplate } from '../format/go-template.js';
-import { explained } from '../shared/acl-input.js';
+import { explained } from '../shared/error-prefix.js';
 import { describedVariable, inputFormat } from './variable-input.js';
 import type { VariableWire } from './variable-output.js';
-import { openIfWanted, PAGE_FLAG } from '../shared/web-page.js';
+import { openIfWanted, PAGE_FLAG } from '../shared/web-ui.js';
 import { outputFormat, timeText, VARIABLE_FORMATS, VARIABLE_OUTPUT_FLAGS, variableText } from './variable-output.js';
 
 const CHECK_INDEX: FlagTable[string] & { readonly kind: 'string' } = {

@@ -1,15 +1,15 @@
 import type { ApiClient } from '@steppe/api';
 import { DYNAMIC_VOLUME_WIRE, goQuote, parseVolumeHcl } from '@steppe/domain';
+import { orNone } from '../format/cells.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import type { Command } from '../shared/command.js';
 import { oneLine } from '../format/control-characters.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
-import { explained } from '../shared/acl-input.js';
 import { allocTable } from '../alloc/alloc-table.js';
 import type { AllocStubWire } from '../alloc/alloc-wire.js';
 import { nodeIdOf } from '../node/node-lookup.js';
-import { orNone } from '../node/node-table.js';
+import { explained } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { readNamed } from '../shared/spec-file.js';
 import type { VolumeStubWire } from './volume-lookup.js';

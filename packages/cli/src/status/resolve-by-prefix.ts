@@ -1,18 +1,18 @@
 import type { ApiClient } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import { oneLine } from '../format/control-characters.js';
-import type { ShownKind } from '../shared/object-kinds.js';
-import { namesOf, SHOWN_KINDS } from '../shared/object-kinds.js';
+import { listNames } from '../shared/list-names.js';
+import type { ObjectKind } from '../shared/object-kind.js';
 
 /** Finds the only object with an id or prefix. An exact match takes precedence over prefix matches. */
-export async function meantObject(
+export async function resolveByPrefix<Kind extends ObjectKind>(
   client: ApiClient,
   id: string,
-  among: readonly ShownKind[] = SHOWN_KINDS,
-): Promise<{ readonly kind: ShownKind; readonly name: string }> {
+  among: readonly Kind[],
+): Promise<{ readonly kind: Kind; readonly name: string }> {
   // Servers refuse a single digit as the prefix of an id.
   const kinds = among.filter(({ isUuid }) => !isUuid || id.replaceAll('-', '').length > 1);
-  const found = await Promise.all(kinds.map(async (kind) => ({ kind, ...(await namesOf(client, kind, id)) })));
+  const found = await Promise.all(kinds.map(async (kind) => ({ kind, ...(await listNames(client, kind, id)) })));
   const exact = found.find(({ names }) => names.includes(id));
   if (exact !== undefined) return { kind: exact.kind, name: id };
   const matches = found.flatMap(({ kind, names }) => names.map((name) => ({ kind, name })));

@@ -1,8 +1,8 @@
 import type { ApiClient } from '@steppe/api';
 import type { FlagTable, FlagValues } from '@steppe/config';
+import type { JobWrittenWire } from '../job/job-wire.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { EvalMonitor } from '../eval/eval-monitor.js';
-import type { JobWrittenWire } from './job-wire.js';
 
 /** Flags of commands that create an evaluation. */
 export const MONITOR_FLAGS = {
@@ -37,9 +37,4 @@ export async function tellOfEvaluation(
     namespace,
     withDeployment: isDeploying,
   }).follow(EvalID);
-}
-
-/** Prints the warnings of the servers about a job. */
-export function warn({ Warnings }: Pick<JobWrittenWire, 'Warnings'>, io: CliIo): void {
-  if (Warnings !== '') io.writeOut(`Job Warnings:\n${Warnings}\n\n`);
 }

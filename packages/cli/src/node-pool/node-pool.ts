@@ -1,15 +1,16 @@
 import { goQuote, NODE_POOL_WIRE, parseNodePoolHcl } from '@steppe/domain';
+import { orNone } from '../format/cells.js';
+import { nodeTable } from '../node/node-table.js';
+import type { NodeStubWire } from '../node/node-wire.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
-import { explained } from '../shared/acl-input.js';
 import { jobTable } from '../job/job-table.js';
 import type { JobStubWire } from '../job/job-wire.js';
 import type { NodePoolWire } from '../namespace/namespace-wire.js';
-import { nodeTable, orNone } from './node-table.js';
-import type { NodeStubWire } from './node-wire.js';
+import { explained } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
-import { nextPage, PAGE_FLAGS, pageOf } from '../shared/pages.js';
+import { nextPage, PAGE_FLAGS, pageOf } from '../shared/pagination.js';
 import { readNamed } from '../shared/spec-file.js';
 
 const path = (name: string): string => `/v1/node/pool/${encodeURIComponent(name)}`;

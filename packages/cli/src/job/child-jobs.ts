@@ -1,10 +1,10 @@
 import type { ApiClient } from '@steppe/api';
 import type { JobDocument } from '@steppe/domain';
 import { encodeLaunch, nextLaunch, PERIODIC_WIRE } from '@steppe/domain';
+import { orNone } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { formatUpcoming } from '../format/time.js';
-import { orNone } from '../node/node-table.js';
 import type { JobStubWire, JobSummaryWire, JobWire } from './job-wire.js';
 
 /** Whether a job runs only when it is dispatched. */

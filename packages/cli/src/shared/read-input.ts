@@ -1,4 +1,4 @@
-import { decodeText, errorMessage } from '@steppe/domain';
+import { decodeText } from '@steppe/domain';
 import { readFileSync } from 'node:fs';
 import type { CliIo } from './cli-io.js';
 import { fileProblem } from './named-file.js';
@@ -30,13 +30,4 @@ function reading<T>(path: string, read: () => T): T {
 /** A secret from a file or standard input, without surrounding white space and line breaks. */
 export async function readSecret(path: string, io: CliIo): Promise<string> {
   return (await readText(path, io)).trim();
-}
-
-/** Runs `ask`, and puts `prefix` in front of its error message. */
-export async function explained<T>(prefix: string, ask: () => Promise<T>): Promise<T> {
-  try {
-    return await ask();
-  } catch (error) {
-    throw new Error(`${prefix}${errorMessage(error)}`, { cause: error });
-  }
 }

@@ -1,0 +1,67 @@
+import { flagHelp } from '@steppe/command-line';
+import { errorMessage, isSteppeError, parseGoFlags, shorten } from '@steppe/values';
+import { withExactValues } from '../format/control-characters.js';
+import type { CliIo } from '../shared/cli-io.js';
+import type { CommandEntry } from '../shared/command-group.js';
+import type { Command } from '../shared/command.js';
+import { UsageError } from '../shared/command.js';
+
+/** Runs a command with the words after its name. @returns the exit code */
+export async function invoke(entry: CommandEntry, words: readonly string[], io: CliIo): Promise<number> {
+  const command = await entry.load();
+  const own = command.runsAnother === true ? words.slice(0, 1) : words;
+  if (own.some((word) => /^--?(h|help)$/.test(word))) {
+    io.writeOut(helpText(entry, command));
+    return 0;
+  }
+  try {
+    const { values, args } = parseGoFlags(words, command.flags);
+    // Nothing after `--` is a flag.
+    if (command.runsAnother !== true && words.at(-args.length - 1) !== '--') refuseLateFlag(args, command);
+    refuseStray(args, command);
+    const isTemplate = command.flags['t']?.kind === 'string' && values['t'] !== undefined;
+    return await command.run({ flags: values, args, io: isTemplate ? withExactValues(io) : io });
+  } catch (error) {
+    io.writeError(`${errorMessage(error)}\n`);
+    if (error instanceof UsageError || isSteppeError(error, 'FLAG_INVALID')) {
+      io.writeError(`For additional help try 'steppe ${entry.name} -help'\n`);
+    }
+    return command.failure ?? 1;
+  }
+}
+
+/**
+ * Refuses flags after the arguments, which would otherwise be treated as further arguments.
+ * @throws UsageError
+ */
+function refuseLateFlag(args: readonly string[], { flags, takes }: Command): void {
+  const takesMany = takes.includes('...');
+  for (const arg of args.slice(1)) {
+    const name = /^--?([a-z][^=]*)/i.exec(arg)?.[1];
+    if (name === undefined) continue;
+    if (Object.hasOwn(flags, name)) {
+      throw new UsageError(`Flags go before the arguments: ${arg} must come before ${args[0]}`);
+    }
+    if (takesMany) {
+      throw new UsageError(`Unknown flag ${arg}; arguments that begin with a dash go after --`);
+    }
+  }
+}
+
+/** @throws UsageError naming the first argument that the command has no use for */
+function refuseStray(args: readonly string[], { takes }: Command): void {
+  const most = takes.includes('...') ? Infinity : takes.split('<').length - 1;
+  if (args.length <= most) return;
+  const stray = shorten(args[most] ?? '');
+  throw new UsageError(
+    most === 0
+      ? `This command takes no arguments: ${stray}`
+      : `Unexpected argument: ${stray}. This command takes ${takes}`,
+  );
+}
+
+function helpText({ name, alias }: CommandEntry, { flags, takes, help }: Command): string {
+  const usage = ['Usage: steppe', name, '[options]', takes].filter((word) => word !== '').join(' ');
+  const aliasLine = alias === undefined ? '' : `Alias: steppe ${alias}\n`;
+  return `${usage}\n${aliasLine}\n  ${help}\n\n${flagHelp(flags)}`;
+}

@@ -1,0 +1,50 @@
+import type { CommandGroup } from '../shared/command-group.js';
+import { objectKind } from '../shared/object-kind.js';
+
+export const NODE_GROUP: CommandGroup = {
+  synopses: { node: 'work with client nodes', 'node meta': 'show the metadata of nodes' },
+  commands: [
+    {
+      name: 'node accept-region',
+      synopsis: 'make nodes follow servers that have lost their state',
+      load: async () => (await import('./node-accept-region.js')).nodeAcceptRegion,
+    },
+    {
+      name: 'node config',
+      legacyAlias: 'client-config',
+      synopsis: 'show or change the servers of a client agent',
+      load: async () => (await import('./node-config.js')).nodeConfig,
+    },
+    {
+      name: 'node drain',
+      legacyAlias: 'node-drain',
+      synopsis: 'move work off a node',
+      load: async () => (await import('./node-drain.js')).nodeDrain,
+    },
+    {
+      name: 'node eligibility',
+      synopsis: 'allow or refuse new work on a node',
+      load: async () => (await import('./node-eligibility.js')).nodeEligibility,
+    },
+    {
+      name: 'node meta read',
+      synopsis: 'show the metadata of a node',
+      load: async () => (await import('./node-meta.js')).nodeMetaRead,
+    },
+    {
+      name: 'node status',
+      legacyAlias: 'node-status',
+      synopsis: 'list client nodes, or show one',
+      load: async () => (await import('./node-status.js')).nodeStatus,
+    },
+  ],
+  kinds: [
+    objectKind({
+      name: 'node',
+      isUuid: true,
+      list: (client, query, options) => client.page('/v1/nodes', query, options),
+      names: (nodes) => nodes.map(({ ID }) => ID),
+      loadStatus: async () => (await import('./node-status.js')).nodeStatus,
+    }),
+  ],
+};

@@ -1,0 +1,52 @@
+import type { CommandGroup } from '../shared/command-group.js';
+
+export const PROFILE_GROUP: CommandGroup = {
+  synopses: { profile: 'save and compare profiles of agents' },
+  commands: [
+    {
+      name: 'profile allocs',
+      synopsis: 'save an allocation profile of an agent to a file',
+      load: async () => (await import('./profile-capture.js')).lookupProfile('allocs'),
+    },
+    {
+      name: 'profile block',
+      synopsis: 'save a profile of event loop stalls of an agent to a file',
+      load: async () => (await import('./profile-capture.js')).lookupProfile('block'),
+    },
+    {
+      name: 'profile cpu',
+      synopsis: 'save a CPU profile of an agent to a file',
+      load: async () => (await import('./profile-capture.js')).profileCpu,
+    },
+    {
+      name: 'profile diff',
+      synopsis: 'compare two saved profiles',
+      load: async () => (await import('./profile-diff.js')).profileDiff,
+    },
+    {
+      name: 'profile goroutine',
+      synopsis: 'save a profile of the threads and tasks of an agent to a file',
+      load: async () => (await import('./profile-capture.js')).lookupProfile('goroutine'),
+    },
+    {
+      name: 'profile heap',
+      synopsis: 'save a heap profile of an agent to a file',
+      load: async () => (await import('./profile-capture.js')).lookupProfile('heap'),
+    },
+    {
+      name: 'profile mutex',
+      synopsis: 'save the lock profile, which is always empty, of an agent to a file',
+      load: async () => (await import('./profile-capture.js')).lookupProfile('mutex'),
+    },
+    {
+      name: 'profile threadcreate',
+      synopsis: 'save a thread profile of an agent to a file',
+      load: async () => (await import('./profile-capture.js')).lookupProfile('threadcreate'),
+    },
+    {
+      name: 'profile trace',
+      synopsis: 'save a trace of an agent to a file',
+      load: async () => (await import('./profile-capture.js')).profileTrace,
+    },
+  ],
+};

@@ -1,0 +1,18 @@
+import type { CommandGroup } from '../shared/command-group.js';
+import type { ObjectKind } from '../shared/object-kind.js';
+
+/** Commands that accept the ID of an object of any of the given kinds. */
+export const statusGroup = (kinds: readonly ObjectKind[]): CommandGroup => ({
+  commands: [
+    {
+      name: 'status',
+      synopsis: 'list jobs, or show the object with an ID',
+      load: async () => (await import('./status.js')).status(kinds),
+    },
+    {
+      name: 'ui',
+      synopsis: 'open the web interface in the browser',
+      load: async () => (await import('./ui.js')).ui(kinds),
+    },
+  ],
+});

@@ -1,0 +1,31 @@
+import type { CommandGroup } from '../shared/command-group.js';
+
+export const TLS_GROUP: CommandGroup = {
+  synopses: {
+    tls: 'create certificates for the agents of a cluster',
+    'tls ca': 'create and show certificate authorities',
+    'tls cert': 'create and show certificates',
+  },
+  commands: [
+    {
+      name: 'tls ca create',
+      synopsis: 'create a certificate authority',
+      load: async () => (await import('./tls-ca.js')).tlsCaCreate,
+    },
+    {
+      name: 'tls ca info',
+      synopsis: 'show the certificate of an authority',
+      load: async () => (await import('./tls-ca.js')).tlsCaInfo,
+    },
+    {
+      name: 'tls cert create',
+      synopsis: 'create a certificate for an agent or the command line',
+      load: async () => (await import('./tls-cert.js')).tlsCertCreate,
+    },
+    {
+      name: 'tls cert info',
+      synopsis: 'show a certificate',
+      load: async () => (await import('./tls-info.js')).tlsCertInfo,
+    },
+  ],
+};
