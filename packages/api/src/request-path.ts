@@ -21,7 +21,10 @@ export function requestPath(template: string, parameters: RequestParameters): st
     if (value === undefined || value === '') throw new Error(`${template} needs a value for ${name}`);
     // URLs cannot contain such parts, not even encoded: the request would go to another path.
     if (value === '.' || value === '..') throw new Error(`${name} cannot be '${value}' in ${template}`);
-    return encodeURIComponent(String(value));
+    const segments = String(value).split('/');
+    // Some reverse proxies reject `%2F`, so a parameter that is a path itself keeps its slashes, unless URLs would normalize it.
+    const keepsSlashes = name === 'path' && !segments.some((segment) => /^\.{0,2}$/.test(segment));
+    return segments.map(encodeURIComponent).join(keepsSlashes ? '/' : '%2F');
   });
   const query = new URLSearchParams();
   for (const [name, value] of Object.entries(parameters)) {

@@ -2,7 +2,6 @@ import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { explained } from '../shared/error-prefix.js';
 import { tokenDetails } from './acl-format.js';
 import { readSecret } from '../shared/read-input.js';
-import type { AclTokenWire } from './acl-wire.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 export const aclBootstrap = defineCommand({
@@ -12,9 +11,9 @@ export const aclBootstrap = defineCommand({
   run: async ({ flags, args, io }) => {
     const [path] = args;
     const BootstrapSecret = path === undefined ? '' : await readSecret(path, io);
-    const token = (await explained('Error bootstrapping: ', () =>
+    const token = await explained('Error bootstrapping: ', () =>
       clientOf({ flags, io }).put('/v1/acl/bootstrap', {}, { BootstrapSecret }),
-    )) as AclTokenWire;
+    );
     io.writeOut(formatted(flags, token) ?? tokenDetails(token));
     return 0;
   },

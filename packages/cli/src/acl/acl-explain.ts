@@ -1,5 +1,6 @@
 import type { Explanation, RuleReference } from '@steppe/acl';
 import { CheckBatch, explain, parseCheck } from '@steppe/acl';
+import type { ACLExplanation, ACLRuleReference } from '@steppe/api';
 import type { FlagTable, FlagValues } from '@steppe/config';
 import { decodeTextStream, encodeJson } from '@steppe/domain';
 import { createInterface } from 'node:readline';
@@ -21,31 +22,7 @@ const FLAGS = {
 } as const satisfies FlagTable;
 type Flags = FlagValues<typeof FLAGS>;
 
-interface ReferenceWire {
-  readonly Policy: string;
-  readonly Line: number;
-  readonly Column: number;
-  readonly Block: string;
-}
-
-interface CheckWire {
-  readonly Check: string;
-  readonly Arguments: Readonly<Record<string, unknown>>;
-  readonly Allowed: boolean;
-  readonly Reason: string;
-  readonly DecidedBy: readonly ReferenceWire[];
-  readonly Missing: string | null;
-  readonly Grant: string | null;
-  readonly Hides: readonly ReferenceWire[];
-  readonly Obstacles: readonly ReferenceWire[];
-}
-
-interface ExplanationWire {
-  readonly Allowed: boolean;
-  /** Checks that depend on the object of the request, in words. */
-  readonly AlsoChecks: string | null;
-  readonly Checks: readonly CheckWire[];
-}
+type ExplainedCheck = ACLExplanation['Checks'][number];
 
 /** A command that Nomad does not have: explains why an operation is allowed or denied. */
 export const aclExplain = defineCommand({
@@ -89,7 +66,7 @@ async function answerBatch(io: CliIo): Promise<void> {
   }
 }
 
-async function askAgent(flags: Flags, args: readonly string[], io: CliIo): Promise<ExplanationWire> {
+async function askAgent(flags: Flags, args: readonly string[], io: CliIo): Promise<ACLExplanation> {
   const [check, ...values] = args;
   const policies = await Promise.all((flags.policy ?? []).map((path) => readText(path, io)));
   const body = {
@@ -100,24 +77,22 @@ async function askAgent(flags: Flags, args: readonly string[], io: CliIo): Promi
       ? { Method: flags.method ?? 'GET', Path: flags.path ?? '' }
       : { Check: check, Args: values }),
   };
-  return (await explained('Error explaining: ', () =>
-    clientOf({ flags, io }).put('/v1/acl/explain', {}, body),
-  )) as ExplanationWire;
+  return await explained('Error explaining: ', () => clientOf({ flags, io }).put('/v1/acl/explain', {}, body));
 }
 
 async function explainFiles(
   paths: readonly string[],
   [name, ...args]: readonly [string, ...string[]],
   io: CliIo,
-): Promise<ExplanationWire> {
+): Promise<ACLExplanation> {
   const policies = await Promise.all(paths.map(async (path) => ({ name: path, rules: await readText(path, io) })));
   const { check, ...values } = parseCheck(name, args);
   const answer = explain(policies, parseCheck(name, args));
   return { Allowed: answer.allowed, AlsoChecks: null, Checks: [encode(check, values, answer)] };
 }
 
-function encode(check: string, args: Readonly<Record<string, unknown>>, answer: Explanation): CheckWire {
-  const reference = ({ policy, line, column, block }: RuleReference): ReferenceWire => ({
+function encode(check: string, args: Readonly<Record<string, unknown>>, answer: Explanation): ExplainedCheck {
+  const reference = ({ policy, line, column, block }: RuleReference): ACLRuleReference => ({
     Policy: policy,
     Line: line,
     Column: column,
@@ -136,15 +111,15 @@ function encode(check: string, args: Readonly<Record<string, unknown>>, answer: 
   };
 }
 
-function sentences({ Allowed, AlsoChecks, Checks }: ExplanationWire): string {
+function sentences({ Allowed, AlsoChecks, Checks }: ACLExplanation): string {
   const depends = Allowed && typeof AlsoChecks === 'string';
   if (Checks.length === 0 && !depends) return 'allowed: no permission required\n';
   const result = depends ? `allowed, if this is: ${AlsoChecks}` : Allowed ? 'allowed' : 'denied';
   return [result, ...Checks.flatMap(checkLines), ''].join('\n');
 }
 
-function checkLines(check: CheckWire): readonly string[] {
-  const place = ({ Policy, Line, Column, Block }: ReferenceWire): string => `${Policy}:${Line}:${Column} ${Block}`;
+function checkLines(check: ExplainedCheck): readonly string[] {
+  const place = ({ Policy, Line, Column, Block }: ACLRuleReference): string => `${Policy}:${Line}:${Column} ${Block}`;
   const args = Object.values(check.Arguments).filter((value) => value !== undefined);
   return [
     '',

@@ -1,12 +1,12 @@
+import type { ACLPolicy, ACLPolicyListStub, ACLRole, ACLToken, ACLTokenListStub } from '@steppe/api';
 import { orNone } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { formatPrecise } from '../format/time.js';
-import type { AclPolicyWire, AclRoleWire, AclTokenWire } from './acl-wire.js';
 
 const MANAGEMENT = 'management';
 /** The fields of a token. */
-export function tokenDetails(token: AclTokenWire): string {
+export function tokenDetails(token: ACLToken): string {
   const isManagement = token.Type === MANAGEMENT;
   const fields = formatKeyValues([
     ['Accessor ID', token.AccessorID],
@@ -28,7 +28,7 @@ export function tokenDetails(token: AclTokenWire): string {
 }
 
 /** @param nowMs - current time, Unix milliseconds; determines which tokens have expired */
-export function tokenTable(tokens: readonly AclTokenWire[], nowMs: number): string {
+export function tokenTable(tokens: readonly ACLTokenListStub[], nowMs: number): string {
   if (tokens.length === 0) return 'No tokens found\n';
   return `${formatColumns([
     ['Name', 'Type', 'Global', 'Accessor ID', 'Expired'],
@@ -42,7 +42,7 @@ export function tokenTable(tokens: readonly AclTokenWire[], nowMs: number): stri
   ])}\n`;
 }
 
-export function policyTable(policies: readonly AclPolicyWire[]): string {
+export function policyTable(policies: readonly ACLPolicyListStub[]): string {
   return `${formatColumns([
     ['Name', 'Description'],
     ...policies.map(({ Name, Description }) => [Name, orNone(Description)]),
@@ -50,7 +50,7 @@ export function policyTable(policies: readonly AclPolicyWire[]): string {
 }
 
 /** A policy, with its rules last. */
-export function policyDetails(policy: AclPolicyWire): string {
+export function policyDetails(policy: ACLPolicy): string {
   const { JobACL: job } = policy;
   const attached =
     job === null
@@ -71,7 +71,7 @@ export function policyDetails(policy: AclPolicyWire): string {
   return `${summary}\n${association}\nRules\n\n${policy.Rules ?? ''}\n`;
 }
 
-export function roleTable(roles: readonly AclRoleWire[]): string {
+export function roleTable(roles: readonly ACLRole[]): string {
   if (roles.length === 0) return 'No ACL roles found\n';
   return `${formatColumns([
     ['ID', 'Name', 'Description', 'Policies'],
@@ -79,7 +79,7 @@ export function roleTable(roles: readonly AclRoleWire[]): string {
   ])}\n`;
 }
 
-export function roleDetails(role: AclRoleWire): string {
+export function roleDetails(role: ACLRole): string {
   return `${formatKeyValues([
     ['ID', role.ID],
     ['Name', role.Name],
@@ -90,4 +90,4 @@ export function roleDetails(role: AclRoleWire): string {
   ])}\n`;
 }
 
-const policyNames = ({ Policies }: AclRoleWire): string => orNone((Policies ?? []).map(({ Name }) => Name).join(','));
+const policyNames = ({ Policies }: ACLRole): string => orNone((Policies ?? []).map(({ Name }) => Name).join(','));

@@ -1,19 +1,11 @@
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { explained } from '../shared/error-prefix.js';
+import { requireArgument } from '../shared/require-argument.js';
 import { policyDetails, policyTable } from './acl-format.js';
 import { readText } from '../shared/read-input.js';
-import type { AclPolicyWire, AclTokenWire } from './acl-wire.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const OF_MANAGEMENT = 'This is a management token. No individual policies are assigned.\n';
-const policyPath = (name: string): string => `/v1/acl/policy/${encodeURIComponent(name)}`;
-
-/** The policy name, which is the only argument. */
-function demandName(args: readonly string[]): string {
-  const [name] = args;
-  if (name === undefined) throw new UsageError('This command takes one argument: <policy name>');
-  return name;
-}
 
 export const aclPolicyApply = defineCommand({
   flags: {
@@ -26,8 +18,8 @@ export const aclPolicyApply = defineCommand({
   takes: '<policy name> <file, or ->',
   help: 'Creates a policy, or replaces the existing one.',
   run: async ({ flags, args, io }) => {
-    const [name, path] = args;
-    if (name === undefined || path === undefined) {
+    const [name = '', path] = args;
+    if (name === '' || path === undefined) {
       throw new UsageError('This command takes two arguments: <policy name> <path>');
     }
     const { namespace = '', job = '', group = '', task = '' } = flags;
@@ -40,7 +32,9 @@ export const aclPolicyApply = defineCommand({
       Rules: await readText(path, io),
       ...(namespace === '' ? {} : { JobACL: { Namespace: namespace, JobID: job, Group: group, Task: task } }),
     };
-    await explained('Error writing ACL policy: ', () => clientOf({ flags, io }).put(policyPath(name), {}, body));
+    await explained('Error writing ACL policy: ', () =>
+      clientOf({ flags, io }).put('/v1/acl/policy/{name}', { name }, body),
+    );
     io.writeOut(`Successfully wrote "${name}" ACL policy!\n`);
     return 0;
   },
@@ -51,9 +45,9 @@ export const aclPolicyList = defineCommand({
   takes: '',
   help: 'Lists the policies that your token may read.',
   run: async ({ flags, io }) => {
-    const policies = (await explained('Error listing ACL policies: ', () =>
+    const policies = await explained('Error listing ACL policies: ', () =>
       clientOf({ flags, io }).get('/v1/acl/policies'),
-    )) as readonly AclPolicyWire[];
+    );
     const table = policies.length === 0 ? 'No policies found\n' : policyTable(policies);
     io.writeOut(formatted(flags, policies) ?? table);
     return 0;
@@ -65,10 +59,10 @@ export const aclPolicyInfo = defineCommand({
   takes: '<policy name>',
   help: 'Shows a policy with its rules.',
   run: async ({ flags, args, io }) => {
-    const name = demandName(args);
-    const policy = (await explained('Error fetching info on ACL policy: ', () =>
-      clientOf({ flags, io }).get(policyPath(name)),
-    )) as AclPolicyWire;
+    const name = requireArgument(args, '<policy name>');
+    const policy = await explained('Error fetching info on ACL policy: ', () =>
+      clientOf({ flags, io }).get('/v1/acl/policy/{name}', { name }),
+    );
     io.writeOut(formatted(flags, policy) ?? policyDetails(policy));
     return 0;
   },
@@ -79,8 +73,10 @@ export const aclPolicyDelete = defineCommand({
   takes: '<policy name>',
   help: 'Deletes a policy. Tokens and roles that refer to it lose its permissions.',
   run: async ({ flags, args, io }) => {
-    const name = demandName(args);
-    await explained('Error deleting ACL policy: ', () => clientOf({ flags, io }).delete(policyPath(name)));
+    const name = requireArgument(args, '<policy name>');
+    await explained('Error deleting ACL policy: ', () =>
+      clientOf({ flags, io }).delete('/v1/acl/policy/{name}', { name }),
+    );
     io.writeOut(`Successfully deleted ${name} policy!\n`);
     return 0;
   },
@@ -92,15 +88,12 @@ export const aclPolicySelf = defineCommand({
   help: 'Lists the policies of your token.',
   run: async ({ flags, io }) => {
     const client = clientOf({ flags, io });
-    const token = (await explained('Error fetching self token: ', () =>
-      client.get('/v1/acl/token/self'),
-    )) as AclTokenWire;
+    const token = await explained('Error fetching self token: ', () => client.get('/v1/acl/token/self'));
     if (token.Type === 'management') {
       io.writeOut(OF_MANAGEMENT);
       return 0;
     }
-    const policies = ((await explained('Error fetching WI policies: ', () => client.get('/v1/acl/policy/self'))) ??
-      []) as readonly AclPolicyWire[];
+    const policies = (await explained('Error fetching WI policies: ', () => client.get('/v1/acl/policy/self'))) ?? [];
     io.writeOut(formatted(flags, policies) ?? (policies.length === 0 ? 'No policies found.\n' : policyTable(policies)));
     return 0;
   },

@@ -1,8 +1,8 @@
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { explained } from '../shared/error-prefix.js';
+import { requireArgument } from '../shared/require-argument.js';
 import { roleDetails, roleTable } from './acl-format.js';
-import type { AclRoleWire } from './acl-wire.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const ROLE_FLAGS = {
@@ -13,14 +13,7 @@ const ROLE_FLAGS = {
   policy: { kind: 'strings', value: 'policy name', usage: 'name of a policy; may be repeated' },
 } as const satisfies FlagTable;
 
-const rolePath = (id: string): string => `/v1/acl/role/${encodeURIComponent(id)}`;
 const links = (names: readonly string[]) => names.map((Name) => ({ Name }));
-
-function demandId(args: readonly string[]): string {
-  const [id] = args;
-  if (id === undefined) throw new UsageError('This command takes one argument: <role id>');
-  return id;
-}
 
 export const aclRoleCreate = defineCommand({
   flags: ROLE_FLAGS,
@@ -30,13 +23,13 @@ export const aclRoleCreate = defineCommand({
     const { name = '', description = '', policy = [] } = flags;
     if (name === '') throw new UsageError('ACL role name must be specified using the -name flag');
     if (policy.length === 0) throw new UsageError('At least one policy name must be specified using the -policy flag');
-    const role = (await explained('Error creating ACL role: ', () =>
+    const role = await explained('Error creating ACL role: ', () =>
       clientOf({ flags, io }).put(
         '/v1/acl/role',
         {},
         { Name: name, Description: description, Policies: links(policy) },
       ),
-    )) as AclRoleWire;
+    );
     io.writeOut(formatted(flags, role) ?? roleDetails(role));
     return 0;
   },
@@ -50,9 +43,9 @@ export const aclRoleUpdate = defineCommand({
   takes: '<role id>',
   help: 'Updates a role. Adds policies to the existing ones unless -no-merge is given.',
   run: async ({ flags, args, io }) => {
-    const id = demandId(args);
+    const id = requireArgument(args, '<role id>');
     const client = clientOf({ flags, io });
-    const known = (await explained('Error reading ACL role: ', () => client.get(rolePath(id)))) as AclRoleWire;
+    const known = await explained('Error reading ACL role: ', () => client.get('/v1/acl/role/{id}', { id }));
     const { name, description, policy = [], 'no-merge': isReplacing = false } = flags;
     if (isReplacing && name === undefined) {
       throw new UsageError('ACL role name must be specified using the -name flag when using the -no-merge flag');
@@ -69,9 +62,7 @@ export const aclRoleUpdate = defineCommand({
       Description: description ?? (isReplacing ? '' : known.Description),
       Policies: links([...new Set([...kept, ...policy])]),
     };
-    const role = (await explained('Error updating ACL role: ', () =>
-      client.put(rolePath(id), {}, body),
-    )) as AclRoleWire;
+    const role = await explained('Error updating ACL role: ', () => client.put('/v1/acl/role/{id}', { id }, body));
     io.writeOut(formatted(flags, role) ?? roleDetails(role));
     return 0;
   },
@@ -82,9 +73,13 @@ export const aclRoleInfo = defineCommand({
   takes: '<role id or name>',
   help: 'Shows a role.',
   run: async ({ flags, args, io }) => {
-    const id = demandId(args);
-    const path = flags['by-name'] === true ? `/v1/acl/role/name/${encodeURIComponent(id)}` : rolePath(id);
-    const role = (await explained('Error reading ACL role: ', () => clientOf({ flags, io }).get(path))) as AclRoleWire;
+    const id = requireArgument(args, '<role id>');
+    const role = await explained('Error reading ACL role: ', () => {
+      const client = clientOf({ flags, io });
+      return flags['by-name'] === true
+        ? client.get('/v1/acl/role/name/{name}', { name: id })
+        : client.get('/v1/acl/role/{id}', { id });
+    });
     io.writeOut(formatted(flags, role) ?? roleDetails(role));
     return 0;
   },
@@ -95,9 +90,7 @@ export const aclRoleList = defineCommand({
   takes: '',
   help: 'Lists the roles that your token may read.',
   run: async ({ flags, io }) => {
-    const roles = (await explained('Error listing ACL roles: ', () =>
-      clientOf({ flags, io }).get('/v1/acl/roles'),
-    )) as readonly AclRoleWire[];
+    const roles = await explained('Error listing ACL roles: ', () => clientOf({ flags, io }).get('/v1/acl/roles'));
     io.writeOut(formatted(flags, roles) ?? roleTable(roles));
     return 0;
   },
@@ -108,8 +101,8 @@ export const aclRoleDelete = defineCommand({
   takes: '<role id>',
   help: 'Deletes a role. Tokens that refer to it lose its permissions.',
   run: async ({ flags, args, io }) => {
-    const id = demandId(args);
-    await explained('Error deleting ACL role: ', () => clientOf({ flags, io }).delete(rolePath(id)));
+    const id = requireArgument(args, '<role id>');
+    await explained('Error deleting ACL role: ', () => clientOf({ flags, io }).delete('/v1/acl/role/{id}', { id }));
     io.writeOut(`ACL role ${id} successfully deleted\n`);
     return 0;
   },

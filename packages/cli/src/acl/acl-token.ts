@@ -1,11 +1,11 @@
-import type { ApiClient } from '@steppe/api';
+import type { ACLTokenRequest, ApiClient } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
 import { isUuid } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { explained } from '../shared/error-prefix.js';
+import { requireArgument } from '../shared/require-argument.js';
 import { tokenDetails, tokenTable } from './acl-format.js';
 import { readSecret } from '../shared/read-input.js';
-import type { AclTokenWire } from './acl-wire.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const RIGHTS_FLAGS = {
@@ -16,7 +16,7 @@ const RIGHTS_FLAGS = {
   'role-name': { kind: 'strings', usage: 'name of a role; may be repeated' },
 } as const satisfies FlagTable;
 
-const tokenPath = (accessor: string): string => `/v1/acl/token/${encodeURIComponent(accessor)}`;
+type TokenType = ACLTokenRequest['Type'];
 
 interface RoleFlags {
   readonly 'role-id'?: readonly string[] | undefined;
@@ -28,11 +28,8 @@ const rolesOf = ({ 'role-id': ids = [], 'role-name': names = [] }: RoleFlags) =>
   ...names.map((Name) => ({ Name })),
 ];
 
-function demandAccessor(args: readonly string[]): string {
-  const [accessor] = args;
-  if (accessor === undefined) throw new UsageError('This command takes one argument: <accessor id>');
-  return accessor;
-}
+/** Passes any type on, so that the agent reports an invalid one. */
+const tokenType = (flag: string): TokenType => flag as TokenType;
 
 export const aclTokenCreate = defineCommand({
   flags: {
@@ -53,8 +50,7 @@ export const aclTokenCreate = defineCommand({
     }
     const body = {
       Name: flags.name ?? '',
-      // The agent refuses other types.
-      Type: (flags.type ?? 'client') as 'client' | 'management',
+      Type: tokenType(flags.type ?? 'client'),
       Policies: policies,
       Roles: rolesOf(flags),
       Global: flags.global === true,
@@ -62,30 +58,34 @@ export const aclTokenCreate = defineCommand({
     };
     const client = clientOf({ flags, io });
     for (const name of policies) await warnUnlessKnown(client, name, (text) => io.writeError(text));
-    const token = (
+    const token =
       accessor === undefined
         ? await explained('Error creating token: ', () => client.put('/v1/acl/token', {}, body))
         : await upload(client, {
             ...body,
             AccessorID: accessor,
             SecretID: path === undefined ? '' : await readSecret(path, io),
-          })
-    ) as AclTokenWire;
+          });
     io.writeOut(formatted(flags, token) ?? tokenDetails(token));
     return 0;
   },
 });
 
-async function upload(client: ApiClient, body: { readonly AccessorID: string; readonly SecretID: string }) {
+async function upload(
+  client: ApiClient,
+  body: ACLTokenRequest & { readonly AccessorID: string; readonly SecretID: string },
+) {
   if (!isUuid(body.AccessorID)) throw new UsageError(`-accessor must be a UUID, got ${body.AccessorID}`);
   if (!isUuid(body.SecretID)) throw new UsageError('The secret must be a UUID, from a file or from standard input (-)');
-  return explained('Error uploading token: ', () => client.put(tokenPath(body.AccessorID), {}, body));
+  return explained('Error uploading token: ', () =>
+    client.put('/v1/acl/token/{accessor}', { accessor: body.AccessorID }, body),
+  );
 }
 
 /** Warns about an unknown policy. It may be created later, but is often a typing error. */
 async function warnUnlessKnown(client: ApiClient, name: string, warn: (text: string) => void): Promise<void> {
   try {
-    await client.get(`/v1/acl/policy/${encodeURIComponent(name)}`);
+    await client.get('/v1/acl/policy/{name}', { name });
   } catch {
     warn(`Warning: policy ${JSON.stringify(name)} cannot be read; it grants nothing until it exists\n`);
   }
@@ -96,20 +96,20 @@ export const aclTokenUpdate = defineCommand({
   takes: '<accessor id>',
   help: 'Updates a token. Given policies and roles replace all existing ones.',
   run: async ({ flags, args, io }) => {
-    const accessor = demandAccessor(args);
+    const accessor = requireArgument(args, '<accessor id>');
     const client = clientOf({ flags, io });
-    const known = (await explained('Error fetching token: ', () => client.get(tokenPath(accessor)))) as AclTokenWire;
+    const known = await explained('Error fetching token: ', () => client.get('/v1/acl/token/{accessor}', { accessor }));
     const roles = rolesOf(flags);
     const body = {
       ...known,
       ...(flags.name === undefined ? {} : { Name: flags.name }),
-      ...(flags.type === undefined ? {} : { Type: flags.type }),
+      ...(flags.type === undefined ? {} : { Type: tokenType(flags.type) }),
       ...(flags.policy === undefined ? {} : { Policies: flags.policy }),
       ...(roles.length === 0 ? {} : { Roles: roles }),
     };
-    const token = (await explained('Error updating token: ', () =>
-      client.put(tokenPath(accessor), {}, body),
-    )) as AclTokenWire;
+    const token = await explained('Error updating token: ', () =>
+      client.put('/v1/acl/token/{accessor}', { accessor }, body),
+    );
     io.writeOut(formatted(flags, token) ?? tokenDetails(token));
     return 0;
   },
@@ -120,10 +120,10 @@ export const aclTokenInfo = defineCommand({
   takes: '<accessor id>',
   help: 'Shows a token, including its secret.',
   run: async ({ flags, args, io }) => {
-    const accessor = demandAccessor(args);
-    const token = (await explained('Error fetching token: ', () =>
-      clientOf({ flags, io }).get(tokenPath(accessor)),
-    )) as AclTokenWire;
+    const accessor = requireArgument(args, '<accessor id>');
+    const token = await explained('Error fetching token: ', () =>
+      clientOf({ flags, io }).get('/v1/acl/token/{accessor}', { accessor }),
+    );
     io.writeOut(formatted(flags, token) ?? tokenDetails(token));
     return 0;
   },
@@ -134,8 +134,10 @@ export const aclTokenDelete = defineCommand({
   takes: '<accessor id>',
   help: 'Deletes a token. Requests that use it are refused from then on.',
   run: async ({ flags, args, io }) => {
-    const accessor = demandAccessor(args);
-    await explained('Error deleting token: ', () => clientOf({ flags, io }).delete(tokenPath(accessor)));
+    const accessor = requireArgument(args, '<accessor id>');
+    await explained('Error deleting token: ', () =>
+      clientOf({ flags, io }).delete('/v1/acl/token/{accessor}', { accessor }),
+    );
     io.writeOut(`Token ${accessor} successfully deleted\n`);
     return 0;
   },
@@ -146,9 +148,7 @@ export const aclTokenList = defineCommand({
   takes: '',
   help: 'Lists all tokens, without their secrets.',
   run: async ({ flags, io }) => {
-    const tokens = (await explained('Error listing tokens: ', () =>
-      clientOf({ flags, io }).get('/v1/acl/tokens'),
-    )) as readonly AclTokenWire[];
+    const tokens = await explained('Error listing tokens: ', () => clientOf({ flags, io }).get('/v1/acl/tokens'));
     io.writeOut(formatted(flags, tokens) ?? tokenTable(tokens, Date.now()));
     return 0;
   },
@@ -161,9 +161,7 @@ export const aclTokenSelf = defineCommand({
   run: async ({ flags, io }) => {
     const client = clientOf({ flags, io });
     if (!client.hasToken) throw new Error('No token present in the environment or set via the CLI flag');
-    const token = (await explained('Error fetching self token: ', () =>
-      client.get('/v1/acl/token/self'),
-    )) as AclTokenWire;
+    const token = await explained('Error fetching self token: ', () => client.get('/v1/acl/token/self'));
     io.writeOut(formatted(flags, token) ?? tokenDetails(token));
     return 0;
   },

@@ -1,19 +1,16 @@
+import type { AgentSelf } from '@steppe/api';
 import { errorMessage } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
-
-interface SelfWire {
-  readonly stats: Readonly<Record<string, Readonly<Record<string, string>>>>;
-}
 
 export const agentInfo = defineCommand({
   flags: { ...CLIENT_FLAGS, ...OUTPUT_FLAGS },
   takes: '',
   help: 'Prints the statistics of an agent, with -json also its configuration and other details.',
   run: async ({ flags, io }) => {
-    let self: SelfWire;
+    let self: AgentSelf;
     try {
-      self = (await clientOf({ flags, io }).get('/v1/agent/self')) as SelfWire;
+      self = await clientOf({ flags, io }).get('/v1/agent/self');
     } catch (error) {
       throw new Error(`Error querying agent info: failed querying self endpoint: ${errorMessage(error)}`, {
         cause: error,
@@ -25,7 +22,7 @@ export const agentInfo = defineCommand({
 });
 
 /** Sections sorted by name, each followed by its values. */
-function sections({ stats }: SelfWire): string {
+function sections({ stats }: AgentSelf): string {
   const byKey = <T>(map: Readonly<Record<string, T>>): readonly (readonly [string, T])[] =>
     Object.entries(map).toSorted(([a], [b]) => (a < b ? -1 : 1));
   return byKey(stats)

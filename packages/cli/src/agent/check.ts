@@ -1,3 +1,4 @@
+import type { AgentSelf } from '@steppe/api';
 import type { FlagTable, FlagValues } from '@steppe/config';
 import { errorMessage } from '@steppe/domain';
 import type { CliIo } from '../shared/cli-io.js';
@@ -12,10 +13,6 @@ const FLAGS = {
   'min-servers': { kind: 'int', usage: 'number of servers that a client must know; default 1' },
 } as const satisfies FlagTable;
 
-interface SelfWire {
-  readonly stats?: Readonly<Record<string, Readonly<Record<string, string>>>>;
-}
-
 /** Answers monitoring programs. */
 export const check = defineCommand({
   flags: FLAGS,
@@ -29,9 +26,9 @@ export const check = defineCommand({
 });
 
 async function problemOf(flags: FlagValues<typeof FLAGS>, io: CliIo): Promise<string | undefined> {
-  let stats: SelfWire['stats'];
+  let stats: AgentSelf['stats'];
   try {
-    ({ stats } = (await clientOf({ flags, io }).get('/v1/agent/self')) as SelfWire);
+    ({ stats } = await clientOf({ flags, io }).get('/v1/agent/self'));
   } catch (error) {
     return `unable to query agent info: failed querying self endpoint: ${errorMessage(error)}`;
   }

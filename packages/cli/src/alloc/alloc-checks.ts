@@ -1,36 +1,21 @@
-import type { ApiClient } from '@steppe/api';
+import type { Allocation, ApiClient, CheckResult } from '@steppe/api';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { formatMoment } from '../format/time.js';
 import { explained } from '../shared/error-prefix.js';
+import { inNamespace } from '../shared/in-namespace.js';
 import { findAlloc } from './alloc-lookup.js';
-import type { AllocWire } from './alloc-wire.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
-
-interface CheckWire {
-  readonly ID: string;
-  readonly Check: string;
-  readonly Group: string;
-  readonly Service: string;
-  readonly Task?: string;
-  readonly Status: string;
-  readonly StatusCode?: number;
-  readonly Mode: string;
-  readonly Timestamp: number;
-  readonly Output?: string;
-}
-
-type ChecksWire = Readonly<Record<string, CheckWire>> | null;
 
 const NS_PER_SECOND = 1e9;
 
-const checksOf = async (client: ApiClient, { ID, Namespace }: AllocWire): Promise<readonly CheckWire[]> => {
-  const checks = (await client.get(`/v1/client/allocation/${ID}/checks`, { namespace: Namespace })) as ChecksWire;
+const checksOf = async (client: ApiClient, { ID, Namespace }: Allocation): Promise<readonly CheckResult[]> => {
+  const checks = await client.get('/v1/client/allocation/{id}/checks', { id: ID, ...inNamespace(Namespace) });
   return Object.values(checks ?? {});
 };
 
-const ownerOf = ({ Task = '' }: CheckWire): string => Task || '(group)';
+const ownerOf = ({ Task = '' }: CheckResult): string => Task || '(group)';
 
 export const allocChecks = defineCommand({
   flags: {
@@ -47,14 +32,14 @@ export const allocChecks = defineCommand({
     const alloc = await findAlloc(client, prefix);
     const checks = await explained('Error querying allocation checks: ', () => checksOf(client, alloc));
     const text =
-      formatted(flags, Object.fromEntries(checks.map((check) => [check.ID, check]))) ??
+      formatted(flags, Object.fromEntries(checks.map((check) => [check.ID ?? '', check]))) ??
       `${[`Status of ${checks.length} Nomad Service Checks`, ...checks.map(details)].join('\n\n')}\n`;
     io.writeOut(text);
     return 0;
   },
 });
 
-const details = (check: CheckWire): string =>
+const details = (check: CheckResult): string =>
   formatKeyValues([
     ['ID', check.ID],
     ['Name', check.Check],
@@ -64,12 +49,12 @@ const details = (check: CheckWire): string =>
     ['Status', check.Status],
     ...(check.StatusCode === undefined ? [] : [['StatusCode', `${check.StatusCode}`] as const]),
     ['Mode', check.Mode],
-    ['Timestamp', formatMoment(check.Timestamp * NS_PER_SECOND)],
+    ['Timestamp', formatMoment((check.Timestamp ?? 0) * NS_PER_SECOND)],
     ['Output', check.Output ?? ''],
   ]);
 
 /** The section about checks in the status of an allocation; empty if it has none, or if its node cannot be reached. */
-export async function checkSection(client: ApiClient, alloc: AllocWire): Promise<string> {
+export async function checkSection(client: ApiClient, alloc: Allocation): Promise<string> {
   const checks = await checksOf(client, alloc).catch(() => []);
   if (checks.length === 0) return '';
   const rows = checks.map((check) => [check.Service, ownerOf(check), check.Check, check.Mode, check.Status]);

@@ -1,12 +1,10 @@
+import type { Allocation, AllocationMetric, AllocResourceUsage } from '@steppe/api';
 import { formatGoDuration } from '@steppe/domain';
 import { orNone, shownId } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { formatAge, formatMoment, formatSpan, momentMs } from '../format/time.js';
-import type { AllocUsageWire } from './alloc-usage.js';
-import type { AllocWire } from './alloc-wire.js';
 import { taskSections, taskTable } from './alloc-task-details.js';
-import type { AllocMetricWire } from './alloc-metric-wire.js';
 
 interface Shown {
   readonly isVerbose: boolean;
@@ -14,7 +12,7 @@ interface Shown {
   /** Whether to show all measured values. */
   readonly withStats: boolean;
   readonly nowMs: number;
-  readonly usage: AllocUsageWire | undefined;
+  readonly usage: AllocResourceUsage | undefined;
   /** The section about health checks; empty if there are none. */
   readonly checks: string;
   /** When the scheduler will replace the failed allocation, if that is planned. */
@@ -22,7 +20,7 @@ interface Shown {
 }
 
 /** Sections of an allocation, as Nomad's command line prints them: summary, ports, and each task. */
-export function allocDetails(alloc: AllocWire, shown: Shown): string {
+export function allocDetails(alloc: Allocation, shown: Shown): string {
   const { isVerbose, isShort, nowMs } = shown;
   const time = (moment: number | undefined): string => (isVerbose ? formatMoment(moment) : formatAge(moment, nowMs));
   const times = [
@@ -70,7 +68,7 @@ type Pairs = readonly (readonly [key: string, value: string])[];
 
 const optional = (pairs: Pairs): Pairs => pairs.filter(([, value]) => value !== '');
 
-function deploymentHealth({ DeploymentID = '', DeploymentStatus }: AllocWire): string {
+function deploymentHealth({ DeploymentID = '', DeploymentStatus }: Allocation): string {
   if (DeploymentID === '') return '';
   const isHealthy = DeploymentStatus?.Healthy ?? undefined;
   if (isHealthy === undefined) return 'unset';
@@ -82,7 +80,7 @@ function fromNow(moment: string | undefined, nowMs: number): string {
   return ms === undefined ? '' : `${formatSpan(ms - nowMs)} from now`;
 }
 
-const placementCounts = (metric: AllocMetricWire): Pairs => [
+const placementCounts = (metric: AllocationMetric): Pairs => [
   ['Evaluated Nodes', `${metric.NodesEvaluated ?? 0}`],
   ['Filtered Nodes', `${metric.NodesFiltered ?? 0}`],
   ['Exhausted Nodes', `${metric.NodesExhausted ?? 0}`],
@@ -91,7 +89,7 @@ const placementCounts = (metric: AllocMetricWire): Pairs => [
 ];
 
 /** The ports of the group. */
-function addresses({ AllocatedResources }: AllocWire): readonly string[] {
+function addresses({ AllocatedResources }: Allocation): readonly string[] {
   const { Ports, Networks } = AllocatedResources?.Shared ?? {};
   if (!Ports || Ports.length === 0) return [];
   const rows = Ports.map(({ Label, Value, To = 0, HostIP = '' }) => {
@@ -105,7 +103,7 @@ function addresses({ AllocatedResources }: AllocWire): readonly string[] {
 }
 
 /** The scores of the best nodes, with a column for each kind of score. */
-function scoreTable(metric: AllocMetricWire | null | undefined): string {
+function scoreTable(metric: AllocationMetric | null | undefined): string {
   const nodes = metric?.ScoreMetaData ?? [];
   if (nodes.length === 0) return '';
   const names = [...new Set(nodes.flatMap(({ Scores }) => Object.keys(Scores ?? {})))].toSorted();

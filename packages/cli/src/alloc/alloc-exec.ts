@@ -1,5 +1,6 @@
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { explained } from '../shared/error-prefix.js';
+import { inNamespace } from '../shared/in-namespace.js';
 import { allocOfJob, findAlloc, taskOf } from './alloc-lookup.js';
 import { runRemotely, SESSION_FLAGS } from './remote-command.js';
 
@@ -23,8 +24,14 @@ export const allocExec = defineCommand({
     }
     const client = clientOf({ flags, io });
     const alloc = await (flags.job === true ? allocOfJob(client, prefix, flags.group) : findAlloc(client, prefix));
-    const query = { namespace: alloc.Namespace, task: taskOf(alloc, flags.task), command: JSON.stringify(command) };
-    const path = `/v1/client/allocation/${alloc.ID}/exec`;
-    return explained('failed to exec into task: ', () => runRemotely(client, { path, query }, { flags, io }));
+    const parameters = {
+      id: alloc.ID,
+      ...inNamespace(alloc.Namespace),
+      task: taskOf(alloc, flags.task),
+      command: JSON.stringify(command),
+    };
+    return explained('failed to exec into task: ', () =>
+      runRemotely((tty) => client.socket('/v1/client/allocation/{id}/exec', { ...parameters, tty }), { flags, io }),
+    );
   },
 });

@@ -1,21 +1,14 @@
+import type { AllocFileInfo } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { formatBytes } from '../format/bytes.js';
 import { formatColumns } from '../format/columns.js';
 import { formatMoment } from '../format/time.js';
 import { explained } from '../shared/error-prefix.js';
+import { inNamespace } from '../shared/in-namespace.js';
 import { allocOfJob, findAlloc } from './alloc-lookup.js';
 import { beginningOf, copyFrames, TAIL_FLAGS } from './frame-copy.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';
-
-/** Reply of `/v1/client/fs/stat`, and an entry of `/v1/client/fs/ls`. */
-interface FileWire {
-  readonly Name: string;
-  readonly IsDir: boolean;
-  readonly Size: number;
-  readonly FileMode: string;
-  readonly ModTime: string;
-}
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -42,19 +35,15 @@ export const allocFs = defineCommand({
     const { ID, Namespace } = await (flags.job === undefined
       ? findAlloc(client, prefix)
       : allocOfJob(client, prefix, flags.group));
-    const query = { namespace: Namespace, path: rest[0] ?? '/' };
-    const file = (await explained('Error reading path: ', () =>
-      client.get(`/v1/client/fs/stat/${ID}`, query),
-    )) as FileWire;
+    const query = { id: ID, ...inNamespace(Namespace), path: rest[0] ?? '/' };
+    const file = await explained('Error reading path: ', () => client.get('/v1/client/fs/stat/{id}', query));
     const size = flags.H === true ? String : formatBytes;
     if (flags.stat === true) io.writeOut(`${fileTable([file], size)}\n`);
     else if (file.IsDir) {
-      const files = (await explained('Error listing path: ', () =>
-        client.get(`/v1/client/fs/ls/${ID}`, query),
-      )) as readonly FileWire[];
+      const files = await explained('Error listing path: ', () => client.get('/v1/client/fs/ls/{id}', query));
       io.writeOut(`${fileTable(files, size)}\n`);
     } else {
-      const path = `/v1/client/fs/stream/${ID}`;
+      const path = '/v1/client/fs/stream/{id}';
       const range = { ...query, follow: `${flags.f === true}`, origin, offset: `${offset}` };
       await explained('Error reading file: ', () =>
         untilInterrupted(io, (signal) => copyFrames(client, { path, query: range, lines, signal }, io)),
@@ -64,7 +53,7 @@ export const allocFs = defineCommand({
   },
 });
 
-const fileTable = (files: readonly FileWire[], size: (bytes: number) => string): string =>
+const fileTable = (files: readonly AllocFileInfo[], size: (bytes: number) => string): string =>
   formatColumns([
     ['Mode', 'Size', 'Modified Time', 'Name'],
     ...files.map(({ FileMode, Size, ModTime, Name, IsDir }) => [

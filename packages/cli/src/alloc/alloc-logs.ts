@@ -1,13 +1,12 @@
-import type { ApiClient } from '@steppe/api';
+import type { Allocation, ApiClient } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { explained } from '../shared/error-prefix.js';
 import { allocOfJob, findAlloc, namedTask, taskOf } from './alloc-lookup.js';
-import type { AllocWire } from './alloc-wire.js';
-import { isEnded } from './alloc-wire.js';
 import { beginningOf, copyFrames, TAIL_FLAGS } from './frame-copy.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';
+import { isEnded } from './is-ended.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -24,11 +23,11 @@ const FLAGS = {
 } as const satisfies FlagTable;
 
 /** A signal that aborts when the allocation has ended. */
-function endOf(client: ApiClient, { ID }: AllocWire, signal: AbortSignal): AbortSignal {
+function endOf(client: ApiClient, { ID }: Allocation, signal: AbortSignal): AbortSignal {
   const ended = new AbortController();
   const watch = async (): Promise<void> => {
     const changes = client.watch('/v1/allocation/{id}', { id: ID }, { signal });
-    for await (const alloc of changes as AsyncIterable<AllocWire>) {
+    for await (const alloc of changes) {
       if (isEnded(alloc)) return ended.abort();
     }
   };
@@ -61,8 +60,15 @@ export const allocLogs = defineCommand({
       ...(flags.stdout === true || flags.stderr !== true ? [{ type: 'stdout', write: io.writeOut }] : []),
       ...(flags.stderr === true || areApart ? [{ type: 'stderr', write: areApart ? io.writeError : io.writeOut }] : []),
     ];
-    const path = `/v1/client/fs/logs/${alloc.ID}`;
-    const common = { namespace: alloc.Namespace, task, follow: `${isFollowing}`, origin, offset: `${offset}` };
+    const path = '/v1/client/fs/logs/{id}';
+    const common = {
+      id: alloc.ID,
+      namespace: alloc.Namespace,
+      task,
+      follow: `${isFollowing}`,
+      origin,
+      offset: `${offset}`,
+    };
     await explained('Error reading logs: ', () =>
       untilInterrupted(io, async (interrupted) => {
         const over = new AbortController();

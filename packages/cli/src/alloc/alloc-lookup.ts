@@ -1,18 +1,17 @@
-import type { ApiClient } from '@steppe/api';
+import type { Allocation, AllocationListStub, ApiClient } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import { UsageError } from '../shared/command.js';
 import { explained } from '../shared/error-prefix.js';
+import { inNamespace } from '../shared/in-namespace.js';
 import { allocTable } from './alloc-table.js';
-import type { AllocStubWire, AllocWire } from './alloc-wire.js';
 import { demandById } from '../shared/id-lookup.js';
 import { findJob } from '../job/job-lookup.js';
 
 /** Finds an allocation by id or prefix in all namespaces that the caller may read. @throws an `Error` without a single match */
-export async function findAlloc(client: ApiClient, prefix: string): Promise<AllocWire> {
+export async function findAlloc(client: ApiClient, prefix: string): Promise<Allocation> {
   const stub = await explained('Error querying allocation: ', () =>
-    demandById<AllocStubWire>(client, prefix, {
-      path: '/v1/allocations',
-      query: client.anyNamespace,
+    demandById(prefix, {
+      list: (start) => client.get('/v1/allocations', { ...client.anyNamespace, prefix: start }),
       one: 'allocation',
       many: 'allocations',
       table: (allocs) => allocTable(allocs, { isVerbose: true, nowMs: Date.now() }),
@@ -25,33 +24,30 @@ export async function findAlloc(client: ApiClient, prefix: string): Promise<Allo
  * The newest running allocation of a job, or the newest one if none is running.
  * @param group - of the allocation; default: any
  */
-export async function allocOfJob(client: ApiClient, jobId: string, group?: string): Promise<AllocWire> {
-  const { id, path, query } = await findJob(client, jobId);
-  const allocs = (await explained('Error querying job: ', () =>
-    client.get(`${path}/allocations`, query),
-  )) as readonly AllocStubWire[];
-  const isRunning = ({ ClientStatus }: AllocStubWire): number => Number(ClientStatus === 'running');
+export async function allocOfJob(client: ApiClient, jobId: string, group?: string): Promise<Allocation> {
+  const job = await findJob(client, jobId);
+  const allocs = await explained('Error querying job: ', () => client.get('/v1/job/{id}/allocations', job));
+  const isRunning = ({ ClientStatus }: AllocationListStub): number => Number(ClientStatus === 'running');
   const [stub] = allocs
     .filter(({ TaskGroup }) => group === undefined || TaskGroup === group)
     .toSorted((a, b) => isRunning(b) - isRunning(a) || (b.CreateIndex ?? 0) - (a.CreateIndex ?? 0));
-  if (stub === undefined) throw new Error(`No allocations for job ${goQuote(id)} found`);
+  if (stub === undefined) throw new Error(`No allocations for job ${goQuote(job.id)} found`);
   return fullAlloc(client, stub);
 }
 
-const fullAlloc = (client: ApiClient, { ID, Namespace }: AllocStubWire): Promise<AllocWire> =>
-  explained(
-    'Error querying allocation: ',
-    async () => (await client.get(`/v1/allocation/${ID}`, { namespace: Namespace })) as AllocWire,
+const fullAlloc = (client: ApiClient, { ID, Namespace }: AllocationListStub): Promise<Allocation> =>
+  explained('Error querying allocation: ', () =>
+    client.get('/v1/allocation/{id}', { id: ID, ...inNamespace(Namespace) }),
   );
 
 /** Task names in the order of the job. */
-export function tasksOf({ Job, TaskGroup, TaskStates }: AllocWire): readonly string[] {
+export function tasksOf({ Job, TaskGroup, TaskStates }: Allocation): readonly string[] {
   const group = (Job?.TaskGroups ?? []).find(({ Name }) => Name === TaskGroup);
   return group?.Tasks?.map(({ Name }) => Name) ?? Object.keys(TaskStates ?? {}).toSorted();
 }
 
 /** The named task, or the only task if no name is given. @throws an `Error` that lists the tasks */
-export function taskOf(alloc: AllocWire, named: string | undefined): string {
+export function taskOf(alloc: Allocation, named: string | undefined): string {
   const tasks = tasksOf(alloc);
   const [only] = tasks;
   if (named === undefined && only !== undefined && tasks.length === 1) return only;

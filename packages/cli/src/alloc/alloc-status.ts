@@ -1,18 +1,15 @@
-import type { ApiClient } from '@steppe/api';
+import type { Allocation, ApiClient } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
-import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { explained } from '../shared/error-prefix.js';
+import { inNamespace } from '../shared/in-namespace.js';
 import { checkSection } from './alloc-checks.js';
 import { allocDetails } from './alloc-details.js';
-import type { AllocUsageWire } from './alloc-usage.js';
-import { usagePath } from './alloc-usage.js';
-import type { AllocWire } from './alloc-wire.js';
 import { findAlloc } from './alloc-lookup.js';
-import type { EvalWire } from '../eval/eval-wire.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { retrieveStats } from '../shared/retrieve-stats.js';
 import { openIfWanted, PAGE_FLAG } from '../shared/web-ui.js';
+import { allocUsage } from './alloc-usage.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -40,7 +37,7 @@ export const allocStatus = defineCommand({
     }
     const isShort = flags.short === true;
     const isRunning = alloc.ClientStatus === 'running';
-    const usage = isRunning && !isShort ? await usageOf(client, alloc, io) : undefined;
+    const usage = isRunning && !isShort ? await retrieveStats(allocUsage(client, alloc), io) : undefined;
     const shown = {
       isVerbose: flags.verbose === true,
       isShort,
@@ -56,16 +53,11 @@ export const allocStatus = defineCommand({
 });
 
 /** When the evaluation that will replace a failed allocation is due. */
-async function rescheduleTime(client: ApiClient, alloc: AllocWire): Promise<string | undefined> {
+async function rescheduleTime(client: ApiClient, alloc: Allocation): Promise<string | undefined> {
   const { FollowupEvalID = '', NextAllocation = '', Namespace } = alloc;
   if (FollowupEvalID === '' || NextAllocation !== '') return undefined;
   const found = await explained('Error querying evaluation: ', () =>
-    client.get(`/v1/evaluation/${FollowupEvalID}`, { namespace: Namespace }),
+    client.get('/v1/evaluation/{id}', { id: FollowupEvalID, ...inNamespace(Namespace) }),
   );
-  return (found as EvalWire).WaitUntil;
-}
-
-/** Resource usage of the tasks. */
-async function usageOf(client: ApiClient, alloc: AllocWire, io: CliIo): Promise<AllocUsageWire | undefined> {
-  return (await retrieveStats(client, usagePath(alloc), io)) as AllocUsageWire | undefined;
+  return found.WaitUntil;
 }

@@ -1,6 +1,7 @@
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { explained } from '../shared/error-prefix.js';
+import { inNamespace } from '../shared/in-namespace.js';
 import { findAlloc } from './alloc-lookup.js';
 import { MONITOR_FLAGS, tellOfEvaluation } from '../eval/report-evaluation.js';
 
@@ -20,13 +21,14 @@ export const allocStop = defineCommand({
     if (prefix === undefined) throw new UsageError('This command takes one argument: <allocation>');
     const client = clientOf({ flags, io });
     const { ID, Namespace } = await findAlloc(client, prefix);
-    const written = (await explained('Error stopping allocation: ', () =>
-      client.put(`/v1/allocation/${ID}/stop`, {
-        namespace: Namespace,
-        no_shutdown_delay: `${flags['no-shutdown-delay'] === true}`,
-        reschedule: `${flags.reschedule === true}`,
+    const written = await explained('Error stopping allocation: ', () =>
+      client.put('/v1/allocation/{id}/stop', {
+        id: ID,
+        ...inNamespace(Namespace),
+        no_shutdown_delay: flags['no-shutdown-delay'] === true,
+        reschedule: flags.reschedule === true,
       }),
-    )) as { readonly EvalID: string };
+    );
     return tellOfEvaluation(client, written, { flags, io, namespace: Namespace, success: 'Stopping allocation' });
   },
 });

@@ -1,7 +1,9 @@
+import type { Allocation, AllocationListStub, PreemptedAlloc } from '@steppe/api';
 import { shownId } from '../format/cells.js';
 import { formatColumns } from '../format/columns.js';
 import { formatAge, formatMoment } from '../format/time.js';
-import type { AllocStubWire } from './alloc-wire.js';
+
+type AllocRow = Allocation | AllocationListStub | PreemptedAlloc;
 
 interface Shown {
   readonly isVerbose: boolean;
@@ -14,18 +16,18 @@ interface Shown {
 
 /** A table of allocations, newest first. */
 export function allocTable(
-  allocs: readonly AllocStubWire[],
+  allocs: readonly AllocRow[],
   { isVerbose, nowMs, of = 'job', withJobs = false }: Shown,
 ): string {
   if (allocs.length === 0) return 'No allocations placed';
   const time = (moment: number | undefined): string =>
     isVerbose && of !== 'evaluation' ? formatMoment(moment) : formatAge(moment, nowMs);
-  const columns: readonly (readonly [title: string, cell: (alloc: AllocStubWire) => string])[] = [
+  const columns: readonly (readonly [title: string, cell: (alloc: AllocRow) => string])[] = [
     ['ID', ({ ID }) => shownId(ID, isVerbose)],
-    ...(isVerbose && of !== 'evaluation' ? [['Eval ID', ({ EvalID = '' }: AllocStubWire) => EvalID] as const] : []),
-    ...(withJobs ? [['Job ID', ({ JobID }: AllocStubWire) => JobID] as const] : []),
+    ...(isVerbose && of !== 'evaluation' ? [['Eval ID', ({ EvalID = '' }: AllocRow) => EvalID] as const] : []),
+    ...(withJobs ? [['Job ID', ({ JobID }: AllocRow) => JobID] as const] : []),
     ['Node ID', ({ NodeID }) => shownId(NodeID, isVerbose)],
-    ...(isVerbose && of === 'job' ? [['Node Name', ({ NodeName = '' }: AllocStubWire) => NodeName] as const] : []),
+    ...(isVerbose && of === 'job' ? [['Node Name', ({ NodeName = '' }: AllocRow) => NodeName] as const] : []),
     ['Task Group', ({ TaskGroup }) => TaskGroup],
     ['Version', ({ JobVersion = 0 }) => `${JobVersion}`],
     ['Desired', ({ DesiredStatus }) => DesiredStatus],

@@ -1,24 +1,24 @@
+import type { Allocation, AllocResourceUsage, CpuStats, MemoryStats, TaskState } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import { formatBytes, MIB } from '../format/bytes.js';
 import { orNone } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { formatMoment } from '../format/time.js';
-import type { AllocUsageWire, StatsWire } from './alloc-usage.js';
+import { jsonField } from '../shared/json-field.js';
 import { used } from './alloc-usage.js';
-import type { AllocWire, TaskStateWire } from './alloc-wire.js';
 import { tasksOf } from './alloc-lookup.js';
 
 interface Shown {
   /** Whether to show all measured values. */
   readonly withStats: boolean;
-  readonly usage: AllocUsageWire | undefined;
+  readonly usage: AllocResourceUsage | undefined;
 }
 
 const NEWEST_EVENTS = 10;
 
 /** A table with the state of each task. */
-export const taskTable = (alloc: AllocWire): string =>
+export const taskTable = (alloc: Allocation): string =>
   formatColumns([
     ['Name', 'State', 'Last Event', 'Time', 'Lifecycle'],
     ...orderedTasks(alloc).map(({ name, lifecycle }) => {
@@ -35,7 +35,7 @@ export const taskTable = (alloc: AllocWire): string =>
   ]);
 
 /** The resources, usage and events of each task. */
-export const taskSections = (alloc: AllocWire, shown: Shown): readonly string[] =>
+export const taskSections = (alloc: Allocation, shown: Shown): readonly string[] =>
   orderedTasks(alloc).flatMap(({ name, lifecycle }) => {
     const state = alloc.TaskStates?.[name];
     const kind = lifecycle === '' ? '' : ` (${lifecycle})`;
@@ -54,7 +54,7 @@ interface ShownTask {
 }
 
 /** The tasks in Nomad's order: those that run before or after the main tasks, then sidecars, then main tasks. */
-function orderedTasks(alloc: AllocWire): readonly ShownTask[] {
+function orderedTasks(alloc: Allocation): readonly ShownTask[] {
   const group = (alloc.Job?.TaskGroups ?? []).find(({ Name }) => Name === alloc.TaskGroup);
   const order = ({ lifecycle }: ShownTask): number => {
     if (lifecycle === '') return 2;
@@ -68,7 +68,7 @@ function orderedTasks(alloc: AllocWire): readonly ShownTask[] {
     .toSorted((a, b) => order(a) - order(b) || (a.name < b.name ? -1 : 1));
 }
 
-function stateSections(state: TaskStateWire): readonly string[] {
+function stateSections(state: TaskState): readonly string[] {
   const times = formatKeyValues([
     ['Started At', formatMoment(state.StartedAt)],
     ['Finished At', formatMoment(state.FinishedAt)],
@@ -78,7 +78,11 @@ function stateSections(state: TaskStateWire): readonly string[] {
   return [section('Task Events:', times), section('Recent Events:', eventTable(state))];
 }
 
-function resourceTable({ AllocatedResources }: AllocWire, task: string, usage: AllocUsageWire | undefined): string {
+function resourceTable(
+  { AllocatedResources }: Allocation,
+  task: string,
+  usage: AllocResourceUsage | undefined,
+): string {
   const { Cpu, Memory } = AllocatedResources?.Tasks?.[task] ?? {};
   const measured = usage?.Tasks?.[task]?.ResourceUsage;
   const { ticks = 0, memory = 0 } = used(measured);
@@ -94,7 +98,7 @@ function resourceTable({ AllocatedResources }: AllocWire, task: string, usage: A
   ]);
 }
 
-function statsSections(usage: AllocUsageWire | undefined, task: string): readonly string[] {
+function statsSections(usage: AllocResourceUsage | undefined, task: string): readonly string[] {
   const measured = usage?.Tasks?.[task]?.ResourceUsage;
   if (!measured) return [];
   return [
@@ -110,18 +114,20 @@ const cpuStat = (value: number, name: string): string =>
   /Mode$|^Percent$/.test(name) ? `${value.toFixed(2)}%` : `${Math.round(value * 100) / 100}`;
 
 /** The values that the node lists as measured, if it does. */
-function statsText(stats: StatsWire | null | undefined, format: (value: number, name: string) => string): string {
-  const measured = stats?.['Measured'];
-  const names = Array.isArray(measured) ? (measured as readonly string[]) : Object.keys(stats ?? {});
+function statsText(
+  stats: CpuStats | MemoryStats | null | undefined,
+  format: (value: number, name: string) => string,
+): string {
+  const names = stats?.Measured ?? Object.keys(stats ?? {});
   const shown = names.toSorted().flatMap((name) => {
-    const value = stats?.[name.replaceAll(' ', '')];
+    const value = jsonField(stats, name.replaceAll(' ', ''));
     return typeof value === 'number' ? [[name, format(value, name)] as const] : [];
   });
   return formatColumns([shown.map(([name]) => name), shown.map(([, value]) => value)]);
 }
 
 /** Events of a task, newest first. */
-const eventTable = ({ Events }: TaskStateWire): string =>
+const eventTable = ({ Events }: TaskState): string =>
   formatColumns([
     ['Time', 'Type', 'Description'],
     ...(Events ?? [])

@@ -26,7 +26,10 @@ export const allocRestart = defineCommand({
     const allTasks = flags['all-tasks'] === true;
     if (allTasks && (args[1] ?? flags.task) !== undefined)
       throw new UsageError('-all-tasks cannot be used with a task');
-    await tell(invocation, { operation: 'restart', body: (TaskName) => ({ TaskName, AllTasks: allTasks }) });
+    const { client, alloc, task } = await selectTask(invocation);
+    await explained('Error restarting allocation: ', () =>
+      client.put('/v1/client/allocation/{id}/restart', alloc, { TaskName: task, AllTasks: allTasks }),
+    );
     return 0;
   },
 });
@@ -42,7 +45,10 @@ export const allocSignal = defineCommand({
   help: 'Sends a signal to the running tasks of an allocation, or to one of them.',
   run: async (invocation) => {
     const Signal = invocation.flags.s ?? 'SIGKILL';
-    await tell(invocation, { operation: 'signal', body: (Task) => ({ Task, Signal }) });
+    const { client, alloc, task } = await selectTask(invocation);
+    await explained('Error signalling allocation: ', () =>
+      client.put('/v1/client/allocation/{id}/signal', alloc, { Task: task, Signal }),
+    );
     return 0;
   },
 });
@@ -53,14 +59,14 @@ interface Invocation {
   readonly io: CliIo;
 }
 
-interface Told {
-  readonly operation: 'restart' | 'signal';
-  /** @param task - task name; empty if no task is selected */
-  readonly body: (task: string) => object;
+interface Selection {
+  readonly client: ApiClient;
+  readonly alloc: { readonly id: string; readonly namespace: string };
+  /** Empty for all tasks. */
+  readonly task: string;
 }
 
-/** Sends an operation on the tasks to the node of the allocation. */
-async function tell({ flags, args, io }: Invocation, { operation, body }: Told): Promise<void> {
+async function selectTask({ flags, args, io }: Invocation): Promise<Selection> {
   const [prefix] = args;
   if (prefix === undefined) {
     throw new UsageError('This command takes one or two arguments: <allocation> [<task>]');
@@ -69,8 +75,5 @@ async function tell({ flags, args, io }: Invocation, { operation, body }: Told):
   const client: ApiClient = clientOf({ flags, io });
   const alloc = await findAlloc(client, prefix);
   const task = named === undefined ? '' : taskOf(alloc, named);
-  const what = operation === 'restart' ? 'restarting' : 'signalling';
-  await explained(`Error ${what} allocation: `, () =>
-    client.put(`/v1/client/allocation/${alloc.ID}/${operation}`, { namespace: alloc.Namespace }, body(task)),
-  );
+  return { client, alloc: { id: alloc.ID, namespace: alloc.Namespace }, task };
 }

@@ -1,4 +1,4 @@
-import type { ApiClient, MessageSocket, RequestParameters } from '@steppe/api';
+import type { ExecStreamingInput, ExecStreamingOutput, MessageSocket } from '@steppe/api';
 import type { FlagTable, FlagValues } from '@steppe/config';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
@@ -15,26 +15,20 @@ export const SESSION_FLAGS = {
   },
 } as const satisfies FlagTable;
 
-interface Frame {
-  readonly stdout?: { readonly data?: string };
-  readonly stderr?: { readonly data?: string };
-  readonly exited?: boolean;
-  readonly result?: { readonly exit_code?: number };
-}
+type ExecSocket = MessageSocket<ExecStreamingInput, ExecStreamingOutput>;
 
 /** Proxies close connections that are silent. */
 const HEARTBEAT_MS = 10_000;
 
-/** Runs a program at a path of the API that takes WebSockets. @returns its exit code */
+/** Connects the standard streams to a remote command until it exits. @returns its exit code */
 export async function runRemotely(
-  client: ApiClient,
-  { path, query }: { readonly path: string; readonly query: RequestParameters },
+  connect: (tty: boolean) => Promise<ExecSocket>,
   { flags, io }: { readonly flags: FlagValues<typeof SESSION_FLAGS>; readonly io: CliIo },
 ): Promise<number> {
   const hasInput = flags.i !== false;
   const hasTerminal = flags.t ?? (hasInput && io.terminal !== undefined);
   const escape = escapeOf(flags.e);
-  const socket = await client.socket(path, { ...query, tty: `${hasTerminal}` });
+  const socket = await connect(hasTerminal);
   let isLeaving = false;
   const leave = (): void => {
     isLeaving = true;
@@ -47,8 +41,7 @@ export async function runRemotely(
     passInput(socket, hasInput ? io.input() : [], { filter: new EscapeFilter(hasTerminal ? escape : ''), leave }).catch(
       leave,
     );
-    for await (const message of socket.messages()) {
-      const { stdout, stderr, exited, result } = message as Frame;
+    for await (const { stdout, stderr, exited, result } of socket.messages()) {
       if (stdout?.data !== undefined) io.writeOut(Buffer.from(stdout.data, 'base64'));
       if (stderr?.data !== undefined) io.writeError(Buffer.from(stderr.data, 'base64'));
       await io.written();
@@ -74,7 +67,7 @@ function escapeOf(flag = '~'): string {
 }
 
 /** Connects the user's terminal to that of the program. @returns a function that gives it back */
-function lendTerminal(socket: MessageSocket, { terminal }: CliIo): () => void {
+function lendTerminal(socket: ExecSocket, { terminal }: CliIo): () => void {
   if (terminal === undefined) return () => undefined;
   const tellSize = (): void => void socket.send({ tty_size: terminal.size() });
   const stopFollowing = terminal.onResize(tellSize);
@@ -87,7 +80,7 @@ function lendTerminal(socket: MessageSocket, { terminal }: CliIo): () => void {
 }
 
 async function passInput(
-  socket: MessageSocket,
+  socket: ExecSocket,
   input: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   { filter, leave }: { readonly filter: EscapeFilter; readonly leave: () => void },
 ): Promise<void> {

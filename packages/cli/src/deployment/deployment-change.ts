@@ -1,11 +1,11 @@
-import type { ApiClient } from '@steppe/api';
+import type { ApiClient, Deployment, DeploymentUpdateResponse } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import type { FlagTable } from '@steppe/config';
 import type { Command } from '../shared/command.js';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { explained } from '../shared/error-prefix.js';
+import { inNamespace } from '../shared/in-namespace.js';
 import { findDeployment } from './deployment-lookup.js';
-import type { DeploymentWire, DeploymentWrittenWire } from './deployment-wire.js';
 import { MONITOR_FLAGS, tellOfEvaluation } from '../eval/report-evaluation.js';
 
 /** Flags that select groups whose canaries are promoted. */
@@ -25,11 +25,13 @@ interface Promotion {
 /** Promotes the canaries of a deployment's groups. */
 export function promote(
   client: ApiClient,
-  deployment: DeploymentWire,
-  { groups, what }: Promotion,
-): Promise<DeploymentWrittenWire> {
+  deployment: Deployment,
+  { groups, what = 'deployment' }: Promotion,
+): Promise<DeploymentUpdateResponse> {
   const body = groups === undefined ? { All: true } : { Groups: groups };
-  return change(client, deployment, { operation: 'promote', doing: 'promoting', what, body });
+  return explained(`Error promoting ${what}: `, () =>
+    client.put('/v1/deployment/promote/{id}', keyOf(deployment), { DeploymentID: deployment.ID, ...body }),
+  );
 }
 
 export const deploymentPromote = defineCommand({
@@ -51,7 +53,7 @@ export const deploymentPause = defineCommand({
   run: async ({ flags, args, io }) => {
     const client = clientOf({ flags, io });
     const deployment = await findDeployment(client, args);
-    await change(client, deployment, { operation: 'pause', doing: 'pausing', body: { Pause: true } });
+    await explained('Error pausing deployment: ', () => setPaused(client, deployment, true));
     io.writeOut(`Deployment ${goQuote(deployment.ID)} paused\n`);
     return 0;
   },
@@ -59,37 +61,36 @@ export const deploymentPause = defineCommand({
 
 export const deploymentResume = continuing({
   help: 'Resumes a paused deployment.',
-  operation: 'pause',
   doing: 'resuming',
   done: 'resumed',
-  body: { Pause: false },
+  send: (client, deployment) => setPaused(client, deployment, false),
 });
 
 export const deploymentUnblock = continuing({
   help: 'Lets a deployment go on that waits for other regions. Has no effect on jobs of a single region.',
-  operation: 'unblock',
   doing: 'unblocking',
   done: 'unblocked',
+  send: (client, deployment) =>
+    client.put('/v1/deployment/unblock/{id}', keyOf(deployment), { DeploymentID: deployment.ID }),
 });
 
 export const deploymentFail = continuing({
   help: 'Marks a deployment as failed. If one of its groups has auto_revert, the last stable version of the job is registered again.',
-  operation: 'fail',
   doing: 'failing',
   done: 'failed',
+  send: (client, deployment) => client.put('/v1/deployment/fail/{id}', keyOf(deployment)),
 });
 
 interface Change {
-  /** Last part of the route. */
-  readonly operation: 'promote' | 'pause' | 'unblock' | 'fail';
-  /** The change as an error message names it. */
+  readonly help: string;
+  /** Forms of the verb for the error and the success message. */
   readonly doing: string;
-  readonly what?: string | undefined;
-  readonly body?: object;
+  readonly done: string;
+  readonly send: (client: ApiClient, deployment: Deployment) => Promise<DeploymentUpdateResponse>;
 }
 
 /** A command that changes a deployment, and then follows what the servers do about it. */
-function continuing({ help, done, ...asked }: Change & { readonly help: string; readonly done: string }): Command {
+function continuing({ help, doing, done, send }: Change): Command {
   return defineCommand({
     flags: { ...CLIENT_FLAGS, ...MONITOR_FLAGS },
     takes: '<deployment id or prefix>',
@@ -97,7 +98,7 @@ function continuing({ help, done, ...asked }: Change & { readonly help: string; 
     run: async ({ flags, args, io }) => {
       const client = clientOf({ flags, io });
       const deployment = await findDeployment(client, args);
-      const written = await change(client, deployment, asked);
+      const written = await explained(`Error ${doing} deployment: `, () => send(client, deployment));
       const version = written.RevertedJobVersion ?? undefined;
       const reverted = version === undefined ? '' : `. Auto-reverted to job version ${version}.`;
       io.writeOut(`Deployment ${goQuote(deployment.ID)} ${done}${reverted}\n`);
@@ -107,17 +108,7 @@ function continuing({ help, done, ...asked }: Change & { readonly help: string; 
   });
 }
 
-const change = (
-  client: ApiClient,
-  { ID, Namespace }: DeploymentWire,
-  { operation, doing, what = 'deployment', body = {} }: Change,
-): Promise<DeploymentWrittenWire> =>
-  explained(
-    `Error ${doing} ${what}: `,
-    async () =>
-      (await client.put(
-        `/v1/deployment/${operation}/${ID}`,
-        { namespace: Namespace },
-        { DeploymentID: ID, ...body },
-      )) as DeploymentWrittenWire,
-  );
+const keyOf = ({ ID, Namespace }: Deployment) => ({ id: ID, ...inNamespace(Namespace) });
+
+const setPaused = (client: ApiClient, deployment: Deployment, Pause: boolean): Promise<DeploymentUpdateResponse> =>
+  client.put('/v1/deployment/pause/{id}', keyOf(deployment), { DeploymentID: deployment.ID, Pause });

@@ -208,7 +208,7 @@ describe('changing a deployment', () => {
     expect(await run(`deployment ${command}`, [...flags, SHORT_ID])).toEqual({ code: 0, out: text, error: '' });
     expect(requests.at(-1)).toMatchObject({
       query: { namespace: 'default' },
-      body: { DeploymentID: DEPLOYMENT_ID, ...body },
+      body: operation === 'fail' ? undefined : { DeploymentID: DEPLOYMENT_ID, ...body },
     });
   });
 

@@ -2,7 +2,6 @@ import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { explained } from '../shared/error-prefix.js';
 import { deploymentTable } from './deployment-table.js';
-import type { DeploymentWire } from './deployment-wire.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const FLAGS = {
@@ -17,10 +16,8 @@ export const deploymentList = defineCommand({
   takes: '',
   help: 'Lists deployments, newest first.',
   run: async ({ flags, io }) => {
-    const query: Readonly<Record<string, string>> = flags.filter === undefined ? {} : { filter: flags.filter };
-    const deployments = await explained(
-      'Error retrieving deployments: ',
-      async () => (await clientOf({ flags, io }).get('/v1/deployments', query)) as readonly DeploymentWire[],
+    const deployments = await explained('Error retrieving deployments: ', () =>
+      clientOf({ flags, io }).get('/v1/deployments', { filter: flags.filter }),
     );
     const shown = { isVerbose: flags.verbose === true, withNamespace: flags.namespace === '*' };
     io.writeOut(formatted(flags, deployments) ?? `${deploymentTable(deployments, shown)}\n`);

@@ -1,18 +1,16 @@
-import type { ApiClient } from '@steppe/api';
+import type { ApiClient, Deployment } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import { UsageError } from '../shared/command.js';
 import { explained } from '../shared/error-prefix.js';
 import { deploymentTable } from './deployment-table.js';
-import type { DeploymentWire } from './deployment-wire.js';
 import { demandById } from '../shared/id-lookup.js';
 
 /** Finds the deployment that the only argument names by its id or prefix. @throws an `Error` without a single match */
-export async function findDeployment(client: ApiClient, [prefix]: readonly string[]): Promise<DeploymentWire> {
+export async function findDeployment(client: ApiClient, [prefix]: readonly string[]): Promise<Deployment> {
   if (prefix === undefined) throw new UsageError('This command takes one argument: <deployment id>');
   return explained('Error retrieving deployment: ', () =>
-    demandById<DeploymentWire>(client, prefix, {
-      path: '/v1/deployments',
-      query: client.anyNamespace,
+    demandById(prefix, {
+      list: (start) => client.get('/v1/deployments', { ...client.anyNamespace, prefix: start }),
       one: 'deployment',
       many: 'deployments',
       none: `Deployment ID ${goQuote(prefix)} matched no deployments`,

@@ -1,4 +1,4 @@
-import type { ApiClient, RequestParameters } from '@steppe/api';
+import type { ApiClient, Deployment } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import { setTimeout as wait } from 'node:timers/promises';
 import { shownId } from '../format/cells.js';
@@ -6,9 +6,8 @@ import type { CliIo } from '../shared/cli-io.js';
 import { section } from '../format/section.js';
 import { formatMoment } from '../format/time.js';
 import { allocTable } from '../alloc/alloc-table.js';
-import type { AllocStubWire } from '../alloc/alloc-wire.js';
+import { inNamespace } from '../shared/in-namespace.js';
 import { deploymentDetails } from './deployment-table.js';
-import type { DeploymentWire } from './deployment-wire.js';
 import { LiveText } from './live-text.js';
 
 /** Statuses that do not change any more without a user. */
@@ -32,13 +31,13 @@ export class DeploymentMonitor {
   readonly #client: ApiClient;
   readonly #io: CliIo;
   readonly #options: MonitorOptions;
-  readonly #query: RequestParameters;
+  readonly #query: { readonly namespace?: string };
 
   constructor(client: ApiClient, io: CliIo, options: MonitorOptions) {
     this.#client = client;
     this.#io = io;
     this.#options = options;
-    this.#query = options.namespace === undefined ? {} : { namespace: options.namespace };
+    this.#query = inNamespace(options.namespace);
   }
 
   /** Also follows the deployments that bring back an older version after a failure. @returns whether the first one succeeded */
@@ -53,7 +52,7 @@ export class DeploymentMonitor {
   }
 
   /** Shows each state of a deployment. @returns its final state */
-  async #end(id: string, signal: AbortSignal): Promise<DeploymentWire> {
+  async #end(id: string, signal: AbortSignal): Promise<Deployment> {
     const { isVerbose, every, indent = '' } = this.#options;
     const live = this.#io.isTerminal ? new LiveText(this.#io) : undefined;
     const name = `Deployment ${goQuote(shownId(id, isVerbose))}`;
@@ -64,7 +63,7 @@ export class DeploymentMonitor {
     };
     try {
       const states = this.#client.watch('/v1/deployment/{id}', { id, ...this.#query }, watched);
-      for await (const now of states as AsyncIterable<DeploymentWire>) {
+      for await (const now of states) {
         const text = `${formatMoment(Date.now() * 1e6)}\n${await this.#stateOf(now)}`;
         const isFinal = FINAL.has(now.Status);
         if (live === undefined) this.#io.writeOut(`${indent}\n${text}\n`);
@@ -78,25 +77,20 @@ export class DeploymentMonitor {
     throw signal.reason;
   }
 
-  async #stateOf(deployment: DeploymentWire): Promise<string> {
+  async #stateOf(deployment: Deployment): Promise<string> {
     const { isVerbose } = this.#options;
     const state = deploymentDetails(deployment, { isVerbose });
     if (!isVerbose) return state;
-    const allocs = (await this.#client.get(`/v1/deployment/allocations/${deployment.ID}`, this.#query)) as
-      | readonly AllocStubWire[]
-      | null;
+    const allocs = await this.#client.get('/v1/deployment/allocations/{id}', { id: deployment.ID, ...this.#query });
     return `${state}\n\n${section('Allocations', allocTable(allocs ?? [], { isVerbose, nowMs: Date.now() }))}`;
   }
 
   /** The deployment that brings back an older version after this one has failed; `undefined` if there is none. */
-  async #revertOf(ended: DeploymentWire, signal: AbortSignal): Promise<DeploymentWire | undefined> {
+  async #revertOf(ended: Deployment, signal: AbortSignal): Promise<Deployment | undefined> {
     const mayRevert = Object.values(ended.TaskGroups ?? {}).some(({ AutoRevert }) => AutoRevert);
     if (ended.Status !== 'failed' || !mayRevert) return undefined;
     await wait(REVERT_MS, undefined, { signal });
-    const newest = (await this.#client.get(
-      `/v1/job/${encodeURIComponent(ended.JobID)}/deployment`,
-      this.#query,
-    )) as DeploymentWire | null;
+    const newest = await this.#client.get('/v1/job/{id}/deployment', { id: ended.JobID, ...this.#query });
     return newest === null || newest.ID === ended.ID ? undefined : newest;
   }
 }

@@ -37,7 +37,7 @@ export const deploymentStatus = defineCommand({
     const isVerbose = flags.verbose === true;
     const deployment = await findDeployment(client, args);
     const { ID, Namespace, JobID } = deployment;
-    await openIfWanted({ flags, io }, 'jobs', jobPage({ id: JobID, query: { namespace: Namespace } }));
+    await openIfWanted({ flags, io }, 'jobs', jobPage({ id: JobID, namespace: Namespace }));
     if (!isMonitoring) {
       io.writeOut(formatted(flags, deployment) ?? `${deploymentDetails(deployment, { isVerbose })}\n`);
       return 0;

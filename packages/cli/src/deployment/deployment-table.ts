@@ -1,8 +1,8 @@
+import type { Deployment } from '@steppe/api';
 import { shownId } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { formatMoment } from '../format/time.js';
-import type { DeploymentWire } from './deployment-wire.js';
 
 interface Shown {
   readonly isVerbose: boolean;
@@ -11,7 +11,7 @@ interface Shown {
 
 /** A table of deployments, newest first. */
 export function deploymentTable(
-  deployments: readonly DeploymentWire[],
+  deployments: readonly Deployment[],
   { isVerbose, withNamespace = false }: Shown,
 ): string {
   if (deployments.length === 0) return 'No deployments found';
@@ -31,7 +31,7 @@ export function deploymentTable(
 
 /** The state of a deployment and of each of its groups. @param options - `isOfJob` leaves out what the job's own state shows */
 export function deploymentDetails(
-  deployment: DeploymentWire,
+  deployment: Deployment,
   { isVerbose, isOfJob = false }: { readonly isVerbose: boolean; readonly isOfJob?: boolean },
 ): string {
   const basics = formatKeyValues([
@@ -50,7 +50,7 @@ export function deploymentDetails(
 }
 
 /** One row per group. Columns that say nothing about any of the groups are left out. */
-function groupTable({ TaskGroups }: DeploymentWire): string {
+function groupTable({ TaskGroups }: Deployment): string {
   const groups = Object.entries(TaskGroups ?? {}).toSorted(([a], [b]) => (a < b ? -1 : 1));
   if (groups.length === 0) return '';
   const hasRevert = groups.some(([, { AutoRevert }]) => AutoRevert);

@@ -4,7 +4,6 @@ import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/com
 import { confirmed } from '../shared/confirm.js';
 import { explained } from '../shared/error-prefix.js';
 import { evalTable } from './eval-table.js';
-import type { EvalWire } from './eval-wire.js';
 import { demandById } from '../shared/id-lookup.js';
 
 const FLAGS = {
@@ -25,16 +24,16 @@ export const evalDelete = defineCommand({
     }
     const client = clientOf({ flags, io });
     if (filter !== undefined && flags.yes !== true) {
-      const { Count: count } = (await explained('Error querying evaluations: ', () =>
+      const { Count: count } = await explained('Error querying evaluations: ', () =>
         client.get('/v1/evaluations/count', { ...client.anyNamespace, filter }),
-      )) as { readonly Count: number };
+      );
       const question = `Are you sure you want to delete ${count} evaluation${count === 1 ? '' : 's'}?`;
       if (count > 0 && !(await confirmed(io, question))) return 0;
     }
-    const { Count: deleted } = (await explained('Error deleting evaluations: ', async () => {
+    const { Count: deleted } = await explained('Error deleting evaluations: ', async () => {
       const selected = prefix === undefined ? { Filter: filter ?? '' } : { EvalIDs: [await fullId(client, prefix)] };
       return client.delete('/v1/evaluations', {}, selected);
-    })) as { readonly Count: number };
+    });
     const sum = deleted === 1 ? '1 evaluation' : `${deleted} evaluations`;
     io.writeOut(deleted === 0 ? 'No evaluations were deleted\n' : `Successfully deleted ${sum}\n`);
     return 0;
@@ -42,9 +41,8 @@ export const evalDelete = defineCommand({
 });
 
 async function fullId(client: ApiClient, prefix: string): Promise<string> {
-  const { ID } = await demandById<EvalWire>(client, prefix, {
-    path: '/v1/evaluations',
-    query: client.anyNamespace,
+  const { ID } = await demandById(prefix, {
+    list: (start) => client.get('/v1/evaluations', { ...client.anyNamespace, prefix: start }),
     one: 'evaluation',
     many: 'evaluations',
     table: (evals) => evalTable(evals, { isVerbose: true }),

@@ -2,7 +2,6 @@ import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { explained } from '../shared/error-prefix.js';
 import { evalTable } from './eval-table.js';
-import type { EvalWire } from './eval-wire.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { openIfWanted, PAGE_FLAG } from '../shared/web-ui.js';
 import { nextPage, PAGE_FLAGS, pageOf } from '../shared/pagination.js';
@@ -23,15 +22,11 @@ export const evalList = defineCommand({
   help: 'Lists evaluations.',
   run: async ({ flags, io }) => {
     await openIfWanted({ flags, io }, 'evaluations');
-    const query = {
-      ...(flags.job === undefined ? {} : { job: flags.job }),
-      ...(flags.status === undefined ? {} : { status: flags.status }),
-      ...pageOf(flags),
-    };
+    const query = { job: flags.job, status: flags.status, ...pageOf(flags) };
     const page = await explained('Error listing evaluations: ', () =>
       clientOf({ flags, io }).page('/v1/evaluations', query),
     );
-    const evals = page.value as readonly EvalWire[];
+    const evals = page.value;
     const isVerbose = flags.verbose === true;
     const table = evals.length === 0 ? 'No evals found' : evalTable(evals, { isVerbose });
     io.writeOut(formatted(flags, evals) ?? `${table}${nextPage(page, 'evaluations')}\n`);

@@ -1,13 +1,12 @@
-import type { ApiClient } from '@steppe/api';
+import type { AllocationListStub, ApiClient, Evaluation } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import { setTimeout as wait } from 'node:timers/promises';
 import { shownId } from '../format/cells.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { oneLine } from '../format/control-characters.js';
 import { formatMoment, formatSpan, momentMs } from '../format/time.js';
-import type { AllocStubWire } from '../alloc/alloc-wire.js';
 import { DeploymentMonitor } from '../deployment/deployment-monitor.js';
-import type { EvalWire } from './eval-wire.js';
+import { inNamespace } from '../shared/in-namespace.js';
 import { placementFailures } from './placement-failure.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';
 
@@ -30,7 +29,7 @@ export class EvalMonitor {
   readonly #isVerbose: boolean;
   readonly #withDeployment: boolean;
   readonly #namespace: string | undefined;
-  readonly #query: Readonly<Record<string, string>>;
+  readonly #query: { readonly namespace?: string };
 
   constructor(client: ApiClient, io: CliIo, { isVerbose, namespace, withDeployment = false }: MonitorOptions) {
     this.#client = client;
@@ -38,7 +37,7 @@ export class EvalMonitor {
     this.#isVerbose = isVerbose;
     this.#withDeployment = withDeployment;
     this.#namespace = namespace;
-    this.#query = namespace === undefined ? {} : { namespace };
+    this.#query = inNamespace(namespace);
   }
 
   /**
@@ -53,7 +52,7 @@ export class EvalMonitor {
     let code = 0;
     let deploymentId = '';
     for (let id: string | undefined = evalId; id !== undefined; ) {
-      const evaluation: EvalWire = await this.#end(id, signal);
+      const evaluation: Evaluation = await this.#end(id, signal);
       code = await this.#conclude(evaluation);
       // It may have begun another one than that which caused it.
       deploymentId = evaluation.DeploymentID ?? deploymentId;
@@ -67,11 +66,11 @@ export class EvalMonitor {
   }
 
   /** Reports each change of an evaluation. @returns its final state */
-  async #end(id: string, signal: AbortSignal): Promise<EvalWire> {
+  async #end(id: string, signal: AbortSignal): Promise<Evaluation> {
     this.#headline(`Monitoring evaluation ${this.#shown(id)}`);
-    let before: EvalWire | undefined;
+    let before: Evaluation | undefined;
     const asked = { id, ...this.#query, related: true };
-    for await (const now of this.#client.watch('/v1/evaluation/{id}', asked, { signal }) as AsyncIterable<EvalWire>) {
+    for await (const now of this.#client.watch('/v1/evaluation/{id}', asked, { signal })) {
       if (before === undefined) this.#line(triggerOf(now));
       const { DeploymentID = '' } = now;
       if (DeploymentID !== '' && (before?.DeploymentID ?? '') === '') {
@@ -82,23 +81,21 @@ export class EvalMonitor {
       if (Status !== now.Status) {
         this.#line(`Evaluation status changed: ${goQuote(Status)} -> ${goQuote(now.Status)}`);
       }
-      before = now;
       // A blocked evaluation may wait for capacity indefinitely.
-      if (now.Status !== 'pending') break;
+      if (now.Status !== 'pending') return now;
+      before = now;
     }
-    return before as EvalWire;
+    throw signal.reason;
   }
 
   /** Reports what an evaluation has done with allocations. */
-  async #tellAllocs(evaluation: EvalWire): Promise<void> {
-    const allocs = (await this.#client.get(`/v1/evaluation/${evaluation.ID}/allocations`, this.#query)) as
-      | readonly AllocStubWire[]
-      | null;
+  async #tellAllocs(evaluation: Evaluation): Promise<void> {
+    const allocs = await this.#client.get('/v1/evaluation/{id}/allocations', { id: evaluation.ID, ...this.#query });
     for (const alloc of allocs ?? []) this.#line(this.#fateOf(alloc, evaluation));
   }
 
   /** Reports the result of an evaluation. */
-  async #conclude(evaluation: EvalWire): Promise<number> {
+  async #conclude(evaluation: Evaluation): Promise<number> {
     const { ID, Status, StatusDescription = '', FailedTGAllocs, BlockedEval = '' } = evaluation;
     const failed = FailedTGAllocs ?? {};
     if (Status === 'blocked') {
@@ -122,9 +119,9 @@ export class EvalMonitor {
   }
 
   /** Waits until the follow-up evaluation is due, if there is one. @returns its id */
-  async #following({ NextEval = '', Wait = 0 }: EvalWire, signal: AbortSignal): Promise<string | undefined> {
+  async #following({ NextEval = '', Wait = 0 }: Evaluation, signal: AbortSignal): Promise<string | undefined> {
     if (NextEval === '') return undefined;
-    const next = (await this.#client.get(`/v1/evaluation/${NextEval}`, this.#query)) as EvalWire;
+    const next = await this.#client.get('/v1/evaluation/{id}', { id: NextEval, ...this.#query });
     const until = momentMs(next.WaitUntil);
     const pauseMs = Math.max(0, until === undefined ? (next.Wait ?? Wait) / NS_PER_MS : until - Date.now());
     this.#headline(`Monitoring next evaluation ${this.#shown(NextEval)} in ${formatSpan(pauseMs)}`);
@@ -133,7 +130,7 @@ export class EvalMonitor {
     return NextEval;
   }
 
-  #fateOf(alloc: AllocStubWire, { CreateIndex = 0 }: EvalWire): string {
+  #fateOf(alloc: AllocationListStub, { CreateIndex = 0 }: Evaluation): string {
     const { ID, NodeID, TaskGroup, DesiredStatus } = alloc;
     const where = `node ${this.#shown(NodeID)}, group ${goQuote(TaskGroup)}`;
     if (DesiredStatus !== 'run') return `Allocation ${this.#shown(ID)} marked to ${DesiredStatus}: ${where}`;
@@ -156,7 +153,7 @@ export class EvalMonitor {
   }
 }
 
-function triggerOf({ TriggeredBy, NodeID = '', JobID = '' }: EvalWire): string {
+function triggerOf({ TriggeredBy, NodeID = '', JobID = '' }: Evaluation): string {
   return TriggeredBy === 'node-update' && NodeID !== ''
     ? `Evaluation triggered by node ${goQuote(NodeID)}`
     : `Evaluation triggered by job ${goQuote(JobID)}`;

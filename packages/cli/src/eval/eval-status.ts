@@ -1,3 +1,4 @@
+import type { AllocationListStub, DesiredUpdates, Evaluation } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
 import { goQuote } from '@steppe/domain';
 import { orNone, shownId } from '../format/cells.js';
@@ -6,11 +7,10 @@ import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { formatAge, formatMoment, momentMs } from '../format/time.js';
 import { allocTable } from '../alloc/alloc-table.js';
-import type { AllocStubWire } from '../alloc/alloc-wire.js';
 import { explained } from '../shared/error-prefix.js';
+import { inNamespace } from '../shared/in-namespace.js';
 import { EvalMonitor } from './eval-monitor.js';
 import { evalTable, placementFailed, relatedTable } from './eval-table.js';
-import type { EvalWire } from './eval-wire.js';
 import { demandById } from '../shared/id-lookup.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { openIfWanted, PAGE_FLAG } from '../shared/web-ui.js';
@@ -34,9 +34,8 @@ export const evalStatus = defineCommand({
     const client = clientOf({ flags, io });
     const isVerbose = flags.verbose === true;
     const found = await explained('Error querying evaluation: ', () =>
-      demandById<EvalWire>(client, prefix, {
-        path: '/v1/evaluations',
-        query: client.anyNamespace,
+      demandById(prefix, {
+        list: (start) => client.get('/v1/evaluations', { ...client.anyNamespace, prefix: start }),
         one: 'evaluation',
         many: 'evaluations',
         table: (evals) => evalTable(evals, { isVerbose: true }),
@@ -45,11 +44,11 @@ export const evalStatus = defineCommand({
     await openIfWanted({ flags, io }, 'evaluations', found.ID);
     if (flags.monitor === true)
       return new EvalMonitor(client, io, { isVerbose, namespace: found.Namespace }).follow(found.ID);
-    const query = found.Namespace === undefined ? {} : { namespace: found.Namespace };
+    const key = { id: found.ID, ...inNamespace(found.Namespace) };
     const [evaluation, allocs] = await explained('Error querying evaluation: ', () =>
       Promise.all([
-        client.get(`/v1/evaluation/${found.ID}`, { ...query, related: 'true' }) as Promise<EvalWire>,
-        client.get(`/v1/evaluation/${found.ID}/allocations`, query) as Promise<readonly AllocStubWire[] | null>,
+        client.get('/v1/evaluation/{id}', { ...key, related: true }),
+        client.get('/v1/evaluation/{id}/allocations', key),
       ]),
     );
     const shown = { isVerbose, nowMs: Date.now() };
@@ -63,7 +62,11 @@ interface Shown {
   readonly nowMs: number;
 }
 
-function evalDetails(evaluation: EvalWire, allocs: readonly AllocStubWire[], { isVerbose, nowMs }: Shown): string {
+function evalDetails(
+  evaluation: Evaluation,
+  allocs: readonly AllocationListStub[],
+  { isVerbose, nowMs }: Shown,
+): string {
   const { ID, Status, StatusDescription = '', NodeID = '', PreviousEval = '', NextEval = '' } = evaluation;
   const { BlockedEval = '', RelatedEvals, FailedTGAllocs, PlanAnnotations } = evaluation;
   const time = (moment: number | undefined): string =>
@@ -131,7 +134,7 @@ const ALWAYS_SHOWN = 5;
 
 /** Numbers of planned changes by group. */
 function plannedTable(
-  planned: readonly (readonly [group: string, counts: Readonly<Record<string, number>>])[],
+  planned: readonly (readonly [group: string, counts: DesiredUpdates])[],
   isVerbose: boolean,
 ): string {
   const columns = PLANNED.filter(

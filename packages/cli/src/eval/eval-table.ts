@@ -1,15 +1,15 @@
+import type { Evaluation, EvaluationStub } from '@steppe/api';
 import { orNone, shownId } from '../format/cells.js';
 import { formatColumns } from '../format/columns.js';
-import type { EvalStubWire, EvalWire } from './eval-wire.js';
 
 type Shown = Readonly<Record<'isVerbose', boolean>>;
 
 /** Whether placements failed, as far as is known yet. */
-export const placementFailed = ({ Status, FailedTGAllocs }: EvalWire): string =>
+export const placementFailed = ({ Status, FailedTGAllocs }: Evaluation): string =>
   Status === 'blocked' ? 'N/A - In Progress' : `${Object.keys(FailedTGAllocs ?? {}).length > 0}`;
 
 /** A table of evaluations of one job. */
-export const jobEvalTable = (evals: readonly EvalWire[], { isVerbose }: Shown): string =>
+export const jobEvalTable = (evals: readonly Evaluation[], { isVerbose }: Shown): string =>
   formatColumns([
     ['ID', 'Priority', 'Triggered By', 'Status', 'Placement Failures'],
     ...evals.map((each) => [
@@ -22,7 +22,7 @@ export const jobEvalTable = (evals: readonly EvalWire[], { isVerbose }: Shown): 
   ]);
 
 /** A table of evaluations of several jobs. */
-export const evalTable = (evals: readonly EvalWire[], { isVerbose }: Shown): string =>
+export const evalTable = (evals: readonly Evaluation[], { isVerbose }: Shown): string =>
   formatColumns([
     ['ID', 'Priority', 'Triggered By', 'Job ID', 'Namespace', 'Node ID', 'Status', 'Placement Failures'],
     ...evals.map((each) => [
@@ -38,7 +38,7 @@ export const evalTable = (evals: readonly EvalWire[], { isVerbose }: Shown): str
   ]);
 
 /** A table of the evaluations that caused or followed another one. */
-export const relatedTable = (evals: readonly EvalStubWire[], { isVerbose }: Shown): string =>
+export const relatedTable = (evals: readonly EvaluationStub[], { isVerbose }: Shown): string =>
   formatColumns([
     ['ID', 'Priority', 'Triggered By', 'Node ID', 'Status', 'Description'],
     ...evals.map((each) => [

@@ -1,11 +1,13 @@
+import type { AllocationMetric, Evaluation } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
-import type { AllocMetricWire } from '../alloc/alloc-metric-wire.js';
-import type { FailedGroupsWire } from './eval-wire.js';
+
+/** Placement metrics by the name of the task group that could not be placed. */
+export type PlacementFailures = NonNullable<Evaluation['FailedTGAllocs']>;
 
 type Counts = Readonly<Record<string, number>> | null | undefined;
 
 /** Reasons for placement failures, one paragraph per group, the most common reasons first. */
-export const placementFailures = (failed: FailedGroupsWire, { withCounts = true } = {}): string =>
+export const placementFailures = (failed: PlacementFailures, { withCounts = true } = {}): string =>
   sorted(failed)
     .map(([group, metric]) => {
       const count = (metric.CoalescedFailures ?? 0) + 1;
@@ -15,7 +17,7 @@ export const placementFailures = (failed: FailedGroupsWire, { withCounts = true 
     .join('\n\n');
 
 /** Reasons why nodes were not suitable, one per line. */
-export function placementReasons(metric: AllocMetricWire): string {
+export function placementReasons(metric: AllocationMetric): string {
   const { NodesEvaluated = 0, NodesExhausted = 0, NodePool = '' } = metric;
   const lines: string[] = [];
   if (NodesEvaluated === 0) lines.push('No nodes were eligible for evaluation');
@@ -28,7 +30,9 @@ export function placementReasons(metric: AllocMetricWire): string {
   if (NodesExhausted > 0) lines.push(`Resources exhausted on ${nodes(NodesExhausted)}`);
   lines.push(...exhausted('Class', metric.ClassExhausted));
   lines.push(...exhausted('Dimension', metric.DimensionExhausted));
-  lines.push(...(metric.QuotaExhausted ?? []).map((dimension) => `Quota limit hit ${goQuote(dimension)}`));
+  // Only Nomad Enterprise has quotas, so the field has no type.
+  const quotas = Array.isArray(metric.QuotaExhausted) ? metric.QuotaExhausted.map(String) : [];
+  lines.push(...quotas.map((dimension) => `Quota limit hit ${goQuote(dimension)}`));
   return lines.map((line) => `  * ${line}`).join('\n');
 }
 

@@ -1,6 +1,5 @@
-import type { ApiClient } from '@steppe/api';
+import type { ApiClient, JobRegisterResponse } from '@steppe/api';
 import type { FlagTable, FlagValues } from '@steppe/config';
-import type { JobWrittenWire } from '../job/job-wire.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { EvalMonitor } from '../eval/eval-monitor.js';
 
@@ -24,7 +23,7 @@ interface Told {
 /** Follows the evaluation of a change and its deployment, or only prints its id. @returns the exit code */
 export async function tellOfEvaluation(
   client: ApiClient,
-  { EvalID }: Pick<JobWrittenWire, 'EvalID'>,
+  { EvalID }: Pick<JobRegisterResponse, 'EvalID'>,
   { flags, io, success, namespace, isDeploying = false }: Told,
 ): Promise<number> {
   if (flags.detach === true || EvalID === '') {

@@ -7,9 +7,9 @@ const codePoints = (text: string): number => Array.from(text).length;
  * Formats rows as columns that are as wide as their widest cell, separated by two spaces by default. The last cell of a row is
  * not padded. Control characters are escaped, so that each row is one line.
  */
-export function formatColumns(cells: readonly (readonly string[])[], { separator = '  ' } = {}): string {
+export function formatColumns(cells: readonly (readonly (string | undefined)[])[], { separator = '  ' } = {}): string {
   // A field may be missing in the reply of an agent.
-  const rows = cells.map((row) => row.map((cell: string | undefined) => oneLine(cell ?? '')));
+  const rows = cells.map((row) => row.map((cell) => oneLine(cell ?? '')));
   const count = Math.max(0, ...rows.map((row) => row.length));
   const widths = Array.from({ length: count }, (_, column) =>
     Math.max(0, ...rows.map((row) => codePoints(row[column] ?? ''))),
@@ -27,7 +27,7 @@ export function formatColumns(cells: readonly (readonly string[])[], { separator
 }
 
 /** `key = value` lines with the keys in one column. */
-export function formatKeyValues(pairs: readonly (readonly [key: string, value: string])[]): string {
+export function formatKeyValues(pairs: readonly (readonly [key: string, value: string | undefined])[]): string {
   return formatColumns(
     pairs.map(([key, value]) => [key, value]),
     { separator: ' = ' },

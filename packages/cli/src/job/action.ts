@@ -1,3 +1,4 @@
+import type { JobAction } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { oneLine } from '../format/control-characters.js';
@@ -5,12 +6,6 @@ import { allocOfJob, findAlloc } from '../alloc/alloc-lookup.js';
 import { explained } from '../shared/error-prefix.js';
 import { findJob } from './job-lookup.js';
 import { runRemotely, SESSION_FLAGS } from '../alloc/remote-command.js';
-
-interface ActionWire {
-  readonly Name: string;
-  readonly TaskName: string;
-  readonly TaskGroupName: string;
-}
 
 export const action = defineCommand({
   flags: {
@@ -28,15 +23,15 @@ export const action = defineCommand({
     if (name === undefined) throw new UsageError('This command takes one argument: <action>');
     if (flags.job === undefined) throw new UsageError('A job is required: -job=<job>');
     const client = clientOf({ flags, io });
-    const { id, path, query } = await findJob(client, flags.job);
-    const all = (await explained('Error querying job: ', () => client.get(`${path}/actions`, query))) as
-      | readonly ActionWire[]
-      | null;
-    const { group, task } = choose(all ?? [], { name, job: id, ...flags });
-    const alloc = await (flags.alloc === undefined ? allocOfJob(client, id, group) : findAlloc(client, flags.alloc));
-    const request = { ...query, action: name, allocID: alloc.ID, group, task };
+    const job = await findJob(client, flags.job);
+    const all = await explained('Error querying job: ', () => client.get('/v1/job/{id}/actions', job));
+    const { group, task } = choose(all ?? [], { name, job: job.id, ...flags });
+    const alloc = await (flags.alloc === undefined
+      ? allocOfJob(client, job.id, group)
+      : findAlloc(client, flags.alloc));
+    const request = { ...job, action: name, allocID: alloc.ID, group, task };
     return explained('failed to run action: ', () =>
-      runRemotely(client, { path: `${path}/action`, query: request }, { flags, io }),
+      runRemotely((tty) => client.socket('/v1/job/{id}/action', { ...request, tty }), { flags, io }),
     );
   },
 });
@@ -49,7 +44,7 @@ interface Choice {
 }
 
 /** The task with the action. @throws an `Error` that lists the actions without a single match */
-function choose(all: readonly ActionWire[], { group, job, name, task }: Choice): { group: string; task: string } {
+function choose(all: readonly JobAction[], { group, job, name, task }: Choice): { group: string; task: string } {
   const found = all.filter(
     (each) =>
       each.Name === name &&

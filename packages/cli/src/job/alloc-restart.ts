@@ -1,11 +1,9 @@
-import type { ApiClient } from '@steppe/api';
+import type { Allocation, AllocationListStub, ApiClient } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
-import type { AllocStubWire, AllocWire } from '../alloc/alloc-wire.js';
-import { isEnded } from '../alloc/alloc-wire.js';
-import type { EvalWire } from '../eval/eval-wire.js';
+import { isEnded } from '../alloc/is-ended.js';
 import { shownId } from '../format/cells.js';
-import type { FoundJob } from './job-lookup.js';
-import type { JobWrittenWire } from './job-wire.js';
+import { inNamespace } from '../shared/in-namespace.js';
+import type { JobKey } from './job-lookup.js';
 import { placementReasons } from '../eval/placement-failure.js';
 import type { RestartOptions } from './restart-options.js';
 
@@ -13,7 +11,7 @@ import type { RestartOptions } from './restart-options.js';
 export class NotReplaced extends Error {}
 
 interface Restarting {
-  readonly job: FoundJob;
+  readonly job: JobKey;
   readonly jobType: string;
   readonly options: RestartOptions;
   readonly isVerbose: boolean;
@@ -33,7 +31,7 @@ export class AllocRestarter {
   }
 
   /** Resolves when the allocation, or the one that replaces it, runs again. */
-  async restart(alloc: AllocStubWire): Promise<void> {
+  async restart(alloc: AllocationListStub): Promise<void> {
     const { job, options, tell } = this.#restarting;
     const where = `allocation ${this.#shown(alloc.ID)} for group ${goQuote(alloc.TaskGroup)}`;
     if (options.isRescheduling) {
@@ -41,16 +39,16 @@ export class AllocRestarter {
       await this.#replace(alloc);
       return;
     }
-    const path = `/v1/client/allocation/${alloc.ID}/restart`;
+    const key = { id: alloc.ID, ...inNamespace(job.namespace) };
     const own = options.tasks.filter((task) => hasTask(alloc, task));
     for (const task of own.length === 0 ? [''] : own) {
       const what = task === '' ? `${options.allTasks ? 'all' : 'running'} tasks` : `task ${goQuote(task)}`;
       tell(`Restarting ${what} in ${where}`);
-      await this.#client.put(path, job.query, { TaskName: task, AllTasks: options.allTasks });
+      await this.#client.put('/v1/client/allocation/{id}/restart', key, { TaskName: task, AllTasks: options.allTasks });
     }
   }
 
-  async #replace(alloc: AllocStubWire): Promise<void> {
+  async #replace(alloc: AllocationListStub): Promise<void> {
     const { tell } = this.#restarting;
     await this.#demandPlaced(await this.#stop(alloc), alloc);
     const next = await this.#until(alloc.ID, ({ NextAllocation = '' }) => NextAllocation !== '');
@@ -63,21 +61,21 @@ export class AllocRestarter {
   }
 
   /** @returns the id of the evaluation that replaces the allocation */
-  async #stop({ ID }: AllocStubWire): Promise<string> {
+  async #stop({ ID }: AllocationListStub): Promise<string> {
     const { job, jobType, options } = this.#restarting;
-    const query = { ...job.query, no_shutdown_delay: `${options.noShutdownDelay}` };
-    const stopped = (await this.#client.put(`/v1/allocation/${ID}/stop`, query)) as JobWrittenWire;
+    const query = { id: ID, ...inNamespace(job.namespace), no_shutdown_delay: options.noShutdownDelay };
+    const stopped = await this.#client.put('/v1/allocation/{id}/stop', query);
     if (jobType !== 'system') return stopped.EvalID;
     // System jobs do not replace an allocation that was stopped by a user, unless they are forced to.
     const forced = { JobID: job.id, EvalOptions: { ForceReschedule: true } };
-    return ((await this.#client.put(`${job.path}/evaluate`, job.query, forced)) as JobWrittenWire).EvalID;
+    return (await this.#client.put('/v1/job/{id}/evaluate', job, forced)).EvalID;
   }
 
   /** @throws NotReplaced if the evaluation has found no place for the group */
-  async #demandPlaced(evalId: string, { TaskGroup }: AllocStubWire): Promise<void> {
+  async #demandPlaced(evalId: string, { TaskGroup }: AllocationListStub): Promise<void> {
     const { job, signal } = this.#restarting;
-    const asked = { id: evalId, ...job.query };
-    for await (const now of this.#client.watch('/v1/evaluation/{id}', asked, { signal }) as AsyncIterable<EvalWire>) {
+    const asked = { id: evalId, ...inNamespace(job.namespace) };
+    for await (const now of this.#client.watch('/v1/evaluation/{id}', asked, { signal })) {
       const failure = now.FailedTGAllocs?.[TaskGroup];
       if (failure !== undefined) {
         throw new NotReplaced(
@@ -88,10 +86,10 @@ export class AllocRestarter {
     }
   }
 
-  async #until(id: string, isReached: (alloc: AllocWire) => boolean): Promise<AllocWire> {
+  async #until(id: string, isReached: (alloc: Allocation) => boolean): Promise<Allocation> {
     const { job, signal } = this.#restarting;
-    const asked = { id, ...job.query };
-    for await (const now of this.#client.watch('/v1/allocation/{id}', asked, { signal }) as AsyncIterable<AllocWire>) {
+    const asked = { id, ...inNamespace(job.namespace) };
+    for await (const now of this.#client.watch('/v1/allocation/{id}', asked, { signal })) {
       if (isReached(now)) return now;
     }
     throw signal.reason;
@@ -102,4 +100,5 @@ export class AllocRestarter {
   }
 }
 
-export const hasTask = ({ TaskStates }: AllocStubWire, task: string): boolean => Object.hasOwn(TaskStates ?? {}, task);
+export const hasTask = ({ TaskStates }: AllocationListStub, task: string): boolean =>
+  Object.hasOwn(TaskStates ?? {}, task);

@@ -1,20 +1,19 @@
-import type { ApiClient } from '@steppe/api';
+import type { ApiClient, Job, JobListStub, JobSummary } from '@steppe/api';
 import type { JobDocument } from '@steppe/domain';
 import { encodeLaunch, nextLaunch, PERIODIC_WIRE } from '@steppe/domain';
 import { orNone } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { formatUpcoming } from '../format/time.js';
-import type { JobStubWire, JobSummaryWire, JobWire } from './job-wire.js';
 
 /** Whether a job runs only when it is dispatched. */
 export const isParameterized = ({
   ParameterizedJob = null,
   Dispatched = false,
-}: Pick<JobWire, 'ParameterizedJob' | 'Dispatched'>): boolean => ParameterizedJob !== null && !Dispatched;
+}: Pick<Job, 'ParameterizedJob' | 'Dispatched'>): boolean => ParameterizedJob !== null && !Dispatched;
 
 /** Whether a job only launches others: at certain times, or when it is dispatched. */
-export const isParent = (job: JobWire): boolean => (job.Periodic ?? null) !== null || isParameterized(job);
+export const isParent = (job: Job): boolean => (job.Periodic ?? null) !== null || isParameterized(job);
 
 /** When the schedule of a periodic job launches it next; `undefined` if never. */
 function nextLaunchOf(periodic: object, nowMs: number): string | undefined {
@@ -24,7 +23,7 @@ function nextLaunchOf(periodic: object, nowMs: number): string | undefined {
 }
 
 /** A message about a new job, with the time of its first launch if it is launched by time. */
-export function withFirstLaunch(message: string, job: JobDocument | JobWire): string {
+export function withFirstLaunch(message: string, job: JobDocument | Job): string {
   const { Periodic = null, ParameterizedJob = null } = job;
   const isScheduled = typeof Periodic === 'object' && Periodic !== null && ParameterizedJob === null;
   const launch = isScheduled ? nextLaunchOf(Periodic, Date.now()) : undefined;
@@ -32,22 +31,22 @@ export function withFirstLaunch(message: string, job: JobDocument | JobWire): st
 }
 
 /** When a periodic job is launched next; `undefined` for jobs that are not launched by time. */
-export function nextLaunchText(job: JobWire, nowMs: number): string | undefined {
+export function nextLaunchText(job: Job, nowMs: number): string | undefined {
   const { Periodic = null, Stop } = job;
   if (Periodic === null || isParameterized(job)) return undefined;
   return Stop ? 'none (job stopped)' : (nextLaunchOf(Periodic, nowMs) ?? 'none');
 }
 
 /** The jobs that a job has launched. */
-export async function launchedJobs(client: ApiClient, job: JobWire): Promise<readonly JobStubWire[]> {
+export async function launchedJobs(client: ApiClient, job: Job): Promise<readonly JobListStub[]> {
   const prefix = `${job.ID}/${isParameterized(job) ? 'dispatch' : 'periodic'}-`;
-  const jobs = (await client.get('/v1/jobs', { prefix, namespace: job.Namespace })) as readonly JobStubWire[];
+  const jobs = await client.get('/v1/jobs', { prefix, namespace: job.Namespace });
   // A dispatched job can launch others itself.
   return jobs.filter(({ ParentID }) => ParentID === job.ID);
 }
 
 /** Sections about a job that only launches others. */
-export function launchDetails(job: JobWire, summary: JobSummaryWire, launched: readonly JobStubWire[]): string {
+export function launchDetails(job: Job, summary: JobSummary, launched: readonly JobListStub[]): string {
   const counts = childrenTable(summary);
   if (!isParameterized(job)) {
     return [
@@ -72,10 +71,10 @@ export function launchDetails(job: JobWire, summary: JobSummaryWire, launched: r
   ].join('\n\n');
 }
 
-const childrenTable = ({ Children }: JobSummaryWire): string => {
+const childrenTable = ({ Children }: JobSummary): string => {
   const { Pending = 0, Running = 0, Dead = 0 } = Children ?? {};
   return formatColumns([['Pending', 'Running', 'Dead'], [Pending, Running, Dead].map(String)]);
 };
 
-const launchedTable = (jobs: readonly JobStubWire[]): string =>
+const launchedTable = (jobs: readonly JobListStub[]): string =>
   formatColumns([['ID', 'Status'], ...jobs.map(({ ID, Status }) => [ID, Status])]);

@@ -1,7 +1,6 @@
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { allocTable } from '../alloc/alloc-table.js';
-import type { AllocStubWire } from '../alloc/alloc-wire.js';
 import { explained } from '../shared/error-prefix.js';
 import { demandJobId, findJob } from './job-lookup.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
@@ -19,10 +18,10 @@ export const jobAllocs = defineCommand({
   help: 'Lists the allocations of a job.',
   run: async ({ flags, args, io }) => {
     const client = clientOf({ flags, io });
-    const { path, query } = await findJob(client, demandJobId(args));
-    const allocs = (await explained('Error retrieving allocations: ', () =>
-      client.get(`${path}/allocations`, { ...query, all: `${flags.all === true}` }),
-    )) as readonly AllocStubWire[];
+    const job = await findJob(client, demandJobId(args));
+    const allocs = await explained('Error retrieving allocations: ', () =>
+      client.get('/v1/job/{id}/allocations', { ...job, all: flags.all === true }),
+    );
     const shown = { isVerbose: flags.verbose === true, nowMs: Date.now() };
     io.writeOut(formatted(flags, allocs) ?? `${allocTable(allocs, shown)}\n`);
     return 0;

@@ -1,10 +1,9 @@
-import type { ApiClient } from '@steppe/api';
+import type { ApiClient, Deployment } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { deploymentDetails, deploymentTable } from '../deployment/deployment-table.js';
-import type { DeploymentWire } from '../deployment/deployment-wire.js';
 import { explained } from '../shared/error-prefix.js';
-import type { FoundJob } from './job-lookup.js';
+import type { JobKey } from './job-lookup.js';
 import { demandJobId, findJob } from './job-lookup.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
@@ -31,8 +30,8 @@ export const jobDeployments = defineCommand({
       return 0;
     }
     const deployments = await explained('Error retrieving deployments: ', async () => {
-      const query = { ...job.query, all: `${flags.all === true}` };
-      return (await client.get(`${job.path}/deployments`, query)) as readonly DeploymentWire[];
+      const query = { ...job, all: flags.all === true };
+      return await client.get('/v1/job/{id}/deployments', query);
     });
     io.writeOut(formatted(flags, deployments) ?? `${deploymentTable(deployments, { isVerbose })}\n`);
     return 0;
@@ -40,11 +39,5 @@ export const jobDeployments = defineCommand({
 });
 
 /** `null` if the job has none. */
-export const latestDeployment = (
-  client: ApiClient,
-  { path, query }: Pick<FoundJob, 'path' | 'query'>,
-): Promise<DeploymentWire | null> =>
-  explained(
-    'Error retrieving deployments: ',
-    async () => (await client.get(`${path}/deployment`, query)) as DeploymentWire | null,
-  );
+export const latestDeployment = (client: ApiClient, job: JobKey): Promise<Deployment | null> =>
+  explained('Error retrieving deployments: ', () => client.get('/v1/job/{id}/deployment', job));

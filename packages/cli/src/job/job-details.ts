@@ -1,25 +1,23 @@
+import type { AllocationListStub, Deployment, Evaluation, Job, JobSummary } from '@steppe/api';
+import type { PlacementFailures } from '../eval/placement-failure.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { formatMoment } from '../format/time.js';
 import { allocTable } from '../alloc/alloc-table.js';
-import type { AllocStubWire } from '../alloc/alloc-wire.js';
 import { deploymentDetails } from '../deployment/deployment-table.js';
-import type { DeploymentWire } from '../deployment/deployment-wire.js';
 import { jobEvalTable } from '../eval/eval-table.js';
-import type { EvalWire, FailedGroupsWire } from '../eval/eval-wire.js';
 import { isParameterized, nextLaunchText } from './child-jobs.js';
 import { jobStatusText } from './job-table.js';
-import type { JobSummaryWire, JobWire } from './job-wire.js';
 import { placementFailures } from '../eval/placement-failure.js';
 
 /** The parts of a job that runs itself. */
 interface JobParts {
-  readonly job: JobWire;
-  readonly summary: JobSummaryWire;
-  readonly allocs: readonly AllocStubWire[];
-  readonly evals: readonly EvalWire[];
+  readonly job: Job;
+  readonly summary: JobSummary;
+  readonly allocs: readonly AllocationListStub[];
+  readonly evals: readonly Evaluation[];
   /** The latest one. */
-  readonly deployment: DeploymentWire | null;
+  readonly deployment: Deployment | null;
 }
 
 interface Shown {
@@ -29,7 +27,7 @@ interface Shown {
 }
 
 /** The fields of a job. */
-export function jobBasics(job: JobWire, nowMs: number): string {
+export function jobBasics(job: Job, nowMs: number): string {
   const launch = nextLaunchText(job, nowMs);
   const token = job.DispatchIdempotencyToken ?? '';
   return formatKeyValues([
@@ -69,7 +67,7 @@ export function jobDetails(
 }
 
 /** The section about what users can run beside the tasks of a job; none if the job has no actions. */
-function actionsOf({ TaskGroups }: JobWire): readonly string[] {
+function actionsOf({ TaskGroups }: Job): readonly string[] {
   const rows = (TaskGroups ?? []).flatMap((group) =>
     (group.Tasks ?? []).flatMap((task) => (task.Actions ?? []).map(({ Name }) => [Name, group.Name, task.Name])),
   );
@@ -77,7 +75,7 @@ function actionsOf({ TaskGroups }: JobWire): readonly string[] {
 }
 
 /** Placement failures that are still waiting for capacity. */
-function stillFailing(newestFirst: readonly EvalWire[]): FailedGroupsWire | undefined {
+function stillFailing(newestFirst: readonly Evaluation[]): PlacementFailures | undefined {
   const isWaiting = newestFirst.some(({ Status }) => Status === 'blocked');
   if (!isWaiting) return undefined;
   return (
@@ -89,7 +87,7 @@ function stillFailing(newestFirst: readonly EvalWire[]): FailedGroupsWire | unde
 const UNSUPPORTED = / is not supported$|^missing (?:devices|CSI)/;
 
 /** Failures of system and sysbatch jobs that no capacity would resolve, so they have no blocked evaluation. */
-function unsupportedGroups({ Type, Stop }: JobWire, newestFirst: readonly EvalWire[]): FailedGroupsWire | undefined {
+function unsupportedGroups({ Type, Stop }: Job, newestFirst: readonly Evaluation[]): PlacementFailures | undefined {
   if (Stop || (Type !== 'system' && Type !== 'sysbatch')) return undefined;
   const latest = newestFirst.find(({ Status }) => Status === 'complete');
   const groups = Object.entries(latest?.FailedTGAllocs ?? {}).filter(([, { ConstraintFiltered }]) =>
@@ -98,7 +96,7 @@ function unsupportedGroups({ Type, Stop }: JobWire, newestFirst: readonly EvalWi
   return groups.length === 0 ? undefined : Object.fromEntries(groups);
 }
 
-const summaryTable = ({ Summary }: JobSummaryWire): string =>
+const summaryTable = ({ Summary }: JobSummary): string =>
   formatColumns([
     ['Task Group', 'Queued', 'Starting', 'Running', 'Failed', 'Complete', 'Lost', 'Unknown'],
     ...Object.entries(Summary ?? {})

@@ -6,10 +6,9 @@ import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/com
 import { formatKeyValues } from '../format/columns.js';
 import { explained } from '../shared/error-prefix.js';
 import { readBytes } from '../shared/read-input.js';
-import type { FoundJob } from './job-lookup.js';
+import type { JobKey } from './job-lookup.js';
 import { findJob } from './job-lookup.js';
 import { MONITOR_FLAGS, tellOfEvaluation } from '../eval/report-evaluation.js';
-import type { JobSummaryWire } from './job-wire.js';
 import { jobPage, openIfWanted, PAGE_FLAG } from '../shared/web-ui.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';
 
@@ -32,13 +31,6 @@ const FAILED = 2;
 /** Longest wait for its end. */
 const MAX_WAIT_MS = 5 * 60_000;
 
-/** Reply to a dispatch. */
-interface DispatchedWire {
-  readonly DispatchedJobID: string;
-  /** Empty if nothing was launched: the job is periodic as well, or the token had been used. */
-  readonly EvalID: string;
-}
-
 export const jobDispatch = defineCommand({
   flags: FLAGS,
   takes: '<job> [<file, or ->]',
@@ -54,10 +46,10 @@ export const jobDispatch = defineCommand({
       isMeant: ({ ParameterizedJob }) => ParameterizedJob === true,
     });
     const token = flags['idempotency-token'];
-    const { DispatchedJobID, EvalID } = (await explained('Failed to dispatch job: ', () =>
+    const { DispatchedJobID, EvalID } = await explained('Failed to dispatch job: ', () =>
       client.put(
-        `${job.path}/dispatch`,
-        { ...job.query, ...(token === undefined ? {} : { idempotency_token: token }) },
+        '/v1/job/{id}/dispatch',
+        { ...job, idempotency_token: token },
         {
           JobID: job.id,
           Payload: payload === undefined ? null : Buffer.from(payload).toString('base64'),
@@ -66,40 +58,36 @@ export const jobDispatch = defineCommand({
           Priority: flags.priority ?? 0,
         },
       ),
-    )) as DispatchedWire;
-    await openIfWanted({ flags, io }, 'jobs', jobPage({ id: DispatchedJobID, query: job.query }));
+    );
+    const dispatched = { id: DispatchedJobID, namespace: job.namespace };
+    await openIfWanted({ flags, io }, 'jobs', jobPage(dispatched));
     const shown = EvalID === '' ? [] : ([['Evaluation ID', shownId(EvalID, flags.verbose === true)]] as const);
     io.writeOut(`${formatKeyValues([['Dispatched Job ID', DispatchedJobID], ...shown])}\n`);
     if (flags.detach === true) return 0;
     let code = 0;
     if (EvalID !== '') {
       io.writeOut('\n');
-      code = await tellOfEvaluation(client, { EvalID }, { flags, io, namespace: job.query.namespace });
+      code = await tellOfEvaluation(client, { EvalID }, { flags, io, namespace: job.namespace });
     }
     if (flags.wait !== true) return code;
-    const hasSucceeded = await untilInterrupted(io, (signal) => endOfJob(client, DispatchedJobID, job.query, signal));
+    const hasSucceeded = await untilInterrupted(io, (signal) => endOfJob(client, dispatched, signal));
     return hasSucceeded === undefined ? 1 : hasSucceeded ? 0 : FAILED;
   },
 });
 
 /** Waits until a job has ended. @returns whether all of its allocations have succeeded */
-async function endOfJob(
-  client: ApiClient,
-  id: string,
-  query: FoundJob['query'],
-  interrupted: AbortSignal,
-): Promise<boolean> {
+async function endOfJob(client: ApiClient, job: JobKey, interrupted: AbortSignal): Promise<boolean> {
   const tooLate = AbortSignal.timeout(MAX_WAIT_MS);
   const signal = AbortSignal.any([interrupted, tooLate]);
   try {
-    for await (const { Status } of client.watch('/v1/job/{id}', { id, ...query }, { signal })) {
+    for await (const { Status } of client.watch('/v1/job/{id}', job, { signal })) {
       if (Status === 'dead') break;
     }
   } catch (error) {
-    if (tooLate.aborted) throw new Error(`Job ${goQuote(id)} has not ended within 5 minutes`, { cause: error });
+    if (tooLate.aborted) throw new Error(`Job ${goQuote(job.id)} has not ended within 5 minutes`, { cause: error });
     throw error;
   }
-  const { Summary } = (await client.get('/v1/job/{id}/summary', { id, ...query })) as JobSummaryWire;
+  const { Summary } = await client.get('/v1/job/{id}/summary', job);
   return Object.values(Summary ?? {}).every(({ Failed, Lost }) => Failed === 0 && Lost === 0);
 }
 

@@ -5,7 +5,6 @@ import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { explained } from '../shared/error-prefix.js';
 import { demandJobId, findJob } from './job-lookup.js';
 import { MONITOR_FLAGS, tellOfEvaluation } from '../eval/report-evaluation.js';
-import type { JobWrittenWire } from './job-wire.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -22,17 +21,17 @@ export const jobEval = defineCommand({
   help: 'Evaluates a job again.',
   run: async ({ flags, args, io }) => {
     const client = clientOf({ flags, io });
-    const { id, path, query } = await findJob(client, demandJobId(args));
-    const written = (await explained('Error evaluating job: ', () =>
-      client.put(`${path}/evaluate`, query, {
-        JobID: id,
+    const job = await findJob(client, demandJobId(args));
+    const written = await explained('Error evaluating job: ', () =>
+      client.put('/v1/job/{id}/evaluate', job, {
+        JobID: job.id,
         EvalOptions: { ForceReschedule: flags['force-reschedule'] === true },
       }),
-    )) as JobWrittenWire;
+    );
     if (flags.detach === true) {
       io.writeOut(`Created eval ID: ${goQuote(shownId(written.EvalID, flags.verbose === true))}\n`);
       return 0;
     }
-    return tellOfEvaluation(client, written, { flags, io, namespace: query.namespace });
+    return tellOfEvaluation(client, written, { flags, io, namespace: job.namespace });
   },
 });

@@ -1,3 +1,4 @@
+import type { Job } from '@steppe/api';
 import { diffJobs, encodeJson, errorMessage, goQuote, JOB_WIRE } from '@steppe/domain';
 import type { FlagTable, FlagValues } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
@@ -6,7 +7,6 @@ import { formatMoment } from '../format/time.js';
 import { formatJobDiff } from './job-diff.js';
 import { demandJobId, findJob } from './job-lookup.js';
 import { jobVersions } from './job-versions.js';
-import type { JobWire } from './job-wire.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const FLAGS = {
@@ -50,9 +50,9 @@ export const jobHistory = defineCommand({
 
 /** The version to compare all others with; `undefined` to compare each version with the previous one. */
 function referenceOf(
-  versions: readonly JobWire[],
+  versions: readonly Job[],
   { 'diff-version': version, 'diff-tag': tag }: FlagValues<typeof FLAGS>,
-): JobWire | undefined {
+): Job | undefined {
   if (version === undefined && tag === undefined) return undefined;
   if (version !== undefined && tag !== undefined) {
     throw new UsageError('-diff-tag and -diff-version are mutually exclusive');
@@ -64,7 +64,7 @@ function referenceOf(
   throw new Error(version === undefined ? `tag ${goQuote(tag ?? '')} not found` : `version ${version} not found`);
 }
 
-function versionText({ Version, Stable, SubmitTime, VersionTag = null }: JobWire, changes: string | undefined): string {
+function versionText({ Version, Stable, SubmitTime, VersionTag = null }: Job, changes: string | undefined): string {
   const { Name: tag = '', Description: description = '' } = VersionTag ?? {};
   const summary = formatKeyValues([
     ['Version', `${Version}`],
@@ -78,7 +78,7 @@ function versionText({ Version, Stable, SubmitTime, VersionTag = null }: JobWire
 }
 
 /** The difference of two versions, if there is any. It is computed here, where versions with unknown fields cannot be compared. */
-function difference(before: JobWire, after: JobWire): string | undefined {
+function difference(before: Job, after: Job): string | undefined {
   try {
     const diff = diffJobs(JOB_WIRE.decode(before, 'Job'), JOB_WIRE.decode(after, 'Job'));
     return diff.Type === 'None' ? undefined : formatJobDiff(diff);

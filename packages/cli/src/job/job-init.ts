@@ -19,11 +19,6 @@ const FLAGS = {
   'list-templates': { kind: 'bool', usage: 'print the names of all templates' },
 } as const satisfies FlagTable;
 
-interface VariableWire {
-  readonly Path: string;
-  readonly Items: Readonly<Record<string, string>> | null;
-}
-
 export const jobInit = defineCommand({
   flags: FLAGS,
   takes: '[<file>]',
@@ -59,23 +54,23 @@ async function templateNames(client: ApiClient): Promise<readonly string[]> {
   const found = await orNotFound('Error retrieving job templates from the server: ', () =>
     client.get('/v1/vars', { prefix: TEMPLATES }),
   );
-  const names = ((found ?? []) as readonly VariableWire[]).map(({ Path }) => Path.slice(TEMPLATES.length));
+  const names = (found ?? []).map(({ Path }) => Path.slice(TEMPLATES.length));
   if (names.length === 0) throw new Error('No variables in nomad/job-templates');
   return names;
 }
 
 async function templateOf(client: ApiClient, name: string): Promise<string> {
   const variable = await orNotFound('Error retrieving the job template: ', () =>
-    client.get(`/v1/var/${TEMPLATES}${encodeURIComponent(name)}`),
+    client.get('/v1/var/{path}', { path: `${TEMPLATES}${name}` }),
   );
   if (variable === undefined) throw new Error(`Variable not found: ${TEMPLATES}${name}`);
-  const template = (variable as VariableWire).Items?.['template'];
+  const template = variable.Items?.['template'];
   if (template === undefined) throw new Error(`The variable ${TEMPLATES}${name} has no item "template"`);
   return template;
 }
 
 /** The response to a request; `undefined` if the object does not exist. Other errors get `prefix` in front. */
-async function orNotFound(prefix: string, ask: () => Promise<unknown>): Promise<unknown> {
+async function orNotFound<T>(prefix: string, ask: () => Promise<T>): Promise<T | undefined> {
   try {
     return await ask();
   } catch (error) {

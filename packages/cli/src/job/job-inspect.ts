@@ -1,4 +1,4 @@
-import type { ApiClient } from '@steppe/api';
+import type { ApiClient, Job, JobSubmission } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
 import { shellWord } from '@steppe/command-line';
 import { encodeJson, goQuote } from '@steppe/domain';
@@ -6,11 +6,9 @@ import type { FlagTable, FlagValues } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { writeValue } from '../format/control-characters.js';
 import { explained } from '../shared/error-prefix.js';
-import type { FoundJob } from './job-lookup.js';
+import type { JobKey } from './job-lookup.js';
 import { demandJobId, findJob } from './job-lookup.js';
-import type { JobWire } from './job-wire.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
-import type { SubmissionWire } from './submission-flags.js';
 import { flagsOfSubmission } from './submission-flags.js';
 
 const FLAGS = {
@@ -50,19 +48,19 @@ function demandOneForm({ hcl, json, t, 'with-vars': withVariables }: FlagValues<
   if (hcl !== true && withVariables === true) throw new UsageError('can only use -with-vars with -hcl');
 }
 
-async function jobOf(client: ApiClient, { id, path, query }: FoundJob, version: number | undefined): Promise<JobWire> {
-  if (version === undefined) return (await client.get(path, query)) as JobWire;
-  const { Versions } = (await client.get(`${path}/versions`, query)) as { readonly Versions: readonly JobWire[] };
+async function jobOf(client: ApiClient, found: JobKey, version: number | undefined): Promise<Job> {
+  if (version === undefined) return await client.get('/v1/job/{id}', found);
+  const { Versions } = await client.get('/v1/job/{id}/versions', found);
   const job = Versions.find(({ Version }) => Version === version);
   if (job !== undefined) return job;
-  throw new Error(`job ${goQuote(id)} with version ${version} couldn't be found`);
+  throw new Error(`job ${goQuote(found.id)} with version ${version} couldn't be found`);
 }
 
-async function submissionOf(client: ApiClient, found: FoundJob, version: number | undefined): Promise<SubmissionWire> {
+async function submissionOf(client: ApiClient, found: JobKey, version: number | undefined): Promise<JobSubmission> {
   const { Version } = await jobOf(client, found, version);
   try {
-    const query = { ...found.query, version: `${Version}` };
-    return (await client.get(`${found.path}/submission`, query)) as SubmissionWire;
+    const query = { ...found, version: Version };
+    return await client.get('/v1/job/{id}/submission', query);
   } catch (error) {
     if (!(error instanceof UnexpectedResponse) || error.status !== 404) throw error;
     const problem = `job ${goQuote(found.id)} with version ${Version} was registered without its source`;
@@ -71,9 +69,9 @@ async function submissionOf(client: ApiClient, found: FoundJob, version: number 
 }
 
 /** A shell command that registers the same job again. */
-function howToRegister(submission: SubmissionWire, { id, query }: FoundJob, version: number | undefined): string {
-  const namespace = `-namespace=${query.namespace}`;
-  const inspect = [namespace, ...(version === undefined ? [] : [`-version=${version}`]), '-hcl', id];
+function howToRegister(submission: JobSubmission, job: JobKey, version: number | undefined): string {
+  const namespace = `-namespace=${job.namespace}`;
+  const inspect = [namespace, ...(version === undefined ? [] : [`-version=${version}`]), '-hcl', job.id];
   const run = [namespace, ...flagsOfSubmission(submission), '-'];
   return `To run this job as originally submitted:\n\nsteppe job inspect ${inspect.map(shellWord).join(' ')} | steppe job run ${run.map(shellWord).join(' ')}`;
 }

@@ -2,25 +2,21 @@ import type { ApiClient } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
 import { errorMessage, goQuote } from '@steppe/domain';
 import { UsageError } from '../shared/command.js';
+import type { JobRow } from './job-table.js';
 import { jobTable } from './job-table.js';
-import type { JobStubWire, JobWire } from './job-wire.js';
 
-/** A job with its full id and the parameters to request it. */
-export interface FoundJob {
+/** Identifies a job, in the form of request parameters. */
+export interface JobKey {
   readonly id: string;
-  /** `/v1/job/<id>`. */
-  readonly path: string;
-  /** The namespace of the job, which may differ from that of the flags. */
-  readonly query: { readonly namespace: string };
-  /** Whether the user gave the full id. */
-  readonly isExact: boolean;
+  /** May differ from the namespace of the flags. */
+  readonly namespace: string;
 }
 
 /** Selects some of the jobs that a prefix matches. */
 interface Selection {
   /** The name of these jobs in messages. */
   readonly what: string;
-  readonly isMeant: (job: JobStubWire) => boolean;
+  readonly isMeant: (job: JobRow) => boolean;
 }
 
 /** The job id or prefix, which is the only argument. @throws UsageError */
@@ -35,7 +31,7 @@ export async function findJob(
   client: ApiClient,
   id: string,
   { what, isMeant }: Selection = { what: 'job', isMeant: () => true },
-): Promise<FoundJob> {
+): Promise<JobKey> {
   const all = await candidates(client, id).catch((error: unknown) => {
     throw new Error(`Error querying job prefix ${goQuote(id)}: ${errorMessage(error)}`, { cause: error });
   });
@@ -47,21 +43,16 @@ export async function findJob(
   if (found.length > 1) {
     throw new Error(`Prefix matched multiple jobs\n\n${jobTable(found, { withNamespace: true })}`);
   }
-  return {
-    id: job.ID,
-    path: `/v1/job/${encodeURIComponent(job.ID)}`,
-    query: { namespace: job.Namespace },
-    isExact: job.ID === id,
-  };
+  return { id: job.ID, namespace: job.Namespace };
 }
 
-async function candidates(client: ApiClient, prefix: string): Promise<readonly JobStubWire[]> {
+async function candidates(client: ApiClient, prefix: string): Promise<readonly JobRow[]> {
   try {
-    return (await client.get('/v1/jobs', { prefix, per_page: 20 })) as readonly JobStubWire[];
+    return await client.get('/v1/jobs', { prefix, per_page: 20 });
   } catch (error) {
     if (!(error instanceof UnexpectedResponse) || error.status !== 403) throw error;
     // A token without `list-jobs` can still name a job by its full id.
-    const job = (await client.get('/v1/job/{id}', { id: prefix })) as JobWire;
+    const job = await client.get('/v1/job/{id}', { id: prefix });
     const kinds = { Periodic: Boolean(job.Periodic), ParameterizedJob: Boolean(job.ParameterizedJob) };
     return [{ ...job, ...kinds }];
   }

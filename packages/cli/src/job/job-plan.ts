@@ -1,11 +1,9 @@
-import type { JobDiff } from '@steppe/domain';
+import type { DesiredUpdates, JobPlanResponse } from '@steppe/api';
 import type { FlagTable, FlagValues } from '@steppe/config';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, defineCommand } from '../shared/command.js';
 import { oneLine } from '../format/control-characters.js';
 import { formatUpcoming, momentMs } from '../format/time.js';
-import type { AllocStubWire } from '../alloc/alloc-wire.js';
-import type { EvalWire, FailedGroupsWire } from '../eval/eval-wire.js';
 import { explained } from '../shared/error-prefix.js';
 import { clientForJob } from './job-client.js';
 import { formatJobDiff } from './job-diff.js';
@@ -29,28 +27,12 @@ const FLAGS = {
   },
 } as const satisfies FlagTable;
 
-type UpdatesWire = Readonly<Record<string, number>>;
-
-interface PlanWire {
-  readonly Annotations: {
-    readonly DesiredTGUpdates: Readonly<Record<string, UpdatesWire>> | null;
-    readonly PreemptedAllocs?: readonly AllocStubWire[] | null;
-  } | null;
-  readonly FailedTGAllocs: FailedGroupsWire | null;
-  readonly CreatedEvals: readonly EvalWire[] | null;
-  readonly Diff: JobDiff | null;
-  readonly JobModifyIndex: number;
-  /** RFC 3339; the zero time or `null` for jobs that are not periodic. */
-  readonly NextPeriodicLaunch?: string | null;
-  readonly Warnings: string;
-}
-
 /** Exit codes; the same as in Nomad. */
 const UNCHANGED = 0;
 const CHANGED = 1;
 const FAILED = 255;
 /** Kinds of updates that start or stop allocations. */
-const CHANGING = ['Stop', 'Place', 'Migrate', 'DestructiveUpdate', 'Canary'];
+const CHANGING = ['Stop', 'Place', 'Migrate', 'DestructiveUpdate', 'Canary'] as const;
 
 export const jobPlan = defineCommand({
   flags: FLAGS,
@@ -64,9 +46,7 @@ export const jobPlan = defineCommand({
     const { path, job } = await readJob({ flags, args, io });
     const request = { Job: job, Diff: flags.diff !== false, PolicyOverride: flags['policy-override'] === true };
     const client = clientForJob(job, { flags, io });
-    const plan = (await explained('Error during plan: ', () =>
-      client.put(`/v1/job/${encodeURIComponent(job.ID)}/plan`, {}, request),
-    )) as PlanWire;
+    const plan = await explained('Error during plan: ', () => client.put('/v1/job/{id}/plan', { id: job.ID }, request));
     const data = formatted(
       flags['json-output'] === true ? { json: true } : flags.t === undefined ? {} : { t: flags.t },
       plan,
@@ -87,7 +67,7 @@ interface Telling {
   readonly io: CliIo;
 }
 
-function tell(plan: PlanWire, { path, flags, io }: Telling): void {
+function tell(plan: JobPlanResponse, { path, flags, io }: Telling): void {
   const { Annotations, Diff, JobModifyIndex } = plan;
   const isVerbose = flags.verbose === true;
   if (flags.diff !== false && Diff !== null) io.writeOut(`${formatJobDiff(Diff, { isVerbose })}\n\n`);
@@ -103,7 +83,7 @@ function tell(plan: PlanWire, { path, flags, io }: Telling): void {
   );
 }
 
-function outcome({ FailedTGAllocs, CreatedEvals, NextPeriodicLaunch }: PlanWire): string {
+function outcome({ FailedTGAllocs, CreatedEvals, NextPeriodicLaunch }: JobPlanResponse): string {
   const failed = FailedTGAllocs ?? {};
   const lines =
     Object.keys(failed).length === 0
@@ -117,7 +97,7 @@ function outcome({ FailedTGAllocs, CreatedEvals, NextPeriodicLaunch }: PlanWire)
   return lines.join('\n');
 }
 
-const updateLines = (updates: Readonly<Record<string, UpdatesWire>>): string =>
+const updateLines = (updates: Readonly<Record<string, DesiredUpdates>>): string =>
   Object.entries(updates)
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .map(([group, kinds]) => {

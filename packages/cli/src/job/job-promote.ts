@@ -16,6 +16,6 @@ export const jobPromote = defineCommand({
     if (deployment === null) throw new Error(`Job ${goQuote(job.id)} has no deployment to promote`);
     const what = `deployment ${goQuote(deployment.ID)} for job ${goQuote(job.id)}`;
     const written = await promote(client, deployment, { groups: flags.group, what });
-    return tellOfEvaluation(client, written, { flags, io, namespace: job.query.namespace, isDeploying: true });
+    return tellOfEvaluation(client, written, { flags, io, namespace: job.namespace, isDeploying: true });
   },
 });

@@ -1,3 +1,4 @@
+import type { AllocationListStub } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import type { FlagTable } from '@steppe/config';
 import { shownId } from '../format/cells.js';
@@ -6,9 +7,7 @@ import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { formatMoment } from '../format/time.js';
 import { explained } from '../shared/error-prefix.js';
 import { AllocRestarter, hasTask } from './alloc-restart.js';
-import type { AllocStubWire } from '../alloc/alloc-wire.js';
 import { demandJobId, findJob } from './job-lookup.js';
-import type { JobWire } from './job-wire.js';
 import type { RestartOptions } from './restart-options.js';
 import { RESTART_FLAGS, restartOptions } from './restart-options.js';
 import { RestartRun } from './restart-run.js';
@@ -31,10 +30,7 @@ export const jobRestart = defineCommand({
     const client = clientOf({ flags, io });
     const job = await findJob(client, id);
     const [{ Type }, all] = await explained('Error querying job: ', () =>
-      Promise.all([
-        client.get(job.path, job.query) as Promise<JobWire>,
-        client.get(`${job.path}/allocations`, { ...job.query, all: 'true' }) as Promise<readonly AllocStubWire[]>,
-      ]),
+      Promise.all([client.get('/v1/job/{id}', job), client.get('/v1/job/{id}/allocations', { ...job, all: true })]),
     );
     if (options.isRescheduling && Type === 'sysbatch') {
       throw new Error('Jobs of type "sysbatch" are not allowed to be rescheduled.');
@@ -60,7 +56,7 @@ export const jobRestart = defineCommand({
 });
 
 /** Why an allocation is not restarted; `undefined` if it is. */
-function reasonToSkip(alloc: AllocStubWire, { groups, tasks }: RestartOptions): string | undefined {
+function reasonToSkip(alloc: AllocationListStub, { groups, tasks }: RestartOptions): string | undefined {
   const { ClientStatus, DesiredStatus, NextAllocation = '', TaskGroup } = alloc;
   if (DesiredStatus !== 'run') return 'it has been told to stop';
   if (ClientStatus !== 'running') return `its status is ${goQuote(ClientStatus)}`;

@@ -1,12 +1,11 @@
 import type { ApiClient } from '@steppe/api';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { explained } from '../shared/error-prefix.js';
-import type { FoundJob } from './job-lookup.js';
+import type { JobKey } from './job-lookup.js';
 import { findJob } from './job-lookup.js';
 import { jobVersions } from './job-versions.js';
 import { MONITOR_FLAGS, tellOfEvaluation } from '../eval/report-evaluation.js';
 import { warn } from './job-warnings.js';
-import type { JobWrittenWire } from './job-wire.js';
 
 export const jobRevert = defineCommand({
   flags: { ...CLIENT_FLAGS, ...MONITOR_FLAGS },
@@ -20,15 +19,15 @@ export const jobRevert = defineCommand({
     const client = clientOf({ flags, io });
     const job = await findJob(client, id);
     const version = /^\d+$/.test(wanted) ? Number(wanted) : await versionWithTag(client, job, wanted);
-    const written = (await explained('Error retrieving job versions: ', () =>
-      client.put(`${job.path}/revert`, job.query, { JobID: job.id, JobVersion: version }),
-    )) as JobWrittenWire;
+    const written = await explained('Error retrieving job versions: ', () =>
+      client.put('/v1/job/{id}/revert', job, { JobID: job.id, JobVersion: version }),
+    );
     warn(written, io);
-    return tellOfEvaluation(client, written, { flags, io, namespace: job.query.namespace, isDeploying: true });
+    return tellOfEvaluation(client, written, { flags, io, namespace: job.namespace, isDeploying: true });
   },
 });
 
-async function versionWithTag(client: ApiClient, job: FoundJob, tag: string): Promise<number> {
+async function versionWithTag(client: ApiClient, job: JobKey, tag: string): Promise<number> {
   const versions = await jobVersions(client, job);
   const tagged = versions.find(({ VersionTag }) => VersionTag?.Name === tag);
   if (tagged !== undefined) return tagged.Version;

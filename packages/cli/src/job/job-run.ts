@@ -1,4 +1,4 @@
-import type { ApiClient } from '@steppe/api';
+import type { ApiClient, JobRegisterResponse } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
 import type { JobDocument } from '@steppe/domain';
 import { encodeJson, errorMessage } from '@steppe/domain';
@@ -11,7 +11,6 @@ import { withFirstLaunch } from './child-jobs.js';
 import { jobPage, openIfWanted, PAGE_FLAG } from '../shared/web-ui.js';
 import { MONITOR_FLAGS, tellOfEvaluation } from '../eval/report-evaluation.js';
 import { warn } from './job-warnings.js';
-import type { JobWrittenWire } from './job-wire.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -47,7 +46,7 @@ export const jobRun = defineCommand({
     warn(written, io);
     const place = placeOfJob(job, { flags, io });
     const namespace = connectionOf(place).namespace || 'default';
-    await openIfWanted(place, 'jobs', jobPage({ id: job.ID, query: { namespace } }));
+    await openIfWanted(place, 'jobs', jobPage({ id: job.ID, namespace }));
     const success = withFirstLaunch('Job registration successful', job);
     return tellOfEvaluation(client, written, { flags, io, success, isDeploying: true });
   },
@@ -57,7 +56,7 @@ async function register(
   client: ApiClient,
   { job, submission }: Pick<JobSource, 'submission'> & { readonly job: JobDocument },
   flags: FlagValues<typeof FLAGS>,
-): Promise<JobWrittenWire> {
+): Promise<JobRegisterResponse> {
   const index = flags['check-index'];
   if (index !== undefined && index < 0) throw new UsageError(`-check-index must not be below 0, got ${index}`);
   const request = {
@@ -70,7 +69,7 @@ async function register(
     EvalPriority: flags['eval-priority'] ?? 0,
   };
   try {
-    return (await client.put('/v1/jobs', {}, request)) as JobWrittenWire;
+    return await client.put('/v1/jobs', {}, request);
   } catch (error) {
     const conflict =
       error instanceof UnexpectedResponse ? /Enforcing job modify index .*/.exec(error.body)?.[0] : undefined;

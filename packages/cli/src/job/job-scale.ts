@@ -3,11 +3,10 @@ import { goQuote, parseGoInt } from '@steppe/domain';
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { explained } from '../shared/error-prefix.js';
-import type { FoundJob } from './job-lookup.js';
+import type { JobKey } from './job-lookup.js';
 import { findJob } from './job-lookup.js';
 import { MONITOR_FLAGS, tellOfEvaluation } from '../eval/report-evaluation.js';
 import { warn } from './job-warnings.js';
-import type { JobWire, JobWrittenWire } from './job-wire.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -28,19 +27,19 @@ export const jobScale = defineCommand({
     const client = clientOf({ flags, io });
     const job = await findJob(client, id);
     const group = third === undefined ? await onlyGroup(client, job) : second;
-    const written = (await explained('Error submitting scaling request: ', () =>
-      client.put(`${job.path}/scale`, job.query, {
+    const written = await explained('Error submitting scaling request: ', () =>
+      client.put('/v1/job/{id}/scale', job, {
         Count: count,
-        Target: { Namespace: job.query.namespace, Job: job.id, Group: group },
+        Target: { Namespace: job.namespace, Job: job.id, Group: group },
         JobModifyIndex: flags['check-index'] ?? 0,
         Message: 'submitted using the Steppe CLI',
       }),
-    )) as JobWrittenWire;
+    );
     warn(written, io);
     return tellOfEvaluation(client, written, {
       flags,
       io,
-      namespace: job.query.namespace,
+      namespace: job.namespace,
       success: 'Job scale successful',
       isDeploying: true,
     });
@@ -55,9 +54,9 @@ function countOf(text: string): number {
   return Number(count);
 }
 
-async function onlyGroup(client: ApiClient, { path, query, id }: FoundJob): Promise<string> {
-  const { TaskGroups } = (await explained('Error querying job: ', () => client.get(path, query))) as JobWire;
+async function onlyGroup(client: ApiClient, job: JobKey): Promise<string> {
+  const { TaskGroups } = await explained('Error querying job: ', () => client.get('/v1/job/{id}', job));
   const names = (TaskGroups ?? []).map(({ Name }) => Name);
   if (names.length === 1 && names[0] !== undefined) return names[0];
-  throw new UsageError(`Group name required: job ${goQuote(id)} has the groups ${names.map(goQuote).join(', ')}`);
+  throw new UsageError(`Group name required: job ${goQuote(job.id)} has the groups ${names.map(goQuote).join(', ')}`);
 }

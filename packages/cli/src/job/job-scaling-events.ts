@@ -1,3 +1,4 @@
+import type { ScalingEvent } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
 import { shownId } from '../format/cells.js';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
@@ -5,7 +6,6 @@ import { formatColumns } from '../format/columns.js';
 import { formatMoment } from '../format/time.js';
 import { explained } from '../shared/error-prefix.js';
 import { demandJobId, findJob } from './job-lookup.js';
-import type { JobScaleWire, ScalingEventWire } from './job-wire.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const FLAGS = {
@@ -14,7 +14,7 @@ const FLAGS = {
   verbose: { kind: 'bool', usage: 'also show evaluations, messages and errors' },
 } as const satisfies FlagTable;
 
-interface GroupEvent extends ScalingEventWire {
+interface GroupEvent extends ScalingEvent {
   readonly group: string;
 }
 
@@ -24,10 +24,10 @@ export const jobScalingEvents = defineCommand({
   help: 'Lists the scaling events of a job, newest first.',
   run: async ({ flags, args, io }) => {
     const client = clientOf({ flags, io });
-    const { path, query } = await findJob(client, demandJobId(args));
-    const { TaskGroups } = (await explained('Error listing scaling events: ', () =>
-      client.get(`${path}/scale`, query),
-    )) as JobScaleWire;
+    const job = await findJob(client, demandJobId(args));
+    const { TaskGroups } = await explained('Error listing scaling events: ', () =>
+      client.get('/v1/job/{id}/scale', job),
+    );
     const events = Object.entries(TaskGroups ?? {})
       .flatMap(([group, { Events }]) => (Events ?? []).map((event) => ({ ...event, group })))
       .toSorted((a, b) => b.CreateIndex - a.CreateIndex);

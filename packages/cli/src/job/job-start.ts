@@ -1,13 +1,12 @@
-import type { ApiClient, JobSubmissionInput } from '@steppe/api';
+import type { ApiClient } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { explained } from '../shared/error-prefix.js';
 import { withFirstLaunch } from './child-jobs.js';
-import type { FoundJob } from './job-lookup.js';
+import type { JobKey } from './job-lookup.js';
 import { demandJobId, findJob } from './job-lookup.js';
 import { MONITOR_FLAGS, tellOfEvaluation } from '../eval/report-evaluation.js';
-import type { JobWire, JobWrittenWire } from './job-wire.js';
 
 export const jobStart = defineCommand({
   flags: { ...CLIENT_FLAGS, ...MONITOR_FLAGS },
@@ -16,10 +15,7 @@ export const jobStart = defineCommand({
   run: async ({ flags, args, io }) => {
     const client = clientOf({ flags, io });
     const found = await findJob(client, demandJobId(args));
-    const job = await explained(
-      'Error querying job: ',
-      async () => (await client.get(found.path, found.query)) as JobWire,
-    );
+    const job = await explained('Error querying job: ', () => client.get('/v1/job/{id}', found));
     if (!job.Stop) throw new Error(`Job ${goQuote(found.id)} has not been stopped`);
     const written = await explained('Error starting job: ', async () => {
       const request = {
@@ -29,13 +25,13 @@ export const jobStart = defineCommand({
         EnforceIndex: true,
         JobModifyIndex: job.JobModifyIndex,
       };
-      return (await client.put('/v1/jobs', found.query, request)) as JobWrittenWire;
+      return await client.put('/v1/jobs', { namespace: found.namespace }, request);
     });
     const success = withFirstLaunch('Job start successful', job);
     return tellOfEvaluation(client, written, {
       flags,
       io,
-      namespace: found.query.namespace,
+      namespace: found.namespace,
       success,
       isDeploying: true,
     });
@@ -43,9 +39,9 @@ export const jobStart = defineCommand({
 });
 
 /** The file from which a version was registered; `null` if the servers do not have it. */
-async function submissionOf(client: ApiClient, { path, query }: FoundJob, version: number) {
+async function submissionOf(client: ApiClient, job: JobKey, version: number) {
   try {
-    return (await client.get(`${path}/submission`, { ...query, version: `${version}` })) as JobSubmissionInput;
+    return await client.get('/v1/job/{id}/submission', { ...job, version });
   } catch (error) {
     if (error instanceof UnexpectedResponse && error.status === 404) return null;
     throw error;

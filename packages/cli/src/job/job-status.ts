@@ -2,15 +2,11 @@ import type { ApiClient } from '@steppe/api';
 import type { FlagTable, FlagValues } from '@steppe/config';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
-import type { AllocStubWire } from '../alloc/alloc-wire.js';
-import type { DeploymentWire } from '../deployment/deployment-wire.js';
-import type { EvalWire } from '../eval/eval-wire.js';
 import { explained } from '../shared/error-prefix.js';
 import { jobBasics, jobDetails } from './job-details.js';
 import { isParent, launchDetails, launchedJobs } from './child-jobs.js';
 import { findJob } from './job-lookup.js';
 import { jobTable } from './job-table.js';
-import type { JobStubWire, JobSummaryWire, JobWire } from './job-wire.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { jobPage, openIfWanted, PAGE_FLAG } from '../shared/web-ui.js';
 
@@ -38,7 +34,7 @@ export const jobStatus = defineCommand({
 });
 
 async function list(client: ApiClient, flags: Flags, io: CliIo): Promise<void> {
-  const jobs = (await explained('Error querying jobs: ', () => client.get('/v1/jobs'))) as readonly JobStubWire[];
+  const jobs = await explained('Error querying jobs: ', () => client.get('/v1/jobs'));
   const table =
     jobs.length === 0 ? 'No running jobs\n' : `${jobTable(jobs, { withNamespace: flags.namespace === '*' })}\n`;
   io.writeOut(formatted(flags, jobs) ?? table);
@@ -47,21 +43,20 @@ async function list(client: ApiClient, flags: Flags, io: CliIo): Promise<void> {
 
 async function show(client: ApiClient, id: string, flags: Flags, io: CliIo): Promise<void> {
   const found = await findJob(client, id);
-  const { path, query } = found;
+
   await openIfWanted({ flags, io }, 'jobs', jobPage(found));
-  const read = <T>(below: string, more = {}): Promise<T> =>
-    explained('Error querying job: ', async () => (await client.get(`${path}${below}`, { ...query, ...more })) as T);
-  const job = await read<JobWire>('');
+  const read = <T>(request: Promise<T>): Promise<T> => explained('Error querying job: ', () => request);
+  const job = await read(client.get('/v1/job/{id}', found));
   const nowMs = Date.now();
   if (flags.short === true && flags.json !== true && flags.t === undefined) {
     io.writeOut(`${jobBasics(job, nowMs)}\n`);
     return;
   }
   const [summary, allocs, evals, deployment, launched] = await Promise.all([
-    read<JobSummaryWire>('/summary'),
-    read<readonly AllocStubWire[]>('/allocations', { all: `${flags['all-allocs'] === true}` }),
-    read<readonly EvalWire[]>('/evaluations'),
-    read<DeploymentWire | null>('/deployment'),
+    read(client.get('/v1/job/{id}/summary', found)),
+    read(client.get('/v1/job/{id}/allocations', { ...found, all: flags['all-allocs'] === true })),
+    read(client.get('/v1/job/{id}/evaluations', found)),
+    read(client.get('/v1/job/{id}/deployment', found)),
     isParent(job) ? explained('Error querying jobs: ', () => launchedJobs(client, job)) : [],
   ]);
   const shown = { isVerbose: flags.verbose === true, withEvals: flags.evals === true, nowMs };

@@ -7,7 +7,6 @@ import { confirmed } from '../shared/confirm.js';
 import { explained } from '../shared/error-prefix.js';
 import { findJob } from './job-lookup.js';
 import { MONITOR_FLAGS, tellOfEvaluation } from '../eval/report-evaluation.js';
-import type { JobWrittenWire } from './job-wire.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -34,23 +33,25 @@ export const jobStop = defineCommand({
 });
 
 async function stop(client: ApiClient, prefix: string, flags: Flags, io: CliIo): Promise<number> {
-  const { id, path, query, isExact } = await findJob(client, prefix);
-  const isSure = isExact || flags.yes === true;
-  if (!isSure && !(await confirmed(io, `Are you sure you want to stop job ${goQuote(id)}?`))) return 0;
-  const written = (await explained('Error deregistering job: ', () =>
-    client.delete(path, {
-      ...query,
-      purge: `${flags.purge === true}`,
-      global: `${flags.global === true}`,
-      eval_priority: `${flags['eval-priority'] ?? 0}`,
-      no_shutdown_delay: `${flags['no-shutdown-delay'] === true}`,
+  const job = await findJob(client, prefix);
+  const isSure = job.id === prefix || flags.yes === true;
+  if (!isSure && !(await confirmed(io, `Are you sure you want to stop job ${goQuote(job.id)}?`))) return 0;
+  // Only Nomad Enterprise has this parameter, so the generated types lack it.
+  const multiregion = { global: flags.global === true };
+  const written = await explained('Error deregistering job: ', () =>
+    client.delete('/v1/job/{id}', {
+      ...job,
+      purge: flags.purge === true,
+      ...multiregion,
+      eval_priority: flags['eval-priority'] ?? 0,
+      no_shutdown_delay: flags['no-shutdown-delay'] === true,
     }),
-  )) as JobWrittenWire;
+  );
   // A job that only launches others has nothing to stop.
   if (written.EvalID === '') return 0;
   if (flags.detach === true) {
     io.writeOut(`${written.EvalID}\n`);
     return 0;
   }
-  return tellOfEvaluation(client, written, { flags, io, namespace: query.namespace });
+  return tellOfEvaluation(client, written, { flags, io, namespace: job.namespace });
 }

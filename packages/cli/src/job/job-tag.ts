@@ -3,9 +3,8 @@ import { goQuote } from '@steppe/domain';
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { explained } from '../shared/error-prefix.js';
-import type { FoundJob } from './job-lookup.js';
+import type { JobKey } from './job-lookup.js';
 import { demandJobId, findJob } from './job-lookup.js';
-import type { JobWire } from './job-wire.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -29,7 +28,11 @@ export const jobTagApply = defineCommand({
     const job = await findJob(client, demandJobId(args));
     const version = flags.version ?? (await newestVersion(client, job));
     await explained(PROBLEM, () =>
-      client.put(tagPath(job, name), job.query, { Version: version, Description: flags.description ?? '' }),
+      client.put(
+        '/v1/job/{id}/versions/{tag}/tag',
+        { ...job, tag: name },
+        { Version: version, Description: flags.description ?? '' },
+      ),
     );
     io.writeOut(`Job version ${version} tagged with name ${goQuote(name)}\n`);
     return 0;
@@ -44,18 +47,16 @@ export const jobTagUnset = defineCommand({
     const name = demandName(flags.name);
     const client = clientOf({ flags, io });
     const job = await findJob(client, demandJobId(args));
-    await explained(PROBLEM, () => client.delete(tagPath(job, name), job.query));
+    await explained(PROBLEM, () => client.delete('/v1/job/{id}/versions/{tag}/tag', { ...job, tag: name }));
     io.writeOut(`Tag ${goQuote(name)} removed from job ${goQuote(job.id)}\n`);
     return 0;
   },
 });
 
-const newestVersion = async (client: ApiClient, { path, query }: FoundJob): Promise<number> =>
-  (await explained('Error querying job: ', async () => (await client.get(path, query)) as JobWire)).Version;
+const newestVersion = async (client: ApiClient, job: JobKey): Promise<number> =>
+  (await explained('Error querying job: ', () => client.get('/v1/job/{id}', job))).Version;
 
 function demandName(name = ''): string {
   if (name === '') throw new UsageError('A version tag name is required');
   return name;
 }
-
-const tagPath = ({ path }: FoundJob, name: string): string => `${path}/versions/${encodeURIComponent(name)}/tag`;

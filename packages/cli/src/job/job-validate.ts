@@ -1,3 +1,4 @@
+import type { JobValidateResponse } from '@steppe/api';
 import { ConnectionFailed, UnexpectedResponse } from '@steppe/api';
 import type { JobDocument } from '@steppe/domain';
 import {
@@ -18,11 +19,8 @@ import { JOB_FILE_FLAGS, readJob } from './job-input.js';
 
 const FLAGS = { ...CLIENT_FLAGS, ...JOB_FILE_FLAGS } as const satisfies FlagTable;
 
-/** Reply of `PUT /v1/validate/job`; the texts are empty for a valid job. */
-interface ValidationWire {
-  readonly Error: string;
-  readonly Warnings: string;
-}
+/** Both strings are empty for a valid job. */
+type Validation = Pick<JobValidateResponse, 'Error' | 'Warnings'>;
 
 const WITHOUT_AGENT = "Driver configuration not validated since connection to Nomad agent couldn't be established.\n\n";
 /** Valid under any limit: servers configure the range of priorities. */
@@ -34,9 +32,9 @@ export const jobValidate = defineCommand({
   help: 'Checks a job file and prints errors and warnings, including those of the servers. Checks only the file if no agent or no server of the job’s region can be reached.',
   run: async ({ flags, args, io }) => {
     const { job, warnings } = await readJob({ flags, args, io });
-    let found: ValidationWire;
+    let found: Validation;
     try {
-      found = (await clientForRegion(job, { flags, io }).put('/v1/validate/job', {}, { Job: job })) as ValidationWire;
+      found = await clientForRegion(job, { flags, io }).put('/v1/validate/job', {}, { Job: job });
     } catch (error) {
       if (!isUnreachable(error)) {
         throw new Error(`Error validating job: ${errorMessage(error)}`, { cause: error });
@@ -61,7 +59,7 @@ const isUnreachable = (error: unknown): boolean =>
   (error instanceof UnexpectedResponse && error.body.includes('No path to region'));
 
 /** Validates a job without servers, so without the limits of the cluster. */
-function validated(document: JobDocument): ValidationWire {
+function validated(document: JobDocument): Validation {
   const given = JOB_WIRE.decode(fillJob(document), 'Job');
   const job = canonicalReadJob(given, { priority: ANY_PRIORITY, region: 'global' });
   const problems = jobProblems({ ...job, priority: ANY_PRIORITY }, { maxPriority: ANY_PRIORITY, hasVault: true });

@@ -1,14 +1,10 @@
-import type { ApiClient } from '@steppe/api';
+import type { ApiClient, Job } from '@steppe/api';
 import { explained } from '../shared/error-prefix.js';
-import type { FoundJob } from './job-lookup.js';
-import type { JobWire } from './job-wire.js';
+import type { JobKey } from './job-lookup.js';
 
 /** The stored versions of a job, newest first. */
-export const jobVersions = (
-  client: ApiClient,
-  { path, query }: Pick<FoundJob, 'path' | 'query'>,
-): Promise<readonly JobWire[]> =>
+export const jobVersions = (client: ApiClient, job: JobKey): Promise<readonly Job[]> =>
   explained('Error retrieving job versions: ', async () => {
-    const { Versions } = (await client.get(`${path}/versions`, query)) as { readonly Versions: readonly JobWire[] };
+    const { Versions } = await client.get('/v1/job/{id}/versions', job);
     return Versions;
   });

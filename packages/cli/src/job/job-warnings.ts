@@ -1,7 +1,7 @@
+import type { JobRegisterResponse } from '@steppe/api';
 import type { CliIo } from '../shared/cli-io.js';
-import type { JobWrittenWire } from './job-wire.js';
 
 /** Prints the warnings of the servers about a job. */
-export function warn({ Warnings }: Pick<JobWrittenWire, 'Warnings'>, io: CliIo): void {
+export function warn({ Warnings }: Pick<JobRegisterResponse, 'Warnings'>, io: CliIo): void {
   if (Warnings !== '') io.writeOut(`Job Warnings:\n${Warnings}\n\n`);
 }

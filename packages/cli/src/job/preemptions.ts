@@ -1,11 +1,13 @@
+import type { Allocation } from '@steppe/api';
 import { formatColumns } from '../format/columns.js';
-import type { AllocStubWire } from '../alloc/alloc-wire.js';
+
+type Preempted = Pick<Allocation, 'ID' | 'JobID' | 'JobType' | 'Namespace' | 'TaskGroup'>;
 
 /** From this number on, allocations or jobs are counted instead of listed. */
 const MANY = 10;
 
 /** Lists the allocations that a plan would evict; many are counted by their jobs, or by the types of these. */
-export function preemptionTable(allocs: readonly AllocStubWire[]): string {
+export function preemptionTable(allocs: readonly Preempted[]): string {
   if (allocs.length < MANY) {
     return formatColumns([
       ['Alloc ID', 'Job ID', 'Task Group'],
@@ -19,8 +21,8 @@ export function preemptionTable(allocs: readonly AllocStubWire[]): string {
 
 /** Rows with the number of allocations for which `cellsOf` returns the same. */
 function counted(
-  allocs: readonly AllocStubWire[],
-  cellsOf: (alloc: AllocStubWire) => readonly string[],
+  allocs: readonly Preempted[],
+  cellsOf: (alloc: Preempted) => readonly string[],
 ): readonly (readonly string[])[] {
   const rows = new Map<string, { readonly cells: readonly string[]; count: number }>();
   for (const alloc of allocs) {

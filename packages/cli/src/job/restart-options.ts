@@ -52,10 +52,11 @@ export function restartOptions(
       throw new UsageError(`The -${other} option cannot be used with -task`);
     }
   }
-  const onError = flags['on-error'] ?? (flags.yes === true ? 'continue' : 'ask');
-  if (!['ask', 'fail', 'continue'].includes(onError) || flags['on-error'] === 'continue') {
-    throw invalid('on-error', onError, 'valid options are "ask" and "fail"');
+  const given = flags['on-error'];
+  if (given !== undefined && given !== 'ask' && given !== 'fail') {
+    throw invalid('on-error', given, 'valid options are "ask" and "fail"');
   }
+  const onError = given ?? (flags.yes === true ? 'continue' : 'ask');
   const wait = flags['batch-wait'] ?? '0s';
   for (const [flag, value] of [
     ['on-error', onError],
@@ -73,7 +74,7 @@ export function restartOptions(
     noShutdownDelay: flags['no-shutdown-delay'] === true,
     batchSize: batchSizeOf(flags['batch-size'] ?? '1'),
     batchWait: wait === 'ask' ? 'ask' : waitOf(wait),
-    onError: onError as RestartOptions['onError'],
+    onError,
   };
 }
 

@@ -1,4 +1,4 @@
-import type { ApiClient } from '@steppe/api';
+import type { AllocationListStub, ApiClient } from '@steppe/api';
 import { errorMessage, formatGoDuration, goQuote, nanosecondsToMs, parseGoDuration } from '@steppe/domain';
 import { setTimeout as wait } from 'node:timers/promises';
 import { shownId } from '../format/cells.js';
@@ -7,10 +7,8 @@ import { oneLine } from '../format/control-characters.js';
 import { formatMoment } from '../format/time.js';
 import type { AllocRestarter } from './alloc-restart.js';
 import { NotReplaced } from './alloc-restart.js';
-import type { AllocStubWire } from '../alloc/alloc-wire.js';
 import { isAgreement } from '../shared/confirm.js';
-import type { DeploymentWire } from '../deployment/deployment-wire.js';
-import type { FoundJob } from './job-lookup.js';
+import type { JobKey } from './job-lookup.js';
 import type { RestartOptions } from './restart-options.js';
 import { TypedAnswers } from '../shared/prompter.js';
 
@@ -22,7 +20,7 @@ const ENDED: ReadonlySet<string> = new Set(['successful', 'cancelled', 'failed']
 interface Run {
   readonly client: ApiClient;
   readonly io: CliIo;
-  readonly job: FoundJob;
+  readonly job: JobKey;
   readonly restarter: AllocRestarter;
   readonly options: RestartOptions;
   readonly isVerbose: boolean;
@@ -44,7 +42,7 @@ export class RestartRun {
   }
 
   /** @returns the exit code */
-  async restart(allocs: readonly AllocStubWire[]): Promise<number> {
+  async restart(allocs: readonly AllocationListStub[]): Promise<number> {
     const { io } = this.#run;
     this.#headline(`Restarting ${allocs.length} allocation${allocs.length === 1 ? '' : 's'}`);
     const isCanceled = await this.#restartAll(allocs).finally(() => this.#answers.close());
@@ -57,7 +55,7 @@ export class RestartRun {
   }
 
   /** @returns whether the user has ended it */
-  async #restartAll(allocs: readonly AllocStubWire[]): Promise<boolean> {
+  async #restartAll(allocs: readonly AllocationListStub[]): Promise<boolean> {
     const size = this.#run.options.batchSize(allocs.length);
     for (let start = 0; start < allocs.length; start += size) {
       const batch = allocs.slice(start, start + size);
@@ -82,7 +80,7 @@ export class RestartRun {
     return false;
   }
 
-  async #restartBatch(batch: readonly AllocStubWire[]): Promise<readonly Error[]> {
+  async #restartBatch(batch: readonly AllocationListStub[]): Promise<readonly Error[]> {
     const { restarter, signal, isVerbose } = this.#run;
     const active = await this.#activeDeployment();
     if (active !== undefined) return [active];
@@ -103,10 +101,10 @@ export class RestartRun {
 
   async #activeDeployment(): Promise<DeploymentActive | undefined> {
     const { client, job, isVerbose } = this.#run;
-    const deployments = (await client.get(`${job.path}/deployments`, {
-      ...job.query,
-      all: 'true',
-    })) as readonly DeploymentWire[];
+    const deployments = await client.get('/v1/job/{id}/deployments', {
+      ...job,
+      all: true,
+    });
     const active = deployments.find(({ Status }) => !ENDED.has(Status));
     return active === undefined
       ? undefined

@@ -1,17 +1,10 @@
+import type { JobSubmission } from '@steppe/api';
 import type { Attribute } from '@steppe/hcl';
 import { parseBody, SourceText } from '@steppe/hcl';
 import { parseJobFile } from '@steppe/domain';
 
-/** `GET /v1/job/:id/submission`: the source and variables of a job. */
-export interface SubmissionWire {
-  readonly Source: string;
-  readonly Format: string;
-  readonly VariableFlags: Readonly<Record<string, string>> | null;
-  readonly Variables: string;
-}
-
 /** Flags for `job run` that set the variables of a submitted job to the same values, one per variable. */
-export function flagsOfSubmission({ Source, Format, VariableFlags, Variables }: SubmissionWire): readonly string[] {
+export function flagsOfSubmission({ Source, Format, VariableFlags, Variables }: JobSubmission): readonly string[] {
   if (Format === 'json') return ['-json'];
   const { declared } = parseJobFile(Source);
   const values = new Map<string, string>();

@@ -3,6 +3,7 @@ import { UnexpectedResponse } from '@steppe/api';
 import { errorMessage } from '@steppe/domain';
 import { FrameReader } from '@steppe/log-stream';
 import { setTimeout as wait } from 'node:timers/promises';
+import { jsonField } from '../shared/json-field.js';
 import { EventReader } from './event-reader.js';
 
 export interface LogRequest {
@@ -127,6 +128,7 @@ export class LogFollower {
 }
 
 function gapLine(data: string): string {
-  const { from, lost, to } = JSON.parse(data) as Readonly<Record<'from' | 'lost' | 'to', number>>;
+  const gap: unknown = JSON.parse(data);
+  const [from, lost, to] = ['from', 'lost', 'to'].map((name) => Number(jsonField(gap, name)));
   return `[WARN] Monitor dropped ${lost} logs during monitor request: from=${from} to=${to}\n`;
 }

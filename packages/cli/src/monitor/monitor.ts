@@ -15,12 +15,6 @@ interface Origin {
   readonly query: RequestParameters;
 }
 
-interface MemberWire {
-  readonly Name: string;
-  readonly Status: string;
-  readonly Tags: Readonly<Record<string, string>>;
-}
-
 export const monitor = defineCommand({
   flags: {
     ...CLIENT_FLAGS,
@@ -158,12 +152,12 @@ async function targetOf(client: ApiClient, nodeId: string, serverId: string): Pr
 }
 
 async function everyOrigin(client: ApiClient, nodeIds: string): Promise<readonly Origin[]> {
-  const reply = (await client.get('/v1/agent/members').catch((error: unknown) => {
+  const reply = await client.get('/v1/agent/members').catch((error: unknown) => {
     throw new Error(`Error querying servers: ${errorMessage(error)}`, { cause: error });
-  })) as { readonly Members: readonly MemberWire[] | null };
+  });
   const servers = (reply.Members ?? [])
-    .filter(({ Status, Tags }) => Status === 'alive' && Tags['role'] === 'nomad')
-    .map(({ Name, Tags }): Origin => ({ name: Name, query: { server_id: Name, region: Tags['region'] ?? '' } }));
+    .filter(({ Status, Tags }) => Status === 'alive' && Tags?.['role'] === 'nomad')
+    .map(({ Name, Tags }): Origin => ({ name: Name, query: { server_id: Name, region: Tags?.['region'] ?? '' } }));
   const nodes: Origin[] = [];
   for (const id of nodeIds.split(',').filter((each) => each !== '')) {
     const full = await nodeIdOf(client, id);

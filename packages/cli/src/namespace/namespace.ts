@@ -1,35 +1,26 @@
-import type { ApiClient } from '@steppe/api';
+import type { ApiClient, Namespace } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
 import { goQuote, NAMESPACE_WIRE, parseNamespaceHcl } from '@steppe/domain';
 import type { FlagTable } from '@steppe/config';
 import { orNone } from '../format/cells.js';
-import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { existsSync } from 'node:fs';
 import { explained } from '../shared/error-prefix.js';
 import { looksLikeFile } from '../shared/named-file.js';
-import type { NamespaceWire } from './namespace-wire.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
-import type { NamedBody } from '../shared/spec-file.js';
+import { requireArgument } from '../shared/require-argument.js';
 import { readNamed } from '../shared/spec-file.js';
-
-const path = (name: string): string => `/v1/namespace/${encodeURIComponent(name)}`;
-
-function demandName(args: readonly string[]): string {
-  const [name] = args;
-  if (name === undefined) throw new UsageError('This command takes one argument: <namespace>');
-  return name;
-}
 
 export const namespaceList = defineCommand({
   flags: { ...CLIENT_FLAGS, ...OUTPUT_FLAGS },
   takes: '',
   help: 'Lists the namespaces that your token may read.',
   run: async ({ flags, io }) => {
-    const namespaces = (await explained('Error retrieving namespaces: ', () =>
+    const namespaces = await explained('Error retrieving namespaces: ', () =>
       clientOf({ flags, io }).get('/v1/namespaces'),
-    )) as readonly NamespaceWire[];
+    );
     const rows = namespaces.map(({ Name, Description }) => [Name, orNone(Description)]);
     const table = rows.length === 0 ? 'No namespaces found' : formatColumns([['Name', 'Description'], ...rows]);
     io.writeOut(formatted(flags, namespaces) ?? `${table}\n`);
@@ -42,10 +33,10 @@ export const namespaceStatus = defineCommand({
   takes: '<namespace>',
   help: 'Shows a namespace and its restrictions for jobs.',
   run: async ({ flags, args, io }) => {
-    const name = demandName(args);
-    const namespace = (await explained('Error retrieving namespace: ', () =>
-      clientOf({ flags, io }).get(path(name)),
-    )) as NamespaceWire;
+    const name = requireArgument(args, '<namespace>');
+    const namespace = await explained('Error retrieving namespace: ', () =>
+      clientOf({ flags, io }).get('/v1/namespace/{name}', { name }),
+    );
     io.writeOut(formatted(flags, namespace) ?? `${namespaceDetails(namespace)}\n`);
     return 0;
   },
@@ -56,8 +47,10 @@ export const namespaceInspect = defineCommand({
   takes: '<namespace>',
   help: 'Shows a namespace as JSON.',
   run: async ({ flags, args, io }) => {
-    const name = demandName(args);
-    const namespace = await explained('Error retrieving namespace: ', () => clientOf({ flags, io }).get(path(name)));
+    const name = requireArgument(args, '<namespace>');
+    const namespace = await explained('Error retrieving namespace: ', () =>
+      clientOf({ flags, io }).get('/v1/namespace/{name}', { name }),
+    );
     io.writeOut(formatted(flags.t === undefined ? { json: true } : { t: flags.t }, namespace) ?? '');
     return 0;
   },
@@ -73,7 +66,7 @@ export const namespaceApply = defineCommand({
   takes: '<namespace, file, or ->',
   help: 'Creates or replaces a namespace, by name or from an HCL or JSON file.',
   run: async ({ flags, args, io }) => {
-    const given = demandName(args);
+    const given = requireArgument(args, '<namespace>');
     const client = clientOf({ flags, io });
     const isFile = given === '-' || flags.json === true || looksLikeFile(given) || existsSync(given);
     const reading = {
@@ -98,17 +91,19 @@ export const namespaceDelete = defineCommand({
   takes: '<namespace>',
   help: 'Deletes a namespace. All its jobs must be dead.',
   run: async ({ flags, args, io }) => {
-    const name = demandName(args);
-    await explained('Error deleting namespace: ', () => clientOf({ flags, io }).delete(path(name)));
+    const name = requireArgument(args, '<namespace>');
+    await explained('Error deleting namespace: ', () =>
+      clientOf({ flags, io }).delete('/v1/namespace/{name}', { name }),
+    );
     io.writeOut(`Successfully deleted namespace ${goQuote(name)}!\n`);
     return 0;
   },
 });
 
 /** The existing namespace, or a new one. */
-async function namespaceNamed(client: ApiClient, name: string): Promise<NamedBody> {
+async function namespaceNamed(client: ApiClient, name: string): Promise<Namespace | Pick<Namespace, 'Name'>> {
   try {
-    return (await client.get(path(name))) as NamedBody;
+    return await client.get('/v1/namespace/{name}', { name });
   } catch (error) {
     if (error instanceof UnexpectedResponse && error.status === 404) return { Name: name };
     throw error;
@@ -122,7 +117,7 @@ function namespaceDetails({
   Capabilities,
   NodePoolConfiguration: pools,
   Meta,
-}: NamespaceWire): string {
+}: Namespace): string {
   const names = (list: readonly string[] | null | undefined): string => orNone((list ?? []).join(','));
   const {
     EnabledTaskDrivers: enabled,
@@ -135,7 +130,7 @@ function namespaceDetails({
     formatKeyValues([
       ['Name', Name],
       ['Description', orNone(Description)],
-      ['Quota', orNone(Quota ?? '')],
+      ['Quota', orNone(typeof Quota === 'string' ? Quota : '')],
       ['Enabled Drivers', (enabled ?? []).length === 0 ? '*' : names(enabled)],
       ['Disabled Drivers', names(disabled)],
       ['Enabled Network Modes', (modes ?? []).length === 0 ? '*' : names(modes)],

@@ -1,25 +1,16 @@
+import type { NodePool } from '@steppe/api';
 import { goQuote, NODE_POOL_WIRE, parseNodePoolHcl } from '@steppe/domain';
 import { orNone } from '../format/cells.js';
 import { nodeTable } from '../node/node-table.js';
-import type { NodeStubWire } from '../node/node-wire.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { jobTable } from '../job/job-table.js';
-import type { JobStubWire } from '../job/job-wire.js';
-import type { NodePoolWire } from '../namespace/namespace-wire.js';
 import { explained } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { nextPage, PAGE_FLAGS, pageOf } from '../shared/pagination.js';
+import { requireArgument } from '../shared/require-argument.js';
 import { readNamed } from '../shared/spec-file.js';
-
-const path = (name: string): string => `/v1/node/pool/${encodeURIComponent(name)}`;
-
-function demandName(args: readonly string[]): string {
-  const [name] = args;
-  if (name === undefined) throw new UsageError('This command takes one argument: <node pool>');
-  return name;
-}
 
 export const nodePoolList = defineCommand({
   flags: {
@@ -33,7 +24,7 @@ export const nodePoolList = defineCommand({
     const page = await explained('Error querying node pools: ', () =>
       clientOf({ flags, io }).page('/v1/node/pools', pageOf(flags)),
     );
-    const pools = page.value as readonly NodePoolWire[];
+    const pools = page.value;
     const rows = pools.map(({ Name, Description }) => [Name, orNone(Description)]);
     io.writeOut(
       formatted(flags, pools) ??
@@ -48,16 +39,16 @@ export const nodePoolInfo = defineCommand({
   takes: '<node pool>',
   help: 'Shows a node pool and its scheduler configuration.',
   run: async ({ flags, args, io }) => {
-    const name = demandName(args);
-    const pool = (await explained('Error retrieving node pool: ', () =>
-      clientOf({ flags, io }).get(path(name)),
-    )) as NodePoolWire;
+    const name = requireArgument(args, '<node pool>');
+    const pool = await explained('Error retrieving node pool: ', () =>
+      clientOf({ flags, io }).get('/v1/node/pool/{name}', { name }),
+    );
     io.writeOut(formatted(flags, pool) ?? `${poolDetails(pool)}\n`);
     return 0;
   },
 });
 
-function poolDetails({ Name, Description, Meta, SchedulerConfiguration: scheduler }: NodePoolWire): string {
+function poolDetails({ Name, Description, Meta, SchedulerConfiguration: scheduler }: NodePool): string {
   const meta = Object.entries(Meta ?? {}).toSorted(([a], [b]) => (a < b ? -1 : 1));
   const settings: (readonly [string, string])[] = [];
   if (scheduler && scheduler.SchedulerAlgorithm !== '') {
@@ -102,8 +93,10 @@ export const nodePoolDelete = defineCommand({
   takes: '<node pool>',
   help: 'Deletes a node pool. It must not have any nodes or jobs.',
   run: async ({ flags, args, io }) => {
-    const name = demandName(args);
-    await explained('Error deleting node pool: ', () => clientOf({ flags, io }).delete(path(name)));
+    const name = requireArgument(args, '<node pool>');
+    await explained('Error deleting node pool: ', () =>
+      clientOf({ flags, io }).delete('/v1/node/pool/{name}', { name }),
+    );
     io.writeOut(`Successfully deleted node pool ${goQuote(name)}!\n`);
     return 0;
   },
@@ -114,11 +107,11 @@ export const nodePoolJobs = defineCommand({
   takes: '<node pool>',
   help: 'Lists the jobs of a node pool.',
   run: async ({ flags, args, io }) => {
-    const name = demandName(args);
+    const name = requireArgument(args, '<node pool>');
     const page = await explained('Error querying node pool jobs: ', () =>
-      clientOf({ flags, io }).page(`${path(name)}/jobs`, pageOf(flags)),
+      clientOf({ flags, io }).page('/v1/node/pool/{name}/jobs', { name, ...pageOf(flags) }),
     );
-    const jobs = page.value as readonly JobStubWire[];
+    const jobs = page.value;
     const table = jobs.length === 0 ? 'No jobs' : jobTable(jobs, { withNamespace: flags.namespace === '*' });
     io.writeOut(formatted(flags, jobs) ?? `${table}${nextPage(page, 'jobs')}\n`);
     return 0;
@@ -135,11 +128,11 @@ export const nodePoolNodes = defineCommand({
   takes: '<node pool>',
   help: 'Lists the nodes of a node pool.',
   run: async ({ flags, args, io }) => {
-    const name = demandName(args);
+    const name = requireArgument(args, '<node pool>');
     const page = await explained('Error querying node pool nodes: ', () =>
-      clientOf({ flags, io }).page(`${path(name)}/nodes`, pageOf(flags)),
+      clientOf({ flags, io }).page('/v1/node/pool/{name}/nodes', { name, ...pageOf(flags) }),
     );
-    const nodes = page.value as readonly NodeStubWire[];
+    const nodes = page.value;
     const table =
       nodes.length === 0
         ? 'No nodes'

@@ -1,10 +1,9 @@
-import type { ApiClient } from '@steppe/api';
+import type { Allocation, ApiClient } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
+import { isEnded } from '../alloc/is-ended.js';
 import { shownId } from '../format/cells.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { oneLine } from '../format/control-characters.js';
-import type { AllocWire } from '../alloc/alloc-wire.js';
-import { isEnded } from '../alloc/alloc-wire.js';
 
 interface Drained {
   readonly nodeId: string;
@@ -20,7 +19,7 @@ export class DrainMonitor {
   readonly #drained: Drained;
   #outcome: DrainOutcome | undefined;
   /** Last reported state of each allocation. */
-  readonly #allocs = new Map<string, AllocWire>();
+  readonly #allocs = new Map<string, Allocation>();
   /** Whether allocations still have to stop; `true` until the allocations have been read. */
   #isWorking = true;
 
@@ -58,9 +57,7 @@ export class DrainMonitor {
 
   async #followAllocs(leave: AbortController): Promise<void> {
     const asked = { id: this.#drained.nodeId, namespace: '*' };
-    const changes = this.#client.watch('/v1/node/{id}/allocations', asked, leave) as AsyncIterable<
-      readonly AllocWire[] | null
-    >;
+    const changes = this.#client.watch('/v1/node/{id}/allocations', asked, leave);
     for await (const allocs of changes) {
       for (const alloc of allocs ?? []) this.#tell(alloc);
       this.#isWorking = (allocs ?? []).some(isStopping);
@@ -74,7 +71,7 @@ export class DrainMonitor {
     leave.abort();
   }
 
-  #tell(alloc: AllocWire): void {
+  #tell(alloc: Allocation): void {
     const before = this.#allocs.get(alloc.ID);
     this.#allocs.set(alloc.ID, alloc);
     const isMigrating = isMarked(alloc) && !isEnded(alloc);
@@ -86,11 +83,12 @@ export class DrainMonitor {
     }
   }
 
-  #line({ ID, Name }: AllocWire, what: string): void {
+  #line({ ID, Name }: Allocation, what: string): void {
     this.#io.writeOut(`Alloc ${goQuote(shownId(ID, this.#drained.isVerbose))} (${oneLine(Name)}) ${what}\n`);
   }
 }
 
-const isMarked = ({ DesiredTransition }: AllocWire): boolean => DesiredTransition?.Migrate === true;
+const isMarked = ({ DesiredTransition }: Allocation): boolean => DesiredTransition?.Migrate === true;
 
-const isStopping = (alloc: AllocWire): boolean => !isEnded(alloc) && (alloc.DesiredStatus !== 'run' || isMarked(alloc));
+const isStopping = (alloc: Allocation): boolean =>
+  !isEnded(alloc) && (alloc.DesiredStatus !== 'run' || isMarked(alloc));

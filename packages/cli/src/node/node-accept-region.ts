@@ -34,6 +34,6 @@ export const nodeAcceptRegion = defineCommand({
 });
 
 async function unreadyNodes(client: ApiClient): Promise<readonly string[]> {
-  const nodes = (await client.get('/v1/nodes')) as readonly { readonly ID: string; readonly Status: string }[];
+  const nodes = await client.get('/v1/nodes');
   return nodes.filter(({ Status }) => Status === 'initializing').map(({ ID }) => ID);
 }

@@ -1,8 +1,8 @@
+import type { DriverInfo, Node, NodeEvent } from '@steppe/api';
 import { formatGoDuration, msToNanoseconds } from '@steppe/domain';
 import { orNone } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
-import type { DriverWire, NodeEventWire, NodeWire } from './node-wire.js';
 
 interface Shown {
   readonly isVerbose: boolean;
@@ -12,7 +12,7 @@ interface Shown {
 }
 
 /** Summary, drivers and events of a node. */
-export function nodeDetails(node: NodeWire, { isVerbose, isShort, uptime }: Shown): string {
+export function nodeDetails(node: Node, { isVerbose, isShort, uptime }: Shown): string {
   const drivers = byName(node.Drivers);
   const summary = formatKeyValues([
     ['ID', node.ID],
@@ -45,7 +45,7 @@ export function nodeDetails(node: NodeWire, { isVerbose, isShort, uptime }: Show
 }
 
 /** Attributes and metadata of a node. */
-export const nodeProperties = ({ Attributes, Meta }: NodeWire): string =>
+export const nodeProperties = ({ Attributes, Meta }: Node): string =>
   [section('Attributes', pairs(Attributes)), section('Meta', pairs(Meta))].join('\n\n');
 
 const byName = <T>(map: Readonly<Record<string, T>> | null): readonly (readonly [string, T])[] =>
@@ -60,7 +60,7 @@ const names = (map: object | null): string =>
 
 const pairs = (map: Readonly<Record<string, string>> | null): string => formatKeyValues(byName(map));
 
-type Drivers = readonly (readonly [string, DriverWire])[];
+type Drivers = readonly (readonly [string, DriverInfo])[];
 
 const driverSummary = (drivers: Drivers): string =>
   drivers
@@ -81,7 +81,7 @@ const driverTable = (drivers: Drivers): string =>
   ]);
 
 /** Events of a node, newest first. */
-const eventTable = (events: readonly NodeEventWire[], isVerbose: boolean): string =>
+const eventTable = (events: readonly NodeEvent[], isVerbose: boolean): string =>
   formatColumns([
     ['Time', 'Subsystem', 'Message', ...(isVerbose ? ['Details'] : [])],
     ...events.toReversed().map(({ Timestamp, Subsystem, Message, Details }) => {

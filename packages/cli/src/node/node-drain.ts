@@ -8,7 +8,6 @@ import { explained } from '../shared/error-prefix.js';
 import { DrainMonitor } from './drain-monitor.js';
 import { positiveDuration } from '../shared/duration-flag.js';
 import { chosenNode, demandNode, demandSwitch, NODE_SWITCH_FLAGS } from './node-choice.js';
-import type { NodeWire } from './node-wire.js';
 
 const FLAGS = {
   ...NODE_SWITCH_FLAGS,
@@ -44,8 +43,8 @@ export const nodeDrain = defineCommand({
       return 0;
     await explained('Error updating drain specification: ', () =>
       client.put(
-        `/v1/node/${id}/drain`,
-        {},
+        '/v1/node/{id}/drain',
+        { id },
         {
           NodeID: id,
           DrainSpec: spec,
@@ -67,7 +66,7 @@ async function monitorOnly(flags: Flags, args: readonly string[], io: CliIo): Pr
   demandNode(flags, args);
   const client = clientOf({ flags, io });
   const id = await chosenNode(client, flags, args);
-  const node = (await client.get(`/v1/node/${id}`)) as NodeWire;
+  const node = await client.get('/v1/node/{id}', { id });
   if (node.Drain) await follow(client, id, flags, io);
   else io.writeOut(`No drain strategy set for node ${goQuote(id)}\n`);
   return 0;

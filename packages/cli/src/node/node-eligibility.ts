@@ -11,7 +11,7 @@ export const nodeEligibility = defineCommand({
     const client = clientOf({ flags, io });
     const id = await chosenNode(client, flags, args);
     try {
-      await client.put(`/v1/node/${id}/eligibility`, {}, { NodeID: id, Eligibility: eligibility });
+      await client.put('/v1/node/{id}/eligibility', { id }, { NodeID: id, Eligibility: eligibility });
     } catch (error) {
       throw new Error(`Error updating scheduling eligibility: ${errorMessage(error)}`, { cause: error });
     }

@@ -1,20 +1,19 @@
-import type { ApiClient } from '@steppe/api';
+import type { AgentSelf, ApiClient, NodeListStub } from '@steppe/api';
 import { errorMessage } from '@steppe/domain';
 import { demandTwoCharacters, findById } from '../shared/id-lookup.js';
 import { nodeTable } from './node-table.js';
-import type { NodeStubWire } from './node-wire.js';
 
 /** Id of the node of the agent that receives the request. */
 export async function ownNodeId(client: ApiClient): Promise<string> {
-  let self: { readonly stats?: { readonly client?: { readonly node_id?: string } } };
+  let self: AgentSelf;
   try {
-    self = (await client.get('/v1/agent/self')) as typeof self;
+    self = await client.get('/v1/agent/self');
   } catch (error) {
     throw new Error(`Error querying agent info: failed querying self endpoint: ${errorMessage(error)}`, {
       cause: error,
     });
   }
-  const id = self.stats?.client?.node_id ?? '';
+  const id = self.stats?.['client']?.['node_id'] ?? '';
   if (id === '') throw new Error('The agent has no node because it does not run in client mode');
   return id;
 }
@@ -24,9 +23,9 @@ export async function findNode(
   client: ApiClient,
   id: string,
   { isVerbose }: { readonly isVerbose: boolean },
-): Promise<NodeStubWire | string> {
-  return findById<NodeStubWire>(client, id, {
-    path: '/v1/nodes',
+): Promise<NodeListStub | string> {
+  return findById(id, {
+    list: (start) => client.get('/v1/nodes', { prefix: start }),
     one: 'node',
     many: 'nodes',
     table: (stubs) => nodeTable(stubs, { isVerbose, withOs: false }),

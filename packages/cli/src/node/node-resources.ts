@@ -1,21 +1,19 @@
+import type { Allocation, AllocResourceUsage, Node, NodeReservedResources, NodeResources } from '@steppe/api';
 import { formatBytes, MIB } from '../format/bytes.js';
 import { formatColumns } from '../format/columns.js';
 import { section } from '../format/section.js';
-import type { AllocUsageWire } from '../alloc/alloc-usage.js';
 import { used } from '../alloc/alloc-usage.js';
-import type { AllocWire } from '../alloc/alloc-wire.js';
-import type { NodeWire, ResourcesWire } from './node-wire.js';
 
 interface Work {
   /** Running allocations of the node. */
-  readonly running: readonly Pick<AllocWire, 'Resources'>[];
+  readonly running: readonly Pick<Allocation, 'Resources'>[];
   /** Resource usage of the running allocations for which it is known. */
-  readonly uses: readonly AllocUsageWire[];
+  readonly uses: readonly AllocResourceUsage[];
 }
 
 /** Sections with the resources that allocations reserve and use, compared with those of the node. */
-export function nodeResources(node: NodeWire, { running, uses }: Work): string {
-  const free = (of: (resources: ResourcesWire | null) => number | undefined): number =>
+export function nodeResources(node: Node, { running, uses }: Work): string {
+  const free = (of: (resources: NodeResources | NodeReservedResources | null) => number | undefined): number =>
     (of(node.NodeResources) ?? 0) - (of(node.ReservedResources) ?? 0);
   const cpu = free((resources) => resources?.Cpu?.CpuShares);
   const memory = free((resources) => resources?.Memory?.MemoryMB) * MIB;

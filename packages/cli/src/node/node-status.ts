@@ -1,22 +1,19 @@
-import type { ApiClient } from '@steppe/api';
+import type { Allocation, AllocResourceUsage, ApiClient, NodeListStub } from '@steppe/api';
 import { errorMessage } from '@steppe/domain';
 import type { FlagTable, FlagValues } from '@steppe/config';
+import { allocUsage } from '../alloc/alloc-usage.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { section } from '../format/section.js';
 import { allocTable } from '../alloc/alloc-table.js';
-import type { AllocUsageWire } from '../alloc/alloc-usage.js';
-import { usagePath } from '../alloc/alloc-usage.js';
-import type { AllocWire } from '../alloc/alloc-wire.js';
 import { explained } from '../shared/error-prefix.js';
 import { demandTwoCharacters } from '../shared/id-lookup.js';
+import { pageOf } from '../shared/pagination.js';
 import { nodeDetails, nodeProperties } from './node-details.js';
 import { findNode, ownNodeId } from './node-lookup.js';
 import { nodeResources } from './node-resources.js';
 import { nodeTable } from './node-table.js';
-import type { NodeUsageWire } from './node-usage.js';
 import { nodeUsage } from './node-usage.js';
-import type { NodeStubWire, NodeWire } from './node-wire.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { retrieveStats } from '../shared/retrieve-stats.js';
 import { openIfWanted, PAGE_FLAG } from '../shared/web-ui.js';
@@ -55,16 +52,11 @@ export const nodeStatus = defineCommand({
 });
 
 async function list(client: ApiClient, flags: Flags, io: CliIo): Promise<number> {
-  const query = {
-    ...(flags.os === true ? { os: true } : {}),
-    ...(flags.filter === undefined ? {} : { filter: flags.filter }),
-    ...(flags['per-page'] === undefined ? {} : { per_page: flags['per-page'] }),
-    ...(flags['page-token'] === undefined ? {} : { next_token: flags['page-token'] }),
-  };
+  const query = { ...(flags.os === true ? { os: true } : {}), ...pageOf(flags) };
   const { value, nextToken } = await client.page('/v1/nodes', query).catch((error: unknown) => {
     throw new Error(`Error querying node status: ${errorMessage(error)}`, { cause: error });
   });
-  const nodes = value as readonly NodeStubWire[];
+  const nodes = value;
   await openIfWanted({ flags, io }, 'clients');
   const other = formatted(flags, nodes);
   if (other !== undefined) io.writeOut(other);
@@ -81,7 +73,7 @@ async function list(client: ApiClient, flags: Flags, io: CliIo): Promise<number>
 }
 
 /** Number of running allocations by node. */
-async function runningOn(client: ApiClient, nodes: readonly NodeStubWire[]): Promise<ReadonlyMap<string, number>> {
+async function runningOn(client: ApiClient, nodes: readonly NodeListStub[]): Promise<ReadonlyMap<string, number>> {
   const counts = new Map<string, number>();
   for (const { ID } of nodes) {
     const allocs = await allocsOn(client, ID);
@@ -90,32 +82,29 @@ async function runningOn(client: ApiClient, nodes: readonly NodeStubWire[]): Pro
   return counts;
 }
 
-const isRunning = ({ ClientStatus }: AllocWire): boolean => ClientStatus === 'running';
+const isRunning = ({ ClientStatus }: Allocation): boolean => ClientStatus === 'running';
 
-const allocsOn = (client: ApiClient, id: string): Promise<readonly AllocWire[]> =>
+const allocsOn = (client: ApiClient, id: string): Promise<readonly Allocation[]> =>
   explained(
     'Error querying node allocations: ',
-    async () => ((await client.get(`/v1/node/${id}/allocations`)) ?? []) as readonly AllocWire[],
+    async () => (await client.get('/v1/node/{id}/allocations', { id })) ?? [],
   );
-
-/** Resource usage of the host. */
-async function usageOf(client: ApiClient, id: string, io: CliIo): Promise<NodeUsageWire | undefined> {
-  const asked = { path: '/v1/client/stats', query: { node_id: id } };
-  return (await retrieveStats(client, asked, io)) as NodeUsageWire | undefined;
-}
 
 /** Number of concurrent requests for the usage of allocations. */
 const ASKED_AT_ONCE = 8;
 
 /** Resource usage of each allocation. Failed requests are left out, and their number is printed to standard error. */
-async function usesOf(client: ApiClient, allocs: readonly AllocWire[], io: CliIo): Promise<readonly AllocUsageWire[]> {
-  const uses: AllocUsageWire[] = [];
+async function usesOf(
+  client: ApiClient,
+  allocs: readonly Allocation[],
+  io: CliIo,
+): Promise<readonly AllocResourceUsage[]> {
+  const uses: AllocResourceUsage[] = [];
   const left = allocs.values();
   const askNext = async (): Promise<void> => {
     for (const alloc of left) {
-      const { path, query } = usagePath(alloc);
       try {
-        uses.push((await client.get(path, query)) as AllocUsageWire);
+        uses.push(await allocUsage(client, alloc));
       } catch {
         // For example, it has just ended, or the token has fewer permissions in its namespace.
       }
@@ -151,7 +140,7 @@ async function show(client: ApiClient, id: string, flags: Flags, io: CliIo): Pro
       return 0;
     }
     await openIfWanted({ flags, io }, 'clients', stub.ID);
-    const node = (await client.get(`/v1/node/${encodeURIComponent(stub.ID)}`)) as NodeWire;
+    const node = await client.get('/v1/node/{id}', { id: stub.ID });
     const isVerbose = flags.verbose === true;
     const isShort = flags.short === true;
     const other = formatted(flags, node);
@@ -162,7 +151,7 @@ async function show(client: ApiClient, id: string, flags: Flags, io: CliIo): Pro
     const allocs = await allocsOn(client, stub.ID);
     const running = allocs.filter(isRunning);
     const uses = isShort ? [] : await usesOf(client, running, io);
-    const usage = isShort ? undefined : await usageOf(client, stub.ID, io);
+    const usage = isShort ? undefined : await retrieveStats(client.get('/v1/client/stats', { node_id: stub.ID }), io);
     const parts = [nodeDetails(node, { isVerbose, isShort, uptime: usage?.Uptime })];
     if (!isShort) parts.push(nodeResources(node, { running, uses }));
     if (usage !== undefined) {

@@ -1,6 +1,6 @@
+import type { NodeListStub } from '@steppe/api';
 import { orNone, shownId } from '../format/cells.js';
 import { formatColumns } from '../format/columns.js';
-import type { NodeStubWire } from './node-wire.js';
 
 interface Shown {
   readonly isVerbose: boolean;
@@ -12,20 +12,20 @@ interface Shown {
 }
 
 export function nodeTable(
-  nodes: readonly NodeStubWire[],
+  nodes: readonly NodeListStub[],
   { isVerbose, withOs, withPool = true, running }: Shown,
 ): string {
-  const columns: readonly (readonly [title: string, cell: (node: NodeStubWire) => string])[] = [
+  const columns: readonly (readonly [title: string, cell: (node: NodeListStub) => string])[] = [
     ['ID', (node) => shownId(node.ID, isVerbose)],
-    ...(withPool ? [['Node Pool', (node: NodeStubWire) => node.NodePool] as const] : []),
+    ...(withPool ? [['Node Pool', (node: NodeListStub) => node.NodePool] as const] : []),
     ['DC', (node) => node.Datacenter],
     ['Name', (node) => node.Name],
     ['Class', (node) => orNone(node.NodeClass)],
-    ...(withOs ? [['OS', (node: NodeStubWire) => orNone(node.Attributes?.['os.name'] ?? '')] as const] : []),
+    ...(withOs ? [['OS', (node: NodeListStub) => orNone(node.Attributes?.['os.name'] ?? '')] as const] : []),
     ...(isVerbose
       ? [
-          ['Address', (node: NodeStubWire) => orNone(node.Address)] as const,
-          ['Version', (node: NodeStubWire) => orNone(node.Version)] as const,
+          ['Address', (node: NodeListStub) => orNone(node.Address)] as const,
+          ['Version', (node: NodeListStub) => orNone(node.Version)] as const,
         ]
       : []),
     ['Drain', (node) => `${node.Drain}`],
@@ -33,7 +33,7 @@ export function nodeTable(
     ['Status', (node) => node.Status],
     ...(running === undefined
       ? []
-      : [['Running Allocs', ({ ID }: NodeStubWire) => `${running.get(ID) ?? 0}`] as const]),
+      : [['Running Allocs', ({ ID }: NodeListStub) => `${running.get(ID) ?? 0}`] as const]),
   ];
   return formatColumns([
     columns.map(([title]) => title),

@@ -1,42 +1,7 @@
+import type { HostCPUStats, HostDiskStats, HostMemoryStats, HostStats } from '@steppe/api';
 import { formatBytes } from '../format/bytes.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
-
-/** `GET /v1/client/stats`: resource usage of a host. Unknown parts are absent. */
-export interface NodeUsageWire {
-  readonly CPUTicksConsumed?: number;
-  /** Seconds since the host started. */
-  readonly Uptime?: number;
-  readonly Memory?: MemoryWire | null;
-  readonly CPU?: readonly CpuWire[] | null;
-  readonly DiskStats?: readonly DiskWire[] | null;
-  /** Disk that contains the allocations. */
-  readonly AllocDirStats?: DiskWire | null;
-}
-
-interface MemoryWire {
-  readonly Total: number;
-  readonly Available: number;
-  readonly Used: number;
-  readonly Free: number;
-}
-
-interface CpuWire {
-  readonly CPU: string;
-  readonly User: number;
-  readonly System: number;
-  readonly Idle: number;
-}
-
-interface DiskWire {
-  readonly Device: string;
-  readonly Mountpoint: string;
-  readonly Size: number;
-  readonly Used: number;
-  readonly Available: number;
-  readonly UsedPercent: number;
-  readonly InodesUsedPercent: number;
-}
 
 interface Shown {
   /** CPU capacity of the node, MHz. */
@@ -46,7 +11,7 @@ interface Shown {
 }
 
 /** Sections with the resource usage of a host. */
-export function nodeUsage(usage: NodeUsageWire, { cpuShares, withStats }: Shown): string {
+export function nodeUsage(usage: HostStats, { cpuShares, withStats }: Shown): string {
   const { AllocDirStats: disk, CPUTicksConsumed = 0, Memory: memory } = usage;
   const utilization = formatColumns([
     ['CPU', 'Memory', 'Disk'],
@@ -65,7 +30,7 @@ export function nodeUsage(usage: NodeUsageWire, { cpuShares, withStats }: Shown)
   return parts.join('\n\n');
 }
 
-const cpuText = ({ CPU, User, System, Idle }: CpuWire): string =>
+const cpuText = ({ CPU, User, System, Idle }: HostCPUStats): string =>
   formatKeyValues([
     ['CPU', CPU],
     ['User', percentText(User)],
@@ -73,7 +38,7 @@ const cpuText = ({ CPU, User, System, Idle }: CpuWire): string =>
     ['Idle', percentText(Idle)],
   ]);
 
-const memoryText = ({ Total, Available, Used, Free }: MemoryWire): string =>
+const memoryText = ({ Total, Available, Used, Free }: HostMemoryStats): string =>
   formatKeyValues([
     ['Total', formatBytes(Total)],
     ['Available', formatBytes(Available)],
@@ -81,7 +46,15 @@ const memoryText = ({ Total, Available, Used, Free }: MemoryWire): string =>
     ['Free', formatBytes(Free)],
   ]);
 
-const diskText = ({ Device, Mountpoint, Size, Used, Available, UsedPercent, InodesUsedPercent }: DiskWire): string =>
+const diskText = ({
+  Device,
+  Mountpoint,
+  Size,
+  Used,
+  Available,
+  UsedPercent,
+  InodesUsedPercent,
+}: HostDiskStats): string =>
   formatKeyValues([
     ['Device', Device],
     ['MountPoint', Mountpoint],

@@ -5,12 +5,8 @@ import { text } from 'node:stream/consumers';
 import type { Command } from '../shared/command.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 
+const KEYRING = '/v1/agent/keyring/{rest}';
 const KEY_BYTES = 32;
-
-interface KeyringWire {
-  readonly Keys: Readonly<Record<string, number>> | null;
-  readonly NumNodes: number;
-}
 
 /** `operator gossip keyring generate`; needs no agent. */
 export const keyringGenerate = defineCommand({
@@ -30,7 +26,7 @@ export const keyringClientKey = defineCommand({
   help: 'Prints the value of client.key for client agents. It is derived from the given gossip encryption key ("-" reads it from standard input), or else from all keys installed in the pool.',
   run: async ({ flags, args: [given], io }) => {
     const installed = async (): Promise<readonly string[]> =>
-      Object.keys(((await clientOf({ flags, io }).get('/v1/agent/keyring/list')) as KeyringWire).Keys ?? {});
+      Object.keys((await clientOf({ flags, io }).get(KEYRING, { rest: 'list' })).Keys ?? {});
     const keys = given === undefined ? await told(installed) : [given === '-' ? await text(io.input()) : given];
     if (keys.length === 0) throw new Error('The pool has no gossip encryption key');
     io.writeOut(`${keys.map((key) => clientKeyOf(key.trim())).join(',')}\n`);
@@ -44,9 +40,7 @@ export const keyringList = defineCommand({
   help: 'Lists the gossip encryption keys installed in the pool.',
   run: async ({ flags, io }) => {
     io.writeOut('Gathering installed encryption keys...\n');
-    const { Keys } = await told(
-      async () => (await clientOf({ flags, io }).get('/v1/agent/keyring/list')) as KeyringWire,
-    );
+    const { Keys } = await told(() => clientOf({ flags, io }).get(KEYRING, { rest: 'list' }));
     io.writeOut(['Key', ...Object.keys(Keys ?? {})].map((line) => `${line}\n`).join(''));
     return 0;
   },
@@ -72,15 +66,17 @@ export const keyringRotate = defineCommand({
   run: async ({ flags, args, io }) => {
     const key = args[0] ?? randomBytes(KEY_BYTES).toString('base64');
     io.writeOut('Rotating the gossip encryption key...\n');
-    const { NumNodes } = await told(
-      async () => (await clientOf({ flags, io }).put('/v1/agent/keyring/rotate', {}, { Key: key })) as KeyringWire,
-    );
+    const { NumNodes } = await told(() => clientOf({ flags, io }).put(KEYRING, { rest: 'rotate' }, { Key: key }));
     io.writeOut(`All ${NumNodes} members use the new key:\n${key}\n`);
     return 0;
   },
 });
 
-function change(operation: string, help: string, { announce }: { readonly announce: string }): Command {
+function change(
+  operation: 'install' | 'use' | 'remove',
+  help: string,
+  { announce }: { readonly announce: string },
+): Command {
   return defineCommand({
     flags: CLIENT_FLAGS,
     takes: '<key>',
@@ -89,7 +85,7 @@ function change(operation: string, help: string, { announce }: { readonly announ
       const [key] = args;
       if (key === undefined) throw new UsageError('This command takes one argument: <key>');
       io.writeOut(`${announce}\n`);
-      await told(() => clientOf({ flags, io }).put(`/v1/agent/keyring/${operation}`, {}, { Key: key }));
+      await told(() => clientOf({ flags, io }).put(KEYRING, { rest: operation }, { Key: key }));
       return 0;
     },
   });

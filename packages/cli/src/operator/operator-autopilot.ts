@@ -1,10 +1,11 @@
-import type { ApiClient } from '@steppe/api';
+import type { ApiClient, OperatorHealthReply } from '@steppe/api';
 import { reportIn } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
 import { errorMessage, parseGoBool, parseGoDuration } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
 import { explained } from '../shared/error-prefix.js';
+import { jsonField } from '../shared/json-field.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const CONFIGURATION = '/v1/operator/autopilot/configuration';
@@ -106,29 +107,6 @@ function durationValue(flags: Given, name: string): string | undefined {
   return text;
 }
 
-interface HealthWire {
-  readonly Healthy: boolean;
-  readonly FailureTolerance: number;
-  readonly Leader: string;
-  readonly Voters: readonly string[] | null;
-  readonly Servers: readonly ServerHealthWire[] | null;
-}
-
-interface ServerHealthWire {
-  readonly ID: string;
-  readonly Name: string;
-  readonly Address: string;
-  readonly SerfStatus: string;
-  readonly Version: string;
-  readonly Leader: boolean;
-  readonly Voter: boolean;
-  readonly Healthy: boolean;
-  readonly LastContact: string;
-  readonly LastTerm: number;
-  readonly LastIndex: number;
-  readonly StableSince: string;
-}
-
 export const autopilotHealth = defineCommand({
   flags: { ...CLIENT_FLAGS, json: OUTPUT_FLAGS.json },
   takes: '',
@@ -140,8 +118,19 @@ export const autopilotHealth = defineCommand({
   },
 });
 
-const healthOf = async (client: ApiClient): Promise<HealthWire> =>
-  (await client.get('/v1/operator/autopilot/health').catch(reportIn)) as HealthWire;
+async function healthOf(client: ApiClient): Promise<OperatorHealthReply> {
+  try {
+    return await client.get('/v1/operator/autopilot/health');
+  } catch (error) {
+    // An unhealthy region sends the same report with an error status.
+    const report = reportIn(error);
+    if (isHealthReport(report)) return report;
+    throw error;
+  }
+}
+
+const isHealthReport = (value: unknown): value is OperatorHealthReply =>
+  typeof jsonField(value, 'Healthy') === 'boolean';
 
 const COLUMNS = [
   'ID',
@@ -158,7 +147,7 @@ const COLUMNS = [
   'StableSince',
 ] as const;
 
-function healthText({ Healthy, FailureTolerance, Leader, Voters, Servers }: HealthWire): string {
+function healthText({ Healthy, FailureTolerance, Leader, Voters, Servers }: OperatorHealthReply): string {
   const rows = (Servers ?? []).map((server) =>
     COLUMNS.map((name) => (name === 'StableSince' ? timeText(server.StableSince) : `${server[name]}`)),
   );

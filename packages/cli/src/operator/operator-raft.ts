@@ -4,15 +4,6 @@ import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
 import { explained } from '../shared/error-prefix.js';
 
-interface RaftServerWire {
-  readonly ID: string;
-  readonly Node: string;
-  readonly Address: string;
-  readonly Leader: boolean;
-  readonly Voter: boolean;
-  readonly RaftProtocol: string;
-}
-
 export const raftListPeers = defineCommand({
   flags: {
     ...CLIENT_FLAGS,
@@ -22,9 +13,9 @@ export const raftListPeers = defineCommand({
   help: 'Lists the servers that share the state of the region.',
   run: async ({ flags, io }) => {
     const query = flags.stale === true ? { stale: true } : {};
-    const { Servers } = (await explained('Failed to retrieve raft configuration: ', () =>
+    const { Servers } = await explained('Failed to retrieve raft configuration: ', () =>
       clientOf({ flags, io }).get('/v1/operator/raft/configuration', query),
-    )) as { readonly Servers: readonly RaftServerWire[] };
+    );
     const rows = Servers.toSorted((a, b) => (a.Node < b.Node ? -1 : 1)).map((server) => [
       server.Node,
       server.ID,

@@ -1,4 +1,4 @@
-import type { ApiClient } from '@steppe/api';
+import type { ApiClient, SchedulerConfiguration } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
 import { SCHEDULER_ALGORITHMS } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
@@ -8,26 +8,9 @@ import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const PATH = '/v1/operator/scheduler/configuration';
 
-/** Settings in `/v1/operator/scheduler/configuration`. */
-interface SettingsWire {
-  readonly SchedulerAlgorithm: string;
-  readonly MemoryOversubscriptionEnabled: boolean;
-  readonly RejectJobRegistration: boolean;
-  readonly PauseEvalBroker: boolean;
-  readonly NodeLimitForFeasibilityChecks?: number;
-  readonly PreemptionConfig: Readonly<Record<PreemptionField, boolean>>;
-  readonly ModifyIndex: number;
-}
-
-type PreemptionField =
-  | 'SystemSchedulerEnabled'
-  | 'SysBatchSchedulerEnabled'
-  | 'BatchSchedulerEnabled'
-  | 'ServiceSchedulerEnabled';
-
-async function settingsOf(client: ApiClient): Promise<SettingsWire> {
+async function settingsOf(client: ApiClient): Promise<SchedulerConfiguration> {
   const reply = await explained('Error querying scheduler configuration: ', () => client.get(PATH));
-  return (reply as { readonly SchedulerConfig: SettingsWire }).SchedulerConfig;
+  return reply.SchedulerConfig;
 }
 
 export const schedulerGetConfig = defineCommand({
@@ -42,10 +25,10 @@ export const schedulerGetConfig = defineCommand({
       ['Memory Oversubscription', `${settings.MemoryOversubscriptionEnabled}`],
       ['Reject Job Registration', `${settings.RejectJobRegistration}`],
       ['Pause Eval Broker', `${settings.PauseEvalBroker}`],
-      ['Preemption System Scheduler', `${preemption.SystemSchedulerEnabled}`],
-      ['Preemption Service Scheduler', `${preemption.ServiceSchedulerEnabled}`],
-      ['Preemption Batch Scheduler', `${preemption.BatchSchedulerEnabled}`],
-      ['Preemption SysBatch Scheduler', `${preemption.SysBatchSchedulerEnabled}`],
+      ['Preemption System Scheduler', `${preemption?.SystemSchedulerEnabled}`],
+      ['Preemption Service Scheduler', `${preemption?.ServiceSchedulerEnabled}`],
+      ['Preemption Batch Scheduler', `${preemption?.BatchSchedulerEnabled}`],
+      ['Preemption SysBatch Scheduler', `${preemption?.SysBatchSchedulerEnabled}`],
       ['Node Limit For Feasibility Checks', `${settings.NodeLimitForFeasibilityChecks ?? 0}`],
       ['Modify Index', `${settings.ModifyIndex}`],
     ]);
@@ -100,9 +83,9 @@ export const schedulerSetConfig = defineCommand({
     };
     // Does not overwrite concurrent changes.
     const cas = flags['check-index'] ?? now.ModifyIndex;
-    const { Updated } = (await explained('Error setting scheduler configuration: ', () =>
+    const { Updated } = await explained('Error setting scheduler configuration: ', () =>
       client.put(PATH, { cas }, settings),
-    )) as { readonly Updated: boolean };
+    );
     if (!Updated) {
       io.writeError('Scheduler configuration could not be atomically updated, please try again\n');
       return 1;

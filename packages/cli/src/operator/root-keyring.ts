@@ -1,4 +1,4 @@
-import type { ApiClient } from '@steppe/api';
+import type { ApiClient, RootKeyMeta } from '@steppe/api';
 import { errorMessage, goQuote, msToNanoseconds, parseGoDuration } from '@steppe/domain';
 import { SystemClock } from '@steppe/runtime';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
@@ -6,20 +6,11 @@ import { formatColumns } from '../format/columns.js';
 import { explained } from '../shared/error-prefix.js';
 import { timeText } from '../variable/variable-output.js';
 
-interface RootKeyWire {
-  readonly KeyID: string;
-  readonly State: string;
-  /** Unix nanoseconds. */
-  readonly CreateTime: number;
-  /** 0 for keys that were not prepublished. */
-  readonly PublishTime?: number;
-}
-
 const KEYS = '/v1/operator/keyring/keys';
 const SHORT_ID = 8;
 const VERBOSE = { verbose: { kind: 'bool', usage: 'show full ids' } } as const;
 
-const keyTable = (keys: readonly RootKeyWire[], isVerbose: boolean): string => {
+const keyTable = (keys: readonly RootKeyMeta[], isVerbose: boolean): string => {
   const rows = keys.map(({ KeyID, State, CreateTime, PublishTime = 0 }) => [
     isVerbose ? KeyID : KeyID.slice(0, SHORT_ID),
     State,
@@ -29,8 +20,8 @@ const keyTable = (keys: readonly RootKeyWire[], isVerbose: boolean): string => {
   return `${formatColumns([['Key', 'State', 'Create Time', 'Publish Time'], ...rows])}\n`;
 };
 
-const readKeys = async (client: ApiClient): Promise<readonly RootKeyWire[]> =>
-  (await explained('error: ', () => client.get(KEYS))) as readonly RootKeyWire[];
+const readKeys = async (client: ApiClient): Promise<readonly RootKeyMeta[]> =>
+  await explained('error: ', () => client.get(KEYS));
 
 export const rootKeyList = defineCommand({
   flags: { ...CLIENT_FLAGS, ...VERBOSE },
@@ -61,9 +52,9 @@ export const rootKeyRotate = defineCommand({
       ...(flags.full === true ? { full: true } : {}),
       ...(flags.prepublish === undefined ? {} : { publish_time: timeAfter(flags.prepublish) }),
     };
-    const { Key: key } = (await explained('error: ', () =>
+    const { Key: key } = await explained('error: ', () =>
       clientOf({ flags, io }).put('/v1/operator/keyring/rotate', query),
-    )) as { readonly Key: RootKeyWire };
+    );
     io.writeOut(keyTable([key], flags.verbose === true));
     return 0;
   },
@@ -94,7 +85,7 @@ export const rootKeyRemove = defineCommand({
     if (id === undefined) throw new Error(`No encryption key(s) with prefix or ID ${goQuote(given)} found`);
     if (found.length > 1) throw new Error(`Prefix ${goQuote(given)} matches several keys: ${found.join(', ')}`);
     await explained('error: ', () =>
-      client.delete(`/v1/operator/keyring/key/${id}`, flags.force === true ? { force: 'true' } : {}),
+      client.delete('/v1/operator/keyring/key/{id}', { id, ...(flags.force === true ? { force: true } : {}) }),
     );
     io.writeOut(`Removed encryption key ${id}\n`);
     return 0;

@@ -3,6 +3,7 @@ import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/com
 import { formatColumns } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { explained } from '../shared/error-prefix.js';
+import { jsonField } from '../shared/json-field.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const FLAGS = {
@@ -13,16 +14,9 @@ const FLAGS = {
   verbose: { kind: 'bool', usage: 'accepted for compatibility' },
 } as const satisfies FlagTable;
 
-interface PluginWire {
-  readonly ID: string;
-  readonly Provider: string;
-  readonly ControllersHealthy: number;
-  readonly ControllersExpected: number;
-  readonly NodesHealthy: number;
-  readonly NodesExpected: number;
-}
+/** Steppe's agents have no CSI plugins, so the API has no type for those that Nomad's agents list. */
+const field = (plugin: unknown, name: string): string => String(jsonField(plugin, name));
 
-/** Only Nomad's agents have plugins for volumes. */
 export const pluginStatus = defineCommand({
   flags: FLAGS,
   takes: '[<plugin>]',
@@ -32,17 +26,17 @@ export const pluginStatus = defineCommand({
     if (flags.type !== undefined && flags.type !== 'csi') {
       throw new UsageError(`Unsupported plugin type: ${flags.type}`);
     }
-    const plugins = (await explained('Error listing plugins: ', async () => {
-      const all = (await clientOf({ flags, io }).get('/v1/plugins', { type: 'csi' })) as readonly PluginWire[];
-      const meant = all.filter(({ ID }) => ID.startsWith(prefix));
+    const plugins = await explained('Error listing plugins: ', async () => {
+      const all = await clientOf({ flags, io }).get('/v1/plugins', { type: 'csi' });
+      const meant = all.filter((plugin) => field(plugin, 'ID').startsWith(prefix));
       if (prefix !== '' && meant.length === 0) throw new Error(`no plugins with prefix or ID "${prefix}" found`);
       return meant;
-    })) as readonly PluginWire[];
+    });
     const rows = plugins.map((plugin) => [
-      plugin.ID,
-      plugin.Provider,
-      `${plugin.ControllersHealthy}/${plugin.ControllersExpected}`,
-      `${plugin.NodesHealthy}/${plugin.NodesExpected}`,
+      field(plugin, 'ID'),
+      field(plugin, 'Provider'),
+      `${field(plugin, 'ControllersHealthy')}/${field(plugin, 'ControllersExpected')}`,
+      `${field(plugin, 'NodesHealthy')}/${field(plugin, 'NodesExpected')}`,
     ]);
     const table = formatColumns([
       ['ID', 'Provider', 'Controllers Healthy/Expected', 'Nodes Healthy/Expected'],

@@ -111,7 +111,8 @@ async function saveStacks(
 async function download(client: ApiClient, name: string, target: Target, query: RequestParameters): Promise<Buffer> {
   const nodeId = await nodeIdOf(client, target['node-id'] ?? '');
   try {
-    const { body } = await client.download(`/v1/agent/pprof/${name}`, {
+    const { body } = await client.download('/v1/agent/pprof/{rest}', {
+      rest: name,
       node_id: nodeId,
       server_id: target['server-id'] ?? '',
       ...query,

@@ -1,3 +1,4 @@
+import type { JobScalingPolicy, ScalingPolicyListStub } from '@steppe/api';
 import { encodeJson, goQuote } from '@steppe/domain';
 import { shownId } from '../format/cells.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
@@ -5,22 +6,6 @@ import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { explained } from '../shared/error-prefix.js';
 import { demandById } from '../shared/id-lookup.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
-
-/** A row of `GET /v1/scaling/policies`. */
-interface PolicyStubWire {
-  readonly ID: string;
-  readonly Enabled: boolean;
-  readonly Type: string;
-  readonly Target: Readonly<Record<string, string>> | null;
-}
-
-/** `GET /v1/scaling/policy/:id`. */
-interface PolicyWire extends PolicyStubWire {
-  readonly Min: number | null;
-  readonly Max: number | null;
-  /** Settings for an autoscaler. */
-  readonly Policy: Readonly<Record<string, unknown>> | null;
-}
 
 const SHOWN_FLAGS = {
   ...CLIENT_FLAGS,
@@ -37,13 +22,9 @@ export const scalingPolicyList = defineCommand({
   takes: '',
   help: 'Lists the scaling policies of groups, which an autoscaler reads.',
   run: async ({ flags, io }) => {
-    const query = {
-      ...(flags.job === undefined ? {} : { job: flags.job }),
-      ...(flags.type === undefined ? {} : { type: flags.type }),
-    };
-    const policies = await explained(
-      'Error listing scaling policies: ',
-      async () => (await clientOf({ flags, io }).get('/v1/scaling/policies', query)) as readonly PolicyStubWire[],
+    const query = { job: flags.job, type: flags.type };
+    const policies = await explained('Error listing scaling policies: ', () =>
+      clientOf({ flags, io }).get('/v1/scaling/policies', query),
     );
     const table = policies.length === 0 ? 'No policies found' : policyTable(policies, flags.verbose === true);
     io.writeOut(formatted(flags, policies) ?? `${table}\n`);
@@ -60,29 +41,28 @@ export const scalingPolicyInfo = defineCommand({
     if (prefix === undefined) throw new UsageError('This command takes one argument: <scaling policy>');
     const client = clientOf({ flags, io });
     const policy = await explained('Error querying scaling policy: ', async () => {
-      const { ID, Target } = await demandById<PolicyStubWire>(client, prefix, {
-        path: '/v1/scaling/policies',
-        query: client.anyNamespace,
+      const { ID, Target } = await demandById(prefix, {
+        list: (start) => client.get('/v1/scaling/policies', { ...client.anyNamespace, prefix: start }),
         one: 'scaling policy',
         many: 'scaling policies',
         none: `no scaling policies with prefix or ID ${goQuote(prefix)} found`,
         table: (policies) => policyTable(policies, true),
       });
-      const namespace = Target?.['Namespace'];
-      return (await client.get(`/v1/scaling/policy/${ID}`, namespace === undefined ? {} : { namespace })) as PolicyWire;
+
+      return await client.get('/v1/scaling/policy/{id}', { id: ID, namespace: Target?.['Namespace'] });
     });
     io.writeOut(formatted(flags, policy) ?? policyText(policy, flags.verbose === true));
     return 0;
   },
 });
 
-const policyTable = (policies: readonly PolicyStubWire[], isVerbose: boolean): string =>
+const policyTable = (policies: readonly ScalingPolicyListStub[], isVerbose: boolean): string =>
   formatColumns([
     ['ID', 'Enabled', 'Type', 'Target'],
     ...policies.map((each) => [shownId(each.ID, isVerbose), `${each.Enabled}`, each.Type, targetText(each)]),
   ]);
 
-function policyText(policy: PolicyWire, isVerbose: boolean): string {
+function policyText(policy: JobScalingPolicy, isVerbose: boolean): string {
   const basics = formatKeyValues([
     ['ID', shownId(policy.ID, isVerbose)],
     ['Enabled', `${policy.Enabled}`],
@@ -96,7 +76,7 @@ function policyText(policy: PolicyWire, isVerbose: boolean): string {
 /** Parts of a policy's target, from the largest to the smallest. */
 const PARTS = ['Namespace', 'Job', 'Group', 'Task'];
 
-const targetText = ({ Target }: PolicyStubWire): string =>
+const targetText = ({ Target }: Pick<JobScalingPolicy, 'Target'>): string =>
   Object.entries(Target ?? {})
     .toSorted(([a], [b]) => PARTS.indexOf(a) - PARTS.indexOf(b))
     .map(([part, name]) => `${part}:${name}`)

@@ -28,7 +28,7 @@ export const serverForceLeave = defineCommand({
 /** Whether the member exists; also `true` if that cannot be determined. */
 async function isMember(client: ApiClient, node: string): Promise<boolean> {
   try {
-    const reply = (await client.get('/v1/agent/members')) as { readonly Members: readonly { Name: string }[] | null };
+    const reply = await client.get('/v1/agent/members');
     return reply.Members?.some(({ Name }) => Name === node) ?? true;
   } catch {
     return true;

@@ -1,11 +1,6 @@
+import type { JoinResponse } from '@steppe/api';
 import { errorMessage } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
-
-interface JoinWire {
-  readonly error: string;
-  readonly num_joined: number;
-  readonly warning: string;
-}
 
 export const serverJoin = defineCommand({
   flags: CLIENT_FLAGS,
@@ -13,9 +8,9 @@ export const serverJoin = defineCommand({
   help: 'Makes a server join the gossip pools at the given addresses.',
   run: async ({ flags, args, io }) => {
     if (args.length === 0) throw new UsageError('This command takes at least one argument: <address>');
-    let reply: JoinWire;
+    let reply: JoinResponse;
     try {
-      reply = (await clientOf({ flags, io }).put('/v1/agent/join', { address: args })) as JoinWire;
+      reply = await clientOf({ flags, io }).put('/v1/agent/join', { address: args });
     } catch (error) {
       throw new Error(`Error joining: ${errorMessage(error)}`, { cause: error });
     }

@@ -1,19 +1,9 @@
-import type { ApiClient } from '@steppe/api';
+import type { AgentMember, ApiClient } from '@steppe/api';
 import { errorMessage } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
-import type { GossipWire } from './gossip-wire.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { openIfWanted, PAGE_FLAG } from '../shared/web-ui.js';
-
-interface MemberWire {
-  readonly Name: string;
-  readonly Addr: string;
-  readonly Port: number;
-  readonly Status: string;
-  readonly ProtocolCur?: number;
-  readonly Tags: Readonly<Record<string, string>>;
-}
 
 /** Leaders by region, and errors for regions whose leader is unknown. */
 interface Leaders {
@@ -61,9 +51,9 @@ export const serverMembers = defineCommand({
   },
 });
 
-async function membersOf(client: ApiClient): Promise<readonly MemberWire[] | undefined> {
+async function membersOf(client: ApiClient): Promise<readonly AgentMember[] | undefined> {
   try {
-    const reply = (await client.get('/v1/agent/members')) as { readonly Members: readonly MemberWire[] | null } | null;
+    const reply = await client.get('/v1/agent/members');
     return reply?.Members ?? undefined;
   } catch (error) {
     throw new Error(`Error querying servers: ${errorMessage(error)}`, { cause: error });
@@ -71,8 +61,8 @@ async function membersOf(client: ApiClient): Promise<readonly MemberWire[] | und
 }
 
 /** Requests the leader of each region that still has members. */
-async function leadersOf(client: ApiClient, members: readonly MemberWire[]): Promise<Leaders> {
-  const regions = new Set(members.filter(({ Status }) => Status !== 'left').map(({ Tags }) => Tags['region'] ?? ''));
+async function leadersOf(client: ApiClient, members: readonly AgentMember[]): Promise<Leaders> {
+  const regions = new Set(members.filter(({ Status }) => Status !== 'left').map(({ Tags }) => Tags?.['region'] ?? ''));
   const addresses = new Map<string, string>();
   const failures: string[] = [];
   for (const region of regions) {
@@ -88,7 +78,7 @@ async function leadersOf(client: ApiClient, members: readonly MemberWire[]): Pro
 /** Round-trip estimates by member name, formatted; empty if the agent does not provide them. */
 async function rttsOf(client: ApiClient): Promise<ReadonlyMap<string, string>> {
   try {
-    const { Members } = (await client.get('/v1/agent/gossip')) as GossipWire;
+    const { Members } = await client.get('/v1/agent/gossip');
     return new Map(Members.map(({ Name, RTT }) => [Name, RTT === null ? '-' : `${(RTT / 1e6).toFixed(2)} ms`]));
   } catch {
     // The estimates are optional: other agents than Steppe's and agents without the server role do not provide them.
@@ -101,21 +91,21 @@ function withRtts(rows: readonly (readonly string[])[], rtts: ReadonlyMap<string
   return rows.map((row, i) => [...row, i === 0 ? 'RTT' : (rtts.get(row[0] ?? '') ?? '-')]);
 }
 
-const isLeader = ({ Addr, Tags }: MemberWire, { addresses }: Leaders): boolean => {
-  const host = Addr.includes(':') ? `[${Addr}]` : Addr;
-  return addresses.get(Tags['region'] ?? '') === `${host}:${Tags['port']}`;
+const isLeader = ({ Addr, Tags }: AgentMember, { addresses }: Leaders): boolean => {
+  const host = Addr?.includes(':') === true ? `[${Addr}]` : Addr;
+  return addresses.get(Tags?.['region'] ?? '') === `${host}:${Tags?.['port']}`;
 };
 
-const sortKey = ({ Name, Tags }: MemberWire): string => [Tags['region'], Tags['dc'], Name].join('\0');
+const sortKey = ({ Name, Tags }: AgentMember): string => [Tags?.['region'], Tags?.['dc'], Name].join('\0');
 
-const standardRows = (members: readonly MemberWire[], leaders: Leaders): readonly (readonly string[])[] => [
+const standardRows = (members: readonly AgentMember[], leaders: Leaders): readonly (readonly string[])[] => [
   ['Name', 'Address', 'Port', 'Status', 'Leader', 'Raft Version', 'Build', 'Datacenter', 'Region'],
   ...members.map((member) => {
     const { Name, Addr, Port, Status, Tags } = member;
-    const tag = (name: string): string => Tags[name] ?? '';
+    const tag = (name: string): string => Tags?.[name] ?? '';
     return [
       Name,
-      Addr,
+      Addr ?? '',
       `${Port}`,
       Status,
       `${isLeader(member, leaders)}`,
@@ -127,10 +117,10 @@ const standardRows = (members: readonly MemberWire[], leaders: Leaders): readonl
   }),
 ];
 
-function detailedRows(members: readonly MemberWire[], leaders: Leaders): readonly (readonly string[])[] {
-  const last = (member: MemberWire | undefined): readonly string[] => {
+function detailedRows(members: readonly AgentMember[], leaders: Leaders): readonly (readonly string[])[] {
+  const last = (member: AgentMember | undefined): readonly string[] => {
     if (member === undefined) return ['Protocol', 'Tags'];
-    const pairs = Object.entries(member.Tags).map((pair) => pair.join('='));
+    const pairs = Object.entries(member.Tags ?? {}).map((pair) => pair.join('='));
     return [`${member.ProtocolCur ?? ''}`, pairs.toSorted().join(',')];
   };
   return standardRows(members, leaders).map((row, index) => {

@@ -1,7 +1,7 @@
+import type { GossipState } from '@steppe/api';
 import { errorMessage } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
-import type { GossipWire } from './gossip-wire.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 /** A command that Nomad does not have: lists failure suspicions, their reporters and their outcomes. */
@@ -11,9 +11,9 @@ export const serverSuspicions = defineCommand({
   help: 'Lists members that the pool suspected to have failed: since when, which members suspected and confirmed it, and how it ended.',
   run: async ({ flags, args, io }) => {
     const [node] = args;
-    let wire: GossipWire;
+    let wire: GossipState;
     try {
-      wire = (await clientOf({ flags, io }).get('/v1/agent/gossip', node === undefined ? {} : { node })) as GossipWire;
+      wire = await clientOf({ flags, io }).get('/v1/agent/gossip', node === undefined ? {} : { node });
     } catch (error) {
       throw new Error(`Error querying suspicions: ${errorMessage(error)}`, { cause: error });
     }

@@ -4,35 +4,22 @@ import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/com
 import { formatColumns } from '../format/columns.js';
 import { explained } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
-
-interface ServicesWire {
-  readonly Namespace: string;
-  readonly Services: readonly { readonly ServiceName: string; readonly Tags: readonly string[] | null }[];
-}
-
-interface InstanceWire {
-  readonly JobID: string;
-  readonly Address: string;
-  readonly Port: number;
-  readonly Tags: readonly string[] | null;
-  readonly NodeID: string;
-  readonly AllocID: string;
-}
+import { pageOf } from '../shared/pagination.js';
+import { requireArgument } from '../shared/require-argument.js';
 
 const SHORT_ID = 8;
 const NONE = 'No service registrations found';
 
 const tagsOf = (tags: readonly string[] | null): string => `[${(tags ?? []).join(',')}]`;
-const path = (...parts: readonly string[]): string => `/v1/service/${parts.map(encodeURIComponent).join('/')}`;
 
 export const serviceList = defineCommand({
   flags: { ...CLIENT_FLAGS, ...OUTPUT_FLAGS },
   takes: '',
   help: 'Lists the services that tasks have registered, with their tags.',
   run: async ({ flags, io }) => {
-    const namespaces = (await explained('Error listing service registrations: ', () =>
+    const namespaces = await explained('Error listing service registrations: ', () =>
       clientOf({ flags, io }).get('/v1/services', {}),
-    )) as readonly ServicesWire[];
+    );
     const text = formatted(flags, namespaces);
     if (text !== undefined || namespaces.length === 0) {
       io.writeOut(text ?? `${NONE}\n`);
@@ -63,16 +50,11 @@ export const serviceInfo = defineCommand({
   takes: '<service name>',
   help: 'Lists the instances of a service.',
   run: async ({ flags, args, io }) => {
-    const [name] = args;
-    if (name === undefined || args.length > 1) throw new UsageError('This command takes one argument: <service_name>');
+    const name = requireArgument(args, '<service_name>');
     const { value, nextToken } = await explained('Error listing service registrations: ', () =>
-      clientOf({ flags, io }).page(path(name), {
-        ...(flags.filter === undefined ? {} : { filter: flags.filter }),
-        ...(flags['per-page'] === undefined ? {} : { per_page: `${flags['per-page']}` }),
-        ...(flags['page-token'] === undefined ? {} : { next_token: flags['page-token'] }),
-      }),
+      clientOf({ flags, io }).page('/v1/service/{path}', { path: name, ...pageOf(flags) }),
     );
-    const instances = value as readonly InstanceWire[];
+    const instances = value;
     if (instances.length === 0 && flags.filter === undefined && flags['page-token'] === undefined) {
       throw new Error(`Error listing service registrations: No service registrations of ${goQuote(name)} found`);
     }
@@ -106,7 +88,9 @@ export const serviceDelete = defineCommand({
     if (name === undefined || id === undefined || args.length > 2) {
       throw new UsageError('This command takes two arguments: <service_name> and <service_id>');
     }
-    await explained('Error deleting service registration: ', () => clientOf({ flags, io }).delete(path(name, id), {}));
+    await explained('Error deleting service registration: ', () =>
+      clientOf({ flags, io }).delete('/v1/service/{path}', { path: `${name}/${id}` }),
+    );
     io.writeOut('Successfully deleted service registration\n');
     return 0;
   },

@@ -1,4 +1,3 @@
-import type { ApiClient, RequestParameters } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 
 interface Identified {
@@ -7,9 +6,8 @@ interface Identified {
 
 /** A kind of object that can be found by an id prefix. */
 interface Kind<T extends Identified> {
-  /** Route of a list that takes a `prefix`. */
-  readonly path: string;
-  readonly query?: RequestParameters;
+  /** Lists the objects whose ID starts with a prefix. */
+  readonly list: (prefix: string) => Promise<readonly T[]>;
   /** Name of the kind in messages, such as `node`. */
   readonly one: string;
   readonly many: string;
@@ -25,11 +23,10 @@ export function demandTwoCharacters(id: string): void {
 
 /** Finds the only object with an id or prefix. @returns the object, or a message for the user */
 export async function findById<T extends Identified>(
-  client: ApiClient,
   id: string,
-  { path, query = {}, one, many, none, table }: Kind<T>,
+  { list, one, many, none, table }: Kind<T>,
 ): Promise<T | string> {
-  const found = (await client.get(path, { ...query, prefix: evenPrefix(id) })) as readonly T[];
+  const found = await list(evenPrefix(id));
   // Servers do not accept prefixes of odd length, so the last digit is compared here.
   const rows = found.filter(({ ID }) => ID.startsWith(id.toLowerCase()));
   const [row] = rows;
@@ -39,9 +36,9 @@ export async function findById<T extends Identified>(
 }
 
 /** Like {@link findById}, but throws the message as an `Error`. */
-export async function demandById<T extends Identified>(client: ApiClient, id: string, kind: Kind<T>): Promise<T> {
+export async function demandById<T extends Identified>(id: string, kind: Kind<T>): Promise<T> {
   demandTwoCharacters(id);
-  const found = await findById(client, id, kind);
+  const found = await findById(id, kind);
   if (typeof found === 'string') throw new Error(found.trimEnd());
   return found;
 }

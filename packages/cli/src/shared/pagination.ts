@@ -1,4 +1,4 @@
-import type { Page, RequestParameters } from '@steppe/api';
+import type { Page } from '@steppe/api';
 import { shellWord } from '@steppe/command-line';
 import type { FlagTable, FlagValues } from '@steppe/config';
 
@@ -9,10 +9,15 @@ export const PAGE_FLAGS = {
   'page-token': { kind: 'string', usage: 'token of the page to show' },
 } as const satisfies FlagTable;
 
+interface PageQuery {
+  readonly filter: string | undefined;
+  readonly per_page: number | undefined;
+  readonly next_token: string | undefined;
+}
+
 /** The page that the flags select, as parameters of the API. */
-export function pageOf(flags: FlagValues<typeof PAGE_FLAGS>): RequestParameters {
-  const given = { filter: flags.filter, per_page: flags['per-page'], next_token: flags['page-token'] };
-  return Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
+export function pageOf(flags: FlagValues<typeof PAGE_FLAGS>): PageQuery {
+  return { filter: flags.filter, per_page: flags['per-page'], next_token: flags['page-token'] };
 }
 
 /** Says how to get the next page; empty on the last one. @param what - such as `jobs` */

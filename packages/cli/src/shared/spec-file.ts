@@ -1,5 +1,6 @@
 import { errorMessage, isJsonDocument } from '@steppe/domain';
 import type { CliIo } from './cli-io.js';
+import { jsonField } from './json-field.js';
 import { readText } from './read-input.js';
 import { parseJsonFile } from './json-file.js';
 
@@ -19,9 +20,9 @@ export async function readNamed(path: string, { isJson, what, parseHcl }: Readin
   const text = await readText(path, io);
   try {
     const body = isJson || isJsonDocument(text) ? parseJsonFile(text) : parseHcl(text);
-    const name = (body as { readonly Name?: unknown } | null)?.Name;
-    if (typeof name !== 'string' || name === '') throw new Error('it has no Name');
-    return { ...(body as object), Name: name };
+    const name = jsonField(body, 'Name');
+    if (typeof body !== 'object' || typeof name !== 'string' || name === '') throw new Error('it has no Name');
+    return { ...body, Name: name };
   } catch (error) {
     throw new Error(`Error reading ${what} from ${path}: ${errorMessage(error)}`, { cause: error });
   }

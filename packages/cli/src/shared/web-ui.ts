@@ -3,7 +3,6 @@ import { errorMessage } from '@steppe/domain';
 import type { CliIo } from './cli-io.js';
 import type { CLIENT_FLAGS } from './command.js';
 import { connectionOf } from './command.js';
-import type { FoundJob } from '../job/job-lookup.js';
 
 /** Flag of commands that show what also has a page. */
 export const PAGE_FLAG = {
@@ -16,7 +15,7 @@ interface Where {
 }
 
 /** Name of a job in addresses: `web`, or `web@apps` in another namespace than `default`. */
-export const jobPage = ({ id, query: { namespace } }: Pick<FoundJob, 'id' | 'query'>): string =>
+export const jobPage = ({ id, namespace }: { readonly id: string; readonly namespace: string }): string =>
   namespace === 'default' ? id : `${id}@${namespace}`;
 
 /** The address of a page of the web interface. @param names - folder and id; none for the first page */

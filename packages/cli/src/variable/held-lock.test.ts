@@ -69,7 +69,7 @@ function simulate(tripAt: (ms: number) => Trip, maxRetry = Number.POSITIVE_INFIN
     },
   });
   const run = async (): Promise<string | undefined> => {
-    const target = { path: '/v1/var/a', query: {} };
+    const target = { path: 'a' };
     const held = (await tryLock({ client, clock, target, maxRetry }, {})) as HeldLock;
     const lost = await held.confirm(ended.signal);
     if (lost !== undefined) return lost;

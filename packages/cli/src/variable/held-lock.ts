@@ -1,27 +1,16 @@
-import type { ApiClient, RequestParameters } from '@steppe/api';
+import type { ApiClient, VariableInput, VariableLock } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
 import { errorMessage, nanosecondsToMs, parseGoDuration } from '@steppe/domain';
 import type { Clock, Timer } from '@steppe/runtime';
 import type { LockDeadlines } from './lock-guard-program.js';
 
-/** The variable whose lock is wanted. */
-interface LockTarget {
-  /** Route of the variable. */
-  readonly path: string;
-  readonly query: RequestParameters;
-}
-
-/** A lock in the API's format. */
-interface LockWire {
-  readonly ID: string;
-  /** Such as `15s`. */
-  readonly TTL: string;
-}
+const VARIABLE = '/v1/var/{path}';
 
 export interface LockSettings {
   readonly client: Pick<ApiClient, 'put'>;
   readonly clock: Pick<Clock, 'monotonic' | 'setTimer'>;
-  readonly target: LockTarget;
+  /** The variable to lock. */
+  readonly target: { readonly path: string; readonly namespace?: string | undefined };
   /** Consecutive failures of renewals that are tolerated. */
   readonly maxRetry: number;
 }
@@ -48,17 +37,15 @@ const isTransient = (error: unknown): boolean =>
  */
 export async function tryLock(
   settings: LockSettings,
-  body: object,
+  body: VariableInput,
   signal?: AbortSignal,
 ): Promise<HeldLock | undefined> {
   const { client, clock, target } = settings;
   const sentAtMs = clock.monotonic();
   try {
-    const { Lock: lock } = (await client.put(target.path, { ...target.query, 'lock-acquire': '' }, body, {
+    const { Lock: lock } = await client.put(VARIABLE, { ...target, 'lock-acquire': '' }, body, {
       signal,
-    })) as {
-      readonly Lock?: LockWire;
-    };
+    });
     return lock && new HeldLock(settings, lock, sentAtMs);
   } catch (error) {
     if (isLocked(error) || signal?.aborted === true) return undefined;
@@ -69,12 +56,12 @@ export async function tryLock(
 /** A lock that this process holds. */
 export class HeldLock {
   readonly #settings: LockSettings;
-  readonly #body: object;
+  readonly #body: VariableInput;
   readonly #ttlMs: number;
   /** When the latest successful request was sent. Its reply may have been on its way for any time. */
   #confirmedAtMs: number;
 
-  constructor(settings: LockSettings, lock: LockWire, sentAtMs: number) {
+  constructor(settings: LockSettings, lock: VariableLock, sentAtMs: number) {
     this.#settings = settings;
     this.#body = { Lock: { ID: lock.ID } };
     this.#ttlMs = nanosecondsToMs(parseGoDuration(lock.TTL));
@@ -175,8 +162,8 @@ export class HeldLock {
     return this.#confirmedAtMs + ttls * this.#ttlMs;
   }
 
-  async #send(operation: string, signal: AbortSignal): Promise<void> {
+  async #send(operation: 'lock-renew' | 'lock-release', signal: AbortSignal): Promise<void> {
     const { client, target } = this.#settings;
-    await client.put(target.path, { ...target.query, [operation]: '' }, this.#body, { signal });
+    await client.put(VARIABLE, { ...target, [operation]: '' }, this.#body, { signal });
   }
 }

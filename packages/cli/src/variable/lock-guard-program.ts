@@ -15,7 +15,7 @@ export interface GuardedProgram {
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
-export type GuardOrder =
+export type GuardMessage =
   | { readonly kind: 'start'; readonly command: GuardedProgram; readonly deadlines: LockDeadlines }
   | { readonly kind: 'extend'; readonly deadlines: LockDeadlines }
   /** Passes an interrupt on. The command may take its time, because the lock is still renewed. */
@@ -46,7 +46,7 @@ export interface GuardDeps {
 }
 
 /** Runs a command until it exits or its deadline passes, and leaves no process of its group behind. */
-export function guardCommand({ clock, spawn, onEnd }: GuardDeps): (order: GuardOrder) => void {
+export function guardCommand({ clock, spawn, onEnd }: GuardDeps): (order: GuardMessage) => void {
   const pollMs = 20;
   let signalGroup: ReturnType<GuardDeps['spawn']> | undefined;
   let deadlines: LockDeadlines = { termAtMs: 0, killAtMs: 0 };
@@ -153,7 +153,7 @@ function guardMain(guard: typeof guardCommand, monotonic: () => number, { spawn 
     onEnd: (exit) => report({ exit }, quit),
   });
   process.title = 'steppe var lock (guard)';
-  process.on('message', (order) => obey(order as GuardOrder));
+  process.on('message', (order) => obey(order as GuardMessage));
   process.on('disconnect', () => obey({ kind: 'end' }));
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => undefined);
 }

@@ -1,6 +1,6 @@
 import type { ChildProcess } from 'node:child_process';
 import { spawn } from 'node:child_process';
-import type { CommandExit, GuardedProgram, GuardOrder, GuardReport, LockDeadlines } from './lock-guard-program.js';
+import type { CommandExit, GuardedProgram, GuardMessage, GuardReport, LockDeadlines } from './lock-guard-program.js';
 import { guardScript } from './lock-guard-program.js';
 
 /**
@@ -43,7 +43,7 @@ export class GuardedCommand {
     return this.#pid;
   }
 
-  order(order: GuardOrder): void {
+  order(order: GuardMessage): void {
     // If the guard is gone, `exit` says so.
     if (this.#guard.connected) this.#guard.send(order, () => undefined);
   }

@@ -16,6 +16,12 @@ export function inputFormat(given: string | undefined): SpecificationFormat | un
   throw new UsageError(`Invalid value for "-in"; valid values are [${SPECIFICATION_FORMATS.join(', ')}]`);
 }
 
+/** @throws UsageError if neither the arguments nor the specification had a path */
+export function requirePath(path: string): string {
+  if (path === '') throw new UsageError('missing variable path');
+  return path;
+}
+
 /** Whether an argument is a specification: `@file`, or `-` for standard input. */
 const isReference = (argument: string | undefined): argument is string =>
   argument === '-' || argument?.startsWith('@') === true;

@@ -1,3 +1,4 @@
+import type { VariableInput } from '@steppe/api';
 import { errorMessage, goQuote, nanosecondsToMs, parseGoDuration } from '@steppe/domain';
 import { SystemClock } from '@steppe/runtime';
 import { constants } from 'node:os';
@@ -10,8 +11,7 @@ import { tryLock } from './held-lock.js';
 import { GuardedCommand } from './lock-guard.js';
 import type { CommandExit } from './lock-guard-program.js';
 import { machineMonotonic } from './lock-guard-program.js';
-import { describedVariable } from './variable-input.js';
-import { variablePath } from './variable.js';
+import { describedVariable, requirePath } from './variable-input.js';
 
 /** The guard compares deadlines with its own reading of this clock. */
 const CLOCK: LockSettings['clock'] = {
@@ -58,7 +58,7 @@ export const varLock = defineCommand({
     const { Path = '', Items, Namespace } = await describedVariable(args.slice(0, described), undefined, io);
     const tell = (text: string): void => void (flags.verbose === true && io.writeError(`${text}\n`));
     const namespace = flags.namespace ?? Namespace;
-    const target = { path: variablePath(Path), query: namespace === undefined ? {} : { namespace } };
+    const target = { path: requirePath(Path), namespace };
     const maxRetry = flags['max-retry'] ?? Number.POSITIVE_INFINITY;
     if (maxRetry < 0) throw new UsageError(`-max-retry must not be negative, got ${maxRetry}`);
     const settings = { client: clientOf({ flags, io }), clock: CLOCK, target, maxRetry };
@@ -69,7 +69,11 @@ export const varLock = defineCommand({
     const interrupts = { first: first.signal, second: second.signal };
     const stopListening = io.onInterrupt(() => (first.signal.aborted ? second : first).abort());
     try {
-      const body = { Path, Items, Lock: { TTL: flags.ttl, LockDelay: flags.delay } };
+      const lock = {
+        ...(flags.ttl === undefined ? {} : { TTL: flags.ttl }),
+        ...(flags.delay === undefined ? {} : { LockDelay: flags.delay }),
+      };
+      const body = { Path, ...(Items === undefined ? {} : { Items }), Lock: lock };
       tell(`Locking ${goQuote(Path)}`);
       const waitMs = flags['early-return'] === true ? undefined : backoffMs;
       const held = await explained('Lock error: ', () => lockOf(settings, body, waitMs, interrupts));
@@ -110,7 +114,7 @@ function backoffOf(backoff: string | undefined, ttl = '15s'): number {
 /** Waits for the lock. @param backoffMs - time between two attempts; `undefined` to try only once */
 async function lockOf(
   settings: LockSettings,
-  body: object,
+  body: VariableInput,
   backoffMs: number | undefined,
   { first: signal, second }: Interrupts,
 ): Promise<HeldLock | undefined> {

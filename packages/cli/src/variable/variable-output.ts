@@ -1,22 +1,10 @@
+import type { Variable } from '@steppe/api';
 import type { FlagTable, FlagValues } from '@steppe/config';
 import { encodeTimestamp, goQuote, nanosecondsToMs } from '@steppe/domain';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { renderGoTemplate } from '../format/go-template.js';
-
-/** A variable, or its metadata, in the API's format. */
-export interface VariableWire {
-  readonly Namespace: string;
-  readonly Path: string;
-  readonly CreateIndex: number;
-  readonly ModifyIndex: number;
-  /** Unix nanoseconds. */
-  readonly CreateTime: number;
-  readonly ModifyTime: number;
-  readonly Items?: Readonly<Record<string, string>> | null;
-  readonly Lock?: { readonly ID: string; readonly TTL: string; readonly LockDelay: string } | null;
-}
 
 export const VARIABLE_OUTPUT_FLAGS = {
   out: {
@@ -56,7 +44,7 @@ export const VARIABLE_FORMATS = ['go-template', 'hcl', 'json', 'none', 'table'] 
 
 /** A variable in the format that {@link outputFormat} has selected. */
 export function variableText(
-  variable: VariableWire,
+  variable: Variable,
   format: (typeof VARIABLE_FORMATS)[number],
   template: string | undefined,
 ): string {
@@ -78,17 +66,17 @@ export function variableText(
 export const timeText = (nanoseconds: number): string =>
   encodeTimestamp(Math.floor(nanosecondsToMs(BigInt(nanoseconds)) / 1_000) * 1_000) ?? '';
 
-const itemsOf = ({ Items }: VariableWire): readonly (readonly [string, string])[] =>
+const itemsOf = ({ Items }: Variable): readonly (readonly [string, string])[] =>
   Object.entries(Items ?? {}).toSorted(([a], [b]) => (a < b ? -1 : 1));
 
-function inOrder(variable: VariableWire): object {
+function inOrder(variable: Variable): object {
   const { Namespace, Path, CreateIndex, ModifyIndex, CreateTime, ModifyTime, Items, Lock } = variable;
   const items = Items ? Object.fromEntries(itemsOf(variable)) : null;
   const metadata = { Namespace, Path, CreateIndex, ModifyIndex, CreateTime, ModifyTime };
   return { ...metadata, Items: items, ...(Lock ? { Lock } : {}) };
 }
 
-const tableOf = (variable: VariableWire): string =>
+const tableOf = (variable: Variable): string =>
   [
     formatKeyValues([
       ['Namespace', variable.Namespace],
@@ -103,7 +91,7 @@ const tableOf = (variable: VariableWire): string =>
   ].join('\n');
 
 /** The variable as a specification that `var put` reads. */
-function hclOf(variable: VariableWire): string {
+function hclOf(variable: Variable): string {
   const items = itemsOf(variable).map(([key, value]) => [
     `  ${/^[\p{L}_][\p{L}\p{N}_-]*$/u.test(key) ? key : goQuote(key)}`,
     goQuote(value),

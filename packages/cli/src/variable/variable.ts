@@ -1,4 +1,4 @@
-import type { ApiClient } from '@steppe/api';
+import type { ApiClient, Variable } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
 import { encodeJson, errorMessage, goQuote, parseGoInt } from '@steppe/domain';
@@ -7,8 +7,10 @@ import { writeValue } from '../format/control-characters.js';
 import { formatColumns } from '../format/columns.js';
 import { renderGoTemplate } from '../format/go-template.js';
 import { explained } from '../shared/error-prefix.js';
-import { describedVariable, inputFormat } from './variable-input.js';
-import type { VariableWire } from './variable-output.js';
+import { jsonField } from '../shared/json-field.js';
+import { pageOf } from '../shared/pagination.js';
+import { requireArgument } from '../shared/require-argument.js';
+import { describedVariable, inputFormat, requirePath } from './variable-input.js';
 import { openIfWanted, PAGE_FLAG } from '../shared/web-ui.js';
 import { outputFormat, timeText, VARIABLE_FORMATS, VARIABLE_OUTPUT_FLAGS, variableText } from './variable-output.js';
 
@@ -18,17 +20,10 @@ const CHECK_INDEX: FlagTable[string] & { readonly kind: 'string' } = {
   usage: 'act only if the variable still has this index; 0: only if it does not exist',
 };
 
-export const variablePath = (path: string): string => `/v1/var/${path.split('/').map(encodeURIComponent).join('/')}`;
+const VARIABLE = '/v1/var/{path}';
 
 /** The address of a variable in the web interface, in parts: `a`, `b@default`. */
-const variablePage = ({ Path, Namespace }: VariableWire): readonly string[] => `${Path}@${Namespace}`.split('/');
-
-/** @throws UsageError */
-function demandPath(args: readonly string[]): string {
-  const [path] = args;
-  if (path === undefined) throw new UsageError('This command takes one argument: <path>');
-  return path;
-}
+const variablePage = ({ Path, Namespace }: Variable): readonly string[] => `${Path}@${Namespace}`.split('/');
 
 export const varGet = defineCommand({
   flags: {
@@ -40,7 +35,7 @@ export const varGet = defineCommand({
   takes: '<variable path>',
   help: 'Shows a variable.',
   run: async ({ flags, args, io }) => {
-    const path = demandPath(args);
+    const path = requireArgument(args, '<path>');
     const format = outputFormat(flags, io, VARIABLE_FORMATS, 'table');
     const variable = await readVariable(clientOf({ flags, io }), path);
     await openIfWanted({ flags, io }, 'variables', 'var', ...variablePage(variable));
@@ -57,9 +52,9 @@ export const varGet = defineCommand({
   },
 });
 
-async function readVariable(client: ApiClient, path: string): Promise<VariableWire> {
+async function readVariable(client: ApiClient, path: string): Promise<Variable> {
   try {
-    return (await client.get(variablePath(path))) as VariableWire;
+    return await client.get(VARIABLE, { path });
   } catch (error) {
     const isMissing = error instanceof UnexpectedResponse && error.status === 404;
     const problem = isMissing ? 'Variable not found' : `Error retrieving variable: ${errorMessage(error)}`;
@@ -82,16 +77,11 @@ export const varList = defineCommand({
     const format = outputFormat(flags, io, ['go-template', 'json', 'table', 'terse'], 'table');
     const client = clientOf({ flags, io });
     const page = await explained('Error retrieving vars: ', () =>
-      client.page('/v1/vars', {
-        ...(args[0] === undefined ? {} : { prefix: args[0] }),
-        ...(flags.filter === undefined ? {} : { filter: flags.filter }),
-        ...(flags['per-page'] === undefined ? {} : { per_page: flags['per-page'] }),
-        ...(flags['page-token'] === undefined ? {} : { next_token: flags['page-token'] }),
-      }),
+      client.page('/v1/vars', { prefix: args[0], ...pageOf(flags) }),
     );
     const folder = args[0] === undefined ? [] : ['path', ...args[0].split('/').filter((name) => name !== '')];
     await openIfWanted({ flags, io }, 'variables', ...folder);
-    const variables = page.value as readonly VariableWire[];
+    const variables = page.value;
     const { nextToken } = page;
     if (format === 'json') {
       const paged = { Data: variables, QueryMeta: { LastIndex: page.index, NextToken: nextToken } };
@@ -140,13 +130,10 @@ export const varPut = defineCommand({
     tell(`Writing to path ${goQuote(Path)}`);
     warnAbout(Object.keys(Items), (text) => io.writeError(text));
     const namespace = flags.namespace ?? variable.Namespace;
-    const query = {
-      ...(namespace === undefined ? {} : { namespace }),
-      ...(checkIndex === undefined ? {} : { cas: `${checkIndex}` }),
-    };
-    const written = (await withConflicts('Error creating variable: ', { path: Path, checkIndex }, () =>
-      clientOf({ flags, io }).put(variablePath(Path), query, { Path, Items }),
-    )) as VariableWire;
+    const key = { path: requirePath(Path), namespace, cas: checkIndex };
+    const written = await withConflicts('Error creating variable: ', { path: Path, checkIndex }, () =>
+      clientOf({ flags, io }).put(VARIABLE, key, { Path, Items }),
+    );
     await openIfWanted({ flags, io }, 'variables', 'var', ...variablePage(written));
     const done = `Created variable ${goQuote(Path)} with modify index ${written.ModifyIndex}`;
     if (format === 'none') io.writeOut(`${done}\n`);
@@ -161,10 +148,10 @@ export const varPurge = defineCommand({
   takes: '<variable path>',
   help: 'Deletes a variable.',
   run: async ({ flags, args, io }) => {
-    const path = demandPath(args);
+    const path = requireArgument(args, '<path>');
     const checkIndex = checkIndexOf(flags['check-index']);
     await withConflicts('Error purging variable: ', { path, checkIndex }, () =>
-      clientOf({ flags, io }).delete(variablePath(path), checkIndex === undefined ? {} : { cas: `${checkIndex}` }),
+      clientOf({ flags, io }).delete(VARIABLE, { path, cas: checkIndex }),
     );
     io.writeOut(`Successfully purged variable ${goQuote(path)}!\n`);
     return 0;
@@ -192,17 +179,19 @@ async function withConflicts<T>(prefix: string, condition: Condition, write: () 
     return await write();
   } catch (error) {
     const isConflict = error instanceof UnexpectedResponse && error.status === 409;
-    const problem = isConflict
-      ? conflictText(JSON.parse(error.body) as VariableWire, condition)
-      : `${prefix}${errorMessage(error)}`;
+    const problem = isConflict ? conflictText(JSON.parse(error.body), condition) : `${prefix}${errorMessage(error)}`;
     throw new Error(problem, { cause: error });
   }
 }
 
-function conflictText({ ModifyIndex: index, ModifyTime }: VariableWire, { path, checkIndex }: Condition): string {
+/** @param current - the body of the 409 response: the stored variable, or zero values if it is missing or locked */
+function conflictText(current: unknown, { path, checkIndex }: Condition): string {
+  const index = Number(jsonField(current, 'ModifyIndex'));
   if (index === 0 && (checkIndex === undefined || checkIndex === 0)) return `Variable ${goQuote(path)} is locked`;
   const updated =
-    index === 0 ? ' It does not exist, or is locked.' : ` It was last updated on ${timeText(ModifyTime)}.`;
+    index === 0
+      ? ' It does not exist, or is locked.'
+      : ` It was last updated on ${timeText(Number(jsonField(current, 'ModifyTime')))}.`;
   return [
     'Check-and-Set conflict',
     '',

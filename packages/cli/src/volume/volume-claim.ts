@@ -1,4 +1,4 @@
-import type { ApiClient } from '@steppe/api';
+import type { ApiClient, TaskGroupHostVolumeClaim } from '@steppe/api';
 import { isUuid } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
@@ -7,14 +7,6 @@ import { explained } from '../shared/error-prefix.js';
 import { demandById } from '../shared/id-lookup.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { idShower } from './volume-lookup.js';
-
-interface ClaimWire {
-  readonly ID: string;
-  readonly Namespace: string;
-  readonly JobID: string;
-  readonly VolumeID: string;
-  readonly VolumeName: string;
-}
 
 const PATH = '/v1/volumes/claims';
 
@@ -37,9 +29,7 @@ export const volumeClaimList = defineCommand({
       volume_name: flags['volume-name'] ?? '',
       prefix: args[0] ?? '',
     };
-    const claims = (await explained('Error listing claims: ', () =>
-      clientOf({ flags, io }).get(PATH, filters),
-    )) as readonly ClaimWire[];
+    const claims = await explained('Error listing claims: ', () => clientOf({ flags, io }).get(PATH, filters));
     const none = 'No task group host volume claims found';
     const table = claims.length === 0 ? none : claimTable(claims, flags.verbose === true);
     io.writeOut(formatted(flags, claims) ?? `${table}\n`);
@@ -61,7 +51,7 @@ export const volumeClaimDelete = defineCommand({
     const id = await explained('Error deleting claim: ', () => claimId(client, given));
     const question = `Are you sure you want to delete task group host volume claim ${id}?`;
     if (flags.y !== true && !(await confirmed(io, question))) return 0;
-    await explained('Error deleting claim: ', () => client.delete(`/v1/volumes/claim/${id}`));
+    await explained('Error deleting claim: ', () => client.delete('/v1/volumes/claim/{id}', { id }));
     io.writeOut(`Task group host volume claim ${id} successfully deleted\n`);
     return 0;
   },
@@ -70,18 +60,25 @@ export const volumeClaimDelete = defineCommand({
 /** A full id is taken as it is, because the caller may not be allowed to list claims. */
 async function claimId(client: ApiClient, given: string): Promise<string> {
   if (isUuid(given)) return given;
-  const kind = { path: PATH, query: client.anyNamespace, one: 'claim', many: 'claims' };
-  const { ID } = await demandById<ClaimWire>(client, given, { ...kind, table: (claims) => claimTable(claims, true) });
+  const { ID } = await demandById(given, {
+    list: async (prefix) => {
+      const claims = await client.get(PATH, { ...client.anyNamespace, prefix });
+      return claims.map((claim) => ({ ID: '', ...claim }));
+    },
+    one: 'claim',
+    many: 'claims',
+    table: (claims) => claimTable(claims, true),
+  });
   return ID;
 }
 
-function claimTable(claims: readonly ClaimWire[], isVerbose: boolean): string {
+function claimTable(claims: readonly TaskGroupHostVolumeClaim[], isVerbose: boolean): string {
   const shown = idShower(isVerbose);
   const rows = claims.map((each) => [
-    shown(each.ID),
+    shown(each.ID ?? ''),
     each.Namespace,
     each.JobID,
-    shown(each.VolumeID),
+    shown(each.VolumeID ?? ''),
     each.VolumeName,
   ]);
   return formatColumns([['ID', 'Namespace', 'Job ID', 'Volume ID', 'Volume Name'], ...rows]);

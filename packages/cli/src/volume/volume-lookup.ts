@@ -1,17 +1,7 @@
-import type { ApiClient } from '@steppe/api';
+import type { ApiClient, HostVolumeStub } from '@steppe/api';
 import { isUuid } from '@steppe/domain';
 import { formatColumns } from '../format/columns.js';
 import { demandById } from '../shared/id-lookup.js';
-
-export interface VolumeStubWire {
-  readonly ID: string;
-  readonly Name: string;
-  readonly Namespace: string;
-  readonly PluginID: string;
-  readonly NodeID: string;
-  readonly NodePool: string;
-  readonly State: string;
-}
 
 const SHORT_ID = 8;
 
@@ -22,7 +12,7 @@ export const idShower =
     isVerbose ? id : id.slice(0, SHORT_ID);
 
 export function volumeTable(
-  volumes: readonly VolumeStubWire[],
+  volumes: readonly HostVolumeStub[],
   { isVerbose }: { readonly isVerbose: boolean },
 ): string {
   const shown = idShower(isVerbose);
@@ -39,10 +29,9 @@ export function volumeTable(
 }
 
 /** Finds the only volume with an id or prefix. @throws an `Error` without a single match */
-export const findVolume = (client: ApiClient, prefix: string): Promise<VolumeStubWire> =>
-  demandById<VolumeStubWire>(client, prefix, {
-    path: '/v1/volumes',
-    query: { ...client.anyNamespace, type: 'host' },
+export const findVolume = (client: ApiClient, prefix: string): Promise<HostVolumeStub> =>
+  demandById(prefix, {
+    list: (start) => client.get('/v1/volumes', { ...client.anyNamespace, type: 'host', prefix: start }),
     one: 'volume',
     many: 'volumes',
     table: (volumes) => volumeTable(volumes, { isVerbose: true }),
@@ -52,8 +41,8 @@ export const findVolume = (client: ApiClient, prefix: string): Promise<VolumeStu
 export async function volumeKey(
   client: ApiClient,
   id: string,
-): Promise<{ readonly id: string; readonly query: { readonly namespace?: string } }> {
-  if (isUuid(id)) return { id, query: {} };
+): Promise<{ readonly id: string; readonly namespace?: string }> {
+  if (isUuid(id)) return { id };
   const { ID, Namespace } = await findVolume(client, id);
-  return { id: ID, query: { namespace: Namespace } };
+  return { id: ID, namespace: Namespace };
 }

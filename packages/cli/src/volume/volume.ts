@@ -1,4 +1,4 @@
-import type { ApiClient } from '@steppe/api';
+import type { ApiClient, HostVolume } from '@steppe/api';
 import { DYNAMIC_VOLUME_WIRE, goQuote, parseVolumeHcl } from '@steppe/domain';
 import { orNone } from '../format/cells.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
@@ -7,22 +7,13 @@ import { oneLine } from '../format/control-characters.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { allocTable } from '../alloc/alloc-table.js';
-import type { AllocStubWire } from '../alloc/alloc-wire.js';
 import { nodeIdOf } from '../node/node-lookup.js';
 import { explained } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { readNamed } from '../shared/spec-file.js';
-import type { VolumeStubWire } from './volume-lookup.js';
 import { findVolume, volumeKey, volumeTable } from './volume-lookup.js';
 
-interface VolumeWire extends VolumeStubWire {
-  readonly HostPath: string;
-  readonly CapacityBytes: number;
-  readonly RequestedCapabilities?: readonly { readonly AccessMode: string; readonly AttachmentMode: string }[] | null;
-  readonly Allocations?: readonly AllocStubWire[] | null;
-}
-
-const path = (id: string): string => `/v1/volume/host/${encodeURIComponent(id)}`;
+const VOLUME = '/v1/volume/host/{id}';
 
 const writeCommand = (what: 'create' | 'register', help: string): Command =>
   defineCommand({
@@ -45,13 +36,17 @@ const writeCommand = (what: 'create' | 'register', help: string): Command =>
       };
       const given = await readNamed(file, { isJson: flags.json === true, what: 'volume', parseHcl }, io);
       const client = clientOf({ flags, io });
-      const { Volume: volume } = (await explained(
+      const { Volume: volume } = await explained(
         `Error ${what === 'create' ? 'creating' : 'registering'} volume: `,
         async () => {
           const known = flags.id === undefined ? {} : { ID: (await volumeKey(client, flags.id)).id };
-          return client.put(`/v1/volume/host/${what}`, {}, { Volume: { ...given, ...known } });
+          return client.put(
+            what === 'create' ? '/v1/volume/host/create' : '/v1/volume/host/register',
+            {},
+            { Volume: { ...given, ...known } },
+          );
         },
-      )) as { readonly Volume: VolumeWire };
+      );
       const done = what === 'create' ? 'Created' : 'Registered';
       io.writeOut(`${done} host volume ${oneLine(volume.Name)} with ID ${volume.ID}\n`);
       if (flags.detach !== true) await untilReady(client, volume);
@@ -66,13 +61,14 @@ export const volumeRegister = writeCommand(
 );
 
 /** Waits until the node offers the volume to jobs. */
-async function untilReady(client: ApiClient, { ID, Namespace }: VolumeWire): Promise<void> {
+async function untilReady(client: ApiClient, { ID, Namespace }: HostVolume): Promise<void> {
   for (let index: number | undefined; ; ) {
-    const page = await client.page(path(ID), {
+    const page = await client.page(VOLUME, {
+      id: ID,
       namespace: Namespace,
-      ...(index === undefined ? {} : { index: `${index}`, wait: '10s' }),
+      ...(index === undefined ? {} : { index, wait: '10s' }),
     });
-    if ((page.value as VolumeWire).State !== 'pending') return;
+    if (page.value.State !== 'pending') return;
     ({ index } = page);
   }
 }
@@ -88,11 +84,11 @@ export const volumeDelete = defineCommand({
   run: async ({ flags, args, io }) => {
     const [given] = args;
     if (given === undefined) throw new UsageError('This command takes one argument: <vol id>');
-    const force = flags.force === true ? { force: 'true' } : {};
+    const force = flags.force === true ? { force: true } : {};
     const client = clientOf({ flags, io });
     const id = await explained('Error deleting volume: ', async () => {
       const volume = await volumeKey(client, given);
-      await client.delete(path(volume.id), { ...volume.query, ...force });
+      await client.delete(VOLUME, { ...volume, ...force });
       return volume.id;
     });
     io.writeOut(`Successfully deleted volume ${goQuote(id)}!\n`);
@@ -134,9 +130,9 @@ export const volumeStatus = defineCommand({
       return 0;
     }
     const first = await explained('Error querying volumes: ', () => findVolume(client, given));
-    const volume = (await explained('Error querying volume: ', () =>
-      client.get(path(first.ID), { namespace: first.Namespace }),
-    )) as VolumeWire;
+    const volume = await explained('Error querying volume: ', () =>
+      client.get(VOLUME, { id: first.ID, namespace: first.Namespace }),
+    );
     io.writeOut(formatted(flags, volume) ?? `${details(volume, { isVerbose, isShort: flags.short === true })}\n`);
     return 0;
   },
@@ -151,7 +147,7 @@ interface Shown {
   readonly isShort: boolean;
 }
 
-function details(volume: VolumeWire, { isVerbose, isShort }: Shown): string {
+function details(volume: HostVolume, { isVerbose, isShort }: Shown): string {
   const capabilities = (volume.RequestedCapabilities ?? []).map((each) => [each.AccessMode, each.AttachmentMode]);
   const allocations = volume.Allocations ?? [];
   return [

@@ -1,4 +1,5 @@
 import type { RequestParameters } from '@steppe/api';
+import { jsonField } from '../../shared/json-field.js';
 import type { DebugSession } from './debug-session.js';
 import type { DebugTarget, DebugTargets } from './debug-targets.js';
 import { folderName } from './debug-targets.js';
@@ -47,8 +48,8 @@ export async function captureHost(session: DebugSession, { id, folder, query }: 
 export async function captureState(session: DebugSession, round: string): Promise<void> {
   const folder = `interval/${round}`;
   for (const [file, path, query = {}] of STATE) await session.json(path, query, `${folder}/${file}.json`);
-  await captureEach(session, folder, { list: '/v1/plugins', each: '/v1/plugin/csi', file: 'csi-plugins' });
-  await captureEach(session, folder, { list: '/v1/volumes', each: '/v1/volume/csi', file: 'csi-volumes' });
+  await captureEach(session, folder, { list: '/v1/plugins', each: '/v1/plugin/csi/{id}', file: 'csi-plugins' });
+  await captureEach(session, folder, { list: '/v1/volumes', each: '/v1/volume/csi/{id}', file: 'csi-volumes' });
 }
 
 /** Captures a list and each of its items. */
@@ -59,13 +60,9 @@ async function captureEach(
 ): Promise<void> {
   const found = await session.json(list, CSI, `${folder}/${file}.json`);
   if (!Array.isArray(found)) return;
-  for (const { ID } of found as readonly { readonly ID?: unknown }[]) {
-    if (typeof ID !== 'string') continue;
-    await session.json(
-      `${each}/${encodeURIComponent(ID)}`,
-      {},
-      `${folder}/${file.slice(0, -1)}-${folderName(ID)}.json`,
-    );
+  for (const id of found.map((item) => jsonField(item, 'ID'))) {
+    if (typeof id !== 'string') continue;
+    await session.json(each, { id }, `${folder}/${file.slice(0, -1)}-${folderName(id)}.json`);
   }
 }
 

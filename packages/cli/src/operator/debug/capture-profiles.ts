@@ -29,8 +29,8 @@ export async function captureProfiles(
     const path = `${folder}/${file(round)}`;
     const isText = debug !== 0 || name === 'trace';
     try {
-      const parameters = { ...query, seconds: `${seconds}`, debug: `${debug}`, gc: '0' };
-      await session.bundle.writeBytes(path, await session.bytes(`/v1/agent/pprof/${name}`, parameters), { isText });
+      const parameters = { rest: name, ...query, seconds: `${seconds}`, debug: `${debug}`, gc: '0' };
+      await session.bundle.writeBytes(path, await session.bytes('/v1/agent/pprof/{rest}', parameters), { isText });
     } catch (error) {
       session.report(`Failed to retrieve pprof ${file(round)} of ${id}`, error);
       // Nomad: the other profiles would be denied too.

@@ -1,7 +1,6 @@
-import type { ApiClient, RequestParameters } from '@steppe/api';
+import type { AgentMember, ApiClient, NodeListStub, RequestParameters, ServerMembers } from '@steppe/api';
 import { errorMessage } from '@steppe/domain';
 import { createHash } from 'node:crypto';
-import type { NodeStubWire } from '../../node/node-wire.js';
 
 /** An agent whose log and profiles are captured. */
 export interface DebugTarget {
@@ -40,17 +39,6 @@ export interface TargetChoice {
   readonly query: RequestParameters;
 }
 
-interface MemberWire {
-  readonly Name: string;
-  readonly Addr: string | null;
-  readonly Tags: Readonly<Record<string, string>> | null;
-}
-
-interface MembersWire {
-  readonly ServerRegion: string;
-  readonly Members: readonly MemberWire[] | null;
-}
-
 const MAX_FOLDER_NAME = 80;
 
 /** Finds the agents to capture, with the same requests as Nomad. @throws an `Error` for the user */
@@ -59,10 +47,10 @@ export async function debugTargets(client: ApiClient, choice: TargetChoice): Pro
   const { nodes, nodeCount } = await chosenNodes(client, choice, warnings);
   const limit = choice.maxNodes === 0 ? nodes.length : choice.maxNodes;
 
-  const members = (await client.get('/v1/agent/members', choice.query).catch((error: unknown) => {
+  const members: ServerMembers | null = await client.get('/v1/agent/members', choice.query).catch((error: unknown) => {
     throw new Error(`Failed to retrieve server list; err: ${errorMessage(error)}`, { cause: error });
-  })) as MembersWire | null;
-  if (!Array.isArray(members?.Members)) throw new Error('Failed to parse server list');
+  });
+  if (!members?.Members) throw new Error('Failed to parse server list');
   const leader = await client.get('/v1/status/leader').then(
     (value) => (typeof value === 'string' ? value : ''),
     (error: unknown) => {
@@ -98,8 +86,8 @@ async function chosenNodes(
   client: ApiClient,
   { nodeIds, nodeClass, query }: TargetChoice,
   warnings: string[],
-): Promise<{ readonly nodes: readonly NodeStubWire[]; readonly nodeCount: number }> {
-  const list = async (prefix: string): Promise<readonly NodeStubWire[]> => {
+): Promise<{ readonly nodes: readonly NodeListStub[]; readonly nodeCount: number }> {
+  const list = async (prefix: string): Promise<readonly NodeListStub[]> => {
     try {
       const found = await client.get('/v1/nodes', { ...query, ...(prefix === '' ? {} : { prefix }) });
       return found ?? [];
@@ -108,7 +96,7 @@ async function chosenNodes(
     }
   };
   const known = await list('');
-  const chosen = new Map<string, NodeStubWire>();
+  const chosen = new Map<string, NodeListStub>();
   for (const id of nodeIds) {
     const found = (await list(id === 'all' ? '' : id)).filter(
       (node) => nodeClass === '' || node.NodeClass === nodeClass,
@@ -122,7 +110,7 @@ async function chosenNodes(
   return { nodes: [...chosen.values()], nodeCount: known.length };
 }
 
-function isServer({ Name, Addr, Tags }: MemberWire, id: string, leader: string): boolean {
+function isServer({ Name, Addr, Tags }: AgentMember, id: string, leader: string): boolean {
   if (id === 'leader') return leader !== '' && leader === `${Tags?.['rpc_addr'] ?? Addr}:${Tags?.['port']}`;
   return id === 'all' || id === Name || id === Tags?.['id'];
 }
