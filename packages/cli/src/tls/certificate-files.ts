@@ -33,7 +33,7 @@ export const writeCertificate = (file: string, certificate: string): void => wri
 
 /** Writes a key that only its owner may read. */
 export const writeKey = (file: string, key: KeyObject): void =>
-  write(file, key.export({ format: 'pem', type: 'sec1' }) as string, 0o600);
+  write(file, key.export({ format: 'pem', type: 'sec1' }).toString(), 0o600);
 
 function write(file: string, text: string, mode: number): void {
   try {

@@ -1,13 +1,10 @@
 import type { FlagTable, FlagValues } from '@steppe/values';
-import { createPublicKey, randomBytes } from 'node:crypto';
-import { encodeName } from './certificate-name.js';
-import type { CertificateName } from './certificate-name.js';
-import { signAuthority } from './sign-certificate.js';
+import { randomBytes } from 'node:crypto';
 import { defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
 import { daysFrom, newKey, refuseExisting, writeKey, writeCertificate } from './certificate-files.js';
 import { certificateRows, readCertificate } from './tls-info.js';
-import { permittedDomains } from './read-certificate.js';
+import type { DistinguishedName } from './x509.js';
 
 const DEFAULT_DOMAIN = 'nomad';
 const DEFAULT_DAYS = 1_825;
@@ -51,7 +48,7 @@ export const tlsCaCreate = defineCommand({
   flags: FLAGS,
   takes: '',
   help: 'Creates a certificate authority for the agents of a cluster: <domain>-agent-ca.pem and its key.',
-  run: ({ flags, io }) => {
+  run: async ({ flags, io }) => {
     const { domain = DEFAULT_DOMAIN, days } = flags;
     const isLimited = flags['name-constraint'] === true;
     if (!isLimited && domain !== DEFAULT_DOMAIN) {
@@ -69,33 +66,28 @@ export const tlsCaCreate = defineCommand({
     const serialNumber = randomBytes(SERIAL_BYTES);
     // Tells several authorities of the same name apart.
     const commonName = `${name.commonName} ${BigInt(`0x${serialNumber.toString('hex')}`)}`;
-    const subject = encodeName({ ...name, commonName });
-    const certificate = signAuthority(
-      {
-        serialNumber,
-        issuer: subject,
-        subject,
-        ...validity,
-        publicKey: createPublicKey(key),
-        permittedDomains: isLimited ? [domain, 'localhost', DEFAULT_DOMAIN, ...(flags['additional-domain'] ?? [])] : [],
-      },
+    const { signCa } = await import('./x509.js');
+    const certificate = await signCa({
+      serialNumber,
+      subject: { ...name, commonName },
+      ...validity,
       key,
-    );
+      permittedDomains: isLimited ? [domain, 'localhost', DEFAULT_DOMAIN, ...(flags['additional-domain'] ?? [])] : [],
+    });
     writeCertificate(file, certificate);
     io.writeOut(`==> CA certificate saved to: ${file}\n`);
     writeKey(keyFile, key);
     io.writeOut(`==> CA certificate key saved to: ${keyFile}\n`);
-    return Promise.resolve(0);
+    return 0;
   },
 });
 
 /** @throws UsageError if only a part of a name is given */
-function nameOf(flags: Flags): CertificateName {
-  if (Object.keys(NAME_FLAGS).every((flag) => flags[flag as keyof typeof NAME_FLAGS] === undefined))
-    return DEFAULT_NAME;
+function nameOf(flags: Flags): DistinguishedName {
+  if (!Object.entries(flags).some(([flag, value]) => flag in NAME_FLAGS && value !== undefined)) return DEFAULT_NAME;
   const missing = NEEDED.find((flag) => (flags[flag] ?? '') === '');
   if (missing !== undefined) throw new UsageError(`Please provide the -${missing} flag when customizing the CA`);
-  const parts: CertificateName = {
+  return {
     country: flags.country ?? '',
     province: flags.province ?? '',
     locality: flags.locality ?? '',
@@ -105,7 +97,6 @@ function nameOf(flags: Flags): CertificateName {
     organizationalUnit: flags['organizational-unit'] ?? '',
     commonName: flags['common-name'] ?? '',
   };
-  return Object.fromEntries(Object.entries(parts).filter(([, text]) => text !== ''));
 }
 
 export const tlsCaInfo = defineCommand({
@@ -114,7 +105,8 @@ export const tlsCaInfo = defineCommand({
   help: 'Shows the certificate of a certificate authority.',
   run: async ({ args, io }) => {
     const certificate = await readCertificate('CA', args, io);
-    const domains = `[${permittedDomains(certificate).join(' ')}]`;
+    const { permittedDomainsOf } = await import('./x509.js');
+    const domains = `[${permittedDomainsOf(certificate.raw).join(' ')}]`;
     io.writeOut(`${formatColumns([...certificateRows(certificate), ['Permitted DNS Domains', domains]])}\n`);
     return 0;
   },

@@ -1,14 +1,11 @@
 import type { FlagTable } from '@steppe/values';
 import type { KeyObject, X509Certificate } from 'node:crypto';
-import { createPrivateKey, createPublicKey, randomBytes } from 'node:crypto';
-import { addressBytes } from './address-bytes.js';
-import { encodeName } from './certificate-name.js';
-import { subjectOf } from './read-certificate.js';
-import { signOwner } from './sign-certificate.js';
+import { createPrivateKey, randomBytes } from 'node:crypto';
 import type { CliIo } from '../shared/cli-io.js';
 import { defineCommand } from '../shared/command.js';
 import { readText } from '../shared/read-input.js';
 import { daysFrom, newKey, refuseExisting, writeCertificate, writeKey } from './certificate-files.js';
+import { normalizeIp } from './ip-address.js';
 import { parseFile } from './tls-info.js';
 
 const DEFAULT_DAYS = 365;
@@ -48,9 +45,9 @@ export const tlsCertCreate = defineCommand({
     const [role, ...others] = (['server', 'client', 'cli'] as const).filter((each) => flags[each] === true);
     if (role === undefined || others.length > 0) throw new Error('Please provide either -server, -client, or -cli');
     const { region = 'global', domain = 'nomad', days } = flags;
-    const addresses = [...(flags['additional-ipaddress'] ?? []), ...(role === 'cli' ? [] : ['127.0.0.1'])];
-    // Refuses invalid ones before anything is written.
-    for (const address of addresses) addressBytes(address);
+    const addresses = [...(flags['additional-ipaddress'] ?? []), ...(role === 'cli' ? [] : ['127.0.0.1'])].map(
+      normalizeIp,
+    );
     const validity = daysFrom(new Date(), days, DEFAULT_DAYS);
     const [file, keyFile] = [`${region}-${role}-${domain}.pem`, `${region}-${role}-${domain}-key.pem`];
     refuseExisting('Certificate', file);
@@ -67,17 +64,10 @@ export const tlsCertCreate = defineCommand({
     if (role === 'server' && !dnsNames.includes(needed)) {
       io.writeError(`==> WARNING: agents will refuse this certificate. Add -additional-dnsname=${needed}\n`);
     }
-    const certificate = signOwner(
-      {
-        serialNumber: randomBytes(SERIAL_BYTES),
-        issuer: subjectOf(authority),
-        subject: encodeName({ commonName: name }),
-        ...validity,
-        publicKey: createPublicKey(key),
-        dnsNames,
-        addresses,
-      },
-      authorityKey,
+    const { signLeaf } = await import('./x509.js');
+    const certificate = await signLeaf(
+      { serialNumber: randomBytes(SERIAL_BYTES), subject: { commonName: name }, ...validity, key, dnsNames, addresses },
+      { certificate: authority.raw, key: authorityKey },
     );
     const [what, whatKey] = ROLES[role];
     writeCertificate(file, certificate);

@@ -1,13 +1,12 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { createPrivateKey, createPublicKey, generateKeyPairSync, X509Certificate } from 'node:crypto';
+import { createPrivateKey, generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect, createServer } from 'node:tls';
-import { encodeName } from './certificate-name.js';
-import { signAuthority } from './sign-certificate.js';
 import { runInMemory } from '../testing/scripted-agent.js';
+import { signCa } from './x509.js';
 
 const before = process.cwd();
 let folder: string;
@@ -86,6 +85,21 @@ describe('certificates of a new authority', () => {
     expect(out).toMatch(/\nPermitted DNS Domains +\[example localhost nomad example\.org\]\n$/);
   });
 
+  test.each(['::', '::1', '::ffff:192.0.2.1', '2001:db8:0:0:1::', 'FE80::A'])(
+    'can be valid for %s',
+    async (address) => {
+      await run('tls ca create');
+      await run(`tls cert create -cli -additional-ipaddress=${address}`);
+      expect(new X509Certificate(read('global-cli-nomad.pem')).checkIP(address)).toBe(address);
+    },
+  );
+
+  test('keep quotes, backslashes and number signs in the name of the authority', async () => {
+    await run('tls ca create -common-name=#1 -country=DE -organization=a"b"c -organizational-unit=d\\e');
+    const { subject } = new X509Certificate(read('nomad-agent-ca.pem')).toLegacyObject();
+    expect(subject).toMatchObject({ CN: expect.stringMatching(/^#1 \d+$/), O: 'a"b"c', OU: 'd\\e' });
+  });
+
   test('can have an authority with another name', async () => {
     const parts = '-common-name=Ünal -country=DE -organization=O,x -organizational-unit=U';
     await run(`tls ca create ${parts}`);
@@ -96,10 +110,9 @@ describe('certificates of a new authority', () => {
 
 test('an authority may have an RSA key', async () => {
   const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2_048 });
-  const name = encodeName({ commonName: 'own' });
-  const times = { validFrom: new Date(0), validTo: new Date('2090-01-01') };
-  const content = { serialNumber: Buffer.from([200]), issuer: name, subject: name, permittedDomains: [], ...times };
-  writeFileSync('own.pem', signAuthority({ ...content, publicKey: createPublicKey(privateKey) }, privateKey));
+  const content = { serialNumber: Buffer.from([200]), subject: { commonName: 'own' }, permittedDomains: [] };
+  const times = { validFrom: new Date(0), validTo: new Date('2090-01-01T00:00:00.123Z') };
+  writeFileSync('own.pem', await signCa({ ...content, ...times, key: privateKey }));
   writeFileSync('own-key.pem', privateKey.export({ format: 'pem', type: 'pkcs8' }));
   const created = await run('tls cert create -cli -ca=own.pem -key=own-key.pem');
   expect(created).toMatchObject({ code: 0, error: '' });

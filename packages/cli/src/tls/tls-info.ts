@@ -1,5 +1,4 @@
-import type { X509Certificate } from 'node:crypto';
-import { parseCertificate } from './read-certificate.js';
+import { X509Certificate } from 'node:crypto';
 import type { CliIo } from '../shared/cli-io.js';
 import { defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
@@ -10,6 +9,14 @@ export async function readCertificate(what: string, args: readonly string[], io:
   const [file] = args;
   if (file === undefined) throw new UsageError('This command takes one argument: <certificate file>');
   return parseFile(what, file, await readText(file, io));
+}
+
+/** Parses the first PEM block. @throws an `Error` if it is not a certificate */
+function parseCertificate(pem: string): X509Certificate {
+  const label = /-----BEGIN ([^-]+)-----/.exec(pem)?.[1];
+  if (label === undefined) throw new Error('no PEM-encoded data found');
+  if (label !== 'CERTIFICATE') throw new Error('first PEM-block should be CERTIFICATE type');
+  return new X509Certificate(pem);
 }
 
 export function parseFile(what: string, file: string, text: string): X509Certificate {

@@ -1,0 +1,155 @@
+// Import this module on demand: the library is slow to load. It needs the Reflect polyfill to be loaded first.
+import 'reflect-metadata';
+import {
+  AuthorityKeyIdentifierExtension,
+  BasicConstraintsExtension,
+  ExtendedKeyUsage,
+  ExtendedKeyUsageExtension,
+  Extension,
+  GeneralName,
+  KeyUsageFlags,
+  KeyUsagesExtension,
+  Name,
+  SubjectAlternativeNameExtension,
+  SubjectKeyIdentifierExtension,
+  X509Certificate,
+  X509CertificateGenerator,
+} from '@peculiar/x509';
+import type { JsonNameParams } from '@peculiar/x509';
+import { der, readDer } from '@steppe/values';
+import type { DerValue } from '@steppe/values';
+import type { KeyObject, webcrypto } from 'node:crypto';
+import { createHash, createPublicKey } from 'node:crypto';
+
+/** Attributes of a distinguished name with their OIDs, in certificate order. */
+const ATTRIBUTES = [
+  ['country', '2.5.4.6'],
+  ['province', '2.5.4.8'],
+  ['locality', '2.5.4.7'],
+  ['streetAddress', '2.5.4.9'],
+  ['postalCode', '2.5.4.17'],
+  ['organization', '2.5.4.10'],
+  ['organizationalUnit', '2.5.4.11'],
+  ['commonName', '2.5.4.3'],
+] as const;
+
+export type DistinguishedName = { readonly [Attribute in (typeof ATTRIBUTES)[number][0]]?: string };
+
+interface Template {
+  readonly serialNumber: Buffer;
+  readonly subject: DistinguishedName;
+  readonly validFrom: Date;
+  readonly validTo: Date;
+  /** Private key of the subject. */
+  readonly key: KeyObject;
+}
+
+interface CaTemplate extends Template {
+  /** Name constraints; empty for none. */
+  readonly permittedDomains: readonly string[];
+}
+
+interface LeafTemplate extends Template {
+  readonly dnsNames: readonly string[];
+  readonly addresses: readonly string[];
+}
+
+/** A self-signed CA certificate, in PEM. */
+export function signCa(template: CaTemplate): Promise<string> {
+  const { subject, key, permittedDomains } = template;
+  return sign(template, { name: encodeName(subject), key }, [
+    new KeyUsagesExtension(KeyUsageFlags.digitalSignature | KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign, true),
+    new BasicConstraintsExtension(true, undefined, true),
+    ...keyIdentifiers(key, key),
+    ...(permittedDomains.length === 0 ? [] : [nameConstraints(permittedDomains)]),
+  ]);
+}
+
+/** A certificate for TLS server and client authentication, in PEM. @param ca - its certificate in DER, and its private key */
+export function signLeaf(
+  template: LeafTemplate,
+  ca: { readonly certificate: Uint8Array; readonly key: KeyObject },
+): Promise<string> {
+  return sign(template, { name: new X509Certificate(ca.certificate).subjectName, key: ca.key }, [
+    new KeyUsagesExtension(KeyUsageFlags.digitalSignature | KeyUsageFlags.keyEncipherment, true),
+    new ExtendedKeyUsageExtension([ExtendedKeyUsage.serverAuth, ExtendedKeyUsage.clientAuth]),
+    new BasicConstraintsExtension(false, undefined, true),
+    ...keyIdentifiers(template.key, ca.key),
+    new SubjectAlternativeNameExtension([
+      ...template.dnsNames.map((value) => ({ type: 'dns', value }) as const),
+      ...template.addresses.map((value) => ({ type: 'ip', value }) as const),
+    ]),
+  ]);
+}
+
+async function sign(
+  template: Template,
+  issuer: { readonly name: Name; readonly key: KeyObject },
+  extensions: Extension[],
+): Promise<string> {
+  const certificate = await X509CertificateGenerator.create({
+    serialNumber: template.serialNumber.toString('hex'),
+    subject: encodeName(template.subject),
+    issuer: issuer.name,
+    notBefore: wholeSeconds(template.validFrom),
+    notAfter: wholeSeconds(template.validTo),
+    publicKey: spki(template.key),
+    signingKey: await signingKey(issuer.key),
+    extensions,
+  });
+  return `${certificate.toString('pem')}\n`;
+}
+
+/** RFC 5280 forbids fractional seconds. */
+const wholeSeconds = (time: Date): Date => new Date(time.getTime() - time.getUTCMilliseconds());
+
+function signingKey(key: KeyObject): Promise<webcrypto.CryptoKey> {
+  const type = key.asymmetricKeyType;
+  if (type !== 'ec' && type !== 'rsa') throw new Error('the CA key must be an ECDSA or RSA key');
+  const algorithm =
+    type === 'rsa'
+      ? { name: 'RSASSA-PKCS1-v1_5', hash: 'SHA-256' }
+      : { name: 'ECDSA', namedCurve: key.export({ format: 'jwk' }).crv ?? '' };
+  return crypto.subtle.importKey('pkcs8', key.export({ format: 'der', type: 'pkcs8' }), algorithm, false, ['sign']);
+}
+
+/** Names the string type of each value, because the library treats quotes, backslashes and `#` in plain strings as syntax. */
+const encodeName = (name: DistinguishedName): Name =>
+  new Name(
+    ATTRIBUTES.flatMap(([attribute, oid]): JsonNameParams => {
+      const value = name[attribute] ?? '';
+      if (value === '') return [];
+      return [{ [oid]: [Name.isPrintableString(value) ? { printableString: value } : { utf8String: value }] }];
+    }),
+  );
+
+const spki = (key: KeyObject): Buffer => createPublicKey(key).export({ format: 'der', type: 'spki' });
+
+function keyIdentifiers(subject: KeyObject, issuer: KeyObject): readonly Extension[] {
+  const idOf = (key: KeyObject): string => createHash('sha256').update(spki(key)).digest('hex');
+  return [new SubjectKeyIdentifierExtension(idOf(subject)), new AuthorityKeyIdentifierExtension(idOf(issuer))];
+}
+
+// The library has no class for name constraints (RFC 5280, section 4.2.1.10).
+const NAME_CONSTRAINTS = '2.5.29.30';
+const PERMITTED_SUBTREES = 0xa0;
+const DNS_NAME = 0x82;
+
+function nameConstraints(domains: readonly string[]): Extension {
+  const subtrees = domains.map((domain) => der.sequence(new Uint8Array(new GeneralName('dns', domain).rawData)));
+  return new Extension(NAME_CONSTRAINTS, true, der.sequence(der.field(0, ...subtrees)));
+}
+
+/** The DNS domains that the name constraints of a CA permit; empty if it has none. @param certificate - in DER */
+export function permittedDomainsOf(certificate: Uint8Array): readonly string[] {
+  const extension = new X509Certificate(certificate).getExtension(NAME_CONSTRAINTS);
+  if (extension === null) return [];
+  const children = ({ content }: DerValue): readonly DerValue[] => readDer(content);
+  return readDer(new Uint8Array(extension.value))
+    .flatMap(children)
+    .filter(({ tag }) => tag === PERMITTED_SUBTREES)
+    .flatMap(children)
+    .flatMap(children)
+    .filter(({ tag }) => tag === DNS_NAME)
+    .map(({ content }) => Buffer.from(content).toString());
+}
