@@ -1,5 +1,5 @@
 /**
- * Must be imported before everything else: without a handler, a signal to reload the configuration would end a process that has
- * just started. Nothing else needs to be done then, because the start reads the configuration anyway.
+ * Must be imported first: without a handler, a SIGHUP that requests a reload would kill an agent that is still starting. The
+ * signal can be ignored, because the agent has yet to read its configuration.
  */
 if (process.argv[2] === 'agent') process.on('SIGHUP', () => undefined);

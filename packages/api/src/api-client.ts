@@ -1,4 +1,4 @@
-import { ConnectionFailed, parseAnswer, UnexpectedResponse } from './errors.js';
+import { ConnectionFailed, parseResponse, UnexpectedResponse } from './errors.js';
 import { fetchTransport } from './fetch-transport.js';
 import { jsonValues } from './json-values.js';
 import type { BodyAt, Given, InputAt, ItemAt, ParametersAt, PathFor, ReplyAt, StreamAt } from './operation-types.js';
@@ -11,7 +11,7 @@ import type { WatchOptions } from './watch.js';
 import { watchValue } from './watch.js';
 
 export interface ApiClientOptions {
-  /** URL of the agent. Default: the server of the page, or `http://127.0.0.1:4646`. */
+  /** URL of the agent. Default: the origin of the page, or `http://127.0.0.1:4646`. */
   readonly address?: string | undefined;
   /** Secret ID of the ACL token. A function is called for each request, so that a user can sign in later. */
   readonly token?: string | (() => string | undefined) | undefined;
@@ -19,11 +19,11 @@ export interface ApiClientOptions {
   readonly region?: string | undefined;
   readonly namespace?: string | undefined;
   /**
-   * How often a request is sent again after a passing problem, such as an election of the leader. Writes are only repeated
+   * Maximum number of retries after a transient failure, such as a leader election. Writes are only retried
    * if the agent has certainly not handled them. Default: 3.
    */
   readonly retries?: number | undefined;
-  /** Carries the requests. Default: {@link fetchTransport} with the address. */
+  /** Sends the requests. Default: {@link fetchTransport} with the address. */
   readonly transport?: Transport | undefined;
 }
 
@@ -46,11 +46,11 @@ interface Written {
 
 const DEFAULT_RETRIES = 3;
 const DEFAULT_PAGE_SIZE = 100;
-/** Characters that a header can carry without a change. */
+/** Characters that are valid in a header without encoding. */
 const TOKEN = /^[\x21-\x7e]*$/;
 
 /**
- * Client for the HTTP API of agents. Paths are written as in the description of the API, such as `/v1/job/{id}`; the other
+ * Client for the HTTP API of agents. Paths are written as in the OpenAPI document, such as `/v1/job/{id}`; the other
  * parameters become the query. Unsuccessful responses throw {@link UnexpectedResponse}, lost connections
  * {@link ConnectionFailed}.
  */
@@ -106,7 +106,7 @@ export class ApiClient {
 
   /**
    * Yields a value now and after each change, without polling. Ends only with an error: that of the aborted signal, or a
-   * problem that does not pass.
+   * permanent failure.
    */
   watch<P extends PathFor<'get'>>(
     path: P,
@@ -199,7 +199,7 @@ export class ApiClient {
     const nextToken = response.header('x-nomad-nexttoken') ?? '';
     const index = response.header('x-nomad-index') ?? '';
     return {
-      value: parseAnswer(await textOf(response)) as T,
+      value: parseResponse(await textOf(response)) as T,
       ...(nextToken === '' ? {} : { nextToken }),
       ...(index === '' ? {} : { index: Number(index) }),
     };
@@ -208,17 +208,17 @@ export class ApiClient {
   async #write<T>(method: string, path: string, { parameters = {}, body, options = {} }: Written): Promise<T> {
     const content = body === undefined ? {} : { body: JSON.stringify(body, plainNumber) };
     const text = await textOf(await this.send(method, requestPath(path, parameters), { ...options, ...content }));
-    return (text === '' ? undefined : parseAnswer(text)) as T;
+    return (text === '' ? undefined : parseResponse(text)) as T;
   }
 
   #request(method: string, path: string, { headers = {}, body, signal }: SendOptions): ApiRequest {
     const token = this.#token();
-    // Without it, the path would continue the name of the host.
+    // Otherwise the path would be appended to the host name.
     if (!path.startsWith('/')) throw new Error(`a path must begin with a slash, got '${path}'`);
     if (!TOKEN.test(token)) throw new Error('the token contains a space, a line end or another invalid character');
     return {
       method,
-      path: this.#placed(path),
+      path: this.#withDefaults(path),
       headers: { ...headers, ...(token === '' ? {} : { 'X-Nomad-Token': token }) },
       ...(body === undefined ? {} : { body }),
       ...(signal === undefined ? {} : { signal }),
@@ -226,7 +226,7 @@ export class ApiClient {
   }
 
   /** Adds the region and namespace of the client to a path that has none. */
-  #placed(path: string): string {
+  #withDefaults(path: string): string {
     const query = new URLSearchParams(path.split('?')[1]);
     const missing = (['region', 'namespace'] as const).filter(
       (name) => !query.has(name) && (this.#options[name] ?? '') !== '',
@@ -238,7 +238,7 @@ export class ApiClient {
 /** Times in nanoseconds may be larger than what JSON can write exactly. */
 const plainNumber = (_: string, value: unknown): unknown => (typeof value === 'bigint' ? Number(value) : value);
 
-/** A body whose end is missing if the connection is lost. */
+/** Throws {@link ConnectionFailed} if the connection is lost before the end of the body. */
 async function* wholeBody(body: ApiResponse['body'], signal: AbortSignal | undefined): ApiResponse['body'] {
   try {
     yield* body;

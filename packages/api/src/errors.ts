@@ -4,7 +4,7 @@ export const NO_AGENT = 'the server at this address is not a Nomad-compatible ag
 export const WANTS_HTTPS = 'the agent uses HTTPS, not HTTP: the address must begin with https://';
 /** Replies of agents and web servers to a plain HTTP request on a TLS port. */
 const PLAIN_ON_TLS = /HTTP request (was sent )?to (an )?HTTPS/;
-/** Enough for every reason that a person can read; a body may be much larger. */
+/** Longer bodies are truncated in the message. */
 const MAX_REASON = 2_000;
 
 /** An unsuccessful response from an agent. Its message has the same form as in Nomad's own clients. */
@@ -29,7 +29,7 @@ export class UnexpectedResponse extends Error {
 /** There is no response: the agent could not be reached, or the connection was lost. */
 export class ConnectionFailed extends Error {
   override readonly name = 'ConnectionFailed';
-  /** Whether the agent certainly did not receive the request, so that it can be sent again. */
+  /** Whether the agent certainly did not receive the request, so that it is safe to retry. */
   readonly isUnsent: boolean;
 
   constructor(
@@ -41,7 +41,7 @@ export class ConnectionFailed extends Error {
   }
 }
 
-interface Refusal {
+interface ErrorResponse {
   readonly body: string;
   readonly contentType: string;
   /** Target of a redirect. */
@@ -49,7 +49,7 @@ interface Refusal {
 }
 
 /** The reason of an unsuccessful response. HTML pages, which come from other servers, are left out. */
-function reasonOf({ body, contentType, location }: Refusal): string {
+function reasonOf({ body, contentType, location }: ErrorResponse): string {
   if (PLAIN_ON_TLS.test(body)) return WANTS_HTTPS;
   if (location !== null) return `redirect to ${location}: ${NO_AGENT}`;
   if (contentType.startsWith('text/html') || /^\s*<(!doctype|html)\b/i.test(body)) return `a web page: ${NO_AGENT}`;
@@ -57,7 +57,7 @@ function reasonOf({ body, contentType, location }: Refusal): string {
 }
 
 /** Parses the JSON of a successful response. @throws an `Error` for a body that no agent would send */
-export function parseAnswer(text: string): unknown {
+export function parseResponse(text: string): unknown {
   try {
     return JSON.parse(text) as unknown;
   } catch (error) {
@@ -66,8 +66,8 @@ export function parseAnswer(text: string): unknown {
 }
 
 /**
- * The JSON object in an unsuccessful response. Agents report that way that something is not healthy; their errors are plain
- * texts.
+ * The JSON object in an unsuccessful response. Agents send health reports that way; their errors are plain
+ * text.
  * @throws the error itself if it contains no object
  */
 export function reportIn(error: unknown): unknown {

@@ -2,12 +2,12 @@ import { ConnectionFailed, WANTS_HTTPS } from './errors.js';
 import type { ApiRequest, ApiResponse, MessageSocket, RequestContent, Transport } from './transport.js';
 import { readMessages } from './web-socket-messages.js';
 
-/** Where requests go without an address: in a page to its own server, in a program to the agent of this machine. */
+/** The page's origin in a browser, otherwise the local agent. */
 const defaultAddress = (): string => globalThis.location?.origin ?? 'http://127.0.0.1:4646';
 
 /**
- * Uses what browsers and Node have built in. It cannot reach Unix sockets, and uses the certificates of the system.
- * @param address - URL of the agent, perhaps with a path before `/v1`
+ * A transport based on `fetch`. It cannot reach Unix sockets, and trusts only the system's certificates.
+ * @param address - URL of the agent, optionally with a path prefix
  * @throws an `Error` for an address that is not a URL
  */
 export function fetchTransport(address = defaultAddress()): Transport {
@@ -35,7 +35,7 @@ function baseOf(address: string): string {
   throw new Error(`invalid address '${address}': it must be a http:// or https:// URL`);
 }
 
-/** Node's reasons why no connection could be opened. Browsers do not tell. */
+/** Node's error codes for a connection that was never opened. Browsers do not expose the reason. */
 const UNSENT: ReadonlySet<string> = new Set(['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'EHOSTUNREACH', 'ENETUNREACH']);
 
 const codeOf = (error: unknown): string => (error as { readonly cause?: { readonly code?: string } }).cause?.code ?? '';
@@ -47,7 +47,7 @@ function problemOf(error: unknown): string {
   return reason === undefined || reason === '' ? codeOf(error) || message : reason;
 }
 
-/** A stream as a body needs to be marked, because the server may not answer before its end. */
+/** `fetch` requires `duplex` for a streamed body. */
 const contentOf = (body: RequestContent | undefined): RequestInit =>
   body === undefined || typeof body === 'string' || body instanceof Uint8Array
     ? { body: (body as BodyInit | undefined) ?? null }
@@ -82,7 +82,7 @@ async function* chunksOf({ body }: Response): ApiResponse['body'] & AsyncGenerat
   }
 }
 
-/** Pages cannot set the headers of a WebSocket, so the token is the first message. */
+/** Browsers cannot set the headers of a WebSocket, so the token is the first message. */
 async function openSocket(base: string, { path, headers, signal }: ApiRequest): Promise<MessageSocket> {
   if (globalThis.WebSocket === undefined) {
     throw new Error('this version of Node has no WebSocket: use the client of @steppe/api/node');

@@ -1,4 +1,4 @@
-/** Reads a stream of JSON objects. Empty ones only keep the connection open and are left out. */
+/** Reads a stream of JSON objects. Skips empty ones, which are heartbeats. */
 export async function* jsonValues(body: AsyncIterable<Uint8Array>): AsyncGenerator {
   const decoder = new TextDecoder();
   const splitter = new ObjectSplitter();
@@ -11,7 +11,7 @@ export async function* jsonValues(body: AsyncIterable<Uint8Array>): AsyncGenerat
     throw new Error(`the stream ended with an incomplete value, or is not JSON: ${splitter.rest}`);
 }
 
-/** What changes whether a character belongs to an object: braces, and strings as a whole. */
+/** Characters that change the parser's state outside of a string. */
 const MARK = /[{}"]/g;
 const END_OF_STRING = /[\\"]/g;
 const MAX_SHOWN = 100;
@@ -52,7 +52,7 @@ class ObjectSplitter {
     return found;
   }
 
-  /** Moves behind the next character that matters, and returns it. */
+  /** Advances past the next significant character, and returns it. */
   #next(): string | undefined {
     const pattern = this.#isInString ? END_OF_STRING : MARK;
     pattern.lastIndex = this.#at;

@@ -3,7 +3,7 @@ import type { RequestParameters } from './request-path.js';
 
 type Method = 'get' | 'put' | 'post' | 'delete';
 
-/** What the description of the API says about a request. */
+/** An operation of the OpenAPI document. */
 interface Operation {
   readonly parameters: object;
   readonly body?: unknown;
@@ -14,7 +14,7 @@ interface Operation {
   readonly input?: unknown;
 }
 
-/** A path that the description does not contain, such as that of an extension. */
+/** A path that the OpenAPI document does not contain, such as that of an extension. */
 interface UnknownOperation extends Operation {
   readonly parameters: RequestParameters;
   readonly body: unknown;
@@ -37,7 +37,7 @@ type Part<O, Name extends string, Otherwise> = Name extends keyof O ? O[Name] : 
 /** Any path, with suggestions for those that a method supports. */
 export type PathFor<M extends Method> =
   | { [P in keyof Paths]: M extends keyof Paths[P] ? P : never }[keyof Paths]
-  // Keeps the suggestions, although any text is allowed.
+  // Keeps the suggestions, although any string is allowed.
   // oxlint-disable-next-line typescript/no-generated-empty-object-type -- a plain `string` would include them
   | (string & Readonly<Record<never, never>>);
 

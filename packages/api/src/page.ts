@@ -1,4 +1,4 @@
-/** A value with what an agent says about it. */
+/** A response with its metadata. */
 export interface Page<T = unknown> {
   readonly value: T;
   /** Where the next page starts; absent on the last one. */

@@ -1,5 +1,5 @@
 type SimpleValue = string | number | bigint | boolean | undefined;
-/** A parameter of a request. `undefined` stands for none. */
+/** A parameter of a request. `undefined` omits it. */
 type ParameterValue =
   | SimpleValue
   | readonly (string | number)[]
@@ -19,7 +19,7 @@ export function requestPath(template: string, parameters: RequestParameters): st
     inPath.add(name);
     const value = parameters[name] as SimpleValue;
     if (value === undefined || value === '') throw new Error(`${template} needs a value for ${name}`);
-    // URLs cannot contain such parts, not even encoded: the request would go to another path.
+    // URLs cannot contain dot segments, even encoded: the request would go to another path.
     if (value === '.' || value === '..') throw new Error(`${name} cannot be '${value}' in ${template}`);
     const segments = String(value).split('/');
     // Some reverse proxies reject `%2F`, so a parameter that is a path itself keeps its slashes, unless URLs would normalize it.

@@ -21,14 +21,14 @@ export interface ApiResponse {
 
 /** A connection over which both sides send JSON messages. */
 export interface MessageSocket<Input = object, Output = unknown> {
-  /** Resolves when the message has been handed to the network. Fails silently after the end. */
+  /** Resolves when the message has been handed to the network. Does nothing once the socket is closed. */
   readonly send: (message: Input) => Promise<void>;
-  /** Messages until the agent closes the connection. Throws with the agent's reason if it closes because of a problem. */
+  /** Messages until the agent closes the connection. Throws with the agent's reason if it closes with an error. */
   readonly messages: () => AsyncIterable<Output>;
   readonly close: () => void;
 }
 
-/** Carries requests to one agent. */
+/** Sends requests to one agent. */
 export interface Transport {
   /** Rejects with {@link ConnectionFailed} if there is no response. */
   send(request: ApiRequest): Promise<ApiResponse>;

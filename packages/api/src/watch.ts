@@ -5,18 +5,18 @@ import type { RequestParameters } from './request-path.js';
 
 export interface WatchOptions {
   readonly signal?: AbortSignal | undefined;
-  /** More parameters for the reads that wait for a change. With `wait`, an unchanged value is yielded again after that time. */
+  /** Additional parameters for the blocking queries. With `wait`, an unchanged value is yielded again after that time. */
   readonly whileWaiting?: RequestParameters | undefined;
-  /** Pauses after consecutive failures, milliseconds. The next failure ends the watch. Default: five pauses of a second. */
+  /** Delays before consecutive retries, in milliseconds. One more failure ends the watch. Default: five of one second. */
   readonly retryPausesMs?: readonly number[] | undefined;
 }
 
-/** Shortest time between reads without a change: not all agents wait for one, least of all while they stop. */
+/** Minimum interval between unchanged reads: agents do not always block, especially during shutdown. */
 const PAUSE_MS = 1_000;
 /** Long enough for the servers to elect a leader. */
 const RETRY_PAUSES_MS: readonly number[] = [1_000, 1_000, 1_000, 1_000, 1_000];
 
-/** Yields a value now and after each change. @param read - reads it, and waits if it gets an index */
+/** Yields a value now and after each change. @param read - reads it, as a blocking query if given an index */
 export async function* watchValue<T>(
   read: (more: RequestParameters) => Promise<Page<T>>,
   { signal, whileWaiting = {}, retryPausesMs = RETRY_PAUSES_MS }: WatchOptions,
@@ -47,6 +47,6 @@ export async function* watchValue<T>(
   }
 }
 
-/** Whether the same read may succeed later. An agent that has answered before may be restarting. */
+/** Whether the same read may succeed later. An agent that has responded before may be restarting. */
 const isPassing = (error: unknown, hasAnswered: boolean): boolean =>
   error instanceof UnexpectedResponse ? error.status >= 500 : error instanceof ConnectionFailed && hasAnswered;

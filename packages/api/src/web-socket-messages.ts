@@ -10,7 +10,7 @@ interface Messages {
 
 const NORMAL = 1_000;
 
-/** Keeps the JSON messages of a WebSocket until they are read. */
+/** Buffers the JSON messages of a WebSocket until they are read. */
 export function readMessages(socket: PausableSocket): Messages {
   const waiting: unknown[] = [];
   let end: { readonly problem: Error | undefined } | undefined;
@@ -27,7 +27,7 @@ export function readMessages(socket: PausableSocket): Messages {
   });
   const opened = new Promise<void>((resolve, reject) => {
     socket.addEventListener('open', () => resolve());
-    // An error is reported in the end, too.
+    // Every error is followed by a close event, which reports it.
     socket.addEventListener('error', (event) => {
       const { error } = event as { readonly error?: unknown };
       reject(error instanceof Error ? error : new Error('the connection failed'));

@@ -20,7 +20,7 @@ export interface ConnectionOptions {
   readonly environment: Environment;
 }
 
-/** How programs in Go write booleans. */
+/** The strings that Go's `ParseBool` accepts. */
 const FLAGS: ReadonlyMap<string, boolean> = new Map([
   ...['1', 't', 'true'].map((text) => [text, true] as const),
   ...['0', 'f', 'false'].map((text) => [text, false] as const),

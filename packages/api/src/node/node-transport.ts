@@ -24,7 +24,7 @@ const UNSENT: ReadonlySet<string> = new Set([
   'ENOENT',
 ]);
 
-/** Carries requests over HTTP, HTTPS or a Unix socket, perhaps through a proxy. */
+/** Sends requests over HTTP, HTTPS or a Unix socket, optionally through a proxy. */
 export class NodeTransport implements Transport {
   readonly #options: ConnectionOptions;
   #target: Target | undefined;
@@ -62,7 +62,7 @@ export class NodeTransport implements Transport {
     });
   }
 
-  /** The agent, and what every request to it has. */
+  /** The target, and the options common to all requests. */
   async #request({
     method,
     path,
@@ -93,7 +93,7 @@ function exchange(
 ): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     const outgoing = isSecure ? httpsRequest(options, resolve) : httpRequest(options, resolve);
-    // An agent may refuse before it has read the whole body. Its response matters then, not the broken upload.
+    // An agent may reject a request before reading the whole body. Its response then takes precedence over the upload error.
     outgoing.on('error', reject);
     if (body === undefined) outgoing.end();
     else if (typeof body === 'string' || body instanceof Uint8Array) {

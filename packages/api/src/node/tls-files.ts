@@ -29,11 +29,11 @@ export function tlsOptions(files: TlsFiles): RequestOptions {
   };
 }
 
-/** PEM is ASCII. Without all other bytes, a file that an editor has saved as UTF-16 is the same. */
+/** PEM is ASCII, so dropping all other bytes also decodes a file that was saved as UTF-16. */
 const asciiOf = (bytes: Uint8Array): string =>
   Buffer.from(bytes.filter((byte) => byte > 0 && byte < 0x80)).toString('latin1');
 
-/** Reads a file that must contain a certificate or a key. Node would ignore another one, or not name it. */
+/** Reads a file that must contain a certificate or a key. Node would ignore an invalid file, or fail without naming it. */
 function readPem(option: string, path: string, label: 'CERTIFICATE' | 'PRIVATE KEY'): string {
   let text: string;
   try {

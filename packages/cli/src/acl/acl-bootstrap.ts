@@ -1,5 +1,5 @@
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { tokenDetails } from './acl-format.js';
 import { readSecret } from '../shared/read-input.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
@@ -11,7 +11,7 @@ export const aclBootstrap = defineCommand({
   run: async ({ flags, args, io }) => {
     const [path] = args;
     const BootstrapSecret = path === undefined ? '' : await readSecret(path, io);
-    const token = await explained('Error bootstrapping: ', () =>
+    const token = await withErrorPrefix('Error bootstrapping: ', () =>
       clientOf({ flags, io }).put('/v1/acl/bootstrap', {}, { BootstrapSecret }),
     );
     io.writeOut(formatted(flags, token) ?? tokenDetails(token));

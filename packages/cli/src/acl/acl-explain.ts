@@ -7,13 +7,13 @@ import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { readText } from '../shared/read-input.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
   accessor: { kind: 'string', value: 'accessor id', usage: 'explain for the token with this accessor' },
-  role: { kind: 'string', value: 'role id or name', usage: 'explain for the role with this id or name' },
+  role: { kind: 'string', value: 'role id or name', usage: 'explain for the role with this ID or name' },
   policy: { kind: 'strings', value: 'file', usage: 'explain for this policy file, without an agent; may be repeated' },
   method: { kind: 'string', usage: 'with -path: method of the request; default GET' },
   path: { kind: 'string', usage: 'path of the request to explain' },
@@ -24,7 +24,7 @@ type Flags = FlagValues<typeof FLAGS>;
 
 type ExplainedCheck = ACLExplanation['Checks'][number];
 
-/** A command that Nomad does not have: explains why an operation is allowed or denied. */
+/** Not in Nomad: explains why an operation is allowed or denied. */
 export const aclExplain = defineCommand({
   flags: FLAGS,
   takes: '[<check> [<argument>...]]',
@@ -77,7 +77,7 @@ async function askAgent(flags: Flags, args: readonly string[], io: CliIo): Promi
       ? { Method: flags.method ?? 'GET', Path: flags.path ?? '' }
       : { Check: check, Args: values }),
   };
-  return await explained('Error explaining: ', () => clientOf({ flags, io }).put('/v1/acl/explain', {}, body));
+  return await withErrorPrefix('Error explaining: ', () => clientOf({ flags, io }).put('/v1/acl/explain', {}, body));
 }
 
 async function explainFiles(
@@ -123,7 +123,7 @@ function checkLines(check: ExplainedCheck): readonly string[] {
   const args = Object.values(check.Arguments).filter((value) => value !== undefined);
   return [
     '',
-    `${asked(check.Check, args)}: ${check.Allowed ? 'yes' : 'no'}, ${check.Reason}`,
+    `${checkText(check.Check, args)}: ${check.Allowed ? 'yes' : 'no'}, ${check.Reason}`,
     ...check.DecidedBy.map((rule) => `  decided by ${place(rule)}`),
     ...(check.Missing === null ? [] : [`  missing: ${check.Missing}`]),
     ...check.Obstacles.map((rule) => `  must be removed first: ${place(rule)}`),
@@ -135,7 +135,7 @@ function checkLines(check: ExplainedCheck): readonly string[] {
 }
 
 /** Text of a check: `AgentRead`, or `NsOp(web, submit-job)`. */
-function asked(check: string, args: readonly unknown[]): string {
+function checkText(check: string, args: readonly unknown[]): string {
   if (args.length === 0) return check;
   return `${check}(${args.map((value) => (typeof value === 'string' ? value : JSON.stringify(value))).join(', ')})`;
 }

@@ -1,5 +1,5 @@
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { requireArgument } from '../shared/require-argument.js';
 import { policyDetails, policyTable } from './acl-format.js';
 import { readText } from '../shared/read-input.js';
@@ -32,7 +32,7 @@ export const aclPolicyApply = defineCommand({
       Rules: await readText(path, io),
       ...(namespace === '' ? {} : { JobACL: { Namespace: namespace, JobID: job, Group: group, Task: task } }),
     };
-    await explained('Error writing ACL policy: ', () =>
+    await withErrorPrefix('Error writing ACL policy: ', () =>
       clientOf({ flags, io }).put('/v1/acl/policy/{name}', { name }, body),
     );
     io.writeOut(`Successfully wrote "${name}" ACL policy!\n`);
@@ -45,7 +45,7 @@ export const aclPolicyList = defineCommand({
   takes: '',
   help: 'Lists the policies that your token may read.',
   run: async ({ flags, io }) => {
-    const policies = await explained('Error listing ACL policies: ', () =>
+    const policies = await withErrorPrefix('Error listing ACL policies: ', () =>
       clientOf({ flags, io }).get('/v1/acl/policies'),
     );
     const table = policies.length === 0 ? 'No policies found\n' : policyTable(policies);
@@ -60,7 +60,7 @@ export const aclPolicyInfo = defineCommand({
   help: 'Shows a policy with its rules.',
   run: async ({ flags, args, io }) => {
     const name = requireArgument(args, '<policy name>');
-    const policy = await explained('Error fetching info on ACL policy: ', () =>
+    const policy = await withErrorPrefix('Error fetching info on ACL policy: ', () =>
       clientOf({ flags, io }).get('/v1/acl/policy/{name}', { name }),
     );
     io.writeOut(formatted(flags, policy) ?? policyDetails(policy));
@@ -71,10 +71,10 @@ export const aclPolicyInfo = defineCommand({
 export const aclPolicyDelete = defineCommand({
   flags: CLIENT_FLAGS,
   takes: '<policy name>',
-  help: 'Deletes a policy. Tokens and roles that refer to it lose its permissions.',
+  help: 'Deletes a policy. Tokens and roles that link to it lose its permissions.',
   run: async ({ flags, args, io }) => {
     const name = requireArgument(args, '<policy name>');
-    await explained('Error deleting ACL policy: ', () =>
+    await withErrorPrefix('Error deleting ACL policy: ', () =>
       clientOf({ flags, io }).delete('/v1/acl/policy/{name}', { name }),
     );
     io.writeOut(`Successfully deleted ${name} policy!\n`);
@@ -88,12 +88,13 @@ export const aclPolicySelf = defineCommand({
   help: 'Lists the policies of your token.',
   run: async ({ flags, io }) => {
     const client = clientOf({ flags, io });
-    const token = await explained('Error fetching self token: ', () => client.get('/v1/acl/token/self'));
+    const token = await withErrorPrefix('Error fetching self token: ', () => client.get('/v1/acl/token/self'));
     if (token.Type === 'management') {
       io.writeOut(OF_MANAGEMENT);
       return 0;
     }
-    const policies = (await explained('Error fetching WI policies: ', () => client.get('/v1/acl/policy/self'))) ?? [];
+    const policies =
+      (await withErrorPrefix('Error fetching WI policies: ', () => client.get('/v1/acl/policy/self'))) ?? [];
     io.writeOut(formatted(flags, policies) ?? (policies.length === 0 ? 'No policies found.\n' : policyTable(policies)));
     return 0;
   },

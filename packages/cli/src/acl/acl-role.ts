@@ -1,6 +1,6 @@
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { requireArgument } from '../shared/require-argument.js';
 import { roleDetails, roleTable } from './acl-format.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
@@ -23,7 +23,7 @@ export const aclRoleCreate = defineCommand({
     const { name = '', description = '', policy = [] } = flags;
     if (name === '') throw new UsageError('ACL role name must be specified using the -name flag');
     if (policy.length === 0) throw new UsageError('At least one policy name must be specified using the -policy flag');
-    const role = await explained('Error creating ACL role: ', () =>
+    const role = await withErrorPrefix('Error creating ACL role: ', () =>
       clientOf({ flags, io }).put(
         '/v1/acl/role',
         {},
@@ -45,7 +45,7 @@ export const aclRoleUpdate = defineCommand({
   run: async ({ flags, args, io }) => {
     const id = requireArgument(args, '<role id>');
     const client = clientOf({ flags, io });
-    const known = await explained('Error reading ACL role: ', () => client.get('/v1/acl/role/{id}', { id }));
+    const known = await withErrorPrefix('Error reading ACL role: ', () => client.get('/v1/acl/role/{id}', { id }));
     const { name, description, policy = [], 'no-merge': isReplacing = false } = flags;
     if (isReplacing && name === undefined) {
       throw new UsageError('ACL role name must be specified using the -name flag when using the -no-merge flag');
@@ -62,7 +62,9 @@ export const aclRoleUpdate = defineCommand({
       Description: description ?? (isReplacing ? '' : known.Description),
       Policies: links([...new Set([...kept, ...policy])]),
     };
-    const role = await explained('Error updating ACL role: ', () => client.put('/v1/acl/role/{id}', { id }, body));
+    const role = await withErrorPrefix('Error updating ACL role: ', () =>
+      client.put('/v1/acl/role/{id}', { id }, body),
+    );
     io.writeOut(formatted(flags, role) ?? roleDetails(role));
     return 0;
   },
@@ -74,7 +76,7 @@ export const aclRoleInfo = defineCommand({
   help: 'Shows a role.',
   run: async ({ flags, args, io }) => {
     const id = requireArgument(args, '<role id>');
-    const role = await explained('Error reading ACL role: ', () => {
+    const role = await withErrorPrefix('Error reading ACL role: ', () => {
       const client = clientOf({ flags, io });
       return flags['by-name'] === true
         ? client.get('/v1/acl/role/name/{name}', { name: id })
@@ -90,7 +92,9 @@ export const aclRoleList = defineCommand({
   takes: '',
   help: 'Lists the roles that your token may read.',
   run: async ({ flags, io }) => {
-    const roles = await explained('Error listing ACL roles: ', () => clientOf({ flags, io }).get('/v1/acl/roles'));
+    const roles = await withErrorPrefix('Error listing ACL roles: ', () =>
+      clientOf({ flags, io }).get('/v1/acl/roles'),
+    );
     io.writeOut(formatted(flags, roles) ?? roleTable(roles));
     return 0;
   },
@@ -102,7 +106,9 @@ export const aclRoleDelete = defineCommand({
   help: 'Deletes a role. Tokens that refer to it lose its permissions.',
   run: async ({ flags, args, io }) => {
     const id = requireArgument(args, '<role id>');
-    await explained('Error deleting ACL role: ', () => clientOf({ flags, io }).delete('/v1/acl/role/{id}', { id }));
+    await withErrorPrefix('Error deleting ACL role: ', () =>
+      clientOf({ flags, io }).delete('/v1/acl/role/{id}', { id }),
+    );
     io.writeOut(`ACL role ${id} successfully deleted\n`);
     return 0;
   },

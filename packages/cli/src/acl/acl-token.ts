@@ -2,7 +2,7 @@ import type { ACLTokenRequest, ApiClient } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
 import { isUuid } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { requireArgument } from '../shared/require-argument.js';
 import { tokenDetails, tokenTable } from './acl-format.js';
 import { readSecret } from '../shared/read-input.js';
@@ -12,7 +12,7 @@ const RIGHTS_FLAGS = {
   name: { kind: 'string', usage: 'display name of the token' },
   type: { kind: 'string', oneOf: ['client', 'management'], usage: 'client or management; default client' },
   policy: { kind: 'strings', value: 'policy name', usage: 'name of a policy; may be repeated' },
-  'role-id': { kind: 'strings', value: 'role id', usage: 'id of a role; may be repeated' },
+  'role-id': { kind: 'strings', value: 'role id', usage: 'ID of a role; may be repeated' },
   'role-name': { kind: 'strings', usage: 'name of a role; may be repeated' },
 } as const satisfies FlagTable;
 
@@ -60,7 +60,7 @@ export const aclTokenCreate = defineCommand({
     for (const name of policies) await warnUnlessKnown(client, name, (text) => io.writeError(text));
     const token =
       accessor === undefined
-        ? await explained('Error creating token: ', () => client.put('/v1/acl/token', {}, body))
+        ? await withErrorPrefix('Error creating token: ', () => client.put('/v1/acl/token', {}, body))
         : await upload(client, {
             ...body,
             AccessorID: accessor,
@@ -77,7 +77,7 @@ async function upload(
 ) {
   if (!isUuid(body.AccessorID)) throw new UsageError(`-accessor must be a UUID, got ${body.AccessorID}`);
   if (!isUuid(body.SecretID)) throw new UsageError('The secret must be a UUID, from a file or from standard input (-)');
-  return explained('Error uploading token: ', () =>
+  return withErrorPrefix('Error uploading token: ', () =>
     client.put('/v1/acl/token/{accessor}', { accessor: body.AccessorID }, body),
   );
 }
@@ -94,11 +94,13 @@ async function warnUnlessKnown(client: ApiClient, name: string, warn: (text: str
 export const aclTokenUpdate = defineCommand({
   flags: { ...CLIENT_FLAGS, ...OUTPUT_FLAGS, ...RIGHTS_FLAGS },
   takes: '<accessor id>',
-  help: 'Updates a token. Given policies and roles replace all existing ones.',
+  help: 'Updates a token. The given policies and roles replace the existing ones.',
   run: async ({ flags, args, io }) => {
     const accessor = requireArgument(args, '<accessor id>');
     const client = clientOf({ flags, io });
-    const known = await explained('Error fetching token: ', () => client.get('/v1/acl/token/{accessor}', { accessor }));
+    const known = await withErrorPrefix('Error fetching token: ', () =>
+      client.get('/v1/acl/token/{accessor}', { accessor }),
+    );
     const roles = rolesOf(flags);
     const body = {
       ...known,
@@ -107,7 +109,7 @@ export const aclTokenUpdate = defineCommand({
       ...(flags.policy === undefined ? {} : { Policies: flags.policy }),
       ...(roles.length === 0 ? {} : { Roles: roles }),
     };
-    const token = await explained('Error updating token: ', () =>
+    const token = await withErrorPrefix('Error updating token: ', () =>
       client.put('/v1/acl/token/{accessor}', { accessor }, body),
     );
     io.writeOut(formatted(flags, token) ?? tokenDetails(token));
@@ -121,7 +123,7 @@ export const aclTokenInfo = defineCommand({
   help: 'Shows a token, including its secret.',
   run: async ({ flags, args, io }) => {
     const accessor = requireArgument(args, '<accessor id>');
-    const token = await explained('Error fetching token: ', () =>
+    const token = await withErrorPrefix('Error fetching token: ', () =>
       clientOf({ flags, io }).get('/v1/acl/token/{accessor}', { accessor }),
     );
     io.writeOut(formatted(flags, token) ?? tokenDetails(token));
@@ -132,10 +134,10 @@ export const aclTokenInfo = defineCommand({
 export const aclTokenDelete = defineCommand({
   flags: CLIENT_FLAGS,
   takes: '<accessor id>',
-  help: 'Deletes a token. Requests that use it are refused from then on.',
+  help: 'Deletes a token. Requests that use it are denied from then on.',
   run: async ({ flags, args, io }) => {
     const accessor = requireArgument(args, '<accessor id>');
-    await explained('Error deleting token: ', () =>
+    await withErrorPrefix('Error deleting token: ', () =>
       clientOf({ flags, io }).delete('/v1/acl/token/{accessor}', { accessor }),
     );
     io.writeOut(`Token ${accessor} successfully deleted\n`);
@@ -148,7 +150,7 @@ export const aclTokenList = defineCommand({
   takes: '',
   help: 'Lists all tokens, without their secrets.',
   run: async ({ flags, io }) => {
-    const tokens = await explained('Error listing tokens: ', () => clientOf({ flags, io }).get('/v1/acl/tokens'));
+    const tokens = await withErrorPrefix('Error listing tokens: ', () => clientOf({ flags, io }).get('/v1/acl/tokens'));
     io.writeOut(formatted(flags, tokens) ?? tokenTable(tokens, Date.now()));
     return 0;
   },
@@ -161,7 +163,7 @@ export const aclTokenSelf = defineCommand({
   run: async ({ flags, io }) => {
     const client = clientOf({ flags, io });
     if (!client.hasToken) throw new Error('No token present in the environment or set via the CLI flag');
-    const token = await explained('Error fetching self token: ', () => client.get('/v1/acl/token/self'));
+    const token = await withErrorPrefix('Error fetching self token: ', () => client.get('/v1/acl/token/self'));
     io.writeOut(formatted(flags, token) ?? tokenDetails(token));
     return 0;
   },

@@ -5,6 +5,6 @@ import { defineCommand, UsageError } from '../shared/command.js';
 export const agentHelp = defineCommand({
   flags: AGENT_FLAGS,
   takes: '',
-  help: 'Runs an agent in the foreground until a signal ends it. `steppe agent -dev` needs no configuration.',
+  help: 'Runs an agent in the foreground until it is interrupted. `steppe agent -dev` needs no configuration.',
   run: () => Promise.reject(new UsageError('the agent parses its own flags')),
 });

@@ -4,20 +4,20 @@ import { errorMessage } from '@steppe/domain';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 
-/** Exit code of a problem, as monitoring programs expect it. */
+/** Exit code for a failed check. */
 const CRITICAL = 2;
 
 const FLAGS = {
   ...CLIENT_FLAGS,
-  'min-peers': { kind: 'int', usage: 'number of other servers that a server must know; default 0' },
-  'min-servers': { kind: 'int', usage: 'number of servers that a client must know; default 1' },
+  'min-peers': { kind: 'int', usage: 'minimum number of peers that a server must know; default 0' },
+  'min-servers': { kind: 'int', usage: 'minimum number of servers that a client must know; default 1' },
 } as const satisfies FlagTable;
 
-/** Answers monitoring programs. */
+/** A health check for monitoring systems, with the exit codes of Nagios. */
 export const check = defineCommand({
   flags: FLAGS,
   takes: '',
-  help: 'Checks for a monitoring program whether an agent answers and knows enough servers. Exits with 2 if not.',
+  help: 'Checks that an agent responds and knows enough servers, for monitoring systems. Exits with 2 if not.',
   run: async ({ flags, io }) => {
     const problem = await problemOf(flags, io);
     if (problem !== undefined) io.writeOut(`${problem}\n`);
@@ -39,7 +39,7 @@ async function problemOf(flags: FlagValues<typeof FLAGS>, io: CliIo): Promise<st
     return `known peers: ${peers}, is less than expected number of peers: ${minPeers}`;
   }
   const servers = (client?.['known_servers'] ?? '').split(',').filter(Boolean).length;
-  // A server with the role of a client counts its peers.
+  // An agent with both roles is checked as a server.
   if (raft === undefined && servers < minServers) {
     return `known servers: ${servers}, is less than expected number of servers: ${minServers}`;
   }

@@ -15,7 +15,7 @@ export const AGENT_GROUP: CommandGroup = {
     },
     {
       name: 'check',
-      synopsis: 'check for a monitoring program whether an agent works',
+      synopsis: 'check the health of an agent, for monitoring systems',
       load: async () => (await import('./check.js')).check,
     },
     {

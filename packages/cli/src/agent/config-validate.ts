@@ -5,8 +5,8 @@ import { defineCommand, UsageError } from '../shared/command.js';
 
 export const configValidate = defineCommand({
   flags: {},
-  takes: '<file or folder>...',
-  help: 'Checks configuration files and folders as an agent does when it starts.',
+  takes: '<file or directory>...',
+  help: 'Checks configuration files and directories as an agent does when it starts.',
   run: async ({ args, io }) => {
     if (args.length === 0) throw new UsageError('Must specify at least one config file or directory');
     try {

@@ -2,8 +2,8 @@ import type { Allocation, ApiClient, CheckResult } from '@steppe/api';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
-import { formatMoment } from '../format/time.js';
-import { explained } from '../shared/error-prefix.js';
+import { formatTime } from '../format/time.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { inNamespace } from '../shared/in-namespace.js';
 import { findAlloc } from './alloc-lookup.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
@@ -21,7 +21,7 @@ export const allocChecks = defineCommand({
   flags: {
     ...CLIENT_FLAGS,
     ...OUTPUT_FLAGS,
-    verbose: { kind: 'bool', usage: 'accepted for Nomad; everything is always shown' },
+    verbose: { kind: 'bool', usage: 'accepted for compatibility; has no effect' },
   },
   takes: '<allocation id or prefix>',
   help: 'Shows the latest results of the health checks of an allocation.',
@@ -30,7 +30,7 @@ export const allocChecks = defineCommand({
     if (prefix === undefined) throw new UsageError('This command takes one argument: <allocation>');
     const client = clientOf({ flags, io });
     const alloc = await findAlloc(client, prefix);
-    const checks = await explained('Error querying allocation checks: ', () => checksOf(client, alloc));
+    const checks = await withErrorPrefix('Error querying allocation checks: ', () => checksOf(client, alloc));
     const text =
       formatted(flags, Object.fromEntries(checks.map((check) => [check.ID ?? '', check]))) ??
       `${[`Status of ${checks.length} Nomad Service Checks`, ...checks.map(details)].join('\n\n')}\n`;
@@ -49,7 +49,7 @@ const details = (check: CheckResult): string =>
     ['Status', check.Status],
     ...(check.StatusCode === undefined ? [] : [['StatusCode', `${check.StatusCode}`] as const]),
     ['Mode', check.Mode],
-    ['Timestamp', formatMoment((check.Timestamp ?? 0) * NS_PER_SECOND)],
+    ['Timestamp', formatTime((check.Timestamp ?? 0) * NS_PER_SECOND)],
     ['Output', check.Output ?? ''],
   ]);
 

@@ -337,7 +337,7 @@ describe('alloc logs', () => {
   test.each([
     [[ALLOC_ID, 'other'], 'has no task "other". Its tasks: server'],
     [['-n=1', '-c=1', ALLOC_ID], '-n and -c are mutually exclusive'],
-    [['-n=-1', ALLOC_ID], '-n must not be below 0, got -1'],
+    [['-n=-1', ALLOC_ID], '-n must not be negative, got -1'],
     [['-task=a', ALLOC_ID, 'b'], 'The argument and -task name different tasks'],
     [[], 'This command takes one or two arguments'],
   ])('refuses %j', async (args, reason) => {

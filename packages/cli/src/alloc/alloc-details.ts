@@ -1,12 +1,12 @@
 import type { Allocation, AllocationMetric, AllocResourceUsage } from '@steppe/api';
 import { formatGoDuration } from '@steppe/domain';
-import { orNone, shownId } from '../format/cells.js';
+import { orNone, displayId } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
-import { formatAge, formatMoment, formatSpan, momentMs } from '../format/time.js';
+import { formatAge, formatTime, formatSpan, timeMs } from '../format/time.js';
 import { taskSections, taskTable } from './alloc-task-details.js';
 
-interface Shown {
+interface DisplayOptions {
   readonly isVerbose: boolean;
   readonly isShort: boolean;
   /** Whether to show all measured values. */
@@ -20,9 +20,9 @@ interface Shown {
 }
 
 /** Sections of an allocation, as Nomad's command line prints them: summary, ports, and each task. */
-export function allocDetails(alloc: Allocation, shown: Shown): string {
+export function allocDetails(alloc: Allocation, shown: DisplayOptions): string {
   const { isVerbose, isShort, nowMs } = shown;
-  const time = (moment: number | undefined): string => (isVerbose ? formatMoment(moment) : formatAge(moment, nowMs));
+  const time = (moment: number | undefined): string => (isVerbose ? formatTime(moment) : formatAge(moment, nowMs));
   const times = [
     ['Created', time(alloc.CreateTime)],
     ['Modified', time(alloc.ModifyTime)],
@@ -31,7 +31,7 @@ export function allocDetails(alloc: Allocation, shown: Shown): string {
     const summary = formatKeyValues([['ID', alloc.ID], ['Name', alloc.Name], ...times]);
     return [summary, section('Tasks', taskTable(alloc))].join('\n\n');
   }
-  const id = (text: string | undefined): string => shownId(text ?? '', isVerbose);
+  const id = (text: string | undefined): string => displayId(text ?? '', isVerbose);
   const summary = formatKeyValues([
     ['ID', alloc.ID],
     ['Eval ID', id(alloc.EvalID)],
@@ -76,7 +76,7 @@ function deploymentHealth({ DeploymentID = '', DeploymentStatus }: Allocation): 
 }
 
 function fromNow(moment: string | undefined, nowMs: number): string {
-  const ms = momentMs(moment);
+  const ms = timeMs(moment);
   return ms === undefined ? '' : `${formatSpan(ms - nowMs)} from now`;
 }
 

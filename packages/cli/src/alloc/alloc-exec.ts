@@ -1,5 +1,5 @@
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { inNamespace } from '../shared/in-namespace.js';
 import { allocOfJob, findAlloc, taskOf } from './alloc-lookup.js';
 import { runRemotely, SESSION_FLAGS } from './remote-command.js';
@@ -8,16 +8,16 @@ export const allocExec = defineCommand({
   flags: {
     ...CLIENT_FLAGS,
     ...SESSION_FLAGS,
-    task: { kind: 'string', usage: 'task beside which the command runs; required if there are several' },
+    task: { kind: 'string', usage: 'task to run the command in; required if there are several' },
     group: { kind: 'string', usage: 'with -job: use an allocation of this group' },
     job: { kind: 'bool', usage: 'the first argument is a job; use one of its running allocations' },
   },
   takes: '<allocation id or prefix> <command> [<arguments>...]',
-  help: 'Runs a command with the files, user and environment of a running task, and exits with its code.',
-  runsAnother: true,
+  help: 'Runs a command with the files, user and environment of a running task, and exits with its exit code.',
+  hasTrailingCommand: true,
   run: async ({ flags, args, io }) => {
     const [prefix, ...words] = args;
-    // As in similar programs, `--` may stand before the command.
+    // As in `kubectl exec`, `--` may precede the command.
     const command = words[0] === '--' ? words.slice(1) : words;
     if (prefix === undefined || command.length === 0) {
       throw new UsageError('This command takes at least two arguments: <allocation> <command>');
@@ -30,7 +30,7 @@ export const allocExec = defineCommand({
       task: taskOf(alloc, flags.task),
       command: JSON.stringify(command),
     };
-    return explained('failed to exec into task: ', () =>
+    return withErrorPrefix('failed to exec into task: ', () =>
       runRemotely((tty) => client.socket('/v1/client/allocation/{id}/exec', { ...parameters, tty }), { flags, io }),
     );
   },

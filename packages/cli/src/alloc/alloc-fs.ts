@@ -3,11 +3,11 @@ import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { formatBytes } from '../format/bytes.js';
 import { formatColumns } from '../format/columns.js';
-import { formatMoment } from '../format/time.js';
-import { explained } from '../shared/error-prefix.js';
+import { formatTime } from '../format/time.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { inNamespace } from '../shared/in-namespace.js';
 import { allocOfJob, findAlloc } from './alloc-lookup.js';
-import { beginningOf, copyFrames, TAIL_FLAGS } from './frame-copy.js';
+import { startPosition, copyFrames, TAIL_FLAGS } from './frame-copy.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';
 
 const FLAGS = {
@@ -16,7 +16,7 @@ const FLAGS = {
   H: { kind: 'bool', usage: 'print sizes in bytes' },
   job: { kind: 'string', value: 'job', usage: 'use an allocation of this job, preferably a running one' },
   group: { kind: 'string', usage: 'with -job: use an allocation of this group' },
-  verbose: { kind: 'bool', usage: 'accepted for compatibility: ids are always shown in full' },
+  verbose: { kind: 'bool', usage: 'accepted for compatibility: IDs are always shown in full' },
   stat: { kind: 'bool', usage: 'show metadata instead of content' },
 } as const satisfies FlagTable;
 
@@ -30,22 +30,22 @@ export const allocFs = defineCommand({
     if (prefix === undefined || rest.length > 1) {
       throw new UsageError('This command takes one or two arguments: <allocation> [<path>]');
     }
-    const { origin, offset, lines } = beginningOf(flags);
+    const { origin, offset, lines } = startPosition(flags);
     const client = clientOf({ flags, io });
     const { ID, Namespace } = await (flags.job === undefined
       ? findAlloc(client, prefix)
       : allocOfJob(client, prefix, flags.group));
     const query = { id: ID, ...inNamespace(Namespace), path: rest[0] ?? '/' };
-    const file = await explained('Error reading path: ', () => client.get('/v1/client/fs/stat/{id}', query));
+    const file = await withErrorPrefix('Error reading path: ', () => client.get('/v1/client/fs/stat/{id}', query));
     const size = flags.H === true ? String : formatBytes;
     if (flags.stat === true) io.writeOut(`${fileTable([file], size)}\n`);
     else if (file.IsDir) {
-      const files = await explained('Error listing path: ', () => client.get('/v1/client/fs/ls/{id}', query));
+      const files = await withErrorPrefix('Error listing path: ', () => client.get('/v1/client/fs/ls/{id}', query));
       io.writeOut(`${fileTable(files, size)}\n`);
     } else {
       const path = '/v1/client/fs/stream/{id}';
       const range = { ...query, follow: `${flags.f === true}`, origin, offset: `${offset}` };
-      await explained('Error reading file: ', () =>
+      await withErrorPrefix('Error reading file: ', () =>
         untilInterrupted(io, (signal) => copyFrames(client, { path, query: range, lines, signal }, io)),
       );
     }
@@ -59,7 +59,7 @@ const fileTable = (files: readonly AllocFileInfo[], size: (bytes: number) => str
     ...files.map(({ FileMode, Size, ModTime, Name, IsDir }) => [
       FileMode,
       size(Size),
-      formatMoment(ModTime),
+      formatTime(ModTime),
       IsDir ? `${Name}/` : Name,
     ]),
   ]);

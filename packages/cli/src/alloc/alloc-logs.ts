@@ -2,11 +2,11 @@ import type { Allocation, ApiClient } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { allocOfJob, findAlloc, namedTask, taskOf } from './alloc-lookup.js';
-import { beginningOf, copyFrames, TAIL_FLAGS } from './frame-copy.js';
+import { startPosition, copyFrames, TAIL_FLAGS } from './frame-copy.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';
-import { isEnded } from './is-ended.js';
+import { isClientTerminal } from './alloc-state.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -18,7 +18,7 @@ const FLAGS = {
   stderr: { kind: 'bool', usage: 'show standard error' },
   job: { kind: 'string', value: 'job', usage: 'use an allocation of this job, preferably a running one' },
   group: { kind: 'string', usage: 'with -job: use an allocation of this group' },
-  verbose: { kind: 'bool', usage: 'accepted for compatibility: ids are always shown in full' },
+  verbose: { kind: 'bool', usage: 'accepted for compatibility: IDs are always shown in full' },
   task: { kind: 'string', usage: 'task to show; required if there are several' },
 } as const satisfies FlagTable;
 
@@ -28,7 +28,7 @@ function endOf(client: ApiClient, { ID }: Allocation, signal: AbortSignal): Abor
   const watch = async (): Promise<void> => {
     const changes = client.watch('/v1/allocation/{id}', { id: ID }, { signal });
     for await (const alloc of changes) {
-      if (isEnded(alloc)) return ended.abort();
+      if (isClientTerminal(alloc)) return ended.abort();
     }
   };
   watch().catch((error: unknown) => {
@@ -49,16 +49,18 @@ export const allocLogs = defineCommand({
       throw new UsageError('This command takes one or two arguments: <allocation> [<task>]');
     }
     const named = namedTask(rest[0], flags.task);
-    const { origin, offset, lines } = beginningOf(flags);
+    const { origin, offset, lines } = startPosition(flags);
     const client = clientOf({ flags, io });
     const alloc = await (flags.job === undefined ? findAlloc(client, prefix) : allocOfJob(client, prefix, flags.group));
     const task = taskOf(alloc, named);
-    const isFollowing = flags.f === true && !isEnded(alloc);
+    const isFollowing = flags.f === true && !isClientTerminal(alloc);
     // Without either flag, follows both streams, which are written to separate outputs.
-    const areApart = flags.f === true && flags.stdout !== true && flags.stderr !== true;
+    const splitsStreams = flags.f === true && flags.stdout !== true && flags.stderr !== true;
     const outputs = [
       ...(flags.stdout === true || flags.stderr !== true ? [{ type: 'stdout', write: io.writeOut }] : []),
-      ...(flags.stderr === true || areApart ? [{ type: 'stderr', write: areApart ? io.writeError : io.writeOut }] : []),
+      ...(flags.stderr === true || splitsStreams
+        ? [{ type: 'stderr', write: splitsStreams ? io.writeError : io.writeOut }]
+        : []),
     ];
     const path = '/v1/client/fs/logs/{id}';
     const common = {
@@ -69,7 +71,7 @@ export const allocLogs = defineCommand({
       origin,
       offset: `${offset}`,
     };
-    await explained('Error reading logs: ', () =>
+    await withErrorPrefix('Error reading logs: ', () =>
       untilInterrupted(io, async (interrupted) => {
         const over = new AbortController();
         const signal = AbortSignal.any([interrupted, over.signal]);

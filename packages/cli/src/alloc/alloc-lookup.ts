@@ -1,16 +1,16 @@
 import type { Allocation, AllocationListStub, ApiClient } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import { UsageError } from '../shared/command.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { inNamespace } from '../shared/in-namespace.js';
 import { allocTable } from './alloc-table.js';
-import { demandById } from '../shared/id-lookup.js';
+import { requireById } from '../shared/id-lookup.js';
 import { findJob } from '../job/job-lookup.js';
 
-/** Finds an allocation by id or prefix in all namespaces that the caller may read. @throws an `Error` without a single match */
+/** Finds an allocation by ID or prefix in all namespaces that the caller may read. @throws an `Error` without a single match */
 export async function findAlloc(client: ApiClient, prefix: string): Promise<Allocation> {
-  const stub = await explained('Error querying allocation: ', () =>
-    demandById(prefix, {
+  const stub = await withErrorPrefix('Error querying allocation: ', () =>
+    requireById(prefix, {
       list: (start) => client.get('/v1/allocations', { ...client.anyNamespace, prefix: start }),
       one: 'allocation',
       many: 'allocations',
@@ -26,7 +26,7 @@ export async function findAlloc(client: ApiClient, prefix: string): Promise<Allo
  */
 export async function allocOfJob(client: ApiClient, jobId: string, group?: string): Promise<Allocation> {
   const job = await findJob(client, jobId);
-  const allocs = await explained('Error querying job: ', () => client.get('/v1/job/{id}/allocations', job));
+  const allocs = await withErrorPrefix('Error querying job: ', () => client.get('/v1/job/{id}/allocations', job));
   const isRunning = ({ ClientStatus }: AllocationListStub): number => Number(ClientStatus === 'running');
   const [stub] = allocs
     .filter(({ TaskGroup }) => group === undefined || TaskGroup === group)
@@ -36,7 +36,7 @@ export async function allocOfJob(client: ApiClient, jobId: string, group?: strin
 }
 
 const fullAlloc = (client: ApiClient, { ID, Namespace }: AllocationListStub): Promise<Allocation> =>
-  explained('Error querying allocation: ', () =>
+  withErrorPrefix('Error querying allocation: ', () =>
     client.get('/v1/allocation/{id}', { id: ID, ...inNamespace(Namespace) }),
   );
 

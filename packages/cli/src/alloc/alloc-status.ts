@@ -1,23 +1,23 @@
 import type { Allocation, ApiClient } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { inNamespace } from '../shared/in-namespace.js';
 import { checkSection } from './alloc-checks.js';
 import { allocDetails } from './alloc-details.js';
 import { findAlloc } from './alloc-lookup.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { retrieveStats } from '../shared/retrieve-stats.js';
-import { openIfWanted, PAGE_FLAG } from '../shared/web-ui.js';
+import { openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
 import { allocUsage } from './alloc-usage.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
   ...OUTPUT_FLAGS,
-  ...PAGE_FLAG,
+  ...UI_FLAG,
   short: { kind: 'bool', usage: 'show only a summary' },
   stats: { kind: 'bool', usage: 'show detailed resource usage of each task' },
-  verbose: { kind: 'bool', usage: 'show all details and full ids' },
+  verbose: { kind: 'bool', usage: 'show all details and full IDs' },
 } as const satisfies FlagTable;
 
 export const allocStatus = defineCommand({
@@ -29,7 +29,7 @@ export const allocStatus = defineCommand({
     if (prefix === undefined) throw new UsageError('This command takes one argument: <allocation>');
     const client = clientOf({ flags, io });
     const alloc = await findAlloc(client, prefix);
-    await openIfWanted({ flags, io }, 'allocations', alloc.ID);
+    await openUiIfRequested({ flags, io }, 'allocations', alloc.ID);
     const other = formatted(flags, alloc);
     if (other !== undefined) {
       io.writeOut(other);
@@ -56,7 +56,7 @@ export const allocStatus = defineCommand({
 async function rescheduleTime(client: ApiClient, alloc: Allocation): Promise<string | undefined> {
   const { FollowupEvalID = '', NextAllocation = '', Namespace } = alloc;
   if (FollowupEvalID === '' || NextAllocation !== '') return undefined;
-  const found = await explained('Error querying evaluation: ', () =>
+  const found = await withErrorPrefix('Error querying evaluation: ', () =>
     client.get('/v1/evaluation/{id}', { id: FollowupEvalID, ...inNamespace(Namespace) }),
   );
   return found.WaitUntil;

@@ -1,9 +1,9 @@
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { inNamespace } from '../shared/in-namespace.js';
 import { findAlloc } from './alloc-lookup.js';
-import { MONITOR_FLAGS, tellOfEvaluation } from '../eval/report-evaluation.js';
+import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -21,7 +21,7 @@ export const allocStop = defineCommand({
     if (prefix === undefined) throw new UsageError('This command takes one argument: <allocation>');
     const client = clientOf({ flags, io });
     const { ID, Namespace } = await findAlloc(client, prefix);
-    const written = await explained('Error stopping allocation: ', () =>
+    const written = await withErrorPrefix('Error stopping allocation: ', () =>
       client.put('/v1/allocation/{id}/stop', {
         id: ID,
         ...inNamespace(Namespace),
@@ -29,6 +29,6 @@ export const allocStop = defineCommand({
         reschedule: flags.reschedule === true,
       }),
     );
-    return tellOfEvaluation(client, written, { flags, io, namespace: Namespace, success: 'Stopping allocation' });
+    return reportEvaluation(client, written, { flags, io, namespace: Namespace, success: 'Stopping allocation' });
   },
 });

@@ -4,12 +4,12 @@ import { formatBytes, MIB } from '../format/bytes.js';
 import { orNone } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
-import { formatMoment } from '../format/time.js';
+import { formatTime } from '../format/time.js';
 import { jsonField } from '../shared/json-field.js';
 import { used } from './alloc-usage.js';
 import { tasksOf } from './alloc-lookup.js';
 
-interface Shown {
+interface DisplayOptions {
   /** Whether to show all measured values. */
   readonly withStats: boolean;
   readonly usage: AllocResourceUsage | undefined;
@@ -28,14 +28,14 @@ export const taskTable = (alloc: Allocation): string =>
         name,
         state?.State ?? 'pending',
         event?.Type ?? '<none>',
-        formatMoment(event?.Time),
+        formatTime(event?.Time),
         lifecycle === '' ? 'main' : lifecycle,
       ];
     }),
   ]);
 
 /** The resources, usage and events of each task. */
-export const taskSections = (alloc: Allocation, shown: Shown): readonly string[] =>
+export const taskSections = (alloc: Allocation, shown: DisplayOptions): readonly string[] =>
   orderedTasks(alloc).flatMap(({ name, lifecycle }) => {
     const state = alloc.TaskStates?.[name];
     const kind = lifecycle === '' ? '' : ` (${lifecycle})`;
@@ -70,10 +70,10 @@ function orderedTasks(alloc: Allocation): readonly ShownTask[] {
 
 function stateSections(state: TaskState): readonly string[] {
   const times = formatKeyValues([
-    ['Started At', formatMoment(state.StartedAt)],
-    ['Finished At', formatMoment(state.FinishedAt)],
+    ['Started At', formatTime(state.StartedAt)],
+    ['Finished At', formatTime(state.FinishedAt)],
     ['Total Restarts', `${state.Restarts}`],
-    ['Last Restart', formatMoment(state.LastRestart)],
+    ['Last Restart', formatTime(state.LastRestart)],
   ]);
   return [section('Task Events:', times), section('Recent Events:', eventTable(state))];
 }
@@ -134,7 +134,7 @@ const eventTable = ({ Events }: TaskState): string =>
       .slice(-NEWEST_EVENTS)
       .toReversed()
       .map(({ Time, Type, DisplayMessage = '', Message = '' }) => [
-        formatMoment(Time),
+        formatTime(Time),
         Type,
         orNone(DisplayMessage === '' ? Message : DisplayMessage),
       ]),

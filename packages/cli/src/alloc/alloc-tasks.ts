@@ -3,31 +3,31 @@ import type { FlagTable, FlagValues } from '@steppe/config';
 import { constants } from 'node:os';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { findAlloc, namedTask, taskOf } from './alloc-lookup.js';
 
 const TASK_FLAGS = {
   ...CLIENT_FLAGS,
-  verbose: { kind: 'bool', usage: 'accepted for compatibility: ids are always shown in full' },
+  verbose: { kind: 'bool', usage: 'accepted for compatibility: IDs are always shown in full' },
   task: { kind: 'string', usage: 'select only this task' },
 } as const satisfies FlagTable;
 
 const RESTART_FLAGS = {
   ...TASK_FLAGS,
-  'all-tasks': { kind: 'bool', usage: 'restart all tasks in order, including those that have ended' },
+  'all-tasks': { kind: 'bool', usage: 'restart all tasks in order, including those that have finished' },
 } as const satisfies FlagTable;
 
 export const allocRestart = defineCommand({
   flags: RESTART_FLAGS,
   takes: '<allocation id or prefix> [<task>]',
-  help: 'Restarts the running tasks of an allocation, or one of them, on the same node.',
+  help: 'Restarts the running tasks of an allocation, or one of them, in place.',
   run: async (invocation) => {
     const { flags, args } = invocation;
     const allTasks = flags['all-tasks'] === true;
     if (allTasks && (args[1] ?? flags.task) !== undefined)
       throw new UsageError('-all-tasks cannot be used with a task');
     const { client, alloc, task } = await selectTask(invocation);
-    await explained('Error restarting allocation: ', () =>
+    await withErrorPrefix('Error restarting allocation: ', () =>
       client.put('/v1/client/allocation/{id}/restart', alloc, { TaskName: task, AllTasks: allTasks }),
     );
     return 0;
@@ -46,7 +46,7 @@ export const allocSignal = defineCommand({
   run: async (invocation) => {
     const Signal = invocation.flags.s ?? 'SIGKILL';
     const { client, alloc, task } = await selectTask(invocation);
-    await explained('Error signalling allocation: ', () =>
+    await withErrorPrefix('Error signalling allocation: ', () =>
       client.put('/v1/client/allocation/{id}/signal', alloc, { Task: task, Signal }),
     );
     return 0;

@@ -12,7 +12,7 @@ export const ALLOC_GROUP: CommandGroup = {
     {
       name: 'alloc exec',
       alias: 'exec',
-      synopsis: 'run a command beside a task',
+      synopsis: 'run a command in a task',
       load: async () => (await import('./alloc-exec.js')).allocExec,
     },
     {

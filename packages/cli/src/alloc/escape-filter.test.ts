@@ -6,7 +6,7 @@ function typed(escape: string, ...texts: readonly string[]): string {
   const filter = new EscapeFilter(escape);
   return texts
     .map((text) => filter.push(Buffer.from(text)))
-    .map(({ data, isLeaving }) => `${data.toString('utf8')}${isLeaving ? '<left>' : ''}`)
+    .map(({ data, isDisconnecting }) => `${data.toString('utf8')}${isDisconnecting ? '<left>' : ''}`)
     .join('');
 }
 

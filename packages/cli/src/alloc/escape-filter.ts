@@ -2,8 +2,8 @@ const LINE_ENDS = new Set([0x0a, 0x0d]);
 const DOT = 0x2e;
 
 /**
- * Looks for the way out in what a user types, as in SSH: the escape character and a dot at the beginning of a line. Twice
- * the escape character stands for itself.
+ * Detects the escape sequence in terminal input, as in SSH: the escape character and a dot at the start of a line. Doubling
+ * the escape character sends it literally.
  */
 export class EscapeFilter {
   readonly #escape: number | undefined;
@@ -15,13 +15,13 @@ export class EscapeFilter {
     this.#escape = escape === '' ? undefined : escape.charCodeAt(0);
   }
 
-  /** @returns what to pass on, and whether the user wants to leave */
-  push(typed: Uint8Array): { readonly data: Buffer; readonly isLeaving: boolean } {
+  /** @returns the bytes to forward, and whether the user wants to disconnect */
+  push(typed: Uint8Array): { readonly data: Buffer; readonly isDisconnecting: boolean } {
     const passed: number[] = [];
     for (const key of typed) {
       if (this.#isEscaped) {
         this.#isEscaped = false;
-        if (key === DOT) return { data: Buffer.from(passed), isLeaving: true };
+        if (key === DOT) return { data: Buffer.from(passed), isDisconnecting: true };
         if (key !== this.#escape) passed.push(this.#escape ?? 0);
       } else if (this.#atLineStart && key === this.#escape) {
         this.#isEscaped = true;
@@ -30,6 +30,6 @@ export class EscapeFilter {
       passed.push(key);
       this.#atLineStart = LINE_ENDS.has(key);
     }
-    return { data: Buffer.from(passed), isLeaving: false };
+    return { data: Buffer.from(passed), isDisconnecting: false };
   }
 }

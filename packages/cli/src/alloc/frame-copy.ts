@@ -16,7 +16,7 @@ export const TAIL_FLAGS = {
 } as const satisfies FlagTable;
 
 /** Start position in a file. */
-export interface Beginning {
+export interface StartPosition {
   readonly origin: 'start' | 'end';
   /** Offset from `origin`, bytes. */
   readonly offset: number;
@@ -30,17 +30,17 @@ const BYTES_PER_LINE = 1_024;
 const MAX_BYTES = 16 * 1_024 * 1_024;
 /** The existing content counts as complete when nothing has arrived for this long. */
 const QUIET_MS = 250;
-/** The same after the task has ended. Long enough for agents to check for new output several times. */
+/** The same once the task has finished. Long enough for agents to check for new output several times. */
 const SILENCE_MS = 1_000;
 
 /** Start position from the flags. @throws UsageError naming an invalid flag */
-export function beginningOf({ tail, n, c }: FlagValues<typeof TAIL_FLAGS>): Beginning {
+export function startPosition({ tail, n, c }: FlagValues<typeof TAIL_FLAGS>): StartPosition {
   if (n !== undefined && c !== undefined) throw new UsageError('-n and -c are mutually exclusive');
   for (const [flag, value] of [
     ['-n', n],
     ['-c', c],
   ] as const) {
-    if (value !== undefined && value < 0) throw new UsageError(`${flag} must not be below 0, got ${value}`);
+    if (value !== undefined && value < 0) throw new UsageError(`${flag} must not be negative, got ${value}`);
   }
   // Agents send the whole newest log file for the offset 0.
   if (c !== undefined) return { origin: 'end', offset: c, lines: c === 0 ? 0 : undefined };
@@ -94,14 +94,14 @@ export async function copyFrames(client: ApiClient, copy: Copy, io: CliIo): Prom
       }
       clearTimeout(quiet);
       if (tail?.isOpen === false) quiet = setTimeout(open, QUIET_MS);
-      // Waits for a slow terminal, so that the agent slows down and memory stays bounded.
+      // Backpressure: keeps memory bounded when the terminal is slow.
       await io.written();
       if (hasData) awaitSilence();
     }
     reader.end();
     if (query['follow'] === 'true') await throwIfDenied(client, copy);
   } catch (error) {
-    // Errors after an interrupt are its consequence.
+    // An interrupt aborts requests, so their errors are expected.
     if (!signal.aborted) throw error;
   } finally {
     clearTimeout(last);
@@ -110,7 +110,7 @@ export async function copyFrames(client: ApiClient, copy: Copy, io: CliIo): Prom
   }
 }
 
-/** A stream ends without a reason when its token loses the permission. Asking again reveals it. */
+/** A stream ends silently when its token loses the permission; a second request gets the error. */
 async function throwIfDenied(client: ApiClient, { path, query, signal }: Copy): Promise<void> {
   try {
     const { body } = await client.download(path, { ...query, follow: 'false', origin: 'end', offset: '1' }, { signal });

@@ -1,6 +1,6 @@
 const NEWLINE = 0x0a;
 
-/** Keeps the last lines of a stream until it is opened, then passes everything on. */
+/** Buffers the last lines of a stream until it is opened, then passes everything through. */
 export class LineTail {
   readonly #count: number;
   #held = Buffer.alloc(0);

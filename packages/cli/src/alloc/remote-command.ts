@@ -4,20 +4,21 @@ import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
 import { EscapeFilter } from './escape-filter.js';
 
-/** Flags of commands that run programs beside tasks. */
+/** Flags of commands that run a command in a task. */
 export const SESSION_FLAGS = {
-  i: { kind: 'bool', usage: 'pass standard input on; default true' },
-  t: { kind: 'bool', usage: 'give the program a terminal; default: if input and output are one' },
+  i: { kind: 'bool', usage: 'pass standard input to the command; default true' },
+  t: { kind: 'bool', usage: 'allocate a pseudo-terminal; default true if standard input and output are a terminal' },
   e: {
     kind: 'string',
     value: 'character',
-    usage: 'at the beginning of a line and before a dot, it ends a session with a terminal; default ~, or "none"',
+    usage:
+      'escape character: at the start of a line and followed by a dot, it closes a terminal session; default ~, "none" disables it',
   },
 } as const satisfies FlagTable;
 
 type ExecSocket = MessageSocket<ExecStreamingInput, ExecStreamingOutput>;
 
-/** Proxies close connections that are silent. */
+/** Proxies close idle connections. */
 const HEARTBEAT_MS = 10_000;
 
 /** Connects the standard streams to a remote command until it exits. @returns its exit code */
@@ -29,27 +30,28 @@ export async function runRemotely(
   const hasTerminal = flags.t ?? (hasInput && io.terminal !== undefined);
   const escape = escapeOf(flags.e);
   const socket = await connect(hasTerminal);
-  let isLeaving = false;
-  const leave = (): void => {
-    isLeaving = true;
+  let isDisconnecting = false;
+  const disconnect = (): void => {
+    isDisconnecting = true;
     socket.close();
   };
   const heartbeat = setInterval(() => void socket.send({}), HEARTBEAT_MS);
-  const release = hasTerminal ? lendTerminal(socket, io) : () => undefined;
+  const release = hasTerminal ? attachTerminal(socket, io) : () => undefined;
   try {
     // The program may end before its input does.
-    passInput(socket, hasInput ? io.input() : [], { filter: new EscapeFilter(hasTerminal ? escape : ''), leave }).catch(
-      leave,
-    );
+    passInput(socket, hasInput ? io.input() : [], {
+      filter: new EscapeFilter(hasTerminal ? escape : ''),
+      disconnect,
+    }).catch(disconnect);
     for await (const { stdout, stderr, exited, result } of socket.messages()) {
       if (stdout?.data !== undefined) io.writeOut(Buffer.from(stdout.data, 'base64'));
       if (stderr?.data !== undefined) io.writeError(Buffer.from(stderr.data, 'base64'));
       await io.written();
       if (exited === true) return result?.exit_code ?? 0;
     }
-    throw new Error('the connection ended before the command');
+    throw new Error('the connection closed before the command exited');
   } catch (error) {
-    if (!isLeaving) throw error;
+    if (!isDisconnecting) throw error;
     io.writeError('\r\nConnection closed\r\n');
     return 1;
   } finally {
@@ -66,12 +68,12 @@ function escapeOf(flag = '~'): string {
   throw new UsageError(`-e must be a single character or "none", got '${flag}'`);
 }
 
-/** Connects the user's terminal to that of the program. @returns a function that gives it back */
-function lendTerminal(socket: ExecSocket, { terminal }: CliIo): () => void {
+/** Puts the user's terminal into raw mode and forwards its size. @returns a function that restores it */
+function attachTerminal(socket: ExecSocket, { terminal }: CliIo): () => void {
   if (terminal === undefined) return () => undefined;
-  const tellSize = (): void => void socket.send({ tty_size: terminal.size() });
-  const stopFollowing = terminal.onResize(tellSize);
-  tellSize();
+  const sendSize = (): void => void socket.send({ tty_size: terminal.size() });
+  const stopFollowing = terminal.onResize(sendSize);
+  sendSize();
   terminal.setRaw(true);
   return () => {
     stopFollowing();
@@ -82,12 +84,12 @@ function lendTerminal(socket: ExecSocket, { terminal }: CliIo): () => void {
 async function passInput(
   socket: ExecSocket,
   input: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
-  { filter, leave }: { readonly filter: EscapeFilter; readonly leave: () => void },
+  { filter, disconnect }: { readonly filter: EscapeFilter; readonly disconnect: () => void },
 ): Promise<void> {
   for await (const chunk of input) {
-    const { data, isLeaving } = filter.push(chunk);
+    const { data, isDisconnecting } = filter.push(chunk);
     if (data.length > 0) await socket.send({ stdin: { data: data.toString('base64') } });
-    if (isLeaving) return leave();
+    if (isDisconnecting) return disconnect();
   }
   await socket.send({ stdin: { close: true } });
 }

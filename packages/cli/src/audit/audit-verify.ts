@@ -1,11 +1,11 @@
 import { errorMessage } from '@steppe/domain';
 import { CLIENT_FLAGS, defineCommand, UsageError } from '../shared/command.js';
 
-/** A command that Nomad does not have: checks that an audit log has not been changed. */
+/** Not in Nomad: verifies the integrity of an audit log. */
 export const auditVerify = defineCommand({
   flags: { 'no-color': CLIENT_FLAGS['no-color'] },
   takes: '<file>',
-  help: 'Checks that no record of an audit log was changed, removed or moved.',
+  help: 'Verifies that no record of an audit log was modified, removed or reordered.',
   run: async ({ args, io }) => {
     const [path] = args;
     if (path === undefined) throw new UsageError('This command takes one argument: <file>');

@@ -5,7 +5,7 @@ export const AUDIT_GROUP: CommandGroup = {
   commands: [
     {
       name: 'audit verify',
-      synopsis: 'check that an audit log has not been changed',
+      synopsis: 'verify the integrity of an audit log',
       load: async () => (await import('./audit-verify.js')).auditVerify,
     },
   ],

@@ -4,19 +4,19 @@ import { OBJECT_KINDS } from '../commands.js';
 import { listNames } from '../shared/list-names.js';
 import type { ObjectKind } from '../shared/object-kind.js';
 
-/** Users wait for candidates, so a slow agent gives none. */
-const PATIENCE_MS = 1_000;
+/** The user is waiting, so a slow agent yields no candidates. */
+const TIMEOUT_MS = 1_000;
 /** More candidates than this are of no use. */
-const MOST = 200;
+const MAX_CANDIDATES = 200;
 
-/** Names of an agent's objects; none if the agent does not answer in time, or refuses to list them. */
+/** Names of an agent's objects; none if the request times out or is denied. */
 export const agentNames =
   (connect: () => ApiClient): NameSource =>
   async (placeholder, start) => {
-    const signal = AbortSignal.timeout(PATIENCE_MS);
+    const signal = AbortSignal.timeout(TIMEOUT_MS);
     const lists = kindsFor(placeholder).map(async (kind) => {
       try {
-        const { names, hasMore } = await listNames(connect(), kind, start, { pageSize: MOST, signal });
+        const { names, hasMore } = await listNames(connect(), kind, start, { pageSize: MAX_CANDIDATES, signal });
         // The shell inserts what all candidates have in common, which may not be true of the names on other pages.
         return hasMore && commonLength(names) > start.length ? [] : names;
       } catch {

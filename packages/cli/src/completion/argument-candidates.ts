@@ -7,7 +7,7 @@ import type { CLIENT_FLAGS, Command } from '../shared/command.js';
 import { clientOf } from '../shared/command.js';
 import { agentNames } from './agent-names.js';
 
-/** Everything that a word after the name of a command can become. Asks the agent that the command would ask. */
+/** Completions for a word after the name of a command. Queries the agent that the command would use. */
 export function argumentCandidates(
   command: Command,
   line: Pick<TypedLine, 'words' | 'word'>,

@@ -102,7 +102,7 @@ describe('an agent that accepts connections but never answers', () => {
   });
 });
 
-/** Texts that only the user knows. */
+/** Free-form values, which cannot be completed. */
 const FREE =
   /^(action|address|arguments?|character|check|command|count|duration|group|header|id|index|key|method|path|path or url|plugin|service id|specification|task|value|version or tag)$/;
 
@@ -114,7 +114,7 @@ test('the source of every argument and value is known', async () => {
     placeholders.push(...Object.values(flags).flatMap(({ value = [] }) => value));
   }
   const unknown = placeholders.filter(
-    (name) => !FREE.test(name) && !/\b(file|folder)\b/.test(name) && kindsFor(name).length === 0,
+    (name) => !FREE.test(name) && !/\b(file|directory|folder)\b/.test(name) && kindsFor(name).length === 0,
   );
   expect([...new Set(unknown)]).toEqual([]);
 });

@@ -3,7 +3,7 @@ import { commandCandidates, PROGRAM_FLAGS } from '@steppe/command-line';
 import type { CliIo } from '../shared/cli-io.js';
 import { findCommand, wordsAfter } from '../dispatch/find-command.js';
 
-/** Everything that the word at the cursor of a `steppe` command line can become. */
+/** Completions for the word at the cursor of a `steppe` command line. */
 export async function steppeCandidates(
   { words, word }: Pick<TypedLine, 'words' | 'word'>,
   io: Pick<CliIo, 'environment'>,

@@ -36,7 +36,7 @@ export const DEPLOYMENT_GROUP: CommandGroup = {
     },
     {
       name: 'deployment unblock',
-      synopsis: 'let a deployment go on that waits for other regions',
+      synopsis: 'unblock a multi-region deployment',
       load: async () => (await import('./deployment-change.js')).deploymentUnblock,
     },
   ],

@@ -3,10 +3,10 @@ import { goQuote } from '@steppe/domain';
 import type { FlagTable } from '@steppe/config';
 import type { Command } from '../shared/command.js';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { inNamespace } from '../shared/in-namespace.js';
 import { findDeployment } from './deployment-lookup.js';
-import { MONITOR_FLAGS, tellOfEvaluation } from '../eval/report-evaluation.js';
+import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
 
 /** Flags that select groups whose canaries are promoted. */
 export const PROMOTION_FLAGS = {
@@ -18,7 +18,7 @@ export const PROMOTION_FLAGS = {
 interface Promotion {
   /** Default: all. */
   readonly groups: readonly string[] | undefined;
-  /** The deployment as an error message names it. */
+  /** Describes the deployment in error messages. */
   readonly what?: string;
 }
 
@@ -29,7 +29,7 @@ export function promote(
   { groups, what = 'deployment' }: Promotion,
 ): Promise<DeploymentUpdateResponse> {
   const body = groups === undefined ? { All: true } : { Groups: groups };
-  return explained(`Error promoting ${what}: `, () =>
+  return withErrorPrefix(`Error promoting ${what}: `, () =>
     client.put('/v1/deployment/promote/{id}', keyOf(deployment), { DeploymentID: deployment.ID, ...body }),
   );
 }
@@ -42,7 +42,7 @@ export const deploymentPromote = defineCommand({
     const client = clientOf({ flags, io });
     const deployment = await findDeployment(client, args);
     const written = await promote(client, deployment, { groups: flags.group });
-    return tellOfEvaluation(client, written, { flags, io, namespace: deployment.Namespace, isDeploying: true });
+    return reportEvaluation(client, written, { flags, io, namespace: deployment.Namespace, isDeploying: true });
   },
 });
 
@@ -53,29 +53,29 @@ export const deploymentPause = defineCommand({
   run: async ({ flags, args, io }) => {
     const client = clientOf({ flags, io });
     const deployment = await findDeployment(client, args);
-    await explained('Error pausing deployment: ', () => setPaused(client, deployment, true));
+    await withErrorPrefix('Error pausing deployment: ', () => setPaused(client, deployment, true));
     io.writeOut(`Deployment ${goQuote(deployment.ID)} paused\n`);
     return 0;
   },
 });
 
-export const deploymentResume = continuing({
+export const deploymentResume = changeCommand({
   help: 'Resumes a paused deployment.',
   doing: 'resuming',
   done: 'resumed',
   send: (client, deployment) => setPaused(client, deployment, false),
 });
 
-export const deploymentUnblock = continuing({
-  help: 'Lets a deployment go on that waits for other regions. Has no effect on jobs of a single region.',
+export const deploymentUnblock = changeCommand({
+  help: 'Unblocks a multi-region deployment that is waiting for other regions. Has no effect on single-region jobs.',
   doing: 'unblocking',
   done: 'unblocked',
   send: (client, deployment) =>
     client.put('/v1/deployment/unblock/{id}', keyOf(deployment), { DeploymentID: deployment.ID }),
 });
 
-export const deploymentFail = continuing({
-  help: 'Marks a deployment as failed. If one of its groups has auto_revert, the last stable version of the job is registered again.',
+export const deploymentFail = changeCommand({
+  help: 'Marks a deployment as failed. If one of its groups has auto_revert, the job reverts to its last stable version.',
   doing: 'failing',
   done: 'failed',
   send: (client, deployment) => client.put('/v1/deployment/fail/{id}', keyOf(deployment)),
@@ -89,8 +89,8 @@ interface Change {
   readonly send: (client: ApiClient, deployment: Deployment) => Promise<DeploymentUpdateResponse>;
 }
 
-/** A command that changes a deployment, and then follows what the servers do about it. */
-function continuing({ help, doing, done, send }: Change): Command {
+/** A command that changes a deployment and monitors the resulting evaluation. */
+function changeCommand({ help, doing, done, send }: Change): Command {
   return defineCommand({
     flags: { ...CLIENT_FLAGS, ...MONITOR_FLAGS },
     takes: '<deployment id or prefix>',
@@ -98,12 +98,12 @@ function continuing({ help, doing, done, send }: Change): Command {
     run: async ({ flags, args, io }) => {
       const client = clientOf({ flags, io });
       const deployment = await findDeployment(client, args);
-      const written = await explained(`Error ${doing} deployment: `, () => send(client, deployment));
+      const written = await withErrorPrefix(`Error ${doing} deployment: `, () => send(client, deployment));
       const version = written.RevertedJobVersion ?? undefined;
       const reverted = version === undefined ? '' : `. Auto-reverted to job version ${version}.`;
       io.writeOut(`Deployment ${goQuote(deployment.ID)} ${done}${reverted}\n`);
       if (flags.detach !== true && written.EvalID !== '') io.writeOut('\n');
-      return tellOfEvaluation(client, written, { flags, io, namespace: deployment.Namespace, isDeploying: true });
+      return reportEvaluation(client, written, { flags, io, namespace: deployment.Namespace, isDeploying: true });
     },
   });
 }

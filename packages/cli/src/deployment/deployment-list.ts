@@ -1,6 +1,6 @@
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { deploymentTable } from './deployment-table.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
@@ -8,7 +8,7 @@ const FLAGS = {
   ...CLIENT_FLAGS,
   ...OUTPUT_FLAGS,
   filter: { kind: 'string', usage: 'list only deployments that match this expression' },
-  verbose: { kind: 'bool', usage: 'show ids in full' },
+  verbose: { kind: 'bool', usage: 'show IDs in full' },
 } as const satisfies FlagTable;
 
 export const deploymentList = defineCommand({
@@ -16,7 +16,7 @@ export const deploymentList = defineCommand({
   takes: '',
   help: 'Lists deployments, newest first.',
   run: async ({ flags, io }) => {
-    const deployments = await explained('Error retrieving deployments: ', () =>
+    const deployments = await withErrorPrefix('Error retrieving deployments: ', () =>
       clientOf({ flags, io }).get('/v1/deployments', { filter: flags.filter }),
     );
     const shown = { isVerbose: flags.verbose === true, withNamespace: flags.namespace === '*' };

@@ -1,15 +1,15 @@
 import type { ApiClient, Deployment } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import { UsageError } from '../shared/command.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { deploymentTable } from './deployment-table.js';
-import { demandById } from '../shared/id-lookup.js';
+import { requireById } from '../shared/id-lookup.js';
 
-/** Finds the deployment that the only argument names by its id or prefix. @throws an `Error` without a single match */
+/** Finds the deployment that the only argument names by its ID or prefix. @throws an `Error` without a single match */
 export async function findDeployment(client: ApiClient, [prefix]: readonly string[]): Promise<Deployment> {
   if (prefix === undefined) throw new UsageError('This command takes one argument: <deployment id>');
-  return explained('Error retrieving deployment: ', () =>
-    demandById(prefix, {
+  return withErrorPrefix('Error retrieving deployment: ', () =>
+    requireById(prefix, {
       list: (start) => client.get('/v1/deployments', { ...client.anyNamespace, prefix: start }),
       one: 'deployment',
       many: 'deployments',

@@ -1,21 +1,21 @@
 import type { ApiClient, Deployment } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import { setTimeout as wait } from 'node:timers/promises';
-import { shownId } from '../format/cells.js';
+import { displayId } from '../format/cells.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { section } from '../format/section.js';
-import { formatMoment } from '../format/time.js';
+import { formatTime } from '../format/time.js';
 import { allocTable } from '../alloc/alloc-table.js';
 import { inNamespace } from '../shared/in-namespace.js';
 import { deploymentDetails } from './deployment-table.js';
 import { LiveText } from './live-text.js';
 
-/** Statuses that do not change any more without a user. */
+/** Statuses that do not change without an operator. */
 const FINAL: ReadonlySet<string> = new Set(['successful', 'cancelled', 'blocked', 'failed']);
-/** How long servers may take to register an older version after a failure. */
+/** Time for the servers to auto-revert the job after a failure. */
 const REVERT_MS = 1_000;
-/** Pauses after consecutive failed reads while a person watches. */
-const PATIENCE_MS: readonly number[] = [1_000, 2_000, 4_000, 8_000, ...Array.from({ length: 6 }, () => 12_000)];
+/** Backoff between failed reads, in a terminal. */
+const BACKOFF_MS: readonly number[] = [1_000, 2_000, 4_000, 8_000, ...Array.from({ length: 6 }, () => 12_000)];
 
 interface MonitorOptions {
   readonly isVerbose: boolean;
@@ -40,7 +40,7 @@ export class DeploymentMonitor {
     this.#query = inNamespace(options.namespace);
   }
 
-  /** Also follows the deployments that bring back an older version after a failure. @returns whether the first one succeeded */
+  /** Also monitors the deployments of auto-reverts. @returns whether the first one succeeded */
   async follow(deploymentId: string, signal: AbortSignal): Promise<boolean> {
     const first = await this.#end(deploymentId, signal);
     let next = await this.#revertOf(first, signal);
@@ -55,16 +55,16 @@ export class DeploymentMonitor {
   async #end(id: string, signal: AbortSignal): Promise<Deployment> {
     const { isVerbose, every, indent = '' } = this.#options;
     const live = this.#io.isTerminal ? new LiveText(this.#io) : undefined;
-    const name = `Deployment ${goQuote(shownId(id, isVerbose))}`;
+    const name = `Deployment ${goQuote(displayId(id, isVerbose))}`;
     const watched = {
       whileWaiting: { stale: 'true', ...(every === undefined ? {} : { wait: every }) },
       signal,
-      retryPausesMs: live === undefined ? [] : PATIENCE_MS,
+      retryPausesMs: live === undefined ? [] : BACKOFF_MS,
     };
     try {
       const states = this.#client.watch('/v1/deployment/{id}', { id, ...this.#query }, watched);
       for await (const now of states) {
-        const text = `${formatMoment(Date.now() * 1e6)}\n${await this.#stateOf(now)}`;
+        const text = `${formatTime(Date.now() * 1e6)}\n${await this.#stateOf(now)}`;
         const isFinal = FINAL.has(now.Status);
         if (live === undefined) this.#io.writeOut(`${indent}\n${text}\n`);
         else if (isFinal) live.end(now.Status === 'successful' ? '✓' : '!', `${name} ${now.Status}`, `\n${text}`);
@@ -85,7 +85,7 @@ export class DeploymentMonitor {
     return `${state}\n\n${section('Allocations', allocTable(allocs ?? [], { isVerbose, nowMs: Date.now() }))}`;
   }
 
-  /** The deployment that brings back an older version after this one has failed; `undefined` if there is none. */
+  /** The deployment of the auto-revert after this one has failed; `undefined` if there is none. */
   async #revertOf(ended: Deployment, signal: AbortSignal): Promise<Deployment | undefined> {
     const mayRevert = Object.values(ended.TaskGroups ?? {}).some(({ AutoRevert }) => AutoRevert);
     if (ended.Status !== 'failed' || !mayRevert) return undefined;

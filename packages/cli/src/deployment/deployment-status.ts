@@ -1,24 +1,24 @@
 import { goQuote } from '@steppe/domain';
 import type { FlagTable } from '@steppe/config';
-import { shownId } from '../format/cells.js';
+import { displayId } from '../format/cells.js';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
-import { formatMoment } from '../format/time.js';
+import { formatTime } from '../format/time.js';
 import { deploymentList } from './deployment-list.js';
 import { findDeployment } from './deployment-lookup.js';
 import { DeploymentMonitor } from './deployment-monitor.js';
 import { deploymentDetails } from './deployment-table.js';
 import { positiveDuration } from '../shared/duration-flag.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';
-import { jobPage, openIfWanted, PAGE_FLAG } from '../shared/web-ui.js';
+import { jobPage, openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
   ...OUTPUT_FLAGS,
-  monitor: { kind: 'bool', usage: 'follow the deployment until it has ended' },
-  wait: { kind: 'string', value: 'duration', usage: 'with -monitor: longest time between two reads; default 2s' },
-  ...PAGE_FLAG,
-  verbose: { kind: 'bool', usage: 'show ids in full, and with -monitor also the allocations' },
+  monitor: { kind: 'bool', usage: 'monitor the deployment until it completes' },
+  wait: { kind: 'string', value: 'duration', usage: 'with -monitor: maximum time between updates; default 2s' },
+  ...UI_FLAG,
+  verbose: { kind: 'bool', usage: 'show IDs in full, and with -monitor also the allocations' },
 } as const satisfies FlagTable;
 
 export const deploymentStatus = defineCommand({
@@ -37,12 +37,12 @@ export const deploymentStatus = defineCommand({
     const isVerbose = flags.verbose === true;
     const deployment = await findDeployment(client, args);
     const { ID, Namespace, JobID } = deployment;
-    await openIfWanted({ flags, io }, 'jobs', jobPage({ id: JobID, namespace: Namespace }));
+    await openUiIfRequested({ flags, io }, 'jobs', jobPage({ id: JobID, namespace: Namespace }));
     if (!isMonitoring) {
       io.writeOut(formatted(flags, deployment) ?? `${deploymentDetails(deployment, { isVerbose })}\n`);
       return 0;
     }
-    io.writeOut(`${formatMoment(Date.now() * 1e6)}: Monitoring deployment ${goQuote(shownId(ID, isVerbose))}\n`);
+    io.writeOut(`${formatTime(Date.now() * 1e6)}: Monitoring deployment ${goQuote(displayId(ID, isVerbose))}\n`);
     const monitor = new DeploymentMonitor(client, io, { isVerbose, namespace: Namespace, every });
     await untilInterrupted(io, (signal) => monitor.follow(ID, signal));
     return 0;

@@ -1,10 +1,10 @@
 import type { Deployment } from '@steppe/api';
-import { shownId } from '../format/cells.js';
+import { displayId } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
-import { formatMoment } from '../format/time.js';
+import { formatTime } from '../format/time.js';
 
-interface Shown {
+interface DisplayOptions {
   readonly isVerbose: boolean;
   readonly withNamespace?: boolean;
 }
@@ -12,14 +12,14 @@ interface Shown {
 /** A table of deployments, newest first. */
 export function deploymentTable(
   deployments: readonly Deployment[],
-  { isVerbose, withNamespace = false }: Shown,
+  { isVerbose, withNamespace = false }: DisplayOptions,
 ): string {
   if (deployments.length === 0) return 'No deployments found';
   const newestFirst = deployments.toSorted((a, b) => b.CreateIndex - a.CreateIndex);
   return formatColumns([
     ['ID', ...(withNamespace ? ['Namespace'] : []), 'Job ID', 'Job Version', 'Status', 'Description'],
     ...newestFirst.map((each) => [
-      shownId(each.ID, isVerbose),
+      displayId(each.ID, isVerbose),
       ...(withNamespace ? [each.Namespace] : []),
       each.JobID,
       `${each.JobVersion}`,
@@ -29,13 +29,13 @@ export function deploymentTable(
   ]);
 }
 
-/** The state of a deployment and of each of its groups. @param options - `isOfJob` leaves out what the job's own state shows */
+/** The state of a deployment and of each of its groups. @param options - `isOfJob` omits the fields that the job's status already shows */
 export function deploymentDetails(
   deployment: Deployment,
   { isVerbose, isOfJob = false }: { readonly isVerbose: boolean; readonly isOfJob?: boolean },
 ): string {
   const basics = formatKeyValues([
-    ['ID', shownId(deployment.ID, isVerbose)],
+    ['ID', displayId(deployment.ID, isVerbose)],
     ...(isOfJob
       ? []
       : ([
@@ -49,7 +49,7 @@ export function deploymentDetails(
   return groups === '' ? basics : `${basics}\n\n${section('Deployed', groups)}`;
 }
 
-/** One row per group. Columns that say nothing about any of the groups are left out. */
+/** One row per group. Columns that apply to no group are omitted. */
 function groupTable({ TaskGroups }: Deployment): string {
   const groups = Object.entries(TaskGroups ?? {}).toSorted(([a], [b]) => (a < b ? -1 : 1));
   if (groups.length === 0) return '';
@@ -77,7 +77,7 @@ function groupTable({ TaskGroups }: Deployment): string {
       `${group.PlacedAllocs}`,
       `${group.HealthyAllocs}`,
       `${group.UnhealthyAllocs}`,
-      ...(hasDeadline ? [formatMoment(group.RequireProgressBy)] : []),
+      ...(hasDeadline ? [formatTime(group.RequireProgressBy)] : []),
     ]),
   ]);
 }

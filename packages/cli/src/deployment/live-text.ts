@@ -3,17 +3,17 @@ import { printable } from '../format/control-characters.js';
 
 const FRAMES = Array.from('⠋⠙⠹⠸⠼⠴⠦⠧⠇⠏');
 const FRAME_MS = 100;
-/** Rows of a terminal whose size is not known. */
-const USUAL_HEIGHT = 24;
+/** Fallback if the size of the terminal is unknown. */
+const DEFAULT_HEIGHT = 24;
 
-/** Terminal codes. */
+/** ANSI escape sequences. */
 const CLEAR_BELOW = '\u001b[J';
 const CUT_LINES = '\u001b[?7l';
 const WRAP_LINES = '\u001b[?7h';
 const up = (rows: number): string => `\u001b[${rows}A\r`;
 const down = (rows: number): string => `\u001b[${rows}B\r`;
 
-/** A text at the end of a terminal's output that is replaced as a whole. A spinner in its first line shows that it may change. */
+/** A block at the end of a terminal's output that is redrawn in place, with a spinner in its first line. */
 export class LiveText {
   readonly #io: CliIo;
   /** Rows that the text takes now. */
@@ -25,9 +25,9 @@ export class LiveText {
     this.#io = io;
   }
 
-  /** Replaces the text, as far as the terminal has room for it. */
+  /** Redraws the block, truncated to the height of the terminal. */
   show(title: string, text: string): void {
-    const height = this.#io.terminal?.size().height ?? USUAL_HEIGHT;
+    const height = this.#io.terminal?.size().height ?? DEFAULT_HEIGHT;
     this.#replace(linesOf(FRAMES[this.#frame], title, text).slice(0, Math.max(1, height - 1)));
     this.#timer ??= setInterval(() => this.#spin(), FRAME_MS);
   }
@@ -52,7 +52,7 @@ export class LiveText {
     this.#rows = lines.length;
   }
 
-  /** Writes bytes, because terminal codes in a string would be escaped. */
+  /** Writes bytes, because escape sequences in a string would be escaped. */
   #draw(text: string): void {
     this.#io.writeOut(Buffer.from(text));
   }

@@ -12,7 +12,7 @@ interface FoundCommand {
   readonly rest: readonly string[];
 }
 
-/** The command that a command line names in full, by its short name or by a former one. */
+/** The command that a command line names in full or by an alias. */
 export function findCommand(argv: readonly string[]): FoundCommand | undefined {
   const words = inFull(argv);
   // `monitor export` is another command than `monitor`.

@@ -9,7 +9,7 @@ import { UsageError } from '../shared/command.js';
 /** Runs a command with the words after its name. @returns the exit code */
 export async function invoke(entry: CommandEntry, words: readonly string[], io: CliIo): Promise<number> {
   const command = await entry.load();
-  const own = command.runsAnother === true ? words.slice(0, 1) : words;
+  const own = command.hasTrailingCommand === true ? words.slice(0, 1) : words;
   if (own.some((word) => /^--?(h|help)$/.test(word))) {
     io.writeOut(helpText(entry, command));
     return 0;
@@ -17,8 +17,8 @@ export async function invoke(entry: CommandEntry, words: readonly string[], io: 
   try {
     const { values, args } = parseGoFlags(words, command.flags);
     // Nothing after `--` is a flag.
-    if (command.runsAnother !== true && words.at(-args.length - 1) !== '--') refuseLateFlag(args, command);
-    refuseStray(args, command);
+    if (command.hasTrailingCommand !== true && words.at(-args.length - 1) !== '--') rejectLateFlag(args, command);
+    rejectExtraArguments(args, command);
     const isTemplate = command.flags['t']?.kind === 'string' && values['t'] !== undefined;
     return await command.run({ flags: values, args, io: isTemplate ? withExactValues(io) : io });
   } catch (error) {
@@ -31,10 +31,10 @@ export async function invoke(entry: CommandEntry, words: readonly string[], io: 
 }
 
 /**
- * Refuses flags after the arguments, which would otherwise be treated as further arguments.
+ * Rejects flags after the arguments, which would otherwise be treated as further arguments.
  * @throws UsageError
  */
-function refuseLateFlag(args: readonly string[], { flags, takes }: Command): void {
+function rejectLateFlag(args: readonly string[], { flags, takes }: Command): void {
   const takesMany = takes.includes('...');
   for (const arg of args.slice(1)) {
     const name = /^--?([a-z][^=]*)/i.exec(arg)?.[1];
@@ -48,8 +48,8 @@ function refuseLateFlag(args: readonly string[], { flags, takes }: Command): voi
   }
 }
 
-/** @throws UsageError naming the first argument that the command has no use for */
-function refuseStray(args: readonly string[], { takes }: Command): void {
+/** @throws UsageError naming the first extra argument */
+function rejectExtraArguments(args: readonly string[], { takes }: Command): void {
   const most = takes.includes('...') ? Infinity : takes.split('<').length - 1;
   if (args.length <= most) return;
   const stray = shorten(args[most] ?? '');

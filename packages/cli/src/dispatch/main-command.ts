@@ -1,7 +1,7 @@
 import { flagHelp, PROGRAM_FLAGS } from '@steppe/command-line';
 import type { CommandEntry } from '../shared/command-group.js';
 import { invoke } from './invoke.js';
-import { absenceOf } from './unsupported-commands.js';
+import { unsupportedMessage } from './unsupported-commands.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { findCommand, wordsAfter } from './find-command.js';
 import { withPrintableText } from '../format/control-characters.js';
@@ -19,14 +19,14 @@ export async function runCli(argv: readonly string[], streams: CliIo): Promise<n
   const found = findCommand(argv);
   if (found?.entry.name === 'agent') return runAgent(found.entry, found.rest, io);
   if (found !== undefined) return invoke(found.entry, found.rest, io);
-  return answerGroup(argv, io);
+  return runParent(argv, io);
 }
 
-/** Answers a command line that does not name a command, only the first words of some. */
-function answerGroup(argv: readonly string[], io: CliIo): number {
-  const absence = absenceOf(argv);
-  if (absence !== undefined) {
-    io.writeError(absence);
+/** Handles a command line that names a parent command, or no known command. */
+function runParent(argv: readonly string[], io: CliIo): number {
+  const unsupported = unsupportedMessage(argv);
+  if (unsupported !== undefined) {
+    io.writeError(unsupported);
     return 1;
   }
   const known = knownWords(argv);

@@ -1,7 +1,7 @@
 import { PARENT_SYNOPSES } from '../commands.js';
 import { ALIASES, findCommand, wordsAfter } from './find-command.js';
 
-/** What most users need first. */
+/** Listed first in the overview. */
 const COMMON = ['run', 'stop', 'status', 'alloc', 'job', 'node', 'agent'];
 
 /** Usage text that lists what can follow the first words of a command, with one line for each group of commands. */

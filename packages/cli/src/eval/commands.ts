@@ -6,7 +6,7 @@ export const EVAL_GROUP: CommandGroup = {
   commands: [
     {
       name: 'eval delete',
-      synopsis: 'delete evaluations that are no longer needed',
+      synopsis: 'delete evaluations',
       load: async () => (await import('./eval-delete.js')).evalDelete,
     },
     {

@@ -2,9 +2,9 @@ import type { FlagTable } from '@steppe/config';
 import type { ApiClient } from '@steppe/api';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { confirmed } from '../shared/confirm.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { evalTable } from './eval-table.js';
-import { demandById } from '../shared/id-lookup.js';
+import { requireById } from '../shared/id-lookup.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -15,7 +15,7 @@ const FLAGS = {
 export const evalDelete = defineCommand({
   flags: FLAGS,
   takes: '[<evaluation id or prefix>]',
-  help: 'Deletes evaluations that are no longer needed, while the scheduling is paused: `steppe operator scheduler set-config -pause-eval-broker`.',
+  help: 'Deletes evaluations. The eval broker must be paused: `steppe operator scheduler set-config -pause-eval-broker`.',
   run: async ({ flags, args, io }) => {
     const [prefix] = args;
     const { filter } = flags;
@@ -24,13 +24,13 @@ export const evalDelete = defineCommand({
     }
     const client = clientOf({ flags, io });
     if (filter !== undefined && flags.yes !== true) {
-      const { Count: count } = await explained('Error querying evaluations: ', () =>
+      const { Count: count } = await withErrorPrefix('Error querying evaluations: ', () =>
         client.get('/v1/evaluations/count', { ...client.anyNamespace, filter }),
       );
       const question = `Are you sure you want to delete ${count} evaluation${count === 1 ? '' : 's'}?`;
       if (count > 0 && !(await confirmed(io, question))) return 0;
     }
-    const { Count: deleted } = await explained('Error deleting evaluations: ', async () => {
+    const { Count: deleted } = await withErrorPrefix('Error deleting evaluations: ', async () => {
       const selected = prefix === undefined ? { Filter: filter ?? '' } : { EvalIDs: [await fullId(client, prefix)] };
       return client.delete('/v1/evaluations', {}, selected);
     });
@@ -41,7 +41,7 @@ export const evalDelete = defineCommand({
 });
 
 async function fullId(client: ApiClient, prefix: string): Promise<string> {
-  const { ID } = await demandById(prefix, {
+  const { ID } = await requireById(prefix, {
     list: (start) => client.get('/v1/evaluations', { ...client.anyNamespace, prefix: start }),
     one: 'evaluation',
     many: 'evaluations',

@@ -1,9 +1,9 @@
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { evalTable } from './eval-table.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
-import { openIfWanted, PAGE_FLAG } from '../shared/web-ui.js';
+import { openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
 import { nextPage, PAGE_FLAGS, pageOf } from '../shared/pagination.js';
 
 const FLAGS = {
@@ -12,8 +12,8 @@ const FLAGS = {
   job: { kind: 'string', value: 'job', usage: 'list only evaluations of this job' },
   status: { kind: 'string', usage: 'list only evaluations with this status' },
   ...PAGE_FLAGS,
-  ...PAGE_FLAG,
-  verbose: { kind: 'bool', usage: 'show ids in full' },
+  ...UI_FLAG,
+  verbose: { kind: 'bool', usage: 'show IDs in full' },
 } as const satisfies FlagTable;
 
 export const evalList = defineCommand({
@@ -21,9 +21,9 @@ export const evalList = defineCommand({
   takes: '',
   help: 'Lists evaluations.',
   run: async ({ flags, io }) => {
-    await openIfWanted({ flags, io }, 'evaluations');
+    await openUiIfRequested({ flags, io }, 'evaluations');
     const query = { job: flags.job, status: flags.status, ...pageOf(flags) };
-    const page = await explained('Error listing evaluations: ', () =>
+    const page = await withErrorPrefix('Error listing evaluations: ', () =>
       clientOf({ flags, io }).page('/v1/evaluations', query),
     );
     const evals = page.value;

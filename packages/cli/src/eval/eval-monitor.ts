@@ -1,10 +1,10 @@
 import type { AllocationListStub, ApiClient, Evaluation } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import { setTimeout as wait } from 'node:timers/promises';
-import { shownId } from '../format/cells.js';
+import { displayId } from '../format/cells.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { oneLine } from '../format/control-characters.js';
-import { formatMoment, formatSpan, momentMs } from '../format/time.js';
+import { formatTime, formatSpan, timeMs } from '../format/time.js';
 import { DeploymentMonitor } from '../deployment/deployment-monitor.js';
 import { inNamespace } from '../shared/in-namespace.js';
 import { placementFailures } from './placement-failure.js';
@@ -53,13 +53,13 @@ export class EvalMonitor {
     let deploymentId = '';
     for (let id: string | undefined = evalId; id !== undefined; ) {
       const evaluation: Evaluation = await this.#end(id, signal);
-      code = await this.#conclude(evaluation);
-      // It may have begun another one than that which caused it.
+      code = await this.#reportResult(evaluation);
+      // A follow-up evaluation may start a new deployment.
       deploymentId = evaluation.DeploymentID ?? deploymentId;
-      id = await this.#following(evaluation, signal);
+      id = await this.#waitForNext(evaluation, signal);
     }
     if (deploymentId === '' || !this.#withDeployment) return code;
-    this.#headline(`Monitoring deployment ${this.#shown(deploymentId)}`);
+    this.#headline(`Monitoring deployment ${this.#quotedId(deploymentId)}`);
     const options = { isVerbose: this.#isVerbose, namespace: this.#namespace, indent: '    ' };
     const isSuccessful = await new DeploymentMonitor(this.#client, this.#io, options).follow(deploymentId, signal);
     return isSuccessful ? 0 : 1;
@@ -67,16 +67,16 @@ export class EvalMonitor {
 
   /** Reports each change of an evaluation. @returns its final state */
   async #end(id: string, signal: AbortSignal): Promise<Evaluation> {
-    this.#headline(`Monitoring evaluation ${this.#shown(id)}`);
+    this.#headline(`Monitoring evaluation ${this.#quotedId(id)}`);
     let before: Evaluation | undefined;
-    const asked = { id, ...this.#query, related: true };
-    for await (const now of this.#client.watch('/v1/evaluation/{id}', asked, { signal })) {
+    const parameters = { id, ...this.#query, related: true };
+    for await (const now of this.#client.watch('/v1/evaluation/{id}', parameters, { signal })) {
       if (before === undefined) this.#line(triggerOf(now));
       const { DeploymentID = '' } = now;
       if (DeploymentID !== '' && (before?.DeploymentID ?? '') === '') {
-        this.#line(`Evaluation within deployment: ${this.#shown(DeploymentID)}`);
+        this.#line(`Evaluation within deployment: ${this.#quotedId(DeploymentID)}`);
       }
-      if (now.Status !== 'pending') await this.#tellAllocs(now);
+      if (now.Status !== 'pending') await this.#reportAllocs(now);
       const { Status = 'pending' } = before ?? {};
       if (Status !== now.Status) {
         this.#line(`Evaluation status changed: ${goQuote(Status)} -> ${goQuote(now.Status)}`);
@@ -88,60 +88,60 @@ export class EvalMonitor {
     throw signal.reason;
   }
 
-  /** Reports what an evaluation has done with allocations. */
-  async #tellAllocs(evaluation: Evaluation): Promise<void> {
+  /** Reports the allocations that an evaluation has created or changed. */
+  async #reportAllocs(evaluation: Evaluation): Promise<void> {
     const allocs = await this.#client.get('/v1/evaluation/{id}/allocations', { id: evaluation.ID, ...this.#query });
-    for (const alloc of allocs ?? []) this.#line(this.#fateOf(alloc, evaluation));
+    for (const alloc of allocs ?? []) this.#line(this.#describe(alloc, evaluation));
   }
 
   /** Reports the result of an evaluation. */
-  async #conclude(evaluation: Evaluation): Promise<number> {
+  async #reportResult(evaluation: Evaluation): Promise<number> {
     const { ID, Status, StatusDescription = '', FailedTGAllocs, BlockedEval = '' } = evaluation;
     const failed = FailedTGAllocs ?? {};
     if (Status === 'blocked') {
-      this.#headline(`Evaluation ${this.#shown(ID)} is waiting for capacity`);
+      this.#headline(`Evaluation ${this.#quotedId(ID)} is waiting for capacity`);
     } else if (Object.keys(failed).length === 0) {
       const why = StatusDescription === '' ? '' : `: ${StatusDescription}`;
-      this.#headline(`Evaluation ${this.#shown(ID)} finished with status ${goQuote(Status)}${why}`);
+      this.#headline(`Evaluation ${this.#quotedId(ID)} finished with status ${goQuote(Status)}${why}`);
       return Status === 'complete' ? 0 : NOT_ALL_PLACED;
     } else {
       this.#headline(
-        `Evaluation ${this.#shown(ID)} finished with status ${goQuote(Status)} but failed to place all allocations:`,
+        `Evaluation ${this.#quotedId(ID)} finished with status ${goQuote(Status)} but failed to place all allocations:`,
       );
     }
     if (Object.keys(failed).length > 0) this.#io.writeOut(`${indented(placementFailures(failed))}\n`);
     if (BlockedEval !== '') {
       this.#io.writeOut(
-        `    Evaluation ${this.#shown(BlockedEval)} waiting for additional capacity to place remainder\n`,
+        `    Evaluation ${this.#quotedId(BlockedEval)} waiting for additional capacity to place remainder\n`,
       );
     }
     return NOT_ALL_PLACED;
   }
 
-  /** Waits until the follow-up evaluation is due, if there is one. @returns its id */
-  async #following({ NextEval = '', Wait = 0 }: Evaluation, signal: AbortSignal): Promise<string | undefined> {
+  /** Waits until the follow-up evaluation is due, if there is one. @returns its ID */
+  async #waitForNext({ NextEval = '', Wait = 0 }: Evaluation, signal: AbortSignal): Promise<string | undefined> {
     if (NextEval === '') return undefined;
     const next = await this.#client.get('/v1/evaluation/{id}', { id: NextEval, ...this.#query });
-    const until = momentMs(next.WaitUntil);
+    const until = timeMs(next.WaitUntil);
     const pauseMs = Math.max(0, until === undefined ? (next.Wait ?? Wait) / NS_PER_MS : until - Date.now());
-    this.#headline(`Monitoring next evaluation ${this.#shown(NextEval)} in ${formatSpan(pauseMs)}`);
-    // Timers are limited to this delay, and nobody waits for weeks.
+    this.#headline(`Monitoring next evaluation ${this.#quotedId(NextEval)} in ${formatSpan(pauseMs)}`);
+    // Longer delays overflow Node's timers.
     await wait(Math.min(pauseMs, 2 ** 31 - 1), undefined, { signal });
     return NextEval;
   }
 
-  #fateOf(alloc: AllocationListStub, { CreateIndex = 0 }: Evaluation): string {
+  #describe(alloc: AllocationListStub, { CreateIndex = 0 }: Evaluation): string {
     const { ID, NodeID, TaskGroup, DesiredStatus } = alloc;
-    const where = `node ${this.#shown(NodeID)}, group ${goQuote(TaskGroup)}`;
-    if (DesiredStatus !== 'run') return `Allocation ${this.#shown(ID)} marked to ${DesiredStatus}: ${where}`;
+    const where = `node ${this.#quotedId(NodeID)}, group ${goQuote(TaskGroup)}`;
+    if (DesiredStatus !== 'run') return `Allocation ${this.#quotedId(ID)} marked to ${DesiredStatus}: ${where}`;
     // An allocation that is older than the evaluation was updated in place.
     return (alloc.CreateIndex ?? 0) >= CreateIndex
-      ? `Allocation ${this.#shown(ID)} created: ${where}`
-      : `Allocation ${this.#shown(ID)} modified: ${where}`;
+      ? `Allocation ${this.#quotedId(ID)} created: ${where}`
+      : `Allocation ${this.#quotedId(ID)} modified: ${where}`;
   }
 
-  #shown(id: string): string {
-    return goQuote(shownId(id, this.#isVerbose));
+  #quotedId(id: string): string {
+    return goQuote(displayId(id, this.#isVerbose));
   }
 
   #headline(text: string): void {
@@ -159,7 +159,7 @@ function triggerOf({ TriggeredBy, NodeID = '', JobID = '' }: Evaluation): string
     : `Evaluation triggered by job ${goQuote(JobID)}`;
 }
 
-const now = (): string => formatMoment(Date.now() * 1e6);
+const now = (): string => formatTime(Date.now() * 1e6);
 
 const indented = (text: string): string =>
   text

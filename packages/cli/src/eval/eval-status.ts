@@ -1,27 +1,27 @@
 import type { AllocationListStub, DesiredUpdates, Evaluation } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
 import { goQuote } from '@steppe/domain';
-import { orNone, shownId } from '../format/cells.js';
+import { orNone, displayId } from '../format/cells.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
-import { formatAge, formatMoment, momentMs } from '../format/time.js';
+import { formatAge, formatTime, timeMs } from '../format/time.js';
 import { allocTable } from '../alloc/alloc-table.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { inNamespace } from '../shared/in-namespace.js';
 import { EvalMonitor } from './eval-monitor.js';
 import { evalTable, placementFailed, relatedTable } from './eval-table.js';
-import { demandById } from '../shared/id-lookup.js';
+import { requireById } from '../shared/id-lookup.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
-import { openIfWanted, PAGE_FLAG } from '../shared/web-ui.js';
+import { openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
 import { placementFailures } from './placement-failure.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
   ...OUTPUT_FLAGS,
-  ...PAGE_FLAG,
-  monitor: { kind: 'bool', usage: 'follow the evaluation until it has finished' },
-  verbose: { kind: 'bool', usage: 'show all details and full ids' },
+  ...UI_FLAG,
+  monitor: { kind: 'bool', usage: 'monitor the evaluation until it completes' },
+  verbose: { kind: 'bool', usage: 'show all details and full IDs' },
 } as const satisfies FlagTable;
 
 export const evalStatus = defineCommand({
@@ -33,19 +33,19 @@ export const evalStatus = defineCommand({
     if (prefix === undefined) throw new UsageError('This command takes one argument: <evaluation>');
     const client = clientOf({ flags, io });
     const isVerbose = flags.verbose === true;
-    const found = await explained('Error querying evaluation: ', () =>
-      demandById(prefix, {
+    const found = await withErrorPrefix('Error querying evaluation: ', () =>
+      requireById(prefix, {
         list: (start) => client.get('/v1/evaluations', { ...client.anyNamespace, prefix: start }),
         one: 'evaluation',
         many: 'evaluations',
         table: (evals) => evalTable(evals, { isVerbose: true }),
       }),
     );
-    await openIfWanted({ flags, io }, 'evaluations', found.ID);
+    await openUiIfRequested({ flags, io }, 'evaluations', found.ID);
     if (flags.monitor === true)
       return new EvalMonitor(client, io, { isVerbose, namespace: found.Namespace }).follow(found.ID);
     const key = { id: found.ID, ...inNamespace(found.Namespace) };
-    const [evaluation, allocs] = await explained('Error querying evaluation: ', () =>
+    const [evaluation, allocs] = await withErrorPrefix('Error querying evaluation: ', () =>
       Promise.all([
         client.get('/v1/evaluation/{id}', { ...key, related: true }),
         client.get('/v1/evaluation/{id}/allocations', key),
@@ -57,7 +57,7 @@ export const evalStatus = defineCommand({
   },
 });
 
-interface Shown {
+interface DisplayOptions {
   readonly isVerbose: boolean;
   readonly nowMs: number;
 }
@@ -65,16 +65,16 @@ interface Shown {
 function evalDetails(
   evaluation: Evaluation,
   allocs: readonly AllocationListStub[],
-  { isVerbose, nowMs }: Shown,
+  { isVerbose, nowMs }: DisplayOptions,
 ): string {
   const { ID, Status, StatusDescription = '', NodeID = '', PreviousEval = '', NextEval = '' } = evaluation;
   const { BlockedEval = '', RelatedEvals, FailedTGAllocs, PlanAnnotations } = evaluation;
   const time = (moment: number | undefined): string =>
-    orNone(isVerbose ? formatMoment(moment) : formatAge(moment, nowMs));
-  const id = (text: string): string => orNone(shownId(text, isVerbose));
-  const isWaiting = momentMs(evaluation.WaitUntil) !== undefined;
+    orNone(isVerbose ? formatTime(moment) : formatAge(moment, nowMs));
+  const id = (text: string): string => orNone(displayId(text, isVerbose));
+  const isWaiting = timeMs(evaluation.WaitUntil) !== undefined;
   const basics = formatKeyValues([
-    ['ID', shownId(ID, isVerbose)],
+    ['ID', displayId(ID, isVerbose)],
     ['Create Time', time(evaluation.CreateTime)],
     ['Modify Time', time(evaluation.ModifyTime)],
     ['Status', Status],
@@ -86,7 +86,7 @@ function evalDetails(
     ...(NodeID === '' ? [] : ([['Node ID', NodeID]] as const)),
     ['Priority', `${evaluation.Priority}`],
     ['Placement Failures', placementFailed(evaluation)],
-    ...(isWaiting ? ([['Wait Until', formatMoment(evaluation.WaitUntil)]] as const) : []),
+    ...(isWaiting ? ([['Wait Until', formatTime(evaluation.WaitUntil)]] as const) : []),
     ['Previous Eval', id(PreviousEval)],
     ['Next Eval', id(NextEval)],
     ['Blocked Eval', id(BlockedEval)],

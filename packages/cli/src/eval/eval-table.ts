@@ -1,19 +1,19 @@
 import type { Evaluation, EvaluationStub } from '@steppe/api';
-import { orNone, shownId } from '../format/cells.js';
+import { orNone, displayId } from '../format/cells.js';
 import { formatColumns } from '../format/columns.js';
 
-type Shown = Readonly<Record<'isVerbose', boolean>>;
+type DisplayOptions = Readonly<Record<'isVerbose', boolean>>;
 
 /** Whether placements failed, as far as is known yet. */
 export const placementFailed = ({ Status, FailedTGAllocs }: Evaluation): string =>
   Status === 'blocked' ? 'N/A - In Progress' : `${Object.keys(FailedTGAllocs ?? {}).length > 0}`;
 
 /** A table of evaluations of one job. */
-export const jobEvalTable = (evals: readonly Evaluation[], { isVerbose }: Shown): string =>
+export const jobEvalTable = (evals: readonly Evaluation[], { isVerbose }: DisplayOptions): string =>
   formatColumns([
     ['ID', 'Priority', 'Triggered By', 'Status', 'Placement Failures'],
     ...evals.map((each) => [
-      shownId(each.ID, isVerbose),
+      displayId(each.ID, isVerbose),
       `${each.Priority}`,
       each.TriggeredBy,
       each.Status,
@@ -22,30 +22,30 @@ export const jobEvalTable = (evals: readonly Evaluation[], { isVerbose }: Shown)
   ]);
 
 /** A table of evaluations of several jobs. */
-export const evalTable = (evals: readonly Evaluation[], { isVerbose }: Shown): string =>
+export const evalTable = (evals: readonly Evaluation[], { isVerbose }: DisplayOptions): string =>
   formatColumns([
     ['ID', 'Priority', 'Triggered By', 'Job ID', 'Namespace', 'Node ID', 'Status', 'Placement Failures'],
     ...evals.map((each) => [
-      shownId(each.ID, isVerbose),
+      displayId(each.ID, isVerbose),
       `${each.Priority}`,
       each.TriggeredBy,
       each.JobID ?? '',
       each.Namespace ?? '',
-      shownId(each.NodeID ?? '', isVerbose),
+      displayId(each.NodeID ?? '', isVerbose),
       each.Status,
       placementFailed(each),
     ]),
   ]);
 
 /** A table of the evaluations that caused or followed another one. */
-export const relatedTable = (evals: readonly EvaluationStub[], { isVerbose }: Shown): string =>
+export const relatedTable = (evals: readonly EvaluationStub[], { isVerbose }: DisplayOptions): string =>
   formatColumns([
     ['ID', 'Priority', 'Triggered By', 'Node ID', 'Status', 'Description'],
     ...evals.map((each) => [
-      shownId(each.ID, isVerbose),
+      displayId(each.ID, isVerbose),
       `${each.Priority}`,
       each.TriggeredBy,
-      orNone(shownId(each.NodeID ?? '', isVerbose)),
+      orNone(displayId(each.NodeID ?? '', isVerbose)),
       each.Status,
       orNone(each.StatusDescription ?? ''),
     ]),

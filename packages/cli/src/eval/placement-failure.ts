@@ -16,7 +16,7 @@ export const placementFailures = (failed: PlacementFailures, { withCounts = true
     })
     .join('\n\n');
 
-/** Reasons why nodes were not suitable, one per line. */
+/** Reasons why nodes were filtered or exhausted, one per line. */
 export function placementReasons(metric: AllocationMetric): string {
   const { NodesEvaluated = 0, NodesExhausted = 0, NodePool = '' } = metric;
   const lines: string[] = [];

@@ -21,7 +21,7 @@ type Flags = FlagValues<typeof FLAGS>;
 
 export const fmt = defineCommand({
   flags: FLAGS,
-  takes: '[<file or folder>... | -]',
+  takes: '[<file or directory>... | -]',
   help: 'Formats job, configuration and policy files (.hcl, .nomad), by default those in the current directory. Changes only white space. "-" formats standard input and prints it.',
   run: async ({ flags, args, io }) => {
     if (args.includes('-')) {
@@ -29,12 +29,12 @@ export const fmt = defineCommand({
       return formatInput(flags, io);
     }
     let isClean = true;
-    const complain = (path: string, problem: string): void => {
+    const onError = (path: string, problem: string): void => {
       isClean = false;
       io.writeError(`${path}: ${problem}\n`);
     };
     for (const path of args.length === 0 ? ['.'] : args) {
-      for (const file of filesOf(path, { isRecursive: flags.recursive === true, complain })) {
+      for (const file of filesOf(path, { isRecursive: flags.recursive === true, onError })) {
         isClean = formatFile(file, flags, io) && isClean;
       }
     }
@@ -76,25 +76,25 @@ function formattedOr(text: string, name: string, io: CliIo): string | undefined 
 
 const isHclFile = (name: string): boolean => /\.(nomad|hcl)$/.test(name);
 
-interface Finding {
+interface SearchOptions {
   readonly isRecursive: boolean;
   /** Reports a path that cannot be read. */
-  readonly complain: (path: string, problem: string) => void;
+  readonly onError: (path: string, problem: string) => void;
 }
 
 /** The file itself, or the files of a folder, sorted by name. */
-function filesOf(path: string, finding: Finding): readonly string[] {
+function filesOf(path: string, finding: SearchOptions): readonly string[] {
   try {
     if (statSync(path).isDirectory()) return filesIn(path, finding);
     if (isHclFile(path)) return [path];
-    finding.complain(path, 'only .nomad and .hcl files can be formatted');
+    finding.onError(path, 'only .nomad and .hcl files can be formatted');
   } catch (error) {
-    finding.complain(path, fileProblem(path, error));
+    finding.onError(path, fileProblem(path, error));
   }
   return [];
 }
 
-function filesIn(folder: string, finding: Finding): readonly string[] {
+function filesIn(folder: string, finding: SearchOptions): readonly string[] {
   return readdirSync(folder, { withFileTypes: true })
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))
     .flatMap((entry) => {

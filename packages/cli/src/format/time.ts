@@ -10,24 +10,24 @@ const UNITS: readonly (readonly [name: string, ms: number])[] = [
 ];
 
 /** Converts a time from the API (Unix nanoseconds or RFC 3339) to Unix milliseconds; `undefined` for never. */
-export function momentMs(moment: number | string | null | undefined): number | undefined {
-  if (moment === null || moment === undefined || moment === 0 || moment === '') return undefined;
-  const ms = typeof moment === 'number' ? moment / NS_PER_MS : Date.parse(moment);
+export function timeMs(time: number | string | null | undefined): number | undefined {
+  if (time === null || time === undefined || time === 0 || time === '') return undefined;
+  const ms = typeof time === 'number' ? time / NS_PER_MS : Date.parse(time);
   return Number.isNaN(ms) || ms <= GO_ZERO_TIME_MS ? undefined : ms;
 }
 
 /** A time in UTC without fractions of a second; `N/A` for never. */
-export function formatMoment(moment: number | string | null | undefined): string {
-  const ms = momentMs(moment);
+export function formatTime(time: number | string | null | undefined): string {
+  const ms = timeMs(time);
   return ms === undefined ? 'N/A' : new Date(ms).toISOString().replace(/\.\d+/, '');
 }
 
 /** A time from the API with all its digits, as in `2026-12-19 03:00:00.25 +0000 UTC`. @param moment - RFC 3339, in UTC */
-export const formatPrecise = (moment: string): string => moment.replace('T', ' ').replace(/Z$/, ' +0000 UTC');
+export const formatPrecise = (time: string): string => time.replace('T', ' ').replace(/Z$/, ' +0000 UTC');
 
 /** Time since a moment in its two largest units: `1h4m ago`. */
-export function formatAge(moment: number | string | null | undefined, nowMs: number): string {
-  const ms = momentMs(moment);
+export function formatAge(time: number | string | null | undefined, nowMs: number): string {
+  const ms = timeMs(time);
   return ms === undefined ? '' : `${formatSpan(nowMs - ms)} ago`;
 }
 
@@ -35,9 +35,9 @@ export function formatAge(moment: number | string | null | undefined, nowMs: num
  * A future time, and how far away it is: `2026-12-19T03:00:00Z (8h36m33s from now)`.
  * @param moment - RFC 3339; its time zone is kept
  */
-export function formatUpcoming(moment: string, nowMs: number = Date.now()): string {
-  const seconds = Math.max(0, Math.round((Date.parse(moment) - nowMs) / 1_000));
-  return `${moment.replace(/\.\d+/, '')} (${formatGoDuration(msToNanoseconds(seconds * 1_000))} from now)`;
+export function formatUpcoming(time: string, nowMs: number = Date.now()): string {
+  const seconds = Math.max(0, Math.round((Date.parse(time) - nowMs) / 1_000));
+  return `${time.replace(/\.\d+/, '')} (${formatGoDuration(msToNanoseconds(seconds * 1_000))} from now)`;
 }
 
 /** A duration in its two largest units: `2d3h`, `12s`, `0s`. */

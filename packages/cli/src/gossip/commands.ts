@@ -1,7 +1,7 @@
 import type { CommandGroup } from '../shared/command-group.js';
 
 export const GOSSIP_GROUP: CommandGroup = {
-  synopses: { gossip: 'try gossip pools' },
+  synopses: { gossip: 'simulate gossip pools' },
   commands: [
     {
       name: 'gossip simulate',

@@ -5,7 +5,7 @@ import { defineCommand } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
 import { SIMULATION_FLAGS, simulationOptions } from './simulation-flags.js';
 
-/** A command that Nomad does not have: runs a whole pool with the production code in virtual time. */
+/** Not in Nomad: runs a whole pool with the production code in virtual time. */
 export const gossipSimulate = defineCommand({
   flags: { ...SIMULATION_FLAGS, json: { kind: 'bool', usage: 'print the report as JSON' } },
   takes: '',

@@ -24,14 +24,15 @@ export const SIMULATION_FLAGS = {
     kind: 'string',
     usage: 'virtual duration, in a join storm counted from when all members have joined; default 1m',
   },
-  loss: { kind: 'string', usage: 'share of datagrams lost, such as 5% or 0.05' },
+  loss: { kind: 'string', usage: 'fraction of datagrams lost, such as 5% or 0.05' },
   latency: { kind: 'string', usage: 'latency of datagrams; default 1ms' },
   jitter: { kind: 'string', usage: 'maximum additional latency' },
-  duplicate: { kind: 'string', usage: 'share of datagrams that arrive twice' },
-  reorder: { kind: 'string', usage: 'share of datagrams held back' },
+  duplicate: { kind: 'string', usage: 'fraction of datagrams duplicated' },
+  reorder: { kind: 'string', usage: 'fraction of datagrams reordered' },
   partition: {
     kind: 'strings',
-    usage: 'A:B@START+LENGTH: split the members into two sides (shares such as 30%:70%, or counts); may be repeated',
+    usage:
+      'A:B@START+LENGTH: split the members into two sides (percentages such as 30%:70%, or counts); may be repeated',
   },
   kill: { kind: 'string', usage: 'COUNT[@START]: kill this many members at the same time; default start 10s' },
   slow: { kind: 'string', usage: 'COUNT[:DELAY]: delay all messages to this many members; default delay 700ms' },
@@ -105,7 +106,7 @@ function share(flag: string, text: string | undefined): number {
     : /^\d*\.?\d+$/.test(text)
       ? Number(text)
       : NaN;
-  if (!(value >= 0 && value <= 1)) throw bad(flag, text, 'must be a share such as 5% or 0.05');
+  if (!(value >= 0 && value <= 1)) throw bad(flag, text, 'must be a fraction such as 5% or 0.05');
   return value;
 }
 

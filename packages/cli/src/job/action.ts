@@ -3,7 +3,7 @@ import { goQuote } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { oneLine } from '../format/control-characters.js';
 import { allocOfJob, findAlloc } from '../alloc/alloc-lookup.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { findJob } from './job-lookup.js';
 import { runRemotely, SESSION_FLAGS } from '../alloc/remote-command.js';
 
@@ -17,20 +17,20 @@ export const action = defineCommand({
     alloc: { kind: 'string', value: 'id', usage: 'allocation to use; default: a running one of the group' },
   },
   takes: '<action>',
-  help: 'Runs an action of a job beside one of its tasks, and exits with its code.',
+  help: 'Runs an action of a job in one of its tasks, and exits with its code.',
   run: async ({ flags, args, io }) => {
     const [name] = args;
     if (name === undefined) throw new UsageError('This command takes one argument: <action>');
     if (flags.job === undefined) throw new UsageError('A job is required: -job=<job>');
     const client = clientOf({ flags, io });
     const job = await findJob(client, flags.job);
-    const all = await explained('Error querying job: ', () => client.get('/v1/job/{id}/actions', job));
+    const all = await withErrorPrefix('Error querying job: ', () => client.get('/v1/job/{id}/actions', job));
     const { group, task } = choose(all ?? [], { name, job: job.id, ...flags });
     const alloc = await (flags.alloc === undefined
       ? allocOfJob(client, job.id, group)
       : findAlloc(client, flags.alloc));
     const request = { ...job, action: name, allocID: alloc.ID, group, task };
-    return explained('failed to run action: ', () =>
+    return withErrorPrefix('failed to run action: ', () =>
       runRemotely((tty) => client.socket('/v1/job/{id}/action', { ...request, tty }), { flags, io }),
     );
   },

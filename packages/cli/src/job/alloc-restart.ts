@@ -1,41 +1,41 @@
 import type { Allocation, AllocationListStub, ApiClient } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
-import { isEnded } from '../alloc/is-ended.js';
-import { shownId } from '../format/cells.js';
+import { isClientTerminal } from '../alloc/alloc-state.js';
+import { displayId } from '../format/cells.js';
 import { inNamespace } from '../shared/in-namespace.js';
 import type { JobKey } from './job-lookup.js';
 import { placementReasons } from '../eval/placement-failure.js';
 import type { RestartOptions } from './restart-options.js';
 
-/** The servers cannot place a replacement. The same would happen to the next allocations, so their restart must not begin. */
-export class NotReplaced extends Error {}
+/** The scheduler cannot place a replacement. Later batches would fail too, so the restart is aborted. */
+export class PlacementFailed extends Error {}
 
-interface Restarting {
+interface RestartContext {
   readonly job: JobKey;
   readonly jobType: string;
   readonly options: RestartOptions;
   readonly isVerbose: boolean;
   readonly signal: AbortSignal;
   /** Prints a line of progress. */
-  readonly tell: (line: string) => void;
+  readonly log: (line: string) => void;
 }
 
 /** Restarts single allocations in place, or replaces them. */
 export class AllocRestarter {
   readonly #client: ApiClient;
-  readonly #restarting: Restarting;
+  readonly #context: RestartContext;
 
-  constructor(client: ApiClient, restarting: Restarting) {
+  constructor(client: ApiClient, context: RestartContext) {
     this.#client = client;
-    this.#restarting = restarting;
+    this.#context = context;
   }
 
   /** Resolves when the allocation, or the one that replaces it, runs again. */
   async restart(alloc: AllocationListStub): Promise<void> {
-    const { job, options, tell } = this.#restarting;
-    const where = `allocation ${this.#shown(alloc.ID)} for group ${goQuote(alloc.TaskGroup)}`;
+    const { job, options, log } = this.#context;
+    const where = `allocation ${this.#quotedId(alloc.ID)} for group ${goQuote(alloc.TaskGroup)}`;
     if (options.isRescheduling) {
-      tell(`Rescheduling ${where}`);
+      log(`Rescheduling ${where}`);
       await this.#replace(alloc);
       return;
     }
@@ -43,26 +43,29 @@ export class AllocRestarter {
     const own = options.tasks.filter((task) => hasTask(alloc, task));
     for (const task of own.length === 0 ? [''] : own) {
       const what = task === '' ? `${options.allTasks ? 'all' : 'running'} tasks` : `task ${goQuote(task)}`;
-      tell(`Restarting ${what} in ${where}`);
+      log(`Restarting ${what} in ${where}`);
       await this.#client.put('/v1/client/allocation/{id}/restart', key, { TaskName: task, AllTasks: options.allTasks });
     }
   }
 
   async #replace(alloc: AllocationListStub): Promise<void> {
-    const { tell } = this.#restarting;
-    await this.#demandPlaced(await this.#stop(alloc), alloc);
+    const { log } = this.#context;
+    await this.#requirePlaced(await this.#stop(alloc), alloc);
     const next = await this.#until(alloc.ID, ({ NextAllocation = '' }) => NextAllocation !== '');
     const nextId = next.NextAllocation ?? '';
-    const shown = this.#shown(nextId);
-    tell(`Allocation ${this.#shown(alloc.ID)} replaced by ${shown}, waiting for ${shown} to start running`);
-    const { ClientStatus } = await this.#until(nextId, (now) => now.ClientStatus === 'running' || isEnded(now));
-    tell(`Allocation ${shown} is ${goQuote(ClientStatus)}`);
+    const shown = this.#quotedId(nextId);
+    log(`Allocation ${this.#quotedId(alloc.ID)} replaced by ${shown}, waiting for ${shown} to start running`);
+    const { ClientStatus } = await this.#until(
+      nextId,
+      (now) => now.ClientStatus === 'running' || isClientTerminal(now),
+    );
+    log(`Allocation ${shown} is ${goQuote(ClientStatus)}`);
     if (['failed', 'lost'].includes(ClientStatus)) throw new Error(`its replacement ${shown} is ${ClientStatus}`);
   }
 
-  /** @returns the id of the evaluation that replaces the allocation */
+  /** @returns the ID of the evaluation that replaces the allocation */
   async #stop({ ID }: AllocationListStub): Promise<string> {
-    const { job, jobType, options } = this.#restarting;
+    const { job, jobType, options } = this.#context;
     const query = { id: ID, ...inNamespace(job.namespace), no_shutdown_delay: options.noShutdownDelay };
     const stopped = await this.#client.put('/v1/allocation/{id}/stop', query);
     if (jobType !== 'system') return stopped.EvalID;
@@ -71,15 +74,15 @@ export class AllocRestarter {
     return (await this.#client.put('/v1/job/{id}/evaluate', job, forced)).EvalID;
   }
 
-  /** @throws NotReplaced if the evaluation has found no place for the group */
-  async #demandPlaced(evalId: string, { TaskGroup }: AllocationListStub): Promise<void> {
-    const { job, signal } = this.#restarting;
-    const asked = { id: evalId, ...inNamespace(job.namespace) };
-    for await (const now of this.#client.watch('/v1/evaluation/{id}', asked, { signal })) {
+  /** @throws PlacementFailed if the evaluation has a placement failure for the group */
+  async #requirePlaced(evalId: string, { TaskGroup }: AllocationListStub): Promise<void> {
+    const { job, signal } = this.#context;
+    const parameters = { id: evalId, ...inNamespace(job.namespace) };
+    for await (const now of this.#client.watch('/v1/evaluation/{id}', parameters, { signal })) {
       const failure = now.FailedTGAllocs?.[TaskGroup];
       if (failure !== undefined) {
-        throw new NotReplaced(
-          `Evaluation ${this.#shown(evalId)} has placement failures for group ${goQuote(TaskGroup)}:\n${placementReasons(failure)}`,
+        throw new PlacementFailed(
+          `Evaluation ${this.#quotedId(evalId)} has placement failures for group ${goQuote(TaskGroup)}:\n${placementReasons(failure)}`,
         );
       }
       if (now.Status !== 'pending') return;
@@ -87,16 +90,16 @@ export class AllocRestarter {
   }
 
   async #until(id: string, isReached: (alloc: Allocation) => boolean): Promise<Allocation> {
-    const { job, signal } = this.#restarting;
-    const asked = { id, ...inNamespace(job.namespace) };
-    for await (const now of this.#client.watch('/v1/allocation/{id}', asked, { signal })) {
+    const { job, signal } = this.#context;
+    const parameters = { id, ...inNamespace(job.namespace) };
+    for await (const now of this.#client.watch('/v1/allocation/{id}', parameters, { signal })) {
       if (isReached(now)) return now;
     }
     throw signal.reason;
   }
 
-  #shown(id: string): string {
-    return goQuote(shownId(id, this.#restarting.isVerbose));
+  #quotedId(id: string): string {
+    return goQuote(displayId(id, this.#context.isVerbose));
   }
 }
 

@@ -12,41 +12,41 @@ export const isParameterized = ({
   Dispatched = false,
 }: Pick<Job, 'ParameterizedJob' | 'Dispatched'>): boolean => ParameterizedJob !== null && !Dispatched;
 
-/** Whether a job only launches others: at certain times, or when it is dispatched. */
+/** Whether a job is periodic or parameterized, and so only has child jobs. */
 export const isParent = (job: Job): boolean => (job.Periodic ?? null) !== null || isParameterized(job);
 
-/** When the schedule of a periodic job launches it next; `undefined` if never. */
+/** The next launch time of a periodic job; `undefined` if never. */
 function nextLaunchOf(periodic: object, nowMs: number): string | undefined {
   const launches = PERIODIC_WIRE.decode(periodic, 'Periodic');
   const next = nextLaunch(launches, nowMs);
   return next === undefined ? undefined : formatUpcoming(encodeLaunch(launches, next), nowMs);
 }
 
-/** A message about a new job, with the time of its first launch if it is launched by time. */
-export function withFirstLaunch(message: string, job: JobDocument | Job): string {
+/** Appends the next launch time to a message if the job is periodic. */
+export function withNextLaunch(message: string, job: JobDocument | Job): string {
   const { Periodic = null, ParameterizedJob = null } = job;
   const isScheduled = typeof Periodic === 'object' && Periodic !== null && ParameterizedJob === null;
   const launch = isScheduled ? nextLaunchOf(Periodic, Date.now()) : undefined;
   return launch === undefined ? message : `${message}\nApproximate next launch time: ${launch}`;
 }
 
-/** When a periodic job is launched next; `undefined` for jobs that are not launched by time. */
+/** The next launch time for display; `undefined` unless the job is periodic. */
 export function nextLaunchText(job: Job, nowMs: number): string | undefined {
   const { Periodic = null, Stop } = job;
   if (Periodic === null || isParameterized(job)) return undefined;
   return Stop ? 'none (job stopped)' : (nextLaunchOf(Periodic, nowMs) ?? 'none');
 }
 
-/** The jobs that a job has launched. */
-export async function launchedJobs(client: ApiClient, job: Job): Promise<readonly JobListStub[]> {
+/** The direct children of a periodic or parameterized job. */
+export async function childJobs(client: ApiClient, job: Job): Promise<readonly JobListStub[]> {
   const prefix = `${job.ID}/${isParameterized(job) ? 'dispatch' : 'periodic'}-`;
   const jobs = await client.get('/v1/jobs', { prefix, namespace: job.Namespace });
-  // A dispatched job can launch others itself.
+  // The prefix also matches grandchildren.
   return jobs.filter(({ ParentID }) => ParentID === job.ID);
 }
 
-/** Sections about a job that only launches others. */
-export function launchDetails(job: Job, summary: JobSummary, launched: readonly JobListStub[]): string {
+/** Sections about a periodic or parameterized job. */
+export function parentJobDetails(job: Job, summary: JobSummary, launched: readonly JobListStub[]): string {
   const counts = childrenTable(summary);
   if (!isParameterized(job)) {
     return [

@@ -2,12 +2,12 @@ import type { CommandGroup } from '../shared/command-group.js';
 import { objectKind } from '../shared/object-kind.js';
 
 export const JOB_GROUP: CommandGroup = {
-  synopses: { job: 'work with jobs', 'job periodic': 'work with periodic jobs', 'job tag': 'name versions of jobs' },
+  synopses: { job: 'work with jobs', 'job periodic': 'work with periodic jobs', 'job tag': 'manage job version tags' },
   commands: [
     {
       name: 'job action',
       alias: 'action',
-      synopsis: 'run an action of a job beside one of its tasks',
+      synopsis: 'run an action of a job in one of its tasks',
       load: async () => (await import('./action.js')).action,
     },
     {
@@ -22,12 +22,12 @@ export const JOB_GROUP: CommandGroup = {
     },
     {
       name: 'job dispatch',
-      synopsis: 'start a parameterized job',
+      synopsis: 'dispatch a parameterized job',
       load: async () => (await import('./job-dispatch.js')).jobDispatch,
     },
     {
       name: 'job eval',
-      synopsis: 'evaluate a job again',
+      synopsis: 'force an evaluation of a job',
       load: async () => (await import('./job-eval.js')).jobEval,
     },
     {
@@ -70,7 +70,7 @@ export const JOB_GROUP: CommandGroup = {
     },
     {
       name: 'job revert',
-      synopsis: 'register an older version of a job again',
+      synopsis: 'revert a job to an earlier version',
       load: async () => (await import('./job-revert.js')).jobRevert,
     },
     {
@@ -92,7 +92,7 @@ export const JOB_GROUP: CommandGroup = {
     {
       name: 'job start',
       alias: 'start',
-      synopsis: 'start a stopped job again',
+      synopsis: 'start a stopped job',
       load: async () => (await import('./job-start.js')).jobStart,
     },
     {
@@ -108,12 +108,12 @@ export const JOB_GROUP: CommandGroup = {
     },
     {
       name: 'job tag apply',
-      synopsis: 'name a version of a job',
+      synopsis: 'tag a version of a job',
       load: async () => (await import('./job-tag.js')).jobTagApply,
     },
     {
       name: 'job tag unset',
-      synopsis: 'remove a tag of a job',
+      synopsis: 'remove a version tag from a job',
       load: async () => (await import('./job-tag.js')).jobTagUnset,
     },
     {

@@ -1,15 +1,15 @@
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { allocTable } from '../alloc/alloc-table.js';
-import { explained } from '../shared/error-prefix.js';
-import { demandJobId, findJob } from './job-lookup.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
+import { requireJobId, findJob } from './job-lookup.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
   ...OUTPUT_FLAGS,
   all: { kind: 'bool', usage: 'include allocations of earlier jobs with the same name' },
-  verbose: { kind: 'bool', usage: 'show all details and full ids' },
+  verbose: { kind: 'bool', usage: 'show all details and full IDs' },
 } as const satisfies FlagTable;
 
 export const jobAllocs = defineCommand({
@@ -18,8 +18,8 @@ export const jobAllocs = defineCommand({
   help: 'Lists the allocations of a job.',
   run: async ({ flags, args, io }) => {
     const client = clientOf({ flags, io });
-    const job = await findJob(client, demandJobId(args));
-    const allocs = await explained('Error retrieving allocations: ', () =>
+    const job = await findJob(client, requireJobId(args));
+    const allocs = await withErrorPrefix('Error retrieving allocations: ', () =>
       client.get('/v1/job/{id}/allocations', { ...job, all: flags.all === true }),
     );
     const shown = { isVerbose: flags.verbose === true, nowMs: Date.now() };

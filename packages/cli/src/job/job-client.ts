@@ -5,29 +5,29 @@ import type { CliIo } from '../shared/cli-io.js';
 import type { CLIENT_FLAGS } from '../shared/command.js';
 import { clientOf } from '../shared/command.js';
 
-interface Connecting<Flags extends FlagValues<typeof CLIENT_FLAGS> = FlagValues<typeof CLIENT_FLAGS>> {
+interface ConnectionSource<Flags extends FlagValues<typeof CLIENT_FLAGS> = FlagValues<typeof CLIENT_FLAGS>> {
   readonly flags: Flags;
   readonly io: CliIo;
 }
 
 /** Replaces region and namespace of the flags by those of a job, if it names any. */
-export const placeOfJob = <Flags extends FlagValues<typeof CLIENT_FLAGS>>(
+export const scopeOfJob = <Flags extends FlagValues<typeof CLIENT_FLAGS>>(
   { Region, Namespace }: JobDocument,
-  connecting: Connecting<Flags>,
-): Connecting<Flags> => choosing({ region: Region, namespace: Namespace }, connecting);
+  connecting: ConnectionSource<Flags>,
+): ConnectionSource<Flags> => choosing({ region: Region, namespace: Namespace }, connecting);
 
 /** API client for the region and namespace of a job, or those of the flags and the environment if the job names none. */
-export const clientForJob = (job: JobDocument, connecting: Connecting): ApiClient =>
-  clientOf(placeOfJob(job, connecting));
+export const clientForJob = (job: JobDocument, connecting: ConnectionSource): ApiClient =>
+  clientOf(scopeOfJob(job, connecting));
 
 /** Like {@link clientForJob}, but uses only the region of the job. */
-export const clientForRegion = ({ Region }: JobDocument, connecting: Connecting): ApiClient =>
+export const clientForRegion = ({ Region }: JobDocument, connecting: ConnectionSource): ApiClient =>
   clientOf(choosing({ region: Region }, connecting));
 
 function choosing<Flags extends FlagValues<typeof CLIENT_FLAGS>>(
   named: JobDocument,
-  { flags, io }: Connecting<Flags>,
-): Connecting<Flags> {
+  { flags, io }: ConnectionSource<Flags>,
+): ConnectionSource<Flags> {
   const given = Object.entries(named).filter(([, value]) => typeof value === 'string' && value !== '');
   return { flags: { ...flags, ...Object.fromEntries(given) }, io };
 }

@@ -2,9 +2,9 @@ import type { ApiClient, Deployment } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { deploymentDetails, deploymentTable } from '../deployment/deployment-table.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import type { JobKey } from './job-lookup.js';
-import { demandJobId, findJob } from './job-lookup.js';
+import { requireJobId, findJob } from './job-lookup.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const FLAGS = {
@@ -12,7 +12,7 @@ const FLAGS = {
   ...OUTPUT_FLAGS,
   latest: { kind: 'bool', usage: 'show only the latest deployment, with its groups' },
   all: { kind: 'bool', usage: 'include deployments of earlier jobs with the same name' },
-  verbose: { kind: 'bool', usage: 'show ids in full' },
+  verbose: { kind: 'bool', usage: 'show IDs in full' },
 } as const satisfies FlagTable;
 
 export const jobDeployments = defineCommand({
@@ -21,7 +21,7 @@ export const jobDeployments = defineCommand({
   help: 'Lists the deployments of a job, newest first, or shows the latest one.',
   run: async ({ flags, args, io }) => {
     const client = clientOf({ flags, io });
-    const job = await findJob(client, demandJobId(args));
+    const job = await findJob(client, requireJobId(args));
     const isVerbose = flags.verbose === true;
     if (flags.latest === true) {
       const latest = await latestDeployment(client, job);
@@ -29,7 +29,7 @@ export const jobDeployments = defineCommand({
       io.writeOut(formatted(flags, latest) ?? `${text}\n`);
       return 0;
     }
-    const deployments = await explained('Error retrieving deployments: ', async () => {
+    const deployments = await withErrorPrefix('Error retrieving deployments: ', async () => {
       const query = { ...job, all: flags.all === true };
       return await client.get('/v1/job/{id}/deployments', query);
     });
@@ -40,4 +40,4 @@ export const jobDeployments = defineCommand({
 
 /** `null` if the job has none. */
 export const latestDeployment = (client: ApiClient, job: JobKey): Promise<Deployment | null> =>
-  explained('Error retrieving deployments: ', () => client.get('/v1/job/{id}/deployment', job));
+  withErrorPrefix('Error retrieving deployments: ', () => client.get('/v1/job/{id}/deployment', job));

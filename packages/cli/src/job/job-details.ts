@@ -2,7 +2,7 @@ import type { AllocationListStub, Deployment, Evaluation, Job, JobSummary } from
 import type { PlacementFailures } from '../eval/placement-failure.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
-import { formatMoment } from '../format/time.js';
+import { formatTime } from '../format/time.js';
 import { allocTable } from '../alloc/alloc-table.js';
 import { deploymentDetails } from '../deployment/deployment-table.js';
 import { jobEvalTable } from '../eval/eval-table.js';
@@ -10,7 +10,7 @@ import { isParameterized, nextLaunchText } from './child-jobs.js';
 import { jobStatusText } from './job-table.js';
 import { placementFailures } from '../eval/placement-failure.js';
 
-/** The parts of a job that runs itself. */
+/** The state of a job that is neither periodic nor parameterized. */
 interface JobParts {
   readonly job: Job;
   readonly summary: JobSummary;
@@ -20,7 +20,7 @@ interface JobParts {
   readonly deployment: Deployment | null;
 }
 
-interface Shown {
+interface DisplayOptions {
   readonly isVerbose: boolean;
   readonly withEvals: boolean;
   readonly nowMs: number;
@@ -33,7 +33,7 @@ export function jobBasics(job: Job, nowMs: number): string {
   return formatKeyValues([
     ['ID', job.ID],
     ['Name', job.Name],
-    ['Submit Date', formatMoment(job.SubmitTime)],
+    ['Submit Date', formatTime(job.SubmitTime)],
     ['Type', job.Type],
     ['Priority', `${job.Priority}`],
     ['Datacenters', (job.Datacenters ?? []).join(',')],
@@ -50,7 +50,7 @@ export function jobBasics(job: Job, nowMs: number): string {
 /** Sections about the state of a job. */
 export function jobDetails(
   { job, summary, allocs, evals, deployment }: JobParts,
-  { isVerbose, withEvals, nowMs }: Shown,
+  { isVerbose, withEvals, nowMs }: DisplayOptions,
 ): string {
   const newestFirst = evals.toSorted((a, b) => (b.CreateIndex ?? 0) - (a.CreateIndex ?? 0));
   const failed = stillFailing(newestFirst) ?? unsupportedGroups(job, newestFirst);
@@ -66,7 +66,7 @@ export function jobDetails(
   ].join('\n\n');
 }
 
-/** The section about what users can run beside the tasks of a job; none if the job has no actions. */
+/** The section that lists the actions of a job, if it has any. */
 function actionsOf({ TaskGroups }: Job): readonly string[] {
   const rows = (TaskGroups ?? []).flatMap((group) =>
     (group.Tasks ?? []).flatMap((task) => (task.Actions ?? []).map(({ Name }) => [Name, group.Name, task.Name])),

@@ -1,15 +1,15 @@
 import type { ApiClient } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import type { FlagTable } from '@steppe/config';
-import { shownId } from '../format/cells.js';
+import { displayId } from '../format/cells.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { formatKeyValues } from '../format/columns.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { readBytes } from '../shared/read-input.js';
 import type { JobKey } from './job-lookup.js';
 import { findJob } from './job-lookup.js';
-import { MONITOR_FLAGS, tellOfEvaluation } from '../eval/report-evaluation.js';
-import { jobPage, openIfWanted, PAGE_FLAG } from '../shared/web-ui.js';
+import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
+import { jobPage, openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';
 
 const FLAGS = {
@@ -20,21 +20,21 @@ const FLAGS = {
     kind: 'string',
     usage: 'dispatch the job only once with this token: repeated calls show the job of the first one',
   },
-  'id-prefix-template': { kind: 'string', usage: 'text within the id of the dispatched job' },
-  priority: { kind: 'int', usage: 'priority of the dispatched job; default that of the parameterized one' },
-  ...PAGE_FLAG,
-  wait: { kind: 'bool', usage: 'wait until the dispatched job has ended, for at most 5 minutes' },
+  'id-prefix-template': { kind: 'string', usage: 'string to include in the ID of the dispatched job' },
+  priority: { kind: 'int', usage: 'priority of the dispatched job; default that of the parameterized job' },
+  ...UI_FLAG,
+  wait: { kind: 'bool', usage: 'wait for the dispatched job to finish, for at most 5 minutes' },
 } as const satisfies FlagTable;
 
 /** Exit code if an allocation of the dispatched job has failed. */
 const FAILED = 2;
-/** Longest wait for its end. */
+/** Timeout of `-wait`. */
 const MAX_WAIT_MS = 5 * 60_000;
 
 export const jobDispatch = defineCommand({
   flags: FLAGS,
   takes: '<job> [<file, or ->]',
-  help: 'Starts a parameterized job with metadata and with the content of a file, or of standard input, as its payload. Exit code 2 if something could not be placed, or with -wait if it failed.',
+  help: 'Dispatches a parameterized job with metadata and a payload from a file or standard input. Exits with 2 on a placement failure, or with -wait if the job failed.',
   run: async ({ flags, args, io }) => {
     const [id, file] = args;
     if (id === undefined) throw new UsageError('This command takes one or two arguments: <job> [<file, or ->]');
@@ -43,10 +43,10 @@ export const jobDispatch = defineCommand({
     const client = clientOf({ flags, io });
     const job = await findJob(client, id, {
       what: 'parameterized job',
-      isMeant: ({ ParameterizedJob }) => ParameterizedJob === true,
+      matches: ({ ParameterizedJob }) => ParameterizedJob === true,
     });
     const token = flags['idempotency-token'];
-    const { DispatchedJobID, EvalID } = await explained('Failed to dispatch job: ', () =>
+    const { DispatchedJobID, EvalID } = await withErrorPrefix('Failed to dispatch job: ', () =>
       client.put(
         '/v1/job/{id}/dispatch',
         { ...job, idempotency_token: token },
@@ -60,14 +60,14 @@ export const jobDispatch = defineCommand({
       ),
     );
     const dispatched = { id: DispatchedJobID, namespace: job.namespace };
-    await openIfWanted({ flags, io }, 'jobs', jobPage(dispatched));
-    const shown = EvalID === '' ? [] : ([['Evaluation ID', shownId(EvalID, flags.verbose === true)]] as const);
+    await openUiIfRequested({ flags, io }, 'jobs', jobPage(dispatched));
+    const shown = EvalID === '' ? [] : ([['Evaluation ID', displayId(EvalID, flags.verbose === true)]] as const);
     io.writeOut(`${formatKeyValues([['Dispatched Job ID', DispatchedJobID], ...shown])}\n`);
     if (flags.detach === true) return 0;
     let code = 0;
     if (EvalID !== '') {
       io.writeOut('\n');
-      code = await tellOfEvaluation(client, { EvalID }, { flags, io, namespace: job.namespace });
+      code = await reportEvaluation(client, { EvalID }, { flags, io, namespace: job.namespace });
     }
     if (flags.wait !== true) return code;
     const hasSucceeded = await untilInterrupted(io, (signal) => endOfJob(client, dispatched, signal));
@@ -77,14 +77,14 @@ export const jobDispatch = defineCommand({
 
 /** Waits until a job has ended. @returns whether all of its allocations have succeeded */
 async function endOfJob(client: ApiClient, job: JobKey, interrupted: AbortSignal): Promise<boolean> {
-  const tooLate = AbortSignal.timeout(MAX_WAIT_MS);
-  const signal = AbortSignal.any([interrupted, tooLate]);
+  const timeout = AbortSignal.timeout(MAX_WAIT_MS);
+  const signal = AbortSignal.any([interrupted, timeout]);
   try {
     for await (const { Status } of client.watch('/v1/job/{id}', job, { signal })) {
       if (Status === 'dead') break;
     }
   } catch (error) {
-    if (tooLate.aborted) throw new Error(`Job ${goQuote(job.id)} has not ended within 5 minutes`, { cause: error });
+    if (timeout.aborted) throw new Error(`Job ${goQuote(job.id)} did not finish within 5 minutes`, { cause: error });
     throw error;
   }
   const { Summary } = await client.get('/v1/job/{id}/summary', job);

@@ -1,37 +1,37 @@
 import type { FlagTable } from '@steppe/config';
 import { goQuote } from '@steppe/domain';
-import { shownId } from '../format/cells.js';
+import { displayId } from '../format/cells.js';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
-import { explained } from '../shared/error-prefix.js';
-import { demandJobId, findJob } from './job-lookup.js';
-import { MONITOR_FLAGS, tellOfEvaluation } from '../eval/report-evaluation.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
+import { requireJobId, findJob } from './job-lookup.js';
+import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
   ...MONITOR_FLAGS,
   'force-reschedule': {
     kind: 'bool',
-    usage: 'replace failed allocations even if their reschedule policy does not allow it yet',
+    usage: 'reschedule failed allocations even if their reschedule policy does not allow it yet',
   },
 } as const satisfies FlagTable;
 
 export const jobEval = defineCommand({
   flags: FLAGS,
   takes: '<job>',
-  help: 'Evaluates a job again.',
+  help: 'Forces an evaluation of a job.',
   run: async ({ flags, args, io }) => {
     const client = clientOf({ flags, io });
-    const job = await findJob(client, demandJobId(args));
-    const written = await explained('Error evaluating job: ', () =>
+    const job = await findJob(client, requireJobId(args));
+    const written = await withErrorPrefix('Error evaluating job: ', () =>
       client.put('/v1/job/{id}/evaluate', job, {
         JobID: job.id,
         EvalOptions: { ForceReschedule: flags['force-reschedule'] === true },
       }),
     );
     if (flags.detach === true) {
-      io.writeOut(`Created eval ID: ${goQuote(shownId(written.EvalID, flags.verbose === true))}\n`);
+      io.writeOut(`Created eval ID: ${goQuote(displayId(written.EvalID, flags.verbose === true))}\n`);
       return 0;
     }
-    return tellOfEvaluation(client, written, { flags, io, namespace: job.namespace });
+    return reportEvaluation(client, written, { flags, io, namespace: job.namespace });
   },
 });

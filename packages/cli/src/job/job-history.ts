@@ -3,9 +3,9 @@ import { diffJobs, encodeJson, errorMessage, goQuote, JOB_WIRE } from '@steppe/d
 import type { FlagTable, FlagValues } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { formatKeyValues } from '../format/columns.js';
-import { formatMoment } from '../format/time.js';
+import { formatTime } from '../format/time.js';
 import { formatJobDiff } from './job-diff.js';
-import { demandJobId, findJob } from './job-lookup.js';
+import { requireJobId, findJob } from './job-lookup.js';
 import { jobVersions } from './job-versions.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
@@ -28,7 +28,7 @@ export const jobHistory = defineCommand({
       throw new UsageError('-diff-tag and -diff-version can only be used with -p');
     }
     const client = clientOf({ flags, io });
-    const versions = await jobVersions(client, await findJob(client, demandJobId(args)));
+    const versions = await jobVersions(client, await findJob(client, requireJobId(args)));
     const chosen = versions.filter(({ Version }) => flags.version === undefined || Version === flags.version);
     if (chosen.length === 0) throw new Error(`Job version ${flags.version} not found`);
     const other = formatted(flags, chosen);
@@ -69,7 +69,7 @@ function versionText({ Version, Stable, SubmitTime, VersionTag = null }: Job, ch
   const summary = formatKeyValues([
     ['Version', `${Version}`],
     ['Stable', `${Stable}`],
-    ['Submit Date', formatMoment(SubmitTime)],
+    ['Submit Date', formatTime(SubmitTime)],
     ...(tag === '' ? [] : ([['Tag Name', tag]] as const)),
     ...(description === '' ? [] : ([['Tag Description', description]] as const)),
     ...(changes === undefined ? [] : ([['Diff', '']] as const)),
@@ -77,7 +77,7 @@ function versionText({ Version, Stable, SubmitTime, VersionTag = null }: Job, ch
   return changes === undefined ? summary : `${summary} \n${changes}`;
 }
 
-/** The difference of two versions, if there is any. It is computed here, where versions with unknown fields cannot be compared. */
+/** The diff of two versions, if any. It is computed locally, so a version with unknown fields yields an error message. */
 function difference(before: Job, after: Job): string | undefined {
   try {
     const diff = diffJobs(JOB_WIRE.decode(before, 'Job'), JOB_WIRE.decode(after, 'Job'));

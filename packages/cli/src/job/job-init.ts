@@ -44,8 +44,8 @@ function writeNew(file: string, text: string): void {
   try {
     writeFileSync(file, text, { flag: 'wx', mode: MODE });
   } catch (error) {
-    const isThere = (error as NodeJS.ErrnoException).code === 'EEXIST';
-    const problem = isThere ? `Job '${file}' already exists` : `Failed to write '${file}': ${errorMessage(error)}`;
+    const exists = (error as NodeJS.ErrnoException).code === 'EEXIST';
+    const problem = exists ? `Job '${file}' already exists` : `Failed to write '${file}': ${errorMessage(error)}`;
     throw new Error(problem, { cause: error });
   }
 }
@@ -70,9 +70,9 @@ async function templateOf(client: ApiClient, name: string): Promise<string> {
 }
 
 /** The response to a request; `undefined` if the object does not exist. Other errors get `prefix` in front. */
-async function orNotFound<T>(prefix: string, ask: () => Promise<T>): Promise<T | undefined> {
+async function orNotFound<T>(prefix: string, operation: () => Promise<T>): Promise<T | undefined> {
   try {
-    return await ask();
+    return await operation();
   } catch (error) {
     if (error instanceof UnexpectedResponse && error.status === 404) return undefined;
     throw new Error(`${prefix}${errorMessage(error)}`, { cause: error });

@@ -40,11 +40,11 @@ export const JOB_FILE_FLAGS = {
     value: 'file',
     usage: 'file with values of variables; may be repeated, later files take precedence',
   },
-  'hcl2-strict': { kind: 'bool', usage: 'refuse values for undeclared variables; default true' },
+  'hcl2-strict': { kind: 'bool', usage: 'reject values for undeclared variables; default true' },
   'vault-namespace': { kind: 'string', usage: 'Vault namespace of the job' },
 } as const satisfies FlagTable;
 
-interface Reading {
+interface ReadOptions {
   readonly flags: FlagValues<typeof JOB_FILE_FLAGS>;
   readonly args: readonly string[];
   readonly io: CliIo;
@@ -54,7 +54,7 @@ interface Reading {
  * Reads a job from the file in the only argument, or from standard input for `-`.
  * @throws an `Error` with the file, the positions and the problems
  */
-export async function readJob({ flags, args, io }: Reading): Promise<JobSource> {
+export async function readJob({ flags, args, io }: ReadOptions): Promise<JobSource> {
   const [path] = args;
   if (path === undefined) throw new UsageError('This command takes one argument: <path>');
   const hasVariables = [flags.var, flags['var-file']].some((given) => given !== undefined);
@@ -115,7 +115,7 @@ function ofApiForm(source: string, path: string): JobSource {
 
 function ofJobFile(
   source: string,
-  { name, path, flags, io }: Pick<Reading, 'flags' | 'io'> & { readonly name: string; readonly path: string },
+  { name, path, flags, io }: Pick<ReadOptions, 'flags' | 'io'> & { readonly name: string; readonly path: string },
 ): JobSource {
   const variables = {
     environment: environmentVariables(io.environment),

@@ -5,9 +5,9 @@ import { encodeJson, goQuote } from '@steppe/domain';
 import type { FlagTable, FlagValues } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { writeValue } from '../format/control-characters.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import type { JobKey } from './job-lookup.js';
-import { demandJobId, findJob } from './job-lookup.js';
+import { requireJobId, findJob } from './job-lookup.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { flagsOfSubmission } from './submission-flags.js';
 
@@ -27,22 +27,24 @@ export const jobInspect = defineCommand({
   takes: '<job>',
   help: 'Prints a job as JSON, in an object with the key "Job" unless -json is given. "steppe job run" accepts both forms.',
   run: async ({ flags, args, io }) => {
-    demandOneForm(flags);
+    requireOneFormat(flags);
     const client = clientOf({ flags, io });
-    const found = await findJob(client, demandJobId(args));
+    const found = await findJob(client, requireJobId(args));
     if (flags.hcl !== true) {
-      const job = await explained('Error inspecting job: ', () => jobOf(client, found, flags.version));
+      const job = await withErrorPrefix('Error inspecting job: ', () => jobOf(client, found, flags.version));
       io.writeOut(formatted(flags, job) ?? encodeJson({ Job: job }, { pretty: true }));
       return 0;
     }
-    const submission = await explained('Error inspecting job: ', () => submissionOf(client, found, flags.version));
+    const submission = await withErrorPrefix('Error inspecting job: ', () =>
+      submissionOf(client, found, flags.version),
+    );
     writeValue(io, submission.Source.endsWith('\n') ? submission.Source : `${submission.Source}\n`);
     if (flags['with-vars'] === true) io.writeError(`\n${howToRegister(submission, found, flags.version)}\n`);
     return 0;
   },
 });
 
-function demandOneForm({ hcl, json, t, 'with-vars': withVariables }: FlagValues<typeof FLAGS>): void {
+function requireOneFormat({ hcl, json, t, 'with-vars': withVariables }: FlagValues<typeof FLAGS>): void {
   if (hcl === true && json === true) throw new UsageError('can only use one of -hcl or -json');
   if (hcl === true && t !== undefined) throw new UsageError('can only use one of -hcl or -t');
   if (hcl !== true && withVariables === true) throw new UsageError('can only use -with-vars with -hcl');

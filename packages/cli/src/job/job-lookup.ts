@@ -16,26 +16,26 @@ export interface JobKey {
 interface Selection {
   /** The name of these jobs in messages. */
   readonly what: string;
-  readonly isMeant: (job: JobRow) => boolean;
+  readonly matches: (job: JobRow) => boolean;
 }
 
-/** The job id or prefix, which is the only argument. @throws UsageError */
-export function demandJobId(args: readonly string[]): string {
+/** The job ID or prefix, which is the only argument. @throws UsageError */
+export function requireJobId(args: readonly string[]): string {
   const [id] = args;
   if (id === undefined) throw new UsageError('This command takes one argument: <job>');
   return id;
 }
 
-/** Finds a job by id or prefix. @throws an `Error` if there is no single match */
+/** Finds a job by ID or prefix. @throws an `Error` if there is no single match */
 export async function findJob(
   client: ApiClient,
   id: string,
-  { what, isMeant }: Selection = { what: 'job', isMeant: () => true },
+  { what, matches }: Selection = { what: 'job', matches: () => true },
 ): Promise<JobKey> {
   const all = await candidates(client, id).catch((error: unknown) => {
     throw new Error(`Error querying job prefix ${goQuote(id)}: ${errorMessage(error)}`, { cause: error });
   });
-  const jobs = all.filter(isMeant);
+  const jobs = all.filter(matches);
   const exact = jobs.filter(({ ID }) => ID === id);
   const found = exact.length > 0 ? exact : jobs;
   const [job] = found;
@@ -51,7 +51,7 @@ async function candidates(client: ApiClient, prefix: string): Promise<readonly J
     return await client.get('/v1/jobs', { prefix, per_page: 20 });
   } catch (error) {
     if (!(error instanceof UnexpectedResponse) || error.status !== 403) throw error;
-    // A token without `list-jobs` can still name a job by its full id.
+    // A token without `list-jobs` can still name a job by its full ID.
     const job = await client.get('/v1/job/{id}', { id: prefix });
     const kinds = { Periodic: Boolean(job.Periodic), ParameterizedJob: Boolean(job.ParameterizedJob) };
     return [{ ...job, ...kinds }];

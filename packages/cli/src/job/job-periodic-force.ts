@@ -1,7 +1,7 @@
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
-import { explained } from '../shared/error-prefix.js';
-import { demandJobId, findJob } from './job-lookup.js';
-import { MONITOR_FLAGS, tellOfEvaluation } from '../eval/report-evaluation.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
+import { requireJobId, findJob } from './job-lookup.js';
+import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
 
 export const jobPeriodicForce = defineCommand({
   flags: { ...CLIENT_FLAGS, ...MONITOR_FLAGS },
@@ -9,14 +9,14 @@ export const jobPeriodicForce = defineCommand({
   help: 'Launches a periodic job now, even if an earlier launch is still running.',
   run: async ({ flags, args, io }) => {
     const client = clientOf({ flags, io });
-    const job = await findJob(client, demandJobId(args), {
+    const job = await findJob(client, requireJobId(args), {
       what: 'periodic job',
-      isMeant: ({ Periodic }) => Periodic === true,
+      matches: ({ Periodic }) => Periodic === true,
     });
-    const written = await explained('Error forcing periodic job: ', () =>
+    const written = await withErrorPrefix('Error forcing periodic job: ', () =>
       client.put('/v1/job/{id}/periodic/force', job),
     );
-    return tellOfEvaluation(client, written, {
+    return reportEvaluation(client, written, {
       flags,
       io,
       namespace: job.namespace,

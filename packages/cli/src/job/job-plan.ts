@@ -3,14 +3,14 @@ import type { FlagTable, FlagValues } from '@steppe/config';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, defineCommand } from '../shared/command.js';
 import { oneLine } from '../format/control-characters.js';
-import { formatUpcoming, momentMs } from '../format/time.js';
-import { explained } from '../shared/error-prefix.js';
+import { formatUpcoming, timeMs } from '../format/time.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { clientForJob } from './job-client.js';
 import { formatJobDiff } from './job-diff.js';
 import { JOB_FILE_FLAGS, readJob } from './job-input.js';
 import { formatted } from '../shared/output-formats.js';
 import { placementFailures } from '../eval/placement-failure.js';
-import { warn } from './job-warnings.js';
+import { printWarnings } from './job-warnings.js';
 import { preemptionTable } from './preemptions.js';
 import { submitCommand } from './submit-command.js';
 
@@ -46,28 +46,30 @@ export const jobPlan = defineCommand({
     const { path, job } = await readJob({ flags, args, io });
     const request = { Job: job, Diff: flags.diff !== false, PolicyOverride: flags['policy-override'] === true };
     const client = clientForJob(job, { flags, io });
-    const plan = await explained('Error during plan: ', () => client.put('/v1/job/{id}/plan', { id: job.ID }, request));
+    const plan = await withErrorPrefix('Error during plan: ', () =>
+      client.put('/v1/job/{id}/plan', { id: job.ID }, request),
+    );
     const data = formatted(
       flags['json-output'] === true ? { json: true } : flags.t === undefined ? {} : { t: flags.t },
       plan,
     );
-    if (data === undefined) tell(plan, { path, flags, io });
+    if (data === undefined) printPlan(plan, { path, flags, io });
     else io.writeOut(data);
-    // An unchanged job counts as unchanged even if some of its allocations still wait for a place.
+    // An unchanged job counts as unchanged even if some of its allocations are still unplaced.
     if (plan.Diff?.Type === 'None') return UNCHANGED;
     const updates = Object.values(plan.Annotations?.DesiredTGUpdates ?? {});
     return updates.some((kinds) => CHANGING.some((kind) => (kinds[kind] ?? 0) > 0)) ? CHANGED : UNCHANGED;
   },
 });
 
-interface Telling {
+interface PrintOptions {
   /** Path of the job file. */
   readonly path: string;
   readonly flags: FlagValues<typeof FLAGS>;
   readonly io: CliIo;
 }
 
-function tell(plan: JobPlanResponse, { path, flags, io }: Telling): void {
+function printPlan(plan: JobPlanResponse, { path, flags, io }: PrintOptions): void {
   const { Annotations, Diff, JobModifyIndex } = plan;
   const isVerbose = flags.verbose === true;
   if (flags.diff !== false && Diff !== null) io.writeOut(`${formatJobDiff(Diff, { isVerbose })}\n\n`);
@@ -75,7 +77,7 @@ function tell(plan: JobPlanResponse, { path, flags, io }: Telling): void {
   io.writeOut(`Scheduler dry-run:\n${outcome(plan)}\n\n`);
   const evicted = Annotations?.PreemptedAllocs ?? [];
   if (evicted.length > 0) io.writeOut(`Preemptions:\n\n${preemptionTable(evicted)}\n\n`);
-  warn(plan, io);
+  printWarnings(plan, io);
   io.writeOut(
     `Job Modify Index: ${JobModifyIndex}\n` +
       `To submit the job with version verification run:\n\n${submitCommand({ path, checkIndex: JobModifyIndex, flags })}\n\n` +
@@ -89,9 +91,9 @@ function outcome({ FailedTGAllocs, CreatedEvals, NextPeriodicLaunch }: JobPlanRe
     Object.keys(failed).length === 0
       ? ['- All tasks successfully allocated.']
       : [`- WARNING: Failed to place all allocations.\n${placementFailures(failed)}`];
-  const later = (CreatedEvals ?? []).filter(({ WaitUntil }) => momentMs(WaitUntil) !== undefined);
+  const later = (CreatedEvals ?? []).filter(({ WaitUntil }) => timeMs(WaitUntil) !== undefined);
   lines.push(...later.map(({ WaitUntil }) => `- A follow-up evaluation is due at ${WaitUntil}.`));
-  if (momentMs(NextPeriodicLaunch) !== undefined) {
+  if (timeMs(NextPeriodicLaunch) !== undefined) {
     lines.push(`- If submitted now, next periodic launch would be at ${formatUpcoming(NextPeriodicLaunch ?? '')}.`);
   }
   return lines.join('\n');

@@ -1,13 +1,13 @@
 import type { AllocationListStub } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import type { FlagTable } from '@steppe/config';
-import { shownId } from '../format/cells.js';
+import { displayId } from '../format/cells.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
-import { formatMoment } from '../format/time.js';
-import { explained } from '../shared/error-prefix.js';
+import { formatTime } from '../format/time.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { AllocRestarter, hasTask } from './alloc-restart.js';
-import { demandJobId, findJob } from './job-lookup.js';
+import { requireJobId, findJob } from './job-lookup.js';
 import type { RestartOptions } from './restart-options.js';
 import { RESTART_FLAGS, restartOptions } from './restart-options.js';
 import { RestartRun } from './restart-run.js';
@@ -16,31 +16,31 @@ import { untilInterrupted } from '../shared/until-interrupted.js';
 const FLAGS = {
   ...CLIENT_FLAGS,
   ...RESTART_FLAGS,
-  verbose: { kind: 'bool', usage: 'show ids in full, and the allocations that are skipped' },
+  verbose: { kind: 'bool', usage: 'show IDs in full, and the allocations that are skipped' },
 } as const satisfies FlagTable;
 
 export const jobRestart = defineCommand({
   flags: FLAGS,
   takes: '<job>',
-  help: 'Restarts the running allocations of a job, one after the other or in batches. Makes no new version, and ends if a deployment begins.',
+  help: 'Restarts the running allocations of a job, one at a time or in batches. Does not create a new version, and aborts if a deployment is active.',
   run: async ({ flags, args, io }) => {
-    const id = demandJobId(args);
+    const id = requireJobId(args);
     const options = restartOptions(flags, io);
     const isVerbose = flags.verbose === true;
     const client = clientOf({ flags, io });
     const job = await findJob(client, id);
-    const [{ Type }, all] = await explained('Error querying job: ', () =>
+    const [{ Type }, all] = await withErrorPrefix('Error querying job: ', () =>
       Promise.all([client.get('/v1/job/{id}', job), client.get('/v1/job/{id}/allocations', { ...job, all: true })]),
     );
     if (options.isRescheduling && Type === 'sysbatch') {
       throw new Error('Jobs of type "sysbatch" are not allowed to be rescheduled.');
     }
-    const tell = (line: string): void => io.writeOut(`    ${formatMoment(Date.now() * 1e6)}: ${line}\n`);
-    // In the order of tables.
+    const log = (line: string): void => io.writeOut(`    ${formatTime(Date.now() * 1e6)}: ${line}\n`);
+    // The same order as in `job status`.
     const newestFirst = all.toSorted((a, b) => (b.CreateIndex ?? 0) - (a.CreateIndex ?? 0));
     const allocs = newestFirst.filter((alloc) => {
       const reason = reasonToSkip(alloc, options);
-      if (reason !== undefined && isVerbose) tell(`Skipping allocation ${goQuote(alloc.ID)}: ${reason}`);
+      if (reason !== undefined && isVerbose) log(`Skipping allocation ${goQuote(alloc.ID)}: ${reason}`);
       return reason === undefined;
     });
     if (allocs.length === 0) {
@@ -48,7 +48,7 @@ export const jobRestart = defineCommand({
       return 0;
     }
     const code = await untilInterrupted(io, (signal) => {
-      const restarter = new AllocRestarter(client, { job, jobType: Type, options, isVerbose, signal, tell });
+      const restarter = new AllocRestarter(client, { job, jobType: Type, options, isVerbose, signal, log });
       return new RestartRun({ client, io, job, restarter, options, isVerbose, signal }).restart(allocs);
     });
     return code ?? interrupted(io);
@@ -58,14 +58,14 @@ export const jobRestart = defineCommand({
 /** Why an allocation is not restarted; `undefined` if it is. */
 function reasonToSkip(alloc: AllocationListStub, { groups, tasks }: RestartOptions): string | undefined {
   const { ClientStatus, DesiredStatus, NextAllocation = '', TaskGroup } = alloc;
-  if (DesiredStatus !== 'run') return 'it has been told to stop';
+  if (DesiredStatus !== 'run') return 'it is stopping';
   if (ClientStatus !== 'running') return `its status is ${goQuote(ClientStatus)}`;
-  if (NextAllocation !== '') return `it has been replaced by ${goQuote(shownId(NextAllocation, true))}`;
+  if (NextAllocation !== '') return `it has been replaced by ${goQuote(displayId(NextAllocation, true))}`;
   if (groups.length > 0 && !groups.includes(TaskGroup)) return `it belongs to the group ${goQuote(TaskGroup)}`;
   return tasks.length > 0 && !tasks.some((task) => hasTask(alloc, task)) ? 'it has no such task' : undefined;
 }
 
 function interrupted(io: CliIo): number {
-  io.writeOut(`==> ${formatMoment(Date.now() * 1e6)}: Job restart canceled\n`);
+  io.writeOut(`==> ${formatTime(Date.now() * 1e6)}: Job restart canceled\n`);
   return 1;
 }

@@ -1,16 +1,16 @@
 import type { ApiClient } from '@steppe/api';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import type { JobKey } from './job-lookup.js';
 import { findJob } from './job-lookup.js';
 import { jobVersions } from './job-versions.js';
-import { MONITOR_FLAGS, tellOfEvaluation } from '../eval/report-evaluation.js';
-import { warn } from './job-warnings.js';
+import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
+import { printWarnings } from './job-warnings.js';
 
 export const jobRevert = defineCommand({
   flags: { ...CLIENT_FLAGS, ...MONITOR_FLAGS },
   takes: '<job> <version or tag>',
-  help: 'Registers an older version of a job again. A whole number names a version, any other text a tag.',
+  help: 'Reverts a job to an earlier version. An integer selects a version; anything else selects a tag.',
   run: async ({ flags, args, io }) => {
     const [id, wanted] = args;
     if (id === undefined || wanted === undefined) {
@@ -19,11 +19,11 @@ export const jobRevert = defineCommand({
     const client = clientOf({ flags, io });
     const job = await findJob(client, id);
     const version = /^\d+$/.test(wanted) ? Number(wanted) : await versionWithTag(client, job, wanted);
-    const written = await explained('Error retrieving job versions: ', () =>
+    const written = await withErrorPrefix('Error retrieving job versions: ', () =>
       client.put('/v1/job/{id}/revert', job, { JobID: job.id, JobVersion: version }),
     );
-    warn(written, io);
-    return tellOfEvaluation(client, written, { flags, io, namespace: job.namespace, isDeploying: true });
+    printWarnings(written, io);
+    return reportEvaluation(client, written, { flags, io, namespace: job.namespace, isDeploying: true });
   },
 });
 

@@ -211,7 +211,7 @@ describe('job run', () => {
     [['-json', '-var=a=1', '-'], '{}', 'Invalid job options: cannot use variables with JSON files.'],
     [['-'], '{"Job":{}}', 'the job has no ID'],
     [['-json', '-'], HCL, 'Error getting job struct: Failed to parse JSON job: '],
-    [['-check-index=-1', '-'], HCL, '-check-index must not be below 0, got -1'],
+    [['-check-index=-1', '-'], HCL, '-check-index must not be negative, got -1'],
   ])('refuses %j with input %j', async (args, input, reason) => {
     const { code, error } = await runInMemory(['job', 'run', ...args], input);
     expect(error).toContain(reason);

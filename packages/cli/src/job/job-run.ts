@@ -4,13 +4,13 @@ import type { JobDocument } from '@steppe/domain';
 import { encodeJson, errorMessage } from '@steppe/domain';
 import type { FlagTable, FlagValues } from '@steppe/config';
 import { CLIENT_FLAGS, connectionOf, defineCommand, UsageError } from '../shared/command.js';
-import { clientForJob, placeOfJob } from './job-client.js';
+import { clientForJob, scopeOfJob } from './job-client.js';
 import type { JobSource } from './job-input.js';
 import { JOB_FILE_FLAGS, readJob } from './job-input.js';
-import { withFirstLaunch } from './child-jobs.js';
-import { jobPage, openIfWanted, PAGE_FLAG } from '../shared/web-ui.js';
-import { MONITOR_FLAGS, tellOfEvaluation } from '../eval/report-evaluation.js';
-import { warn } from './job-warnings.js';
+import { withNextLaunch } from './child-jobs.js';
+import { jobPage, openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
+import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
+import { printWarnings } from './job-warnings.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -26,13 +26,13 @@ const FLAGS = {
   'preserve-resources': { kind: 'bool', usage: 'keep the current resources of the tasks' },
   'policy-override': { kind: 'bool', usage: 'override soft-mandatory policies' },
   'consul-namespace': { kind: 'string', usage: 'Consul namespace of the job' },
-  ...PAGE_FLAG,
+  ...UI_FLAG,
 } as const satisfies FlagTable;
 
 export const jobRun = defineCommand({
   flags: FLAGS,
   takes: '<file, or ->',
-  help: 'Registers or updates a job from an HCL or JSON file, and follows its evaluation and its deployment. The region and namespace of the job take precedence over flags and environment. Exit code 1 if the deployment has failed, 2 if some allocations could not be placed.',
+  help: 'Registers or updates a job from an HCL or JSON file, and monitors its evaluation and deployment. The region and namespace of the job take precedence over flags and environment. Exit code 1 if the deployment has failed, 2 if some allocations could not be placed.',
   run: async ({ flags, args, io }) => {
     const { job: read, submission } = await readJob({ flags, args, io });
     const consulNamespace = flags['consul-namespace'];
@@ -43,12 +43,12 @@ export const jobRun = defineCommand({
     }
     const client = clientForJob(job, { flags, io });
     const written = await register(client, { job, submission }, flags);
-    warn(written, io);
-    const place = placeOfJob(job, { flags, io });
+    printWarnings(written, io);
+    const place = scopeOfJob(job, { flags, io });
     const namespace = connectionOf(place).namespace || 'default';
-    await openIfWanted(place, 'jobs', jobPage({ id: job.ID, namespace }));
-    const success = withFirstLaunch('Job registration successful', job);
-    return tellOfEvaluation(client, written, { flags, io, success, isDeploying: true });
+    await openUiIfRequested(place, 'jobs', jobPage({ id: job.ID, namespace }));
+    const success = withNextLaunch('Job registration successful', job);
+    return reportEvaluation(client, written, { flags, io, success, isDeploying: true });
   },
 });
 
@@ -58,7 +58,7 @@ async function register(
   flags: FlagValues<typeof FLAGS>,
 ): Promise<JobRegisterResponse> {
   const index = flags['check-index'];
-  if (index !== undefined && index < 0) throw new UsageError(`-check-index must not be below 0, got ${index}`);
+  if (index !== undefined && index < 0) throw new UsageError(`-check-index must not be negative, got ${index}`);
   const request = {
     Job: job,
     Submission: submission,

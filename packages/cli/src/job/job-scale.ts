@@ -2,11 +2,11 @@ import type { ApiClient } from '@steppe/api';
 import { goQuote, parseGoInt } from '@steppe/domain';
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import type { JobKey } from './job-lookup.js';
 import { findJob } from './job-lookup.js';
-import { MONITOR_FLAGS, tellOfEvaluation } from '../eval/report-evaluation.js';
-import { warn } from './job-warnings.js';
+import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
+import { printWarnings } from './job-warnings.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -27,7 +27,7 @@ export const jobScale = defineCommand({
     const client = clientOf({ flags, io });
     const job = await findJob(client, id);
     const group = third === undefined ? await onlyGroup(client, job) : second;
-    const written = await explained('Error submitting scaling request: ', () =>
+    const written = await withErrorPrefix('Error submitting scaling request: ', () =>
       client.put('/v1/job/{id}/scale', job, {
         Count: count,
         Target: { Namespace: job.namespace, Job: job.id, Group: group },
@@ -35,8 +35,8 @@ export const jobScale = defineCommand({
         Message: 'submitted using the Steppe CLI',
       }),
     );
-    warn(written, io);
-    return tellOfEvaluation(client, written, {
+    printWarnings(written, io);
+    return reportEvaluation(client, written, {
       flags,
       io,
       namespace: job.namespace,
@@ -55,7 +55,7 @@ function countOf(text: string): number {
 }
 
 async function onlyGroup(client: ApiClient, job: JobKey): Promise<string> {
-  const { TaskGroups } = await explained('Error querying job: ', () => client.get('/v1/job/{id}', job));
+  const { TaskGroups } = await withErrorPrefix('Error querying job: ', () => client.get('/v1/job/{id}', job));
   const names = (TaskGroups ?? []).map(({ Name }) => Name);
   if (names.length === 1 && names[0] !== undefined) return names[0];
   throw new UsageError(`Group name required: job ${goQuote(job.id)} has the groups ${names.map(goQuote).join(', ')}`);

@@ -1,11 +1,11 @@
 import type { ScalingEvent } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
-import { shownId } from '../format/cells.js';
+import { displayId } from '../format/cells.js';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
-import { formatMoment } from '../format/time.js';
-import { explained } from '../shared/error-prefix.js';
-import { demandJobId, findJob } from './job-lookup.js';
+import { formatTime } from '../format/time.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
+import { requireJobId, findJob } from './job-lookup.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const FLAGS = {
@@ -24,8 +24,8 @@ export const jobScalingEvents = defineCommand({
   help: 'Lists the scaling events of a job, newest first.',
   run: async ({ flags, args, io }) => {
     const client = clientOf({ flags, io });
-    const job = await findJob(client, demandJobId(args));
-    const { TaskGroups } = await explained('Error listing scaling events: ', () =>
+    const job = await findJob(client, requireJobId(args));
+    const { TaskGroups } = await withErrorPrefix('Error listing scaling events: ', () =>
       client.get('/v1/job/{id}/scale', job),
     );
     const events = Object.entries(TaskGroups ?? {})
@@ -44,8 +44,8 @@ function table(events: readonly GroupEvent[], isVerbose: boolean): string {
       group,
       `${Count ?? ''}`,
       `${PreviousCount}`,
-      ...(isVerbose ? [`${isError}`, Message, shownId(EvalID ?? '', true)] : []),
-      formatMoment(Time),
+      ...(isVerbose ? [`${isError}`, Message, displayId(EvalID ?? '', true)] : []),
+      formatTime(Time),
     ]),
   ]);
 }

@@ -2,33 +2,33 @@ import type { ApiClient } from '@steppe/api';
 import { UnexpectedResponse } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
-import { explained } from '../shared/error-prefix.js';
-import { withFirstLaunch } from './child-jobs.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
+import { withNextLaunch } from './child-jobs.js';
 import type { JobKey } from './job-lookup.js';
-import { demandJobId, findJob } from './job-lookup.js';
-import { MONITOR_FLAGS, tellOfEvaluation } from '../eval/report-evaluation.js';
+import { requireJobId, findJob } from './job-lookup.js';
+import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
 
 export const jobStart = defineCommand({
   flags: { ...CLIENT_FLAGS, ...MONITOR_FLAGS },
   takes: '<job>',
-  help: 'Starts a stopped job again, with its last version.',
+  help: 'Starts the latest version of a stopped job.',
   run: async ({ flags, args, io }) => {
     const client = clientOf({ flags, io });
-    const found = await findJob(client, demandJobId(args));
-    const job = await explained('Error querying job: ', () => client.get('/v1/job/{id}', found));
+    const found = await findJob(client, requireJobId(args));
+    const job = await withErrorPrefix('Error querying job: ', () => client.get('/v1/job/{id}', found));
     if (!job.Stop) throw new Error(`Job ${goQuote(found.id)} has not been stopped`);
-    const written = await explained('Error starting job: ', async () => {
+    const written = await withErrorPrefix('Error starting job: ', async () => {
       const request = {
         Job: { ...job, Stop: false },
         Submission: await submissionOf(client, found, job.Version),
-        // Somebody else may start or change the job at the same time.
+        // Guards against concurrent changes.
         EnforceIndex: true,
         JobModifyIndex: job.JobModifyIndex,
       };
       return await client.put('/v1/jobs', { namespace: found.namespace }, request);
     });
-    const success = withFirstLaunch('Job start successful', job);
-    return tellOfEvaluation(client, written, {
+    const success = withNextLaunch('Job start successful', job);
+    return reportEvaluation(client, written, {
       flags,
       io,
       namespace: found.namespace,

@@ -2,22 +2,22 @@ import type { ApiClient } from '@steppe/api';
 import type { FlagTable, FlagValues } from '@steppe/config';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { jobBasics, jobDetails } from './job-details.js';
-import { isParent, launchDetails, launchedJobs } from './child-jobs.js';
+import { isParent, parentJobDetails, childJobs } from './child-jobs.js';
 import { findJob } from './job-lookup.js';
 import { jobTable } from './job-table.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
-import { jobPage, openIfWanted, PAGE_FLAG } from '../shared/web-ui.js';
+import { jobPage, openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
   ...OUTPUT_FLAGS,
-  ...PAGE_FLAG,
+  ...UI_FLAG,
   short: { kind: 'bool', usage: 'for a single job: show only the job itself' },
   evals: { kind: 'bool', usage: 'for a single job: also show its evaluations' },
   'all-allocs': { kind: 'bool', usage: 'for a single job: include allocations of earlier jobs with the same name' },
-  verbose: { kind: 'bool', usage: 'show all details and full ids' },
+  verbose: { kind: 'bool', usage: 'show all details and full IDs' },
 } as const satisfies FlagTable;
 type Flags = FlagValues<typeof FLAGS>;
 
@@ -34,18 +34,18 @@ export const jobStatus = defineCommand({
 });
 
 async function list(client: ApiClient, flags: Flags, io: CliIo): Promise<void> {
-  const jobs = await explained('Error querying jobs: ', () => client.get('/v1/jobs'));
+  const jobs = await withErrorPrefix('Error querying jobs: ', () => client.get('/v1/jobs'));
   const table =
     jobs.length === 0 ? 'No running jobs\n' : `${jobTable(jobs, { withNamespace: flags.namespace === '*' })}\n`;
   io.writeOut(formatted(flags, jobs) ?? table);
-  await openIfWanted({ flags, io }, 'jobs');
+  await openUiIfRequested({ flags, io }, 'jobs');
 }
 
 async function show(client: ApiClient, id: string, flags: Flags, io: CliIo): Promise<void> {
   const found = await findJob(client, id);
 
-  await openIfWanted({ flags, io }, 'jobs', jobPage(found));
-  const read = <T>(request: Promise<T>): Promise<T> => explained('Error querying job: ', () => request);
+  await openUiIfRequested({ flags, io }, 'jobs', jobPage(found));
+  const read = <T>(request: Promise<T>): Promise<T> => withErrorPrefix('Error querying job: ', () => request);
   const job = await read(client.get('/v1/job/{id}', found));
   const nowMs = Date.now();
   if (flags.short === true && flags.json !== true && flags.t === undefined) {
@@ -57,11 +57,11 @@ async function show(client: ApiClient, id: string, flags: Flags, io: CliIo): Pro
     read(client.get('/v1/job/{id}/allocations', { ...found, all: flags['all-allocs'] === true })),
     read(client.get('/v1/job/{id}/evaluations', found)),
     read(client.get('/v1/job/{id}/deployment', found)),
-    isParent(job) ? explained('Error querying jobs: ', () => launchedJobs(client, job)) : [],
+    isParent(job) ? withErrorPrefix('Error querying jobs: ', () => childJobs(client, job)) : [],
   ]);
   const shown = { isVerbose: flags.verbose === true, withEvals: flags.evals === true, nowMs };
   const details = isParent(job)
-    ? launchDetails(job, summary, launched)
+    ? parentJobDetails(job, summary, launched)
     : jobDetails({ job, summary, allocs, evals, deployment }, shown);
   io.writeOut(
     formatted(flags, {

@@ -4,9 +4,9 @@ import type { FlagTable, FlagValues } from '@steppe/config';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { confirmed } from '../shared/confirm.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { findJob } from './job-lookup.js';
-import { MONITOR_FLAGS, tellOfEvaluation } from '../eval/report-evaluation.js';
+import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -38,7 +38,7 @@ async function stop(client: ApiClient, prefix: string, flags: Flags, io: CliIo):
   if (!isSure && !(await confirmed(io, `Are you sure you want to stop job ${goQuote(job.id)}?`))) return 0;
   // Only Nomad Enterprise has this parameter, so the generated types lack it.
   const multiregion = { global: flags.global === true };
-  const written = await explained('Error deregistering job: ', () =>
+  const written = await withErrorPrefix('Error deregistering job: ', () =>
     client.delete('/v1/job/{id}', {
       ...job,
       purge: flags.purge === true,
@@ -47,11 +47,11 @@ async function stop(client: ApiClient, prefix: string, flags: Flags, io: CliIo):
       no_shutdown_delay: flags['no-shutdown-delay'] === true,
     }),
   );
-  // A job that only launches others has nothing to stop.
+  // Stopping a periodic or parameterized job creates no evaluation.
   if (written.EvalID === '') return 0;
   if (flags.detach === true) {
     io.writeOut(`${written.EvalID}\n`);
     return 0;
   }
-  return tellOfEvaluation(client, written, { flags, io, namespace: job.namespace });
+  return reportEvaluation(client, written, { flags, io, namespace: job.namespace });
 }

@@ -1,6 +1,6 @@
 import type { Job, JobListStub } from '@steppe/api';
 import { formatColumns } from '../format/columns.js';
-import { formatMoment } from '../format/time.js';
+import { formatTime } from '../format/time.js';
 
 export type JobRow = Pick<
   JobListStub,
@@ -12,7 +12,7 @@ export type JobRow = Pick<
 export const jobStatusText = ({ Status, Stop }: Pick<JobRow, 'Status' | 'Stop'>): string =>
   Stop ? `${Status} (stopped)` : Status;
 
-/** The type of a job, marked if the job only launches others. */
+/** The type of a job, with a suffix for periodic and parameterized jobs. */
 const jobTypeText = ({ Type, Periodic, ParameterizedJob }: JobRow): string =>
   [Type, ...(Periodic === true ? ['periodic'] : []), ...(ParameterizedJob === true ? ['parameterized'] : [])].join('/');
 
@@ -25,7 +25,7 @@ export function jobTable(jobs: readonly JobRow[], { withNamespace }: { readonly 
       jobTypeText(job),
       `${job.Priority}`,
       jobStatusText(job),
-      formatMoment(job.SubmitTime),
+      formatTime(job.SubmitTime),
     ]),
   ]);
 }

@@ -2,9 +2,9 @@ import type { ApiClient } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import type { JobKey } from './job-lookup.js';
-import { demandJobId, findJob } from './job-lookup.js';
+import { requireJobId, findJob } from './job-lookup.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -16,18 +16,18 @@ const PROBLEM = 'Error tagging job version: ';
 export const jobTagApply = defineCommand({
   flags: {
     ...FLAGS,
-    description: { kind: 'string', usage: 'what is special about this version' },
+    description: { kind: 'string', usage: 'description of the tag' },
     version: { kind: 'int', usage: 'version to tag; default the newest' },
   },
   takes: '<job>',
-  help: 'Gives a version of a job a name. Versions with a tag are kept until the job is purged.',
+  help: 'Tags a version of a job. Tagged versions are kept until the job is purged.',
   run: async ({ flags, args, io }) => {
-    const name = demandName(flags.name);
-    if ((flags.version ?? 0) < 0) throw new UsageError(`-version must not be below 0, got ${flags.version}`);
+    const name = requireName(flags.name);
+    if ((flags.version ?? 0) < 0) throw new UsageError(`-version must not be negative, got ${flags.version}`);
     const client = clientOf({ flags, io });
-    const job = await findJob(client, demandJobId(args));
+    const job = await findJob(client, requireJobId(args));
     const version = flags.version ?? (await newestVersion(client, job));
-    await explained(PROBLEM, () =>
+    await withErrorPrefix(PROBLEM, () =>
       client.put(
         '/v1/job/{id}/versions/{tag}/tag',
         { ...job, tag: name },
@@ -44,19 +44,19 @@ export const jobTagUnset = defineCommand({
   takes: '<job>',
   help: 'Removes a tag from the version of a job that has it.',
   run: async ({ flags, args, io }) => {
-    const name = demandName(flags.name);
+    const name = requireName(flags.name);
     const client = clientOf({ flags, io });
-    const job = await findJob(client, demandJobId(args));
-    await explained(PROBLEM, () => client.delete('/v1/job/{id}/versions/{tag}/tag', { ...job, tag: name }));
+    const job = await findJob(client, requireJobId(args));
+    await withErrorPrefix(PROBLEM, () => client.delete('/v1/job/{id}/versions/{tag}/tag', { ...job, tag: name }));
     io.writeOut(`Tag ${goQuote(name)} removed from job ${goQuote(job.id)}\n`);
     return 0;
   },
 });
 
 const newestVersion = async (client: ApiClient, job: JobKey): Promise<number> =>
-  (await explained('Error querying job: ', () => client.get('/v1/job/{id}', job))).Version;
+  (await withErrorPrefix('Error querying job: ', () => client.get('/v1/job/{id}', job))).Version;
 
-function demandName(name = ''): string {
+function requireName(name = ''): string {
   if (name === '') throw new UsageError('A version tag name is required');
   return name;
 }

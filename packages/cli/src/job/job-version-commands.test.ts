@@ -102,7 +102,7 @@ describe('job tag', () => {
   test.each([
     ['apply', ['web'], 'A version tag name is required\n'],
     ['unset', ['web'], 'A version tag name is required\n'],
-    ['apply', ['-name=x', '-version=-1', 'web'], '-version must not be below 0, got -1\n'],
+    ['apply', ['-name=x', '-version=-1', 'web'], '-version must not be negative, got -1\n'],
     ['unset', ['-name=x', 'web'], 'Error tagging job version: Unexpected response code: 404 (Invalid)\n'],
   ])('%s refuses %j', async (operation, args, problem) => {
     const { run } = await start();

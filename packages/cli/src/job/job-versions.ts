@@ -1,10 +1,10 @@
 import type { ApiClient, Job } from '@steppe/api';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import type { JobKey } from './job-lookup.js';
 
 /** The stored versions of a job, newest first. */
 export const jobVersions = (client: ApiClient, job: JobKey): Promise<readonly Job[]> =>
-  explained('Error retrieving job versions: ', async () => {
+  withErrorPrefix('Error retrieving job versions: ', async () => {
     const { Versions } = await client.get('/v1/job/{id}/versions', job);
     return Versions;
   });

@@ -6,7 +6,7 @@ type Preempted = Pick<Allocation, 'ID' | 'JobID' | 'JobType' | 'Namespace' | 'Ta
 /** From this number on, allocations or jobs are counted instead of listed. */
 const MANY = 10;
 
-/** Lists the allocations that a plan would evict; many are counted by their jobs, or by the types of these. */
+/** Lists the allocations that a plan would preempt. Long lists are summarized by job, or by job type. */
 export function preemptionTable(allocs: readonly Preempted[]): string {
   if (allocs.length < MANY) {
     return formatColumns([

@@ -4,7 +4,7 @@ import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
 
 export const RESTART_FLAGS = {
-  'all-tasks': { kind: 'bool', usage: 'restart all tasks in order, including those that have ended' },
+  'all-tasks': { kind: 'bool', usage: 'restart all tasks in order, including those that have finished' },
   'batch-size': {
     kind: 'string',
     value: 'count',
@@ -13,7 +13,7 @@ export const RESTART_FLAGS = {
   'batch-wait': {
     kind: 'string',
     value: 'duration',
-    usage: 'pause between batches, or "ask" to decide after each one; default none',
+    usage: 'time to wait between batches, or "ask" to decide after each one; default none',
   },
   group: { kind: 'strings', usage: 'restart only allocations of this group; may be repeated' },
   task: { kind: 'strings', usage: 'restart only this task; may be repeated' },
@@ -21,10 +21,10 @@ export const RESTART_FLAGS = {
   'on-error': {
     kind: 'string',
     oneOf: ['ask', 'fail'],
-    usage: 'after an error, ask whether to go on, or end; default ask',
+    usage: 'after an error, ask whether to continue, or fail; default ask',
   },
-  reschedule: { kind: 'bool', usage: 'replace the allocations, perhaps on other nodes, instead of restarting them' },
-  yes: { kind: 'bool', usage: 'ask nothing, and go on after errors' },
+  reschedule: { kind: 'bool', usage: 'reschedule the allocations instead of restarting them in place' },
+  yes: { kind: 'bool', usage: 'do not prompt, and continue after errors' },
 } as const satisfies FlagTable;
 
 /** How the allocations of a job are restarted. */

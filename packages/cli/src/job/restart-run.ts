@@ -1,18 +1,18 @@
 import type { AllocationListStub, ApiClient } from '@steppe/api';
 import { errorMessage, formatGoDuration, goQuote, nanosecondsToMs, parseGoDuration } from '@steppe/domain';
 import { setTimeout as wait } from 'node:timers/promises';
-import { shownId } from '../format/cells.js';
+import { displayId } from '../format/cells.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { oneLine } from '../format/control-characters.js';
-import { formatMoment } from '../format/time.js';
+import { formatTime } from '../format/time.js';
 import type { AllocRestarter } from './alloc-restart.js';
-import { NotReplaced } from './alloc-restart.js';
-import { isAgreement } from '../shared/confirm.js';
+import { PlacementFailed } from './alloc-restart.js';
+import { isYes } from '../shared/confirm.js';
 import type { JobKey } from './job-lookup.js';
 import type { RestartOptions } from './restart-options.js';
-import { TypedAnswers } from '../shared/prompter.js';
+import { Prompter } from '../shared/prompter.js';
 
-/** A deployment of the job replaces its allocations, so they must be left alone. */
+/** A deployment of the job replaces its allocations, so they must not be restarted. */
 class DeploymentActive extends Error {}
 
 const ENDED: ReadonlySet<string> = new Set(['successful', 'cancelled', 'failed']);
@@ -27,17 +27,17 @@ interface Run {
   readonly signal: AbortSignal;
 }
 
-/** Restarts allocations in batches, and asks the user between them if wanted. */
+/** Restarts allocations in batches, optionally prompting between batches. */
 export class RestartRun {
   readonly #run: Run;
-  readonly #answers: TypedAnswers;
+  readonly #prompter: Prompter;
   readonly #errors: string[] = [];
   /** Nanoseconds between batches. */
   #wait: bigint | 'ask';
 
   constructor(run: Run) {
     this.#run = run;
-    this.#answers = new TypedAnswers(run.io);
+    this.#prompter = new Prompter(run.io);
     this.#wait = run.options.batchWait;
   }
 
@@ -45,7 +45,7 @@ export class RestartRun {
   async restart(allocs: readonly AllocationListStub[]): Promise<number> {
     const { io } = this.#run;
     this.#headline(`Restarting ${allocs.length} allocation${allocs.length === 1 ? '' : 's'}`);
-    const isCanceled = await this.#restartAll(allocs).finally(() => this.#answers.close());
+    const isCanceled = await this.#restartAll(allocs).finally(() => this.#prompter.close());
     const isClean = this.#errors.length === 0;
     if (isCanceled) this.#headline('Job restart canceled');
     else this.#headline(`Job restart finished${isClean ? '' : ' with errors'}`);
@@ -54,7 +54,7 @@ export class RestartRun {
     return isClean ? 0 : 1;
   }
 
-  /** @returns whether the user has ended it */
+  /** @returns whether the user canceled */
   async #restartAll(allocs: readonly AllocationListStub[]): Promise<boolean> {
     const size = this.#run.options.batchSize(allocs.length);
     for (let start = 0; start < allocs.length; start += size) {
@@ -64,7 +64,7 @@ export class RestartRun {
       const problems = await this.#restartBatch(batch);
       this.#errors.push(...problems.map(errorMessage));
       if (problems.some((problem) => problem instanceof DeploymentActive)) return false;
-      if (problems.some((problem) => problem.cause instanceof NotReplaced)) {
+      if (problems.some((problem) => problem.cause instanceof PlacementFailed)) {
         this.#headline('Stopping job restart due to unrecoverable error');
         return false;
       }
@@ -75,7 +75,7 @@ export class RestartRun {
         return false;
       }
       this.#headline(errorList(problems.map(errorMessage)).replaceAll('\n', '\n    '));
-      if (!isAgreement(await this.#ask('Ignore the errors above and proceed with the next batch? [y/N]'))) return true;
+      if (!isYes(await this.#ask('Ignore the errors above and proceed with the next batch? [y/N]'))) return true;
     }
     return false;
   }
@@ -90,7 +90,7 @@ export class RestartRun {
           () => [],
           (error: unknown) => {
             signal.throwIfAborted();
-            const what = `Error restarting allocation ${goQuote(shownId(alloc.ID, isVerbose))}`;
+            const what = `Error restarting allocation ${goQuote(displayId(alloc.ID, isVerbose))}`;
             return [new Error(`${what}: ${errorMessage(error)}`, { cause: error })];
           },
         ),
@@ -108,7 +108,7 @@ export class RestartRun {
     const active = deployments.find(({ Status }) => !ENDED.has(Status));
     return active === undefined
       ? undefined
-      : new DeploymentActive(`Deployment ${goQuote(shownId(active.ID, isVerbose))} is ${goQuote(active.Status)}`);
+      : new DeploymentActive(`Deployment ${goQuote(displayId(active.ID, isVerbose))} is ${goQuote(active.Status)}`);
   }
 
   /** Waits between two batches. @returns whether the next one may begin */
@@ -116,7 +116,7 @@ export class RestartRun {
     const { io, signal } = this.#run;
     while (this.#wait === 'ask') {
       const answer = await this.#ask('Proceed with the next batch? [Y/n/<wait duration>]');
-      if (answer === '' || isAgreement(answer)) return true;
+      if (answer === '' || isYes(answer)) return true;
       if (answer === undefined || /^no?$/i.test(answer)) return false;
       const chosen = waitIn(answer);
       if (chosen === undefined) {
@@ -135,15 +135,15 @@ export class RestartRun {
 
   async #ask(question: string): Promise<string | undefined> {
     const { io, signal } = this.#run;
-    io.writeOut(`==> ${formatMoment(Date.now() * 1e6)}: ${question} `);
+    io.writeOut(`==> ${formatTime(Date.now() * 1e6)}: ${question} `);
     const interrupted = new Promise<never>((_, reject) => {
       signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
     });
-    return Promise.race([this.#answers.next(), interrupted]);
+    return Promise.race([this.#prompter.next(), interrupted]);
   }
 
   #headline(text: string): void {
-    this.#run.io.writeOut(`==> ${formatMoment(Date.now() * 1e6)}: ${oneLine(text)}\n`);
+    this.#run.io.writeOut(`==> ${formatTime(Date.now() * 1e6)}: ${oneLine(text)}\n`);
   }
 }
 

@@ -1,6 +1,6 @@
 /** An event of a stream of server-sent events. */
 export interface ServerEvent {
-  /** Empty until the server has sent an id. */
+  /** Empty until the server has sent an ID. */
   readonly id: string;
   readonly event: string;
   readonly data: string;

@@ -10,8 +10,8 @@ export interface LogRequest {
   readonly query: RequestParameters;
   /** Whether to request plain lines, which all agents support. */
   readonly isPlain: boolean;
-  /** Whether the log has no end. If it breaks off, it is resumed if possible. */
-  readonly isEndless: boolean;
+  /** Whether to follow the log, and to reconnect if the stream breaks. */
+  readonly isFollowing: boolean;
   readonly signal: AbortSignal;
   /** Receives whole lines if the agent numbers them, otherwise chunks. Resolves when it is ready for more. */
   readonly onLines: (lines: Uint8Array) => Promise<void>;
@@ -21,9 +21,9 @@ export interface LogRequest {
 
 const MONITOR = '/v1/agent/monitor';
 /** How long an agent may be unreachable before following fails, for example during a restart. */
-const PATIENCE_MS = 30_000;
-const FIRST_PAUSE_MS = 250;
-const MAX_PAUSE_MS = 2_000;
+const RECONNECT_TIMEOUT_MS = 30_000;
+const MIN_BACKOFF_MS = 250;
+const MAX_BACKOFF_MS = 2_000;
 
 /** Follows the log of an agent. Resolves when the log ends or the signal aborts. */
 export class LogFollower {
@@ -39,20 +39,20 @@ export class LogFollower {
 
   /** @throws an `Error` for the user */
   async run(): Promise<void> {
-    const { signal, isEndless, onNotice } = this.#request;
+    const { signal, isFollowing, onNotice } = this.#request;
     try {
       let download = await this.#open().catch((error: unknown) => {
         throw new Error(`Error starting monitor: ${errorMessage(error)}`, { cause: error });
       });
       for (;;) {
         const broken = await this.#copy(download);
-        if (signal.aborted || (broken === undefined && !(isEndless && this.#lastId !== ''))) return;
-        if (this.#lastId === '' || !isEndless) throw new Error(`error monitoring logs: ${errorMessage(broken)}`);
+        if (signal.aborted || (broken === undefined && !(isFollowing && this.#lastId !== ''))) return;
+        if (this.#lastId === '' || !isFollowing) throw new Error(`error monitoring logs: ${errorMessage(broken)}`);
         onNotice('connection to the log lost; resuming');
         download = await this.#reopen();
       }
     } catch (error) {
-      // Errors after an interrupt are its consequence.
+      // An interrupt aborts requests, so their errors are expected.
       if (!signal.aborted) throw error;
     }
   }
@@ -67,14 +67,14 @@ export class LogFollower {
 
   async #reopen(): Promise<ApiResponse> {
     const begun = performance.now();
-    for (let pause = FIRST_PAUSE_MS; ; pause = Math.min(MAX_PAUSE_MS, pause * 2)) {
+    for (let pause = MIN_BACKOFF_MS; ; pause = Math.min(MAX_BACKOFF_MS, pause * 2)) {
       await wait(pause, undefined, { signal: this.#request.signal });
       try {
         return await this.#open();
       } catch (error) {
         // A refusal is final, unless the agent has just started and does not know any servers yet.
         const isFinal = error instanceof UnexpectedResponse && error.status < 500;
-        if (isFinal || performance.now() - begun > PATIENCE_MS) {
+        if (isFinal || performance.now() - begun > RECONNECT_TIMEOUT_MS) {
           throw new Error(`error monitoring logs: ${errorMessage(error)}`, { cause: error });
         }
       }

@@ -12,18 +12,18 @@ export const monitorExport = defineCommand({
     'logs-since': { kind: 'string', usage: 'age of the oldest journal entries; default 72h' },
     follow: { kind: 'bool', usage: 'continue with new journal entries' },
     'log-follow': { kind: 'bool', usage: 'the same as -follow' },
-    'node-id': { kind: 'string', value: 'node id or prefix', usage: 'the client node with this id or prefix' },
-    'server-id': { kind: 'string', value: 'member name', usage: 'the server with this name or id, or leader' },
+    'node-id': { kind: 'string', value: 'node id or prefix', usage: 'the client node with this ID or prefix' },
+    'server-id': { kind: 'string', value: 'member name', usage: 'the server with this name or ID, or leader' },
   },
   takes: '',
   help: 'Prints past logs of an agent, from its log file or the system journal.',
   run: async ({ flags, io }) => {
     const client = clientOf({ flags, io });
     const nodeId = await nodeIdOf(client, flags['node-id'] ?? '');
-    const leave = new AbortController();
-    const stopListening = io.onInterrupt(() => leave.abort());
+    const controller = new AbortController();
+    const stopListening = io.onInterrupt(() => controller.abort());
     try {
-      const { signal } = leave;
+      const { signal } = controller;
       const query = {
         follow: `${flags.follow === true || flags['log-follow'] === true}`,
         logs_since: flags['logs-since'] ?? '72h0m0s',
@@ -43,7 +43,7 @@ export const monitorExport = defineCommand({
       if (bytes > 0) return 0;
       throw new Error('Returned no data or errors, check your log_file configuration or service name');
     } catch (error) {
-      if (leave.signal.aborted) return 0;
+      if (controller.signal.aborted) return 0;
       throw error;
     } finally {
       stopListening();

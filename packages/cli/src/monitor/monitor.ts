@@ -29,9 +29,9 @@ export const monitor = defineCommand({
     'node-id': {
       kind: 'string',
       value: 'node id or prefix',
-      usage: 'the client node with this id or prefix; with -all several, separated by commas',
+      usage: 'the client node with this ID or prefix; with -all several, separated by commas',
     },
-    'server-id': { kind: 'string', value: 'member name', usage: 'the server with this name or id, or leader' },
+    'server-id': { kind: 'string', value: 'member name', usage: 'the server with this name or ID, or leader' },
     all: {
       kind: 'bool',
       usage: 'all servers, and the nodes of -node-id; each line is tagged with the name of its agent',
@@ -61,14 +61,14 @@ export const monitor = defineCommand({
       ...ownQuery(flags),
     };
     const isPlain = flags.plain === true;
-    const leave = new AbortController();
-    const stopListening = io.onInterrupt(() => leave.abort());
+    const controller = new AbortController();
+    const stopListening = io.onInterrupt(() => controller.abort());
     const follow = (origin: Origin): Promise<void> =>
       new LogFollower(client, {
         query: { ...query, ...(isPlain ? { plain: 'true' } : {}), ...origin.query },
         isPlain,
-        isEndless: flags.follow !== false,
-        signal: leave.signal,
+        isFollowing: flags.follow !== false,
+        signal: controller.signal,
         ...outputOf(io, origin, { isTagged: isAll, isJson, isColoured }),
       }).run();
     try {
@@ -111,13 +111,13 @@ function outputOf(
   }: { readonly isTagged: boolean; readonly isJson: boolean; readonly isColoured: boolean },
 ) {
   const tags = isTagged ? new OriginTags(name, { isJson }) : undefined;
-  // Agents escape their logs, but a node is not trusted to.
+  // Agents escape their logs, but a compromised node might not.
   const decode = printableChunks();
   return {
     onLines: async (lines: Uint8Array): Promise<void> => {
       const shown = Buffer.from(tags === undefined ? decode(lines) : printable(tags.tag(lines)));
       io.writeOut(isColoured ? withLevelColours(shown) : shown);
-      // Waits for a slow terminal, so that the agent slows down and memory stays bounded.
+      // Backpressure: keeps memory bounded when the terminal is slow.
       await io.written();
     },
     onNotice: (text: string): void => io.writeError(`==> ${isTagged ? `[${name}] ` : ''}${text}\n`),

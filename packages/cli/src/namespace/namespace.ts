@@ -7,7 +7,7 @@ import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { existsSync } from 'node:fs';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { looksLikeFile } from '../shared/named-file.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { requireArgument } from '../shared/require-argument.js';
@@ -18,7 +18,7 @@ export const namespaceList = defineCommand({
   takes: '',
   help: 'Lists the namespaces that your token may read.',
   run: async ({ flags, io }) => {
-    const namespaces = await explained('Error retrieving namespaces: ', () =>
+    const namespaces = await withErrorPrefix('Error retrieving namespaces: ', () =>
       clientOf({ flags, io }).get('/v1/namespaces'),
     );
     const rows = namespaces.map(({ Name, Description }) => [Name, orNone(Description)]);
@@ -34,7 +34,7 @@ export const namespaceStatus = defineCommand({
   help: 'Shows a namespace and its restrictions for jobs.',
   run: async ({ flags, args, io }) => {
     const name = requireArgument(args, '<namespace>');
-    const namespace = await explained('Error retrieving namespace: ', () =>
+    const namespace = await withErrorPrefix('Error retrieving namespace: ', () =>
       clientOf({ flags, io }).get('/v1/namespace/{name}', { name }),
     );
     io.writeOut(formatted(flags, namespace) ?? `${namespaceDetails(namespace)}\n`);
@@ -48,7 +48,7 @@ export const namespaceInspect = defineCommand({
   help: 'Shows a namespace as JSON.',
   run: async ({ flags, args, io }) => {
     const name = requireArgument(args, '<namespace>');
-    const namespace = await explained('Error retrieving namespace: ', () =>
+    const namespace = await withErrorPrefix('Error retrieving namespace: ', () =>
       clientOf({ flags, io }).get('/v1/namespace/{name}', { name }),
     );
     io.writeOut(formatted(flags.t === undefined ? { json: true } : { t: flags.t }, namespace) ?? '');
@@ -80,7 +80,7 @@ export const namespaceApply = defineCommand({
       ...(flags.description === undefined ? {} : { Description: flags.description }),
       ...(flags.quota === undefined ? {} : { Quota: flags.quota }),
     };
-    await explained('Error applying namespace specification: ', () => client.put('/v1/namespace', {}, described));
+    await withErrorPrefix('Error applying namespace specification: ', () => client.put('/v1/namespace', {}, described));
     io.writeOut(`Successfully applied namespace ${goQuote(body.Name)}!\n`);
     return 0;
   },
@@ -92,7 +92,7 @@ export const namespaceDelete = defineCommand({
   help: 'Deletes a namespace. All its jobs must be dead.',
   run: async ({ flags, args, io }) => {
     const name = requireArgument(args, '<namespace>');
-    await explained('Error deleting namespace: ', () =>
+    await withErrorPrefix('Error deleting namespace: ', () =>
       clientOf({ flags, io }).delete('/v1/namespace/{name}', { name }),
     );
     io.writeOut(`Successfully deleted namespace ${goQuote(name)}!\n`);

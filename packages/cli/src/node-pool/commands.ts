@@ -21,7 +21,7 @@ export const NODE_POOL_GROUP: CommandGroup = {
     },
     {
       name: 'node pool init',
-      synopsis: 'write an example of a node pool',
+      synopsis: 'write an example node pool specification',
       load: async () => (await import('./node-pool-init.js')).nodePoolInit,
     },
     {

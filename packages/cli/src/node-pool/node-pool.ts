@@ -6,7 +6,7 @@ import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/com
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { jobTable } from '../job/job-table.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { nextPage, PAGE_FLAGS, pageOf } from '../shared/pagination.js';
 import { requireArgument } from '../shared/require-argument.js';
@@ -21,7 +21,7 @@ export const nodePoolList = defineCommand({
   takes: '',
   help: 'Lists the node pools that your token may read.',
   run: async ({ flags, io }) => {
-    const page = await explained('Error querying node pools: ', () =>
+    const page = await withErrorPrefix('Error querying node pools: ', () =>
       clientOf({ flags, io }).page('/v1/node/pools', pageOf(flags)),
     );
     const pools = page.value;
@@ -40,7 +40,7 @@ export const nodePoolInfo = defineCommand({
   help: 'Shows a node pool and its scheduler configuration.',
   run: async ({ flags, args, io }) => {
     const name = requireArgument(args, '<node pool>');
-    const pool = await explained('Error retrieving node pool: ', () =>
+    const pool = await withErrorPrefix('Error retrieving node pool: ', () =>
       clientOf({ flags, io }).get('/v1/node/pool/{name}', { name }),
     );
     io.writeOut(formatted(flags, pool) ?? `${poolDetails(pool)}\n`);
@@ -82,7 +82,7 @@ export const nodePoolApply = defineCommand({
       parseHcl: (source: string) => NODE_POOL_WIRE.encode(parseNodePoolHcl(source)),
     };
     const pool = await readNamed(file, reading, io);
-    await explained('Error applying node pool: ', () => clientOf({ flags, io }).put('/v1/node/pools', {}, pool));
+    await withErrorPrefix('Error applying node pool: ', () => clientOf({ flags, io }).put('/v1/node/pools', {}, pool));
     io.writeOut(`Successfully applied node pool ${goQuote(pool.Name)}!\n`);
     return 0;
   },
@@ -94,7 +94,7 @@ export const nodePoolDelete = defineCommand({
   help: 'Deletes a node pool. It must not have any nodes or jobs.',
   run: async ({ flags, args, io }) => {
     const name = requireArgument(args, '<node pool>');
-    await explained('Error deleting node pool: ', () =>
+    await withErrorPrefix('Error deleting node pool: ', () =>
       clientOf({ flags, io }).delete('/v1/node/pool/{name}', { name }),
     );
     io.writeOut(`Successfully deleted node pool ${goQuote(name)}!\n`);
@@ -108,7 +108,7 @@ export const nodePoolJobs = defineCommand({
   help: 'Lists the jobs of a node pool.',
   run: async ({ flags, args, io }) => {
     const name = requireArgument(args, '<node pool>');
-    const page = await explained('Error querying node pool jobs: ', () =>
+    const page = await withErrorPrefix('Error querying node pool jobs: ', () =>
       clientOf({ flags, io }).page('/v1/node/pool/{name}/jobs', { name, ...pageOf(flags) }),
     );
     const jobs = page.value;
@@ -123,13 +123,13 @@ export const nodePoolNodes = defineCommand({
     ...CLIENT_FLAGS,
     ...OUTPUT_FLAGS,
     ...PAGE_FLAGS,
-    verbose: { kind: 'bool', usage: 'show all details and full ids' },
+    verbose: { kind: 'bool', usage: 'show all details and full IDs' },
   },
   takes: '<node pool>',
   help: 'Lists the nodes of a node pool.',
   run: async ({ flags, args, io }) => {
     const name = requireArgument(args, '<node pool>');
-    const page = await explained('Error querying node pool nodes: ', () =>
+    const page = await withErrorPrefix('Error querying node pool nodes: ', () =>
       clientOf({ flags, io }).page('/v1/node/pool/{name}/nodes', { name, ...pageOf(flags) }),
     );
     const nodes = page.value;

@@ -18,12 +18,12 @@ export const NODE_GROUP: CommandGroup = {
     {
       name: 'node drain',
       legacyAlias: 'node-drain',
-      synopsis: 'move work off a node',
+      synopsis: 'migrate allocations off a node',
       load: async () => (await import('./node-drain.js')).nodeDrain,
     },
     {
       name: 'node eligibility',
-      synopsis: 'allow or refuse new work on a node',
+      synopsis: 'mark a node eligible or ineligible for scheduling',
       load: async () => (await import('./node-eligibility.js')).nodeEligibility,
     },
     {

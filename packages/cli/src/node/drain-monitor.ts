@@ -1,11 +1,11 @@
 import type { Allocation, ApiClient } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
-import { isEnded } from '../alloc/is-ended.js';
-import { shownId } from '../format/cells.js';
+import { isClientTerminal } from '../alloc/alloc-state.js';
+import { displayId } from '../format/cells.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { oneLine } from '../format/control-characters.js';
 
-interface Drained {
+interface DrainOptions {
   readonly nodeId: string;
   readonly isVerbose: boolean;
 }
@@ -16,65 +16,65 @@ type DrainOutcome = 'complete' | 'canceled';
 export class DrainMonitor {
   readonly #client: ApiClient;
   readonly #io: CliIo;
-  readonly #drained: Drained;
+  readonly #options: DrainOptions;
   #outcome: DrainOutcome | undefined;
   /** Last reported state of each allocation. */
   readonly #allocs = new Map<string, Allocation>();
   /** Whether allocations still have to stop; `true` until the allocations have been read. */
-  #isWorking = true;
+  #hasStoppingAllocs = true;
 
-  constructor(client: ApiClient, io: CliIo, drained: Drained) {
+  constructor(client: ApiClient, io: CliIo, options: DrainOptions) {
     this.#client = client;
     this.#io = io;
-    this.#drained = drained;
+    this.#options = options;
   }
 
   /** Resolves when the drain has ended and its allocations have stopped, or when it is canceled or interrupted. */
   async run(): Promise<void> {
-    const leave = new AbortController();
-    const stopListening = this.#io.onInterrupt(() => leave.abort());
+    const controller = new AbortController();
+    const stopListening = this.#io.onInterrupt(() => controller.abort());
     try {
-      await Promise.all([this.#followNode(leave), this.#followAllocs(leave)]);
+      await Promise.all([this.#followNode(controller), this.#followAllocs(controller)]);
     } catch (error) {
-      if (!leave.signal.aborted) throw error;
+      if (!controller.signal.aborted) throw error;
     } finally {
-      leave.abort();
+      controller.abort();
       stopListening();
     }
   }
 
-  async #followNode(leave: AbortController): Promise<void> {
-    const { nodeId } = this.#drained;
-    const nodes = this.#client.watch('/v1/node/{id}', { id: nodeId }, leave);
+  async #followNode(controller: AbortController): Promise<void> {
+    const { nodeId } = this.#options;
+    const nodes = this.#client.watch('/v1/node/{id}', { id: nodeId }, controller);
     for await (const node of nodes) {
       if (node.Drain) continue;
       this.#outcome = node.LastDrain?.Status === 'canceled' ? 'canceled' : 'complete';
       this.#io.writeOut(`Node ${goQuote(nodeId)} drain ${this.#outcome}\n`);
       break;
     }
-    this.#endIfStopped(leave);
+    this.#endIfStopped(controller);
   }
 
-  async #followAllocs(leave: AbortController): Promise<void> {
-    const asked = { id: this.#drained.nodeId, namespace: '*' };
-    const changes = this.#client.watch('/v1/node/{id}/allocations', asked, leave);
+  async #followAllocs(controller: AbortController): Promise<void> {
+    const parameters = { id: this.#options.nodeId, namespace: '*' };
+    const changes = this.#client.watch('/v1/node/{id}/allocations', parameters, controller);
     for await (const allocs of changes) {
-      for (const alloc of allocs ?? []) this.#tell(alloc);
-      this.#isWorking = (allocs ?? []).some(isStopping);
-      this.#endIfStopped(leave);
+      for (const alloc of allocs ?? []) this.#report(alloc);
+      this.#hasStoppingAllocs = (allocs ?? []).some(isStopping);
+      this.#endIfStopped(controller);
     }
   }
 
   /** Ends when all allocations have stopped, which may be shortly after the drain has ended. */
-  #endIfStopped(leave: AbortController): void {
-    if (this.#outcome === undefined || (this.#outcome === 'complete' && this.#isWorking)) return;
-    leave.abort();
+  #endIfStopped(controller: AbortController): void {
+    if (this.#outcome === undefined || (this.#outcome === 'complete' && this.#hasStoppingAllocs)) return;
+    controller.abort();
   }
 
-  #tell(alloc: Allocation): void {
+  #report(alloc: Allocation): void {
     const before = this.#allocs.get(alloc.ID);
     this.#allocs.set(alloc.ID, alloc);
-    const isMigrating = isMarked(alloc) && !isEnded(alloc);
+    const isMigrating = isMarked(alloc) && !isClientTerminal(alloc);
     if (isMigrating && (before === undefined || !isMarked(before))) this.#line(alloc, 'marked for migration');
     if (before === undefined) return;
     if (before.DesiredStatus !== alloc.DesiredStatus && alloc.DesiredStatus !== 'run') this.#line(alloc, 'draining');
@@ -84,11 +84,11 @@ export class DrainMonitor {
   }
 
   #line({ ID, Name }: Allocation, what: string): void {
-    this.#io.writeOut(`Alloc ${goQuote(shownId(ID, this.#drained.isVerbose))} (${oneLine(Name)}) ${what}\n`);
+    this.#io.writeOut(`Alloc ${goQuote(displayId(ID, this.#options.isVerbose))} (${oneLine(Name)}) ${what}\n`);
   }
 }
 
 const isMarked = ({ DesiredTransition }: Allocation): boolean => DesiredTransition?.Migrate === true;
 
 const isStopping = (alloc: Allocation): boolean =>
-  !isEnded(alloc) && (alloc.DesiredStatus !== 'run' || isMarked(alloc));
+  !isClientTerminal(alloc) && (alloc.DesiredStatus !== 'run' || isMarked(alloc));

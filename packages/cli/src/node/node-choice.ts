@@ -1,7 +1,7 @@
 import type { ApiClient } from '@steppe/api';
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, UsageError } from '../shared/command.js';
-import { demandTwoCharacters } from '../shared/id-lookup.js';
+import { requireTwoCharacters } from '../shared/id-lookup.js';
 import { nodeIdOf, ownNodeId } from './node-lookup.js';
 
 /** Flags of commands that enable or disable something on one node. */
@@ -9,7 +9,7 @@ export const NODE_SWITCH_FLAGS = {
   ...CLIENT_FLAGS,
   enable: { kind: 'bool', usage: 'enable it' },
   disable: { kind: 'bool', usage: 'disable it' },
-  self: { kind: 'bool', usage: 'use the node of the agent that receives the request' },
+  self: { kind: 'bool', usage: 'use the local node of the agent' },
 } as const satisfies FlagTable;
 
 interface NodeSwitch {
@@ -19,22 +19,22 @@ interface NodeSwitch {
 }
 
 /** Whether to enable. @throws UsageError unless exactly one action and one node are given */
-export function demandSwitch({ enable, disable, self }: NodeSwitch, args: readonly string[]): boolean {
+export function requireSwitch({ enable, disable, self }: NodeSwitch, args: readonly string[]): boolean {
   if ((enable === true) === (disable === true))
     throw new UsageError("Either the '-enable' or '-disable' flag must be set");
-  demandNode({ self }, args);
+  requireNode({ self }, args);
   return enable === true;
 }
 
 /** @throws UsageError unless exactly one node is given */
-export function demandNode({ self }: NodeSwitch, args: readonly string[]): void {
+export function requireNode({ self }: NodeSwitch, args: readonly string[]): void {
   if (args.length !== (self === true ? 0 : 1))
     throw new UsageError("Node ID must be specified if -self isn't being used");
 }
 
-/** Full id of the selected node. @throws an `Error` if there is no single match */
+/** Full ID of the selected node. @throws an `Error` if there is no single match */
 export async function chosenNode(client: ApiClient, { self }: NodeSwitch, args: readonly string[]): Promise<string> {
   const id = self === true ? await ownNodeId(client) : (args[0] ?? '');
-  demandTwoCharacters(id);
+  requireTwoCharacters(id);
   return nodeIdOf(client, id);
 }

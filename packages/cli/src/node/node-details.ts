@@ -4,7 +4,7 @@ import { orNone } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 
-interface Shown {
+interface DisplayOptions {
   readonly isVerbose: boolean;
   readonly isShort: boolean;
   /** Seconds since the host started, if known. */
@@ -12,7 +12,7 @@ interface Shown {
 }
 
 /** Summary, drivers and events of a node. */
-export function nodeDetails(node: Node, { isVerbose, isShort, uptime }: Shown): string {
+export function nodeDetails(node: Node, { isVerbose, isShort, uptime }: DisplayOptions): string {
   const drivers = byName(node.Drivers);
   const summary = formatKeyValues([
     ['ID', node.ID],

@@ -4,10 +4,10 @@ import type { FlagTable, FlagValues } from '@steppe/config';
 import type { CliIo } from '../shared/cli-io.js';
 import { clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { confirmed } from '../shared/confirm.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { DrainMonitor } from './drain-monitor.js';
 import { positiveDuration } from '../shared/duration-flag.js';
-import { chosenNode, demandNode, demandSwitch, NODE_SWITCH_FLAGS } from './node-choice.js';
+import { chosenNode, requireNode, requireSwitch, NODE_SWITCH_FLAGS } from './node-choice.js';
 
 const FLAGS = {
   ...NODE_SWITCH_FLAGS,
@@ -15,12 +15,12 @@ const FLAGS = {
   force: { kind: 'bool', usage: 'stop all allocations immediately' },
   'no-deadline': { kind: 'bool', usage: 'do not force remaining allocations to stop' },
   'ignore-system': { kind: 'bool', usage: 'do not stop allocations of system jobs' },
-  'keep-ineligible': { kind: 'bool', usage: 'with -disable: keep the node ineligible for new work' },
-  detach: { kind: 'bool', usage: 'do not wait until the drain has ended' },
-  monitor: { kind: 'bool', usage: 'follow the current drain without changing anything' },
+  'keep-ineligible': { kind: 'bool', usage: 'with -disable: keep the node ineligible for scheduling' },
+  detach: { kind: 'bool', usage: 'do not wait for the drain to complete' },
+  monitor: { kind: 'bool', usage: 'monitor the current drain without changing anything' },
   m: { kind: 'string', usage: 'message to store with the drain' },
   meta: { kind: 'strings', usage: '<key>=<value> to store with the drain; may be repeated' },
-  verbose: { kind: 'bool', usage: 'show ids in full' },
+  verbose: { kind: 'bool', usage: 'show IDs in full' },
   yes: { kind: 'bool', usage: 'with -enable: do not ask for confirmation, which only happens in a terminal' },
 } as const satisfies FlagTable;
 type Flags = FlagValues<typeof FLAGS>;
@@ -28,20 +28,20 @@ type Flags = FlagValues<typeof FLAGS>;
 export const nodeDrain = defineCommand({
   flags: FLAGS,
   takes: '[<node id or prefix>]',
-  help: 'Moves all work off a node and makes it ineligible for new work (-enable), or cancels the drain (-disable). Follows the drain until it has ended.',
+  help: 'Migrates all allocations off a node and marks it ineligible for scheduling (-enable), or cancels the drain (-disable). Monitors the drain until it completes.',
   run: async ({ flags, args, io }) => {
     if (flags.monitor === true) return monitorOnly(flags, args, io);
-    const isEnabling = demandSwitch(flags, args);
+    const isEnabling = requireSwitch(flags, args);
     const spec = isEnabling
       ? { Deadline: deadlineOf(flags), IgnoreSystemJobs: flags['ignore-system'] === true }
-      : demandNoSpec(flags);
+      : requireNoSpec(flags);
     const meta = metaOf(flags);
     const client = clientOf({ flags, io });
     const id = await chosenNode(client, flags, args);
     const isAsked = isEnabling && flags.yes !== true && io.isTerminal && io.isInputTerminal === true;
     if (isAsked && !(await confirmed(io, `Are you sure you want to enable drain mode for node ${goQuote(id)}?`)))
       return 0;
-    await explained('Error updating drain specification: ', () =>
+    await withErrorPrefix('Error updating drain specification: ', () =>
       client.put(
         '/v1/node/{id}/drain',
         { id },
@@ -63,7 +63,7 @@ async function monitorOnly(flags: Flags, args: readonly string[], io: CliIo): Pr
   if (flags.enable === true || flags.disable === true || flags.detach === true) {
     throw new UsageError('-monitor cannot be combined with -enable, -disable or -detach');
   }
-  demandNode(flags, args);
+  requireNode(flags, args);
   const client = clientOf({ flags, io });
   const id = await chosenNode(client, flags, args);
   const node = await client.get('/v1/node/{id}', { id });
@@ -73,7 +73,7 @@ async function monitorOnly(flags: Flags, args: readonly string[], io: CliIo): Pr
 }
 
 const follow = (client: ApiClient, nodeId: string, { verbose }: Flags, io: CliIo): Promise<void> =>
-  explained('Error monitoring drain: ', () =>
+  withErrorPrefix('Error monitoring drain: ', () =>
     new DrainMonitor(client, io, { nodeId, isVerbose: verbose === true }).run(),
   );
 
@@ -99,7 +99,7 @@ function deadlineOf(flags: Flags): number {
   return positiveDuration('-deadline', flags.deadline ?? '1h');
 }
 
-function demandNoSpec(flags: Flags): null {
+function requireNoSpec(flags: Flags): null {
   if (flags.deadline === undefined && flags.force !== true && flags['no-deadline'] !== true) return null;
   throw new UsageError("-disable can't be combined with flags configuring drain strategy");
 }

@@ -1,13 +1,13 @@
 import { errorMessage, goQuote } from '@steppe/domain';
 import { clientOf, defineCommand } from '../shared/command.js';
-import { chosenNode, demandSwitch, NODE_SWITCH_FLAGS } from './node-choice.js';
+import { chosenNode, requireSwitch, NODE_SWITCH_FLAGS } from './node-choice.js';
 
 export const nodeEligibility = defineCommand({
   flags: NODE_SWITCH_FLAGS,
   takes: '[<node id or prefix>]',
-  help: 'Allows new work on a node (-enable) or refuses it (-disable). Running allocations are not affected.',
+  help: 'Marks a node eligible (-enable) or ineligible (-disable) for scheduling. Running allocations are not affected.',
   run: async ({ flags, args, io }) => {
-    const eligibility = demandSwitch(flags, args) ? 'eligible' : 'ineligible';
+    const eligibility = requireSwitch(flags, args) ? 'eligible' : 'ineligible';
     const client = clientOf({ flags, io });
     const id = await chosenNode(client, flags, args);
     try {

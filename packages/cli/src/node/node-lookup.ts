@@ -1,6 +1,6 @@
 import type { AgentSelf, ApiClient, NodeListStub } from '@steppe/api';
 import { errorMessage } from '@steppe/domain';
-import { demandTwoCharacters, findById } from '../shared/id-lookup.js';
+import { requireTwoCharacters, findById } from '../shared/id-lookup.js';
 import { nodeTable } from './node-table.js';
 
 /** Id of the node of the agent that receives the request. */
@@ -18,7 +18,7 @@ export async function ownNodeId(client: ApiClient): Promise<string> {
   return id;
 }
 
-/** Finds the only node with an id or prefix. @returns the node, or a message for the user */
+/** Finds the only node with an ID or prefix. @returns the node, or a message for the user */
 export async function findNode(
   client: ApiClient,
   id: string,
@@ -32,10 +32,10 @@ export async function findNode(
   });
 }
 
-/** Full id of a node given by id or prefix; empty if `id` is empty. @throws an `Error` if there is no single match */
+/** Full ID of a node given by ID or prefix; empty if `id` is empty. @throws an `Error` if there is no single match */
 export async function nodeIdOf(client: ApiClient, id: string): Promise<string> {
   if (id === '') return '';
-  demandTwoCharacters(id);
+  requireTwoCharacters(id);
   const found = await findNode(client, id, { isVerbose: false }).catch((error: unknown) => {
     throw new Error(`Error querying node info: ${errorMessage(error)}`, { cause: error });
   });

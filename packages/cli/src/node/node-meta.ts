@@ -1,24 +1,28 @@
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { formatKeyValues } from '../format/columns.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { nodeIdOf } from './node-lookup.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
   ...OUTPUT_FLAGS,
-  'node-id': { kind: 'string', value: 'node id or prefix', usage: 'node to ask; default that of the agent' },
+  'node-id': {
+    kind: 'string',
+    value: 'node id or prefix',
+    usage: 'node to query; default the local node of the agent',
+  },
 } as const satisfies FlagTable;
 
 export const nodeMetaRead = defineCommand({
   flags: FLAGS,
   takes: '',
-  help: 'Shows the metadata of a node, and which of it the configuration sets.',
+  help: 'Shows the metadata of a node, both static and dynamic.',
   run: async ({ flags, io }) => {
     const client = clientOf({ flags, io });
     const id = await nodeIdOf(client, flags['node-id'] ?? '');
-    const answer = await explained('Error reading dynamic node metadata: ', () =>
+    const answer = await withErrorPrefix('Error reading dynamic node metadata: ', () =>
       client.get('/v1/client/metadata', id === '' ? {} : { node_id: id }),
     );
     const part = (title: string, values: Readonly<Record<string, string | null>> | null): string => {

@@ -6,8 +6,8 @@ import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { section } from '../format/section.js';
 import { allocTable } from '../alloc/alloc-table.js';
-import { explained } from '../shared/error-prefix.js';
-import { demandTwoCharacters } from '../shared/id-lookup.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
+import { requireTwoCharacters } from '../shared/id-lookup.js';
 import { pageOf } from '../shared/pagination.js';
 import { nodeDetails, nodeProperties } from './node-details.js';
 import { findNode, ownNodeId } from './node-lookup.js';
@@ -16,17 +16,17 @@ import { nodeTable } from './node-table.js';
 import { nodeUsage } from './node-usage.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { retrieveStats } from '../shared/retrieve-stats.js';
-import { openIfWanted, PAGE_FLAG } from '../shared/web-ui.js';
+import { openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
   ...OUTPUT_FLAGS,
-  ...PAGE_FLAG,
-  self: { kind: 'bool', usage: 'show the node of the agent that receives the request' },
+  ...UI_FLAG,
+  self: { kind: 'bool', usage: 'show the local node of the agent' },
   short: { kind: 'bool', usage: 'for a single node: show only a summary' },
-  stats: { kind: 'bool', usage: 'for a single node: show the usage of each processor and disk' },
-  verbose: { kind: 'bool', usage: 'show all details and full ids' },
-  quiet: { kind: 'bool', usage: 'print only ids' },
+  stats: { kind: 'bool', usage: 'for a single node: show the usage of each CPU and disk' },
+  verbose: { kind: 'bool', usage: 'show all details and full IDs' },
+  quiet: { kind: 'bool', usage: 'print only IDs' },
   allocs: { kind: 'bool', usage: 'in the list: show the number of running allocations' },
   os: { kind: 'bool', usage: 'in the list: show operating systems' },
   filter: { kind: 'string', usage: 'in the list: show only nodes that match this expression' },
@@ -46,7 +46,7 @@ export const nodeStatus = defineCommand({
     const client = clientOf({ flags, io });
     if (args[0] === undefined && flags.self !== true) return list(client, flags, io);
     const id = flags.self === true ? await ownNodeId(client) : (args[0] ?? '');
-    demandTwoCharacters(id);
+    requireTwoCharacters(id);
     return show(client, id, flags, io);
   },
 });
@@ -57,7 +57,7 @@ async function list(client: ApiClient, flags: Flags, io: CliIo): Promise<number>
     throw new Error(`Error querying node status: ${errorMessage(error)}`, { cause: error });
   });
   const nodes = value;
-  await openIfWanted({ flags, io }, 'clients');
+  await openUiIfRequested({ flags, io }, 'clients');
   const other = formatted(flags, nodes);
   if (other !== undefined) io.writeOut(other);
   else if (nodes.length === 0) io.writeOut('No nodes registered\n');
@@ -85,13 +85,13 @@ async function runningOn(client: ApiClient, nodes: readonly NodeListStub[]): Pro
 const isRunning = ({ ClientStatus }: Allocation): boolean => ClientStatus === 'running';
 
 const allocsOn = (client: ApiClient, id: string): Promise<readonly Allocation[]> =>
-  explained(
+  withErrorPrefix(
     'Error querying node allocations: ',
     async () => (await client.get('/v1/node/{id}/allocations', { id })) ?? [],
   );
 
 /** Number of concurrent requests for the usage of allocations. */
-const ASKED_AT_ONCE = 8;
+const CONCURRENCY = 8;
 
 /** Resource usage of each allocation. Failed requests are left out, and their number is printed to standard error. */
 async function usesOf(
@@ -110,7 +110,7 @@ async function usesOf(
       }
     }
   };
-  await Promise.all(Array.from({ length: ASKED_AT_ONCE }, askNext));
+  await Promise.all(Array.from({ length: CONCURRENCY }, askNext));
   const missed = allocs.length - uses.length;
   if (missed > 0) io.writeError(`Couldn't retrieve stats of ${missed} of ${allocs.length} running allocations\n`);
   return uses;
@@ -139,7 +139,7 @@ async function show(client: ApiClient, id: string, flags: Flags, io: CliIo): Pro
       io.writeOut(`${stub.ID}\n`);
       return 0;
     }
-    await openIfWanted({ flags, io }, 'clients', stub.ID);
+    await openUiIfRequested({ flags, io }, 'clients', stub.ID);
     const node = await client.get('/v1/node/{id}', { id: stub.ID });
     const isVerbose = flags.verbose === true;
     const isShort = flags.short === true;

@@ -1,22 +1,22 @@
 import type { NodeListStub } from '@steppe/api';
-import { orNone, shownId } from '../format/cells.js';
+import { orNone, displayId } from '../format/cells.js';
 import { formatColumns } from '../format/columns.js';
 
-interface Shown {
+interface DisplayOptions {
   readonly isVerbose: boolean;
   readonly withOs: boolean;
   /** Default true. */
   readonly withPool?: boolean;
-  /** Number of running allocations by node id; `undefined` hides the column. */
+  /** Number of running allocations by node ID; `undefined` hides the column. */
   readonly running?: ReadonlyMap<string, number> | undefined;
 }
 
 export function nodeTable(
   nodes: readonly NodeListStub[],
-  { isVerbose, withOs, withPool = true, running }: Shown,
+  { isVerbose, withOs, withPool = true, running }: DisplayOptions,
 ): string {
   const columns: readonly (readonly [title: string, cell: (node: NodeListStub) => string])[] = [
-    ['ID', (node) => shownId(node.ID, isVerbose)],
+    ['ID', (node) => displayId(node.ID, isVerbose)],
     ...(withPool ? [['Node Pool', (node: NodeListStub) => node.NodePool] as const] : []),
     ['DC', (node) => node.Datacenter],
     ['Name', (node) => node.Name],

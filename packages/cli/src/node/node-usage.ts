@@ -3,7 +3,7 @@ import { formatBytes } from '../format/bytes.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 
-interface Shown {
+interface DisplayOptions {
   /** CPU capacity of the node, MHz. */
   readonly cpuShares: number;
   /** Whether to show each processor and disk. */
@@ -11,7 +11,7 @@ interface Shown {
 }
 
 /** Sections with the resource usage of a host. */
-export function nodeUsage(usage: HostStats, { cpuShares, withStats }: Shown): string {
+export function nodeUsage(usage: HostStats, { cpuShares, withStats }: DisplayOptions): string {
   const { AllocDirStats: disk, CPUTicksConsumed = 0, Memory: memory } = usage;
   const utilization = formatColumns([
     ['CPU', 'Memory', 'Disk'],

@@ -4,18 +4,18 @@ import { join } from 'node:path';
 import { defineCommand, UsageError } from '../shared/command.js';
 import { fileProblem } from '../shared/named-file.js';
 
-/** Where the records can be, from the folder that the user gives: the data folder, that of the client, or theirs. */
+/** Candidate locations of the records: the user may give the data directory, the client directory, or their own. */
 const PLACES = ['client/allocs', 'allocs', '.'];
 const SUFFIX = '.json';
 
-/** Reads the files of an agent, which need not run. */
+/** Reads the files of an agent, which need not be running. */
 export const clientState = defineCommand({
   flags: {},
-  takes: '<data folder>',
+  takes: '<data directory>',
   help: 'Prints what a client agent has stored about its allocations and tasks, as JSON.',
   run: ({ args, io }) => {
     const [folder] = args;
-    if (folder === undefined) throw new UsageError('This command takes one argument: <data folder>');
+    if (folder === undefined) throw new UsageError('This command takes one argument: <data directory>');
     const paths = recordsIn(folder);
     const records = paths.flatMap((path): readonly unknown[] => {
       try {

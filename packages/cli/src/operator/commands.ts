@@ -3,13 +3,13 @@ import { objectKind } from '../shared/object-kind.js';
 
 export const OPERATOR_GROUP: CommandGroup = {
   synopses: {
-    operator: 'operate servers and agents',
-    'operator autopilot': 'show or change the settings for servers',
+    operator: 'tools for cluster operators',
+    'operator autopilot': 'inspect and configure autopilot',
     'operator gossip': 'work with the gossip pool',
     'operator gossip keyring': 'manage the keys that encrypt gossip',
-    'operator raft': 'manage the servers that share the state',
+    'operator raft': 'manage the Raft peers of the region',
     'operator root': 'work with root keys',
-    'operator root keyring': 'manage the keys that encrypt variables and sign tokens',
+    'operator root keyring': 'manage the keys that encrypt variables and sign workload identities',
     'operator scheduler': 'show or change the scheduler configuration',
     'operator snapshot': 'save, restore and inspect the state of a region',
   },
@@ -21,7 +21,7 @@ export const OPERATOR_GROUP: CommandGroup = {
     },
     {
       name: 'operator autopilot get-config',
-      synopsis: 'show the settings for servers',
+      synopsis: 'show the autopilot configuration',
       load: async () => (await import('./operator-autopilot.js')).autopilotGetConfig,
     },
     {
@@ -31,7 +31,7 @@ export const OPERATOR_GROUP: CommandGroup = {
     },
     {
       name: 'operator autopilot set-config',
-      synopsis: 'change the settings for servers',
+      synopsis: 'change the autopilot configuration',
       load: async () => (await import('./operator-autopilot.js')).autopilotSetConfig,
     },
     {
@@ -87,27 +87,27 @@ export const OPERATOR_GROUP: CommandGroup = {
     },
     {
       name: 'operator raft list-peers',
-      synopsis: 'list the servers that share the state',
+      synopsis: 'list the Raft peers',
       load: async () => (await import('./operator-raft.js')).raftListPeers,
     },
     {
       name: 'operator raft recover',
-      synopsis: 'continue after the majority of the servers is lost',
+      synopsis: 'recover from a loss of quorum',
       load: async () => (await import('./raft-recover.js')).raftRecover,
     },
     {
       name: 'operator raft remove-peer',
-      synopsis: 'remove a server from the storage',
+      synopsis: 'remove a server from the peer set',
       load: async () => (await import('./operator-raft.js')).raftRemovePeer,
     },
     {
       name: 'operator raft transfer-leadership',
-      synopsis: 'let another server lead the region',
+      synopsis: 'transfer leadership to another server',
       load: async () => (await import('./operator-raft.js')).raftTransferLeadership,
     },
     {
       name: 'operator root keyring list',
-      synopsis: 'list the keys that encrypt variables and sign tokens',
+      synopsis: 'list the keys that encrypt variables and sign workload identities',
       load: async () => (await import('./root-keyring.js')).rootKeyList,
     },
     {

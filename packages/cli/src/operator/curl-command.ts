@@ -1,18 +1,18 @@
 import type { ConnectionOptions } from '@steppe/api/node';
 import { shellWord } from '@steppe/command-line';
 
-interface Described {
+interface CurlRequest {
   readonly method: string;
   /** With the query. */
   readonly path: string;
   readonly headers: readonly (readonly [name: string, value: string])[];
   readonly connection: ConnectionOptions;
-  /** The token of the command line. One from the environment stays there. */
+  /** The value of `-token`. A token from the environment is referenced, not printed. */
   readonly token: string | undefined;
 }
 
 /** A command line for curl that sends the same request, safe to paste into a shell. */
-export function curlCommand({ method, path, headers, connection, token }: Described): string {
+export function curlCommand({ method, path, headers, connection, token }: CurlRequest): string {
   const { address, caCert, caPath, clientCert, clientKey, tlsSkipVerify, httpAuth } = connection;
   const socket = /^unix:\/\/(.*)$/.exec(address)?.[1];
   const files = [

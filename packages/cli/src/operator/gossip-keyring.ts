@@ -19,7 +19,7 @@ export const keyringGenerate = defineCommand({
   },
 });
 
-/** A command that Nomad does not have. With an argument, it needs no agent. */
+/** Not in Nomad. With an argument, it needs no agent. */
 export const keyringClientKey = defineCommand({
   flags: CLIENT_FLAGS,
   takes: '[<key>]',
@@ -27,7 +27,7 @@ export const keyringClientKey = defineCommand({
   run: async ({ flags, args: [given], io }) => {
     const installed = async (): Promise<readonly string[]> =>
       Object.keys((await clientOf({ flags, io }).get(KEYRING, { rest: 'list' })).Keys ?? {});
-    const keys = given === undefined ? await told(installed) : [given === '-' ? await text(io.input()) : given];
+    const keys = given === undefined ? await withError(installed) : [given === '-' ? await text(io.input()) : given];
     if (keys.length === 0) throw new Error('The pool has no gossip encryption key');
     io.writeOut(`${keys.map((key) => clientKeyOf(key.trim())).join(',')}\n`);
     return 0;
@@ -40,7 +40,7 @@ export const keyringList = defineCommand({
   help: 'Lists the gossip encryption keys installed in the pool.',
   run: async ({ flags, io }) => {
     io.writeOut('Gathering installed encryption keys...\n');
-    const { Keys } = await told(() => clientOf({ flags, io }).get(KEYRING, { rest: 'list' }));
+    const { Keys } = await withError(() => clientOf({ flags, io }).get(KEYRING, { rest: 'list' }));
     io.writeOut(['Key', ...Object.keys(Keys ?? {})].map((line) => `${line}\n`).join(''));
     return 0;
   },
@@ -58,7 +58,7 @@ export const keyringRemove = change('remove', 'Removes a gossip encryption key t
   announce: 'Removing gossip encryption key...',
 });
 
-/** A command that Nomad does not have: replaces the key in an order that disconnects no member. */
+/** Not in Nomad: replaces the key in an order that disconnects no member. */
 export const keyringRotate = defineCommand({
   flags: CLIENT_FLAGS,
   takes: '[<key>]',
@@ -66,7 +66,7 @@ export const keyringRotate = defineCommand({
   run: async ({ flags, args, io }) => {
     const key = args[0] ?? randomBytes(KEY_BYTES).toString('base64');
     io.writeOut('Rotating the gossip encryption key...\n');
-    const { NumNodes } = await told(() => clientOf({ flags, io }).put(KEYRING, { rest: 'rotate' }, { Key: key }));
+    const { NumNodes } = await withError(() => clientOf({ flags, io }).put(KEYRING, { rest: 'rotate' }, { Key: key }));
     io.writeOut(`All ${NumNodes} members use the new key:\n${key}\n`);
     return 0;
   },
@@ -85,7 +85,7 @@ function change(
       const [key] = args;
       if (key === undefined) throw new UsageError('This command takes one argument: <key>');
       io.writeOut(`${announce}\n`);
-      await told(() => clientOf({ flags, io }).put(KEYRING, { rest: operation }, { Key: key }));
+      await withError(() => clientOf({ flags, io }).put(KEYRING, { rest: operation }, { Key: key }));
       return 0;
     },
   });
@@ -99,9 +99,9 @@ function clientKeyOf(key: string): string {
   return deriveClientKey(new Secret(key)).reveal();
 }
 
-async function told<T>(ask: () => Promise<T>): Promise<T> {
+async function withError<T>(operation: () => Promise<T>): Promise<T> {
   try {
-    return await ask();
+    return await operation();
   } catch (error) {
     throw new Error(`error: ${errorMessage(error)}`, { cause: error });
   }

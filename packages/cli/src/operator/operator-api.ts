@@ -4,7 +4,7 @@ import type { FlagTable } from '@steppe/config';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, connectionOf, defineCommand, UsageError } from '../shared/command.js';
 import { printableChunks } from '../format/control-characters.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { readBytes } from '../shared/read-input.js';
 import { curlCommand } from './curl-command.js';
 
@@ -48,18 +48,18 @@ export const operatorApi = defineCommand({
       ...(connection.token === '' ? [] : [['X-Nomad-Token', connection.token] as const]),
       ...own,
     ]);
-    const tell = (line: string): void => {
+    const log = (line: string): void => {
       if (flags.verbose === true) io.writeError(`${line}\n`);
     };
-    tell(`> ${method} ${path}`);
-    for (const [name, value] of Object.entries(headers)) tell(`> ${name}: ${value}`);
-    const response = await explained('Error performing request: ', () =>
+    log(`> ${method} ${path}`);
+    for (const [name, value] of Object.entries(headers)) log(`> ${name}: ${value}`);
+    const response = await withErrorPrefix('Error performing request: ', () =>
       new NodeTransport(connection).send({ method, path, headers, ...(body.length === 0 ? {} : { body }) }),
     );
-    tell(`< ${response.status}`);
+    log(`< ${response.status}`);
     for (const name of SHOWN_HEADERS) {
       const value = response.header(name);
-      if (value !== null) tell(`< ${name}: ${value}`);
+      if (value !== null) log(`< ${name}: ${value}`);
     }
     // Files and pipes get the exact response, which may be binary.
     const decode = printableChunks();
@@ -70,10 +70,10 @@ export const operatorApi = defineCommand({
 
 const hasInput = ({ isInputTerminal = false }: CliIo): boolean => !isInputTerminal;
 
-/** Beginning of an address without its scheme, such as `localhost:4646/v1/jobs`. */
+/** Start of a URL without a scheme, such as `localhost:4646/v1/jobs`. */
 const HOST_AND_PORT = /^[^/?]+:\d+(\/|$)/;
 
-/** Where the request goes: a path at the agent, or the whole address of another one. */
+/** Resolves the argument, which is a path on the configured agent or a full URL. */
 function requestOf(
   text: string,
   options: ConnectionOptions,
@@ -94,7 +94,7 @@ function requestOf(
   };
 }
 
-/** @throws UsageError for a text without a colon */
+/** @throws UsageError if the header has no colon */
 function parseHeader(text: string): readonly [string, string] {
   const [, name, value = ''] = /^([^\s:]+):\s*(.*)$/.exec(text) ?? [];
   if (name === undefined)

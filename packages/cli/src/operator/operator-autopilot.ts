@@ -4,7 +4,7 @@ import type { FlagTable } from '@steppe/config';
 import { errorMessage, parseGoBool, parseGoDuration } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { jsonField } from '../shared/json-field.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
@@ -25,9 +25,9 @@ const SETTINGS = [
 export const autopilotGetConfig = defineCommand({
   flags: { ...CLIENT_FLAGS, ...OUTPUT_FLAGS },
   takes: '',
-  help: 'Shows the settings for the servers of the region.',
+  help: 'Shows the autopilot configuration of the region.',
   run: async ({ flags, io }) => {
-    const settings = await explained('Error querying Autopilot configuration: ', () =>
+    const settings = await withErrorPrefix('Error querying Autopilot configuration: ', () =>
       clientOf({ flags, io }).get(CONFIGURATION),
     );
     const lines = SETTINGS.map((name) => `${name} = ${settings[name]}\n`);
@@ -36,18 +36,21 @@ export const autopilotGetConfig = defineCommand({
   },
 });
 
-/** A flag that needs a value, unlike other flags with the values true and false. */
+/** A boolean flag that requires an explicit value. */
 const choice = (usage: string) => ({ kind: 'string', oneOf: ['true', 'false'], usage }) as const;
 
 const SET_FLAGS = {
   ...CLIENT_FLAGS,
-  'cleanup-dead-servers': choice('remove dead servers from the storage when others replace them'),
-  'last-contact-threshold': { kind: 'string', usage: 'age of its state at which a server is unhealthy, such as 200ms' },
-  'max-trailing-logs': { kind: 'int', usage: 'number of changes that a healthy server may be behind the leader' },
-  'min-quorum': { kind: 'int', usage: 'number of servers that remain when dead ones are removed' },
+  'cleanup-dead-servers': choice('remove dead servers from the peer set when others replace them'),
+  'last-contact-threshold': {
+    kind: 'string',
+    usage: 'time without contact to the leader after which a server is unhealthy, such as 200ms',
+  },
+  'max-trailing-logs': { kind: 'int', usage: 'number of log entries by which a healthy server may trail the leader' },
+  'min-quorum': { kind: 'int', usage: 'minimum number of servers to keep when removing dead ones' },
   'server-stabilization-time': {
     kind: 'string',
-    usage: 'how long a new server must be healthy before it counts for the majority, such as 10s',
+    usage: 'how long a new server must be healthy before it becomes a voter, such as 10s',
   },
   'enable-redundancy-zones': choice('no effect'),
   'disable-upgrade-migration': choice('no effect'),
@@ -57,7 +60,7 @@ const SET_FLAGS = {
 export const autopilotSetConfig = defineCommand({
   flags: SET_FLAGS,
   takes: '',
-  help: 'Changes the settings for the servers of the region. Other settings keep their values.',
+  help: 'Changes the autopilot configuration of the region. Other settings keep their values.',
   run: async ({ flags, io }) => {
     const changes = Object.entries({
       CleanupDeadServers: flagValue(flags, 'cleanup-dead-servers'),
@@ -70,9 +73,9 @@ export const autopilotSetConfig = defineCommand({
       EnableCustomUpgrades: flagValue(flags, 'enable-custom-upgrades'),
     }).filter(([, value]) => value !== undefined);
     const client = clientOf({ flags, io });
-    const now = await explained('Error querying for Autopilot configuration: ', () => client.get(CONFIGURATION));
-    // Does not overwrite concurrent changes.
-    const isUpdated = await explained('Error setting Autopilot configuration: ', () =>
+    const now = await withErrorPrefix('Error querying for Autopilot configuration: ', () => client.get(CONFIGURATION));
+    // Check-and-set, so that concurrent changes are not overwritten.
+    const isUpdated = await withErrorPrefix('Error setting Autopilot configuration: ', () =>
       client.put(CONFIGURATION, { cas: now.ModifyIndex }, { ...now, ...Object.fromEntries(changes) }),
     );
     if (!isUpdated) {
@@ -110,9 +113,11 @@ function durationValue(flags: Given, name: string): string | undefined {
 export const autopilotHealth = defineCommand({
   flags: { ...CLIENT_FLAGS, json: OUTPUT_FLAGS.json },
   takes: '',
-  help: 'Shows the health of the servers of the region. Returns 1 if one of them is not healthy.',
+  help: 'Shows the health of the servers of the region. Exits with 1 if any is unhealthy.',
   run: async ({ flags, io }) => {
-    const health = await explained('Error querying Autopilot configuration: ', () => healthOf(clientOf({ flags, io })));
+    const health = await withErrorPrefix('Error querying Autopilot configuration: ', () =>
+      healthOf(clientOf({ flags, io })),
+    );
     io.writeOut(formatted(flags, health) ?? healthText(health));
     return health.Healthy ? 0 : 1;
   },

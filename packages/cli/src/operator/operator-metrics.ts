@@ -1,7 +1,7 @@
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { printableChunks } from '../format/control-characters.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const FLAGS = {
@@ -18,7 +18,7 @@ export const operatorMetrics = defineCommand({
   run: async ({ flags, io }) => {
     const client = clientOf({ flags, io });
     const { format, pretty } = flags;
-    await explained('Error getting metrics: ', async () => {
+    await withErrorPrefix('Error getting metrics: ', async () => {
       if (format === undefined) {
         const metrics = await client.get('/v1/metrics');
         io.writeOut(

@@ -2,18 +2,18 @@ import { goQuote } from '@steppe/domain';
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 
 export const raftListPeers = defineCommand({
   flags: {
     ...CLIENT_FLAGS,
-    stale: { kind: 'bool', usage: 'let any server answer, even if there is no leader' },
+    stale: { kind: 'bool', usage: 'let any server respond, even if there is no leader' },
   },
   takes: '',
-  help: 'Lists the servers that share the state of the region.',
+  help: 'Lists the Raft peers of the region.',
   run: async ({ flags, io }) => {
     const query = flags.stale === true ? { stale: true } : {};
-    const { Servers } = await explained('Failed to retrieve raft configuration: ', () =>
+    const { Servers } = await withErrorPrefix('Failed to retrieve raft configuration: ', () =>
       clientOf({ flags, io }).get('/v1/operator/raft/configuration', query),
     );
     const rows = Servers.toSorted((a, b) => (a.Node < b.Node ? -1 : 1)).map((server) => [
@@ -38,11 +38,13 @@ const PEER_ID = {
 export const raftRemovePeer = defineCommand({
   flags: { ...CLIENT_FLAGS, 'peer-id': PEER_ID },
   takes: '',
-  help: 'Removes a server that no longer exists from the storage of the region. Servers that stop for good are removed without it.',
+  help: 'Removes a dead server from the peer set. Servers that leave gracefully are removed automatically.',
   run: async ({ flags, io }) => {
     const id = flags['peer-id'] ?? '';
     if (id === '') throw new Error('Missing peer id required');
-    await explained('Error removing peer: ', () => clientOf({ flags, io }).delete('/v1/operator/raft/peer', { id }));
+    await withErrorPrefix('Error removing peer: ', () =>
+      clientOf({ flags, io }).delete('/v1/operator/raft/peer', { id }),
+    );
     io.writeOut(`Removed peer with id ${goQuote(id)}\n`);
     return 0;
   },
@@ -57,10 +59,10 @@ const TRANSFER_FLAGS = {
 export const raftTransferLeadership = defineCommand({
   flags: TRANSFER_FLAGS,
   takes: '',
-  help: 'Lets another server lead the region, for example before this one is updated. Waits until that server leads.',
+  help: 'Transfers leadership to another server, for example before upgrading the leader. Waits until the transfer is complete.',
   run: async ({ flags, io }) => {
     const [id, address] = [flags['peer-id'] ?? '', flags['peer-address'] ?? ''];
-    await explained('Error transferring leadership to peer: ', async () => {
+    await withErrorPrefix('Error transferring leadership to peer: ', async () => {
       if (id !== '' && address !== '') throw new Error('cannot give both an address and id');
       if (id === '' && address === '') throw new Error('an address or id is required for the destination peer');
       const query = id === '' ? { address } : { id };

@@ -3,13 +3,13 @@ import type { FlagTable } from '@steppe/config';
 import { SCHEDULER_ALGORITHMS } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { formatKeyValues } from '../format/columns.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const PATH = '/v1/operator/scheduler/configuration';
 
 async function settingsOf(client: ApiClient): Promise<SchedulerConfiguration> {
-  const reply = await explained('Error querying scheduler configuration: ', () => client.get(PATH));
+  const reply = await withErrorPrefix('Error querying scheduler configuration: ', () => client.get(PATH));
   return reply.SchedulerConfig;
 }
 
@@ -42,7 +42,7 @@ const SET_FLAGS = {
   'check-index': { kind: 'int', usage: 'change the settings only if they have this modify index' },
   'scheduler-algorithm': { kind: 'string', oneOf: SCHEDULER_ALGORITHMS, usage: 'binpack or spread' },
   'memory-oversubscription': { kind: 'bool', usage: 'allow tasks to exceed their reserved memory' },
-  'reject-job-registration': { kind: 'bool', usage: 'refuse job registrations except with management tokens' },
+  'reject-job-registration': { kind: 'bool', usage: 'reject job registrations except with management tokens' },
   'pause-eval-broker': { kind: 'bool', usage: 'stop processing evaluations' },
   'preempt-system-scheduler': { kind: 'bool', usage: 'let system jobs preempt others' },
   'preempt-service-scheduler': { kind: 'bool', usage: 'let service jobs preempt others' },
@@ -81,9 +81,9 @@ export const schedulerSetConfig = defineCommand({
         }),
       },
     };
-    // Does not overwrite concurrent changes.
+    // Check-and-set, so that concurrent changes are not overwritten.
     const cas = flags['check-index'] ?? now.ModifyIndex;
-    const { Updated } = await explained('Error setting scheduler configuration: ', () =>
+    const { Updated } = await withErrorPrefix('Error setting scheduler configuration: ', () =>
       client.put(PATH, { cas }, settings),
     );
     if (!Updated) {

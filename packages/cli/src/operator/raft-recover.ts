@@ -6,24 +6,24 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { defineCommand } from '../shared/command.js';
 
 const POLL_MS = 100;
-/** Time until a running agent has accepted the request, in milliseconds. */
+/** Timeout for a running agent to accept the request. */
 const ACCEPT_MS = 8_000;
-const ANSWER_MS = 90_000;
+const RESULT_MS = 90_000;
 
 export const raftRecover = defineCommand({
   flags: {},
-  takes: '<data folder>',
-  help: 'Lets a region continue that has lost the majority of its servers for good. It takes the data of the server on which this runs, and other servers join again when they start.',
+  takes: '<data directory>',
+  help: 'Recovers a region that has permanently lost quorum, from the data of the local server. Other servers rejoin when they start.',
   run: async ({ args, io }) => {
     const [folder] = args;
-    if (args.length !== 1 || folder === undefined) throw new Error('This command takes one argument: <data folder>');
+    if (args.length !== 1 || folder === undefined) throw new Error('This command takes one argument: <data directory>');
     const member = [join(folder, 'server', 'etcd'), join(folder, 'etcd')].find((path) => existsSync(path));
     if (member === undefined) {
-      throw new Error(`${folder} is not the data_dir of a server that stores the state together with others`);
+      throw new Error(`${folder} is not the data_dir of a server with replicated state`);
     }
     const { refusal } = await answerTo(new RecoveryRequest(member), folder);
     if (refusal !== undefined) throw new Error(`Nothing was changed: ${refusal}`);
-    io.writeOut('The region continues with the data of this server.\n');
+    io.writeOut('The region was recovered from the data of this server.\n');
     return 0;
   },
 });
@@ -35,8 +35,8 @@ async function answerTo(request: RecoveryRequest, folder: string): Promise<Recov
     request.withdraw();
     throw new Error(`No agent is running with the data_dir ${folder}: start it, and run this command again`);
   }
-  await until(ANSWER_MS, () => request.answer !== undefined);
-  if (request.answer === undefined) throw new Error('The agent has not finished. Its log tells what it does');
+  await until(RESULT_MS, () => request.answer !== undefined);
+  if (request.answer === undefined) throw new Error('Timed out waiting for the agent to recover; check its log');
   return request.answer;
 }
 

@@ -3,12 +3,12 @@ import { errorMessage, goQuote, msToNanoseconds, parseGoDuration } from '@steppe
 import { SystemClock } from '@steppe/runtime';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { timeText } from '../variable/variable-output.js';
 
 const KEYS = '/v1/operator/keyring/keys';
 const SHORT_ID = 8;
-const VERBOSE = { verbose: { kind: 'bool', usage: 'show full ids' } } as const;
+const VERBOSE = { verbose: { kind: 'bool', usage: 'show full IDs' } } as const;
 
 const keyTable = (keys: readonly RootKeyMeta[], isVerbose: boolean): string => {
   const rows = keys.map(({ KeyID, State, CreateTime, PublishTime = 0 }) => [
@@ -21,12 +21,12 @@ const keyTable = (keys: readonly RootKeyMeta[], isVerbose: boolean): string => {
 };
 
 const readKeys = async (client: ApiClient): Promise<readonly RootKeyMeta[]> =>
-  await explained('error: ', () => client.get(KEYS));
+  await withErrorPrefix('error: ', () => client.get(KEYS));
 
 export const rootKeyList = defineCommand({
   flags: { ...CLIENT_FLAGS, ...VERBOSE },
   takes: '',
-  help: 'Lists the root keys, which encrypt variables and sign the tokens of tasks.',
+  help: 'Lists the root keys, which encrypt variables and sign workload identities.',
   run: async ({ flags, io }) => {
     io.writeOut(keyTable(await readKeys(clientOf({ flags, io })), flags.verbose === true));
     return 0;
@@ -37,22 +37,22 @@ export const rootKeyRotate = defineCommand({
   flags: {
     ...CLIENT_FLAGS,
     ...VERBOSE,
-    full: { kind: 'bool', usage: 'encrypt all variables with the new key, in the background' },
-    now: { kind: 'bool', usage: 'use the new key at once (the default)' },
+    full: { kind: 'bool', usage: 'rekey all variables with the new key, in the background' },
+    now: { kind: 'bool', usage: 'activate the new key immediately (the default)' },
     prepublish: {
       kind: 'string',
       value: 'duration',
-      usage: 'use the new key only after this time, so that everybody who verifies tokens knows it by then',
+      usage: 'publish the new key now, and activate it after this duration, so that token verifiers can fetch it first',
     },
   },
   takes: '',
-  help: 'Creates a new root key. Old keys stay until nothing needs them.',
+  help: 'Creates a new root key. Old keys are kept while they are in use.',
   run: async ({ flags, io }) => {
     const query = {
       ...(flags.full === true ? { full: true } : {}),
       ...(flags.prepublish === undefined ? {} : { publish_time: timeAfter(flags.prepublish) }),
     };
-    const { Key: key } = await explained('error: ', () =>
+    const { Key: key } = await withErrorPrefix('error: ', () =>
       clientOf({ flags, io }).put('/v1/operator/keyring/rotate', query),
     );
     io.writeOut(keyTable([key], flags.verbose === true));
@@ -72,10 +72,10 @@ function timeAfter(duration: string): bigint {
 export const rootKeyRemove = defineCommand({
   flags: {
     ...CLIENT_FLAGS,
-    force: { kind: 'bool', usage: 'even if running tasks have tokens that the key signed' },
+    force: { kind: 'bool', usage: 'remove the key even if it signed the identities of running tasks' },
   },
   takes: '<key id or prefix>',
-  help: 'Deletes an old root key that no variable needs.',
+  help: 'Removes an inactive root key that no variable uses.',
   run: async ({ flags, args, io }) => {
     const [given] = args;
     if (given === undefined) throw new UsageError('This command requires one argument: <key ID>');
@@ -84,7 +84,7 @@ export const rootKeyRemove = defineCommand({
     const [id] = found;
     if (id === undefined) throw new Error(`No encryption key(s) with prefix or ID ${goQuote(given)} found`);
     if (found.length > 1) throw new Error(`Prefix ${goQuote(given)} matches several keys: ${found.join(', ')}`);
-    await explained('error: ', () =>
+    await withErrorPrefix('error: ', () =>
       client.delete('/v1/operator/keyring/key/{id}', { id, ...(flags.force === true ? { force: true } : {}) }),
     );
     io.writeOut(`Removed encryption key ${id}\n`);

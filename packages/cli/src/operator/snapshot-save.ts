@@ -5,15 +5,15 @@ import { createWriteStream } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
-import { datedName, demandNewFile } from '../shared/new-file.js';
+import { datedName, requireNewFile } from '../shared/new-file.js';
 
 export const snapshotSave = defineCommand({
-  flags: { ...CLIENT_FLAGS, stale: { kind: 'bool', usage: 'let any server respond, possibly with outdated state' } },
+  flags: { ...CLIENT_FLAGS, stale: { kind: 'bool', usage: 'let any server respond, possibly with stale data' } },
   takes: '[<file>]',
   help: 'Saves a consistent snapshot of the region’s state to a file.',
   run: async ({ flags, args, io }) => {
     const file = args[0] ?? datedName('steppe-state', '.snap');
-    await demandNewFile(file);
+    await requireNewFile(file);
     const partial = `${file}.tmp`;
     try {
       const query: Record<string, string> = flags.stale === true ? { stale: '' } : {};

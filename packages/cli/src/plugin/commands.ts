@@ -5,7 +5,7 @@ export const PLUGIN_GROUP: CommandGroup = {
   commands: [
     {
       name: 'plugin status',
-      synopsis: 'list plugins for volumes, or show one',
+      synopsis: 'list CSI plugins, or show one',
       load: async () => (await import('./plugin-status.js')).pluginStatus,
     },
   ],

@@ -2,7 +2,7 @@ import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
 import { section } from '../format/section.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { jsonField } from '../shared/json-field.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
@@ -20,17 +20,17 @@ const field = (plugin: unknown, name: string): string => String(jsonField(plugin
 export const pluginStatus = defineCommand({
   flags: FLAGS,
   takes: '[<plugin>]',
-  help: 'Lists plugins for volumes, or shows one.',
+  help: 'Lists CSI plugins, or shows one.',
   run: async ({ flags, args, io }) => {
     const [prefix = ''] = args;
     if (flags.type !== undefined && flags.type !== 'csi') {
       throw new UsageError(`Unsupported plugin type: ${flags.type}`);
     }
-    const plugins = await explained('Error listing plugins: ', async () => {
+    const plugins = await withErrorPrefix('Error listing plugins: ', async () => {
       const all = await clientOf({ flags, io }).get('/v1/plugins', { type: 'csi' });
-      const meant = all.filter((plugin) => field(plugin, 'ID').startsWith(prefix));
-      if (prefix !== '' && meant.length === 0) throw new Error(`no plugins with prefix or ID "${prefix}" found`);
-      return meant;
+      const matching = all.filter((plugin) => field(plugin, 'ID').startsWith(prefix));
+      if (prefix !== '' && matching.length === 0) throw new Error(`no plugins with prefix or ID "${prefix}" found`);
+      return matching;
     });
     const rows = plugins.map((plugin) => [
       field(plugin, 'ID'),

@@ -7,7 +7,7 @@ import { runCli } from '../dispatch/main-command.js';
 
 const INTERRUPTS = ['SIGINT', 'SIGTERM'] as const;
 /** Restores the settings of the terminal after raw mode. */
-let restoreKeys: (() => void) | undefined;
+let restoreTerminal: (() => void) | undefined;
 
 /** Runs the command in the arguments of this process, with its streams, signals and environment. @returns the exit code */
 export async function runInProcess({ loadAgentFactory }: CliOptions): Promise<number> {
@@ -51,18 +51,18 @@ export async function runInProcess({ loadAgentFactory }: CliOptions): Promise<nu
 }
 
 /**
- * Lets a terminal pass keys and output on unchanged. Node.js itself would still change line ends of the output, which
+ * Enables raw mode with `stty`. Node's own raw mode still translates line endings of the output, which
  * moves the cursor of full-screen programs.
  */
-function passKeysOn(stdin: NodeJS.ReadStream): void {
+function enableRawMode(stdin: NodeJS.ReadStream): void {
   const inherited: ExecFileSyncOptions = { stdio: ['inherit', 'pipe', 'ignore'] };
   try {
     const settings = execFileSync('stty', ['-g'], inherited).toString('ascii').trim();
     execFileSync('stty', ['raw', '-echo'], inherited);
-    restoreKeys = () => void execFileSync('stty', [settings], inherited);
+    restoreTerminal = () => void execFileSync('stty', [settings], inherited);
   } catch {
     stdin.setRawMode(true);
-    restoreKeys = () => void stdin.setRawMode(false);
+    restoreTerminal = () => void stdin.setRawMode(false);
   }
 }
 
@@ -73,7 +73,7 @@ function terminalOf({ stdin, stdout }: Pick<NodeJS.Process, 'stdin' | 'stdout'>)
       stdout.on('resize', callback);
       return () => void stdout.off('resize', callback);
     },
-    setRaw: (isRaw) => (isRaw ? passKeysOn(stdin) : restoreKeys?.()),
+    setRaw: (isRaw) => (isRaw ? enableRawMode(stdin) : restoreTerminal?.()),
   };
 }
 

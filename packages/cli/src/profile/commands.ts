@@ -25,7 +25,7 @@ export const PROFILE_GROUP: CommandGroup = {
     },
     {
       name: 'profile goroutine',
-      synopsis: 'save a profile of the threads and tasks of an agent to a file',
+      synopsis: 'save a thread and task profile of an agent to a file',
       load: async () => (await import('./profile-capture.js')).lookupProfile('goroutine'),
     },
     {
@@ -35,7 +35,7 @@ export const PROFILE_GROUP: CommandGroup = {
     },
     {
       name: 'profile mutex',
-      synopsis: 'save the lock profile, which is always empty, of an agent to a file',
+      synopsis: 'save the mutex profile of an agent to a file; it is always empty',
       load: async () => (await import('./profile-capture.js')).lookupProfile('mutex'),
     },
     {

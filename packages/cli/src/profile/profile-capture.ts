@@ -5,14 +5,14 @@ import { decodePprof, formatProfile, parseProfileFormat, PROFILE_FORMATS } from 
 import { readBody } from '../shared/read-body.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { profileTable } from '../format/profile-table.js';
-import { datedName, demandNewFile } from '../shared/new-file.js';
+import { datedName, requireNewFile } from '../shared/new-file.js';
 import { nodeIdOf } from '../node/node-lookup.js';
 import { FILE_EXTENSIONS, MAX_PROFILE_BYTES, saveProfile, TOP_FLAG, topOf } from './profile-output.js';
 
 const TARGET_FLAGS = {
   ...CLIENT_FLAGS,
-  'node-id': { kind: 'string', value: 'node id or prefix', usage: 'the client node with this id or prefix' },
-  'server-id': { kind: 'string', value: 'member name', usage: 'the server with this name or id, or leader' },
+  'node-id': { kind: 'string', value: 'node id or prefix', usage: 'the client node with this ID or prefix' },
+  'server-id': { kind: 'string', value: 'member name', usage: 'the server with this name or ID, or leader' },
   o: {
     kind: 'string',
     value: 'file',
@@ -75,7 +75,7 @@ export const profileTrace = defineCommand({
   help: 'Saves a trace of an agent for ui.perfetto.dev or chrome://tracing.',
   run: async ({ flags, io }) => {
     const file = flags.o ?? datedName('steppe-trace', '.json');
-    await demandNewFile(file);
+    await requireNewFile(file);
     const client = clientOf({ flags, io });
     await saveProfile(file, await download(client, 'trace', flags, { seconds: secondsOf(flags) }));
     io.writeOut(`Trace written to ${file}\n`);
@@ -93,7 +93,7 @@ async function saveStacks(
   const top = topOf(flags);
   const file = flags.o ?? datedName(`steppe-${kind}`, FILE_EXTENSIONS[format]);
   // Checks the file before the capture, which takes time.
-  await demandNewFile(file);
+  await requireNewFile(file);
   if (format === 'cpuprofile') {
     // This format contains the samples in order, unlike pprof, so only the agent can produce it.
     await saveProfile(file, await fetchProfile({ format }));

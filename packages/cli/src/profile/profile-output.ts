@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { UsageError } from '../shared/command.js';
-import { demandNewFile } from '../shared/new-file.js';
+import { requireNewFile } from '../shared/new-file.js';
 
 const DEFAULT_TOP = 10;
 /** Larger than any profile of an agent; limits the memory that a response can take. */
@@ -25,6 +25,6 @@ export function topOf({ top = DEFAULT_TOP }: { readonly top?: number }): number 
 
 /** Saves a profile that only its owner can read. @throws an `Error` naming the file */
 export async function saveProfile(file: string, bytes: Uint8Array): Promise<void> {
-  await demandNewFile(file);
+  await requireNewFile(file);
   await writeFile(file, bytes, { mode: 0o600, flag: 'wx' });
 }

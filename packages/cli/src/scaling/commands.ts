@@ -2,7 +2,7 @@ import type { CommandGroup } from '../shared/command-group.js';
 import { objectKind } from '../shared/object-kind.js';
 
 export const SCALING_GROUP: CommandGroup = {
-  synopses: { scaling: 'work with the scaling of groups', 'scaling policy': 'show scaling policies' },
+  synopses: { scaling: 'work with scaling policies', 'scaling policy': 'show scaling policies' },
   commands: [
     {
       name: 'scaling policy info',

@@ -1,16 +1,16 @@
 import type { JobScalingPolicy, ScalingPolicyListStub } from '@steppe/api';
 import { encodeJson, goQuote } from '@steppe/domain';
-import { shownId } from '../format/cells.js';
+import { displayId } from '../format/cells.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
-import { explained } from '../shared/error-prefix.js';
-import { demandById } from '../shared/id-lookup.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
+import { requireById } from '../shared/id-lookup.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
 const SHOWN_FLAGS = {
   ...CLIENT_FLAGS,
   ...OUTPUT_FLAGS,
-  verbose: { kind: 'bool', usage: 'show ids in full' },
+  verbose: { kind: 'bool', usage: 'show IDs in full' },
 } as const;
 
 export const scalingPolicyList = defineCommand({
@@ -23,7 +23,7 @@ export const scalingPolicyList = defineCommand({
   help: 'Lists the scaling policies of groups, which an autoscaler reads.',
   run: async ({ flags, io }) => {
     const query = { job: flags.job, type: flags.type };
-    const policies = await explained('Error listing scaling policies: ', () =>
+    const policies = await withErrorPrefix('Error listing scaling policies: ', () =>
       clientOf({ flags, io }).get('/v1/scaling/policies', query),
     );
     const table = policies.length === 0 ? 'No policies found' : policyTable(policies, flags.verbose === true);
@@ -40,8 +40,8 @@ export const scalingPolicyInfo = defineCommand({
     const [prefix] = args;
     if (prefix === undefined) throw new UsageError('This command takes one argument: <scaling policy>');
     const client = clientOf({ flags, io });
-    const policy = await explained('Error querying scaling policy: ', async () => {
-      const { ID, Target } = await demandById(prefix, {
+    const policy = await withErrorPrefix('Error querying scaling policy: ', async () => {
+      const { ID, Target } = await requireById(prefix, {
         list: (start) => client.get('/v1/scaling/policies', { ...client.anyNamespace, prefix: start }),
         one: 'scaling policy',
         many: 'scaling policies',
@@ -59,12 +59,12 @@ export const scalingPolicyInfo = defineCommand({
 const policyTable = (policies: readonly ScalingPolicyListStub[], isVerbose: boolean): string =>
   formatColumns([
     ['ID', 'Enabled', 'Type', 'Target'],
-    ...policies.map((each) => [shownId(each.ID, isVerbose), `${each.Enabled}`, each.Type, targetText(each)]),
+    ...policies.map((each) => [displayId(each.ID, isVerbose), `${each.Enabled}`, each.Type, targetText(each)]),
   ]);
 
 function policyText(policy: JobScalingPolicy, isVerbose: boolean): string {
   const basics = formatKeyValues([
-    ['ID', shownId(policy.ID, isVerbose)],
+    ['ID', displayId(policy.ID, isVerbose)],
     ['Enabled', `${policy.Enabled}`],
     ['Target', targetText(policy)],
     ['Min', `${policy.Min ?? 0}`],

@@ -3,7 +3,7 @@ import { errorMessage } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
-import { openIfWanted, PAGE_FLAG } from '../shared/web-ui.js';
+import { openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
 
 /** Leaders by region, and errors for regions whose leader is unknown. */
 interface Leaders {
@@ -15,7 +15,7 @@ export const serverMembers = defineCommand({
   flags: {
     ...CLIENT_FLAGS,
     ...OUTPUT_FLAGS,
-    ...PAGE_FLAG,
+    ...UI_FLAG,
     verbose: { kind: 'bool', usage: 'show all tags' },
     detailed: { kind: 'bool', usage: 'the same as -verbose' },
   },
@@ -28,7 +28,7 @@ export const serverMembers = defineCommand({
       io.writeError("Agent doesn't know about server members\n");
       return 0;
     }
-    await openIfWanted({ flags, io }, 'servers');
+    await openUiIfRequested({ flags, io }, 'servers');
     const leaders = await leadersOf(client, members);
     const sorted = members.toSorted((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1));
     const data = sorted.map((member) => ({
@@ -81,7 +81,7 @@ async function rttsOf(client: ApiClient): Promise<ReadonlyMap<string, string>> {
     const { Members } = await client.get('/v1/agent/gossip');
     return new Map(Members.map(({ Name, RTT }) => [Name, RTT === null ? '-' : `${(RTT / 1e6).toFixed(2)} ms`]));
   } catch {
-    // The estimates are optional: other agents than Steppe's and agents without the server role do not provide them.
+    // The estimates are optional: only Steppe's servers provide them.
     return new Map();
   }
 }

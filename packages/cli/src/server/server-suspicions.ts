@@ -4,7 +4,7 @@ import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 
-/** A command that Nomad does not have: lists failure suspicions, their reporters and their outcomes. */
+/** Not in Nomad: lists failure suspicions, their reporters and their outcomes. */
 export const serverSuspicions = defineCommand({
   flags: { ...CLIENT_FLAGS, ...OUTPUT_FLAGS },
   takes: '[<member name>]',

@@ -2,7 +2,7 @@ import type { CommandGroup } from '../shared/command-group.js';
 import { objectKind } from '../shared/object-kind.js';
 
 export const SERVICE_GROUP: CommandGroup = {
-  synopses: { service: 'work with the services of tasks' },
+  synopses: { service: 'work with service registrations' },
   commands: [
     {
       name: 'service delete',
@@ -16,7 +16,7 @@ export const SERVICE_GROUP: CommandGroup = {
     },
     {
       name: 'service list',
-      synopsis: 'list the services of tasks',
+      synopsis: 'list registered services',
       load: async () => (await import('./service.js')).serviceList,
     },
   ],

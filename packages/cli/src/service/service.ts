@@ -2,7 +2,7 @@ import { shellWord } from '@steppe/command-line';
 import { goQuote } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { pageOf } from '../shared/pagination.js';
 import { requireArgument } from '../shared/require-argument.js';
@@ -17,7 +17,7 @@ export const serviceList = defineCommand({
   takes: '',
   help: 'Lists the services that tasks have registered, with their tags.',
   run: async ({ flags, io }) => {
-    const namespaces = await explained('Error listing service registrations: ', () =>
+    const namespaces = await withErrorPrefix('Error listing service registrations: ', () =>
       clientOf({ flags, io }).get('/v1/services', {}),
     );
     const text = formatted(flags, namespaces);
@@ -45,13 +45,13 @@ export const serviceInfo = defineCommand({
     filter: { kind: 'string', usage: 'show only instances that match this expression' },
     'per-page': { kind: 'int', usage: 'show at most this many instances' },
     'page-token': { kind: 'string', usage: 'continue with this token of the previous page' },
-    verbose: { kind: 'bool', usage: 'show full ids' },
+    verbose: { kind: 'bool', usage: 'show full IDs' },
   },
   takes: '<service name>',
   help: 'Lists the instances of a service.',
   run: async ({ flags, args, io }) => {
     const name = requireArgument(args, '<service_name>');
-    const { value, nextToken } = await explained('Error listing service registrations: ', () =>
+    const { value, nextToken } = await withErrorPrefix('Error listing service registrations: ', () =>
       clientOf({ flags, io }).page('/v1/service/{path}', { path: name, ...pageOf(flags) }),
     );
     const instances = value;
@@ -88,7 +88,7 @@ export const serviceDelete = defineCommand({
     if (name === undefined || id === undefined || args.length > 2) {
       throw new UsageError('This command takes two arguments: <service_name> and <service_id>');
     }
-    await explained('Error deleting service registration: ', () =>
+    await withErrorPrefix('Error deleting service registration: ', () =>
       clientOf({ flags, io }).delete('/v1/service/{path}', { path: `${name}/${id}` }),
     );
     io.writeOut('Successfully deleted service registration\n');

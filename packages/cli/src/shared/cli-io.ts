@@ -1,9 +1,9 @@
-/** The terminal of a user, for programs that run elsewhere. */
+/** The user's terminal, for remote commands. */
 export interface UserTerminal {
   readonly size: () => { readonly height: number; readonly width: number };
-  /** Calls back whenever the size has changed. @returns a function that ends this */
+  /** Calls back whenever the size has changed. @returns a function that unsubscribes */
   readonly onResize: (callback: () => void) => () => void;
-  /** Whether every key reaches the command line at once and unchanged, Ctrl-C included. */
+  /** Sets raw mode, in which keys arrive unbuffered and uninterpreted, including Ctrl-C. */
   readonly setRaw: (isRaw: boolean) => void;
 }
 

@@ -12,7 +12,7 @@ export interface Command<Flags extends FlagTable = FlagTable> {
   /** One sentence for the help text. */
   readonly help: string;
   /** Whether the arguments are the command line of another program, whose flags are not ours. */
-  readonly runsAnother?: boolean;
+  readonly hasTrailingCommand?: boolean;
   /** Exit code when `run` throws; default 1. */
   readonly failure?: number;
   /** @returns the exit code. Errors that it throws are printed. */
@@ -35,7 +35,7 @@ export const CLIENT_FLAGS = {
   namespace: { kind: 'string', value: 'namespace', usage: 'namespace of the request' },
   token: { kind: 'string', usage: 'ACL token' },
   'ca-cert': { kind: 'string', value: 'file', usage: 'PEM file of the CA that signed the agent’s certificate' },
-  'ca-path': { kind: 'string', value: 'folder', usage: 'directory of PEM files of CAs' },
+  'ca-path': { kind: 'string', value: 'directory', usage: 'directory of PEM files of CAs' },
   'client-cert': { kind: 'string', value: 'file', usage: 'PEM file of the client certificate' },
   'client-key': { kind: 'string', value: 'file', usage: 'PEM file of the client certificate’s key' },
   'tls-server-name': { kind: 'string', usage: 'server name expected in the agent’s certificate' },
@@ -50,13 +50,13 @@ export function defineCommand<const Flags extends FlagTable>(command: Command<Fl
   return command;
 }
 
-interface Connecting {
+interface ConnectionSource {
   readonly flags: FlagValues<typeof CLIENT_FLAGS>;
   readonly io: Pick<CliIo, 'environment'>;
 }
 
 /** Connection options from the flags and the environment. */
-export function connectionOf({ flags, io }: Connecting): ConnectionOptions {
+export function connectionOf({ flags, io }: ConnectionSource): ConnectionOptions {
   const given = {
     address: flags.address,
     token: flags.token,
@@ -74,5 +74,5 @@ export function connectionOf({ flags, io }: Connecting): ConnectionOptions {
 }
 
 /** API client for the connection options of the flags and the environment. */
-export const clientOf = (connecting: Connecting): ApiClient =>
+export const clientOf = (connecting: ConnectionSource): ApiClient =>
   createClient({ ...connectionOf(connecting), retries: 0 }, connecting.io.environment);

@@ -1,7 +1,7 @@
 import { isSteppeError, parseGoDuration } from '@steppe/domain';
 import { UsageError } from './command.js';
 
-/** Nanoseconds of a flag's value such as `30m`. @throws UsageError unless it is a positive duration */
+/** Parses a flag's value, such as `30m`, to nanoseconds. @throws UsageError unless it is a positive duration */
 export function positiveDuration(flag: string, text: string): number {
   try {
     const nanoseconds = Number(parseGoDuration(text));

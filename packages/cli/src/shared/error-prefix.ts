@@ -1,9 +1,9 @@
 import { errorMessage } from '@steppe/values';
 
-/** Runs `ask`, and puts `prefix` in front of its error message. */
-export async function explained<T>(prefix: string, ask: () => Promise<T>): Promise<T> {
+/** Runs `operation`, and prefixes the message of any error. */
+export async function withErrorPrefix<T>(prefix: string, operation: () => Promise<T>): Promise<T> {
   try {
-    return await ask();
+    return await operation();
   } catch (error) {
     throw new Error(`${prefix}${errorMessage(error)}`, { cause: error });
   }

@@ -6,24 +6,24 @@ import { defineCommand, UsageError } from './command.js';
 
 const FLAGS = {
   out: { kind: 'string', oneOf: ['hcl', 'json'], usage: 'format of the file: hcl (the default) or json' },
-  quiet: { kind: 'bool', usage: 'print nothing if it succeeds' },
+  quiet: { kind: 'bool', usage: 'print nothing on success' },
 } as const satisfies FlagTable;
 
 interface Example {
   /** Kind of the described object, such as `variable`. */
   readonly what: string;
-  /** Name of the file without its last ending. */
+  /** File name without the extension of the format. */
   readonly name: string;
   /** Its content by format. */
   readonly texts: Readonly<Record<string, string>>;
 }
 
-/** A command that writes an example of an object, which users can then change and apply. */
+/** A command that writes an example specification. */
 export const exampleCommand = ({ what, name, texts }: Example): Command =>
   defineCommand({
     flags: FLAGS,
     takes: '[<file>]',
-    help: `Writes an example of a ${what} to a new file, by default ${name}.hcl.`,
+    help: `Writes an example ${what} specification to a new file, by default ${name}.hcl.`,
     run: ({ flags: { out = 'hcl', quiet }, args, io }) => {
       const text = texts[out];
       if (text === undefined) throw new UsageError('Invalid value for "-out"; valid values are [hcl, json]');
@@ -37,11 +37,11 @@ export const exampleCommand = ({ what, name, texts }: Example): Command =>
 /** @throws an `Error` naming the file if it exists or cannot be written */
 export function writeExample(file: string, text: string): void {
   try {
-    // The user’s own content may be secret.
+    // The user may add secrets to the file.
     writeFileSync(file, text, { flag: 'wx', mode: 0o660 });
   } catch (error) {
-    const isThere = (error as NodeJS.ErrnoException).code === 'EEXIST';
-    const problem = isThere ? `File "${file}" already exists` : `Failed to write "${file}": ${errorMessage(error)}`;
+    const exists = (error as NodeJS.ErrnoException).code === 'EEXIST';
+    const problem = exists ? `File "${file}" already exists` : `Failed to write "${file}": ${errorMessage(error)}`;
     throw new Error(problem, { cause: error });
   }
 }

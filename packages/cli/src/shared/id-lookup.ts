@@ -4,7 +4,7 @@ interface Identified {
   readonly ID: string;
 }
 
-/** A kind of object that can be found by an id prefix. */
+/** A kind of object that can be found by an ID prefix. */
 interface Kind<T extends Identified> {
   /** Lists the objects whose ID starts with a prefix. */
   readonly list: (prefix: string) => Promise<readonly T[]>;
@@ -16,12 +16,12 @@ interface Kind<T extends Identified> {
   readonly table: (found: readonly T[]) => string;
 }
 
-/** Nomad refuses shorter prefixes, which would match too many objects. @throws an `Error` */
-export function demandTwoCharacters(id: string): void {
+/** Nomad rejects shorter prefixes, which would match too many objects. @throws an `Error` */
+export function requireTwoCharacters(id: string): void {
   if (id.length < 2) throw new Error('Identifier must contain at least two characters.');
 }
 
-/** Finds the only object with an id or prefix. @returns the object, or a message for the user */
+/** Finds the only object with an ID or prefix. @returns the object, or a message for the user */
 export async function findById<T extends Identified>(
   id: string,
   { list, one, many, none, table }: Kind<T>,
@@ -36,14 +36,14 @@ export async function findById<T extends Identified>(
 }
 
 /** Like {@link findById}, but throws the message as an `Error`. */
-export async function demandById<T extends Identified>(id: string, kind: Kind<T>): Promise<T> {
-  demandTwoCharacters(id);
+export async function requireById<T extends Identified>(id: string, kind: Kind<T>): Promise<T> {
+  requireTwoCharacters(id);
   const found = await findById(id, kind);
   if (typeof found === 'string') throw new Error(found.trimEnd());
   return found;
 }
 
-/** Nomad: servers accept only id prefixes with an even number of hexadecimal digits. */
+/** Nomad: servers accept only ID prefixes with an even number of hexadecimal digits. */
 export function evenPrefix(id: string): string {
   const digits = id.replaceAll('-', '').length;
   return digits % 2 === 0 ? id : id.slice(0, -1);

@@ -1,6 +1,6 @@
 import { jsonSyntaxProblem } from '@steppe/domain';
 
-/** Parses a file with a JSON object. @throws an `Error` with the line and the column, which does not quote the text */
+/** Parses a file with a JSON object. @throws an `Error` with the line and the column, and without the content, which may be secret */
 export function parseJsonFile(text: string): unknown {
   try {
     return JSON.parse(text) as unknown;

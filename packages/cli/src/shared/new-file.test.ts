@@ -2,7 +2,7 @@ import { afterAll, expect, test } from '@jest/globals';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { demandNewFile } from './new-file.js';
+import { requireNewFile } from './new-file.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'new-file-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -10,8 +10,8 @@ afterAll(() => rmSync(folder, { recursive: true }));
 test('a new file needs a free name in a folder that exists', async () => {
   const there = join(folder, 'there');
   writeFileSync(there, '');
-  await expect(demandNewFile(join(folder, 'new'))).resolves.toBeUndefined();
-  await expect(demandNewFile(there)).rejects.toThrow(`Destination file already exists: "${there}"`);
+  await expect(requireNewFile(join(folder, 'new'))).resolves.toBeUndefined();
+  await expect(requireNewFile(there)).rejects.toThrow(`Destination file already exists: "${there}"`);
   const lost = join(folder, 'nothing', 'new');
-  await expect(demandNewFile(lost)).rejects.toThrow(`Error creating ${lost}: no such file or directory`);
+  await expect(requireNewFile(lost)).rejects.toThrow(`Error creating ${lost}: no such file or directory`);
 });

@@ -11,13 +11,13 @@ export function datedName(prefix: string, extension: string): string {
   return `${prefix}-${date}-${Math.floor(now / 1_000)}${extension}`;
 }
 
-/** Finds out whether a file can be created, before its content is captured. @throws an `Error` naming the file if not */
-export async function demandNewFile(file: string): Promise<void> {
-  const isThere = await access(file).then(
+/** Checks that a file can be created, before the slow capture of its content. @throws an `Error` naming the file if not */
+export async function requireNewFile(file: string): Promise<void> {
+  const exists = await access(file).then(
     () => true,
     () => false,
   );
-  if (isThere) throw new Error(`Destination file already exists: "${file}"`);
+  if (exists) throw new Error(`Destination file already exists: "${file}"`);
   await access(dirname(file), constants.W_OK).catch((error: unknown) => {
     throw new Error(`Error creating ${file}: ${fileProblem(file, error)}`, { cause: error });
   });

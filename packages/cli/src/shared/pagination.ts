@@ -20,7 +20,7 @@ export function pageOf(flags: FlagValues<typeof PAGE_FLAGS>): PageQuery {
   return { filter: flags.filter, per_page: flags['per-page'], next_token: flags['page-token'] };
 }
 
-/** Says how to get the next page; empty on the last one. @param what - such as `jobs` */
+/** A hint on how to get the next page; empty on the last one. @param what - such as `jobs` */
 export const nextPage = ({ nextToken }: Pick<Page, 'nextToken'>, what: string): string =>
   nextToken === undefined
     ? ''

@@ -1,10 +1,10 @@
 import type { CliIo } from './cli-io.js';
 
-/** Lines that a user types, for commands that ask several questions. */
-export class TypedAnswers {
+/** Reads answers to prompts from standard input, one per line. */
+export class Prompter {
   readonly #input: () => AsyncIterable<Uint8Array>;
   #chunks: AsyncIterator<Uint8Array> | undefined;
-  /** Text that was typed after the last answer. */
+  /** Buffered input after the last answer. */
   #rest = '';
 
   constructor({ input }: Pick<CliIo, 'input'>) {
@@ -29,7 +29,7 @@ export class TypedAnswers {
     return line.trim();
   }
 
-  /** Ends reading, so that the process can exit. */
+  /** Stops reading, so that the process can exit. */
   close(): void {
     void this.#chunks?.return?.();
   }

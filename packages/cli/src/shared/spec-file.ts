@@ -7,7 +7,7 @@ import { parseJsonFile } from './json-file.js';
 /** A named object from a file, in the form that the API accepts. */
 export type NamedBody = Readonly<Record<string, unknown>> & { readonly Name: string };
 
-interface Reading {
+interface ReadOptions {
   readonly isJson: boolean;
   /** Name of the kind of object, for errors. */
   readonly what: string;
@@ -16,7 +16,7 @@ interface Reading {
 }
 
 /** Reads a named object from a file, or from standard input for `-`, as the API's JSON or as HCL. */
-export async function readNamed(path: string, { isJson, what, parseHcl }: Reading, io: CliIo): Promise<NamedBody> {
+export async function readNamed(path: string, { isJson, what, parseHcl }: ReadOptions, io: CliIo): Promise<NamedBody> {
   const text = await readText(path, io);
   try {
     const body = isJson || isJsonDocument(text) ? parseJsonFile(text) : parseHcl(text);

@@ -5,13 +5,13 @@ export async function untilInterrupted<T>(
   io: Pick<CliIo, 'onInterrupt'>,
   work: (signal: AbortSignal) => Promise<T>,
 ): Promise<T | undefined> {
-  const leave = new AbortController();
-  const stopListening = io.onInterrupt(() => leave.abort());
+  const controller = new AbortController();
+  const stopListening = io.onInterrupt(() => controller.abort());
   try {
-    return await work(leave.signal);
+    return await work(controller.signal);
   } catch (error) {
-    // Errors after an interrupt are its consequence.
-    if (leave.signal.aborted) return undefined;
+    // An interrupt aborts requests, so their errors are expected.
+    if (controller.signal.aborted) return undefined;
     throw error;
   } finally {
     stopListening();

@@ -4,22 +4,22 @@ import type { CliIo } from './cli-io.js';
 import type { CLIENT_FLAGS } from './command.js';
 import { connectionOf } from './command.js';
 
-/** Flag of commands that show what also has a page. */
-export const PAGE_FLAG = {
-  ui: { kind: 'bool', usage: 'also open it in the web interface' },
+/** Flag of commands whose object also has a page in the web UI. */
+export const UI_FLAG = {
+  ui: { kind: 'bool', usage: 'also open it in the web UI' },
 } as const satisfies FlagTable;
 
 interface Where {
-  readonly flags: FlagValues<typeof CLIENT_FLAGS & typeof PAGE_FLAG>;
+  readonly flags: FlagValues<typeof CLIENT_FLAGS & typeof UI_FLAG>;
   readonly io: CliIo;
 }
 
-/** Name of a job in addresses: `web`, or `web@apps` in another namespace than `default`. */
+/** A job in URLs of the web UI: `web`, or `web@apps` outside the default namespace. */
 export const jobPage = ({ id, namespace }: { readonly id: string; readonly namespace: string }): string =>
   namespace === 'default' ? id : `${id}@${namespace}`;
 
-/** The address of a page of the web interface. @param names - folder and id; none for the first page */
-export function pageAddress(where: Where, ...names: readonly string[]): URL {
+/** The URL of a page of the web UI. @param names - path segments; none for the home page */
+export function uiUrl(where: Where, ...names: readonly string[]): URL {
   const { address, region } = connectionOf(where);
   const url = new URL(address);
   const folder = url.pathname.replace(/\/$/, '');
@@ -28,9 +28,9 @@ export function pageAddress(where: Where, ...names: readonly string[]): URL {
   return url;
 }
 
-/** Opens a page if the user wants it. @param names - as for {@link pageAddress} */
-export async function openIfWanted(where: Where, ...names: readonly string[]): Promise<void> {
-  if (where.flags.ui === true) await openPage(where.io, pageAddress(where, ...names));
+/** Opens a page if `-ui` is set. @param names - as for {@link uiUrl} */
+export async function openUiIfRequested(where: Where, ...names: readonly string[]): Promise<void> {
+  if (where.flags.ui === true) await openPage(where.io, uiUrl(where, ...names));
 }
 
 export async function openPage(io: CliIo, { href }: URL): Promise<void> {

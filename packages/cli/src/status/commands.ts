@@ -11,7 +11,7 @@ export const statusGroup = (kinds: readonly ObjectKind[]): CommandGroup => ({
     },
     {
       name: 'ui',
-      synopsis: 'open the web interface in the browser',
+      synopsis: 'open the web UI in a browser',
       load: async () => (await import('./ui.js')).ui(kinds),
     },
   ],

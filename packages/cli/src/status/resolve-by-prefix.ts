@@ -4,13 +4,13 @@ import { oneLine } from '../format/control-characters.js';
 import { listNames } from '../shared/list-names.js';
 import type { ObjectKind } from '../shared/object-kind.js';
 
-/** Finds the only object with an id or prefix. An exact match takes precedence over prefix matches. */
+/** Finds the only object with an ID or prefix. An exact match takes precedence over prefix matches. */
 export async function resolveByPrefix<Kind extends ObjectKind>(
   client: ApiClient,
   id: string,
   among: readonly Kind[],
 ): Promise<{ readonly kind: Kind; readonly name: string }> {
-  // Servers refuse a single digit as the prefix of an id.
+  // Servers reject a single digit as the prefix of an ID.
   const kinds = among.filter(({ isUuid }) => !isUuid || id.replaceAll('-', '').length > 1);
   const found = await Promise.all(kinds.map(async (kind) => ({ kind, ...(await listNames(client, kind, id)) })));
   const exact = found.find(({ names }) => names.includes(id));

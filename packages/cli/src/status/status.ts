@@ -1,24 +1,24 @@
 import type { FlagTable } from '@steppe/config';
 import type { Command } from '../shared/command.js';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import type { ObjectKind } from '../shared/object-kind.js';
 import { OUTPUT_FLAGS } from '../shared/output-formats.js';
-import { PAGE_FLAG } from '../shared/web-ui.js';
+import { UI_FLAG } from '../shared/web-ui.js';
 import { resolveByPrefix } from './resolve-by-prefix.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
   ...OUTPUT_FLAGS,
-  ...PAGE_FLAG,
-  verbose: { kind: 'bool', usage: 'show all details and full ids' },
+  ...UI_FLAG,
+  verbose: { kind: 'bool', usage: 'show all details and full IDs' },
 } as const satisfies FlagTable;
 
 export const status = (kinds: readonly ObjectKind[]): Command =>
   defineCommand({
     flags: FLAGS,
     takes: '[<id or prefix>]',
-    help: 'Lists jobs, or shows the object with an id or prefix: a job, an allocation, an evaluation, a deployment, a node, a namespace or a node pool.',
+    help: 'Lists jobs, or shows the object with an ID or prefix: a job, an allocation, an evaluation, a deployment, a node, a namespace or a node pool.',
     run: async (invocation) => {
       const { args } = invocation;
       const [id] = args;
@@ -26,7 +26,7 @@ export const status = (kinds: readonly ObjectKind[]): Command =>
       const supported = kinds.flatMap(({ loadStatus, ...kind }) =>
         loadStatus === undefined ? [] : [{ ...kind, loadStatus }],
       );
-      const { kind, name } = await explained('Error querying: ', () =>
+      const { kind, name } = await withErrorPrefix('Error querying: ', () =>
         resolveByPrefix(clientOf(invocation), id, supported),
       );
       return (await kind.loadStatus()).run({ ...invocation, args: [name] });

@@ -2,19 +2,19 @@ import type { FlagTable } from '@steppe/config';
 import type { Command } from '../shared/command.js';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { findJob } from '../job/job-lookup.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import type { ObjectKind } from '../shared/object-kind.js';
-import { jobPage, openPage, pageAddress } from '../shared/web-ui.js';
+import { jobPage, openPage, uiUrl } from '../shared/web-ui.js';
 import { resolveByPrefix } from './resolve-by-prefix.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
   authenticate: { kind: 'bool', usage: 'log in with your ACL token' },
-  'show-url': { kind: 'bool', usage: 'only print the address' },
+  'show-url': { kind: 'bool', usage: 'only print the URL' },
 } as const satisfies FlagTable;
 
-/** Folders of the web interface, by the kind of the objects that they show. */
-const FOLDERS: ReadonlyMap<string, string> = new Map([
+/** Sections of the web UI by object kind. */
+const SECTIONS: ReadonlyMap<string, string> = new Map([
   ['job', 'jobs'],
   ['allocation', 'allocations'],
   ['node', 'clients'],
@@ -24,21 +24,21 @@ export const ui = (kinds: readonly ObjectKind[]): Command =>
   defineCommand({
     flags: FLAGS,
     takes: '[<id or prefix>]',
-    help: 'Opens the web interface of an agent in the browser, perhaps at a job, an allocation or a node.',
+    help: 'Opens the web UI of an agent in a browser, optionally at a job, an allocation or a node.',
     run: async ({ flags, args, io }) => {
       const client = clientOf({ flags, io });
       const [id] = args;
-      let page = pageAddress({ flags, io });
+      let page = uiUrl({ flags, io });
       if (id !== undefined) {
-        const supported = kinds.filter(({ name }) => FOLDERS.has(name));
-        const { kind, name } = await explained('Error querying: ', () => resolveByPrefix(client, id, supported));
-        // The same id can exist in several namespaces.
+        const supported = kinds.filter(({ name }) => SECTIONS.has(name));
+        const { kind, name } = await withErrorPrefix('Error querying: ', () => resolveByPrefix(client, id, supported));
+        // The same ID can exist in several namespaces.
         const shownName = kind.name === 'job' ? jobPage(await findJob(client, name)) : name;
-        page = pageAddress({ flags, io }, FOLDERS.get(kind.name) ?? '', shownName);
+        page = uiUrl({ flags, io }, SECTIONS.get(kind.name) ?? '', shownName);
       }
       const shown = shownAddress(page);
       if (flags.authenticate === true) {
-        const { OneTimeToken: token } = await explained('Error creating a one-time token: ', () =>
+        const { OneTimeToken: token } = await withErrorPrefix('Error creating a one-time token: ', () =>
           client.post('/v1/acl/token/onetime'),
         );
         page.searchParams.set('ott', token?.OneTimeSecretID ?? '');
@@ -54,6 +54,6 @@ export const ui = (kinds: readonly ObjectKind[]): Command =>
     },
   });
 
-/** An address without the slash that URLs add to an empty path. */
+/** Omits the slash that `URL` adds to an empty path. */
 const shownAddress = ({ origin, pathname, search }: URL): string =>
   `${origin}${pathname === '/' ? '' : pathname}${search}`;

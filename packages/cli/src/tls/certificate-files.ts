@@ -9,7 +9,7 @@ const DAY_MS = 86_400_000;
 /** A new key for a certificate. */
 export const newKey = (): KeyObject => generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey;
 
-/** When a certificate begins and ends to be valid. @throws UsageError for less than a day */
+/** The validity period of a certificate. @throws UsageError for less than a day */
 export function daysFrom(
   now: Date,
   days: number | undefined,
@@ -25,7 +25,7 @@ export function daysFrom(
 }
 
 /** @throws an `Error` naming the file if it exists */
-export function refuseExisting(what: string, file: string): void {
+export function rejectExisting(what: string, file: string): void {
   if (existsSync(file)) throw new Error(`${what} file '${file}' already exists`);
 }
 

@@ -14,12 +14,12 @@ export const TLS_GROUP: CommandGroup = {
     },
     {
       name: 'tls ca info',
-      synopsis: 'show the certificate of an authority',
+      synopsis: 'show a CA certificate',
       load: async () => (await import('./tls-ca.js')).tlsCaInfo,
     },
     {
       name: 'tls cert create',
-      synopsis: 'create a certificate for an agent or the command line',
+      synopsis: 'create a certificate for an agent or the CLI',
       load: async () => (await import('./tls-cert.js')).tlsCertCreate,
     },
     {

@@ -2,7 +2,7 @@ import type { FlagTable, FlagValues } from '@steppe/values';
 import { randomBytes } from 'node:crypto';
 import { defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
-import { daysFrom, newKey, refuseExisting, writeKey, writeCertificate } from './certificate-files.js';
+import { daysFrom, newKey, rejectExisting, writeKey, writeCertificate } from './certificate-files.js';
 import { certificateRows, readCertificate } from './tls-info.js';
 import type { DistinguishedName } from './x509.js';
 
@@ -25,14 +25,14 @@ const NAME_FLAGS = {
   'common-name': { kind: 'string', usage: 'name of the CA; default "Nomad Agent CA"' },
   country: { kind: 'string', usage: 'country of the CA' },
   organization: { kind: 'string', usage: 'organization of the CA' },
-  'organizational-unit': { kind: 'string', usage: 'unit of the organization' },
-  locality: { kind: 'string', usage: 'town of the CA' },
+  'organizational-unit': { kind: 'string', usage: 'organizational unit of the CA' },
+  locality: { kind: 'string', usage: 'locality of the CA' },
   'postal-code': { kind: 'string', usage: 'postal code of the CA' },
   province: { kind: 'string', usage: 'province or state of the CA' },
-  'street-address': { kind: 'string', usage: 'street and number of the CA' },
+  'street-address': { kind: 'string', usage: 'street address of the CA' },
 } as const satisfies FlagTable;
 
-/** A CA with a name of its own needs at least these parts of it. */
+/** Required if any attribute of the name is customized. */
 const NEEDED = ['common-name', 'country', 'organization', 'organizational-unit'] as const;
 
 const FLAGS = {
@@ -40,7 +40,10 @@ const FLAGS = {
   days: { kind: 'int', usage: `days until the CA expires; default ${DEFAULT_DAYS}` },
   domain: { kind: 'string', usage: 'domain of the cluster, with -name-constraint' },
   'name-constraint': { kind: 'bool', usage: 'limit the CA to certificates for -domain, localhost and nomad' },
-  'additional-domain': { kind: 'strings', usage: 'another domain, with -name-constraint; may be repeated' },
+  'additional-domain': {
+    kind: 'strings',
+    usage: 'additional permitted domain, with -name-constraint; may be repeated',
+  },
 } as const satisfies FlagTable;
 type Flags = FlagValues<typeof FLAGS>;
 
@@ -60,11 +63,11 @@ export const tlsCaCreate = defineCommand({
     const name = nameOf(flags);
     const validity = daysFrom(new Date(), days, DEFAULT_DAYS);
     const [file, keyFile] = [`${domain}-agent-ca.pem`, `${domain}-agent-ca-key.pem`];
-    refuseExisting('CA certificate', file);
-    refuseExisting('CA key', keyFile);
+    rejectExisting('CA certificate', file);
+    rejectExisting('CA key', keyFile);
     const key = newKey();
     const serialNumber = randomBytes(SERIAL_BYTES);
-    // Tells several authorities of the same name apart.
+    // Distinguishes CAs with the same name.
     const commonName = `${name.commonName} ${BigInt(`0x${serialNumber.toString('hex')}`)}`;
     const { signCa } = await import('./x509.js');
     const certificate = await signCa({
@@ -102,7 +105,7 @@ function nameOf(flags: Flags): DistinguishedName {
 export const tlsCaInfo = defineCommand({
   flags: {},
   takes: '<certificate file>',
-  help: 'Shows the certificate of a certificate authority.',
+  help: 'Shows a CA certificate.',
   run: async ({ args, io }) => {
     const certificate = await readCertificate('CA', args, io);
     const { permittedDomainsOf } = await import('./x509.js');

@@ -4,7 +4,7 @@ import { createPrivateKey, randomBytes } from 'node:crypto';
 import type { CliIo } from '../shared/cli-io.js';
 import { defineCommand } from '../shared/command.js';
 import { readText } from '../shared/read-input.js';
-import { daysFrom, newKey, refuseExisting, writeCertificate, writeKey } from './certificate-files.js';
+import { daysFrom, newKey, rejectExisting, writeCertificate, writeKey } from './certificate-files.js';
 import { normalizeIp } from './ip-address.js';
 import { parseFile } from './tls-info.js';
 
@@ -14,17 +14,17 @@ const SERIAL_BYTES = 16;
 const FLAGS = {
   server: { kind: 'bool', usage: 'create a certificate for a server' },
   client: { kind: 'bool', usage: 'create a certificate for a client agent' },
-  cli: { kind: 'bool', usage: 'create a certificate for the command line' },
+  cli: { kind: 'bool', usage: 'create a certificate for the CLI' },
   region: { kind: 'string', usage: 'region of the agent; default "global"' },
   domain: { kind: 'string', usage: 'domain of the cluster; default "nomad"' },
   days: { kind: 'int', usage: `days until the certificate expires; default ${DEFAULT_DAYS}` },
   ca: { kind: 'string', value: 'file', usage: 'certificate of the CA; default <domain>-agent-ca.pem' },
   key: { kind: 'string', value: 'file', usage: 'key of the CA; default <domain>-agent-ca-key.pem' },
-  'additional-dnsname': { kind: 'strings', usage: 'another name of the agent; may be repeated' },
-  'additional-ipaddress': { kind: 'strings', usage: 'another address of the agent; may be repeated' },
+  'additional-dnsname': { kind: 'strings', usage: 'additional DNS name; may be repeated' },
+  'additional-ipaddress': { kind: 'strings', usage: 'additional IP address; may be repeated' },
 } as const satisfies FlagTable;
 
-/** Names of the owners in messages about the certificate, and about its key. */
+/** Roles as Nomad spells them in the messages about the certificate and its key. */
 const ROLES = {
   server: ['Server', 'Server'],
   client: ['Client', 'Client'],
@@ -40,7 +40,7 @@ const WARNING = `==> WARNING: whoever has the key of a server certificate can ac
 export const tlsCertCreate = defineCommand({
   flags: FLAGS,
   takes: '',
-  help: 'Creates a certificate for a server, a client agent or the command line, signed by the CA of the cluster.',
+  help: 'Creates a certificate for a server, a client agent or the CLI, signed by the CA of the cluster.',
   run: async ({ flags, io }) => {
     const [role, ...others] = (['server', 'client', 'cli'] as const).filter((each) => flags[each] === true);
     if (role === undefined || others.length > 0) throw new Error('Please provide either -server, -client, or -cli');
@@ -50,8 +50,8 @@ export const tlsCertCreate = defineCommand({
     );
     const validity = daysFrom(new Date(), days, DEFAULT_DAYS);
     const [file, keyFile] = [`${region}-${role}-${domain}.pem`, `${region}-${role}-${domain}-key.pem`];
-    refuseExisting('Certificate', file);
-    refuseExisting('Certificate key', keyFile);
+    rejectExisting('Certificate', file);
+    rejectExisting('Certificate key', keyFile);
     const [caFile, caKeyFile] = [flags.ca ?? `${domain}-agent-ca.pem`, flags.key ?? `${domain}-agent-ca-key.pem`];
     const authority = parseFile('CA', caFile, await readText(caFile, io));
     const authorityKey = await readKey(caKeyFile, authority, io);
@@ -62,7 +62,7 @@ export const tlsCertCreate = defineCommand({
     const dnsNames = [...(flags['additional-dnsname'] ?? []), name, 'localhost'];
     const needed = `server.${region}.nomad`;
     if (role === 'server' && !dnsNames.includes(needed)) {
-      io.writeError(`==> WARNING: agents will refuse this certificate. Add -additional-dnsname=${needed}\n`);
+      io.writeError(`==> WARNING: agents will reject this certificate. Add -additional-dnsname=${needed}\n`);
     }
     const { signLeaf } = await import('./x509.js');
     const certificate = await signLeaf(
@@ -78,7 +78,7 @@ export const tlsCertCreate = defineCommand({
   },
 });
 
-/** @throws an `Error` naming the file if it has no key, or not that of the authority */
+/** @throws an `Error` naming the file if it has no key, or not the CA's */
 async function readKey(file: string, authority: X509Certificate, io: CliIo): Promise<KeyObject> {
   const text = await readText(file, io);
   let key: KeyObject;

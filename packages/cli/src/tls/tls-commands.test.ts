@@ -50,7 +50,7 @@ describe('certificates of a new authority', () => {
     await run('tls ca create');
     const create = 'tls cert create -server -ca=nomad-agent-ca.pem -key=nomad-agent-ca-key.pem';
     expect((await run(`${create} -domain=corp`)).error).toContain('Add -additional-dnsname=server.global.nomad');
-    expect((await run(`${create} -domain=team -additional-dnsname=server.global.nomad`)).error).not.toContain('refuse');
+    expect((await run(`${create} -domain=team -additional-dnsname=server.global.nomad`)).error).not.toContain('reject');
   });
 
   test('let agents connect to each other', async () => {

@@ -27,7 +27,7 @@ export function parseFile(what: string, file: string, text: string): X509Certifi
   }
 }
 
-/** Rows that the descriptions of all certificates begin with. */
+/** Rows common to CA and leaf certificates. */
 export function certificateRows({ serialNumber, issuer, subject, validTo }: X509Certificate): readonly string[][] {
   const expiry = new Date(validTo).toISOString().slice(0, 19).replace('T', ' ');
   return [
@@ -38,7 +38,7 @@ export function certificateRows({ serialNumber, issuer, subject, validTo }: X509
   ];
 }
 
-/** A name with its most specific part first. */
+/** A distinguished name with its most specific attribute first. */
 const shownName = (name: string): string =>
   name
     .split('\n')

@@ -11,7 +11,7 @@ export const VARIABLE_GROUP: CommandGroup = {
     },
     {
       name: 'var init',
-      synopsis: 'write an example of a variable',
+      synopsis: 'write an example variable specification',
       load: async () => (await import('./variable-init.js')).varInit,
     },
     {

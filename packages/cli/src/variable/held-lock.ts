@@ -21,7 +21,7 @@ const RETRY_MS = 1_000;
 const RENEW_AFTER = 0.5;
 const TERM_AFTER = 1.6;
 const KILL_AFTER = 1.9;
-/** In TTLs: how long a renewal may hang before another one is sent beside it. */
+/** In TTLs: how long a renewal may be pending before a second one is sent in parallel. */
 const OVERLAP_AFTER = 0.1;
 
 const isLocked = (error: unknown): boolean => error instanceof UnexpectedResponse && error.status === 409;
@@ -31,9 +31,9 @@ const isTransient = (error: unknown): boolean =>
 
 /**
  * Locks a variable.
- * @param body - what the variable becomes
- * @param signal - abandons the request
- * @returns the lock; `undefined` if somebody else holds it, or after an abort
+ * @param body - the new content of the variable
+ * @param signal - aborts the request
+ * @returns the lock; `undefined` if it is already held, or after an abort
  */
 export async function tryLock(
   settings: LockSettings,
@@ -58,7 +58,7 @@ export class HeldLock {
   readonly #settings: LockSettings;
   readonly #body: VariableInput;
   readonly #ttlMs: number;
-  /** When the latest successful request was sent. Its reply may have been on its way for any time. */
+  /** When the latest successful request was sent. Its response may have been delayed arbitrarily. */
   #confirmedAtMs: number;
 
   constructor(settings: LockSettings, lock: VariableLock, sentAtMs: number) {
@@ -72,7 +72,7 @@ export class HeldLock {
     return { termAtMs: this.#after(TERM_AFTER), killAtMs: this.#after(KILL_AFTER) };
   }
 
-  /** Renews a lock whose acquisition was answered late. @returns why the lock is lost; `undefined` if it is not */
+  /** Renews the lock if the response to its acquisition was slow. @returns why the lock is lost; `undefined` if it is not */
   async confirm(interrupted: AbortSignal): Promise<string | undefined> {
     const nowMs = this.#settings.clock.monotonic();
     if (nowMs < this.#after(RENEW_AFTER)) return undefined;
@@ -99,7 +99,7 @@ export class HeldLock {
   async release(): Promise<void> {
     const late = new AbortController();
     const timer = this.#settings.clock.setTimer(2 * this.#ttlMs, () =>
-      late.abort(new Error('the release of the lock got no answer')),
+      late.abort(new Error('timed out releasing the lock')),
     );
     try {
       await this.#send('lock-release', late.signal);
@@ -147,7 +147,7 @@ export class HeldLock {
           return isTransient(error) && failures <= maxRetry ? attemptAt(clock.monotonic() + RETRY_MS) : finish(problem);
         }
         if (own.signal.aborted) return undefined;
-        // Drops the requests that still hang.
+        // Aborts the requests that are still pending.
         abortRequests();
         [failures, problem, this.#confirmedAtMs] = [0, 'no answer', sentAtMs];
         attemptAt(this.#after(RENEW_AFTER));

@@ -3,7 +3,7 @@ import type * as childProcess from 'node:child_process';
 
 // The functions of this file run in another process, from their source text. They must not refer to anything outside.
 
-/** When a command has to end unless its lock is renewed, in milliseconds of the system's monotonic clock. */
+/** When a command is terminated unless its lock is renewed, in milliseconds of the system's monotonic clock. */
 export interface LockDeadlines {
   readonly termAtMs: number;
   readonly killAtMs: number;
@@ -18,17 +18,17 @@ export interface GuardedProgram {
 export type GuardMessage =
   | { readonly kind: 'start'; readonly command: GuardedProgram; readonly deadlines: LockDeadlines }
   | { readonly kind: 'extend'; readonly deadlines: LockDeadlines }
-  /** Passes an interrupt on. The command may take its time, because the lock is still renewed. */
+  /** Forwards an interrupt. There is no deadline, because the lock is still being renewed. */
   | { readonly kind: 'interrupt' }
   | { readonly kind: 'end' }
   | { readonly kind: 'kill' };
 
-/** How a command has ended. Without code and signal, it was not started. */
+/** How a command exited. Without code and signal, it was not started. */
 export interface CommandExit {
   readonly code?: number | null;
   readonly signal?: NodeJS.Signals | null;
   readonly error?: string;
-  /** Whether its deadline has ended it. */
+  /** Whether it was terminated at its deadline. */
   readonly isExpired: boolean;
 }
 
@@ -36,7 +36,7 @@ export type GuardReport = { readonly pid: number } | { readonly exit: CommandExi
 
 export interface GuardDeps {
   readonly clock: Pick<Clock, 'monotonic' | 'setTimer'>;
-  /** Starts the command in a new process group. @returns sends the group a signal, and tells whether it exists */
+  /** Starts the command in a new process group. @returns a function that signals the group and returns whether it exists */
   readonly spawn: (
     command: GuardedProgram,
     onExit: (exit: Omit<CommandExit, 'isExpired'>) => void,
@@ -46,7 +46,7 @@ export interface GuardDeps {
 }
 
 /** Runs a command until it exits or its deadline passes, and leaves no process of its group behind. */
-export function guardCommand({ clock, spawn, onEnd }: GuardDeps): (order: GuardMessage) => void {
+export function guardCommand({ clock, spawn, onEnd }: GuardDeps): (request: GuardMessage) => void {
   const pollMs = 20;
   let signalGroup: ReturnType<GuardDeps['spawn']> | undefined;
   let deadlines: LockDeadlines = { termAtMs: 0, killAtMs: 0 };
@@ -88,13 +88,14 @@ export function guardCommand({ clock, spawn, onEnd }: GuardDeps): (order: GuardM
     step();
   };
 
-  return (order) => {
-    if (order.kind === 'kill') kill();
+  return (request) => {
+    if (request.kind === 'kill') kill();
     else if (phase !== 'running') return;
-    if ('deadlines' in order) ({ deadlines } = order);
-    if (order.kind === 'start' && clock.monotonic() < deadlines.termAtMs) signalGroup = spawn(order.command, onExit);
-    else if (order.kind === 'interrupt') signalGroup?.('SIGTERM');
-    else if (order.kind === 'end') terminate();
+    if ('deadlines' in request) ({ deadlines } = request);
+    if (request.kind === 'start' && clock.monotonic() < deadlines.termAtMs)
+      signalGroup = spawn(request.command, onExit);
+    else if (request.kind === 'interrupt') signalGroup?.('SIGTERM');
+    else if (request.kind === 'end') terminate();
     step();
   };
 }
@@ -116,7 +117,7 @@ function guardMain(guard: typeof guardCommand, monotonic: () => number, { spawn 
         detached: true,
       })
     : undefined;
-  // Without it, the command line still kills the group of a dead guard.
+  // Without it, the CLI still kills the group of a dead guard.
   watchdog?.on('error', () => undefined);
   watchdog?.stdin.on('error', () => undefined);
   const quit = (): void => {
@@ -124,7 +125,7 @@ function guardMain(guard: typeof guardCommand, monotonic: () => number, { spawn 
     if (watchdog?.pid !== undefined && watchdog.kill('SIGKILL')) watchdog.once('exit', () => process.exit());
     else process.exit();
   };
-  const obey = guard({
+  const handle = guard({
     clock: {
       monotonic,
       setTimer: (ms, callback) => {
@@ -153,11 +154,11 @@ function guardMain(guard: typeof guardCommand, monotonic: () => number, { spawn 
     onEnd: (exit) => report({ exit }, quit),
   });
   process.title = 'steppe var lock (guard)';
-  process.on('message', (order) => obey(order as GuardMessage));
-  process.on('disconnect', () => obey({ kind: 'end' }));
+  process.on('message', (request) => handle(request as GuardMessage));
+  process.on('disconnect', () => handle({ kind: 'end' }));
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => undefined);
 }
 
-/** The guard as a script for `node -e`, so that no file has to be shipped beside the command line. */
+/** The guard as a script for `node -e`, so that no separate file has to be shipped. */
 export const guardScript = (): string =>
   `(${guardMain.toString()})(${guardCommand.toString()}, ${machineMonotonic.toString()}, require('node:child_process'))`;

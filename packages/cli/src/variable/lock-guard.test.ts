@@ -32,7 +32,7 @@ async function stubborn(name: string, last: string) {
 
 test('kills the whole process group at its deadline', async () => {
   const { command, childEnds } = await stubborn('deadline', 'wait');
-  command.order({ kind: 'extend', deadlines: PAST });
+  command.send({ kind: 'extend', deadlines: PAST });
   expect(await command.exit).toEqual({ code: null, signal: 'SIGKILL', isExpired: true });
   await childEnds();
 });
@@ -46,7 +46,7 @@ test('ends what a command leaves behind', async () => {
 test('kills the group if the guard dies', async () => {
   const { command, guard, childEnds } = await stubborn('guard', 'wait');
   process.kill(guard, 'SIGKILL');
-  expect(await command.exit).toMatchObject({ error: 'the process that guards the command has ended' });
+  expect(await command.exit).toMatchObject({ error: 'the guard process of the command exited' });
   await childEnds();
 });
 
@@ -65,9 +65,9 @@ test('kills the group if the guard dies and no command line reacts', async () =>
 
 test('kills on request a group that is already being terminated', async () => {
   const { command, childEnds } = await stubborn('kill', 'wait');
-  command.order({ kind: 'extend', deadlines: { ...future(), killAtMs: machineMonotonic() + 1_200_000 } });
-  command.order({ kind: 'end' });
-  command.order({ kind: 'kill' });
+  command.send({ kind: 'extend', deadlines: { ...future(), killAtMs: machineMonotonic() + 1_200_000 } });
+  command.send({ kind: 'end' });
+  command.send({ kind: 'kill' });
   expect(await command.exit).toEqual({ code: null, signal: 'SIGKILL', isExpired: false });
   await childEnds();
 });

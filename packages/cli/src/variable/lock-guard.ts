@@ -4,8 +4,8 @@ import type { CommandExit, GuardedProgram, GuardMessage, GuardReport, LockDeadli
 import { guardScript } from './lock-guard-program.js';
 
 /**
- * A command that ends at a deadline. A process in another session watches over it, so that this also holds while the
- * command line is stopped, and after it was killed.
+ * A command that is terminated at a deadline. A guard process in another session enforces this even while the
+ * CLI is suspended, or after it was killed.
  */
 export class GuardedCommand {
   /** Resolves when the command's whole process group has ended. */
@@ -32,10 +32,10 @@ export class GuardedCommand {
       // Unlike `exit`, this follows the last message.
       guard.once('close', () => {
         if (exit === undefined && this.#pid !== undefined) killGroup(this.#pid);
-        resolve(exit ?? { error: 'the process that guards the command has ended', isExpired: false });
+        resolve(exit ?? { error: 'the guard process of the command exited', isExpired: false });
       });
     });
-    this.order({ kind: 'start', command, deadlines });
+    this.send({ kind: 'start', command, deadlines });
   }
 
   /** The command's process ID, once the guard has reported it. From then on, the command cannot outlive the guard. */
@@ -43,9 +43,9 @@ export class GuardedCommand {
     return this.#pid;
   }
 
-  order(order: GuardMessage): void {
+  send(request: GuardMessage): void {
     // If the guard is gone, `exit` says so.
-    if (this.#guard.connected) this.#guard.send(order, () => undefined);
+    if (this.#guard.connected) this.#guard.send(request, () => undefined);
   }
 }
 

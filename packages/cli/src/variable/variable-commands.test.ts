@@ -256,7 +256,7 @@ describe('var lock', () => {
   test('runs nothing if somebody else holds the lock and it may not wait', async () => {
     const { run, seen } = await start({ 'PUT /v1/var/a': () => ({ status: 409, body: {} }) });
     const { code, error } = await run('var lock', ['-early-return', '-verbose', 'a', 'exit', '3']);
-    expect([code, error]).toEqual([0, expect.stringContaining('Somebody else holds the lock')]);
+    expect([code, error]).toEqual([0, expect.stringContaining('The lock is already held')]);
     expect(seen()).toHaveLength(1);
   });
 });

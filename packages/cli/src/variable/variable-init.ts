@@ -6,7 +6,7 @@ const HCL = `# Where "steppe var put @FILE" writes the variable; a path before t
 # By default, that of the request.
 # namespace = "default"
 
-# The secret texts. Templates read them most easily if their names have only letters, digits and underscores.
+# The secret values. Templates can access them directly if their keys contain only letters, digits and underscores.
 items {
   key1 = "value 1"
   key2 = "value 2"

@@ -2,7 +2,7 @@ import type { VariableSpecification } from '@steppe/domain';
 import { goQuote, parseVariableHcl, VARIABLE_WIRE } from '@steppe/domain';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { readBytes, readText } from '../shared/read-input.js';
 import { parseJsonFile } from '../shared/json-file.js';
 
@@ -61,7 +61,7 @@ async function readSpecification(
   const path = isInput ? '-' : reference.slice(1);
   const isHcl = (format ?? (isInput ? 'json' : formatOf(path))) === 'hcl';
   const text = await readText(path, input.io(isInput));
-  return explained('Failed to parse variable data: ', async () => {
+  return withErrorPrefix('Failed to parse variable data: ', async () => {
     if (isHcl) return parseVariableHcl(text);
     const {
       namespace: Namespace,
@@ -84,11 +84,11 @@ function formatOf(path: string): SpecificationFormat {
   throw new Error(`Unable to determine format of ${path}; Use the -in flag to specify it.`);
 }
 
-/** `key=value`, where the value may be `@file` or `-` for standard input; `\@` begins a text with an at sign. */
+/** `key=value`, where the value may be `@file` or `-` for standard input; `\@` escapes a leading at sign. */
 async function itemOf(argument: string, input: SingleInput): Promise<readonly [key: string, value: string]> {
   const split = argument.indexOf('=');
   const key = argument.slice(0, split);
-  return explained(
+  return withErrorPrefix(
     `Failed to parse K=V data: invalid key/value pair ${goQuote(split < 0 ? argument : key)}: `,
     async () => {
       if (split < 0) throw new Error('format must be key=value');
@@ -111,7 +111,7 @@ class SingleInput {
     this.#io = io;
   }
 
-  /** @throws an `Error` if standard input is wanted a second time */
+  /** @throws an `Error` if standard input is read twice */
   io(isInput: boolean): CliIo {
     if (isInput && this.#isTaken) throw new Error('stdin already consumed');
     this.#isTaken ||= isInput;

@@ -66,7 +66,7 @@ test('-early-return says that the command did not run, and exits with 0', async 
   expect(await agent.run('var lock', ['-early-return', 'a', 'exit 3'])).toEqual({
     code: 0,
     out: '',
-    error: 'Somebody else holds the lock; the command did not run\n',
+    error: 'The lock is already held; the command did not run\n',
   });
 });
 

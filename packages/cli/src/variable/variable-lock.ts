@@ -5,7 +5,7 @@ import { constants } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import type { HeldLock, LockSettings } from './held-lock.js';
 import { tryLock } from './held-lock.js';
 import { GuardedCommand } from './lock-guard.js';
@@ -31,32 +31,36 @@ export const varLock = defineCommand({
     ttl: {
       kind: 'string',
       value: 'duration',
-      usage: 'the lock ends if it is not renewed for twice this time; default 15s',
+      usage: 'the lock expires if it is not renewed within twice this duration; default 15s',
     },
     delay: {
       kind: 'string',
       value: 'duration',
-      usage: 'how long nobody can lock the variable after that; default 15s',
+      usage: 'how long an expired lock cannot be acquired; default 15s',
     },
     'max-retry': {
       kind: 'int',
-      usage: 'failed renewals in a row that are tolerated; default: any, while the lock lasts',
+      usage: 'maximum number of consecutive failed renewals; default unlimited, until the lock expires',
     },
-    'early-return': { kind: 'bool', usage: 'do not wait if somebody else holds the lock' },
-    backoff: { kind: 'string', value: 'duration', usage: 'time between two attempts; default 1.1 times the TTL' },
+    'early-return': { kind: 'bool', usage: 'exit if the lock is already held' },
+    backoff: {
+      kind: 'string',
+      value: 'duration',
+      usage: 'time between attempts to acquire the lock; default 1.1 times the TTL',
+    },
     shell: { kind: 'bool', usage: 'run the command in the shell that SHELL names; default true' },
-    verbose: { kind: 'bool', usage: 'report to standard error what happens' },
+    verbose: { kind: 'bool', usage: 'log progress to standard error' },
   },
   takes: '<variable path, or @<specification>> <command>...',
-  runsAnother: true,
-  help: 'Runs a command while it holds the lock of a variable, and exits with its code. Ends it if the lock is lost.',
+  hasTrailingCommand: true,
+  help: 'Runs a command while holding the lock of a variable, and exits with its exit code. Terminates the command if the lock is lost.',
   run: async ({ flags, args, io }) => {
     const described = args[0]?.startsWith('@') !== true && args[1]?.startsWith('@') === true ? 2 : 1;
     const command = args.slice(described);
     // Nomad's text, although two arguments suffice.
     if (command.length === 0) throw new UsageError(`Not enough arguments (expected >2, got ${args.length})`);
     const { Path = '', Items, Namespace } = await describedVariable(args.slice(0, described), undefined, io);
-    const tell = (text: string): void => void (flags.verbose === true && io.writeError(`${text}\n`));
+    const log = (text: string): void => void (flags.verbose === true && io.writeError(`${text}\n`));
     const namespace = flags.namespace ?? Namespace;
     const target = { path: requirePath(Path), namespace };
     const maxRetry = flags['max-retry'] ?? Number.POSITIVE_INFINITY;
@@ -74,11 +78,11 @@ export const varLock = defineCommand({
         ...(flags.delay === undefined ? {} : { LockDelay: flags.delay }),
       };
       const body = { Path, ...(Items === undefined ? {} : { Items }), Lock: lock };
-      tell(`Locking ${goQuote(Path)}`);
+      log(`Locking ${goQuote(Path)}`);
       const waitMs = flags['early-return'] === true ? undefined : backoffMs;
-      const held = await explained('Lock error: ', () => lockOf(settings, body, waitMs, interrupts));
+      const held = await withErrorPrefix('Lock error: ', () => lockOf(settings, body, waitMs, interrupts));
       if (held === undefined) {
-        const cause = first.signal.aborted ? 'Interrupted' : 'Somebody else holds the lock';
+        const cause = first.signal.aborted ? 'Interrupted' : 'The lock is already held';
         io.writeError(`${cause}; the command did not run\n`);
         return first.signal.aborted ? 1 : 0;
       }
@@ -92,7 +96,7 @@ export const varLock = defineCommand({
         await held.release();
         return 1;
       }
-      tell(`Variable locked, running ${command.join(' ')}`);
+      log(`Variable locked, running ${command.join(' ')}`);
       return await runHolding(held, flags.shell === false ? command : inShell(command, io), interrupts, io);
     } finally {
       stopListening();
@@ -144,7 +148,7 @@ async function runHolding(
   const exited = new AbortController();
   const forward = (interrupt: AbortSignal, kind: 'interrupt' | 'kill', message: string): void => {
     const listener = (): void => {
-      command.order({ kind });
+      command.send({ kind });
       io.writeError(`${message}\n`);
     };
     interrupt.addEventListener('abort', listener, { signal: exited.signal });
@@ -152,10 +156,10 @@ async function runHolding(
   forward(first, 'interrupt', 'Sending SIGTERM to the command; press Ctrl-C again to kill it');
   forward(second, 'kill', 'Sending SIGKILL to the command');
   const lost = held
-    .keep(exited.signal, (deadlines) => command.order({ kind: 'extend', deadlines }))
+    .keep(exited.signal, (deadlines) => command.send({ kind: 'extend', deadlines }))
     .then((reason) => {
       if (reason === undefined) return false;
-      command.order({ kind: 'end' });
+      command.send({ kind: 'end' });
       reportLoss(reason, io);
       return true;
     });
@@ -166,7 +170,7 @@ async function runHolding(
   const isReported = await lost;
   if (isExpired && !isReported) reportLoss('it was not renewed in time', io);
   if (isExpired || isReported) return exitCode || 1;
-  await explained('Lock error: ', () => held.release());
+  await withErrorPrefix('Lock error: ', () => held.release());
   if (error !== undefined) throw new Error(error);
   return exitCode;
 }

@@ -6,30 +6,30 @@ import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/com
 import { writeValue } from '../format/control-characters.js';
 import { formatColumns } from '../format/columns.js';
 import { renderGoTemplate } from '../format/go-template.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { jsonField } from '../shared/json-field.js';
 import { pageOf } from '../shared/pagination.js';
 import { requireArgument } from '../shared/require-argument.js';
 import { describedVariable, inputFormat, requirePath } from './variable-input.js';
-import { openIfWanted, PAGE_FLAG } from '../shared/web-ui.js';
+import { openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
 import { outputFormat, timeText, VARIABLE_FORMATS, VARIABLE_OUTPUT_FLAGS, variableText } from './variable-output.js';
 
 const CHECK_INDEX: FlagTable[string] & { readonly kind: 'string' } = {
   kind: 'string',
   value: 'index',
-  usage: 'act only if the variable still has this index; 0: only if it does not exist',
+  usage: 'check-and-set: require this modify index; 0 requires that the variable does not exist',
 };
 
 const VARIABLE = '/v1/var/{path}';
 
-/** The address of a variable in the web interface, in parts: `a`, `b@default`. */
+/** Path segments of a variable in the web UI: `a`, `b@default`. */
 const variablePage = ({ Path, Namespace }: Variable): readonly string[] => `${Path}@${Namespace}`.split('/');
 
 export const varGet = defineCommand({
   flags: {
     ...CLIENT_FLAGS,
     ...VARIABLE_OUTPUT_FLAGS,
-    ...PAGE_FLAG,
+    ...UI_FLAG,
     item: { kind: 'string', value: 'key', usage: 'print only the value of this item, without a line break' },
   },
   takes: '<variable path>',
@@ -38,7 +38,7 @@ export const varGet = defineCommand({
     const path = requireArgument(args, '<path>');
     const format = outputFormat(flags, io, VARIABLE_FORMATS, 'table');
     const variable = await readVariable(clientOf({ flags, io }), path);
-    await openIfWanted({ flags, io }, 'variables', 'var', ...variablePage(variable));
+    await openUiIfRequested({ flags, io }, 'variables', 'var', ...variablePage(variable));
     if (flags.item === undefined) {
       const text = variableText(variable, format, flags.template);
       if (format === 'go-template') writeValue(io, text);
@@ -66,7 +66,7 @@ export const varList = defineCommand({
   flags: {
     ...CLIENT_FLAGS,
     ...VARIABLE_OUTPUT_FLAGS,
-    ...PAGE_FLAG,
+    ...UI_FLAG,
     filter: { kind: 'string', usage: 'show only variables that match this expression' },
     'per-page': { kind: 'int', usage: 'show at most this many variables' },
     'page-token': { kind: 'string', usage: 'continue with this token of the previous page' },
@@ -76,11 +76,11 @@ export const varList = defineCommand({
   run: async ({ flags, args, io }) => {
     const format = outputFormat(flags, io, ['go-template', 'json', 'table', 'terse'], 'table');
     const client = clientOf({ flags, io });
-    const page = await explained('Error retrieving vars: ', () =>
+    const page = await withErrorPrefix('Error retrieving vars: ', () =>
       client.page('/v1/vars', { prefix: args[0], ...pageOf(flags) }),
     );
     const folder = args[0] === undefined ? [] : ['path', ...args[0].split('/').filter((name) => name !== '')];
-    await openIfWanted({ flags, io }, 'variables', ...folder);
+    await openUiIfRequested({ flags, io }, 'variables', ...folder);
     const variables = page.value;
     const { nextToken } = page;
     if (format === 'json') {
@@ -106,15 +106,15 @@ export const varPut = defineCommand({
   flags: {
     ...CLIENT_FLAGS,
     ...VARIABLE_OUTPUT_FLAGS,
-    ...PAGE_FLAG,
+    ...UI_FLAG,
     'check-index': CHECK_INDEX,
-    force: { kind: 'bool', usage: 'replace the variable, whatever its index is' },
+    force: { kind: 'bool', usage: 'replace the variable without check-and-set' },
     in: {
       kind: 'string',
       oneOf: ['hcl', 'json'],
-      usage: 'format of the specification: hcl or json; default: that of the file’s name, or json',
+      usage: 'format of the specification: hcl or json; default from the file extension, or json',
     },
-    verbose: { kind: 'bool', usage: 'report to standard error what happens' },
+    verbose: { kind: 'bool', usage: 'log progress to standard error' },
   },
   takes: '[<variable path>] [@<specification>] [<key>=<value>]...',
   help: 'Creates a variable, or replaces all of its items. Values may be @file, or - for standard input.',
@@ -122,22 +122,22 @@ export const varPut = defineCommand({
     const format = outputFormat(flags, io, VARIABLE_FORMATS, 'none');
     const input = inputFormat(flags.in);
     if (args.length === 0) throw new UsageError('Not enough arguments (expected >1, got 0)');
-    const tell = (text: string): void => void (flags.verbose === true && io.writeError(`${text}\n`));
+    const log = (text: string): void => void (flags.verbose === true && io.writeError(`${text}\n`));
     const { ModifyIndex = 0, ...variable } = await describedVariable(args, input, io);
     if (args.length === 1 && args[0] === variable.Path) throw new UsageError('Must supply data');
     const { Path = '', Items = {} } = variable;
     const checkIndex = flags.force === true ? undefined : (checkIndexOf(flags['check-index']) ?? ModifyIndex);
-    tell(`Writing to path ${goQuote(Path)}`);
+    log(`Writing to path ${goQuote(Path)}`);
     warnAbout(Object.keys(Items), (text) => io.writeError(text));
     const namespace = flags.namespace ?? variable.Namespace;
     const key = { path: requirePath(Path), namespace, cas: checkIndex };
     const written = await withConflicts('Error creating variable: ', { path: Path, checkIndex }, () =>
       clientOf({ flags, io }).put(VARIABLE, key, { Path, Items }),
     );
-    await openIfWanted({ flags, io }, 'variables', 'var', ...variablePage(written));
+    await openUiIfRequested({ flags, io }, 'variables', 'var', ...variablePage(written));
     const done = `Created variable ${goQuote(Path)} with modify index ${written.ModifyIndex}`;
     if (format === 'none') io.writeOut(`${done}\n`);
-    else tell(done);
+    else log(done);
     io.writeOut(variableText(written, format, flags.template));
     return 0;
   },
@@ -158,7 +158,7 @@ export const varPurge = defineCommand({
   },
 });
 
-/** @throws an `Error` for a text that is no index */
+/** @throws an `Error` if the value is not an index */
 function checkIndexOf(given: string | undefined): number | undefined {
   if (given === undefined) return undefined;
   const index = parseGoInt(given);
@@ -173,7 +173,7 @@ interface Condition {
   readonly checkIndex: number | undefined;
 }
 
-/** Explains why a write was not made. @throws an `Error` with `prefix`, or one that describes the conflict */
+/** Describes check-and-set conflicts. @throws an `Error` with `prefix`, or one that describes the conflict */
 async function withConflicts<T>(prefix: string, condition: Condition, write: () => Promise<T>): Promise<T> {
   try {
     return await write();
@@ -200,8 +200,8 @@ function conflictText(current: unknown, { path, checkIndex }: Condition): string
   ].join('\n');
 }
 
-/** Templates cannot write these names after a dot. */
-function warnAbout(keys: readonly string[], tell: (text: string) => void): void {
+/** Warns about keys that templates cannot access with dot notation. */
+function warnAbout(keys: readonly string[], log: (text: string) => void): void {
   const warnings = keys.flatMap((key) => {
     const characters = new Set(key.match(/[^\p{L}\p{N}_]/gu));
     if (characters.size === 0) return [];
@@ -211,7 +211,7 @@ function warnAbout(keys: readonly string[], tell: (text: string) => void): void 
     ];
   });
   if (warnings.length === 0) return;
-  tell(
+  log(
     `Variable Warnings:\n${warnings.length} warning${warnings.length === 1 ? '' : 's'}:\n\n${warnings.join('\n')}\n\n`,
   );
 }

@@ -2,7 +2,7 @@ import type { CommandGroup } from '../shared/command-group.js';
 import { objectKind } from '../shared/object-kind.js';
 
 export const VOLUME_GROUP: CommandGroup = {
-  synopses: { volume: 'manage volumes', 'volume claim': 'manage the claims of groups on volumes' },
+  synopses: { volume: 'manage volumes', 'volume claim': 'manage claims on sticky volumes' },
   commands: [
     {
       name: 'volume claim delete',
@@ -11,32 +11,32 @@ export const VOLUME_GROUP: CommandGroup = {
     },
     {
       name: 'volume claim list',
-      synopsis: 'list the volumes that groups have claimed',
+      synopsis: 'list the claims of task groups on sticky volumes',
       load: async () => (await import('./volume-claim.js')).volumeClaimList,
     },
     {
       name: 'volume create',
-      synopsis: 'create a volume on a node',
+      synopsis: 'create a host volume on a node',
       load: async () => (await import('./volume.js')).volumeCreate,
     },
     {
       name: 'volume delete',
-      synopsis: 'delete a volume of a node',
+      synopsis: 'delete a host volume',
       load: async () => (await import('./volume.js')).volumeDelete,
     },
     {
       name: 'volume init',
-      synopsis: 'write an example of a volume',
+      synopsis: 'write an example volume specification',
       load: async () => (await import('./volume-init.js')).volumeInit,
     },
     {
       name: 'volume register',
-      synopsis: 'offer a folder of a node as a volume',
+      synopsis: 'register an existing directory of a node as a volume',
       load: async () => (await import('./volume.js')).volumeRegister,
     },
     {
       name: 'volume status',
-      synopsis: 'list volumes of nodes, or show one',
+      synopsis: 'list host volumes, or show one',
       load: async () => (await import('./volume.js')).volumeStatus,
     },
   ],

@@ -3,10 +3,10 @@ import { isUuid } from '@steppe/domain';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
 import { confirmed } from '../shared/confirm.js';
-import { explained } from '../shared/error-prefix.js';
-import { demandById } from '../shared/id-lookup.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
+import { requireById } from '../shared/id-lookup.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
-import { idShower } from './volume-lookup.js';
+import { idFormatter } from './volume-lookup.js';
 
 const PATH = '/v1/volumes/claims';
 
@@ -17,10 +17,10 @@ export const volumeClaimList = defineCommand({
     job: { kind: 'string', usage: 'only claims of this job' },
     group: { kind: 'string', usage: 'only claims of groups with this name' },
     'volume-name': { kind: 'string', usage: 'only claims of volumes with this name' },
-    verbose: { kind: 'bool', usage: 'show full ids' },
+    verbose: { kind: 'bool', usage: 'show full IDs' },
   },
   takes: '[<claim id or prefix>]',
-  help: 'Lists the volumes that groups have claimed, because they ask for them with "sticky".',
+  help: 'Lists the claims of task groups on sticky volumes.',
   run: async ({ flags, args, io }) => {
     if (args.length > 1) throw new UsageError('This command takes either no arguments or one: <id>');
     const filters = {
@@ -29,7 +29,7 @@ export const volumeClaimList = defineCommand({
       volume_name: flags['volume-name'] ?? '',
       prefix: args[0] ?? '',
     };
-    const claims = await explained('Error listing claims: ', () => clientOf({ flags, io }).get(PATH, filters));
+    const claims = await withErrorPrefix('Error listing claims: ', () => clientOf({ flags, io }).get(PATH, filters));
     const none = 'No task group host volume claims found';
     const table = claims.length === 0 ? none : claimTable(claims, flags.verbose === true);
     io.writeOut(formatted(flags, claims) ?? `${table}\n`);
@@ -48,19 +48,19 @@ export const volumeClaimDelete = defineCommand({
       throw new Error('This command requires -y option when running in non-interactive mode');
     }
     const client = clientOf({ flags, io });
-    const id = await explained('Error deleting claim: ', () => claimId(client, given));
+    const id = await withErrorPrefix('Error deleting claim: ', () => claimId(client, given));
     const question = `Are you sure you want to delete task group host volume claim ${id}?`;
     if (flags.y !== true && !(await confirmed(io, question))) return 0;
-    await explained('Error deleting claim: ', () => client.delete('/v1/volumes/claim/{id}', { id }));
+    await withErrorPrefix('Error deleting claim: ', () => client.delete('/v1/volumes/claim/{id}', { id }));
     io.writeOut(`Task group host volume claim ${id} successfully deleted\n`);
     return 0;
   },
 });
 
-/** A full id is taken as it is, because the caller may not be allowed to list claims. */
+/** A full ID is not looked up, because the caller may not be allowed to list claims. */
 async function claimId(client: ApiClient, given: string): Promise<string> {
   if (isUuid(given)) return given;
-  const { ID } = await demandById(given, {
+  const { ID } = await requireById(given, {
     list: async (prefix) => {
       const claims = await client.get(PATH, { ...client.anyNamespace, prefix });
       return claims.map((claim) => ({ ID: '', ...claim }));
@@ -73,7 +73,7 @@ async function claimId(client: ApiClient, given: string): Promise<string> {
 }
 
 function claimTable(claims: readonly TaskGroupHostVolumeClaim[], isVerbose: boolean): string {
-  const shown = idShower(isVerbose);
+  const shown = idFormatter(isVerbose);
   const rows = claims.map((each) => [
     shown(each.ID ?? ''),
     each.Namespace,

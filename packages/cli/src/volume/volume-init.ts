@@ -4,7 +4,7 @@ import { writeExample } from '../shared/example-file.js';
 
 const HCL = `name      = "database"
 type      = "host"
-plugin_id = "mkdir" # makes a folder on the node
+plugin_id = "mkdir" # creates a directory on the node
 
 # The node is chosen by its pool and these constraints, unless node_id names one.
 # node_pool = "default"
@@ -39,7 +39,7 @@ const FLAGS = {
 export const volumeInit = defineCommand({
   flags: FLAGS,
   takes: '[<file>]',
-  help: 'Writes an example of a volume to a new file, by default volume.hcl.',
+  help: 'Writes an example volume specification to a new file, by default volume.hcl.',
   run: ({ flags: { json = false, type = 'host' }, args, io }) => {
     if (type !== 'host') throw new UsageError(`Volumes of the type "${type}" are not supported`);
     const [file = json ? 'volume.json' : 'volume.hcl'] = args;

@@ -1,12 +1,12 @@
 import type { ApiClient, HostVolumeStub } from '@steppe/api';
 import { isUuid } from '@steppe/domain';
 import { formatColumns } from '../format/columns.js';
-import { demandById } from '../shared/id-lookup.js';
+import { requireById } from '../shared/id-lookup.js';
 
 const SHORT_ID = 8;
 
-/** Shortens ids unless the user wants them in full. */
-export const idShower =
+/** Shortens IDs unless the output is verbose. */
+export const idFormatter =
   (isVerbose: boolean) =>
   (id: string): string =>
     isVerbose ? id : id.slice(0, SHORT_ID);
@@ -15,7 +15,7 @@ export function volumeTable(
   volumes: readonly HostVolumeStub[],
   { isVerbose }: { readonly isVerbose: boolean },
 ): string {
-  const shown = idShower(isVerbose);
+  const shown = idFormatter(isVerbose);
   const rows = volumes.map(({ ID, Name, Namespace, PluginID, NodeID, NodePool, State }) => [
     shown(ID),
     Name,
@@ -28,16 +28,16 @@ export function volumeTable(
   return formatColumns([['ID', 'Name', 'Namespace', 'Plugin ID', 'Node ID', 'Node Pool', 'State'], ...rows]);
 }
 
-/** Finds the only volume with an id or prefix. @throws an `Error` without a single match */
+/** Finds the only volume with an ID or prefix. @throws an `Error` without a single match */
 export const findVolume = (client: ApiClient, prefix: string): Promise<HostVolumeStub> =>
-  demandById(prefix, {
+  requireById(prefix, {
     list: (start) => client.get('/v1/volumes', { ...client.anyNamespace, type: 'host', prefix: start }),
     one: 'volume',
     many: 'volumes',
     table: (volumes) => volumeTable(volumes, { isVerbose: true }),
   });
 
-/** Full id and namespace of a volume. A full id is taken as it is, because the caller may not be allowed to list volumes. */
+/** Full ID and namespace of a volume. A full ID is not looked up, because the caller may not be allowed to list volumes. */
 export async function volumeKey(
   client: ApiClient,
   id: string,

@@ -8,7 +8,7 @@ import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { allocTable } from '../alloc/alloc-table.js';
 import { nodeIdOf } from '../node/node-lookup.js';
-import { explained } from '../shared/error-prefix.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { readNamed } from '../shared/spec-file.js';
 import { findVolume, volumeKey, volumeTable } from './volume-lookup.js';
@@ -20,9 +20,9 @@ const writeCommand = (what: 'create' | 'register', help: string): Command =>
     flags: {
       ...CLIENT_FLAGS,
       json: { kind: 'bool', usage: 'treat the file as JSON' },
-      detach: { kind: 'bool', usage: 'do not wait until jobs can use the volume' },
-      id: { kind: 'string', usage: 'change the volume with this id or prefix' },
-      verbose: { kind: 'bool', usage: 'accepted for compatibility: ids are always shown in full' },
+      detach: { kind: 'bool', usage: 'do not wait for the volume to become ready' },
+      id: { kind: 'string', usage: 'change the volume with this ID or prefix' },
+      verbose: { kind: 'bool', usage: 'accepted for compatibility: IDs are always shown in full' },
     },
     takes: '<file, or ->',
     help,
@@ -36,7 +36,7 @@ const writeCommand = (what: 'create' | 'register', help: string): Command =>
       };
       const given = await readNamed(file, { isJson: flags.json === true, what: 'volume', parseHcl }, io);
       const client = clientOf({ flags, io });
-      const { Volume: volume } = await explained(
+      const { Volume: volume } = await withErrorPrefix(
         `Error ${what === 'create' ? 'creating' : 'registering'} volume: `,
         async () => {
           const known = flags.id === undefined ? {} : { ID: (await volumeKey(client, flags.id)).id };
@@ -57,10 +57,10 @@ const writeCommand = (what: 'create' | 'register', help: string): Command =>
 export const volumeCreate = writeCommand('create', 'Creates a volume on a node, from an HCL or JSON file.');
 export const volumeRegister = writeCommand(
   'register',
-  'Offers an existing folder of a node as a volume, as described by an HCL or JSON file.',
+  'Registers an existing directory of a node as a volume, from an HCL or JSON file.',
 );
 
-/** Waits until the node offers the volume to jobs. */
+/** Waits until the volume is no longer pending. */
 async function untilReady(client: ApiClient, { ID, Namespace }: HostVolume): Promise<void> {
   for (let index: number | undefined; ; ) {
     const page = await client.page(VOLUME, {
@@ -76,7 +76,7 @@ async function untilReady(client: ApiClient, { ID, Namespace }: HostVolume): Pro
 export const volumeDelete = defineCommand({
   flags: {
     ...CLIENT_FLAGS,
-    force: { kind: 'bool', usage: 'forget the volume even if its node is gone' },
+    force: { kind: 'bool', usage: 'deregister the volume even if its node is gone' },
     type: { kind: 'string', usage: 'type of the volume; only "host" is supported' },
   },
   takes: '<volume id or prefix>',
@@ -86,7 +86,7 @@ export const volumeDelete = defineCommand({
     if (given === undefined) throw new UsageError('This command takes one argument: <vol id>');
     const force = flags.force === true ? { force: true } : {};
     const client = clientOf({ flags, io });
-    const id = await explained('Error deleting volume: ', async () => {
+    const id = await withErrorPrefix('Error deleting volume: ', async () => {
       const volume = await volumeKey(client, given);
       await client.delete(VOLUME, { ...volume, ...force });
       return volume.id;
@@ -103,11 +103,11 @@ export const volumeStatus = defineCommand({
     type: { kind: 'string', oneOf: ['host', 'csi'], usage: 'list only volumes of this type: host or csi' },
     node: { kind: 'string', value: 'node id or prefix', usage: 'list only volumes of this node' },
     'node-pool': { kind: 'string', value: 'node pool', usage: 'list only volumes of nodes in this pool' },
-    short: { kind: 'bool', usage: 'leave out the allocations of a volume' },
-    verbose: { kind: 'bool', usage: 'show full ids' },
+    short: { kind: 'bool', usage: 'omit the allocations of a volume' },
+    verbose: { kind: 'bool', usage: 'show full IDs' },
   },
   takes: '[<volume id or prefix>]',
-  help: 'Lists the volumes of nodes, or shows one and the allocations that use it.',
+  help: 'Lists host volumes, or shows one and the allocations that use it.',
   run: async ({ flags, args, io }) => {
     const client = clientOf({ flags, io });
     const isVerbose = flags.verbose === true;
@@ -115,7 +115,7 @@ export const volumeStatus = defineCommand({
     if (type !== undefined && type !== 'host' && type !== 'csi') throw new UsageError(`No such volume type "${type}"`);
     const [given] = args;
     if (given === undefined || type === 'csi') {
-      const volumes = await explained('Error querying volumes: ', async () => {
+      const volumes = await withErrorPrefix('Error querying volumes: ', async () => {
         const selected = {
           ...(flags.node === undefined ? {} : { node_id: await nodeIdOf(client, flags.node) }),
           ...(flags['node-pool'] === undefined ? {} : { node_pool: flags['node-pool'] }),
@@ -129,8 +129,8 @@ export const volumeStatus = defineCommand({
       if (text === undefined && volumes.length === 0) io.writeError(`${none}\n`);
       return 0;
     }
-    const first = await explained('Error querying volumes: ', () => findVolume(client, given));
-    const volume = await explained('Error querying volume: ', () =>
+    const first = await withErrorPrefix('Error querying volumes: ', () => findVolume(client, given));
+    const volume = await withErrorPrefix('Error querying volume: ', () =>
       client.get(VOLUME, { id: first.ID, namespace: first.Namespace }),
     );
     io.writeOut(formatted(flags, volume) ?? `${details(volume, { isVerbose, isShort: flags.short === true })}\n`);
@@ -138,16 +138,16 @@ export const volumeStatus = defineCommand({
   },
 });
 
-/** Titles of the lists of volumes, and what stands for empty ones. */
+/** Title of each list, and the message if it is empty. */
 const HOST = ['Dynamic Host Volumes', 'No dynamic host volumes'] as const;
 const CSI = ['Container Storage Interface', 'No CSI volumes'] as const;
 
-interface Shown {
+interface DisplayOptions {
   readonly isVerbose: boolean;
   readonly isShort: boolean;
 }
 
-function details(volume: HostVolume, { isVerbose, isShort }: Shown): string {
+function details(volume: HostVolume, { isVerbose, isShort }: DisplayOptions): string {
   const capabilities = (volume.RequestedCapabilities ?? []).map((each) => [each.AccessMode, each.AttachmentMode]);
   const allocations = volume.Allocations ?? [];
   return [

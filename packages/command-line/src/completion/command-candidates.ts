@@ -14,7 +14,7 @@ export interface Completed {
 export type NameSource = (placeholder: string, start: string) => Promise<readonly string[]>;
 
 /**
- * Everything that the word at the cursor can become, after the name of the command. Placeholders that mention a file or folder
+ * Completions for the word at the cursor, after the name of the command. Placeholders that mention a file or directory
  * are completed with paths, and others with the names of `names`.
  */
 export async function commandCandidates(
@@ -34,7 +34,7 @@ export async function commandCandidates(
   const placeholder = placeholderAt(takes, place.argument);
   if (placeholder === undefined) return [];
   const values = await valuesFor(placeholder, word, names);
-  // An argument with a dash in front would be a flag.
+  // An argument with a leading dash would be parsed as a flag.
   return values.filter((value) => !place.mayBeFlag || !value.startsWith('-'));
 }
 
@@ -77,7 +77,9 @@ async function flagValues(spec: FlagSpec, start: string, names: NameSource): Pro
 async function valuesFor(placeholder: string, start: string, names: NameSource): Promise<readonly string[]> {
   const takesFile = /\bfile\b/.test(placeholder);
   const paths =
-    takesFile || /\bfolder\b/.test(placeholder) ? fileNames(start, { home: homedir(), onlyFolders: !takesFile }) : [];
+    takesFile || /\b(directory|folder)\b/.test(placeholder)
+      ? fileNames(start, { home: homedir(), onlyFolders: !takesFile })
+      : [];
   return [...paths, ...(await names(placeholder, start))];
 }
 

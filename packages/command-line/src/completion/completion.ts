@@ -11,7 +11,7 @@ export interface CompletionRequest {
   readonly args: readonly string[];
 }
 
-/** Everything that the word at the cursor can become. */
+/** Completions for the word at the cursor. */
 type Candidates = (line: TypedLine) => Promise<readonly string[]>;
 
 /** The answer to a shell: one candidate per line. Empty if there is none, or if something fails. */
@@ -38,7 +38,7 @@ async function foundFor(
   const found = await candidates(line);
   const [folder = ''] = found;
   if (shell !== undefined || found.length !== 1 || !folder.endsWith('/')) return found;
-  // Bash would continue with the next word after a single candidate, so it also gets the content of the folder.
+  // Bash appends a space after a single candidate, so it also gets the entries of the directory.
   return [folder, ...(await candidates({ ...line, word: folder }))];
 }
 
@@ -52,7 +52,7 @@ function textFor(
   const kept = typed.endsWith(replaced) ? typed.slice(0, typed.length - replaced.length) : '';
   const cut = typedLine(`steppe ${kept}`)?.word.length ?? 0;
   const open = kept === '' ? '' : quote;
-  // A home folder can only be typed, so no candidate gets one by its name.
+  // Only a typed `~/` stays unquoted, so that a file named `~` is not expanded.
   const home = cut === 0 && typed.startsWith('~/') ? 2 : 0;
   const lines = found.flatMap((candidate) => {
     const text = forShell(candidate.slice(cut + home), shell, open);
@@ -61,6 +61,6 @@ function textFor(
   return [...new Set(lines)].join('');
 }
 
-/** Shells count characters. Some count more than there are. */
+/** `COMP_POINT` counts characters, and may point past the end in some shells. */
 const beforeCursor = (line: string, point: string | undefined): string =>
   /^\d+$/.test(point ?? '') ? Array.from(line).slice(0, Number(point)).join('') : line;

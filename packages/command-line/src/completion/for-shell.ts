@@ -8,14 +8,14 @@ const INVISIBLE = /[\p{Cc}\p{Cf}\u2028\u2029]/u;
 const SPECIAL = /[^\p{L}\p{N}_%+,./:=@-]/gu;
 
 /**
- * A candidate as a shell should insert it, so that the shell reads the same text and never runs a part of it; `undefined` if
+ * Quotes a candidate so that the shell reads it literally and never executes part of it; `undefined` if
  * that is impossible.
  */
 export function forShell(text: string, shell: QuotingShell | undefined, quote: Quote): string | undefined {
   if (INVISIBLE.test(text)) return undefined;
   if (shell !== undefined) return text;
   if (quote === "'") return text.includes("'") ? undefined : text;
-  // Between double quotes, nothing prevents `!` from inserting an earlier command.
+  // Between double quotes, `!` cannot be protected from history expansion.
   if (quote === '"') return text.includes('!') ? undefined : text.replaceAll(/["$`\\]/g, String.raw`\$&`);
   return text.replaceAll(SPECIAL, String.raw`\$&`);
 }

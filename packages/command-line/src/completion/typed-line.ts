@@ -33,7 +33,7 @@ export function typedLine(line: string): TypedLine | undefined {
     else if (character === '\\' && quote !== "'") {
       at += 1;
       const next = line[at] ?? '';
-      // Between double quotes, a backslash stands for itself in front of other characters.
+      // Between double quotes, a backslash is literal before other characters.
       word += quote === '"' && !/["$`\\]/.test(next) ? `\\${next}` : next;
     } else word += character;
   }

@@ -38,7 +38,7 @@ test.each([
   chmodSync(file, 0o640);
   expect(change('-autocomplete-install')).toEqual({
     code: 0,
-    out: `installed in ${file}, for new shells\n`,
+    out: `installed in ${file}; takes effect in new shells\n`,
     error: '',
   });
   expect(readFileSync(file, 'latin1')).toBe(after);
@@ -84,8 +84,8 @@ test('a program that has moved replaces its line, and quotes its path', () => {
   expect(readFileSync(path('.bashrc'), 'utf8')).toBe(`complete -C ${word} steppe # steppe -autocomplete-install\n`);
 });
 
-test('without a start-up file there is nothing to change', () => {
-  const error = `no start-up file of bash, zsh, fish in ${home}\n`;
+test('without a startup file there is nothing to change', () => {
+  const error = `found no startup file for bash, zsh, fish in ${home}\n`;
   expect(change('-autocomplete-install')).toEqual({ code: 1, out: '', error });
 });
 
@@ -94,7 +94,7 @@ test('a file that cannot be changed is named, and the others are still changed',
   writeFileSync(path('.zshrc'), '');
   expect(change('-autocomplete-install')).toEqual({
     code: 1,
-    out: `installed in ${path('.zshrc')}, for new shells\n`,
+    out: `installed in ${path('.zshrc')}; takes effect in new shells\n`,
     error: expect.stringMatching(/^bash: EISDIR/),
   });
 });
@@ -103,6 +103,6 @@ test('takes nothing else', () => {
   const program = { name: 'steppe', command: ['steppe'] };
   expect(changeCompletion(['-autocomplete-install', '-autocomplete-uninstall'], program, { home })).toMatchObject({
     code: 1,
-    error: '-autocomplete-install is used alone, got also -autocomplete-uninstall\n',
+    error: '-autocomplete-install takes no arguments, got -autocomplete-uninstall\n',
   });
 });

@@ -21,7 +21,7 @@ export function changeCompletion(
   program: InstalledProgram,
   folders: UserFolders,
 ): Outcome {
-  if (stray !== undefined) return { code: 1, out: '', error: `${flag} is used alone, got also ${stray}\n` };
+  if (stray !== undefined) return { code: 1, out: '', error: `${flag} takes no arguments, got ${stray}\n` };
   const change = flag.endsWith('-uninstall') ? uninstall : install;
   const told: string[] = [];
   const failed: string[] = [];
@@ -34,7 +34,7 @@ export function changeCompletion(
     }
   }
   if (told.length + failed.length === 0) {
-    failed.push(`no start-up file of ${SHELLS.map(({ name }) => name).join(', ')} in ${folders.home}\n`);
+    failed.push(`found no startup file for ${SHELLS.map(({ name }) => name).join(', ')} in ${folders.home}\n`);
   }
   return { code: failed.length === 0 ? 0 : 1, out: told.join(''), error: failed.join('') };
 }
@@ -50,7 +50,7 @@ const install: Change = (shell, program, folders) => {
   removeFrom(file, program);
   mkdirSync(dirname(file), { recursive: true });
   addLine(file, line);
-  return `installed in ${file}, for new shells`;
+  return `installed in ${file}; takes effect in new shells`;
 };
 
 const uninstall: Change = (shell, program, folders) => {
@@ -59,14 +59,14 @@ const uninstall: Change = (shell, program, folders) => {
   if (first === undefined) return undefined;
   const changed = places.filter(({ file }) => removeFrom(file, program));
   for (const { file, sign } of changed) {
-    // Only a start-up file was there before.
+    // Only a startup file was there before.
     if (file !== sign && statSync(file).size === 0) rmSync(file);
   }
   const files = changed.map(({ file }) => file).join(' and ');
   return files === '' ? `not installed in ${first.file}` : `removed from ${files}`;
 };
 
-/** Comment that tells users, and later calls, where the line comes from. */
+/** Comment that identifies the line, for users and for uninstalling. */
 const markOf = ({ name }: InstalledProgram): string => ` # ${name} -autocomplete-install`;
 
 const removeFrom = (file: string, program: InstalledProgram): boolean =>

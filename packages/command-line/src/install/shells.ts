@@ -3,9 +3,9 @@ import { shellWord } from '../text/shell-word.js';
 
 /** A program whose command lines shells can complete. */
 export interface InstalledProgram {
-  /** What users type. */
+  /** Name of the executable. */
   readonly name: string;
-  /** The words that start it; usually only its path. */
+  /** The command that starts it; usually only its path. */
   readonly command: readonly string[];
 }
 
@@ -18,10 +18,10 @@ export interface UserFolders {
   readonly zsh?: string | undefined;
 }
 
-/** A shell, and the line that teaches it to complete a program. */
+/** A shell, and the line that registers completion for a program. */
 export interface Shell {
   readonly name: string;
-  /** Files that can have the line. The first one that the shell reads gets it. */
+  /** Candidate startup files. The line goes into the first one that the shell reads. */
   readonly places: (folders: UserFolders, program: string) => readonly Place[];
   readonly line: (program: InstalledProgram) => string;
 }

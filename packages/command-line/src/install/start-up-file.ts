@@ -11,11 +11,11 @@ export function addLine(file: string, line: string): void {
 }
 
 /** Removes the lines that match, with the line end that {@link addLine} has added. @returns whether there were any */
-export function removeLines(file: string, isMeant: (line: string) => boolean): boolean {
+export function removeLines(file: string, matches: (line: string) => boolean): boolean {
   const text = textOf(file);
   // Each line with its line end.
   const lines = text.match(/[^\n]*\n|[^\n]+$/g) ?? [];
-  const isRemoved = (line: string): boolean => isMeant(line.replace(/\r?\n$/, ''));
+  const isRemoved = (line: string): boolean => matches(line.replace(/\r?\n$/, ''));
   if (!lines.some(isRemoved)) return false;
   const last = lines.at(-1) ?? '';
   const rest = lines.filter((line) => !isRemoved(line)).join('');
@@ -27,7 +27,7 @@ export function removeLines(file: string, isMeant: (line: string) => boolean): b
 export const hasLine = (file: string, line: string): boolean =>
   textOf(file).split(/\r?\n/).includes(Buffer.from(line).toString('latin1'));
 
-/** The bytes of a file, one character each, so that no encoding can be damaged. Empty if there is no file. */
+/** The bytes of a file, one character each, so that any encoding is preserved. Empty if there is no file. */
 function textOf(file: string): string {
   try {
     return readFileSync(file, 'latin1');
@@ -37,7 +37,7 @@ function textOf(file: string): string {
   }
 }
 
-/** Writes only what changes, into the same file. It gets shorter, so a full disk cannot damage it. */
+/** Writes only what changes, into the same file. It only shrinks, so a full disk cannot corrupt it. */
 function overwrite(file: string, before: string, after: string): void {
   let same = 0;
   while (same < after.length && before[same] === after[same]) same += 1;

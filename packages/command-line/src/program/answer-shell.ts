@@ -7,15 +7,15 @@ import { written } from './written.js';
 
 /** A program that completes its own command lines. */
 export interface CompletingProgram {
-  /** What users type. */
+  /** Name of the executable. */
   readonly name: string;
-  /** Everything that the word at the cursor can become. */
+  /** Completions for the word at the cursor. */
   readonly candidates: (line: TypedLine) => Promise<readonly string[]>;
 }
 
 /**
  * Completes a command line if a shell asks for it, and handles `-autocomplete-install` and `-autocomplete-uninstall`.
- * @returns the exit code; `undefined` if the program has other work to do
+ * @returns the exit code; `undefined` if this is a normal invocation
  */
 export async function answerShell(
   { name, candidates }: CompletingProgram,
@@ -27,7 +27,7 @@ export async function answerShell(
     // The user is typing, so nothing but candidates may appear.
     process.removeAllListeners('warning');
     await written(stdout, await completionText({ environment: env, args }, candidates));
-    // An exit would wait until the system has found the address of an agent, which can take a minute. The user is waiting too.
+    // Exiting would block on a pending DNS lookup, which can take a minute.
     if (process.getActiveResourcesInfo().includes('GetAddrInfoReqWrap')) process.kill(process.pid, 'SIGKILL');
     return 0;
   }
@@ -40,7 +40,7 @@ export async function answerShell(
   return code;
 }
 
-/** The words that start this program again. */
+/** The command that starts this program. */
 function commandOf({ argv, execPath }: NodeJS.Process): readonly string[] {
   const file = argv[1] ?? '';
   try {

@@ -1,8 +1,8 @@
 import type { FlagTable } from '@steppe/values';
 
-/** What every program can do besides its work. */
+/** Flags that every program has. */
 export const PROGRAM_FLAGS = {
-  'autocomplete-install': { kind: 'bool', usage: 'teach bash, zsh and fish to complete the command line' },
-  'autocomplete-uninstall': { kind: 'bool', usage: 'remove what -autocomplete-install has added' },
+  'autocomplete-install': { kind: 'bool', usage: 'install completion for bash, zsh and fish' },
+  'autocomplete-uninstall': { kind: 'bool', usage: 'uninstall shell completion' },
   version: { kind: 'bool', usage: 'show the version' },
 } as const satisfies FlagTable;

@@ -7,7 +7,7 @@ import { written } from './written.js';
 
 /** A program that has flags, but no commands. */
 export interface Program {
-  /** What users type. */
+  /** Name of the executable. */
   readonly name: string;
   /** One sentence about what it does. */
   readonly help: string;

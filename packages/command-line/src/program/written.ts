@@ -1,4 +1,4 @@
-/** Writes a text. Resolves when the system has taken it, or when nobody reads it any more. */
+/** Resolves when the text has been flushed, or the reader has closed the stream. */
 export const written = (stream: NodeJS.WriteStream, text: string): Promise<void> =>
   new Promise((resolve) => {
     stream.once('error', () => resolve());

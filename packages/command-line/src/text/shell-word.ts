@@ -4,7 +4,7 @@ const PLAIN = /^[\w%+,./:@-][\w%+,./:=@-]*$/;
 const INVISIBLE = /[\p{Cc}\p{Cf}\u2028\u2029]/u;
 const UNSAFE_IN_ESCAPED_QUOTES = new RegExp(`${INVISIBLE.source}|[\\\\'!]`, 'gu');
 
-/** Quotes a text as one word of a command line, so that it is safe to paste into a terminal. */
+/** Quotes a string as one word of a command line, so that it is safe to paste into a terminal. */
 export function shellWord(text: string): string {
   if (PLAIN.test(text)) return text;
   if (INVISIBLE.test(text)) return `$'${text.replaceAll(UNSAFE_IN_ESCAPED_QUOTES, inOctal)}'`;

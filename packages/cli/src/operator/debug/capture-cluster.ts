@@ -36,7 +36,7 @@ export async function captureHost(session: DebugSession, { id, folder, query }: 
   try {
     const named = query.node_id === '' ? { server_id: query.server_id } : { node_id: query.node_id };
     const text = (await session.bytes('/v1/agent/host', named)).toString('utf8');
-    // Agents without this route answer with their web UI.
+    // Agents without this route respond with their web UI.
     if (text.startsWith('<')) throw new Error('unavailable on this agent');
     await session.bundle.writeJson(`${folder}/agent-host.json`, JSON.parse(text));
   } catch (error) {

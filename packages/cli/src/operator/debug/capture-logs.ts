@@ -16,8 +16,8 @@ export async function captureLog(
     await new LogFollower(session.client, {
       query: { ...session.query, ...options, ...nameOf(target) },
       isPlain: false,
-      isEndless: true,
-      signal: session.over,
+      isFollowing: true,
+      signal: session.signal,
       onLines: (lines) => file.write(lines),
       onNotice: (text) => void session.bundle.fail(`${target.folder}/monitor.log`, new Error(text)),
     }).run();
@@ -34,10 +34,10 @@ export async function exportLog(session: DebugSession, target: DebugTarget, opti
   const file = await session.bundle.openText(`${target.folder}/monitor_export.log`);
   try {
     const query = { ...session.query, ...options, ...nameOf(target) };
-    const log = await session.client.download('/v1/agent/monitor/export', query, { signal: session.over });
+    const log = await session.client.download('/v1/agent/monitor/export', query, { signal: session.signal });
     await copyPayloads(log, (bytes) => file.write(bytes));
   } catch (error) {
-    if (!session.over.aborted) session.report(`Failed to export the log of ${target.id}`, error);
+    if (!session.signal.aborted) session.report(`Failed to export the log of ${target.id}`, error);
     await file.write(Buffer.from(`monitor: ${errorMessage(error)}\n`));
   } finally {
     await file.close();
@@ -49,10 +49,10 @@ export async function captureEvents(session: DebugSession, index: number, topics
   const query = { ...session.query, index: `${index}`, ...(topics.length === 0 ? {} : { topic: topics }) };
   const file = await session.bundle.openText('cluster/eventstream.json');
   try {
-    const { body } = await session.client.download('/v1/event/stream', query, { signal: session.over });
+    const { body } = await session.client.download('/v1/event/stream', query, { signal: session.signal });
     for await (const chunk of body) await file.write(chunk);
   } catch (error) {
-    if (session.over.aborted) return;
+    if (session.signal.aborted) return;
     session.report('Error capturing event stream', error);
     await file.write(Buffer.from(`${JSON.stringify({ Error: errorMessage(error) })}\n`));
   } finally {

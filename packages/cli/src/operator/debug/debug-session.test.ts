@@ -27,8 +27,8 @@ test('a report about something unhealthy is kept as it is, and an error as a tex
   });
   const bundle = new DebugBundle(folder, new Redactor([]));
   const client = createClient({ address: agent.address, retries: 0 }, {});
-  const over = new AbortController().signal;
-  const session = new DebugSession({ client, bundle, over, query: {}, show: () => undefined });
+  const signal = new AbortController().signal;
+  const session = new DebugSession({ client, bundle, signal, query: {}, show: () => undefined });
   await session.json('/v1/operator/autopilot/health', {}, 'health.json');
   await session.json('/v1/jobs', {}, 'jobs.json');
   const read = (name: string): unknown => JSON.parse(readFileSync(join(folder, name), 'utf8'));
@@ -42,7 +42,7 @@ test('numbers its rounds, and repeats them until the capture ends', async () => 
   const session = new DebugSession({
     client: createClient({}, {}),
     bundle: new DebugBundle(folder, new Redactor([])),
-    over: end.signal,
+    signal: end.signal,
     query: {},
     show: () => undefined,
   });

@@ -6,14 +6,14 @@ import { readBody } from '../../shared/read-body.js';
 import type { DebugBundle } from './debug-bundle.js';
 
 /** Larger responses are not kept. */
-const MAX_ANSWER_BYTES = 128 * 1_024 * 1_024;
+const MAX_RESPONSE_BYTES = 128 * 1_024 * 1_024;
 
 /** State that all parts of a capture share: API client, output folder and end. */
 export class DebugSession {
   readonly client: ApiClient;
   readonly bundle: DebugBundle;
   /** Aborts when the duration has passed or the user interrupts the command. */
-  readonly over: AbortSignal;
+  readonly signal: AbortSignal;
   /** Parameters of all requests. */
   readonly query: RequestParameters;
   readonly #show: (text: string) => void;
@@ -21,13 +21,13 @@ export class DebugSession {
   constructor({
     client,
     bundle,
-    over,
+    signal,
     query,
     show,
-  }: Pick<DebugSession, 'client' | 'bundle' | 'over' | 'query'> & { readonly show: (text: string) => void }) {
+  }: Pick<DebugSession, 'client' | 'bundle' | 'signal' | 'query'> & { readonly show: (text: string) => void }) {
     this.client = client;
     this.bundle = bundle;
-    this.over = over;
+    this.signal = signal;
     this.query = query;
     this.#show = show;
   }
@@ -45,7 +45,7 @@ export class DebugSession {
   /** Downloads a response. Throws the errors of the client. */
   async bytes(path: string, query: RequestParameters = {}): Promise<Buffer> {
     const { body } = await this.client.download(path, { ...this.query, ...query });
-    return readBody(body, MAX_ANSWER_BYTES);
+    return readBody(body, MAX_RESPONSE_BYTES);
   }
 
   /**
@@ -68,12 +68,12 @@ export class DebugSession {
 
   /** Runs `once` now and after each interval until the capture ends. Runs do not overlap. */
   async repeat(intervalMs: number, once: (round: string) => Promise<void>): Promise<void> {
-    for (let round = 0; round === 0 || !this.over.aborted; round += 1) {
+    for (let round = 0; round === 0 || !this.signal.aborted; round += 1) {
       const begun = performance.now();
       await once(`${round}`.padStart(4, '0'));
       const rest = Math.max(0, intervalMs - (performance.now() - begun));
-      await wait(rest, undefined, { signal: this.over }).catch((error: unknown) => {
-        if (!this.over.aborted) throw new Error(errorMessage(error), { cause: error });
+      await wait(rest, undefined, { signal: this.signal }).catch((error: unknown) => {
+        if (!this.signal.aborted) throw new Error(errorMessage(error), { cause: error });
       });
     }
   }

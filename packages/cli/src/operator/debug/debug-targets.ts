@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 /** An agent whose log and profiles are captured. */
 export interface DebugTarget {
   readonly kind: 'client' | 'server';
-  /** Node id or server name. */
+  /** Node ID or server name. */
   readonly id: string;
   readonly version: string;
   /** Folder for its files. */
@@ -28,9 +28,9 @@ export interface DebugTargets {
 
 export interface TargetChoice {
   readonly region: string;
-  /** Server names or ids, `leader`, or `all`. */
+  /** Server names or IDs, `leader`, or `all`. */
   readonly serverIds: readonly string[];
-  /** Node ids or prefixes, or `all`. */
+  /** Node IDs or prefixes, or `all`. */
   readonly nodeIds: readonly string[];
   readonly nodeClass: string;
   /** 0 means no limit. */
@@ -122,7 +122,7 @@ const targetOf = (kind: 'client' | 'server', id: string, version: string) => ({
   folder: `${kind}/${folderName(id)}`,
 });
 
-/** A folder name for an id. It cannot escape the parent folder, and different ids get different names. */
+/** A folder name for an ID. It cannot escape the parent folder, and different IDs get different names. */
 export function folderName(id: string): string {
   const plain = id
     .replace(/[^A-Za-z0-9._-]/g, '_')

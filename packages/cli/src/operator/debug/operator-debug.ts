@@ -26,12 +26,12 @@ export const operatorDebug = defineCommand({
     'server-id': {
       kind: 'string',
       value: 'member name',
-      usage: 'names or ids of servers, separated by commas, or leader, or all; default all',
+      usage: 'names or IDs of servers, separated by commas, or leader, or all; default all',
     },
     'node-id': {
       kind: 'string',
       value: 'node id or prefix',
-      usage: 'ids or prefixes of nodes, separated by commas, or all; default all',
+      usage: 'IDs or prefixes of nodes, separated by commas, or all; default all',
     },
     'node-class': { kind: 'string', usage: 'capture only nodes of this class' },
     'max-nodes': { kind: 'int', usage: 'maximum number of nodes, 0 for all; default 10' },
@@ -43,8 +43,12 @@ export const operatorDebug = defineCommand({
     'pprof-interval': { kind: 'string', usage: 'interval between profiles; default 30s' },
     'event-topic': { kind: 'string', usage: 'events to capture, as <topic>[:<key>] separated by commas; default all' },
     'event-index': { kind: 'int', usage: 'capture events from this index; default 0' },
-    stale: { kind: 'bool', usage: 'let any server respond, possibly with outdated data' },
-    output: { kind: 'string', value: 'folder', usage: 'write a new folder into this directory instead of an archive' },
+    stale: { kind: 'bool', usage: 'let any server respond, possibly with stale data' },
+    output: {
+      kind: 'string',
+      value: 'directory',
+      usage: 'write a subdirectory of this directory instead of an archive',
+    },
     verbose: { kind: 'bool', usage: 'list failed captures' },
   },
   takes: '',
@@ -71,19 +75,19 @@ export const operatorDebug = defineCommand({
     try {
       folder = await newFolder(flags.output, name);
     } catch (error) {
-      io.writeError(`Failed to create the output folder: ${errorMessage(error)}\n`);
+      io.writeError(`Failed to create the output directory: ${errorMessage(error)}\n`);
       return NOT_WRITTEN;
     }
     const { token, httpAuth } = connectionOf({ flags, io });
     const bundle = new DebugBundle(folder, new Redactor([token, httpAuth, httpAuth.slice(httpAuth.indexOf(':') + 1)]));
-    const leave = new AbortController();
-    const stopListening = io.onInterrupt(() => leave.abort());
-    const timer = setTimeout(() => leave.abort(), plan.durationMs);
+    const controller = new AbortController();
+    const stopListening = io.onInterrupt(() => controller.abort());
+    const timer = setTimeout(() => controller.abort(), plan.durationMs);
     try {
       io.writeOut('Capturing cluster data...\n');
       await bundle.writeJson('cluster/cli-flags.json', flags);
       await capture(
-        new DebugSession({ client, bundle, over: leave.signal, query, show: io.writeOut }),
+        new DebugSession({ client, bundle, signal: controller.signal, query, show: io.writeOut }),
         targets,
         all,
         plan,
@@ -91,17 +95,17 @@ export const operatorDebug = defineCommand({
       await bundle.close({ Name: name, Servers: targets.servers.length, Clients: targets.nodes.length });
       const archive = `${name}.tar.gz`;
       if (flags.output === undefined) await writeTarGz({ folder, paths: bundle.paths, root: name, file: archive });
-      tellFailures(bundle, io.writeOut, flags.verbose === true);
+      printFailures(bundle, io.writeOut, flags.verbose === true);
       io.writeOut(
         flags.output === undefined ? `Created debug archive: ${archive}\n` : `Created debug directory: ${folder}\n`,
       );
       return 0;
     } catch (error) {
-      io.writeError(`Failed to write what was captured: ${errorMessage(error)}\n`);
+      io.writeError(`Failed to write the capture: ${errorMessage(error)}\n`);
       return NOT_WRITTEN;
     } finally {
       clearTimeout(timer);
-      leave.abort();
+      controller.abort();
       stopListening();
       if (flags.output === undefined) await rm(folder, { recursive: true, force: true });
     }
@@ -166,7 +170,8 @@ function planOf(flags: {
 
 function logExportOf(isFile: boolean, lookback: string | undefined): Pick<Plan, 'logExport'> {
   if (!isFile && lookback === undefined) return {};
-  if (isFile && lookback !== undefined) throw new UsageError('-log-file-export and -log-lookback exclude each other');
+  if (isFile && lookback !== undefined)
+    throw new UsageError('-log-file-export and -log-lookback are mutually exclusive');
   if (lookback === undefined) return { logExport: { logs_since: '0s', on_disk: 'true' } };
   durationOf('log-lookback', lookback);
   return { logExport: { logs_since: lookback, on_disk: 'false', service_name: 'nomad' } };
@@ -222,7 +227,7 @@ async function capture(
     })(),
     session.repeat(pprofIntervalMs, async (round) => {
       for (const target of all) {
-        if (round !== '0000' && session.over.aborted) return;
+        if (round !== '0000' && session.signal.aborted) return;
         await captureProfiles(session, target, { round, seconds: pprofSeconds });
         session.progress(`Captured profiles ${round} of ${target.id}`);
       }
@@ -234,7 +239,7 @@ async function capture(
   ]);
 }
 
-function tellFailures({ failures }: DebugBundle, writeOut: (text: string) => void, isVerbose: boolean): void {
+function printFailures({ failures }: DebugBundle, writeOut: (text: string) => void, isVerbose: boolean): void {
   if (failures.length === 0) return;
   writeOut(`\nFailed captures (${failures.length}) are listed in index.json\n`);
   if (isVerbose) for (const { what, error } of failures) writeOut(`    ${what}: ${error}\n`);

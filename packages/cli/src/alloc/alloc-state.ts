@@ -1,5 +1,5 @@
 import type { Allocation } from '@steppe/api';
 
 /** Whether the client status is terminal: no task of the allocation runs or will run. */
-export const isEnded = ({ ClientStatus }: Pick<Allocation, 'ClientStatus'>): boolean =>
+export const isClientTerminal = ({ ClientStatus }: Pick<Allocation, 'ClientStatus'>): boolean =>
   ['complete', 'failed', 'lost'].includes(ClientStatus);
