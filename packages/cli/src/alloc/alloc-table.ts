@@ -24,7 +24,7 @@ export function allocTable(
     isVerbose && of !== 'evaluation' ? formatTime(moment) : formatAge(moment, nowMs);
   const columns: readonly (readonly [title: string, cell: (alloc: AllocRow) => string])[] = [
     ['ID', ({ ID }) => displayId(ID, isVerbose)],
-    ...(isVerbose && of !== 'evaluation' ? [['Eval ID', ({ EvalID = '' }: AllocRow) => EvalID] as const] : []),
+    ...(isVerbose && of !== 'evaluation' ? [['Eval ID', ({ EvalID }: AllocRow) => EvalID] as const] : []),
     ...(withJobs ? [['Job ID', ({ JobID }: AllocRow) => JobID] as const] : []),
     ['Node ID', ({ NodeID }) => displayId(NodeID, isVerbose)],
     ...(isVerbose && of === 'job' ? [['Node Name', ({ NodeName = '' }: AllocRow) => NodeName] as const] : []),

@@ -133,9 +133,9 @@ const eventTable = ({ Events }: TaskState): string =>
     ...(Events ?? [])
       .slice(-NEWEST_EVENTS)
       .toReversed()
-      .map(({ Time, Type, DisplayMessage = '', Message = '' }) => [
+      .map(({ Time, Type, DisplayMessage, Message }) => [
         formatTime(Time),
         Type,
-        orNone(DisplayMessage === '' ? Message : DisplayMessage),
+        orNone(DisplayMessage || Message || ''),
       ]),
   ]);

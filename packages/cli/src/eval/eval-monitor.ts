@@ -153,10 +153,10 @@ export class EvalMonitor {
   }
 }
 
-function triggerOf({ TriggeredBy, NodeID = '', JobID = '' }: Evaluation): string {
+function triggerOf({ TriggeredBy, NodeID = '', JobID }: Evaluation): string {
   return TriggeredBy === 'node-update' && NodeID !== ''
     ? `Evaluation triggered by node ${goQuote(NodeID)}`
-    : `Evaluation triggered by job ${goQuote(JobID)}`;
+    : `Evaluation triggered by job ${goQuote(JobID ?? '')}`;
 }
 
 const now = (): string => formatTime(Date.now() * 1e6);

@@ -18,10 +18,10 @@ export const placementFailures = (failed: PlacementFailures, { withCounts = true
 
 /** Reasons why nodes were filtered or exhausted, one per line. */
 export function placementReasons(metric: AllocationMetric): string {
-  const { NodesEvaluated = 0, NodesExhausted = 0, NodePool = '' } = metric;
+  const { NodesEvaluated, NodesExhausted, NodePool } = metric;
   const lines: string[] = [];
-  if (NodesEvaluated === 0) lines.push('No nodes were eligible for evaluation');
-  if (metric.NodesInPool === 0 && NodePool !== '') lines.push(`No nodes in node pool ${goQuote(NodePool)}`);
+  if (!NodesEvaluated) lines.push('No nodes were eligible for evaluation');
+  if (metric.NodesInPool === 0 && NodePool) lines.push(`No nodes in node pool ${goQuote(NodePool)}`);
   for (const [datacenter, count] of sorted(metric.NodesAvailable)) {
     if (count === 0) lines.push(`No nodes are available in datacenter ${goQuote(datacenter)}`);
   }

@@ -8,9 +8,9 @@ import { formatUpcoming } from '../format/time.js';
 
 /** Whether a job runs only when it is dispatched. */
 export const isParameterized = ({
-  ParameterizedJob = null,
-  Dispatched = false,
-}: Pick<Job, 'ParameterizedJob' | 'Dispatched'>): boolean => ParameterizedJob !== null && !Dispatched;
+  ParameterizedJob,
+  Dispatched,
+}: Pick<Job, 'ParameterizedJob' | 'Dispatched'>): boolean => Boolean(ParameterizedJob) && !Dispatched;
 
 /** Whether a job is periodic or parameterized, and so only has child jobs. */
 export const isParent = (job: Job): boolean => (job.Periodic ?? null) !== null || isParameterized(job);
@@ -32,8 +32,8 @@ export function withNextLaunch(message: string, job: JobDocument | Job): string 
 
 /** The next launch time for display; `undefined` unless the job is periodic. */
 export function nextLaunchText(job: Job, nowMs: number): string | undefined {
-  const { Periodic = null, Stop } = job;
-  if (Periodic === null || isParameterized(job)) return undefined;
+  const { Periodic, Stop } = job;
+  if (!Periodic || isParameterized(job)) return undefined;
   return Stop ? 'none (job stopped)' : (nextLaunchOf(Periodic, nowMs) ?? 'none');
 }
 

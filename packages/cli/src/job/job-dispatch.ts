@@ -43,7 +43,7 @@ export const jobDispatch = defineCommand({
     const client = clientOf({ flags, io });
     const job = await findJob(client, id, {
       what: 'parameterized job',
-      matches: ({ ParameterizedJob }) => ParameterizedJob === true,
+      matches: ({ ParameterizedJob }) => ParameterizedJob,
     });
     const token = flags['idempotency-token'];
     const { DispatchedJobID, EvalID } = await withErrorPrefix('Failed to dispatch job: ', () =>

@@ -64,7 +64,7 @@ function referenceOf(
   throw new Error(version === undefined ? `tag ${goQuote(tag ?? '')} not found` : `version ${version} not found`);
 }
 
-function versionText({ Version, Stable, SubmitTime, VersionTag = null }: Job, changes: string | undefined): string {
+function versionText({ Version, Stable, SubmitTime, VersionTag }: Job, changes: string | undefined): string {
   const { Name: tag = '', Description: description = '' } = VersionTag ?? {};
   const summary = formatKeyValues([
     ['Version', `${Version}`],

@@ -11,7 +11,7 @@ export const jobPeriodicForce = defineCommand({
     const client = clientOf({ flags, io });
     const job = await findJob(client, requireJobId(args), {
       what: 'periodic job',
-      matches: ({ Periodic }) => Periodic === true,
+      matches: ({ Periodic }) => Periodic,
     });
     const written = await withErrorPrefix('Error forcing periodic job: ', () =>
       client.put('/v1/job/{id}/periodic/force', job),

@@ -57,10 +57,10 @@ export const jobRestart = defineCommand({
 
 /** Why an allocation is not restarted; `undefined` if it is. */
 function reasonToSkip(alloc: AllocationListStub, { groups, tasks }: RestartOptions): string | undefined {
-  const { ClientStatus, DesiredStatus, NextAllocation = '', TaskGroup } = alloc;
+  const { ClientStatus, DesiredStatus, NextAllocation, TaskGroup } = alloc;
   if (DesiredStatus !== 'run') return 'it is stopping';
   if (ClientStatus !== 'running') return `its status is ${goQuote(ClientStatus)}`;
-  if (NextAllocation !== '') return `it has been replaced by ${goQuote(displayId(NextAllocation, true))}`;
+  if (NextAllocation) return `it has been replaced by ${goQuote(displayId(NextAllocation, true))}`;
   if (groups.length > 0 && !groups.includes(TaskGroup)) return `it belongs to the group ${goQuote(TaskGroup)}`;
   return tasks.length > 0 && !tasks.some((task) => hasTask(alloc, task)) ? 'it has no such task' : undefined;
 }

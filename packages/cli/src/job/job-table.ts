@@ -14,7 +14,7 @@ export const jobStatusText = ({ Status, Stop }: Pick<JobRow, 'Status' | 'Stop'>)
 
 /** The type of a job, with a suffix for periodic and parameterized jobs. */
 const jobTypeText = ({ Type, Periodic, ParameterizedJob }: JobRow): string =>
-  [Type, ...(Periodic === true ? ['periodic'] : []), ...(ParameterizedJob === true ? ['parameterized'] : [])].join('/');
+  [Type, ...(Periodic ? ['periodic'] : []), ...(ParameterizedJob ? ['parameterized'] : [])].join('/');
 
 export function jobTable(jobs: readonly JobRow[], { withNamespace }: { readonly withNamespace: boolean }): string {
   return formatColumns([

@@ -12,11 +12,11 @@ interface DisplayOptions {
 
 /** Sections with the resource usage of a host. */
 export function nodeUsage(usage: HostStats, { cpuShares, withStats }: DisplayOptions): string {
-  const { AllocDirStats: disk, CPUTicksConsumed = 0, Memory: memory } = usage;
+  const { AllocDirStats: disk, CPUTicksConsumed, Memory: memory } = usage;
   const utilization = formatColumns([
     ['CPU', 'Memory', 'Disk'],
     [
-      `${Math.round(CPUTicksConsumed)}/${cpuShares} MHz`,
+      `${Math.round(CPUTicksConsumed ?? 0)}/${cpuShares} MHz`,
       memory ? `${formatBytes(memory.Used)}/${formatBytes(memory.Total)}` : '',
       disk ? `${formatBytes(disk.Used)}/${formatBytes(disk.Size)}` : '',
     ],

@@ -11,11 +11,11 @@ const SHORT_ID = 8;
 const VERBOSE = { verbose: { kind: 'bool', usage: 'show full IDs' } } as const;
 
 const keyTable = (keys: readonly RootKeyMeta[], isVerbose: boolean): string => {
-  const rows = keys.map(({ KeyID, State, CreateTime, PublishTime = 0 }) => [
+  const rows = keys.map(({ KeyID, State, CreateTime, PublishTime }) => [
     isVerbose ? KeyID : KeyID.slice(0, SHORT_ID),
     State,
     timeText(CreateTime),
-    PublishTime === 0 ? '<none>' : timeText(PublishTime),
+    PublishTime > 0 ? timeText(PublishTime) : '<none>',
   ]);
   return `${formatColumns([['Key', 'State', 'Create Time', 'Publish Time'], ...rows])}\n`;
 };
