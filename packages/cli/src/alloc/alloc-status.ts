@@ -1,0 +1,63 @@
+import type { Allocation, ApiClient } from '@steppe/api';
+import type { FlagTable } from '@steppe/config';
+import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
+import { inNamespace } from '../shared/in-namespace.js';
+import { checkSection } from './alloc-checks.js';
+import { allocDetails } from './alloc-details.js';
+import { findAlloc } from './alloc-lookup.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+import { retrieveStats } from '../shared/retrieve-stats.js';
+import { openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
+import { allocUsage } from './alloc-usage.js';
+
+const FLAGS = {
+  ...CLIENT_FLAGS,
+  ...OUTPUT_FLAGS,
+  ...UI_FLAG,
+  short: { kind: 'bool', usage: 'show only a summary' },
+  stats: { kind: 'bool', usage: 'show detailed resource usage of each task' },
+  verbose: { kind: 'bool', usage: 'show all details and full IDs' },
+} as const satisfies FlagTable;
+
+export const allocStatus = defineCommand({
+  flags: FLAGS,
+  takes: '<allocation id or prefix>',
+  help: 'Shows an allocation: its node, the state of its tasks, and their resource usage.',
+  run: async ({ flags, args, io }) => {
+    const [prefix] = args;
+    if (prefix === undefined) throw new UsageError('This command takes one argument: <allocation>');
+    const client = clientOf({ flags, io });
+    const alloc = await findAlloc(client, prefix);
+    await openUiIfRequested({ flags, io }, 'allocations', alloc.ID);
+    const other = formatted(flags, alloc);
+    if (other !== undefined) {
+      io.writeOut(other);
+      return 0;
+    }
+    const isShort = flags.short === true;
+    const isRunning = alloc.ClientStatus === 'running';
+    const usage = isRunning && !isShort ? await retrieveStats(allocUsage(client, alloc), io) : undefined;
+    const shown = {
+      isVerbose: flags.verbose === true,
+      isShort,
+      withStats: flags.stats === true,
+      nowMs: Date.now(),
+      usage,
+      checks: isRunning && !isShort ? await checkSection(client, alloc) : '',
+      rescheduleAt: isShort ? undefined : await rescheduleTime(client, alloc),
+    };
+    io.writeOut(`${allocDetails(alloc, shown)}\n`);
+    return 0;
+  },
+});
+
+/** When the evaluation that will replace a failed allocation is due. */
+async function rescheduleTime(client: ApiClient, alloc: Allocation): Promise<string | undefined> {
+  const { FollowupEvalID = '', NextAllocation = '', Namespace } = alloc;
+  if (FollowupEvalID === '' || NextAllocation !== '') return undefined;
+  const found = await withErrorPrefix('Error querying evaluation: ', () =>
+    client.get('/v1/evaluation/{id}', { id: FollowupEvalID, ...inNamespace(Namespace) }),
+  );
+  return found.WaitUntil;
+}

@@ -1,0 +1,79 @@
+import type { ApiClient, Job, JobSubmission } from '@steppe/api';
+import { UnexpectedResponse } from '@steppe/api';
+import { shellWord } from '@steppe/command-line';
+import { encodeJson, goQuote } from '@steppe/domain';
+import type { FlagTable, FlagValues } from '@steppe/config';
+import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
+import { writeValue } from '../format/control-characters.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
+import type { JobKey } from './job-lookup.js';
+import { requireJobId, findJob } from './job-lookup.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+import { flagsOfSubmission } from './submission-flags.js';
+
+const FLAGS = {
+  ...CLIENT_FLAGS,
+  ...OUTPUT_FLAGS,
+  version: { kind: 'int', usage: 'show this version of the job' },
+  hcl: { kind: 'bool', usage: 'print the file from which the job was registered' },
+  'with-vars': {
+    kind: 'bool',
+    usage: 'with -hcl: also print a command that registers the job with the same variables',
+  },
+} as const satisfies FlagTable;
+
+export const jobInspect = defineCommand({
+  flags: FLAGS,
+  takes: '<job>',
+  help: 'Prints a job as JSON, in an object with the key "Job" unless -json is given. "steppe job run" accepts both forms.',
+  run: async ({ flags, args, io }) => {
+    requireOneFormat(flags);
+    const client = clientOf({ flags, io });
+    const found = await findJob(client, requireJobId(args));
+    if (flags.hcl !== true) {
+      const job = await withErrorPrefix('Error inspecting job: ', () => jobOf(client, found, flags.version));
+      io.writeOut(formatted(flags, job) ?? encodeJson({ Job: job }, { pretty: true }));
+      return 0;
+    }
+    const submission = await withErrorPrefix('Error inspecting job: ', () =>
+      submissionOf(client, found, flags.version),
+    );
+    writeValue(io, submission.Source.endsWith('\n') ? submission.Source : `${submission.Source}\n`);
+    if (flags['with-vars'] === true) io.writeError(`\n${howToRegister(submission, found, flags.version)}\n`);
+    return 0;
+  },
+});
+
+function requireOneFormat({ hcl, json, t, 'with-vars': withVariables }: FlagValues<typeof FLAGS>): void {
+  if (hcl === true && json === true) throw new UsageError('can only use one of -hcl or -json');
+  if (hcl === true && t !== undefined) throw new UsageError('can only use one of -hcl or -t');
+  if (hcl !== true && withVariables === true) throw new UsageError('can only use -with-vars with -hcl');
+}
+
+async function jobOf(client: ApiClient, found: JobKey, version: number | undefined): Promise<Job> {
+  if (version === undefined) return await client.get('/v1/job/{id}', found);
+  const { Versions } = await client.get('/v1/job/{id}/versions', found);
+  const job = Versions.find(({ Version }) => Version === version);
+  if (job !== undefined) return job;
+  throw new Error(`job ${goQuote(found.id)} with version ${version} couldn't be found`);
+}
+
+async function submissionOf(client: ApiClient, found: JobKey, version: number | undefined): Promise<JobSubmission> {
+  const { Version } = await jobOf(client, found, version);
+  try {
+    const query = { ...found, version: Version };
+    return await client.get('/v1/job/{id}/submission', query);
+  } catch (error) {
+    if (!(error instanceof UnexpectedResponse) || error.status !== 404) throw error;
+    const problem = `job ${goQuote(found.id)} with version ${Version} was registered without its source`;
+    throw new Error(problem, { cause: error });
+  }
+}
+
+/** A shell command that registers the same job again. */
+function howToRegister(submission: JobSubmission, job: JobKey, version: number | undefined): string {
+  const namespace = `-namespace=${job.namespace}`;
+  const inspect = [namespace, ...(version === undefined ? [] : [`-version=${version}`]), '-hcl', job.id];
+  const run = [namespace, ...flagsOfSubmission(submission), '-'];
+  return `To run this job as originally submitted:\n\nsteppe job inspect ${inspect.map(shellWord).join(' ')} | steppe job run ${run.map(shellWord).join(' ')}`;
+}

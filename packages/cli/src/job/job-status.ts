@@ -1,0 +1,75 @@
+import type { ApiClient } from '@steppe/api';
+import type { FlagTable, FlagValues } from '@steppe/config';
+import type { CliIo } from '../shared/cli-io.js';
+import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { withErrorPrefix } from '../shared/error-prefix.js';
+import { jobBasics, jobDetails } from './job-details.js';
+import { isParent, parentJobDetails, childJobs } from './child-jobs.js';
+import { findJob } from './job-lookup.js';
+import { jobTable } from './job-table.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+import { jobPage, openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
+
+const FLAGS = {
+  ...CLIENT_FLAGS,
+  ...OUTPUT_FLAGS,
+  ...UI_FLAG,
+  short: { kind: 'bool', usage: 'for a single job: show only the job itself' },
+  evals: { kind: 'bool', usage: 'for a single job: also show its evaluations' },
+  'all-allocs': { kind: 'bool', usage: 'for a single job: include allocations of earlier jobs with the same name' },
+  verbose: { kind: 'bool', usage: 'show all details and full IDs' },
+} as const satisfies FlagTable;
+type Flags = FlagValues<typeof FLAGS>;
+
+export const jobStatus = defineCommand({
+  flags: FLAGS,
+  takes: '[<job>]',
+  help: 'Lists the jobs of a namespace, or shows the state of one job.',
+  run: async ({ flags, args, io }) => {
+    const [id] = args;
+    const client = clientOf({ flags, io });
+    await (id === undefined ? list(client, flags, io) : show(client, id, flags, io));
+    return 0;
+  },
+});
+
+async function list(client: ApiClient, flags: Flags, io: CliIo): Promise<void> {
+  const jobs = await withErrorPrefix('Error querying jobs: ', () => client.get('/v1/jobs'));
+  const table =
+    jobs.length === 0 ? 'No running jobs\n' : `${jobTable(jobs, { withNamespace: flags.namespace === '*' })}\n`;
+  io.writeOut(formatted(flags, jobs) ?? table);
+  await openUiIfRequested({ flags, io }, 'jobs');
+}
+
+async function show(client: ApiClient, id: string, flags: Flags, io: CliIo): Promise<void> {
+  const found = await findJob(client, id);
+
+  await openUiIfRequested({ flags, io }, 'jobs', jobPage(found));
+  const read = <T>(request: Promise<T>): Promise<T> => withErrorPrefix('Error querying job: ', () => request);
+  const job = await read(client.get('/v1/job/{id}', found));
+  const nowMs = Date.now();
+  if (flags.short === true && flags.json !== true && flags.t === undefined) {
+    io.writeOut(`${jobBasics(job, nowMs)}\n`);
+    return;
+  }
+  const [summary, allocs, evals, deployment, launched] = await Promise.all([
+    read(client.get('/v1/job/{id}/summary', found)),
+    read(client.get('/v1/job/{id}/allocations', { ...found, all: flags['all-allocs'] === true })),
+    read(client.get('/v1/job/{id}/evaluations', found)),
+    read(client.get('/v1/job/{id}/deployment', found)),
+    isParent(job) ? withErrorPrefix('Error querying jobs: ', () => childJobs(client, job)) : [],
+  ]);
+  const shown = { isVerbose: flags.verbose === true, withEvals: flags.evals === true, nowMs };
+  const details = isParent(job)
+    ? parentJobDetails(job, summary, launched)
+    : jobDetails({ job, summary, allocs, evals, deployment }, shown);
+  io.writeOut(
+    formatted(flags, {
+      ...job,
+      Summary: summary.Summary,
+      Allocations: allocs,
+      Evaluations: evals,
+      LatestDeployment: deployment,
+    }) ?? `${jobBasics(job, nowMs)}\n\n${details}\n`,
+  );
+}

@@ -1,0 +1,63 @@
+/** An event of a stream of server-sent events. */
+export interface ServerEvent {
+  /** Empty until the server has sent an ID. */
+  readonly id: string;
+  readonly event: string;
+  readonly data: string;
+}
+
+/** Larger than any log line of an agent, including its event framing. */
+const MAX_EVENT_LENGTH = 8 * 1024 * 1024;
+
+/** Parses server-sent events as specified by the HTML standard. `rest` is the text after the last blank line. */
+export class EventReader {
+  readonly #decoder = new TextDecoder();
+  #pending = '';
+  #id = '';
+  #event = '';
+  #data: string[] = [];
+  #length = 0;
+
+  /** @throws an `Error` if an event is too long */
+  push(bytes: Uint8Array): readonly ServerEvent[] {
+    this.#pending += this.#decoder.decode(bytes, { stream: true });
+    const events: ServerEvent[] = [];
+    // A trailing carriage return may be the first half of a line break.
+    const lines = this.#pending.split(/\r\n|\n|\r(?!$)/);
+    this.#pending = lines.pop() ?? '';
+    for (const line of lines) {
+      const event = this.#line(line);
+      if (event !== undefined) events.push(event);
+    }
+    if (this.#length + this.#pending.length > MAX_EVENT_LENGTH) throw new Error('an event of the stream is too long');
+    return events;
+  }
+
+  /** The incomplete last line. Agents append the text of a late error to the stream. */
+  get rest(): string {
+    return this.#pending;
+  }
+
+  #line(line: string): ServerEvent | undefined {
+    if (line === '') return this.#dispatch();
+    this.#length += line.length;
+    const mark = line.indexOf(':');
+    // A comment, for example a heartbeat.
+    if (mark === 0) return undefined;
+    const field = mark === -1 ? line : line.slice(0, mark);
+    const value = mark === -1 ? '' : line.slice(mark + 1).replace(/^ /, '');
+    if (field === 'data') this.#data.push(value);
+    else if (field === 'event') this.#event = value;
+    else if (field === 'id' && !value.includes('\0')) this.#id = value;
+    return undefined;
+  }
+
+  #dispatch(): ServerEvent | undefined {
+    const event = { id: this.#id, event: this.#event, data: this.#data.join('\n') };
+    const isEmpty = this.#data.length === 0;
+    this.#event = '';
+    this.#data = [];
+    this.#length = 0;
+    return isEmpty ? undefined : event;
+  }
+}

@@ -1,0 +1,40 @@
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { writeTarGz } from './tar-archive.js';
+
+let folder: string;
+beforeAll(() => {
+  folder = mkdtempSync(join(tmpdir(), 'steppe-tar-'));
+});
+afterAll(() => rmSync(folder, { recursive: true }));
+
+describe('writeTarGz', () => {
+  test('packs all files into one folder, readable only by the owner', async () => {
+    const long = `server/${'s'.repeat(90)}`;
+    mkdirSync(join(folder, 'in', long), { recursive: true });
+    const files: Readonly<Record<string, string>> = {
+      'empty.txt': '',
+      [`${'n'.repeat(120)}.json`]: '{}',
+      'full.txt': 'x'.repeat(512),
+      [`${long}/goroutine-debug1_0000.txt`]: 'ä\n'.repeat(400),
+    };
+    for (const [path, text] of Object.entries(files)) writeFileSync(join(folder, 'in', path), text);
+    const file = join(folder, 'out.tar.gz');
+    const options = { folder: join(folder, 'in'), paths: Object.keys(files), root: 'steppe-debug', file };
+    await writeTarGz(options);
+    expect(execFileSync('tar', ['-tzf', file], { encoding: 'utf8' })).toBe(
+      options.paths.map((path) => `steppe-debug/${path}\n`).join(''),
+    );
+    execFileSync('tar', ['-xzf', file, '-C', folder]);
+    for (const [path, content] of Object.entries(files)) {
+      expect(readFileSync(join(folder, 'steppe-debug', path), 'utf8')).toBe(content);
+      expect(statSync(join(folder, 'steppe-debug', path)).mode & 0o777).toBe(0o600);
+    }
+    expect(statSync(file).mode & 0o777).toBe(0o600);
+    await expect(writeTarGz(options)).rejects.toThrow('EEXIST');
+  });
+});

@@ -1,0 +1,78 @@
+import type { ConnectionOptions } from '@steppe/api/node';
+import { connectionOptions, createClient } from '@steppe/api/node';
+import type { ApiClient } from '@steppe/api';
+import type { FlagTable, FlagValues } from '@steppe/values';
+import type { CliIo } from './cli-io.js';
+
+/** A command: its flags, its arguments and its implementation. */
+export interface Command<Flags extends FlagTable = FlagTable> {
+  readonly flags: Flags;
+  /** Arguments after the flags, for the usage line, such as `<address>...`. */
+  readonly takes: string;
+  /** One sentence for the help text. */
+  readonly help: string;
+  /** Whether the arguments are the command line of another program, whose flags are not ours. */
+  readonly hasTrailingCommand?: boolean;
+  /** Exit code when `run` throws; default 1. */
+  readonly failure?: number;
+  /** @returns the exit code. Errors that it throws are printed. */
+  run(invocation: Invocation<Flags>): Promise<number>;
+}
+
+interface Invocation<Flags extends FlagTable = FlagTable> {
+  readonly flags: FlagValues<Flags>;
+  readonly args: readonly string[];
+  readonly io: CliIo;
+}
+
+/** The command was called with invalid flags or arguments. */
+export class UsageError extends Error {}
+
+/** Connection flags of every command that sends requests to an agent. */
+export const CLIENT_FLAGS = {
+  address: { kind: 'string', usage: 'address of the agent; default NOMAD_ADDR or http://127.0.0.1:4646' },
+  region: { kind: 'string', value: 'region', usage: 'region of the request; default the agent’s' },
+  namespace: { kind: 'string', value: 'namespace', usage: 'namespace of the request' },
+  token: { kind: 'string', usage: 'ACL token' },
+  'ca-cert': { kind: 'string', value: 'file', usage: 'PEM file of the CA that signed the agent’s certificate' },
+  'ca-path': { kind: 'string', value: 'directory', usage: 'directory of PEM files of CAs' },
+  'client-cert': { kind: 'string', value: 'file', usage: 'PEM file of the client certificate' },
+  'client-key': { kind: 'string', value: 'file', usage: 'PEM file of the client certificate’s key' },
+  'tls-server-name': { kind: 'string', usage: 'server name expected in the agent’s certificate' },
+  'tls-skip-verify': { kind: 'bool', usage: 'do not verify the agent’s certificate' },
+  insecure: { kind: 'bool', usage: 'the same as -tls-skip-verify' },
+  'no-color': { kind: 'bool', usage: 'disable colours, even in a terminal' },
+  'force-color': { kind: 'bool', usage: 'enable colours even without a terminal; only log lines are coloured' },
+} as const satisfies FlagTable;
+
+/** Infers the type of the flags that `run` receives. */
+export function defineCommand<const Flags extends FlagTable>(command: Command<Flags>): Command {
+  return command;
+}
+
+interface ConnectionSource {
+  readonly flags: FlagValues<typeof CLIENT_FLAGS>;
+  readonly io: Pick<CliIo, 'environment'>;
+}
+
+/** Connection options from the flags and the environment. */
+export function connectionOf({ flags, io }: ConnectionSource): ConnectionOptions {
+  const given = {
+    address: flags.address,
+    token: flags.token,
+    region: flags.region,
+    namespace: flags.namespace,
+    caCert: flags['ca-cert'],
+    caPath: flags['ca-path'],
+    clientCert: flags['client-cert'],
+    clientKey: flags['client-key'],
+    tlsServerName: flags['tls-server-name'],
+    tlsSkipVerify: flags['tls-skip-verify'] === true || flags.insecure === true,
+  };
+  const defined = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
+  return connectionOptions(defined, io.environment);
+}
+
+/** API client for the connection options of the flags and the environment. */
+export const clientOf = (connecting: ConnectionSource): ApiClient =>
+  createClient({ ...connectionOf(connecting), retries: 0 }, connecting.io.environment);

@@ -1,0 +1,24 @@
+import type { ApiClient } from '@steppe/api';
+import { goQuote } from '@steppe/domain';
+import { oneLine } from '../format/control-characters.js';
+import { listNames } from '../shared/list-names.js';
+import type { ObjectKind } from '../shared/object-kind.js';
+
+/** Finds the only object with an ID or prefix. An exact match takes precedence over prefix matches. */
+export async function resolveByPrefix<Kind extends ObjectKind>(
+  client: ApiClient,
+  id: string,
+  among: readonly Kind[],
+): Promise<{ readonly kind: Kind; readonly name: string }> {
+  // Servers reject a single digit as the prefix of an ID.
+  const kinds = among.filter(({ isUuid }) => !isUuid || id.replaceAll('-', '').length > 1);
+  const found = await Promise.all(kinds.map(async (kind) => ({ kind, ...(await listNames(client, kind, id)) })));
+  const exact = found.find(({ names }) => names.includes(id));
+  if (exact !== undefined) return { kind: exact.kind, name: id };
+  const matches = found.flatMap(({ kind, names }) => names.map((name) => ({ kind, name })));
+  const [match] = matches;
+  if (match === undefined) throw new Error(`nothing has the id or prefix ${goQuote(id)}`);
+  if (matches.length === 1) return match;
+  const list = matches.map(({ kind, name }) => `${kind.name} ${oneLine(name)}`).join(', ');
+  throw new Error(`prefix ${goQuote(id)} matched ${list}`);
+}
