@@ -29,16 +29,12 @@ export async function surfaceOf(root: string): Promise<Surface> {
   const { AGENT_SCHEMA } = await built<{ AGENT_SCHEMA: Readonly<Record<string, SettingField>> }>(
     'packages/config/dist/schema/agent-schema.js',
   );
-  const { AGENT_FLAGS } = await built<{ AGENT_FLAGS: object }>('packages/config/dist/index.js');
-  const { COMMANDS } = await built<{ COMMANDS: readonly Command[] }>('apps/server/dist/cli/commands.js');
+  const { COMMANDS } = await built<{ COMMANDS: readonly Command[] }>('packages/cli/dist/commands.js');
   const commands = await Promise.all(COMMANDS.map(async ({ name, load }) => ({ name, flags: (await load()).flags })));
   return {
     exports: exportsOf(root),
     routes: await routesOf(built),
-    flags: [{ name: 'agent', flags: AGENT_FLAGS }, ...commands].flatMap(({ name, flags }) => [
-      name,
-      ...Object.keys(flags).map((flag) => `${name} -${flag}`),
-    ]),
+    flags: commands.flatMap(({ name, flags }) => [name, ...Object.keys(flags).map((flag) => `${name} -${flag}`)]),
     settings: settingsIn(AGENT_SCHEMA, ''),
   };
 }

@@ -107,7 +107,7 @@ describe('steppe operator debug', () => {
   test('has a separate exit code if the folder cannot be created', async () => {
     writeFileSync(join(folder, 'file'), '');
     const { code, text } = await debug(agent.url, `-output=${join(folder, 'file')}`);
-    expect([code, text]).toEqual([2, expect.stringContaining('Failed to create the output folder: EEXIST')]);
+    expect([code, text]).toEqual([2, expect.stringContaining('Failed to create the output directory: EEXIST')]);
   });
 
   test('rejects contradictory flags without leaving files behind', async () => {
@@ -117,7 +117,7 @@ describe('steppe operator debug', () => {
       [['-duration=long'], 'Error parsing -duration: long: time: invalid duration "long"\n'],
       [['-interval=0s'], '-interval must be positive, got 0s\n'],
       [['-max-nodes=-1'], '-max-nodes must not be negative, got -1\n'],
-      [['-log-file-export', '-log-lookback=1h'], '-log-file-export and -log-lookback exclude each other\n'],
+      [['-log-file-export', '-log-lookback=1h'], '-log-file-export and -log-lookback are mutually exclusive\n'],
       [['nodes'], 'This command takes no arguments: nodes\n'],
     ];
     const outcomes = await Promise.all(refused.map(([args]) => debug(agent.url, ...args)));

@@ -51,8 +51,8 @@ describe('steppe gossip simulate', () => {
   });
 
   test.each([
-    [['-loss=7x'], 'invalid value "7x" for flag -loss: must be a share such as 5% or 0.05'],
-    [['-loss=150%'], 'invalid value "150%" for flag -loss: must be a share'],
+    [['-loss=7x'], 'invalid value "7x" for flag -loss: must be a fraction such as 5% or 0.05'],
+    [['-loss=150%'], 'invalid value "150%" for flag -loss: must be a fraction'],
     [['-nodes=1'], 'invalid value "1" for flag -nodes: must be from 2 to 2000'],
     [['-nodes=many'], 'invalid value "many" for flag -nodes: parse error'],
     [['-latency=fast'], 'invalid value "fast" for flag -latency: time: invalid duration "fast"'],
