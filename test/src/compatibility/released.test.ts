@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import type { Surface } from './surface.js';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
-/** The names in the first release. A replaced name stays as an alias. */
+/** The names of all releases. A replaced name stays as an alias. */
 const released = JSON.parse(
   readFileSync(new URL('../../compatibility/released.json', import.meta.url), 'utf8'),
 ) as Surface;

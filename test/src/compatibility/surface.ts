@@ -78,20 +78,24 @@ interface PackageJson {
   readonly exports?: Readonly<Record<string, { readonly types: string }>>;
 }
 
-/** Reads the exports from the declarations written by the compiler. */
-function exportsOf(root: string): Surface['exports'] {
-  const folders = ['packages', 'apps'].flatMap((group) =>
+/** The path of the declarations of each package entry. */
+export function entriesOf(root: string): ReadonlyMap<string, string> {
+  const directories = ['packages', 'apps'].flatMap((group) =>
     readdirSync(join(root, group)).map((name) => join(root, group, name)),
   );
-  const entries = folders.flatMap((folder) => {
-    const { name, exports = {} } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as PackageJson;
-    return Object.entries(exports).map(([entry, { types }]) => {
-      const text = readFileSync(join(folder, types), 'utf8');
-      return [join(name, entry), exportedNames(text).toSorted()] as const;
-    });
-  });
-  return Object.fromEntries(entries);
+  return new Map(
+    directories.flatMap((directory) => {
+      const { name, exports = {} } = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8')) as PackageJson;
+      return Object.entries(exports).map(([entry, { types }]) => [join(name, entry), join(directory, types)] as const);
+    }),
+  );
 }
+
+/** Reads the exports from the declarations written by the compiler. */
+export const exportsOf = (root: string): Surface['exports'] =>
+  Object.fromEntries(
+    Array.from(entriesOf(root), ([entry, path]) => [entry, exportedNames(readFileSync(path, 'utf8')).toSorted()]),
+  );
 
 const exportedNames = (text: string): readonly string[] => [
   ...Array.from(text.matchAll(/^export (?:type )?\{([^}]*)\}/gm), ([, names = '']) =>
@@ -101,6 +105,7 @@ const exportedNames = (text: string): readonly string[] => [
       .map((name) => name.replace(/^\s*(?:type\s+)?(?:.* as )?/, '').trim())
       .filter((name) => name !== ''),
   ).flat(),
+  ...Array.from(text.matchAll(/^export \* as (\w+)/gm), ([, name = '']) => name),
   ...Array.from(
     text.matchAll(/^export (?:declare )?(?:abstract )?(?:const|class|function|interface|type|enum) (\w+)/gm),
     ([, name = '']) => name,
