@@ -175,12 +175,13 @@ function leftmost(name: unknown): Identifier | undefined {
   return node.type === 'Identifier' ? (node as Identifier) : leftmost(node.left ?? node.object);
 }
 
-/** Also widens the literal types of constants and messages, whose values may change. */
+/** Also widens the literal types of constants, messages and help texts, whose values may change. */
 function renamed(node: Declaration, source: string, name: string): string {
   const statement = source.replace(/^(?:declare )?(\w+) [\w$]+/, `$1 ${name}`);
   if (node.type !== 'VariableDeclaration') return statement;
   return statement
     .replace(/(: )(?:'[^'\n]* [^'\n]*'|"[^"\n]* [^"\n]*");$/gm, '$1string;')
+    .replace(/\b(usage|value): ['"].*;$/gm, '$1: string;')
     .replace(/^(const \w+) = ["'`].*/, '$1: string;')
     .replace(/^(const \w+) = -?[\d.]+;$/, '$1: number;');
 }
