@@ -1,6 +1,7 @@
 import type { HealthCheck as HealthCheckType, HealthResult } from '@steppe/agent';
 import { HEALTHY } from '@steppe/agent';
 import { HealthCheck } from '@steppe/agent/di';
+import { provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 
 /** Reports the server role as unhealthy while the process exceeds its memory limit. */
@@ -23,5 +24,5 @@ class MemoryCheck implements HealthCheckType {
 
 export const memoryCheckModule = (limitBytes: number): ContainerModule =>
   new ContainerModule(({ bind }) => {
-    bind(HealthCheck).toResolvedValue(() => new MemoryCheck({ limitBytes }), []);
+    provide(bind(HealthCheck), {}, () => new MemoryCheck({ limitBytes }));
   });

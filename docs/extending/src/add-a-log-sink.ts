@@ -1,5 +1,6 @@
 import type { LogSink as LogSinkType } from '@steppe/log-stream';
 import { LogSink } from '@steppe/log-stream/di';
+import { provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 
 /** Sends warnings and errors to a web service. */
@@ -11,7 +12,7 @@ class WebhookSink implements LogSinkType {
     this.#url = url;
   }
 
-  /** The agent does not wait for the service. It passes on the next line when the promise resolves. */
+  /** Logging never blocks on the service. The sink receives the next line when this promise resolves. */
   async write(line: string): Promise<void> {
     const { ok, status } = await fetch(this.#url, { method: 'POST', body: line });
     if (!ok) throw new Error(`the service answered ${status}`);
@@ -20,5 +21,5 @@ class WebhookSink implements LogSinkType {
 
 export const webhookModule = (url: string): ContainerModule =>
   new ContainerModule(({ bind }) => {
-    bind(LogSink).toResolvedValue(() => new WebhookSink(url), []);
+    provide(bind(LogSink), {}, () => new WebhookSink(url));
   });

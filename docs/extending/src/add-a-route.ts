@@ -1,6 +1,7 @@
 import type { HttpRouteContribution as HttpRouteContributionType } from '@steppe/agent';
 import { defineRoute, json, shapes } from '@steppe/agent';
 import { HttpRouteContribution } from '@steppe/agent/di';
+import { provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 
 /** `GET /v1/acme/greeting?name=…`, with the same checks, encodings and errors as the built-in routes. */
@@ -21,5 +22,5 @@ class GreetingRoutes implements HttpRouteContributionType {
 }
 
 export const greetingModule = new ContainerModule(({ bind }) => {
-  bind(HttpRouteContribution).toResolvedValue(() => new GreetingRoutes(), []);
+  provide(bind(HttpRouteContribution), {}, () => new GreetingRoutes());
 });

@@ -1,6 +1,6 @@
 import type { RunningTask, TaskDriver as TaskDriverType, TaskExit, TaskStart } from '@steppe/client';
 import { TaskDriver } from '@steppe/client/di';
-import { Clock } from '@steppe/runtime/di';
+import { Clock, provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 
 const DONE: TaskExit = { exitCode: 0, signal: 0, oomKilled: false, reason: '' };
@@ -47,5 +47,5 @@ function deferred<T>(): { readonly promise: Promise<T>; readonly resolve: (value
 }
 
 export const timerModule = new ContainerModule(({ bind }) => {
-  bind(TaskDriver).toResolvedValue((clock: Clock) => new TimerDriver({ clock }), [Clock]);
+  provide(bind(TaskDriver), { clock: Clock }, (deps) => new TimerDriver(deps));
 });

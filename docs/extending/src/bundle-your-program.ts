@@ -5,7 +5,7 @@ export async function bundleProgram(main: string, folder: string): Promise<void>
   await build({
     entryPoints: {
       main,
-      // The agent looks for these names beside its own file.
+      // The agent looks for these names next to its own file.
       'scheduler-thread': '@steppe/region/programs/scheduler-thread',
       'parser-thread': '@steppe/region/programs/parser-thread',
       'task-supervisor': '@steppe/client/programs/task-supervisor',

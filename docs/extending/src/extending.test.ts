@@ -7,7 +7,7 @@ import type { RunningTask, TaskStart } from '@steppe/client';
 import { TaskDriver } from '@steppe/client/di';
 import { DRIVER_CONFORMANCE } from '@steppe/client/testing';
 import { Deferred, SystemClock } from '@steppe/runtime';
-import { Clock } from '@steppe/runtime/di';
+import { Clock, provide } from '@steppe/runtime/di';
 import { createServerAgent } from '@steppe/server';
 import { ContainerModule } from 'inversify';
 import { createServer } from 'node:http';
@@ -173,7 +173,7 @@ test('prepare tasks', async () => {
     }
   }
   const observed = new ContainerModule(({ bind }) => {
-    bind(TaskDriver).toResolvedValue((clock: Clock) => new ObservedDriver({ clock }), [Clock]);
+    provide(bind(TaskDriver), { clock: Clock }, (deps) => new ObservedDriver(deps));
   });
   const inRack = { ...asNode, client: { ...asNode.client, meta: { rack_cache: '10.0.0.9:3128' } } };
   const url = await startWith(inRack, observed, rackCacheModule);
@@ -197,10 +197,11 @@ describe('an invalid composition fails at once with an error that names', () => 
   test('a missing service', () => {
     const missing = Symbol.for('@acme/Missing');
     const broken = new ContainerModule(({ bind }) => {
-      bind(HealthCheck).toResolvedValue(
-        () => ({ name: 'x', role: 'server' as const, check: () => ({ ok: true, message: '' }) }),
-        [missing] as never,
-      );
+      provide(bind(HealthCheck), { missing }, () => ({
+        name: 'x',
+        role: 'server' as const,
+        check: () => ({ ok: true, message: '' }),
+      }));
     });
     expect(compose(broken)).toThrow(/^cannot compose the agent: .*@acme\/Missing/);
   });
@@ -233,7 +234,7 @@ describe('an invalid composition fails at once with an error that names', () => 
 
   test('the cause when a constructor throws', () => {
     const broken = new ContainerModule(({ bind }) => {
-      bind(HealthCheck).toDynamicValue(() => {
+      provide(bind(HealthCheck), {}, () => {
         throw new Error('no database configured');
       });
     });

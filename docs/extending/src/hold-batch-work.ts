@@ -1,5 +1,5 @@
 import type { Evaluation } from '@steppe/domain';
-import { Clock, Random } from '@steppe/runtime/di';
+import { Clock, provide, Random } from '@steppe/runtime/di';
 import type { Planner, SchedulerContribution } from '@steppe/scheduler';
 import { builtInScheduler } from '@steppe/scheduler';
 import { BatchScheduler } from '@steppe/scheduler/di';
@@ -13,7 +13,7 @@ export interface OpenHours {
 
 const HOUR_MS = 3_600_000;
 
-/** Postpones batch jobs until the open hours, and leaves the scheduling to the built-in scheduler. */
+/** Postpones batch jobs until the open hours, and delegates to the built-in scheduler. */
 class HoursScheduler implements SchedulerContribution {
   readonly type = 'batch';
   readonly #hours: OpenHours;
@@ -42,8 +42,5 @@ class HoursScheduler implements SchedulerContribution {
 
 export const batchHoursModule = (hours: OpenHours): ContainerModule =>
   new ContainerModule(({ rebind }) => {
-    rebind(BatchScheduler).toResolvedValue(
-      (clock: Clock, random: Random) => new HoursScheduler(hours, { clock, random }),
-      [Clock, Random],
-    );
+    provide(rebind(BatchScheduler), { clock: Clock, random: Random }, (deps) => new HoursScheduler(hours, deps));
   });

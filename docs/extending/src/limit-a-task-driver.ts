@@ -1,27 +1,27 @@
-import type { TaskDriver } from '@steppe/client';
 import { wrapDriver } from '@steppe/client';
 import { DefaultRawExecDriver, RawExecDriver } from '@steppe/client/di';
-import { Logger } from '@steppe/runtime/di';
+import { namedLogger, provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 
 /**
  * Lets the driver `raw_exec` run only certain programs, and logs each start.
- * @param programs - complete paths
+ * @param programs - absolute paths
  */
 export const limitedRawExecModule = (programs: readonly string[]): ContainerModule =>
   new ContainerModule(({ rebind }) => {
-    rebind(RawExecDriver).toResolvedValue(
-      (inner: TaskDriver, logger: Logger) =>
+    provide(
+      rebind(RawExecDriver),
+      { inner: DefaultRawExecDriver, logger: namedLogger('client') },
+      ({ inner, logger }) =>
         wrapDriver(inner, {
           start: async (task) => {
             const { command } = task.config;
             if (typeof command !== 'string' || !programs.includes(command)) {
               throw new Error(`raw_exec may only run ${programs.join(', ')}`);
             }
-            logger.named('client').info('starting program', { command, alloc_id: task.allocId });
+            logger.info('starting program', { command, alloc_id: task.allocId });
             return inner.start(task);
           },
         }),
-      [DefaultRawExecDriver, Logger],
     );
   });

@@ -2,7 +2,7 @@ import type { Agent } from '@steppe/agent';
 import { fastify } from 'fastify';
 import type { FastifyInstance } from 'fastify';
 
-/** An application that serves the agent's API below `/cluster`, beside its own routes. */
+/** An application that serves the agent's API below `/cluster`, alongside its own routes. */
 export function fastifyApp(agent: Agent): FastifyInstance {
   const app = fastify();
   // Fastify does not remove `/cluster` from the URL.

@@ -1,8 +1,9 @@
 import type { AllocationHook as AllocationHookType, AttachedHook, HookedAllocation } from '@steppe/client';
 import { AllocationHook } from '@steppe/client/di';
+import { provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 
-/** Tells every task the address of the rack's cache, which operators write into the metadata of the node. */
+/** Sets `CACHE_ADDRESS` in every task, from the node metadata `rack_cache`. */
 class RackCache implements AllocationHookType {
   readonly name = 'rack_cache';
 
@@ -14,5 +15,5 @@ class RackCache implements AllocationHookType {
 }
 
 export const rackCacheModule = new ContainerModule(({ bind }) => {
-  bind(AllocationHook).toResolvedValue(() => new RackCache());
+  provide(bind(AllocationHook), {}, () => new RackCache());
 });

@@ -1,8 +1,9 @@
 import type { HttpErrorMapper as HttpErrorMapperType, HttpFailure } from '@steppe/agent';
 import { DefaultHttpErrorMapper, HttpErrorMapper } from '@steppe/agent/di';
+import { provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 
-/** Counts errors by status, and leaves the response to the wrapped mapper. */
+/** Counts errors by status, and delegates to the wrapped mapper. */
 class CountingErrorMapper implements HttpErrorMapperType {
   readonly #inner: HttpErrorMapperType;
   readonly #counts: Map<number, number>;
@@ -21,8 +22,9 @@ class CountingErrorMapper implements HttpErrorMapperType {
 
 export const countFailuresModule = (counts: Map<number, number>): ContainerModule =>
   new ContainerModule(({ rebind }) => {
-    rebind(HttpErrorMapper).toResolvedValue(
-      (inner: HttpErrorMapper) => new CountingErrorMapper(inner, counts),
-      [DefaultHttpErrorMapper],
+    provide(
+      rebind(HttpErrorMapper),
+      { inner: DefaultHttpErrorMapper },
+      ({ inner }) => new CountingErrorMapper(inner, counts),
     );
   });
