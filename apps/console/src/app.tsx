@@ -2,7 +2,7 @@ import type { ComponentType } from 'preact';
 import { h } from 'preact';
 import { lazy, Suspense } from 'preact/compat';
 import { Link, Redirect, Route, Router, Switch, useLocation } from 'wouter-preact';
-import { placeOf } from './data/nomad-address.js';
+import { consolePathOf } from './data/nomad-address.js';
 import { inRegion, useLocationInRegion } from './data/region.js';
 import { Overview } from './pages/overview.js';
 import { Jobs } from './pages/jobs.js';
@@ -12,14 +12,14 @@ import { Page } from './parts/page.js';
 /** Path of the console, perhaps below a path of another server. */
 const base = new URL(document.baseURI).pathname.replace(/\/$/, '');
 
-/** Stands for a page that could not be loaded. Agents of another version do not have its file either. */
+/** Fallback for a page that failed to load, for example because the agent was upgraded and its chunk is gone. */
 const Missing = () => (
   <p class="problem" role="alert">
-    The agent did not send this page. <button onClick={() => location.reload()}>Try again</button>
+    This page could not be loaded. <button onClick={() => location.reload()}>Try again</button>
   </p>
 );
 
-/** Pages that are loaded when somebody opens them. */
+/** Pages that are loaded lazily. */
 const later = (load: () => Promise<ComponentType>) =>
   lazy(async () => ({ default: await load().catch(() => Missing) }));
 
@@ -56,11 +56,11 @@ const PAGES: Readonly<Record<string, ComponentType>> = {
 
 function Elsewhere() {
   const [path] = useLocation();
-  const place = placeOf(path);
+  const place = consolePathOf(path);
   if (place !== undefined) return <Redirect to={place} replace />;
   return (
-    <Page title="There is no such page">
-      <Link href="/">To the overview</Link>
+    <Page title="Page not found">
+      <Link href="/">Go to the overview</Link>
     </Page>
   );
 }

@@ -64,7 +64,7 @@ describeWith(CHROMIUM)('the console of a region with 10,000 jobs', () => {
       const bytes = await countBytes(page);
       await page.goto(`${agent.url}/ui/`);
       await page.getByText('10000 pending').waitFor();
-      await page.getByText('Everything has a place.').waitFor();
+      await page.getByText('No blocked evaluations.').waitFor();
       expect(bytes()).toBeLessThan(MAX_FIRST_PAGE_BYTES);
     }));
 
@@ -80,7 +80,7 @@ describeWith(CHROMIUM)('the console of a region with 10,000 jobs', () => {
 
   test('leaves its connections to other tabs while nobody sees it', () =>
     browser.visit(`${agent.url}/ui/`, async (page) => {
-      await page.getByText('Everything has a place.').waitFor();
+      await page.getByText('No blocked evaluations.').waitFor();
       const left = page.waitForEvent('requestfailed', (request) => request.url().includes('/v1/event/stream'));
       await page.evaluate(seen(false));
       await left;
@@ -97,10 +97,10 @@ describeWith(CHROMIUM)('the console of a region with 10,000 jobs', () => {
       await page.goto(`${agent.url}/ui/clients`);
       await asked;
       await page.clock.runFor(10_000);
-      await page.getByText('The agent does not answer.').waitFor();
+      await page.getByText('The agent is not responding.').waitFor();
       await page.unrouteAll();
       await page.clock.runFor(40_000);
-      await page.getByText('The agent does not answer.').waitFor({ state: 'detached' });
+      await page.getByText('The agent is not responding.').waitFor({ state: 'detached' });
     }));
 
   test('works behind a proxy, below a path of it', async () => {

@@ -80,10 +80,10 @@ describeWith(CHROMIUM)('operators with a browser', () => {
         await page.keyboard.type('count = 1');
         await press(page, 'Plan');
         await page.getByText('Unset variable "memory"').waitFor();
-        await page.getByLabel('Values of variables').fill('memory = much');
+        await page.getByLabel('Variable values').fill('memory = much');
         await press(page, 'Plan');
-        await page.getByText('In the values of variables').waitFor();
-        await page.getByLabel('Values of variables').fill('memory = 33');
+        await page.getByText('In the variable values').waitFor();
+        await page.getByLabel('Variable values').fill('memory = 33');
         await press(page, 'Plan');
         await page.getByText('Group "app" (1 create)').waitFor();
         await press(page, 'Submit');
@@ -92,7 +92,7 @@ describeWith(CHROMIUM)('operators with a browser', () => {
         await page.evaluate('sessionStorage.clear()');
         await page.getByRole('link', { name: 'Edit', exact: true }).click();
         await page.waitForURL('**/jobs/run');
-        expect(await page.getByLabel('Values of variables').inputValue()).toBe('memory = 33');
+        expect(await page.getByLabel('Variable values').inputValue()).toBe('memory = 33');
       },
       { expected: /status of 400/ },
     ));
@@ -113,11 +113,11 @@ describeWith(CHROMIUM)('operators with a browser', () => {
         await page.getByText('Count: "1" → "2"').waitFor();
         await cluster.run(serviceJob('resized', { count: 3 }));
         await press(page, 'Submit');
-        await page.getByText('Somebody else has changed the job since this plan.').waitFor();
+        await page.getByText('The job has been modified since this plan.').waitFor();
         await press(page, 'Plan');
         await page.getByText('Count: "3" → "2"').waitFor();
         await page.goto(`${cluster.agent.url}/ui/jobs/run?job=web`);
-        await press(page, 'Go back to yours');
+        await press(page, 'Restore your draft');
         expect(await file.inputValue()).toContain('"ID": "resized"');
       },
       // The job came through the API, which keeps no source, and its change is refused once.
@@ -156,10 +156,10 @@ describeWith(CHROMIUM)('operators with a browser', () => {
         await press(page, 'Scale');
         await page.getByText('2 of 2 running').waitFor();
         expect(await confirm(page, 'Restart')).toBe(
-          'The running tasks of "app" restart, one allocation after another.',
+          'The running tasks of "app" will restart, one allocation at a time.',
         );
         await page.getByText('Restarted 2.').waitFor();
-        expect(await confirm(page, 'Stop')).toContain('All allocations of "scaled" stop.');
+        expect(await confirm(page, 'Stop')).toContain('All allocations of "scaled" will stop.');
         await page.getByText('0 of 2 running').waitFor();
         await press(page, 'Start');
         await page.getByText('2 of 2 running').waitFor();
@@ -179,10 +179,10 @@ describeWith(CHROMIUM)('operators with a browser', () => {
       await page.getByText('1 of 1 canaries').waitFor();
       await press(page, 'Promote');
       await page.getByText('Deployment completed successfully').waitFor();
-      expect(await confirm(page, 'Revert')).toBe('The job goes back to version 0, as a new version.');
+      expect(await confirm(page, 'Revert')).toBe('The job will revert to version 0, which creates a new version.');
       await page.getByText('version 2, priority 50').waitFor();
       await page.getByLabel('Compare each with').selectOption('version 0');
-      await page.getByText('Nothing differs.').waitFor();
+      await page.getByText('No differences.').waitFor();
     });
   });
 
@@ -234,7 +234,7 @@ describeWith(CHROMIUM)('operators with a browser', () => {
       await page.getByRole('link', { name: 'greet' }).click();
       await page.getByRole('region', { name: 'Network' }).getByText('success').waitFor();
       await page.getByRole('button', { name: 'greet' }).and(page.locator(':focus')).press('Enter');
-      await page.getByText('The program has ended.').waitFor();
+      await page.getByText('The command has exited.').waitFor();
       await page.locator('.xterm-rows').filter({ hasText: 'good day' }).waitFor();
     }));
 
@@ -242,12 +242,12 @@ describeWith(CHROMIUM)('operators with a browser', () => {
     cluster.visit('evaluations', async (page) => {
       await page.getByLabel('Status').selectOption('blocked');
       await page
-        .getByRole('row', { name: /too-big Allocations wait for a place blocked/ })
+        .getByRole('row', { name: /too-big Queued allocations blocked/ })
         .getByRole('link')
         .first()
         .click();
       await page.getByText('1 node does not have enough memory.').waitFor();
-      await page.getByRole('row', { name: /The job was submitted complete/ }).waitFor();
+      await page.getByRole('row', { name: /Job registered complete/ }).waitFor();
       await page.getByRole('navigation').getByRole('link', { name: 'Capacity' }).click();
       await page.getByRole('row', { name: /^alder \d+ MHz of \d+ MHz/ }).waitFor();
       await page.getByRole('link', { name: 'web.app[0]: running' }).waitFor();
@@ -263,7 +263,7 @@ describeWith(CHROMIUM)('operators with a browser', () => {
         await press(page, 'Save');
         await page.getByText('golden').waitFor();
         await confirm(page, 'Stop');
-        expect(await confirm(page, 'Purge')).toContain('The servers forget "purged"');
+        expect(await confirm(page, 'Purge')).toContain('"purged" will be permanently deleted');
         await heading(page, 'Jobs').waitFor();
         await page.getByRole('link', { name: 'web', exact: true }).waitFor();
         expect(await page.getByRole('link', { name: 'purged' }).count()).toBe(0);
@@ -284,7 +284,7 @@ describeWith(CHROMIUM)('operators with a browser', () => {
       await page.getByLabel('Name', { exact: true }).fill('apps');
       await press(page, 'Create');
       await page.getByText('There is already a namespace "apps".').waitFor();
-      expect(await confirm(page.getByRole('row', { name: /apps/ }), 'Delete')).toContain('"apps" disappears.');
+      expect(await confirm(page.getByRole('row', { name: /apps/ }), 'Delete')).toContain('"apps" will be deleted.');
       await page.getByRole('row', { name: /apps/ }).waitFor({ state: 'detached' });
     }));
 
@@ -314,7 +314,7 @@ describeWith(CHROMIUM)('operators with a browser', () => {
       await page.getByRole('log').getByText('nomad').first().waitFor();
       await page.getByRole('spinbutton', { name: 'Workers' }).fill('1');
       await press(page, 'Change');
-      await page.getByText('1 worker runs.').waitFor();
+      await page.getByText('1 worker is running.').waitFor();
       // An idle agent has nothing to show.
       const over = new AbortController();
       const asked = cluster.askUntil(over.signal);
@@ -329,9 +329,9 @@ describeWith(CHROMIUM)('operators with a browser', () => {
       'clients',
       async (page) => {
         await page.getByRole('link', { name: 'alder' }).click();
-        expect(await confirm(page, 'Drain')).toContain('All allocations move to other nodes.');
+        expect(await confirm(page, 'Drain')).toContain('All allocations will migrate to other nodes.');
         await press(page, 'Cancel the drain');
-        await page.getByRole('button', { name: 'Accept no new work' }).waitFor();
+        await page.getByRole('button', { name: 'Mark ineligible' }).waitFor();
       },
       PHONE,
     ));

@@ -74,14 +74,16 @@ describeWith(CHROMIUM)('what operators store', () => {
         await page.keyboard.type('first\nsecond');
         await press(page, 'Remove user');
         await press(page, 'Edit as JSON');
-        const json = page.getByLabel('Texts by key, as JSON');
+        const json = page.getByLabel('Items as a JSON object of strings');
         await json.fill((await json.inputValue()).replace('second', 'last'));
         await press(page, 'Save');
         await page.getByRole('button', { name: 'Show key' }).waitFor();
         expect(await itemsOf('shop/db')).toEqual({ key: 'first\nlast' });
-        expect(await confirm(page, 'Delete')).toContain('The variable "shop/db" and its item disappear for good.');
+        expect(await confirm(page, 'Delete')).toContain(
+          'The variable "shop/db" and its item will be permanently deleted.',
+        );
         await heading(page, 'Variables in shop/').waitFor();
-        await page.getByText('There are no variables here that you may see.').waitFor();
+        await page.getByText('There are no variables here that your token can access.').waitFor();
       },
       // The page may still wait for changes of the variable when it goes.
       { ...PHONE, expected: /status of 404/ },
@@ -92,13 +94,13 @@ describeWith(CHROMIUM)('what operators store', () => {
     await cluster.visit('variables/var/shared@default/edit', async (page) => {
       await page.getByLabel('Value', { exact: true }).first().fill('mine');
       await write('shared', { user: 'eve', password: 'old' });
-      await page.getByText('Somebody else has changed this variable').waitFor();
+      await page.getByText('Someone else has changed this variable').waitFor();
       expect(await page.getByRole('button', { name: 'Save' }).isDisabled()).toBe(true);
       // It stays written when the user looks elsewhere.
       await page.getByRole('link', { name: 'Jobs' }).click();
       await heading(page, 'Jobs').waitFor();
       await page.goBack();
-      await press(page, 'Take theirs with your changes');
+      await press(page, 'Apply your changes to theirs');
       await press(page, 'Save');
       await page.getByRole('button', { name: 'Show user' }).waitFor();
       expect(await itemsOf('shared')).toEqual({ user: 'eve', password: 'mine' });
@@ -111,7 +113,7 @@ describeWith(CHROMIUM)('what operators store', () => {
       const source = serviceJob('kept');
       await file.fill(source);
       await press(page, 'Save as template');
-      await page.getByLabel('Name of the template').fill('service');
+      await page.getByLabel('Template name').fill('service');
       await page.getByLabel('Description').fill('Runs for ever');
       await press(page, 'Save the template');
       await page.getByText('Saved.').waitFor();
@@ -119,7 +121,7 @@ describeWith(CHROMIUM)('what operators store', () => {
       await file.fill('job "other" {}');
       await press(page, 'Start from a template');
       await page.getByRole('cell', { name: 'Runs for ever' }).waitFor();
-      expect(await confirm(page, 'Use')).toBe('The template replaces the job file that you have written.');
+      expect(await confirm(page, 'Use')).toBe('The template will replace your draft.');
       expect(await file.inputValue()).toBe(source);
     }));
 
@@ -129,22 +131,22 @@ describeWith(CHROMIUM)('what operators store', () => {
       async (page) => {
         await page.getByText(folder).waitFor();
         await page.getByRole('link', { name: 'New volume' }).click();
-        await page.getByLabel('Name, which').fill('data');
+        await page.getByLabel('Name (the').fill('data');
         await page.getByLabel('single-node-multi-writer').check();
         await page.getByText('More settings').click();
         await page.getByLabel('Permissions').fill('0750');
         await press(page, 'Create');
         await heading(page, 'data').waitFor();
-        await page.getByText('Nobody uses it.').waitFor();
+        await page.getByText('No allocation uses this volume.').waitFor();
         const request = 'volume "data" {\n type = "host"\n source = "data"\n sticky = true\n }';
         await cluster.run(serviceJob('db').replace('count = 1', `count = 1\n${request}`));
         await page.getByRole('link', { name: 'db.app[0]' }).waitFor();
         await page.getByRole('heading', { name: 'Claims' }).waitFor();
         expect(await page.getByRole('button', { name: 'Delete', exact: true }).isDisabled()).toBe(true);
         await cluster.request('DELETE', '/v1/job/db?purge=true');
-        await page.getByText('Nobody uses it.').waitFor();
-        expect(await confirm(page, 'Delete')).toBe('The volume "data" disappears with all files in it.');
-        await page.getByText('There are no volumes that you may see.').waitFor();
+        await page.getByText('No allocation uses this volume.').waitFor();
+        expect(await confirm(page, 'Delete')).toBe('The volume "data" will be deleted with all its files.');
+        await page.getByText('There are no volumes that your token can access.').waitFor();
       },
       PHONE,
     ));

@@ -52,7 +52,7 @@ describeWith(CHROMIUM)('a terminal in the console', () => {
       await focused(page, 'Close terminal');
       await page.keyboard.press('Shift+Tab');
       await enter(page, String.raw`printf '\033[38;2;250;120;10mcoloured\033[0m\n'; exit 3`);
-      await page.getByText('The program has ended with exit code 3.').waitFor();
+      await page.getByText('The command exited with code 3.').waitFor();
       await page.getByText('coloured', { exact: true }).waitFor();
       expect(await page.evaluate(COLOUR)).toBe('rgb(250, 120, 10)');
     }));
@@ -69,10 +69,10 @@ describeWith(CHROMIUM)('a terminal in the console', () => {
       await terminal.getByRole('button', { name: 'Open terminal' }).click();
       await shows(page, 'a b');
       await page.keyboard.press('Enter');
-      await page.getByText('The program has ended.').waitFor();
+      await page.getByText('The command has exited.').waitFor();
       await terminal.getByRole('textbox', { name: 'Program' }).fill('sh "');
       await terminal.getByRole('button', { name: 'Open terminal' }).click();
-      await page.getByText('The command has no second "').waitFor();
+      await page.getByText('The command has an unclosed "').waitFor();
     });
   });
 

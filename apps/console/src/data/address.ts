@@ -1,2 +1,2 @@
-/** Where a port is, as people type it: IPv6 addresses have colons of their own. */
+/** Formats `host:port`, with brackets around an IPv6 address. */
 export const addressOf = (ip: string, port: number): string => `${ip.includes(':') ? `[${ip}]` : ip}:${port}`;

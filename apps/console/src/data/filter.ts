@@ -1,4 +1,4 @@
-/** A filter expression of the API: a selector contains a text, in any letter case. */
+/** A filter expression of the API: a selector contains a string, ignoring case. */
 export function contains(selector: string, text: string): string {
   const pattern = text.replace(/[\\^$.|?*+()[\]{}]/g, String.raw`\$&`);
   return `${selector} matches ${JSON.stringify(`(?i)${pattern}`)}`;
@@ -7,6 +7,6 @@ export function contains(selector: string, text: string): string {
 /** A filter expression of the API: a selector has a value. */
 export const equals = (selector: string, value: string): string => `${selector} == ${JSON.stringify(value)}`;
 
-/** Joins filters that must all match; those that are not asked for are `undefined`. */
+/** Joins filters with `and`, skipping those that are `undefined`. */
 export const all = (...filters: readonly (string | undefined)[]): string =>
   filters.filter((filter) => filter !== undefined).join(' and ');

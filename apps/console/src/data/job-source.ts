@@ -16,12 +16,12 @@ export interface JobFile {
   readonly namespace: string;
 }
 
-/** Begins errors that are not about the job file. */
-export const IN_VALUES = 'In the values of variables: ';
+/** Prefix of errors in the variable values. */
+export const VALUES_ERROR_PREFIX = 'In the variable values: ';
 
 /**
  * Whether the values of variables are wrong, and not the job file. Agents name both "input.hcl" in their errors.
- * @param problem - what an agent has said about both
+ * @param problem - the agent's error for both together
  */
 async function areValuesWrong({ variables, namespace }: JobFile, problem: string): Promise<boolean> {
   if (variables.trim() === '') return false;
@@ -47,7 +47,7 @@ export async function jobIn(file: JobFile): Promise<Parsed> {
   const request = { JobHCL: source, Variables: variables, Canonicalize: false };
   const job = await client.put('/v1/jobs/parse', { namespace }, request).catch(async (error: unknown) => {
     if (!(error instanceof UnexpectedResponse) || !(await areValuesWrong(file, error.body))) throw error;
-    throw new Error(IN_VALUES + error.body);
+    throw new Error(VALUES_ERROR_PREFIX + error.body);
   });
   return { job: placed(job), format: 'hcl2' };
 }
@@ -64,10 +64,10 @@ export const submissionOf = (key: JobKey, version: number): Promise<JobSubmissio
     throw error;
   });
 
-/** A text of HCL, without the templates that it may look like. */
+/** An HCL string literal, with template sequences escaped. */
 const quoted = (text: string): string => JSON.stringify(text).replace(/[$%]\{/g, (mark) => `${mark.charAt(0)}${mark}`);
 
-/** Values that were given as flags are simple texts. */
+/** Values that were given as flags are plain strings. */
 const variablesOf = ({ Variables, VariableFlags }: Pick<JobSubmission, 'Variables' | 'VariableFlags'>): string =>
   [...Object.entries(VariableFlags ?? {}).map(([name, value]) => `${name} = ${quoted(value)}`), Variables]
     .filter((text) => text !== '')

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { placeOf } from './nomad-address.js';
+import { consolePathOf } from './nomad-address.js';
 
 test.each([
   ['/jobs/web@default/versions', '/jobs/web@default'],
@@ -13,5 +13,5 @@ test.each([
   ['/administration/policies/readers', '/access'],
   ['/optimize', undefined],
 ])('%s is shown at %s', (path, place) => {
-  expect(placeOf(path)).toBe(place);
+  expect(consolePathOf(path)).toBe(place);
 });

@@ -11,7 +11,7 @@ const MOVED: readonly (readonly [from: RegExp, to: string])[] = [
 ];
 
 /** Where the console shows what Nomad's web interface has at an address. @returns `undefined` if it has no such page */
-export function placeOf(path: string): string | undefined {
+export function consolePathOf(path: string): string | undefined {
   const [from, to = ''] = MOVED.find(([each]) => each.test(path)) ?? [];
   return from === undefined ? undefined : path.replace(from, to);
 }

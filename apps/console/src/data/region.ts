@@ -1,6 +1,6 @@
 import { navigate, usePathname } from 'wouter-preact/use-browser-location';
 
-/** Region of the agent that answers, which says so in the page. */
+/** Region of the agent that serves the page, which embeds it in the HTML. */
 export const homeRegion = document.querySelector<HTMLMetaElement>('meta[name=region]')?.content ?? '';
 
 /**
@@ -17,7 +17,7 @@ export function inRegion(href: string): string {
 
 const go: typeof navigate = (to, options) => navigate(inRegion(String(to)), options);
 
-/** Where the user is, for the router. */
+/** The location hook for the router. */
 export const useLocationInRegion = (): [string, typeof navigate] => [usePathname(), go];
 
 /** Shows another region, from its overview. */

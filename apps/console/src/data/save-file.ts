@@ -1,7 +1,7 @@
 import type { RequestParameters } from '@steppe/api';
 import { client } from './client.js';
 
-/** Saves a response as a file of the user. A link to it could not carry the token. */
+/** Downloads a response as a file. A plain link could not carry the token. */
 export async function saveFile(name: string, path: string, parameters: RequestParameters): Promise<void> {
   const { body } = await client.download(path, parameters);
   const parts: BlobPart[] = [];

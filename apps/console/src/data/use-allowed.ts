@@ -3,7 +3,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { client } from './client.js';
 import { onSession, token } from './session.js';
 
-/** Whether agents check permissions at all. They say so in the page. */
+/** Whether ACLs are enabled. The agent embeds this in the HTML. */
 export const hasAcl = document.documentElement.dataset['acl'] === 'on';
 
 /**
@@ -16,7 +16,7 @@ export type Need =
   | `NsOpAnyOf ${string} ${string}`
   | `Var ${string} ${string} ${'read' | 'write' | 'destroy'}`;
 
-/** Answers by request. They hold until the token changes. */
+/** Results by request, cached until the token changes. */
 const answers = new Map<Need, Promise<boolean>>();
 let accessor: Promise<string> | undefined;
 onSession(() => {
@@ -44,7 +44,7 @@ async function isAllowed(need: Need): Promise<boolean> {
 /** Whether the agent does not accept the token at all, such as one that has expired. */
 const isRefused = (error: unknown): boolean => error instanceof UnexpectedResponse && error.status === 403;
 
-/** Whether the user's token allows a request. If nobody knows, it is offered, and the agent decides. */
+/** Whether the user's token allows a request. If that is unknown, the action is offered, and the agent decides. */
 export function useAllowed(need: Need | undefined): boolean {
   const [isOffered, setOffered] = useState(!hasAcl || need === undefined);
   const [session, setSession] = useState(0);

@@ -8,12 +8,12 @@ export type Checks = ReadonlyMap<string, readonly CheckResult[]>;
 /** Follows the health checks of allocations. */
 export const useChecks = (ids: readonly string[]): Checks =>
   useEach(ids, async (id, signal) => {
-    // An allocation that has ended has none, and a node may be away.
+    // A terminal allocation has none, and a node may be unreachable.
     const results = await client.get('/v1/client/allocation/{id}/checks', { id }, { signal }).catch(() => ({}));
     return Object.values(results);
   });
 
-/** The health that several checks amount to; `undefined` without a result. */
+/** The combined health of several checks; `undefined` without a result. */
 export function healthOf(checks: readonly CheckResult[]): string | undefined {
   if (checks.length === 0) return undefined;
   if (checks.some(({ Status }) => Status === 'failure')) return 'unhealthy';

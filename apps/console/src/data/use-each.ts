@@ -3,7 +3,7 @@ import { useEffect, useState } from 'preact/hooks';
 const PAUSE_MS = 3_000;
 
 /**
- * Follows something that each object needs a request for. They are asked one after another, and again after a pause.
+ * Polls something that takes one request per object. The requests are sequential.
  * @param read - returns what the object has; rejects if that is unknown at the moment
  */
 export function useEach<T>(

@@ -2,17 +2,17 @@ import type { Page, ParametersAt, ReplyAt, RequestParameters } from '@steppe/api
 import { ConnectionFailed, reportIn, UnexpectedResponse } from '@steppe/api';
 import { useEffect, useState } from 'preact/hooks';
 import { client } from './client.js';
-import { readInTime, SILENT } from './read-in-time.js';
+import { readWithTimeout, NOT_RESPONDING } from './read-with-timeout.js';
 import { onSession, token } from './session.js';
 import { hasAcl } from './use-allowed.js';
 import { whileVisible } from './while-visible.js';
 
-/** A value that follows the cluster. A failed read keeps the last value. */
+/** A value that blocking queries keep up to date. A failed read keeps the last value. */
 export interface Live<T> {
   readonly value: T | undefined;
   /** Why the value may be out of date; absent if it is not. */
   readonly problem?: string;
-  /** Status of the response that refused the value, such as 403. */
+  /** Status of the error response, such as 403. */
   readonly status?: number;
   /** Where the next page starts; absent on the last one. */
   readonly nextToken?: string;
@@ -20,19 +20,19 @@ export interface Live<T> {
 
 /** Two windows side by side have six connections to a server, and each may also show a log. */
 const MAX_WAITING = 2;
-/** How long a request waits for a change, seconds. Other requests may need its connection. */
+/** Wait time of a blocking query, seconds. Other requests may need its connection. */
 const WAIT_S = 10;
 /** Pause after each change, milliseconds: nobody can read faster, and a busy region changes all the time. */
 const REST_MS = 500;
-/** Pause between reads that have no connection to wait on, milliseconds. */
+/** Polling interval when no connection is free for a blocking query, milliseconds. */
 const PAUSE_MS = 3_000;
-/** Status of what only servers have, from another agent. It will not change. */
+/** Status with which a client agent refuses a server-only route. Retrying is pointless. */
 const NOT_IMPLEMENTED = 501;
 let waiting = 0;
 
 const changes = new EventTarget();
-/** Reads all values again that wait for their turn: the user has changed something, and wants to see it. */
-export const readAgain = (): void => void changes.dispatchEvent(new Event('change'));
+/** Refreshes all polled values, so that users see their own changes immediately. */
+export const refreshAll = (): void => void changes.dispatchEvent(new Event('change'));
 
 /** Waits, at most until the user changes something or leaves. */
 const pause = (ms: number, signal: AbortSignal): Promise<void> =>
@@ -50,22 +50,22 @@ const pause = (ms: number, signal: AbortSignal): Promise<void> =>
 
 /**
  * Reads a value.
- * @param change - parameters of a request that waits for the next change; empty for the current value
+ * @param change - parameters of a blocking query; empty for the current value
  */
 type Read<T> = (change: { readonly index?: number; readonly wait?: string }, signal: AbortSignal) => Promise<Page<T>>;
 
-/** Follows a value of the API. @param path - `undefined` for none yet */
+/** Watches a value of the API. @param path - `undefined` for none yet */
 export function useLive<P extends string>(
   path: P | undefined,
   parameters?: ParametersAt<'get', P>,
 ): Live<ReplyAt<'get', P>> {
   const read: Read<ReplyAt<'get', P>> = (change, signal) =>
     client.page(path as P, { ...(parameters as RequestParameters), ...change } as never, { signal });
-  return useFollowed(JSON.stringify([path, parameters]), path === undefined ? undefined : read);
+  return useWatch(JSON.stringify([path, parameters]), path === undefined ? undefined : read);
 }
 
-/** Follows a value that takes several requests. @param key - changes with what is read */
-export function useFollowed<T>(key: string, read: Read<T> | undefined): Live<T> {
+/** Watches a value that takes several requests. @param key - changes with what is read */
+export function useWatch<T>(key: string, read: Read<T> | undefined): Live<T> {
   const [live, setLive] = useState<Live<T>>({ value: undefined });
   const [session, setSession] = useState(0);
   useEffect(() => onSession(() => setSession((count) => count + 1)), []);
@@ -89,10 +89,10 @@ async function follow<T>(
     if (mayWait) waiting += 1;
     try {
       const change = mayWait ? { index, wait: `${WAIT_S}s` } : {};
-      const page = await readInTime((attempt) => read(change, attempt).catch(reported<T>), {
+      const page = await readWithTimeout((attempt) => read(change, attempt).catch(reported<T>), {
         signal,
         expectedMs: mayWait ? WAIT_S * 1_000 : 0,
-        onSilence: () => show(({ value }) => ({ value, problem: SILENT })),
+        onSilence: () => show(({ value }) => ({ value, problem: NOT_RESPONDING })),
       });
       const { value, nextToken } = page;
       show(() => ({ value, ...(nextToken === undefined ? {} : { nextToken }) }));
@@ -116,18 +116,18 @@ async function follow<T>(
   }
 }
 
-/** Agents report with an unsuccessful response that something is unhealthy. @throws every other error */
+/** Health routes report an unhealthy state with an error status. @throws every other error */
 const reported = <T>(error: unknown): Page<T> => ({ value: reportIn(error) as T });
 
 /** Reasons whose text is that of Nomad's API, by their code. */
 const KNOWN: Readonly<Record<string, string>> = {
   NODE_UNREACHABLE: 'The node is not connected to the servers.',
-  SERVER_ONLY: 'The agent that shows this page is not a server.',
-  RPC_UNREACHABLE: 'Another agent, which has to answer, cannot be reached.',
+  SERVER_ONLY: 'The agent that serves this page is not a server.',
+  RPC_UNREACHABLE: 'The request could not be forwarded: the target agent is unreachable.',
   REGION_UNKNOWN: 'No server of this region can be reached.',
 };
 
-/** A reason in words, for any error. */
+/** A message for users, for any error. */
 export function problemOf(error: unknown): string {
   if (error instanceof ConnectionFailed) return 'The agent cannot be reached.';
   if (error instanceof UnexpectedResponse) {
@@ -135,8 +135,8 @@ export function problemOf(error: unknown): string {
     if (known !== undefined) return known;
     const text = error.body.trim();
     if (text === 'Permission denied' && hasAcl)
-      return token() === '' ? 'This needs a token.' : 'Your token does not allow this.';
-    return text || `The agent answered with status ${error.status}.`;
+      return token() === '' ? 'A token is required.' : 'Your token does not allow this.';
+    return text || `The agent responded with status ${error.status}.`;
   }
   return error instanceof Error && error.message !== '' ? error.message : 'The agent cannot be reached.';
 }

@@ -1,6 +1,6 @@
 import { navigate, useSearch } from 'wouter-preact/use-browser-location';
 
-/** Changes parts of the query; an empty text removes one. */
+/** Changes parts of the query; an empty string removes one. */
 type Change = (parts: Readonly<Record<string, string>>, options?: { readonly replace: boolean }) => void;
 
 /** The query of the address, which makes a view a link. The router's own hook would decode it twice. */

@@ -6,7 +6,7 @@ const MAX_SAMPLES = 120;
 /** Samples by source, so that charts are not empty when somebody comes back to a page. */
 const kept = new Map<string, readonly unknown[]>();
 
-/** Reads a value again and again while a page shows it. @param source - name of what is measured; `undefined` for nothing */
+/** Polls a value while a page shows it. @param source - name of what is measured; `undefined` for nothing */
 export function useSamples<T>(source: string | undefined, read: (signal: AbortSignal) => Promise<T>): readonly T[] {
   const [samples, setSamples] = useState<readonly T[]>([]);
   useEffect(() => {

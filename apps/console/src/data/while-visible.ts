@@ -1,7 +1,6 @@
 /**
- * Does something while the page can be seen. The tabs of a browser share six connections to a server, so hidden ones give
- * theirs back.
- * @param run - starts it; called again each time when the page is back. Its signal aborts when the page is hidden
+ * Runs an activity while the page is visible. A browser's tabs share six connections per server, so hidden tabs release theirs.
+ * @param run - starts it; called again whenever the page becomes visible. Its signal aborts when the page is hidden
  * @param end - ends it for good
  */
 export function whileVisible(run: (signal: AbortSignal) => void, end: AbortSignal): void {

@@ -12,8 +12,8 @@ export function Access() {
     return (
       <Page title="Access">
         <p>
-          Everybody who reaches the agents may do everything. <code>acl {'{ enabled = true }'}</code> in their
-          configuration changes that.
+          ACLs are disabled, so anyone who can reach an agent has full access. To enable them, set{' '}
+          <code>acl {'{ enabled = true }'}</code> in the agent configuration.
         </p>
       </Page>
     );

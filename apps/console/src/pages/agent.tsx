@@ -40,7 +40,7 @@ function Log({ target }: { readonly target: Target }) {
           ))}
         </select>
       </label>
-      <LineView name="Log of the agent" source={JSON.stringify([target, level])} open={open} />
+      <LineView name="Agent log" source={JSON.stringify([target, level])} open={open} />
     </>
   );
 }
@@ -69,7 +69,7 @@ function Schedulers({ target, cpus }: { readonly target: Target; readonly cpus: 
             run={async () => {
               const body = { num_schedulers: count ?? num_schedulers, enabled_schedulers };
               const { num_schedulers: now } = await client.put('/v1/agent/schedulers/config', target, body);
-              return now === 1 ? '1 worker runs.' : `${now} workers run.`;
+              return now === 1 ? '1 worker is running.' : `${now} workers are running.`;
             }}
           >
             Change
@@ -90,7 +90,7 @@ function Profiles({ target }: { readonly target: Target }) {
     const asked = { ...target, rest: 'profile', seconds: PROFILE_SECONDS, format: 'collapsed' };
     const text = await readText('/v1/agent/pprof/{rest}', asked).catch((error: unknown) => {
       if (hasAcl || !(error instanceof UnexpectedResponse) || error.status !== 403) throw error;
-      throw new Error('The agent allows this only with "enable_debug = true" in its configuration.');
+      throw new Error('Profiling requires "enable_debug = true" in the agent configuration.');
     });
     setProfiles((earlier) => [framesOf(text), ...earlier].slice(0, 2));
     return undefined;
@@ -102,7 +102,9 @@ function Profiles({ target }: { readonly target: Target }) {
         run={capture}
       >{`Profile the CPU for ${PROFILE_SECONDS} seconds`}</Action>
       {before === undefined ? null : (
-        <p class="quiet">Compared with the profile before: red functions take more of the time, blue ones less.</p>
+        <p class="quiet">
+          Compared with the previous profile: red functions take a larger share of the time, blue ones a smaller share.
+        </p>
       )}
       {latest === undefined ? null : <FlameGraph profile={latest} {...(before === undefined ? {} : { before })} />}
     </>
@@ -123,7 +125,7 @@ export function Agent() {
       <label>
         Agent{' '}
         <select value={chosen} onChange={({ currentTarget }) => change({ of: currentTarget.value }, { replace: true })}>
-          <option value="">{region === '' ? 'the one that answers you' : 'the leader'}</option>
+          <option value="">{region === '' ? 'this agent' : 'the leader'}</option>
           {(members.value ?? []).map(({ Name }) => (
             <option key={Name} value={`server:${Name}`}>{`server ${Name}`}</option>
           ))}

@@ -28,11 +28,11 @@ interface UsageProps {
   readonly samples: readonly AllocResourceUsage[];
 }
 
-/** What an allocation takes, and what is reserved for it. */
+/** An allocation's resource usage and reservation. */
 function Usage({ of: { AllocatedResources }, samples }: UsageProps) {
   const reserved = Object.values(AllocatedResources?.Tasks ?? {});
   const sum = (amounts: readonly number[]): number => amounts.reduce((total, each) => total + each, 0);
-  if (samples.length === 0) return <p class="quiet">No measurements yet.</p>;
+  if (samples.length === 0) return <p class="quiet">No samples yet.</p>;
   return (
     <div class="trends">
       <Trend
@@ -76,14 +76,14 @@ export function Allocation() {
             <Action
               needs={`NsOpAnyOf ${live.value.Namespace} alloc-lifecycle`}
               run={restart}
-              consequence="All tasks stop and start again, on the same node."
+              consequence="All tasks will restart on the same node."
             >
               Restart
             </Action>
             <Action
               needs={`NsOpAnyOf ${live.value.Namespace} alloc-lifecycle`}
               run={stop}
-              consequence="The allocation stops. The scheduler starts another one if the job needs it."
+              consequence="The allocation will stop. The scheduler will replace it if the job still needs it."
             >
               Stop
             </Action>

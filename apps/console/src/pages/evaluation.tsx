@@ -3,7 +3,7 @@ import { Link, useParams } from 'wouter-preact';
 import { useLive } from '../data/use-live.js';
 import { ALLOCATION_COLUMNS } from '../parts/allocation-columns.js';
 import { DataTable } from '../parts/data-table.js';
-import { Beginning, EVALUATION_COLUMNS, reasonOf } from '../parts/evaluation-columns.js';
+import { DueTime, EVALUATION_COLUMNS, reasonOf } from '../parts/evaluation-columns.js';
 import { Label } from '../parts/label.js';
 import { Moment, msOf } from '../parts/moment.js';
 import { Page } from '../parts/page.js';
@@ -11,20 +11,20 @@ import { PlacementProblems } from '../parts/placement-problem.js';
 import { jobLink } from '../parts/search-box.js';
 import { Shown } from '../parts/shown.js';
 
-/** What the scheduler decided for a group, by the names of the API. */
+/** Labels for the fields of `DesiredUpdates`. */
 const DECISIONS: Readonly<Partial<Record<keyof DesiredUpdates, string>>> = {
-  Place: 'create',
-  Canary: 'create as canaries',
-  Migrate: 'move',
+  Place: 'place',
+  Canary: 'place canaries',
+  Migrate: 'migrate',
   DestructiveUpdate: 'replace',
-  InPlaceUpdate: 'update',
-  RescheduleNow: 'give a new place',
-  RescheduleLater: 'give a new place later',
+  InPlaceUpdate: 'update in place',
+  RescheduleNow: 'reschedule',
+  RescheduleLater: 'reschedule later',
   Stop: 'stop',
-  Preemptions: 'stop for others',
-  Disconnect: 'wait for the node',
-  Reconnect: 'keep after the node came back',
-  Ignore: 'leave',
+  Preemptions: 'preempt',
+  Disconnect: 'disconnect',
+  Reconnect: 'reconnect',
+  Ignore: 'ignore',
 };
 
 const decisionsOf = (updates: DesiredUpdates): string =>
@@ -34,7 +34,7 @@ const decisionsOf = (updates: DesiredUpdates): string =>
     .map(([count, words]) => `${words} ${count}`)
     .join(', ');
 
-/** Decisions of the scheduler, and what still waits. */
+/** The scheduler's decisions, and the allocations that are still queued. */
 function Decisions({ of: evaluation }: { readonly of: EvaluationObject }) {
   const decisions = Object.entries(evaluation.PlanAnnotations?.DesiredTGUpdates ?? {});
   const waiting = Object.entries(evaluation.QueuedAllocations ?? {}).filter(([, count]) => count > 0);
@@ -50,7 +50,7 @@ function Decisions({ of: evaluation }: { readonly of: EvaluationObject }) {
         ))}
         {waiting.map(([group, count]) => (
           <li key={`waiting ${group}`}>
-            {group}: {count} {count === 1 ? 'waits' : 'wait'} for a place
+            {group}: {count} queued for placement
           </li>
         ))}
       </ul>
@@ -58,7 +58,7 @@ function Decisions({ of: evaluation }: { readonly of: EvaluationObject }) {
   );
 }
 
-/** Why the scheduler looked at a job, what it decided, and what came before and after. */
+/** An evaluation with its trigger, decisions and related evaluations. */
 export function Evaluation() {
   const { id } = useParams<{ id: string }>();
   const live = useLive('/v1/evaluation/{id}', { id, related: true });
@@ -72,7 +72,7 @@ export function Evaluation() {
             <>
               <p>
                 <Label status={Status} /> {reasonOf(evaluation)}
-                <Beginning of={evaluation} />, created <Moment at={msOf(evaluation.CreateTime ?? 0)} />.{' '}
+                <DueTime of={evaluation} />, created <Moment at={msOf(evaluation.CreateTime ?? 0)} />.{' '}
                 {StatusDescription}
               </p>
               <p>
@@ -86,7 +86,7 @@ export function Evaluation() {
                 , priority {evaluation.Priority}
                 {NodeID === '' ? null : (
                   <>
-                    , because of the node <Link href={`/clients/${NodeID}`}>{NodeID.slice(0, 8)}</Link>
+                    , triggered by node <Link href={`/clients/${NodeID}`}>{NodeID.slice(0, 8)}</Link>
                   </>
                 )}
                 {DeploymentID === '' ? '' : `, deployment ${DeploymentID.slice(0, 8)}`}
@@ -100,7 +100,7 @@ export function Evaluation() {
                     {(rows) => (
                       <DataTable<AllocationListStub>
                         caption="Allocations"
-                        nothing="It created and changed none."
+                        nothing="This evaluation did not create or change any allocations."
                         rows={rows}
                         keyOf={({ ID }) => ID}
                         columns={[
@@ -116,10 +116,10 @@ export function Evaluation() {
                   </Shown>
                 </section>
                 <section class="wide" aria-labelledby="related">
-                  <h2 id="related">Before and after it</h2>
+                  <h2 id="related">Related evaluations</h2>
                   <DataTable<EvaluationStub>
                     caption="Related evaluations"
-                    nothing="It has no others."
+                    nothing="There are no related evaluations."
                     rows={(evaluation.RelatedEvals ?? []).toSorted((a, b) => a.CreateIndex - b.CreateIndex)}
                     keyOf={({ ID }) => ID}
                     columns={EVALUATION_COLUMNS}

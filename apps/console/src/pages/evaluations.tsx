@@ -17,7 +17,7 @@ const STATUSES = ['pending', 'blocked', 'complete', 'failed', 'canceled'];
 /** The groups that did not get all their allocations. */
 const unplaced = ({ FailedTGAllocs }: Evaluation): string => Object.keys(FailedTGAllocs ?? {}).join(', ');
 
-/** What the scheduler has done, and what still waits for it. */
+/** The list of evaluations. */
 export function Evaluations() {
   const [{ job = '', status = '', from = '', currentEval }, change] = useQuery();
   const filter = all(
@@ -56,7 +56,7 @@ export function Evaluations() {
           <>
             <DataTable<Evaluation>
               caption="Evaluations"
-              nothing={filter === '' ? 'The scheduler has done nothing yet.' : 'No evaluation matches these filters.'}
+              nothing={filter === '' ? 'There are no evaluations yet.' : 'No evaluation matches these filters.'}
               rows={rows}
               keyOf={({ ID }) => ID}
               columns={[
@@ -67,7 +67,7 @@ export function Evaluations() {
                   show: ({ JobID, Namespace }) => <Link href={jobLink({ ID: JobID, Namespace })}>{JobID}</Link>,
                 },
                 ...EVALUATION_COLUMNS.slice(1),
-                { name: 'No place', show: unplaced },
+                { name: 'Placement failures', show: unplaced },
               ]}
             />
             <Paging next={evaluations.nextToken} />

@@ -64,7 +64,7 @@ export function Jobs() {
     per_page: PAGE_SIZE,
     ...(from === '' ? {} : { next_token: from }),
   });
-  /** Changes a filter, which begins with the first page again. */
+  /** Changes a filter and returns to the first page. */
   const filterBy = (name: string) => (value: string) => change({ [name]: value, from: '' }, { replace: true });
   const isFiltered = ['text', 'status', 'type', 'namespace'].some((name) => asked[name] !== undefined);
   return (

@@ -65,7 +65,7 @@ export function Namespaces() {
         {(rows) => (
           <DataTable<Namespace>
             caption="Namespaces"
-            nothing="Your token allows nothing in any namespace."
+            nothing="Your token has no access to any namespace."
             rows={rows}
             keyOf={({ Name }) => Name}
             columns={[
@@ -92,7 +92,7 @@ export function Namespaces() {
                   Name === 'default' ? null : (
                     <Action
                       needs={`DELETE /v1/namespace/${encodeURIComponent(Name)}`}
-                      consequence={`The namespace "${Name}" disappears. This works only if nothing runs in it and it has no variables.`}
+                      consequence={`The namespace "${Name}" will be deleted. It must have no active jobs and no variables.`}
                       run={async () => {
                         await client.delete('/v1/namespace/{name}', { name: Name });
                         return undefined;
@@ -127,7 +127,7 @@ export function Namespaces() {
               />
             </label>
             <label>
-              Node pools that its jobs may use, separated by commas; empty for all
+              Allowed node pools, separated by commas (default: all)
               <input
                 value={pools}
                 onInput={({ currentTarget }) => setDraft({ ...draft, pools: currentTarget.value })}

@@ -11,7 +11,7 @@ import { Page } from '../parts/page.js';
 import { PlacementProblems } from '../parts/placement-problem.js';
 import { jobLink } from '../parts/search-box.js';
 import type { JobFile } from '../data/job-source.js';
-import { IN_VALUES, jobFileOf, jobIn } from '../data/job-source.js';
+import { VALUES_ERROR_PREFIX, jobFileOf, jobIn } from '../data/job-source.js';
 import { keepDraft, readDraft, replaceDraft } from './new-job/draft.js';
 import { TemplatesPart } from './new-job/templates-part.js';
 
@@ -25,7 +25,7 @@ interface Planned {
 
 /** The line of the job file that an error is about, from 1; `undefined` if it names none. */
 function lineIn(problem: string): number | undefined {
-  if (problem.startsWith(IN_VALUES)) return undefined;
+  if (problem.startsWith(VALUES_ERROR_PREFIX)) return undefined;
   const line = /(?:^|[\s:(])(?:[\w./-]+\.(?:hcl|nomad):|line )(\d+)/.exec(problem)?.[1];
   return line === undefined ? undefined : Number(line);
 }
@@ -87,7 +87,7 @@ export function NewJob() {
       await client.put('/v1/jobs', { namespace: target }, request).catch((error: unknown) => {
         if (!(error instanceof UnexpectedResponse && error.body.startsWith('Enforcing job modify index'))) throw error;
         setPlanned(undefined);
-        throw new Error('Somebody else has changed the job since this plan. Plan again to see what would change now.');
+        throw new Error('The job has been modified since this plan. Plan again to see the current diff.');
       });
       // The servers have it now.
       keepDraft({ source: '', variables: '', namespace: submitted.namespace });
@@ -108,14 +108,14 @@ export function NewJob() {
       <TemplatesPart source={source} write={(text) => write({ ...file, source: text, variables: '' })} />
       {replaced === undefined ? null : (
         <p class="note">
-          This job file replaces the one that you were writing.{' '}
+          This job file has replaced your draft.{' '}
           <button
             onClick={() => {
               write(replaced);
               setReplaced(undefined);
             }}
           >
-            Go back to yours
+            Restore your draft
           </button>
         </p>
       )}
@@ -161,9 +161,9 @@ export function NewJob() {
           />
         </div>
         <details open={variables !== '' || /^\s*variable\b/m.test(source)}>
-          <summary>Values of variables</summary>
+          <summary>Variable values</summary>
           <textarea
-            aria-label="Values of variables"
+            aria-label="Variable values"
             spellcheck={false}
             rows={4}
             placeholder={'name = "value"'}

@@ -69,8 +69,8 @@ export function NewVariable() {
           {problem === undefined ? null : <p class="problem">{problem}</p>}
           {isIncomplete ? (
             <p class="quiet">
-              Slashes make folders. The tasks of the job "web" can read <code>nomad/jobs/web</code> and what is below
-              it.
+              Slashes separate directories. The tasks of the job "web" can read <code>nomad/jobs/web</code> and
+              everything below it.
             </p>
           ) : (
             <ReadersPart of={key} />

@@ -14,14 +14,14 @@ const EMPTY: VolumeForm = {
   namespace: 'default',
   folder: '',
   place: '',
-  conditions: '',
+  constraints: '',
   modes: [ACCESS_MODES[0]],
   parameters: {},
 };
 const SETTINGS = [
   ['mode', 'Permissions, such as 0755'],
-  ['uid', 'Owner, as a number'],
-  ['gid', 'Group, as a number'],
+  ['uid', 'Owner UID'],
+  ['gid', 'Group GID'],
 ] as const;
 
 /** Creates a volume on a node, or offers a folder that a node has. */
@@ -48,7 +48,7 @@ export function NewVolume() {
         <div class="place">
           <NamespaceChoice chosen={form.namespace} choose={(namespace) => change({ namespace })} />
           <label>
-            Name, which is the "source" in jobs
+            Name (the "source" in jobs)
             <input
               autocomplete="off"
               value={form.name}
@@ -61,8 +61,8 @@ export function NewVolume() {
               value={isExisting ? 'existing' : 'new'}
               onChange={({ currentTarget }) => setExisting(currentTarget.value === 'existing')}
             >
-              <option value="new">a new one</option>
-              <option value="existing">one that the node has</option>
+              <option value="new">create a new one</option>
+              <option value="existing">register an existing one</option>
             </select>
           </label>
           <label>
@@ -86,7 +86,7 @@ export function NewVolume() {
         </div>
         {isExisting ? (
           <label>
-            Path of the folder on the node
+            Host path
             <input
               autocomplete="off"
               spellcheck={false}
@@ -97,7 +97,7 @@ export function NewVolume() {
           </label>
         ) : null}
         <fieldset>
-          <legend>Access modes, of which jobs choose one</legend>
+          <legend>Access modes (each job chooses one)</legend>
           {ACCESS_MODES.map((mode) => (
             <label key={mode}>
               <input
@@ -131,13 +131,13 @@ export function NewVolume() {
             </div>
             {hasNode ? null : (
               <label>
-                Conditions for the node, on lines of their own
+                Node constraints, one per line
                 <textarea
                   rows={2}
                   spellcheck={false}
                   placeholder={'${attr.cpu.arch} = arm64'}
-                  value={form.conditions}
-                  onInput={({ currentTarget }) => change({ conditions: currentTarget.value })}
+                  value={form.constraints}
+                  onInput={({ currentTarget }) => change({ constraints: currentTarget.value })}
                 />
               </label>
             )}

@@ -3,18 +3,18 @@ import { useParams } from 'wouter-preact';
 import { client } from '../data/client.js';
 import { useLive } from '../data/use-live.js';
 import { useSamples } from '../data/use-samples.js';
-import { ALLOCATION_COLUMNS, isOver } from '../parts/allocation-columns.js';
+import { ALLOCATION_COLUMNS, isTerminal } from '../parts/allocation-columns.js';
 import { DataTable } from '../parts/data-table.js';
 import { Label } from '../parts/label.js';
 import { Moment, msOf } from '../parts/moment.js';
 import { Page } from '../parts/page.js';
 import { Shown } from '../parts/shown.js';
 import { formatBytes, Trend } from '../parts/trend.js';
-import { Work } from './node/work.js';
+import { SchedulingControls } from './node/scheduling-controls.js';
 
 /** What runs comes before what has ended, and newer allocations before older ones. */
 const presentFirst = (a: AllocationListStub, b: AllocationListStub): number =>
-  Number(isOver(a)) - Number(isOver(b)) || b.CreateIndex - a.CreateIndex;
+  Number(isTerminal(a)) - Number(isTerminal(b)) || b.CreateIndex - a.CreateIndex;
 
 /** Names and values, in columns. */
 function Facts({ of: facts }: { readonly of: Readonly<Record<string, string>> }) {
@@ -48,12 +48,12 @@ export function Node() {
             <p>
               <Label status={node.Status} /> {node.HTTPAddr}, datacenter {node.Datacenter}, pool {node.NodePool}
             </p>
-            <Work node={node} />
+            <SchedulingControls node={node} />
             <div class="cards">
               <section aria-labelledby="usage">
                 <h2 id="usage">Usage</h2>
                 {samples.length === 0 ? (
-                  <p class="quiet">No measurements yet.</p>
+                  <p class="quiet">No samples yet.</p>
                 ) : (
                   <div class="trends">
                     <Trend
@@ -82,7 +82,7 @@ export function Node() {
                   {(rows) => (
                     <DataTable<AllocationListStub>
                       caption="Allocations"
-                      nothing="Nothing runs here."
+                      nothing="No allocations on this node."
                       rows={(rows as readonly AllocationListStub[]).toSorted(presentFirst)}
                       keyOf={({ ID }) => ID}
                       columns={[
@@ -101,12 +101,12 @@ export function Node() {
                 <h2 id="events">Events</h2>
                 <DataTable
                   caption="Events"
-                  nothing="Nothing has happened yet."
+                  nothing="No events yet."
                   rows={node.Events.toReversed()}
                   keyOf={({ Timestamp, Message }) => `${Timestamp} ${Message}`}
                   columns={[
                     { name: 'Time', show: ({ Timestamp }) => <Moment at={Date.parse(Timestamp)} /> },
-                    { name: 'Part', show: ({ Subsystem }) => Subsystem },
+                    { name: 'Subsystem', show: ({ Subsystem }) => Subsystem },
                     { name: 'Event', show: ({ Message }) => Message },
                   ]}
                 />

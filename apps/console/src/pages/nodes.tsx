@@ -60,7 +60,7 @@ export function Nodes() {
               },
               { name: 'Status', by: ({ Status }) => Status, show: ({ Status }) => <Label status={Status} /> },
               {
-                name: 'New work',
+                name: 'Eligibility',
                 by: ({ SchedulingEligibility }) => SchedulingEligibility,
                 show: ({ Drain, SchedulingEligibility }) => (Drain ? 'draining' : SchedulingEligibility),
               },

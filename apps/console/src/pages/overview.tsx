@@ -50,8 +50,8 @@ function ServersCard() {
             <p>
               <Label status={Healthy ? 'healthy' : 'unhealthy'} />{' '}
               {FailureTolerance === 0
-                ? 'The region stops if a server fails.'
-                : `The region survives the loss of ${FailureTolerance} server${FailureTolerance === 1 ? '' : 's'}.`}
+                ? 'The region cannot tolerate a server failure.'
+                : `The region tolerates the loss of ${FailureTolerance} server${FailureTolerance === 1 ? '' : 's'}.`}
             </p>
             <ul class="plain">
               {Servers.map((server) => {
@@ -105,11 +105,11 @@ function WaitingCard() {
   const blocked = useLive('/v1/evaluations', { namespace: '*', filter: 'Status == "blocked"' });
   return (
     <section aria-labelledby="waiting">
-      <h2 id="waiting">Waiting for a place</h2>
+      <h2 id="waiting">Waiting for placement</h2>
       <Shown live={blocked}>
         {(rows) =>
           rows.length === 0 ? (
-            <p class="quiet">Everything has a place.</p>
+            <p class="quiet">No blocked evaluations.</p>
           ) : (
             <ul class="plain">
               {(rows as readonly Pick<EvaluationStub, 'ID' | 'JobID' | 'Namespace'>[]).map(
@@ -154,7 +154,7 @@ export function Overview() {
         </section>
         <WaitingCard />
         <section aria-labelledby="events">
-          <h2 id="events">What changes</h2>
+          <h2 id="events">Recent events</h2>
           <RecentEvents />
         </section>
         <FailuresCard />

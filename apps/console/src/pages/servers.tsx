@@ -22,7 +22,7 @@ function Suspicions() {
           return (
             <DataTable
               caption="Suspected members"
-              nothing="Nobody has missed a check."
+              nothing="No member has missed a probe."
               rows={rows}
               keyOf={({ Name, Since }) => `${Name} ${Since}`}
               columns={[
@@ -42,13 +42,13 @@ function Suspicions() {
 function Encryption({ isOn }: { readonly isOn: boolean }) {
   return (
     <section aria-labelledby="keys">
-      <h2 id="keys">Encryption of gossip</h2>
-      {isOn ? <Keys /> : <p>Anybody in the network can read what the servers tell each other.</p>}
+      <h2 id="keys">Gossip encryption</h2>
+      {isOn ? <Keys /> : <p>Gossip is not encrypted: anyone on the network can read it.</p>}
     </section>
   );
 }
 
-/** What only servers know: how they see each other, and their keys. */
+/** Gossip health and the keyring, which only servers report. */
 function Gossip() {
   const self = useLive('/v1/agent/self');
   return (
@@ -56,8 +56,8 @@ function Gossip() {
       {({ stats: { serf } }) =>
         serf === undefined ? (
           <p class="quiet">
-            The agent that shows this page is not a server. On a server, this page also says how the servers see each
-            other, and which keys they use.
+            The agent that serves this page is not a server. On a server, this page also shows gossip health and
+            encryption keys.
           </p>
         ) : (
           <div class="cards">
@@ -91,9 +91,9 @@ function Keys() {
           <Action
             needs="PUT /v1/agent/keyring/rotate"
             run={rotate}
-            consequence="The servers change to a new random key, one step after another, and forget the old one."
+            consequence="The servers will install a new random key, switch to it, and remove the old one."
           >
-            Change the key
+            Rotate the key
           </Action>
         </>
       )}
@@ -101,7 +101,7 @@ function Keys() {
   );
 }
 
-/** The servers as they see each other. */
+/** The servers of the gossip pool. */
 export function Servers() {
   const members = useMembers();
   const leader = useLive('/v1/status/leader');

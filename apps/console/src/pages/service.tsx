@@ -31,7 +31,7 @@ export function Service() {
           <>
             <DataTable<ServiceRegistration>
               caption="Instances"
-              nothing="No instance runs."
+              nothing="No instances are running."
               rows={rows}
               keyOf={({ ID }) => ID}
               columns={[

@@ -27,7 +27,7 @@ export function Services() {
         {(namespaces) => (
           <DataTable
             caption="Services"
-            nothing={text === '' ? 'No job has registered a service.' : 'No service has such a name or tag.'}
+            nothing={text === '' ? 'No job has registered a service.' : 'No service matches this name or tag.'}
             rows={namespaces
               .flatMap(({ Namespace, Services: all }) => all.map((each) => ({ ...each, Namespace })))
               .filter(({ ServiceName, Tags }) =>

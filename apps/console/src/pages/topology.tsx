@@ -5,7 +5,7 @@ import { useLive } from '../data/use-live.js';
 import { useQuery } from '../data/use-query.js';
 import { Choice } from '../parts/choice.js';
 import { DataTable } from '../parts/data-table.js';
-import { moodOf } from '../parts/label.js';
+import { severityOf } from '../parts/label.js';
 import { Page } from '../parts/page.js';
 import { Paging } from '../parts/paging.js';
 import { Shown } from '../parts/shown.js';
@@ -14,10 +14,10 @@ import { formatBytes } from '../parts/trend.js';
 
 const PAGE_SIZE = 25;
 const BYTES_PER_MB = 1_048_576;
-/** Allocations that still take something of their node. */
+/** Allocations that still hold resources. */
 const PRESENT = 'ClientStatus != "complete" and ClientStatus != "failed" and ClientStatus != "lost"';
 
-/** What an allocation takes of its node. */
+/** The resources of an allocation. */
 interface Share {
   readonly allocation: AllocationListStub;
   readonly amount: number;
@@ -29,7 +29,7 @@ const memoryOf = ({ AllocatedResources }: AllocationListStub): number =>
   sum(Object.values(AllocatedResources?.Tasks ?? {}).map(({ Memory }) => Memory.MemoryMB));
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, each) => total + each, 0);
 
-/** How much of a node's CPU or memory is promised to allocations, with a part for each. */
+/** How much of a node's CPU or memory is allocated, with a segment for each allocation. */
 function Bar({
   shares,
   total,
@@ -47,7 +47,7 @@ function Bar({
         {shares.map(({ allocation: { ID, Name, ClientStatus }, amount }) => {
           end += amount;
           return (
-            <rect key={ID} class={moodOf(ClientStatus)} x={end - amount} width={amount} height={1}>
+            <rect key={ID} class={severityOf(ClientStatus)} x={end - amount} width={amount} height={1}>
               <title>{`${Name}: ${format(amount)}`}</title>
             </rect>
           );
@@ -61,7 +61,7 @@ function Bar({
 const megahertz = (amount: number): string => `${Math.round(amount)} MHz`;
 const megabytes = (amount: number): string => formatBytes(amount * BYTES_PER_MB);
 
-/** What nodes have, and what allocations take of it. */
+/** The capacity of nodes, and how much of it is allocated. */
 export function Topology() {
   const [{ name = '', pool = '', from = '' }, change] = useQuery();
   const pools = useLive('/v1/node/pools');
@@ -103,10 +103,8 @@ export function Topology() {
         {(rows) => (
           <>
             <DataTable<NodeListStub>
-              caption="Capacity of nodes"
-              nothing={
-                name === '' && pool === '' ? 'No node is ready.' : 'No node that is ready matches these filters.'
-              }
+              caption="Node capacity"
+              nothing={name === '' && pool === '' ? 'No node is ready.' : 'No ready node matches these filters.'}
               rows={rows}
               keyOf={({ ID }) => ID}
               columns={[

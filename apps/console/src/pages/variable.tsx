@@ -86,15 +86,15 @@ function Lock({ of: variable }: { readonly of: VariableObject }) {
   return (
     <div class="note">
       <p>
-        It is locked. Only the holder of the lock can change or delete it. The lock ends when its holder releases it, or
-        has not renewed it for twice {lock.TTL}.
+        The variable is locked. Only the lock holder can change or delete it. The lock lasts until it is released, or is
+        not renewed for twice {lock.TTL}.
       </p>
       <Action
         needs={`Var ${namespace} ${path} write`}
         run={release}
-        consequence="The holder of the lock is not told. It may still work when the next one begins."
+        consequence="The lock holder is not notified, and may still be running when another acquires the lock."
       >
-        End the lock
+        Release the lock
       </Action>
     </div>
   );
@@ -106,8 +106,9 @@ function DeleteButton({ of: variable }: { readonly of: VariableObject }) {
   const count = Object.keys(Items).length;
   const run = async (): Promise<undefined> => {
     const conflict = await deleteVariable(variable, ModifyIndex);
-    if (conflict === 'locked') throw new Error('Somebody has locked it. Only the holder of the lock can delete it.');
-    if (conflict !== undefined && conflict !== 'deleted') throw new Error('Somebody has just changed it. Look again.');
+    if (conflict === 'locked') throw new Error('The variable is locked. Only the lock holder can delete it.');
+    if (conflict !== undefined && conflict !== 'deleted')
+      throw new Error('The variable has just been modified. Review it first.');
     go(folderLink(foldersAround(Path).at(-1)?.folder ?? ''));
     return undefined;
   };
@@ -115,7 +116,7 @@ function DeleteButton({ of: variable }: { readonly of: VariableObject }) {
     <Action
       needs={`Var ${Namespace} ${Path} destroy`}
       run={run}
-      consequence={`The variable "${Path}" and its ${count === 1 ? 'item' : `${count} items`} disappear for good. Tasks that need them can no longer read them.`}
+      consequence={`The variable "${Path}" and its ${count === 1 ? 'item' : `${count} items`} will be permanently deleted. Tasks that need them can no longer read them.`}
     >
       Delete
     </Action>
@@ -126,7 +127,7 @@ function VariableAt({ of: key, isEdited }: { readonly of: VariableKey; readonly 
   const { Path: path, Namespace: namespace } = key;
   const live = useLive('/v1/var/{path}', { path, namespace });
   const isGone = live.status === 404;
-  /** What the user began to edit stays, even if somebody deletes it. */
+  /** The draft survives even if the variable is deleted. */
   const begun = useRef<VariableObject>();
   begun.current = isEdited ? (begun.current ?? live.value) : undefined;
   return (

@@ -2,7 +2,7 @@ import type { VariableMetadata } from '@steppe/api';
 import { Link, useParams } from 'wouter-preact';
 import { client } from '../data/client.js';
 import { all, contains } from '../data/filter.js';
-import { useFollowed, useLive } from '../data/use-live.js';
+import { useWatch, useLive } from '../data/use-live.js';
 import { useQuery } from '../data/use-query.js';
 import { Choice } from '../parts/choice.js';
 import type { Column } from '../parts/data-table.js';
@@ -38,7 +38,7 @@ interface Place {
   readonly namespace: string;
 }
 
-/** All variables in and below a folder whose path contains a text. */
+/** All variables in and below a folder whose path contains a string. */
 function Found({ folder, namespace, text }: Place & { readonly text: string }) {
   const [{ from = '' }] = useQuery();
   const found = useLive('/v1/vars', {
@@ -80,7 +80,7 @@ const counted = ({ count, hasMore }: Folder): string =>
 
 /** The folders and variables that are directly in a folder. */
 function Content({ folder, namespace }: Place) {
-  const content = useFollowed(JSON.stringify([folder, namespace]), (change, signal) =>
+  const content = useWatch(JSON.stringify([folder, namespace]), (change, signal) =>
     readFolder(folder, (from) => {
       const asked = { namespace, prefix: folder, per_page: READ_AT_ONCE };
       return client.page('/v1/vars', from === undefined ? { ...asked, ...change } : { ...asked, next_token: from }, {
@@ -92,7 +92,7 @@ function Content({ folder, namespace }: Place) {
     <Shown live={content}>
       {({ folders, variables }) =>
         folders.length === 0 && variables.length === 0 && folder !== '' ? (
-          <Beginning text={folder.slice(0, -1)} namespace={namespace} />
+          <DueTime text={folder.slice(0, -1)} namespace={namespace} />
         ) : (
           <DataTable<Entry>
             caption="Folders and variables"
@@ -128,8 +128,8 @@ function Content({ folder, namespace }: Place) {
   );
 }
 
-/** What there is instead of an empty folder: command lines list everything whose path begins with a text. */
-function Beginning({ text, namespace }: { readonly text: string; readonly namespace: string }) {
+/** Fallback for an empty directory: the CLI links here with any path prefix. */
+function DueTime({ text, namespace }: { readonly text: string; readonly namespace: string }) {
   const found = useLive('/v1/vars', { namespace, prefix: text, per_page: PAGE_SIZE });
   return (
     <Shown live={found}>

@@ -16,18 +16,18 @@ import { volumeLink, volumePath } from './volumes/volume-address.js';
 
 /** What is lost with a volume. */
 function consequenceOf({ Name, PluginID, State, HostPath }: HostVolume): string {
-  if (PluginID === '') return `Jobs can no longer use "${Name}". Its folder ${HostPath} stays as it is.`;
+  if (PluginID === '') return `Jobs can no longer use "${Name}". Its folder ${HostPath} is kept.`;
   if (State === 'unavailable') {
-    return `The node of "${Name}" is away. The volume is forgotten at once, and its content stays on the node.`;
+    return `The node of "${Name}" is unavailable. The volume will be deregistered immediately, and its data stays on the node.`;
   }
-  return `The volume "${Name}" disappears with all files in it.`;
+  return `The volume "${Name}" will be deleted with all its files.`;
 }
 
 function DeleteButton({ of: volume }: { readonly of: HostVolume }) {
   const [, go] = useLocation();
-  const isAway = volume.State === 'unavailable';
+  const isUnavailable = volume.State === 'unavailable';
   const run = async (): Promise<undefined> => {
-    const asked = { id: volume.ID, namespace: volume.Namespace, ...(isAway ? { force: true } : {}) };
+    const asked = { id: volume.ID, namespace: volume.Namespace, ...(isUnavailable ? { force: true } : {}) };
     await client.delete('/v1/volume/host/{id}', asked);
     go('/storage');
     return undefined;
@@ -53,7 +53,7 @@ function Definition({ of: volume }: { readonly of: HostVolume }) {
       <ul class="plain">
         {(RequestedCapabilities ?? []).map(({ AccessMode, AttachmentMode }) => (
           <li key={`${AccessMode} ${AttachmentMode}`}>
-            Jobs can use it as <code>{AccessMode}</code>, <code>{AttachmentMode}</code>
+            Capability: <code>{AccessMode}</code>, <code>{AttachmentMode}</code>
           </li>
         ))}
         <li>Capacity: {CapacityBytes > 0 ? formatBytes(CapacityBytes) : 'no limit'}</li>
@@ -67,7 +67,7 @@ function Definition({ of: volume }: { readonly of: HostVolume }) {
         ))}
         {(Constraints ?? []).map(({ LTarget, Operand, RTarget }) => (
           <li key={`${LTarget} ${Operand} ${RTarget}`}>
-            Condition for the node:{' '}
+            Node constraint:{' '}
             <code>
               {LTarget} {Operand} {RTarget}
             </code>
@@ -142,7 +142,7 @@ function VolumeAt({ id, namespace }: { readonly id: string; readonly namespace: 
                 <h2 id="allocations">Allocations that use it</h2>
                 <DataTable<AllocationListStub>
                   caption="Allocations"
-                  nothing="Nobody uses it."
+                  nothing="No allocation uses this volume."
                   rows={volume.Allocations ?? []}
                   keyOf={({ ID }) => ID}
                   columns={ALLOCATION_COLUMNS}
@@ -170,7 +170,7 @@ function VolumeBy({ prefix }: { readonly prefix: string }) {
       <Shown live={found}>
         {(volumes) => (
           <>
-            <p>{volumes.length === 0 ? 'There is no such volume.' : 'Several volumes begin with this id:'}</p>
+            <p>{volumes.length === 0 ? 'There is no such volume.' : 'Several volumes match this ID prefix:'}</p>
             <ul>
               {volumes.map((volume) => (
                 <li key={volume.ID}>

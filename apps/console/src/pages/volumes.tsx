@@ -19,7 +19,7 @@ const STATES = ['ready', 'pending', 'unavailable'];
 
 const byName = (a: { readonly Name: string }, b: { readonly Name: string }): number => a.Name.localeCompare(b.Name);
 
-/** A folder that the configuration of a node offers to all namespaces. */
+/** A static host volume, which all namespaces can use. */
 interface FixedVolume {
   readonly name: string;
   readonly node: string;
@@ -86,7 +86,7 @@ function DynamicVolumes({ volumes, nodes, isFiltered }: DynamicProps) {
   );
 }
 
-/** Volumes of nodes: those that users have created, and those in the configuration. Filters are in the address. */
+/** Dynamic and static host volumes. Filters are in the address. */
 export function Volumes() {
   const [{ text = '', state = '', namespace = '*' }, change] = useQuery();
   const namespaces = useLive('/v1/namespaces');
@@ -96,7 +96,7 @@ export function Volumes() {
   const isNamed = (name: string): boolean => name.toLowerCase().includes(text.toLowerCase());
   const fixed = (nodes.value ?? []).flatMap(({ ID: nodeId, Name: node, HostVolumes }) =>
     Object.values(HostVolumes ?? {})
-      // The others are those that users have created.
+      // The others are dynamic.
       .filter(({ ID, Name }) => ID === '' && isNamed(Name))
       .map(({ Name: name, Path: path, ReadOnly }): FixedVolume => ({ name, node, nodeId, path, isReadOnly: ReadOnly })),
   );
@@ -138,9 +138,9 @@ export function Volumes() {
       {fixed.length === 0 ? null : (
         <div class="cards">
           <section class="wide" aria-labelledby="fixed">
-            <h2 id="fixed">In the configuration of nodes</h2>
+            <h2 id="fixed">Static host volumes</h2>
             <DataTable<FixedVolume>
-              caption="Volumes in the configuration of nodes"
+              caption="Static host volumes"
               nothing=""
               rows={fixed.toSorted((a, b) => a.name.localeCompare(b.name))}
               keyOf={({ name, nodeId }) => `${name} ${nodeId}`}
@@ -152,7 +152,7 @@ export function Volumes() {
                   show: ({ node, nodeId }) => <Link href={`/clients/${nodeId}`}>{node}</Link>,
                 },
                 { name: 'Folder', by: ({ path }) => path, show: ({ path }) => <code>{path}</code> },
-                { name: 'Access', show: ({ isReadOnly }) => (isReadOnly ? 'reading only' : 'reading and writing') },
+                { name: 'Access', show: ({ isReadOnly }) => (isReadOnly ? 'read-only' : 'read-write') },
               ]}
             />
           </section>

@@ -2,7 +2,7 @@ import type { ComponentChildren } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import type { Need } from '../data/use-allowed.js';
 import { useAllowed } from '../data/use-allowed.js';
-import { problemOf, readAgain } from '../data/use-live.js';
+import { problemOf, refreshAll } from '../data/use-live.js';
 
 interface ActionProps {
   readonly children: string;
@@ -15,7 +15,7 @@ interface ActionProps {
   readonly needs?: Need;
 }
 
-/** A button that changes something, and says how that went. */
+/** A button that performs a write and reports the result. */
 export function Action({ children, consequence, run, isDisabled = false, needs }: ActionProps) {
   const dialog = useRef<HTMLDialogElement>(null);
   const [outcome, setOutcome] = useState<{ readonly text: string; readonly isProblem: boolean }>();
@@ -27,7 +27,7 @@ export function Action({ children, consequence, run, isDisabled = false, needs }
     setOutcome(undefined);
     try {
       const text = await run();
-      readAgain();
+      refreshAll();
       if (text !== undefined) setOutcome({ text, isProblem: false });
     } catch (error) {
       setOutcome({ text: problemOf(error), isProblem: true });

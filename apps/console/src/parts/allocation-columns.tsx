@@ -4,8 +4,8 @@ import type { Column } from './data-table.js';
 import { Label } from './label.js';
 import { lastProblem } from './last-problem.js';
 
-/** Whether an allocation has ended, in whatever way. */
-export const isOver = ({ ClientStatus }: Pick<AllocationListStub, 'ClientStatus'>): boolean =>
+/** Whether an allocation's client status is terminal. */
+export const isTerminal = ({ ClientStatus }: Pick<AllocationListStub, 'ClientStatus'>): boolean =>
   ['complete', 'failed', 'lost'].includes(ClientStatus);
 
 /** The first columns of tables of allocations. */

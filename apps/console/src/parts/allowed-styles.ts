@@ -1,6 +1,5 @@
 /**
- * Lets libraries style what they create with `document.createElement`. The policy of the page forbids them style elements
- * without its nonce, and attributes with styles, but not the properties of an element's style.
+ * Lets libraries style what they create with `document.createElement`. The content security policy forbids style elements without the nonce, and style attributes, but not the properties of an element's style.
  */
 export function allowStyles(): void {
   const nonce = document.querySelector<HTMLElement>('link[nonce]')?.nonce ?? '';

@@ -10,5 +10,5 @@ test.each([
 ])('splits %j into words', (command, words) => expect(commandWords(command)).toEqual(words));
 
 test.each([`echo "open`, `it's`])('refuses %j, which has no second quote', (command) =>
-  expect(() => commandWords(command)).toThrow(/The command has no second ["']/),
+  expect(() => commandWords(command)).toThrow(/The command has an unclosed ["']/),
 );

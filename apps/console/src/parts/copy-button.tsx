@@ -2,7 +2,7 @@ import { useEffect, useState } from 'preact/hooks';
 
 const SHOWN_MS = 2_000;
 
-/** Copies a text, also on pages without HTTPS, where browsers have no clipboard for scripts. */
+/** Copies a string, also on pages without HTTPS, where the Clipboard API is unavailable. */
 async function copy(text: string, near: HTMLElement): Promise<void> {
   // Absent without HTTPS, whatever the types say.
   const clipboard = navigator.clipboard as Clipboard | undefined;
@@ -15,7 +15,7 @@ async function copy(text: string, near: HTMLElement): Promise<void> {
   const isCopied = document.execCommand('copy');
   field.remove();
   near.focus();
-  if (!isCopied) throw new Error('The browser refused it');
+  if (!isCopied) throw new Error('The browser denied access to the clipboard');
 }
 
 interface CopyButtonProps {
@@ -25,7 +25,7 @@ interface CopyButtonProps {
   readonly children?: string;
 }
 
-/** Copies a text, without showing it. */
+/** Copies a string without showing it. */
 export function CopyButton({ text, what, children = 'Copy' }: CopyButtonProps) {
   const [outcome, setOutcome] = useState('');
   useEffect(() => {

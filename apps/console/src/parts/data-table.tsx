@@ -20,12 +20,12 @@ interface TableProps<T> {
   readonly nothing: ComponentChildren;
 }
 
-/** Long tables draw only the rows that can be seen. All rows then have the same height, in pixels. */
+/** Long tables render only the visible rows. All rows then have the same height, in pixels. */
 const ROW_HEIGHT = 37;
 const MAX_PLAIN = 200;
 const VISIBLE = 40;
 
-/** A table that sorts by a column when its head is pressed. */
+/** A table that sorts by a column when its header is clicked. */
 export function DataTable<T>({ caption, columns, rows, keyOf, nothing }: TableProps<T>) {
   const [order, setOrder] = useState<{ readonly name: string; readonly isReversed: boolean }>();
   const [first, setFirst] = useState(0);

@@ -4,37 +4,33 @@ import type { Column } from './data-table.js';
 import { Label } from './label.js';
 import { Moment, msOf } from './moment.js';
 
-/** Why the scheduler looked at a job, by the names of the API. */
+/** Labels for the values of `TriggeredBy`. */
 const REASONS: Readonly<Record<string, string>> = {
-  'job-register': 'The job was submitted',
-  'job-deregister': 'The job was stopped',
-  'job-scaling': 'The job was scaled',
-  'periodic-job': 'It was time to launch the job',
-  'node-update': 'A node changed',
-  'node-drain': 'A node is being drained',
-  'alloc-stop': 'An allocation was stopped',
-  'alloc-failure': 'An allocation failed',
-  'alloc-reschedule': 'A failed allocation gets a new place',
-  reconnect: 'A node came back',
-  'max-disconnect-timeout': 'A node was away for too long',
-  'queued-allocs': 'Allocations wait for a place',
-  'max-plan-attempts': 'Other changes came first, too often',
-  preemption: 'Allocations gave way to more important ones',
-  'rolling-update': 'The update goes on',
-  'deployment-watcher': 'The deployment has news',
-  'failed-follow-up': 'The evaluation before failed',
-  scheduled: 'It was time to clean up',
+  'job-register': 'Job registered',
+  'job-deregister': 'Job deregistered',
+  'job-scaling': 'Job scaled',
+  'periodic-job': 'Periodic launch',
+  'node-update': 'Node updated',
+  'node-drain': 'Node drain',
+  'alloc-stop': 'Allocation stopped',
+  'alloc-failure': 'Allocation failed',
+  'alloc-reschedule': 'Allocation rescheduled',
+  reconnect: 'Node reconnected',
+  'max-disconnect-timeout': 'Disconnect timeout expired',
+  'queued-allocs': 'Queued allocations',
+  'max-plan-attempts': 'Plan attempts exhausted',
+  preemption: 'Allocations preempted',
+  'rolling-update': 'Rolling update',
+  'deployment-watcher': 'Deployment updated',
+  'failed-follow-up': 'Follow-up to a failed evaluation',
+  scheduled: 'Scheduled garbage collection',
 };
 
 export const reasonOf = ({ TriggeredBy }: Pick<Evaluation, 'TriggeredBy'>): string =>
   REASONS[TriggeredBy] ?? TriggeredBy.replaceAll('-', ' ');
 
-/** When the scheduler begins with an evaluation that waits for its time. */
-export function Beginning({
-  of: { Status, WaitUntil = '' },
-}: {
-  readonly of: Pick<Evaluation, 'Status' | 'WaitUntil'>;
-}) {
+/** When a delayed evaluation becomes due. */
+export function DueTime({ of: { Status, WaitUntil = '' } }: { readonly of: Pick<Evaluation, 'Status' | 'WaitUntil'> }) {
   const at = Date.parse(WaitUntil);
   return Status === 'pending' && at > Date.now() ? (
     <>
@@ -59,7 +55,7 @@ export const EVALUATION_COLUMNS: readonly Column<Evaluation | EvaluationStub>[] 
     show: (evaluation) => (
       <>
         {reasonOf(evaluation)}
-        <Beginning of={evaluation} />
+        <DueTime of={evaluation} />
       </>
     ),
   },

@@ -1,18 +1,18 @@
 import { useState } from 'preact/hooks';
 import type { Frame } from './frames.js';
 
-/** Frames that are narrower cannot be read, in parts of the whole. */
+/** Fraction of the width below which a frame is unreadable. */
 const NARROW = 0.002;
 
 const percent = (part: number): string => `${(part * 100).toFixed(1)} %`;
 
 interface FlameGraphProps {
   readonly profile: Frame;
-  /** An earlier profile. Functions that take more of the time than there are marked. */
+  /** An earlier profile. Functions whose share has grown since then are highlighted. */
   readonly before?: Frame;
 }
 
-/** Where the time went: each row shows the functions that the row above called. A press enlarges a function. */
+/** Where the time went: each row shows the functions that the row above called. A click zooms in on a function. */
 export function FlameGraph({ profile, before }: FlameGraphProps) {
   const [chosen, setChosen] = useState<readonly string[]>([]);
   const at = (root: Frame | undefined, path: readonly string[]): Frame | undefined =>
@@ -42,7 +42,7 @@ export function FlameGraph({ profile, before }: FlameGraphProps) {
   };
   return (
     <div class="flames">
-      {chosen.length === 0 ? null : <button onClick={() => setChosen([])}>Show everything</button>}
+      {chosen.length === 0 ? null : <button onClick={() => setChosen([])}>Reset zoom</button>}
       {profile.count === 0 ? <p class="quiet">The profile has no samples.</p> : <ul>{draw(top, chosen)}</ul>}
     </div>
   );

@@ -7,7 +7,7 @@ import { Sections } from './sections.js';
 import { useScrollPosition } from './use-scroll-position.js';
 import { User } from './user.js';
 
-/** What surrounds every page: a column beside it, or on phones a menu above it. */
+/** The layout of every page: a sidebar, or on phones a menu at the top. */
 export function Frame({ children }: { readonly children: ComponentChildren }) {
   const [path] = useLocation();
   const [isOpen, setOpen] = useState(false);
@@ -16,7 +16,7 @@ export function Frame({ children }: { readonly children: ComponentChildren }) {
   return (
     <>
       <a class="skip" href="#content">
-        Skip to the content
+        Skip to content
       </a>
       <header>
         <Link href="/" class="brand">

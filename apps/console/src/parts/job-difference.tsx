@@ -5,7 +5,7 @@ type Change = 'None' | 'Added' | 'Deleted' | 'Edited';
 const SIGNS: Readonly<Record<Change, string>> = { None: ' ', Added: '+', Deleted: '-', Edited: '±' };
 const WORDS: Readonly<Record<Change, string>> = { None: '', Added: 'added', Deleted: 'deleted', Edited: 'changed' };
 
-/** Names of durations, or their ends. Counts with the same name are smaller than a millisecond. */
+/** Names, or suffixes of names, of duration fields. Counts with the same name are smaller than a millisecond. */
 const DURATIONS =
   /(Timeout|Deadline|Delay|Duration|Disconnect|After|^Interval|^MinHealthyTime|^Stagger|^Splay|^Grace|^TTL|^Min|^Max)$/;
 
@@ -82,7 +82,7 @@ function Changes({
 
 /** What differs between two versions of a job. */
 export function JobDifference({ of: diff }: { readonly of: JobDiff | null | undefined }) {
-  if (!diff || diff.Type === 'None') return <p class="quiet">Nothing differs.</p>;
+  if (!diff || diff.Type === 'None') return <p class="quiet">No differences.</p>;
   return (
     <div class="difference">
       <Changes fields={diff.Fields} objects={diff.Objects} />

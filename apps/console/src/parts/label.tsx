@@ -1,7 +1,7 @@
-/** What a status means for the user. */
+/** The severity of each status. */
 type Mood = 'good' | 'busy' | 'bad' | 'over' | 'unsure';
 
-const MOODS: Readonly<Record<string, Mood>> = {
+const SEVERITIES: Readonly<Record<string, Mood>> = {
   alive: 'good',
   complete: 'over',
   dead: 'over',
@@ -29,7 +29,7 @@ const MOODS: Readonly<Record<string, Mood>> = {
 
 /** A status as text, with a colour. */
 export function Label({ status }: { readonly status: string }) {
-  return <span class={`label ${MOODS[status] ?? 'unsure'}`}>{status}</span>;
+  return <span class={`label ${SEVERITIES[status] ?? 'unsure'}`}>{status}</span>;
 }
 
-export const moodOf = (status: string): Mood => MOODS[status] ?? 'unsure';
+export const severityOf = (status: string): Mood => SEVERITIES[status] ?? 'unsure';

@@ -1,7 +1,7 @@
 import type { AllocationListStub } from '@steppe/api';
 import { reasonOf } from '../data/allocation-reason.js';
 
-/** Why a task failed: the last thing that happened to it itself, not what the agent decided then. */
+/** Why a task failed: the last event of the task itself, not the restart decision that followed. */
 export function lastProblem(allocation: AllocationListStub): string {
   const failed = Object.values(allocation.TaskStates ?? {}).filter(({ Failed }) => Failed);
   const events = failed.flatMap(({ Events }) => Events ?? []).toSorted((a, b) => b.Time - a.Time);

@@ -5,15 +5,15 @@ import { whileVisible } from '../data/while-visible.js';
 
 /** Enough to look back; older lines are dropped, so that memory stays bounded. */
 const MAX_LINES = 5_000;
-/** Of longer lines, the end is shown: some programs print for days without a line end. */
+/** Of longer lines, the end is shown: some programs print for days without a newline. */
 const MAX_LENGTH = 100_000;
-/** Colours and movements of the cursor, which programs print for terminals. */
+/** ANSI escape sequences. */
 const FOR_TERMINALS = new RegExp(String.raw`${'\u001B'}\[[\d;?]*[A-Za-z]`, 'g');
 /** Lines are drawn at most this often, milliseconds. */
 const DRAW_MS = 100;
 /** Distance from the end that counts as the end, pixels. */
 const NEAR = 30;
-/** Pause before a lost connection is opened again, milliseconds. */
+/** Delay before reconnecting, milliseconds. */
 const PAUSE_MS = 3_000;
 
 interface LineViewProps {
@@ -24,7 +24,7 @@ interface LineViewProps {
   readonly source: string;
 }
 
-/** Whether a problem may pass. An agent that refuses the text would refuse it again; a node that is missing may return. */
+/** Whether an error is transient. A refusal would be repeated, but an unreachable node may return. */
 const canPass = (error: unknown): boolean =>
   !(error instanceof UnexpectedResponse) || error.status >= 500 || error.status === 404;
 
@@ -48,7 +48,7 @@ export function LineView({ name, open, source }: LineViewProps) {
     };
     setLines([]);
     setProblem(undefined);
-    // What was paused or read was another text.
+    // The source changed: reset the view.
     setPaused(false);
     setAtEnd(true);
     const read = async (signal: AbortSignal): Promise<void> => {
@@ -116,14 +116,14 @@ export function LineView({ name, open, source }: LineViewProps) {
         {found.length > 0 ? (
           found.join('\n')
         ) : problem === undefined ? (
-          <span class="quiet">{shown.current.length === 0 ? 'Nothing yet' : 'No line contains this text.'}</span>
+          <span class="quiet">{shown.current.length === 0 ? 'No output yet' : 'No line contains this text.'}</span>
         ) : null}
       </pre>
     </div>
   );
 }
 
-/** The text of base64 frames, whose pieces may end inside a character. */
+/** Decodes base64 frames, which may split a multi-byte character. */
 export async function* textOf(frames: AsyncIterable<{ readonly Data?: string }>): AsyncGenerator<string> {
   const decoder = new TextDecoder();
   for await (const { Data = '' } of frames) {

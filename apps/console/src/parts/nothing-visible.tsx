@@ -2,11 +2,11 @@ import { token } from '../data/session.js';
 import { hasAcl } from '../data/use-allowed.js';
 import { SignInLink } from './sign-in-link.js';
 
-/** Stands for an empty list from which agents leave out what the user may not see. */
+/** Placeholder for an empty list that ACLs may have filtered. */
 export function NothingVisible({ what }: { readonly what: string }) {
   return (
     <>
-      There are no {what} that you may see. {hasAcl && token() === '' ? <SignInLink /> : null}
+      There are no {what} that your token can access. {hasAcl && token() === '' ? <SignInLink /> : null}
     </>
   );
 }

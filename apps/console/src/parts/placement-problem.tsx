@@ -4,7 +4,7 @@ const counted = (count: number, what: string): string => `${count} ${what}${coun
 const entries = (counts: Readonly<Record<string, number>> | null): readonly (readonly [string, number])[] =>
   Object.entries(counts ?? {});
 
-/** Why there is no place for a group, in sentences. */
+/** Why a group could not be placed, in sentences. */
 function placementReasons(metric: AllocationMetric): readonly string[] {
   const { NodesEvaluated, NodesExhausted, NodesAvailable, NodePool, NodesInPool } = metric;
   if (NodesEvaluated === 0) {
@@ -26,7 +26,7 @@ function placementReasons(metric: AllocationMetric): readonly string[] {
       ([what, count]) => `${counted(count, 'node')} ${count === 1 ? 'does' : 'do'} not have enough ${what}.`,
     ),
     ...(NodesExhausted > 0 && entries(metric.DimensionExhausted).length === 0
-      ? [`${counted(NodesExhausted, 'node')} are full.`]
+      ? [`Resources are exhausted on ${counted(NodesExhausted, 'node')}.`]
       : []),
   ];
 }
@@ -45,7 +45,7 @@ export function PlacementProblems({ failed }: Problems) {
       {groups.map(([group, metric]) => (
         <div key={group}>
           <strong>
-            No place for {counted(metric.CoalescedFailures + 1, 'allocation')} of the group "{group}"
+            Failed to place {counted(metric.CoalescedFailures + 1, 'allocation')} of the group "{group}"
           </strong>
           <ul>
             {placementReasons(metric).map((reason) => (

@@ -26,7 +26,7 @@ function linkOf({ Topic, Payload: { Deployment }, Key, Namespace }: Event): stri
 const OF_JOBS: Readonly<Record<string, string>> = {
   JobRegistered: 'submitted',
   JobDeregistered: 'stopped',
-  JobBatchDeregistered: 'forgotten after its end',
+  JobBatchDeregistered: 'garbage collected',
 };
 
 /** The last event of a node may be older than the change, such as when its agent starts again. */
@@ -35,7 +35,7 @@ function changeOfNode({ Events: events, Status }: NonNullable<Event['Payload']['
   return last?.CreateIndex === index ? last.Message : Status;
 }
 
-/** What happened, in words. Nodes and deployments say it themselves. */
+/** What happened, in words. Nodes and deployments have their own descriptions. */
 function changeOf({ Type, Index, Payload: { Deployment, Node } }: Event): string {
   const said = Deployment?.StatusDescription ?? (Node ? changeOfNode(Node, Index) : OF_JOBS[Type]);
   return said || Type.replace(/([a-z])([A-Z])/g, '$1 $2').toLowerCase();
@@ -55,10 +55,10 @@ async function* eventsOf(signal: AbortSignal): AsyncGenerator<Events> {
   }
 }
 
-/** Agents send what they remember again when a connection is new. */
+/** Agents replay buffered events on every new connection. */
 const keyOf = ({ Index, Topic, Key }: Event): string => `${Index} ${Topic} ${Key}`;
 
-/** The first events of a list, each once. */
+/** The first events of a list, without duplicates. */
 const latestOf = (events: readonly Event[]): readonly Event[] =>
   [...new Map(events.map((event) => [keyOf(event), event])).values()].slice(0, MAX_EVENTS);
 
@@ -87,7 +87,7 @@ export function RecentEvents() {
   return (
     <>
       {problem === undefined ? null : <p class="quiet">{problem}</p>}
-      {problem === undefined && events.length === 0 ? <p class="quiet">Nothing has changed yet.</p> : null}
+      {problem === undefined && events.length === 0 ? <p class="quiet">No events yet.</p> : null}
       <ul class="plain">
         {events.map((event) => (
           <li key={keyOf(event)}>

@@ -9,7 +9,7 @@ interface Found {
   readonly href: string;
 }
 
-/** A part of an id, which only a search for ids finds. */
+/** An ID prefix, which only a prefix search finds. */
 const PART_OF_ID = /^[\da-f]{4}[\da-f-]*$/i;
 
 const KINDS: Readonly<Record<string, (id: string, scope: readonly string[]) => Found>> = {
@@ -28,7 +28,7 @@ const LEAST = 2;
 export const jobLink = ({ ID, Namespace }: { readonly ID: string; readonly Namespace: string }): string =>
   `/jobs/${encodeURIComponent(ID)}@${encodeURIComponent(Namespace)}`;
 
-/** Things by the start of their id, by the names of the API. */
+/** Contexts of the prefix search. */
 const BY_ID: Readonly<Record<string, (id: string) => Found>> = {
   allocs: (id) => ({ kind: 'Allocation', name: id, href: `/allocations/${id}` }),
   nodes: (id) => ({ kind: 'Node', name: id, href: `/clients/${id}` }),
@@ -51,7 +51,7 @@ async function findNames(Text: string): Promise<readonly Found[]> {
 const find = async (text: string): Promise<readonly Found[]> =>
   (await Promise.all([findNames(text), findIds(text)])).flat();
 
-/** Finds jobs, nodes, allocations and variables by a part of their name, and everything with an id by its start. */
+/** Finds jobs, nodes, allocations and variables by a part of their name, and anything by an ID prefix. */
 export function SearchBox() {
   const [found, setFound] = useState<readonly Found[]>();
   const [problem, setProblem] = useState<string>();
@@ -61,7 +61,7 @@ export function SearchBox() {
   const search = async (text: string): Promise<void> => {
     latest.current = text;
     const outcome = text.length < LEAST ? undefined : await find(text).catch(problemOf);
-    // A slow answer does not replace that to a later text.
+    // A slow response must not replace that to a later query.
     if (latest.current !== text) return;
     setProblem(typeof outcome === 'string' ? outcome : undefined);
     setFound(typeof outcome === 'string' ? [] : outcome);

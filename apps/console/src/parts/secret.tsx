@@ -1,4 +1,4 @@
-/** A text that is hidden until the user wants to see it. The dots do not tell its length. */
+/** A value that is masked until the user reveals it. The mask hides its length. */
 export function Secret({ text, isShown }: { readonly text: string; readonly isShown: boolean }) {
   if (!isShown)
     return (

@@ -1,6 +1,6 @@
 import { Link, useLocation } from 'wouter-preact';
 
-/** The sections of the console, by what they are about. */
+/** The sections of the console, grouped by topic. */
 const GROUPS = [
   [
     'Cluster',

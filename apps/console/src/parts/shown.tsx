@@ -17,14 +17,14 @@ export function Shown<T>({
   return (
     <>
       {problem === undefined ? null : isMissing && status === 403 ? (
-        // Tokens need not allow everything, so this is no alarm.
+        // A denied request is normal for a restricted token, so it is not shown as an alert.
         <p class="quiet">
           {sentence(problem)} <SignInLink />
         </p>
       ) : (
         <p class="problem" role="alert">
           {sentence(problem)}
-          {isMissing ? '' : ' You see the last known state.'} {status === 403 ? <SignInLink /> : null}
+          {isMissing ? '' : ' Showing the last known state.'} {status === 403 ? <SignInLink /> : null}
         </p>
       )}
       {isMissing ? problem === undefined ? <p class="quiet">Loading…</p> : null : children(value)}

@@ -1,10 +1,10 @@
 import type { AllocationListStub } from '@steppe/api';
 import { Link } from 'wouter-preact';
-import { moodOf } from './label.js';
+import { severityOf } from './label.js';
 
 type Allocation = Pick<AllocationListStub, 'ID' | 'Name' | 'ClientStatus' | 'NodeName'>;
 
-/** One square for each allocation. Each leads to its allocation. */
+/** One square for each allocation. Each links to its allocation. */
 export function Squares({ allocations }: { readonly allocations: readonly Allocation[] }) {
   return (
     <span class="squares">
@@ -12,7 +12,7 @@ export function Squares({ allocations }: { readonly allocations: readonly Alloca
         <Link
           key={ID}
           href={`/allocations/${ID}`}
-          class={`square ${moodOf(ClientStatus)}`}
+          class={`square ${severityOf(ClientStatus)}`}
           title={`${Name}: ${ClientStatus} on ${NodeName}`}
         >
           <span class="unseen">

@@ -4,7 +4,7 @@ import { allowStyles } from './allowed-styles.js';
 
 /** Programs choose their colours for a dark screen, so it is dark in the light mode, too. */
 const THEME = { background: '#141a16', foreground: '#e5ebe6', cursor: '#7fcf97', selectionBackground: '#3d5c48' };
-/** Least contrast between text and background that everybody can read. */
+/** Minimum accessible contrast ratio. */
 const CONTRAST = 4.5;
 
 interface ScreenOptions {

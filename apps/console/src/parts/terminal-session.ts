@@ -2,12 +2,12 @@ import type { ExecStreamingInput } from '@steppe/api';
 import type { Terminal } from '@xterm/xterm';
 import { client } from '../data/client.js';
 
-/** Proxies close connections that are silent. */
+/** Proxies close idle connections. */
 const HEARTBEAT_MS = 10_000;
 /** Agents limit the size of messages, which a long pasted text exceeds. */
 const MAX_PIECE = 64 * 1_024;
 
-/** A program beside a task: a command with its arguments, or an action that the job describes. */
+/** What to execute in a task: a command with its arguments, or an action that the job describes. */
 export type Program = {
   /** Id of the allocation. */
   readonly id: string;
@@ -43,19 +43,19 @@ export async function runInTerminal(terminal: Terminal, program: Program, signal
     terminal.onBinary((text) => type(bytesOf(text))),
   ];
   const heartbeat = setInterval(() => send({}), HEARTBEAT_MS);
-  let isOver = false;
+  let isTerminal = false;
   const end = (): void => {
-    isOver = true;
+    isTerminal = true;
     clearInterval(heartbeat);
     for (const listener of listeners) listener.dispose();
   };
   signal.addEventListener('abort', end);
   let shown = 0;
-  // The agent sends only a little more than this, so that a program can be interrupted whose output has no end.
+  // Flow control: the agent stays only a little ahead, so that a command with endless output can be interrupted.
   const show = (output: Uint8Array): void =>
     terminal.write(output, () => {
       shown += output.length;
-      if (!isOver) send({ shown });
+      if (!isTerminal) send({ shown });
     });
   tellSize();
   send({ shown });
@@ -64,7 +64,7 @@ export async function runInTerminal(terminal: Terminal, program: Program, signal
       if (stdout?.data !== undefined) show(bytesOf(atob(stdout.data)));
       if (exited === true) return result?.exit_code ?? 0;
     }
-    throw new Error('The connection ended before the program.');
+    throw new Error('The connection closed before the command exited.');
   } finally {
     end();
     socket.close();

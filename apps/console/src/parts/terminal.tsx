@@ -9,7 +9,7 @@ import type { Program } from './terminal-session.js';
 import { runInTerminal } from './terminal-session.js';
 
 const SHELL = '/bin/sh';
-/** What touch screens have no keys for. */
+/** Keys that on-screen keyboards lack. */
 const KEYS = {
   Esc: '\u001B',
   Tab: '\t',
@@ -18,7 +18,7 @@ const KEYS = {
   '↑': '\u001B[A',
   '↓': '\u001B[B',
 } as const;
-/** Remembers whether a user wants to hear the output. */
+/** Storage key of the screen reader mode. */
 const ALOUD_KEY = 'steppe.terminal-aloud';
 
 interface End {
@@ -27,17 +27,17 @@ interface End {
 }
 
 const endOf = (code: number): End => ({
-  text: code === 0 ? 'The program has ended.' : `The program has ended with exit code ${code}.`,
+  text: code === 0 ? 'The command has exited.' : `The command exited with code ${code}.`,
   isProblem: false,
 });
 
 function problemWith(error: unknown): End {
   const text =
     error instanceof ConnectionFailed
-      ? 'The agent cannot be reached. A proxy in front of it must pass WebSockets on.'
+      ? 'The agent cannot be reached. A proxy in front of it must forward WebSockets.'
       : problemOf(error);
   return {
-    text: text === 'Permission denied' ? 'Your token does not allow programs in this task.' : text,
+    text: text === 'Permission denied' ? 'Your token does not allow running commands in this task.' : text,
     isProblem: true,
   };
 }
@@ -48,7 +48,7 @@ interface SessionProps {
   readonly onClose: () => void;
 }
 
-/** A terminal with one program, which ends when this leaves the page. */
+/** A terminal with one program, which is stopped when this component unmounts. */
 function Session({ program, onEnd, onClose }: SessionProps) {
   const box = useRef<HTMLDivElement>(null);
   const next = useRef<HTMLButtonElement>(null);
@@ -90,8 +90,8 @@ function Session({ program, onEnd, onClose }: SessionProps) {
     <>
       {end === undefined ? (
         <p class="quiet" id="terminal-help">
-          <kbd>Ctrl</kbd>+<kbd>Shift</kbd>+<kbd>Enter</kbd> leaves the terminal. The program ends when you close it or
-          this page.
+          <kbd>Ctrl</kbd>+<kbd>Shift</kbd>+<kbd>Enter</kbd> leaves the terminal. Closing the terminal or this page stops
+          the command.
         </p>
       ) : null}
       <div
@@ -138,7 +138,7 @@ interface TerminalPartProps {
   readonly actions: readonly TaskAction[];
 }
 
-/** Runs programs beside tasks. A link to this page can name task and program; it is the user who starts them. */
+/** Executes commands in tasks. A link to this page can name task and program; it is the user who starts them. */
 export function TerminalPart({ id, tasks, job, actions }: TerminalPartProps) {
   const [{ terminal: linked, program: linkedProgram = SHELL, action: linkedAction }, change] = useQuery();
   const [chosen, setTask] = useState(linked);
@@ -147,7 +147,7 @@ export function TerminalPart({ id, tasks, job, actions }: TerminalPartProps) {
   const [session, setSession] = useState<{
     readonly program: Program;
     readonly count: number;
-    readonly isOver: boolean;
+    readonly isTerminal: boolean;
   }>();
   const button = useRef<HTMLButtonElement>(null);
   useEffect(() => {
@@ -156,7 +156,7 @@ export function TerminalPart({ id, tasks, job, actions }: TerminalPartProps) {
   }, []);
   const task = chosen ?? tasks[0];
   if (tasks.length === 0 && session === undefined) return <p class="quiet">No task is running.</p>;
-  const isOpen = session?.isOver === false;
+  const isOpen = session?.isTerminal === false;
 
   const remember = (shown: Readonly<Partial<Record<'terminal' | 'program' | 'action', string>>>): void => {
     change({ terminal: '', program: '', action: '', ...shown }, { replace: true });
@@ -165,7 +165,7 @@ export function TerminalPart({ id, tasks, job, actions }: TerminalPartProps) {
     setProblem(undefined);
     // The task may end before its program is closed.
     setTask(program.task);
-    setSession({ program, count: (session?.count ?? 0) + 1, isOver: false });
+    setSession({ program, count: (session?.count ?? 0) + 1, isTerminal: false });
   };
   const open = (): void => {
     try {
@@ -240,7 +240,7 @@ export function TerminalPart({ id, tasks, job, actions }: TerminalPartProps) {
         <Session
           key={session.count}
           program={session.program}
-          onEnd={() => setSession((last) => last && { ...last, isOver: true })}
+          onEnd={() => setSession((last) => last && { ...last, isTerminal: true })}
           onClose={close}
         />
       )}

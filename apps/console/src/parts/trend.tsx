@@ -1,16 +1,16 @@
 interface TrendProps {
   readonly name: string;
   readonly values: readonly number[];
-  /** What there is at most, such as what a job has reserved. */
+  /** The upper limit, such as a job's reservation. */
   readonly limit?: number;
-  /** Writes a value for people. */
+  /** Formats a value for display. */
   readonly format: (value: number) => string;
 }
 
 const WIDTH = 240;
 const HEIGHT = 48;
 
-/** A small chart of the latest values, with the last one in words. */
+/** A sparkline of the latest values, labelled with the last one. */
 export function Trend({ name, values, limit, format }: TrendProps) {
   const most = Math.max(...values, Number.EPSILON);
   // A single value is a line as well.

@@ -2,14 +2,14 @@ import { useEffect, useLayoutEffect } from 'preact/hooks';
 
 /** How long the content of a page may take until its position is restored, milliseconds. */
 const LOADING_MS = 3_000;
-/** What users do when they scroll themselves. */
+/** Events that indicate manual scrolling. */
 const INPUTS = ['wheel', 'touchmove', 'keydown', 'pointerdown'] as const;
 
 /** Where the user was on each page, by its path. */
 const positions = new Map<string, number>();
 let isReturn = false;
 
-/** Scrolls to a position as soon as the page is long enough, unless the user scrolls first. @returns ends this */
+/** Scrolls to a position as soon as the page is long enough, unless the user scrolls first. @returns a function that cancels this */
 function restore(position: number): () => void {
   const over = new AbortController();
   const size = new ResizeObserver(() => {
@@ -27,7 +27,7 @@ function restore(position: number): () => void {
   return end;
 }
 
-/** Shows pages from their top, and those that the user comes back to where he or she left them. */
+/** Scrolls new pages to the top, and restores the position on pages that the user returns to. */
 export function useScrollPosition(path: string): void {
   useEffect(() => {
     const keep = (): void => void positions.set(location.pathname, scrollY);

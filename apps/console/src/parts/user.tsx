@@ -5,7 +5,7 @@ import { onSession, token } from '../data/session.js';
 import { hasAcl } from '../data/use-allowed.js';
 import { ASKED } from './sign-in-link.js';
 
-/** Who is signed in, and the way to the page for signing in. Without ACLs, nobody needs to. */
+/** The signed-in token, or a link to the sign-in page. Hidden without ACLs. */
 export function User() {
   const [name, setName] = useState('');
   useEffect(() => {

@@ -35,7 +35,7 @@ export function Explain() {
           <input value={path} onInput={({ currentTarget }) => setPath(currentTarget.value)} />
         </label>
         <label>
-          Accessor ID of the token; empty for yours
+          Token accessor ID (default: your token)
           <input value={accessor} onInput={({ currentTarget }) => setAccessor(currentTarget.value)} />
         </label>
         <Action run={ask}>Explain</Action>
@@ -44,7 +44,7 @@ export function Explain() {
         <div role="status">
           {answer.Allowed && answer.AlsoChecks !== null ? (
             <p>
-              <Label status="pending" /> Allowed, if this is: {answer.AlsoChecks}
+              <Label status="pending" /> Allowed, subject to a further check: {answer.AlsoChecks}
             </p>
           ) : (
             <p>

@@ -18,7 +18,7 @@ async function problemWith(secret: string): Promise<string | undefined> {
   }
 }
 
-/** Who the user is, and another secret ID. */
+/** The current token, and the sign-in form. */
 export function SignIn() {
   const self = useLive('/v1/acl/token/self');
   const [secret, setSecret] = useState('');

@@ -64,7 +64,7 @@ export function Tokens() {
       },
     );
     setDraft(EMPTY);
-    return `Its secret ID, which is shown only now: ${SecretID}`;
+    return `Secret ID (shown only once): ${SecretID}`;
   };
   const field = (label: string, key: 'name' | 'validFor' | 'policies' | 'roles') => (
     <label>
@@ -108,7 +108,7 @@ export function Tokens() {
                 show: (token) => (
                   <Action
                     needs={CHANGE_ACCESS}
-                    consequence={`Everybody who uses "${token.Name || token.AccessorID}" loses access.`}
+                    consequence={`Anyone who uses "${token.Name || token.AccessorID}" loses access.`}
                     run={async () => {
                       await client.delete('/v1/acl/token/{accessor}', { accessor: token.AccessorID });
                       return undefined;
@@ -139,11 +139,11 @@ export function Tokens() {
                   <option>management</option>
                 </select>
               </label>
-              {field('Valid for, such as 8h', 'validFor')}
+              {field('TTL, such as 8h', 'validFor')}
             </>
           ) : null}
           {isManagement ? (
-            <span>It allows everything.</span>
+            <span>Management tokens have full access.</span>
           ) : (
             <>
               {field('Policies, separated by commas', 'policies')}

@@ -4,23 +4,23 @@ import { Link } from 'wouter-preact';
 import { useLive } from '../../data/use-live.js';
 import { Moment } from '../../parts/moment.js';
 
-/** When a failed allocation gets a new place, if the job waits before that. */
+/** When a failed allocation will be rescheduled, if there is a delay. */
 function NextAttempt({ id }: { readonly id: string }) {
   const { value } = useLive('/v1/evaluation/{id}', { id });
   const at = Date.parse(value?.WaitUntil ?? '');
   return value?.Status === 'pending' && at > Date.now() ? (
     <>
-      It gets a new place <Moment at={at} />.{' '}
+      It will be rescheduled <Moment at={at} />.{' '}
     </>
   ) : null;
 }
 
-/** Links to the allocations and the evaluation that this one has to do with. */
+/** Links to the allocations and the evaluation that are related to this one. */
 export function History({ of: allocation }: { readonly of: Allocation }) {
   const others = [
     ['It replaces', allocation.PreviousAllocation],
     ['It was replaced by', allocation.NextAllocation],
-    ['It gave way to', allocation.PreemptedByAllocation],
+    ['It was preempted by', allocation.PreemptedByAllocation],
   ] as const;
   return (
     <p>
@@ -32,8 +32,7 @@ export function History({ of: allocation }: { readonly of: Allocation }) {
         ) : null,
       )}
       {allocation.FollowupEvalID && !allocation.NextAllocation ? <NextAttempt id={allocation.FollowupEvalID} /> : null}
-      The evaluation <Link href={`/evaluations/${allocation.EvalID}`}>{allocation.EvalID.slice(0, 8)}</Link> chose its
-      node.
+      Placed by evaluation <Link href={`/evaluations/${allocation.EvalID}`}>{allocation.EvalID.slice(0, 8)}</Link>.
     </p>
   );
 }

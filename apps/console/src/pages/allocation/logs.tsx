@@ -7,7 +7,7 @@ import { LineView, textOf } from '../../parts/line-view.js';
 /** Start of a log: enough for the last few hundred lines. */
 const TAIL_BYTES = 64 * 1_024;
 
-/** What tasks have printed, and print now. */
+/** Follows the logs of tasks. */
 export function Logs({ id, tasks }: { readonly id: string; readonly tasks: readonly string[] }) {
   const [{ log: task = tasks[0] ?? '', output }, change] = useQuery();
   const type = output === 'stderr' ? 'stderr' : 'stdout';

@@ -13,7 +13,7 @@ interface TaskProps {
   readonly state: TaskState;
 }
 
-/** A task with what happened to it. */
+/** A task with its events. */
 export function TaskPart({ id, namespace, name, state }: TaskProps) {
   const restart = async (): Promise<string> => {
     await client.put('/v1/client/allocation/{id}/restart', { id }, { TaskName: name });
@@ -28,7 +28,7 @@ export function TaskPart({ id, namespace, name, state }: TaskProps) {
           <Action
             needs={`NsOpAnyOf ${namespace} alloc-lifecycle`}
             run={restart}
-            consequence={`The task "${name}" stops and starts again.`}
+            consequence={`The task "${name}" will restart.`}
           >
             Restart the task
           </Action>
@@ -36,7 +36,7 @@ export function TaskPart({ id, namespace, name, state }: TaskProps) {
       </h3>
       <DataTable
         caption={`Events of ${name}`}
-        nothing="Nothing has happened yet."
+        nothing="No events yet."
         rows={events}
         keyOf={({ Time, Type }) => `${Time} ${Type}`}
         columns={[

@@ -9,7 +9,7 @@ interface Props {
   readonly earlier: readonly Deployment[];
 }
 
-/** The latest update of a job, which users can promote or fail. */
+/** The latest deployment of a job, which users can promote or fail. */
 export function DeploymentPart({ of: deployment, earlier }: Props) {
   const { ID, Namespace, Status, StatusDescription, TaskGroups } = deployment;
   const groups = Object.entries(TaskGroups ?? {});
@@ -54,7 +54,7 @@ export function DeploymentPart({ of: deployment, earlier }: Props) {
           <Action
             needs={`NsOpAnyOf ${Namespace} submit-job fail-deployment`}
             run={fail}
-            consequence="The update stops. Groups with auto_revert go back to their last stable version."
+            consequence="The deployment will fail. Groups with auto_revert will revert to their last stable version."
           >
             Fail
           </Action>

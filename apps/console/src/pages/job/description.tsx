@@ -1,6 +1,6 @@
 import type { JobUI } from '@steppe/api';
 
-/** A job may name any address, and only pages of the web are safe to open. */
+/** A job may name any URL, but only HTTP and HTTPS are safe to open. */
 const isWebPage = (address: string): boolean => /^https?:\/\//i.test(address);
 
 /** What the job file tells readers of this page. */

@@ -8,15 +8,15 @@ import { pathOf } from './job-key.js';
 interface DispatchProps {
   readonly of: JobKey;
   readonly config: ParameterizedJobConfig;
-  /** Its metadata hold for launches that do not change them. */
+  /** Its metadata are the defaults of dispatched jobs. */
   readonly job: Pick<Job, 'Meta' | 'Stop'>;
 }
 
-/** The bytes of a text, as the API wants them. */
+/** Encodes a string as base64. */
 const base64Of = (text: string): string =>
   btoa(Array.from(new TextEncoder().encode(text), (byte) => String.fromCodePoint(byte)).join(''));
 
-/** Launches a parameterized job, with a field for each value that it wants. */
+/** Dispatches a parameterized job, with a field for each of its parameters. */
 export function Dispatch({ of: key, config, job }: DispatchProps) {
   const [payload, setPayload] = useState('');
   const [values, setValues] = useState<Readonly<Record<string, string>>>({});

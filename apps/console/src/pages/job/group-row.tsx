@@ -5,14 +5,14 @@ import { client } from '../../data/client.js';
 import type { TaskAction } from '../../data/task-actions.js';
 import { actionsOf } from '../../data/task-actions.js';
 import { Action } from '../../parts/action.js';
-import { isOver } from '../../parts/allocation-columns.js';
+import { isTerminal } from '../../parts/allocation-columns.js';
 import { IfAllowed } from '../../parts/if-allowed.js';
 import { Squares } from '../../parts/squares.js';
 import type { JobKey } from './job-key.js';
 import { pathOf } from './job-key.js';
 import { ScalingEvents } from './scaling-events.js';
 
-/** Where an action runs: beside a task of one allocation. The user starts it there. */
+/** Where an action runs: in a task of one allocation. The user starts it there. */
 const actionLink = (id: string, { task, name }: TaskAction): string =>
   `/allocations/${id}?${new URLSearchParams({ terminal: task, action: name }).toString()}`;
 
@@ -43,7 +43,7 @@ export function GroupRow({
       await client.put('/v1/client/allocation/{id}/restart', { id: ID }, { AllTasks: true });
     return `Restarted ${running.length}.`;
   };
-  const current = allocations.filter((each) => !isOver(each) || each.DesiredStatus === 'run');
+  const current = allocations.filter((each) => !isTerminal(each) || each.DesiredStatus === 'run');
   const running = current.filter(({ ClientStatus }) => ClientStatus === 'running');
   const complete = current.filter(({ ClientStatus }) => ClientStatus === 'complete').length;
   const actions = actionsOf(group);
@@ -90,7 +90,7 @@ export function GroupRow({
           needs={`NsOpAnyOf ${key.namespace} alloc-lifecycle`}
           isDisabled={allocations.every(({ ClientStatus }) => ClientStatus !== 'running')}
           run={restart}
-          consequence={`The running tasks of "${group.Name}" restart, one allocation after another.`}
+          consequence={`The running tasks of "${group.Name}" will restart, one allocation at a time.`}
         >
           Restart
         </Action>

@@ -15,17 +15,17 @@ import { pathOf } from './job-key.js';
 /** When a periodic job starts. */
 function Schedule({ of: { Enabled, Spec, Specs, TimeZone, ProhibitOverlap } }: { readonly of: PeriodicConfig }) {
   const times = Spec === '' ? (Specs ?? []) : [Spec];
-  if (!Enabled) return <p>Its launches are switched off.</p>;
+  if (!Enabled) return <p>Periodic launches are disabled.</p>;
   return (
     <p>
-      It starts at{' '}
+      Schedule:{' '}
       {times.map((time, index) => (
         <span key={time}>
           {index === 0 ? '' : ' and '}
           <code>{time}</code>
         </span>
       ))}{' '}
-      ({TimeZone}){ProhibitOverlap ? ', unless the launch before still runs' : ''}.
+      ({TimeZone}){ProhibitOverlap ? ', unless the previous launch is still running' : ''}.
     </p>
   );
 }
@@ -40,7 +40,7 @@ export function Launches({ job, of: key }: { readonly job: JobObject; readonly o
   return (
     <section aria-labelledby="launches">
       <h2 id="launches">Launches</h2>
-      {job.Stop ? <p>The job is stopped, and launches nothing.</p> : null}
+      {job.Stop ? <p>The job is stopped and launches no child jobs.</p> : null}
       {job.Periodic === null ? null : (
         <>
           <Schedule of={job.Periodic} />
@@ -54,7 +54,7 @@ export function Launches({ job, of: key }: { readonly job: JobObject; readonly o
         {(jobs) => (
           <DataTable
             caption="Launched jobs"
-            nothing="It has launched no jobs yet."
+            nothing="No jobs have been launched yet."
             rows={jobs.toSorted((a, b) => b.SubmitTime - a.SubmitTime)}
             keyOf={({ ID }) => ID}
             columns={[

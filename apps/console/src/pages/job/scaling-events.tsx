@@ -20,7 +20,7 @@ function Events({ of: key, group }: Props) {
     <Shown live={scale}>
       {({ TaskGroups }) => {
         const events = TaskGroups[group]?.Events ?? [];
-        if (events.length === 0) return <p class="quiet">Nobody has scaled it.</p>;
+        if (events.length === 0) return <p class="quiet">No scaling events.</p>;
         return (
           <ul class="plain">
             {events.map((event) => (
@@ -40,7 +40,7 @@ export function ScalingEvents(props: Props) {
   const [isOpen, setOpen] = useState(false);
   return (
     <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
-      <summary>Earlier counts</summary>
+      <summary>Scaling history</summary>
       {isOpen ? <Events {...props} /> : null}
     </details>
   );

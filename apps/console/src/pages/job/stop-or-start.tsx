@@ -10,7 +10,7 @@ import { pathOf } from './job-key.js';
 export const isLauncher = ({ Periodic, ParameterizedJob, Dispatched }: JobObject): boolean =>
   (Periodic !== null || ParameterizedJob !== null) && !Dispatched;
 
-/** The buttons that stop a job or start it again, and that remove one that has ended. */
+/** The buttons that stop a job or start it again, and that purge a dead one. */
 export function StopOrStart({ job, of: key }: { readonly job: JobObject; readonly of: JobKey }) {
   const [, go] = useLocation();
   const purge = (
@@ -22,7 +22,7 @@ export function StopOrStart({ job, of: key }: { readonly job: JobObject; readonl
         go('/jobs');
         return undefined;
       }}
-      consequence={`The servers forget "${job.Name}" with its versions, allocations and evaluations.`}
+      consequence={`"${job.Name}" will be permanently deleted, with its versions, allocations and evaluations.`}
     >
       Purge
     </Action>
@@ -53,8 +53,8 @@ export function StopOrStart({ job, of: key }: { readonly job: JobObject; readonl
     return 'Stopping.';
   };
   const stopped = isLauncher(job)
-    ? `"${job.Name}" launches nothing more. What it has launched goes on.`
-    : `All allocations of "${job.Name}" stop.`;
+    ? `"${job.Name}" will launch no more child jobs. Running ones will continue.`
+    : `All allocations of "${job.Name}" will stop.`;
   return (
     <>
       <Action

@@ -11,7 +11,7 @@ interface Props {
   readonly tag: JobVersionTag | null;
 }
 
-/** The name of a version. Versions with one are kept, however many there are. */
+/** The tag of a version. Tagged versions are never garbage collected. */
 export function VersionTag({ of: key, version, tag }: Props) {
   const [name, setName] = useState('');
   const needs = `NsOpAnyOf ${key.namespace} submit-job tag-job-version` as const;

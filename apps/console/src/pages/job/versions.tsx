@@ -25,7 +25,7 @@ export function Versions({ of: key, current }: { readonly of: JobKey; readonly c
                 value={compare}
                 onChange={({ currentTarget }) => change({ compare: currentTarget.value }, { replace: true })}
               >
-                <option value="">the one before</option>
+                <option value="">the previous version</option>
                 {all.map(({ Version, VersionTag: tag }) => (
                   <option key={Version} value={Version}>
                     version {Version} {tag === null ? '' : `(${tag.Name})`}
@@ -43,7 +43,7 @@ export function Versions({ of: key, current }: { readonly of: JobKey; readonly c
                   {Version === current ? null : (
                     <Action
                       needs={`PUT ${pathOf(key, '/revert')}`}
-                      consequence={`The job goes back to version ${Version}, as a new version.`}
+                      consequence={`The job will revert to version ${Version}, which creates a new version.`}
                       run={async () => {
                         await client.put('/v1/job/{id}/revert', key, { JobID: key.id, JobVersion: Version });
                         return 'Reverted.';

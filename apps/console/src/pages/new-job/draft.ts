@@ -1,6 +1,6 @@
 import type { JobFile } from '../../data/job-source.js';
 
-/** Keep the texts while the tab is open, so that nobody loses them by a press on a link. */
+/** Keep the draft while the tab is open, so that following a link does not lose it. */
 const KEYS = {
   source: 'steppe.job-file',
   variables: 'steppe.job-variables',

@@ -1,7 +1,7 @@
 import type { Page, Variable } from '@steppe/api';
 import { client } from '../../data/client.js';
 import type { Live } from '../../data/use-live.js';
-import { useFollowed } from '../../data/use-live.js';
+import { useWatch } from '../../data/use-live.js';
 
 /** Templates are variables in this folder, as in Nomad's web interface. */
 export const FOLDER = 'nomad/job-templates/';
@@ -22,7 +22,7 @@ const templateOf = (variable: Variable): JobTemplate => {
 
 /** Follows the templates of all namespaces that the user may read. */
 export const useJobTemplates = (): Live<readonly JobTemplate[]> =>
-  useFollowed('templates', async (change, signal): Promise<Page<readonly JobTemplate[]>> => {
+  useWatch('templates', async (change, signal): Promise<Page<readonly JobTemplate[]>> => {
     const asked = { namespace: '*', prefix: FOLDER, per_page: MAX_TEMPLATES, ...change };
     const { value, index } = await client.page('/v1/vars', asked, { signal });
     const variables = await Promise.all(

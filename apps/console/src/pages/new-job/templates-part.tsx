@@ -18,8 +18,7 @@ interface TemplatesProps {
 
 function Choose({ source, write }: TemplatesProps) {
   const templates = useJobTemplates();
-  const consequence =
-    source.trim() === '' ? {} : { consequence: 'The template replaces the job file that you have written.' };
+  const consequence = source.trim() === '' ? {} : { consequence: 'The template will replace your draft.' };
   return (
     <section aria-labelledby="templates">
       <h2 id="templates">Templates</h2>
@@ -29,7 +28,7 @@ function Choose({ source, write }: TemplatesProps) {
             caption="Templates"
             rows={rows}
             keyOf={({ variable }) => variableLink(variable)}
-            nothing={'There are no templates yet. "Save as template" keeps the job file below as one.'}
+            nothing={'There are no templates yet. "Save as template" creates one from the job file below.'}
             columns={[
               {
                 name: 'Template',
@@ -75,7 +74,7 @@ function Save({ source }: Pick<TemplatesProps, 'source'>) {
   const save = async (): Promise<string> => {
     const items = { template: source, description };
     const conflict = await writeVariable(key, items, existing?.variable.ModifyIndex ?? 0);
-    if (conflict !== undefined) throw new Error('Somebody else has just changed this template. Look at it first.');
+    if (conflict !== undefined) throw new Error('This template has just been modified. Review it first.');
     return 'Saved.';
   };
   return (
@@ -84,7 +83,7 @@ function Save({ source }: Pick<TemplatesProps, 'source'>) {
       <div class="place">
         <NamespaceChoice chosen={namespace} choose={setNamespace} />
         <label>
-          Name of the template
+          Template name
           <input autocomplete="off" value={name} onInput={({ currentTarget }) => setName(currentTarget.value)} />
         </label>
       </div>

@@ -4,7 +4,7 @@ import { Moment, msOf } from '../../parts/moment.js';
 import { Secret } from '../../parts/secret.js';
 import type { Draft } from './drafts.js';
 import type { Difference, Items } from './items.js';
-import { differences, itemsOf, repeated, rowsOf } from './items.js';
+import { differences, itemsOf, rebased, rowsOf } from './items.js';
 
 /** The items of a draft; `undefined` while they cannot be stored. */
 export function validItems({ written }: Draft): Items | undefined {
@@ -28,7 +28,7 @@ interface ConflictProps {
   readonly isShown: boolean;
 }
 
-/** Says that somebody else has changed the variable, and lets the user choose what to go on with. */
+/** Says that somebody else has changed the variable, and lets the user choose a version. */
 export function ConflictPart({ draft, theirs, change, isShown }: ConflictProps) {
   const isGone = theirs === 'deleted';
   const theirDraft = draftOf(isGone ? { ModifyIndex: 0 } : theirs);
@@ -39,7 +39,7 @@ export function ConflictPart({ draft, theirs, change, isShown }: ConflictProps) 
   return (
     <section aria-labelledby="conflict" class="conflict">
       <h2 id="conflict" role="alert">
-        Somebody else has {isGone ? 'deleted' : 'changed'} this variable
+        Someone else has {isGone ? 'deleted' : 'changed'} this variable
       </h2>
       <p>
         {isGone ? null : (
@@ -47,7 +47,7 @@ export function ConflictPart({ draft, theirs, change, isShown }: ConflictProps) 
             It was saved <Moment at={msOf(theirs.ModifyTime)} />.{' '}
           </>
         )}
-        What you have written is not saved. Choose what to go on with.
+        Your changes are not saved. Choose which version to keep.
       </p>
       {isGone || mine === undefined ? null : (
         <DataTable<Difference>
@@ -75,10 +75,10 @@ export function ConflictPart({ draft, theirs, change, isShown }: ConflictProps) 
           <button
             type="button"
             onClick={() =>
-              change({ ...theirDraft, written: { rows: rowsOf(repeated(differences(draft.items, mine), items)) } })
+              change({ ...theirDraft, written: { rows: rowsOf(rebased(differences(draft.items, mine), items)) } })
             }
           >
-            Take theirs with your changes
+            Apply your changes to theirs
           </button>
         )}
       </div>

@@ -9,7 +9,7 @@ export interface Draft {
   readonly index: number;
 }
 
-/** Drafts by address, so that nobody loses one by a press on a link. No storage of the browser gets these secrets. */
+/** Drafts by address, so that following a link does not lose one. They hold secrets, so they stay in memory. */
 const drafts = new Map<string, Draft>();
 onSession(() => drafts.clear());
 

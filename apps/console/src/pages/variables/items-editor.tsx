@@ -103,7 +103,7 @@ export function ItemsEditor({ written, change, isShown, show }: ItemsEditorProps
       </div>
       {isJson ? (
         <label class="stacked">
-          Texts by key, as JSON
+          Items as a JSON object of strings
           <textarea
             autocomplete="off"
             spellcheck={false}

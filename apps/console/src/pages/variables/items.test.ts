@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { differences, itemsOf, jsonOf, newRow, repeated, rowsOf } from './items.js';
+import { differences, itemsOf, jsonOf, newRow, rebased, rowsOf } from './items.js';
 
 const ITEMS = { user: 'ann', 'a key': 'two\nlines', constructor: '', __proto__x: '' };
 
@@ -13,17 +13,17 @@ test('items stay the same in fields and as JSON', () => {
 test.each([
   [{ rows: [newRow('', 'secret')] }, 'An item has no key.'],
   [{ rows: [newRow('a', '1'), newRow('a', '2')] }, 'Two items have the key "a".'],
-  [{ json: '{"a": 1}' }, 'The value of "a" must be a text in quotes.'],
-  [{ json: '["a"]' }, 'Items look like this'],
-  [{ json: 'null' }, 'Items look like this'],
-  [{ json: 'a=1' }, 'This is not JSON'],
+  [{ json: '{"a": 1}' }, 'The value of "a" must be a quoted string.'],
+  [{ json: '["a"]' }, 'Items must be an object'],
+  [{ json: 'null' }, 'Items must be an object'],
+  [{ json: 'a=1' }, 'Invalid JSON'],
 ])('refuses %j', (written, problem) => expect(() => itemsOf(written)).toThrow(problem));
 
 test('repeats the changes of a user in newer items', () => {
   const before = { user: 'ann', password: 'old', port: '1' };
   const mine = { user: 'ann', password: 'mine', host: 'oak' };
   const theirs = { user: 'eve', password: 'theirs', port: '1', zone: 'eu' };
-  expect(repeated(differences(before, mine), theirs)).toEqual({
+  expect(rebased(differences(before, mine), theirs)).toEqual({
     user: 'eve',
     password: 'mine',
     host: 'oak',

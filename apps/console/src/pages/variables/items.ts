@@ -16,7 +16,7 @@ export const rowsOf = (items: Items): readonly Row[] => Object.entries(items).ma
 /** Items as a user writes them: in fields, or as JSON. */
 export type Written = { readonly rows: readonly Row[] } | { readonly json: string };
 
-/** The items that a user has written. @throws an `Error` in words if they cannot be stored */
+/** The items that a user has written. @throws an `Error` with a message for users if they cannot be stored */
 export const itemsOf = (written: Written): Items =>
   'json' in written ? itemsIn(written.json) : itemsOfRows(written.rows);
 
@@ -32,19 +32,19 @@ function itemsOfRows(rows: readonly Row[]): Items {
   return Object.fromEntries(items);
 }
 
-/** @throws an `Error` for anything else than texts by key */
+/** @throws an `Error` for anything but an object of strings */
 function itemsIn(text: string): Items {
   let value: unknown;
   try {
     value = text.trim() === '' ? {} : JSON.parse(text);
   } catch (error) {
-    throw new Error(`This is not JSON: ${(error as Error).message}`, { cause: error });
+    throw new Error(`Invalid JSON: ${(error as Error).message}`, { cause: error });
   }
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw new Error('Items look like this: {"user": "ann", "password": "open sesame"}');
+    throw new Error('Items must be an object, such as {"user": "ann", "password": "open sesame"}');
   }
   const wrong = Object.entries(value).find(([, each]) => typeof each !== 'string');
-  if (wrong !== undefined) throw new Error(`The value of "${wrong[0]}" must be a text in quotes.`);
+  if (wrong !== undefined) throw new Error(`The value of "${wrong[0]}" must be a quoted string.`);
   return value as Items;
 }
 
@@ -64,8 +64,8 @@ export function differences(before: Items, after: Items): readonly Difference[] 
     .filter((each) => each.before !== each.after);
 }
 
-/** Repeats the changes of a user, which were made to older items, in newer ones. */
-export function repeated(changes: readonly Difference[], items: Items): Items {
+/** Reapplies a user's changes to a newer version of the items. */
+export function rebased(changes: readonly Difference[], items: Items): Items {
   const result = new Map(Object.entries(items));
   for (const { key, after } of changes) {
     if (after === undefined) result.delete(key);

@@ -7,14 +7,14 @@ export function pathProblem(path: string): string | undefined {
   const [wrong] = /[^\w~/-]/u.exec(path) ?? [];
   if (wrong !== undefined) {
     const named = wrong.trim() === '' ? 'a space' : `"${wrong}"`;
-    return `A path consists of letters from a to z, digits, "-", "_", "~" and "/". This one contains ${named}.`;
+    return `A path may contain only ASCII letters, digits, "-", "_", "~" and "/". This one contains ${named}.`;
   }
-  if (path.length > MAX_LENGTH) return `A path has up to ${MAX_LENGTH} characters. This one has ${path.length}.`;
-  if (path.startsWith('/')) return 'A path does not begin with "/".';
+  if (path.length > MAX_LENGTH) return `A path may have at most ${MAX_LENGTH} characters. This one has ${path.length}.`;
+  if (path.startsWith('/')) return 'A path must not begin with "/".';
   // Its name is still to come.
   if (path === '' || path.endsWith('/')) return undefined;
   if (/^nomad(\/|$)/.test(path) && !WITH_MEANING.test(path)) {
-    return 'Below "nomad/" are only variables for jobs, such as "nomad/jobs/web", and templates of jobs, such as "nomad/job-templates/web".';
+    return '"nomad/" is reserved for job variables, such as "nomad/jobs/web", and job templates, such as "nomad/job-templates/web".';
   }
   return undefined;
 }

@@ -18,11 +18,11 @@ test.each([
   ['shop db', 'This one contains a space.'],
   ['café', 'This one contains "é".'],
   ['a😀', 'This one contains "😀".'],
-  ['/shop', 'A path does not begin with "/".'],
-  ['nomad', 'Below "nomad/" are only variables for jobs'],
-  ['nomad/other', 'Below "nomad/" are only variables for jobs'],
-  ['nomad/job-templates/a/b', 'Below "nomad/" are only variables for jobs'],
-  ['a'.repeat(129), 'up to 128 characters. This one has 129.'],
+  ['/shop', 'A path must not begin with "/".'],
+  ['nomad', '"nomad/" is reserved for job variables'],
+  ['nomad/other', '"nomad/" is reserved for job variables'],
+  ['nomad/job-templates/a/b', '"nomad/" is reserved for job variables'],
+  ['a'.repeat(129), 'at most 128 characters. This one has 129.'],
 ])('no variable can be at %j', (path, problem) => expect(pathProblem(path)).toContain(problem));
 
 test.each([

@@ -33,7 +33,7 @@ export function VariableEditor({ of: variable, now }: VariableEditorProps) {
   const address = variableLink(variable);
   const [draft, setDraft] = useState(() => draftAt(address) ?? draftOf(variable));
   const [isShown, setShown] = useState(false);
-  /** What a refused write has told before the page has read it. */
+  /** The conflicting version from a rejected write, which may be newer than the page's. */
   const [told, setTold] = useState<Current>();
   useEffect(() => setTold(undefined), [indexOf(now)]);
   const [, go] = useLocation();
@@ -49,7 +49,7 @@ export function VariableEditor({ of: variable, now }: VariableEditorProps) {
   };
   const save = async (): Promise<undefined> => {
     const conflict = await writeVariable(variable, itemsOf(draft.written), draft.index);
-    if (conflict === 'locked') throw new Error('Somebody has locked it. Only the holder of the lock can change it.');
+    if (conflict === 'locked') throw new Error('The variable is locked. Only the lock holder can change it.');
     if (conflict === undefined || !isConflict(draft, conflict)) leave();
     else setTold(conflict);
     return undefined;

@@ -6,15 +6,15 @@ const FORM = {
   namespace: 'apps',
   folder: '',
   place: '',
-  conditions: '',
+  constraints: '',
   modes: ['single-node-writer'],
   parameters: { mode: '0750', uid: '' },
 };
 const RequestedCapabilities = [{ AccessMode: 'single-node-writer', AttachmentMode: 'file-system' }];
 
 test('describes a new folder on a node that meets conditions', () => {
-  const conditions = '\n${attr.cpu.arch} = arm64\n${attr.kernel.name} is_set\n${meta.rack} regexp ^a b$';
-  expect(volumeOf({ ...FORM, place: 'pool:a:b', conditions })).toEqual({
+  const constraints = '\n${attr.cpu.arch} = arm64\n${attr.kernel.name} is_set\n${meta.rack} regexp ^a b$';
+  expect(volumeOf({ ...FORM, place: 'pool:a:b', constraints })).toEqual({
     Name: 'data',
     Namespace: 'apps',
     NodePool: 'a:b',
@@ -26,7 +26,7 @@ test('describes a new folder on a node that meets conditions', () => {
     ],
     Parameters: { mode: '0750' },
   });
-  expect(() => volumeOf({ ...FORM, conditions: 'linux' })).toThrow('"linux" is no condition.');
+  expect(() => volumeOf({ ...FORM, constraints: 'linux' })).toThrow('"linux" is not a valid constraint.');
 });
 
 test('describes a folder that a node has', () => {

@@ -17,20 +17,20 @@ export interface VolumeForm {
   readonly folder: string;
   /** `node:ID`, `pool:NAME`, or empty for any node. */
   readonly place: string;
-  /** Conditions for the node, on lines of their own. */
-  readonly conditions: string;
+  /** Node constraints, one per line. */
+  readonly constraints: string;
   readonly modes: readonly string[];
   /** Settings of the new folder: its mode, uid and gid. */
   readonly parameters: Readonly<Record<string, string>>;
 }
 
-/** @throws an `Error` for a condition that is none */
+/** @throws an `Error` for an invalid constraint */
 export function volumeOf({
   name,
   namespace,
   folder,
   place,
-  conditions,
+  constraints,
   modes,
   parameters,
 }: VolumeForm): HostVolumeInput {
@@ -43,7 +43,7 @@ export function volumeOf({
     ...(kind === 'pool' ? { NodePool: chosen } : {}),
     RequestedCapabilities: modes.map((AccessMode) => ({ AccessMode, AttachmentMode: ATTACHMENT_MODE })),
     ...(folder === ''
-      ? { Constraints: constraintsIn(conditions), Parameters: Object.fromEntries(given) }
+      ? { Constraints: constraintsIn(constraints), Parameters: Object.fromEntries(given) }
       : { HostPath: folder }),
   };
 }
@@ -54,7 +54,7 @@ function constraintsIn(text: string): readonly ConstraintInput[] {
   return lines.map((line) => {
     const [, LTarget, Operand, RTarget = ''] = /^\s*(\S+)\s+(\S+)(?:\s+(.*?))?\s*$/.exec(line) ?? [];
     if (LTarget === undefined || Operand === undefined) {
-      throw new Error(`"${line.trim()}" is no condition. One looks like this: \${attr.cpu.arch} = arm64`);
+      throw new Error(`"${line.trim()}" is not a valid constraint. Example: \${attr.cpu.arch} = arm64`);
     }
     return { LTarget, Operand, RTarget };
   });

@@ -7,11 +7,11 @@ import { Moment } from '../../parts/moment.js';
 
 const MINUTE_NS = 60e9;
 
-/** How long allocations may take to move to other nodes. */
-const PACES = { within: 'within', calm: 'without a deadline', now: 'at once' } as const;
+/** The kinds of drain deadlines. */
+const PACES = { within: 'within', calm: 'without a deadline', now: 'immediately' } as const;
 type Pace = keyof typeof PACES;
 
-/** Starts to move the work of a node to others. */
+/** Starts a drain. */
 function DrainForm({ id }: { readonly id: string }) {
   const [pace, setPace] = useState<Pace>('within');
   const [minutes, setMinutes] = useState(60);
@@ -23,9 +23,9 @@ function DrainForm({ id }: { readonly id: string }) {
     return 'Draining.';
   };
   const end = {
-    within: ` What still runs after ${minutes} minutes is stopped.`,
-    calm: ' Each waits until its job allows it to stop.',
-    now: ' All of them stop now, whatever their jobs ask for.',
+    within: ` Any that remain after ${minutes} minutes will be stopped.`,
+    calm: ' Each follows the migrate settings of its job.',
+    now: ' All of them stop immediately, regardless of their migrate settings.',
   }[pace];
   return (
     <>
@@ -56,12 +56,12 @@ function DrainForm({ id }: { readonly id: string }) {
           checked={withSystemJobs}
           onChange={({ currentTarget }) => setWithSystemJobs(currentTarget.checked)}
         />{' '}
-        Also system jobs
+        Include system jobs
       </label>
       <Action
         run={drain}
         isDisabled={pace === 'within' && !(minutes > 0)}
-        consequence={`All allocations${withSystemJobs ? '' : ', except those of system jobs,'} move to other nodes.${end}`}
+        consequence={`All allocations${withSystemJobs ? '' : ', except those of system jobs,'} will migrate to other nodes.${end}`}
       >
         Drain
       </Action>
@@ -69,8 +69,8 @@ function DrainForm({ id }: { readonly id: string }) {
   );
 }
 
-/** Whether a node gets new work, and how to take its work away. */
-export function Work({ node }: { readonly node: NodeObject }) {
+/** Controls for a node's eligibility and drain. */
+export function SchedulingControls({ node }: { readonly node: NodeObject }) {
   const { ID: id, DrainStrategy, SchedulingEligibility } = node;
   const isEligible = SchedulingEligibility === 'eligible';
   const cancel = (MarkEligible: boolean) => async (): Promise<string> => {
@@ -82,21 +82,21 @@ export function Work({ node }: { readonly node: NodeObject }) {
     return undefined;
   };
   if (DrainStrategy !== null) {
-    // Without a deadline, it is a time long ago.
+    // Without a deadline, this is Go's zero time.
     const deadline = Date.parse(DrainStrategy.ForceDeadline);
     return (
       <p>
         The node is being drained.{' '}
         {deadline > 0 ? (
           <>
-            What still runs is stopped <Moment at={deadline} />.{' '}
+            Remaining allocations will be stopped <Moment at={deadline} />.{' '}
           </>
         ) : null}
         <Action needs={`PUT /v1/node/${id}/drain`} run={cancel(true)}>
           Cancel the drain
         </Action>{' '}
         <Action needs={`PUT /v1/node/${id}/drain`} run={cancel(false)}>
-          Cancel, but accept no new work
+          Cancel and stay ineligible
         </Action>
       </p>
     );
@@ -104,7 +104,7 @@ export function Work({ node }: { readonly node: NodeObject }) {
   return (
     <form class="filters" onSubmit={(event) => event.preventDefault()}>
       <Action needs={`PUT /v1/node/${id}/eligibility`} run={change}>
-        {isEligible ? 'Accept no new work' : 'Accept new work'}
+        {isEligible ? 'Mark ineligible' : 'Mark eligible'}
       </Action>
       <IfAllowed needs={`PUT /v1/node/${id}/drain`}>
         <DrainForm id={id} />
