@@ -31,7 +31,7 @@ export const GOSSIP_METRICS = {
   /** Counter: lines appended to the snapshot, and how often it was rewritten. */
   snapshotLines: 'serf.snapshot.lines',
   snapshotCompactions: 'serf.snapshot.compactions',
-  /** Counter: news about a node that changed its entry. */
+  /** Counter: broadcasts that changed a node's entry. */
   alive: 'memberlist.msg.alive',
   suspect: 'memberlist.msg.suspect',
   dead: 'memberlist.msg.dead',

@@ -40,7 +40,7 @@ export function schedulerError(code: PlainCode, message: string = TEXTS[code]): 
   return new SteppeError({ code }, message);
 }
 
-/** Thrown by stores of plans. */
+/** Thrown by a `PlanStore`. */
 export const planOutdated = (): SchedulerError => schedulerError('PLAN_OUTDATED');
 
 export function configInvalid(key: 'num_schedulers' | 'enabled_schedulers', message: string): SchedulerError {

@@ -6,9 +6,12 @@ export type StateErrorDetail =
   | { readonly code: 'STATE_NOT_LEADER' }
   /** This server lost leadership without noticing, and the write was fenced off. Nothing was written. */
   | { readonly code: 'STATE_DEPOSED' }
-  /** The engine did not answer in time: the write may or may not have happened. Read before writing again. */
+  /** The engine did not respond in time: the write may or may not have happened. Read before writing again. */
   | { readonly code: 'STATE_OUTCOME_UNKNOWN' }
-  /** Other writes came first, so this one was not made. The store retries, and reports this only if it continues. */
+  /**
+   * The write conflicted with another one and was not made. The store retries, and reports this only if the conflicts
+   * persist.
+   */
   | { readonly code: 'STATE_CONFLICT' }
   /** A transaction exceeds what the engine commits at once. Message names the limit. Nothing was written. */
   | {
@@ -25,7 +28,7 @@ export type StateErrorDetail =
   | { readonly code: 'STATE_ROW_INVALID'; readonly table: string; readonly key: string }
   /** A transaction, read or watch before the store was opened or after it was closed. */
   | { readonly code: 'STATE_CLOSED' }
-  /** The storage was written by a newer version, or not by Steppe. Message names the place and what to do. */
+  /** The storage was written by a newer version, or not by Steppe. Message gives the location and what to do. */
   | { readonly code: 'STATE_FORMAT_UNSUPPORTED'; readonly found: string; readonly place: string }
   /** The storage failed to read or write. Message: the storage's own. */
   | { readonly code: 'STATE_STORAGE_FAILED' }
@@ -34,9 +37,9 @@ export type StateErrorDetail =
    * the addresses or the module, and the last cause.
    */
   | { readonly code: 'STATE_ENGINE_UNAVAILABLE' }
-  /** A server cannot be removed from the storage, or take part in it. Message: the reason. Nothing was changed. */
+  /** A server cannot be removed from the storage, or cannot join it. Message: the reason. Nothing was changed. */
   | { readonly code: 'STATE_PEER_NEEDED' }
-  /** Leadership was not handed to the chosen server. Message: the reason, and who leads instead. */
+  /** Leadership was not transferred to the target. Message: the reason, and the current leader. */
   | { readonly code: 'STATE_TRANSFER_FAILED' }
   /** A snapshot is damaged, truncated, or of an unknown version. Nothing was changed. */
   | { readonly code: 'STATE_SNAPSHOT_INVALID'; readonly reason: string }

@@ -4,7 +4,7 @@ export const STATE_METRICS = {
   applied: 'raft.apply',
   /** Sample: time in milliseconds from passing a group of transactions to the engine until it acknowledges them. */
   commitMs: 'raft.commitTime',
-  /** Sample: number of transactions committed together. */
+  /** Sample: number of transactions per group commit. */
   groupSize: 'state.group_transactions',
   /** Counter: groups that the engine did not commit; label `code`. */
   failed: 'state.commit_failed',

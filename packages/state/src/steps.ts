@@ -1,9 +1,9 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
-/** Long work that can be interrupted where it yields, which is every few milliseconds. */
+/** Long-running work, as a generator that yields every few milliseconds. */
 export type Steps<T> = Generator<undefined, T, undefined>;
 
-/** Does the work without interruption. */
+/** Runs the work synchronously. */
 export function atOnce<T>(steps: Steps<T>): T {
   for (;;) {
     const { done, value } = steps.next();
@@ -11,7 +11,7 @@ export function atOnce<T>(steps: Steps<T>): T {
   }
 }
 
-/** Does the work step by step. Other tasks run in between. */
+/** Runs the work, yielding to the event loop between steps. */
 export async function inTurns<T>(steps: Steps<T>): Promise<T> {
   for (;;) {
     const { done, value } = steps.next();
@@ -20,7 +20,9 @@ export async function inTurns<T>(steps: Steps<T>): Promise<T> {
   }
 }
 
-/** Size of a part in characters, with a supplement for each row. Decoding or storing it takes a few milliseconds. */
+/**
+ * Size of a part in characters, including a fixed overhead per row. Decoding or storing one takes a few milliseconds.
+ */
 const PART_SIZE = 64 * 1_024;
 const ROW_SIZE = 256;
 

@@ -11,7 +11,7 @@ const KEY_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex');
 const ED25519 = sequence(objectId(0x2b, 0x65, 0x70));
 const COMMON_NAME = objectId(0x55, 0x04, 0x03);
 const BASIC_CONSTRAINTS = objectId(0x55, 0x1d, 0x13);
-// The certificate is as good as the cluster's key, which does not expire either.
+// The certificate is derived from the cluster key, which does not expire either.
 const VALIDITY = sequence(time('20000101000000Z'), time('99991231235959Z'));
 
 interface Certificate {
@@ -20,9 +20,9 @@ interface Certificate {
 }
 
 /**
- * TLS settings for servers that only share the cluster's key. All of them derive the same private key from it, and the same
- * certificate, which is its own authority. Two servers can connect if they have a key in common.
- * @param keys - at least one, the preferred one first
+ * TLS settings for servers that share only the cluster key. They all derive the same private key and self-signed
+ * certificate from it. Two servers can connect if they have a key in common.
+ * @param keys - at least one, the primary key first
  */
 export function clusterTls(keys: readonly Secret[]): TunnelTls {
   const [own, ...others] = keys.map(certificateOf);

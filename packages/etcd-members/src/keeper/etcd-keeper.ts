@@ -9,18 +9,18 @@ import { Tunnels } from './tunnels.js';
 
 export interface EtcdKeeperDeps {
   readonly clock: Clock;
-  /** Called when there is nothing left to keep. */
+  /** Called once etcd and the tunnels have shut down. */
   onEnd(): void;
 }
 
-/** How often the folder is checked, in milliseconds. */
+/** Interval of the check that the member's directory still exists, in milliseconds. */
 const CHECK_MS = 2_000;
-/** Lines of etcd's log that are kept while there is no agent. */
+/** Maximum number of etcd log lines that are buffered while no agent is connected. */
 const MAX_LINES = 1_000;
 
 /**
- * Runs the etcd member of a server, and its connections to the other members, while the agent restarts. Ends itself and
- * etcd if no agent returns.
+ * Runs a server's etcd member and its tunnels to the other members, and keeps both up while the agent restarts. Shuts
+ * down if no agent reconnects.
  */
 export class EtcdKeeper {
   readonly #deps: EtcdKeeperDeps;
@@ -50,7 +50,7 @@ export class EtcdKeeper {
       onTrouble: (message, fields) => this.#tell('trouble', { message, fields } satisfies KeeperTrouble),
     });
     deps.clock.setTicker(CHECK_MS, () => {
-      // The folder was removed together with its agent.
+      // The data directory has been deleted.
       if (!existsSync(KEEPER_SOCKET)) void this.end();
     });
   }
@@ -69,7 +69,7 @@ export class EtcdKeeper {
     });
   }
 
-  /** Stops etcd and this keeper. */
+  /** Stops etcd and this supervisor. */
   async end(): Promise<void> {
     await this.#etcd.halt();
     this.#tunnels.close();
@@ -125,7 +125,7 @@ export interface KeeperTrouble {
   readonly fields: LogFields;
 }
 
-/** A question of the own agent for that of another server. */
+/** A request from the local agent to the agent of another server. */
 export interface AgentQuestion {
   readonly to: string;
   readonly question: Omit<ForeignQuestion, 'from'>;

@@ -11,27 +11,27 @@ import type { EtcdCommand, EtcdExit } from './keeper-messages.js';
 
 export interface EtcdProcessDeps {
   readonly clock: Clock;
-  /** Sockets that etcd creates. Some versions do not start if they exist. */
+  /** Sockets that etcd creates. Some versions fail to start if they already exist. */
   readonly sockets: () => readonly string[];
   onLine(line: string): void;
   onExit(exit: EtcdExit): void;
 }
 
-/** Names the process for the next keeper, in case this one is killed. */
+/** Lets the next supervisor find etcd if this one is killed. */
 const PID_FILE = 'etcd.pid';
 const RESTART = { baseMs: 500, maxMs: 10_000 };
-/** How long etcd may take to end, in milliseconds. */
+/** Time between SIGTERM and SIGKILL, in milliseconds. */
 const END_MS = 10_000;
 const POLL_MS = 20;
 
-/** Runs etcd in the current folder, and starts it again if it crashes. */
+/** Runs etcd in the working directory, and restarts it if it crashes. */
 export class EtcdProcess {
   readonly #deps: EtcdProcessDeps;
   readonly #backoff = new Backoff(RESTART);
   #wanted: EtcdCommand | undefined;
   #child: ChildProcess | undefined;
   #restart: Timer | undefined;
-  /** Ends with the running change, because changes come one after another. */
+  /** Tail of the queue that serializes starts and stops. */
   #changing: Promise<void> = Promise.resolve();
 
   constructor(deps: EtcdProcessDeps) {
@@ -43,8 +43,8 @@ export class EtcdProcess {
   }
 
   /**
-   * Runs a command instead of the previous one, unless they are equal. Resolves when it has started.
-   * @throws an `Error` if the program does not have the version of the command
+   * Replaces the running command, unless it is the same. Resolves once etcd has been spawned.
+   * @throws an `Error` if the binary does not have the command's version
    */
   run(command: EtcdCommand): Promise<void> {
     return this.#alone(async () => {
@@ -57,7 +57,7 @@ export class EtcdProcess {
     });
   }
 
-  /** Resolves when etcd has ended. */
+  /** Resolves once etcd has exited. */
   halt(): Promise<void> {
     return this.#alone(() => this.#end());
   }
@@ -80,7 +80,7 @@ export class EtcdProcess {
     kill.cancel();
   }
 
-  /** A package upgrade may have replaced the program, and only the agent can decide whether the new one is safe. */
+  /** A package upgrade may have replaced the binary, and only the agent can decide whether the new one is safe. */
   #startAgain(command: EtcdCommand): Promise<void> {
     return this.#alone(async () => {
       if (this.#wanted !== command) return;
@@ -114,7 +114,7 @@ export class EtcdProcess {
       this.#child = undefined;
       // It was stopped on purpose.
       if (this.#wanted !== command) return;
-      // etcd ends normally by itself only if it has been removed.
+      // etcd exits with code 0 on its own only after it was removed from the cluster.
       const wasRemoved = code === 0;
       if (this.#deps.clock.monotonic() - startedAt > RESTART.maxMs) this.#backoff.reset();
       if (wasRemoved) this.#wanted = undefined;
@@ -131,7 +131,9 @@ async function requireVersion({ program, version }: EtcdCommand): Promise<void> 
   if (found !== version) throw new Error(`${program} has changed from etcd ${version} to ${found}`);
 }
 
-/** Starts a process that kills etcd when this one is gone, because etcd cannot reach the other members then. */
+/**
+ * Spawns a watchdog that kills etcd when this process dies, because etcd cannot reach its peers without the tunnels.
+ */
 function guarded(pid: number): ChildProcess {
   try {
     writeFileSync(PID_FILE, JSON.stringify(processId(pid)));
@@ -144,7 +146,7 @@ function guarded(pid: number): ChildProcess {
   return guard;
 }
 
-/** Waits for the end of etcd if its keeper was killed, because two cannot use the same data. */
+/** Kills an etcd that outlived its supervisor and waits for it, because two processes cannot share a data directory. */
 async function endOrphan(clock: Clock): Promise<void> {
   let orphan: ProcessId;
   try {

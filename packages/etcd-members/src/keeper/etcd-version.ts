@@ -4,8 +4,8 @@ import { promisify } from 'node:util';
 const VERSION_TIMEOUT_MS = 10_000;
 
 /**
- * The environment of etcd. It has none of the agent's variables: etcd would read settings from them, and secrets do not
- * belong there.
+ * etcd's environment. It inherits nothing from the agent: etcd would read settings from them, and secrets do not belong
+ * there.
  * @param version - `undefined` if it is not known yet
  */
 export function etcdEnvironment(version: string | undefined, arch: string = process.arch): Record<string, string> {
@@ -14,7 +14,7 @@ export function etcdEnvironment(version: string | undefined, arch: string = proc
   return needsConsent ? { ETCD_UNSUPPORTED_ARCH: arch } : {};
 }
 
-/** Asks a program for its version; `unknown` if it is not etcd. @throws an `Error` if it cannot be run */
+/** Runs `--version`; `unknown` if the binary is not etcd. @throws an `Error` if it cannot be run */
 export async function etcdVersion(program: string): Promise<string> {
   const options = { env: etcdEnvironment(undefined), timeout: VERSION_TIMEOUT_MS };
   const { stdout } = await promisify(execFile)(program, ['--version'], options);

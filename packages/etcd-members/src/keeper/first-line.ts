@@ -5,8 +5,8 @@ const LINE_END = 10;
 const MAX_BYTES = 4_096;
 
 /**
- * Reads the first line that a socket receives, without its end, and leaves the rest in the socket.
- * @throws an `Error` if the line is too long, does not arrive in time, or the socket closes
+ * Reads the first line from a socket, without the newline, and leaves the rest unread.
+ * @throws an `Error` if the line is too long, the timeout expires or the socket closes
  */
 export function firstLine(socket: Socket, timeoutMs: number, clock: Clock): Promise<string> {
   return new Promise((resolve, reject) => {

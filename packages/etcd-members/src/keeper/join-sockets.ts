@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 
-/** Passes everything that one socket receives to the other, in both directions, until one of them closes. */
+/** Pipes two sockets into each other until one of them closes. */
 export function joinSockets(one: Socket, other: Socket): void {
   for (const [from, to] of [
     [one, other],

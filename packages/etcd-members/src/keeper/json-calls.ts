@@ -3,7 +3,7 @@ import { jsonLine, jsonLines, sleep } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import type { Duplex } from 'node:stream';
 
-/** Answers a call of the other side. */
+/** Handles a call from the remote end. */
 export type Handle = (name: string, body: unknown) => unknown;
 
 interface Message {
@@ -20,12 +20,12 @@ interface Waiting {
   reject(error: Error): void;
 }
 
-/** Refuses all calls. */
+/** Rejects all calls. */
 export const noCalls: Handle = (name) => {
   throw new Error(`there is no call "${name}"`);
 };
 
-/** Calls in both directions over one stream, as lines of JSON. */
+/** Bidirectional RPC over one stream, as newline-delimited JSON. */
 export class JsonCalls {
   /** Resolves when the connection is closed. */
   readonly closed: Promise<void>;
@@ -44,12 +44,12 @@ export class JsonCalls {
       try {
         take(chunk);
       } catch {
-        // The other side does not speak this protocol.
+        // The remote end does not speak this protocol.
         stream.destroy();
       }
     });
     stream.on('error', () => undefined);
-    // It may have been paused after its first line.
+    // `firstLine` leaves the stream paused.
     stream.resume();
     this.closed = new Promise((resolve) => {
       stream.once('close', () => {
@@ -68,12 +68,12 @@ export class JsonCalls {
     this.#stream.destroy();
   }
 
-  /** Sends a message without a reply. */
+  /** Sends a notification, which gets no reply. */
   tell(call: string, body?: unknown): void {
     if (this.isOpen) this.#stream.write(jsonLine({ call, body }));
   }
 
-  /** @throws an `Error` if the other side reports one, does not answer in time, or is gone */
+  /** @throws an `Error` if the remote handler throws, the timeout expires or the connection closes */
   call<T = void>(
     call: string,
     body?: unknown,

@@ -14,23 +14,23 @@ import { logEtcdLine } from './log-etcd-line.js';
 export interface KeeperLinkDeps {
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Answers a question of another server's agent. */
+  /** Handles a request from another server's agent. */
   onQuestion(question: ForeignQuestion): unknown;
   onExit(exit: EtcdExit): void;
 }
 
 export interface KeeperLinkOptions extends KeeperOptions {
-  /** Path of the program; default: the one of this package. */
+  /** Path of the supervisor's script. Default: the one in this package. */
   readonly keeperProgram?: string;
 }
 
 const MAX_LAUNCHES = 3;
-/** Starting or ending etcd can take this long, in milliseconds. */
+/** Timeout for starting or stopping etcd, in milliseconds. */
 const CHANGE_MS = 30_000;
-/** Little memory, because the keeper only passes data on. */
+/** A small heap is enough, because the supervisor only proxies data. */
 const KEEPER_FLAGS = ['--max-old-space-size=128', '--max-semi-space-size=1'];
 
-/** The agent's connection to the keeper of its etcd member. Starts a keeper if there is none. */
+/** The agent's connection to the supervisor of its etcd member. Spawns a supervisor if none is running. */
 export class KeeperLink {
   readonly #folder: string;
   readonly #options: KeeperLinkOptions;
@@ -48,12 +48,12 @@ export class KeeperLink {
     this.#sockets = new SocketFolder(folder);
   }
 
-  /** Path of a socket in the keeper's folder. */
+  /** Path of a socket in the supervisor's folder. */
   pathOf(name: string): string {
     return this.#sockets.pathOf(name);
   }
 
-  /** Sends the settings if they have changed or the keeper is new. @throws an `Error` if they cannot be used */
+  /** Sends the settings if they have changed or the supervisor is new. @throws an `Error` if they cannot be used */
   async update(settings: TunnelSettings): Promise<void> {
     const keeper = await this.#connected();
     if (isDeepStrictEqual(settings, this.#settings)) return;
@@ -63,7 +63,7 @@ export class KeeperLink {
 
   /** Runs etcd with these arguments, and keeps it running. */
   async run(command: EtcdCommand): Promise<void> {
-    // Replaced only now, because its etcd must stay if there is no program that may take over.
+    // An outdated supervisor is replaced only now: its etcd must keep running until a binary has been approved.
     if (this.#isOutdated) {
       const settings = this.#settings;
       await this.end();
@@ -76,18 +76,18 @@ export class KeeperLink {
     await (await this.#connected()).call('halt', undefined, { timeoutMs: CHANGE_MS });
   }
 
-  /** Asks the agent of another server. @throws an `Error` */
+  /** Sends a request to the agent of another server. @throws an `Error` */
   async ask<T>(to: string, name: string, body?: unknown, { timeoutMs = 1_000 } = {}): Promise<T> {
     const question: AgentQuestion = { to, question: { name, body }, timeoutMs };
     return (await this.#connected()).call<T>('ask', question, { timeoutMs: timeoutMs + 1_000 });
   }
 
-  /** Leaves the keeper and etcd running. */
+  /** Leaves the supervisor and etcd running. */
   close(): void {
     this.#keeper?.close();
   }
 
-  /** Ends the keeper and etcd. */
+  /** Stops the supervisor and etcd. */
   async end(): Promise<void> {
     const keeper = await this.#connected();
     keeper.tell('end');
@@ -119,7 +119,7 @@ export class KeeperLink {
         this.#keeper = keeper;
         return keeper;
       }
-      // It was started by another version.
+      // It speaks the protocol of another release.
       keeper.tell('end');
       await keeper.closed;
     }
@@ -138,7 +138,10 @@ export class KeeperLink {
     return undefined;
   }
 
-  /** Resolves when the new keeper is listening or has exited. @returns the problem to report if connecting still fails */
+  /**
+   * Resolves when the new supervisor is listening or has exited.
+   * @returns the problem to report if connecting still fails
+   */
   #launch(): Promise<string> {
     const program =
       this.#options.keeperProgram ??

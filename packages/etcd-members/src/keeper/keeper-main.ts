@@ -1,19 +1,20 @@
-// Process that runs a server's etcd member separately from the agent, so that it survives a restart of the agent. Its argument
-// is the folder of the member.
+// Entry point of `etcd-keeper`, which runs a server's etcd member outside the agent so that it survives agent restarts.
+// The only argument is the member's directory.
 import { SystemClock } from '@steppe/runtime';
 import { rmSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { EtcdKeeper } from './etcd-keeper.js';
 import { KEEPER_SOCKET } from './keeper-messages.js';
 
-// Socket paths must be short, and those of etcd are relative.
+// Socket paths have a length limit, so all of them are relative.
 process.chdir(process.argv[2] ?? '.');
 const keeper = new EtcdKeeper({ clock: new SystemClock(), onEnd: () => process.exit(0) });
-// Those of the agent's terminal do not arrive here. The others come from service managers that end all processes of a service.
+// This process is detached from the agent's terminal. SIGINT and SIGTERM come from service managers that stop every
+// process of a service.
 for (const signal of ['SIGHUP', 'SIGPIPE'] as const) process.on(signal, () => undefined);
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => void keeper.end());
 
-/** Whether another keeper is already listening. */
+/** Whether another supervisor is already listening. */
 const isTaken = (): Promise<boolean> =>
   new Promise((resolve) => {
     const other = connect(KEEPER_SOCKET, () => {

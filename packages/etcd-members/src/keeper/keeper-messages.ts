@@ -1,15 +1,20 @@
-/** Changes when an agent and a keeper of different versions would misunderstand each other. */
+/** Incremented on every incompatible change to the protocol between agent and supervisor. */
 export const KEEPER_PROTOCOL = 2;
 
-/** Keepers of this protocol understand every call, but restart etcd without checking that it is still the same version. */
+/**
+ * Supervisors of this protocol understand every call, but restart etcd without checking that it is still the same
+ * version.
+ */
 export const UNCHECKED_KEEPER_PROTOCOL = 1;
 
-/** The keeper's socket for its agent. */
+/**
+ * The socket on which the supervisor listens for its agent. Running supervisors of earlier releases use the same name.
+ */
 export const KEEPER_SOCKET = 'keeper.sock';
 
-/** Certificates of a connection between servers, in PEM format. */
+/** TLS settings for the tunnels between servers. Certificates and keys are PEM. */
 export interface TunnelTls {
-  /** Certificates of the authorities that are accepted, one after another. */
+  /** Concatenated certificates of the trusted CAs. */
   readonly ca: string;
   readonly cert: string;
   readonly key: string;
@@ -17,55 +22,55 @@ export interface TunnelTls {
   readonly ciphers?: string;
   /**
    * Whether every certificate must contain `server.<region>.nomad`. `false` also accepts certificates without any name,
-   * and is only safe if the authorities sign for nobody but servers.
+   * and is only safe if the CAs issue only server certificates.
    */
   readonly isNameNeeded: boolean;
 }
 
-/** How the keeper connects its member with those of the other servers. */
+/** How the supervisor connects its member to the members of the other servers. */
 export interface TunnelSettings {
-  /** Id of the own server. */
+  /** Id of the local server. */
   readonly self: string;
   readonly region: string;
-  /** Where other servers connect. */
+  /** Listen address for the tunnels of other servers. */
   readonly host: string;
   readonly port: number;
   readonly tls: TunnelTls;
-  /** Members are only connected with members of the same cluster; empty while the server belongs to none. */
+  /** Only members of the same cluster are connected. Empty while the server belongs to none. */
   readonly cluster: string;
-  /** `host:port` of the keepers of the other servers, by server id. */
+  /** `host:port` of the supervisors of the other servers, by server id. */
   readonly servers: Readonly<Record<string, string>>;
 }
 
-/** An etcd process. */
+/** How to run etcd. */
 export interface EtcdCommand {
   /** Absolute path. */
   readonly program: string;
-  /** A running etcd of another version is replaced. The program is only started if it has this version. */
+  /** Expected version of the binary, which is not started otherwise. A running etcd of another version is replaced. */
   readonly version: string;
   readonly args: readonly string[];
 }
 
 /** Settings that the agent sends when it connects. */
 export interface KeeperOptions {
-  /** How long etcd goes on without an agent, in milliseconds. */
+  /** How long etcd keeps running without an agent, in milliseconds. */
   readonly lingerMs: number;
 }
 
-/** How etcd has ended. */
+/** How etcd exited. */
 export interface EtcdExit {
-  /** Whether etcd ended because the other members have removed it. It is then not started again. */
+  /** Whether etcd exited because it was removed from the cluster, in which case it is not restarted. */
   readonly wasRemoved: boolean;
   readonly reason: string;
 }
 
-/** A question from the agent of another server. */
+/** A request from the agent of another server. */
 export interface ForeignQuestion {
   readonly from: string;
   readonly name: string;
   readonly body?: unknown;
 }
 
-/** Name of the socket of a member, as in its URL. `peer` is for other members, `client` for agents. */
+/** Name of a member's socket, as in its URL: `peer` for Raft traffic, `client` for agents. */
 export const socketName = (serverId: string, channel: 'peer' | 'client'): string =>
   `${serverId}:${channel === 'peer' ? 1 : 2}`;

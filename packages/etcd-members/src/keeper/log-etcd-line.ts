@@ -1,13 +1,13 @@
 import type { LogFields, Logger, RecordLevel } from '@steppe/runtime';
 
-/** Messages, with their errors, that etcd logs at a level that is wrong here, or in general. */
+/** Overrides for messages that etcd logs at a misleading level. Patterns match `<message>: <error>`. */
 const LEVELS: readonly (readonly [RegExp, RecordLevel])[] = [
   // The sockets are in a private folder.
   [/^serving client traffic insecurely/, 'debug'],
   [/^Running http and grpc server on single port/, 'debug'],
   [/^simple token is not cryptographically signed/, 'debug'],
   [/^established TCP streaming connection/, 'info'],
-  // Servers end leases that may have expired already.
+  // Servers revoke leases that may already have expired.
   [/^failed to (apply request|revoke lease): lease not found$/, 'debug'],
 ];
 const KNOWN: Readonly<Record<string, RecordLevel>> = {
@@ -19,17 +19,17 @@ const KNOWN: Readonly<Record<string, RecordLevel>> = {
   dpanic: 'error',
   fatal: 'error',
 };
-/** Parts of etcd that describe every step at the level info, ninety lines for each start. */
+/** etcd packages that log every step at info level, about ninety lines per start. */
 const TALKATIVE = /^(?:rafthttp|raft|embed|etcdmain|fileutil|flags|traceutil|api|wal|snap|mvcc)\//;
-/** Messages of these parts that stay at the level info. */
+/** Messages from those packages that stay at info level. */
 const NEWS = /elected leader|lost leader/;
 const STRUCTURAL = new Set(['level', 'ts', 'msg', 'stacktrace']);
 
-/** Passes a line of etcd's log on to the agent's log, with its level and fields. */
+/** Forwards a line of etcd's log to the agent's logger, with its level and fields. */
 export function logEtcdLine(line: string, logger: Logger): void {
   const entry = parsed(line);
   if (entry === undefined) {
-    // Libraries of etcd write such lines when a client has gone away.
+    // etcd's gRPC library writes these lines when a client disconnects.
     if (/^(?:INFO|WARNING): .*\[core\]/.test(line)) logger.debug(line);
     else if (/^(?:panic|fatal error):/.test(line)) logger.error(line);
     else if (line.trim() !== '') logger.info(line);

@@ -5,7 +5,7 @@ import type { ConnectionOptions, PeerCertificate, SecureContext, SecureContextOp
 import { connect } from 'node:tls';
 import type { TunnelSettings, TunnelTls } from './keeper-messages.js';
 
-/** The protocol that both sides negotiate within TLS. */
+/** ALPN identifier of the tunnels. */
 export const TUNNEL_PROTOCOL = 'steppe-etcd/1';
 
 export const contextOptions = ({
@@ -22,7 +22,7 @@ export const contextOptions = ({
   ...(ciphers === undefined ? {} : { ciphers }),
 });
 
-/** Node.js only uses the first certificate of a text. */
+/** Node.js uses only the first certificate in a PEM string. */
 const splitCertificates = (text: string): string[] =>
   text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [text];
 
@@ -42,8 +42,8 @@ export function refusedCertificate(
 }
 
 /**
- * Connects to the keeper of another server and checks its certificate.
- * @param options - with the context of `settings.tls`, because creating it takes longer than a refused connection
+ * Connects to the supervisor of another server and verifies its certificate.
+ * @param options - `secureContext` is cached by the caller, because creating one costs more than a refused connection
  * @throws an `Error`
  */
 export function dialKeeper(
@@ -70,7 +70,7 @@ export function dialKeeper(
       resolve(socket);
     });
     const timer = clock.setTimer(timeoutMs, () => socket.destroy(new Error(`${address} is silent`)));
-    // This listener stays, because a later error of a socket without one would end the process.
+    // Never removed: an `error` event without a listener would crash the process.
     socket.on('error', (error) => {
       timer.cancel();
       reject(error);

@@ -16,7 +16,7 @@ import { contextOptions, dialKeeper, refusedCertificate, TUNNEL_PROTOCOL } from 
 
 export interface TunnelsDeps {
   readonly clock: Clock;
-  /** Answers a question of another server's agent. */
+  /** Handles a request from another server's agent. */
   onQuestion(question: ForeignQuestion): Promise<unknown>;
   onTrouble(message: string, fields: LogFields): void;
 }
@@ -32,30 +32,30 @@ interface Hello {
   readonly cluster: string;
 }
 
-/** Reply to it. */
+/** Response to {@link Hello}. */
 interface Welcome {
   readonly refusal?: string;
 }
 
-/** Timeout for each step until a connection is open, in milliseconds. */
+/** Timeout for each step of the handshake, in milliseconds. */
 const STEP_MS = 3_000;
-/** How long a connection to an unreachable member stays open, in milliseconds. */
+/** Delay before a connection to an unreachable member is closed, in milliseconds. */
 const REFUSED_MS = 500;
 const CHANNELS = ['peer', 'client'] as const;
 
 /**
- * Connects etcd with the members of other servers. etcd and the agent only use sockets in the keeper's folder, one for each
- * member. Their connections are carried to the other machines over TLS.
+ * Connects etcd to the members of other servers. etcd and the agent only see one Unix socket per member and channel;
+ * connections to these are tunnelled over TLS.
  */
 export class Tunnels {
   readonly #deps: TunnelsDeps;
-  /** Listeners of the sockets of other servers' members, by server id. */
+  /** Unix socket listeners that stand in for remote members, by server id. */
   readonly #locals = new Map<string, readonly Server[]>();
   readonly #questions = new Map<string, Promise<JsonCalls>>();
   /** Open connections, with the cluster that they were opened for. */
   readonly #open = new Map<Socket, string>();
   #settings: TunnelSettings | undefined;
-  /** Made from the certificates in the settings. */
+  /** Cached until the settings change. */
   #context: SecureContext | undefined;
   #listener: TlsServer | undefined;
 
@@ -83,7 +83,7 @@ export class Tunnels {
     }
   }
 
-  /** Asks the agent of another server. @throws an `Error` */
+  /** Sends a request to the agent of another server. @throws an `Error` */
   async ask(id: string, { name, body }: Omit<ForeignQuestion, 'from'>, timeoutMs: number): Promise<unknown> {
     let opening = this.#questions.get(id);
     if (opening === undefined || !(await opening).isOpen) {
@@ -133,7 +133,7 @@ export class Tunnels {
     this.#listener = listener;
   }
 
-  /** Passes an incoming connection on to the own member or agent. */
+  /** Routes an incoming tunnel to the local member or agent. */
   async #welcome(socket: TLSSocket): Promise<void> {
     const { clock } = this.#deps;
     socket.on('error', () => undefined);
@@ -181,14 +181,14 @@ export class Tunnels {
     this.#locals.delete(id);
   }
 
-  /** Carries a connection of the own member or agent to another server. */
+  /** Tunnels a connection from the local member or agent to another server. */
   async #carry(socket: Socket, id: string, channel: Channel): Promise<void> {
     socket.on('error', () => undefined);
     socket.pause();
     try {
       joinSockets(socket, await this.#dial(id, channel));
     } catch {
-      // etcd and the agent try again, and report what matters to them. etcd would do so ten times a second.
+      // etcd and the agent retry and log failures themselves. Without the delay, etcd would retry ten times a second.
       if (channel === 'peer') await sleep(this.#deps.clock, REFUSED_MS);
       socket.destroy();
     }

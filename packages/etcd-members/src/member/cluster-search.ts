@@ -15,17 +15,21 @@ export interface ClusterSearchDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** Whether this server has state from a time when it was alone. */
+  /** Whether this server has state from running as a single server. */
   readonly hasEarlierState: () => Promise<boolean>;
-  /** Asks another server for its pledge. @throws an `Error` if it does not answer */
+  /**
+   * Sends a bootstrap proposal to another server.
+   * @returns whether it accepts
+   * @throws an `Error` if it does not respond
+   */
   readonly askPledge: (serverId: string, pledge: Pledge) => Promise<boolean>;
-  /** Connects this server with a cluster, and lists the members. */
+  /** Connects this server to a cluster, and lists its members. */
   readonly membersOf: (cluster: Cluster) => Promise<readonly EtcdMember[]>;
-  /** @throws an `Error` if the installed etcd cannot join the members of the others */
+  /** @throws an `Error` if the installed etcd is incompatible with the running members */
   readonly checkJoin: (others: readonly Neighbour[]) => Promise<void>;
 }
 
-/** A promise to found a cluster with others. */
+/** A proposal to bootstrap a cluster. A server accepts one at a time. */
 export interface Pledge {
   /** Id of the future cluster. */
   readonly id: string;
@@ -33,13 +37,13 @@ export interface Pledge {
   readonly members: readonly string[];
 }
 
-/** How a server becomes a member. */
+/** The initial configuration of a member. */
 export type Beginning = Pick<MemberNotes, 'cluster' | 'first' | 'isEmpty'>;
 
-/** How long others can rely on a promise, in milliseconds. */
+/** How long an accepted proposal blocks others, in milliseconds. */
 const PLEDGE_MS = 10_000;
 
-/** Finds the cluster of the other servers for a server without a member, or founds one with them. */
+/** Finds a cluster for a server that has no member yet: joins that of its peers, or bootstraps one with them. */
 export class ClusterSearch {
   readonly #options: ClusterSearchOptions;
   readonly #deps: ClusterSearchDeps;
@@ -70,7 +74,7 @@ export class ClusterSearch {
     return step.kind === 'join' ? this.#join(step.cluster, others) : this.#found(step.members);
   }
 
-  /** Promises to found a cluster, unless there is another promise or this server has data. */
+  /** Accepts a proposal, unless another one is still pending or this server has its own state. */
   async takePledge({ id, members }: Pledge): Promise<boolean> {
     const nowMs = this.#deps.clock.monotonic();
     const isBound = this.#pledge !== undefined && this.#pledge.madeAt + PLEDGE_MS > nowMs;
@@ -93,12 +97,12 @@ export class ClusterSearch {
     throw new Error('not all servers are ready to found the region');
   }
 
-  /** Joins a working cluster, once its leader has added this server. */
+  /** Joins a running cluster, once its leader has added this server. */
   async #join(cluster: Cluster, others: readonly Neighbour[]): Promise<Beginning> {
     const members = await this.#deps.membersOf(cluster);
     await this.#deps.checkJoin(others);
     const own = members.find(({ peerUrls }) => peerUrls.includes(peerUrl(this.#options.serverId)));
-    // One that has a name has been started before. Its data is lost, and the leader will replace it.
+    // A member with a name has been started before, so its data is lost. The leader will replace it.
     if (own === undefined || own.name !== '') throw new Error('the leader is about to add this server');
     const ids = members.flatMap(({ peerUrls }) => serverIdOf(peerUrls) ?? []);
     return { cluster, first: { members: ids, state: 'existing' }, isEmpty: false };

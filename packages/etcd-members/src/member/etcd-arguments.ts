@@ -3,18 +3,18 @@ import type { MemberNotes } from './member-notes.js';
 import { DATA_FOLDER } from './member-notes.js';
 
 export interface EtcdOptions {
-  /** Size at which etcd rejects writes, in bytes. */
+  /** etcd's backend quota, in bytes. */
   readonly quotaBytes: number;
-  /** Multiplies the times after which a silent leader is replaced; 1 is the fastest. */
+  /** Scales the heartbeat interval and the election timeout; 1 is the fastest. */
   readonly slowness: number;
 }
 
 const HEARTBEAT_MS = 100;
 const ELECTION_MS = 1_000;
-/** Entries of the log between two snapshots. They are kept in memory. */
+/** Raft log entries between two snapshots. etcd keeps them in memory. */
 const SNAPSHOT_COUNT = 10_000;
 
-/** URL of a member for the other members. Its host is the server id, and it names a socket in the keeper's folder. */
+/** A member's peer URL. Its host is the server id, and it names a socket in the member's directory. */
 export const peerUrl = (serverId: string): string => `unix://${socketName(serverId, 'peer')}`;
 
 /** @returns the server id in a member's URL, or `undefined` for a member that is not Steppe's */

@@ -5,9 +5,9 @@ import type { EtcdCommand } from '../keeper/keeper-messages.js';
 import { isTooOld } from '../versions/upgrade-rules.js';
 
 /**
- * Finds the program `etcd` and checks its version.
+ * Finds the etcd binary and checks its version.
  * @param program - name or absolute path
- * @param path - folders to search, as in the variable `PATH`
+ * @param path - directories to search, in the format of `PATH`
  * @throws an `Error` that says what to install
  */
 export async function findEtcd(program: string, path: string): Promise<Pick<EtcdCommand, 'program' | 'version'>> {

@@ -1,12 +1,12 @@
 import type { Cluster } from './member-notes.js';
 
-/** Report of a server about its member, for the other servers. */
+/** What a server reports to its peers about its member. */
 export interface MemberReport {
   /** `server.bootstrap_expect` */
   readonly expect: number;
-  /** The installed etcd. Earlier releases do not report it. */
+  /** Version of the installed etcd. Earlier releases do not report it. */
   readonly etcdVersion?: string | undefined;
-  /** Set by a server without a member until it has found that its etcd can join. */
+  /** Set by a server without a member until its etcd version has been approved for joining. */
   readonly isHeldBack?: boolean;
   /** Absent while the server has no member. */
   readonly cluster?: Cluster & {
@@ -17,28 +17,28 @@ export interface MemberReport {
   };
 }
 
-/** Another server that is alive. */
+/** Another live server of the region. */
 export interface Neighbour {
   readonly id: string;
   readonly name: string;
   /** Whether it runs a member, or will. */
   readonly hasKeeper: boolean;
-  /** `undefined` if it does not answer. */
+  /** `undefined` if it does not respond. */
   readonly report: MemberReport | undefined;
 }
 
 /** Next step of a server without a member. */
 export type FoundingStep =
   | { readonly kind: 'join'; readonly cluster: Cluster }
-  /** Members by server id, the own one included. */
+  /** Server ids of the initial members, including the local one. */
   | { readonly kind: 'found'; readonly members: readonly string[] }
   | { readonly kind: 'wait'; readonly reason: string };
 
 const wait = (reason: string): FoundingStep => ({ kind: 'wait', reason });
 
 /**
- * Decides how a server without a member gets one: it joins the cluster of the others, or they found one together as soon as
- * enough of them are there. The server with the smallest id founds it.
+ * Decides how a server without a member gets one: it joins the cluster of its peers, or the server with the smallest id
+ * bootstraps a cluster once `bootstrap_expect` servers are alive.
  */
 export function foundingStep(
   self: { readonly id: string; readonly expect: number },

@@ -3,6 +3,6 @@ export interface KnownServer {
   readonly id: string;
   readonly name: string;
   readonly status: 'alive' | 'left' | 'failed';
-  /** `host:port` of the keeper of its etcd member; absent if it runs none. */
+  /** `host:port` of the supervisor of its etcd member; absent if it runs none. */
   readonly keeperAddress?: string;
 }

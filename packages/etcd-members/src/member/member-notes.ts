@@ -15,33 +15,33 @@ import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { VersionRecord } from '../versions/upgrade-rules.js';
 
-/** A cluster of members. A recovery from the loss of the majority begins a new epoch, which members of the older one join. */
+/** An etcd cluster. Recovery from a loss of quorum starts a new epoch, which members of the older epoch join. */
 export interface Cluster {
   readonly id: string;
   readonly epoch: number;
 }
 
-/** Notes of a server about its etcd member, which outlive the agent. */
+/** What a server persists about its etcd member. */
 export interface MemberNotes {
   readonly version: 1;
   readonly cluster: Cluster;
-  /** How etcd starts without data: the members by server id, and whether they already form a cluster. */
+  /** etcd's `--initial-cluster` as server ids, and its `--initial-cluster-state`. */
   readonly first: { readonly members: readonly string[]; readonly state: 'new' | 'existing' };
-  /** Whether the server's earlier state still has to be copied to the cluster. */
+  /** Whether the server's single-server state has yet to be migrated to the cluster. */
   readonly isEmpty: boolean;
   /** Whether the member has ever known a leader. One that has not holds no data. */
   readonly hasWorked: boolean;
-  /** Last known `host:port` of the other keepers, by server id, so that all servers can start at once. */
+  /** Last known `host:port` of the other supervisors, by server id, so that all servers can start at once. */
   readonly servers: Readonly<Record<string, string>>;
-  /** Absent until the member has worked, and in the notes of earlier releases. */
+  /** Absent until the member has been healthy, and in files of earlier releases. */
   readonly etcd?: VersionRecord;
 }
 
 const FILE = 'member.json';
-/** Folder of etcd's data, within the member's folder. */
+/** etcd's data directory, relative to the member's directory. */
 export const DATA_FOLDER = 'data';
 
-/** The file with a member's notes. */
+/** Reads and atomically writes `member.json`. */
 export class MemberNotebook {
   readonly #folder: string;
   #notes: MemberNotes | undefined;
@@ -64,12 +64,12 @@ export class MemberNotebook {
     this.#notes = notes;
   }
 
-  /** Changes some of the notes, if there are any. */
+  /** Does nothing while the server has no member. */
   update(changes: Partial<MemberNotes>): void {
     if (this.#notes !== undefined) this.write({ ...this.#notes, ...changes });
   }
 
-  /** Forgets the member. Its data is kept until the next time. */
+  /** Deletes the file, and moves etcd's data to `data.old`, replacing any earlier copy. */
   forget(): void {
     const [data, old] = [join(this.#folder, DATA_FOLDER), join(this.#folder, `${DATA_FOLDER}.old`)];
     rmSync(join(this.#folder, FILE), { force: true });
@@ -105,8 +105,8 @@ const NOTES: AnyWireSchema = wireSchema({
 });
 
 /**
- * Decodes `member.json`. A server must not go on without it: it would found a new cluster beside its own.
- * @throws an `Error` that names the file and the way out
+ * Decodes `member.json`. A server must not start without it, because it would bootstrap a second cluster.
+ * @throws an `Error` that names the file and how to recover
  */
 export function decodeMemberNotes(stored: string, path: string): MemberNotes {
   let version: unknown;

@@ -1,19 +1,19 @@
 import type { MemberReport, Neighbour } from './founding.js';
 import type { KnownServer } from './known-server.js';
 
-/** `host:port` of keepers by server id. */
+/** `host:port` of supervisors by server id. */
 export type KeeperAddresses = Readonly<Record<string, string>>;
 
 export interface NeighboursDeps {
   /** The other servers of the region that gossip knows. */
   readonly servers: () => readonly KnownServer[];
-  /** Asks the agent of another server. */
+  /** Requests the report of another server. */
   readonly report: (serverId: string) => Promise<MemberReport>;
 }
 
 /**
- * The other servers of the region. Those that gossip has not found yet may still be where they were, so that all servers can
- * start at once.
+ * The other servers of the region. Those that gossip has not discovered yet are tried at their last known address, so
+ * that all servers can restart at once.
  */
 export class Neighbours {
   readonly #deps: NeighboursDeps;
@@ -31,8 +31,8 @@ export class Neighbours {
   }
 
   /**
-   * Where the keepers are. Includes failed servers, whose members may still work, and even lead the others.
-   * @param remembered - addresses at an earlier time
+   * Addresses of the supervisors. Includes failed servers, whose members may still be running or even be the leader.
+   * @param remembered - the last known addresses
    */
   addresses(remembered: KeeperAddresses): KeeperAddresses {
     const servers = this.#all(remembered).filter(({ status }) => status !== 'left');
@@ -41,7 +41,7 @@ export class Neighbours {
     );
   }
 
-  /** Asks all servers that may be alive. */
+  /** Requests a report from every server that may be alive. */
   ask(remembered: KeeperAddresses): Promise<readonly Neighbour[]> {
     const alive = this.#all(remembered).filter(({ status }) => status === 'alive');
     return Promise.all(

@@ -23,31 +23,31 @@ import { Neighbours } from './neighbours.js';
 import { Trouble } from './trouble.js';
 
 export interface OwnMemberOptions extends EtcdOptions {
-  /** Folder of the member, which only this user can open. */
+  /** The member's directory, accessible only to this user. */
   readonly folder: string;
   readonly serverId: string;
   readonly region: string;
   /** `server.bootstrap_expect` */
   readonly expect: number;
-  /** Where the keepers of other servers connect. */
+  /** Listen address for the tunnels of other servers. */
   readonly host: string;
   readonly port: number;
-  /** Name or path of etcd. */
+  /** Name or path of the etcd binary. */
   readonly program: string;
-  /** A version of etcd that is started even if the step to it is unsafe or unknown. */
+  /** An etcd version that is started even if the upgrade or downgrade to it is unsafe or unknown. */
   readonly forceVersion?: string;
-  /** Folders in which it is searched. */
+  /** Directories to search for the binary, in the format of `PATH`. */
   readonly searchPath: string;
-  /** How long etcd goes on without its agent, in milliseconds. */
+  /** How long etcd keeps running without its agent, in milliseconds. */
   readonly lingerMs: number;
-  /** Path of the program of the keeper; default: the one of this package. */
+  /** Path of the supervisor's script. Default: the one in this package. */
   readonly keeperProgram?: string;
 }
 
-/** State that the server had before it stored it in etcd. */
+/** The server's state from before it used etcd. */
 interface EarlierState {
   exists(): Promise<boolean>;
-  /** Copies it to the cluster, of which this server is the only member. Can be repeated. */
+  /** Copies it to the cluster, whose only member is this server. Idempotent. */
   copy(): Promise<void>;
 }
 
@@ -65,14 +65,14 @@ export interface OwnMemberDeps {
   readonly isLeaving: () => boolean;
 }
 
-/** Time between two checks, in milliseconds: until the member works, and afterwards. */
+/** Check interval in milliseconds: until the member is healthy, and afterwards. */
 const CHECK_MS = { soon: 200, later: 2_000 };
 type Program = Pick<EtcdCommand, 'program' | 'version'>;
 const AT_REST = { isWorking: false, logIndex: 0 };
 
 /**
- * The etcd member of this server, which it runs together with the other servers of the region. It joins their cluster, keeps
- * the member connected, and starts over when the others have gone on without it.
+ * This server's etcd member. Joins or bootstraps the region's cluster, keeps the member connected, and rejoins with
+ * empty data if the cluster has moved on without it.
  */
 export class OwnMember {
   readonly #options: OwnMemberOptions;
@@ -87,9 +87,9 @@ export class OwnMember {
   readonly #trouble: Trouble;
   readonly #pause: Pause;
   readonly #joined = new Deferred<void>();
-  /** Kept while it runs, so that a package upgrade on all machines does not restart all members at once. */
+  /** Cached, so that a package upgrade on all machines does not restart all members at once. */
   #program: Program | undefined;
-  /** Whether `#program` may open the data, or join the others if there is none. */
+  /** Whether `#program` may open the data, or join the cluster if there is no data. */
   #isApproved = false;
   #isStopping = false;
   #wasRemoved = false;
@@ -98,7 +98,7 @@ export class OwnMember {
   #target: Cluster | undefined;
   #status = AT_REST;
 
-  /** @throws an `Error` if the notes in the folder cannot be used */
+  /** @throws an `Error` if `member.json` is unreadable */
   constructor(options: OwnMemberOptions, deps: OwnMemberDeps) {
     this.#options = options;
     this.#deps = deps;
@@ -145,13 +145,13 @@ export class OwnMember {
     return this.#notebook.notes?.isEmpty === false;
   }
 
-  /** Why the member does not work; `undefined` if it does. */
+  /** Why the member is not healthy; `undefined` if it is. */
   get trouble(): EngineTrouble | undefined {
     const { reason, isRefusal } = this.#trouble;
     return reason === undefined ? undefined : { message: reason, isWritable: false, needsOperator: isRefusal };
   }
 
-  /** Addresses of all members for etcd's clients, the own one first. */
+  /** Client addresses of all members, the local one first. */
   get clientAddresses(): readonly string[] {
     return [this.serverId, ...this.#neighbours.withMember].map((id) => this.addressOf(id));
   }
@@ -161,7 +161,7 @@ export class OwnMember {
     return this.#joined.promise;
   }
 
-  /** Address of a server's member for etcd's clients. */
+  /** Client address of a server's member. */
   addressOf(serverId: string): string {
     return `unix:${this.#link.pathOf(socketName(serverId, 'client'))}`;
   }
@@ -178,7 +178,7 @@ export class OwnMember {
     this.#link.close();
   }
 
-  /** Ends the member for good. Its data is kept beside the folder. */
+  /** Stops the member permanently. Its data is kept in `data.old`. */
   async dissolve(): Promise<void> {
     await this.#end();
     await this.#link.end();
@@ -190,7 +190,7 @@ export class OwnMember {
     this.#pause.wake();
   }
 
-  /** Asks the agent of another server about its member. */
+  /** Requests the report of another server. */
   report(serverId: string): Promise<MemberReport> {
     return this.#link.ask<MemberReport>(serverId, 'report');
   }
@@ -216,7 +216,7 @@ export class OwnMember {
 
   /** @throws an `Error` that says what is missing */
   async #check(): Promise<void> {
-    // The others remove its member now, while etcd goes on until then.
+    // The leader is about to remove this member, and etcd keeps running until then.
     if (this.#deps.isLeaving()) return;
     const program = await this.#findProgram();
     await this.#connectServers();
@@ -237,7 +237,7 @@ export class OwnMember {
     this.#pause.wake();
   }
 
-  /** Looks again after a refusal, so that putting the right etcd back is enough. */
+  /** Searches again after a version was refused, so that installing the right etcd needs no restart. */
   async #findProgram(): Promise<Program> {
     if (this.#program !== undefined && !this.#trouble.isRefusal) return this.#program;
     this.#isApproved = false;
@@ -260,7 +260,7 @@ export class OwnMember {
     if (notes !== undefined && !isDeepStrictEqual(servers, notes.servers)) this.#notebook.update({ servers });
   }
 
-  /** Keeps the member running. @throws an `Error` if it does not work */
+  /** Keeps the member running. @throws an `Error` if it is not healthy */
   async #keep(program: Program, notes: MemberNotes, others: readonly Neighbour[]): Promise<void> {
     const better = others.find(({ report }) => report?.cluster !== undefined && this.#yieldsTo(report.cluster, notes));
     if (better !== undefined) {
@@ -270,7 +270,7 @@ export class OwnMember {
     await this.#approve(program, others);
     const command = { ...program, args: etcdArguments(this.serverId, notes, this.#options) };
     await this.#link.run(command).catch((error: unknown) => {
-      // The keeper starts no program that has been replaced since it was checked.
+      // The supervisor refuses a binary that was replaced after the check.
       this.#program = undefined;
       throw error;
     });
@@ -300,7 +300,7 @@ export class OwnMember {
     );
   }
 
-  /** A member that is still running with the previous program is left alone. @throws VersionRefused */
+  /** Leaves a member running that still uses the previous binary. @throws VersionRefused */
   async #approve({ version }: Program, others: readonly Neighbour[]): Promise<void> {
     if (this.#isApproved) return;
     try {
@@ -313,13 +313,13 @@ export class OwnMember {
     }
   }
 
-  /** Whether another server's cluster replaces the own one. A majority never gives up what it has written. */
+  /** Whether a peer's cluster supersedes the local one. A cluster with a quorum never discards its writes. */
   #yieldsTo(theirs: NonNullable<MemberReport['cluster']>, { cluster, hasWorked }: MemberNotes): boolean {
     if (this.#status.isWorking) return false;
     return theirs.id === cluster.id ? theirs.epoch > cluster.epoch : !hasWorked && theirs.isWorking;
   }
 
-  /** Continues with the data of this server alone, if that loses nothing that the others have. */
+  /** Forces a new cluster from the local data, unless a peer has newer data. */
   async #recover(notes: MemberNotes, command: EtcdCommand, others: readonly Neighbour[]): Promise<void> {
     const refusal = await recoverAlone(others, {
       clock: this.#deps.clock,
@@ -336,7 +336,7 @@ export class OwnMember {
     this.#recovery.reply(refusal === undefined ? {} : { refusal });
   }
 
-  /** Forgets the member, and joins the others as a new server. */
+  /** Discards the member, and rejoins as a new server. */
   async #startOver(reason: string): Promise<void> {
     this.#deps.logger.warn('joining the other servers again, without the own data', { reason });
     await this.#link.halt();
@@ -360,7 +360,7 @@ export class OwnMember {
     if (wasRemoved) this.#pause.wake();
     else if (this.#trouble.isRefusal) {
       this.#deps.logger.error('etcd has ended', { reason });
-      // The keeper of an earlier release would start the refused program.
+      // The supervisor of an earlier release would restart the refused binary.
       this.#link.halt().catch(() => undefined);
     } else this.#deps.logger.error('etcd has ended, starting it again', { reason });
   }
@@ -380,6 +380,6 @@ export class OwnMember {
 
 const isLed = (status: EtcdMemberStatus | undefined): boolean => status !== undefined && status.leader !== 0n;
 
-/** Members with different names are not connected. */
+/** Tunnels only connect members whose clusters have the same name. */
 const nameOf = (cluster: Cluster | undefined): string =>
   cluster === undefined ? '' : `${cluster.id}/${cluster.epoch}`;

@@ -4,23 +4,23 @@ import type { Neighbour } from './founding.js';
 
 export interface OwnEtcd {
   readonly clock: Clock;
-  /** Index of the newest entry in the log of the own member. */
+  /** Raft index of the local member. */
   readonly logIndex: number;
-  /** Whether the own member knows a leader. */
+  /** Whether the local member knows a leader. */
   readonly isWorking: () => Promise<boolean>;
-  /** Starts the own member again, with additional arguments. */
+  /** Restarts the local member with additional arguments. */
   readonly restart: (...more: readonly string[]) => Promise<void>;
 }
 
-/** How long members may need to find a majority, in milliseconds. */
+/** How long to wait for a quorum before recovering, in milliseconds. */
 const MAJORITY_MS = 8_000;
-/** How long etcd may need to start, in milliseconds. */
+/** Timeout for etcd's start, in milliseconds. */
 const START_MS = 30_000;
 const CHECK_MS = 200;
 
 /**
- * Makes the own member a cluster of its own, with the data that it has, unless that would lose something.
- * @returns why nothing was changed; `undefined` if the member continues alone
+ * Restarts the local member as a single-member cluster with its current data, unless that would lose writes.
+ * @returns why the recovery was refused; `undefined` on success
  */
 export async function recoverAlone(others: readonly Neighbour[], own: OwnEtcd): Promise<string | undefined> {
   const working = others.find(({ report }) => report?.cluster?.isWorking === true);

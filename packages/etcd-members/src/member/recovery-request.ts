@@ -3,30 +3,30 @@ import { join } from 'node:path';
 
 const REQUEST = 'recover';
 const ANSWER = 'recovered';
-/** A request that no agent has accepted within this time is void. Milliseconds. */
+/** A request expires if no agent accepts it within this time, in milliseconds. */
 const VALID_MS = 10_000;
 
 /** Result of a recovery. */
 export interface RecoveryAnswer {
-  /** Why nothing was changed; absent after a success. */
+  /** Why the recovery was refused; absent on success. */
   readonly refusal?: string;
 }
 
 /**
- * A request to continue with this server's data alone, after the majority of the servers is lost. It is a file, because
- * without a majority no token can be checked, and access to the data folder is proof enough.
+ * A request to recover from a loss of quorum with this server's data. It is a file because tokens cannot be checked
+ * without a quorum, and access to the data directory is sufficient authorization.
  */
 export class RecoveryRequest {
   readonly #request: string;
   readonly #answer: string;
 
-  /** @param folder - of the member */
+  /** @param folder - the member's directory */
   constructor(folder: string) {
     this.#request = join(folder, REQUEST);
     this.#answer = join(folder, ANSWER);
   }
 
-  /** Called by the command. */
+  /** Called by the CLI. */
   make(): void {
     rmSync(this.#answer, { force: true });
     writeFileSync(this.#request, '', { mode: 0o600 });
@@ -37,7 +37,7 @@ export class RecoveryRequest {
     return existsSync(this.#request);
   }
 
-  /** Called by the command if no agent accepts it. */
+  /** Called by the CLI if no agent accepts the request. */
   withdraw(): void {
     rmSync(this.#request, { force: true });
   }

@@ -1,13 +1,13 @@
 import type { Clock, Logger } from '@steppe/runtime';
 
-/** Reasons that change sooner are part of a normal start, and not logged. Milliseconds. */
+/** Reasons that last less than this many milliseconds are part of a normal start, and are not logged. */
 const LASTING_MS = 2_000;
 
 /** Time after which a reason is logged again, in milliseconds. */
 const REMINDER_MS = 60_000;
 const REFUSAL_REMINDER_MS = 600_000;
 
-/** Why something does not work yet. Logs each reason if it lasts, and again every minute. */
+/** Why the member is not healthy. Logs a reason once it persists, and again every minute. */
 export class Trouble {
   readonly #clock: Clock;
   readonly #logger: Logger;
@@ -22,7 +22,7 @@ export class Trouble {
     this.#logger = logger;
   }
 
-  /** `undefined` if everything works. */
+  /** `undefined` while the member is healthy. */
   get reason(): string | undefined {
     return this.#reason;
   }
@@ -31,7 +31,10 @@ export class Trouble {
     return this.#isRefusal;
   }
 
-  /** @param options - `isRefusal`: the installed etcd is refused, which is logged at once and repeated rarely */
+  /**
+   * @param options - `isRefusal`: the installed etcd version is refused, which is logged immediately and repeated less
+   * often
+   */
   begin(reason: string, { isRefusal = false } = {}): void {
     const nowMs = this.#clock.monotonic();
     if (this.#reason !== reason) {

@@ -18,7 +18,7 @@ import { SingleServerState } from './move-state.js';
 import type { MembershipRules } from './next-change.js';
 
 export interface MemberStateOptions extends Omit<OwnMemberOptions, 'serverId' | 'expect'> {
-  /** Folder of the state while the server is alone. */
+  /** Directory of the LMDB state that a single server uses. */
   readonly singleFolder: string;
   /** Whether a single server also keeps its state in etcd, so that others can join without a restart. */
   readonly staysInEtcd: boolean;
@@ -37,14 +37,14 @@ export interface MemberStateSources {
   readonly rules: () => MembershipRules;
 }
 
-/** Seconds until another server can lead, multiplied by `slowness`. Less is too little for machines with more work than cores. */
+/** Lease TTL in seconds, scaled by the Raft multiplier. A shorter one expires spuriously on overloaded machines. */
 const LEASE_SECONDS = 3;
-/** How long a member may be silent before the next one is asked, in milliseconds; also multiplied. */
+/** Timeout before a call fails over to the next member, in milliseconds; scaled by the Raft multiplier. */
 const ATTEMPT_MS = 500;
-/** How long the start of a server waits for the state that it had before, in milliseconds. */
+/** How long startup waits for the existing state, in milliseconds. */
 const OPEN_MS = 1_500;
 
-/** State that the servers of a region store together, each with an etcd member of its own. */
+/** Creates state that is replicated across the servers of a region, each of which runs an etcd member. */
 export function createMemberState(
   options: MemberStateOptions,
   sources: MemberStateSources,
@@ -139,7 +139,7 @@ export function createMemberState(
   return { engine, leadership, peers: new PeersOrNone(changes, () => isSingle, serverId) };
 }
 
-/** The servers that store the state together, or this server alone. */
+/** The members of the etcd cluster, or only this server while it uses LMDB. */
 class PeersOrNone implements StoragePeers {
   readonly #peers: StoragePeers;
   readonly #isSingle: () => boolean;

@@ -17,7 +17,7 @@ export interface LateStateOptions {
   /** Limits until the storage is known. */
   readonly limits: EngineLimits;
   readonly rpcAddress: () => string;
-  /** How long the start waits for the state, in milliseconds. */
+  /** How long `open` waits for the state, in milliseconds. */
   readonly openMs: () => number;
 }
 
@@ -31,8 +31,8 @@ export interface LateStateDeps {
 }
 
 /**
- * State whose storage becomes known only after the start, for example when other servers have been found. Until then it has
- * no leader and rejects writes.
+ * State whose storage is only determined after startup, for example once the other servers have been discovered. Until
+ * then it has no leader and rejects writes.
  */
 export class LateState {
   readonly engine: StateEngine;
@@ -78,7 +78,7 @@ class LateEngine implements StateEngine {
 
   async open(sink: EngineSink): Promise<void> {
     const opening = this.#open(sink);
-    // After the start, nobody else is told.
+    // Once `open` has returned, no caller would see the error.
     opening.catch((error: unknown) => {
       this.#deps.logger.error('failed to open the state', { error: errorMessage(error) });
     });
@@ -126,7 +126,7 @@ class LateEngine implements StateEngine {
   }
 }
 
-/** Components of the state end by themselves. */
+/** The wrapped leadership needs no abort signal. */
 const NEVER = { signal: new AbortController().signal };
 
 class LateLeadership implements Leadership, Startable {
@@ -177,7 +177,7 @@ class LateLeadership implements Leadership, Startable {
     await this.#current?.stop(NEVER);
   }
 
-  /** Uses the leadership of a storage from now on. */
+  /** Delegates to this leadership from now on. */
   async use(current: ServerState['leadership']): Promise<void> {
     if (this.#isStopped) return;
     this.#current = current;

@@ -20,15 +20,15 @@ export interface MemberChangesDeps {
 }
 
 const CHECK_MS = 2_000;
-/** Smaller files are not worth the work. */
+/** Smaller databases are not worth defragmenting. */
 const SMALL_BYTES = 64 * 2 ** 20;
-/** Time after a refused change, in milliseconds. */
+/** Backoff after a failed change, in milliseconds. */
 const REFUSED_MS = 3_000;
 
 const wasteOf = (status: EtcdMemberStatus | undefined): number =>
   status === undefined || status.dbSize < SMALL_BYTES ? 0 : 1 - status.dbSizeInUse / status.dbSize;
 
-/** Makes etcd's members follow the servers of the region, and keeps their files small. Runs on the leader. */
+/** Reconciles etcd's membership with the region's servers, and defragments members. Runs on the leader. */
 export class MemberChanges implements StoragePeers {
   readonly #deps: MemberChangesDeps;
   readonly #membership: EtcdMembership;
@@ -44,7 +44,7 @@ export class MemberChanges implements StoragePeers {
     this.#membership = new EtcdMembership({ addresses: () => deps.member.clientAddresses }, deps);
   }
 
-  /** Starts or stops, when leadership changes. */
+  /** Starts or stops the loop when leadership changes. */
   lead(isLeading: boolean): void {
     if (isLeading === this.#isLeading) return;
     this.#isLeading = isLeading;
@@ -124,7 +124,7 @@ export class MemberChanges implements StoragePeers {
     await this.#membership.remove(member.id);
   }
 
-  /** Lets another member lead if this one does, because the region would have to wait for an election otherwise. */
+  /** Transfers etcd's leadership away from a member, so that the region does not have to wait for an election. */
   async #relieve(member: MemberView, members: readonly MemberView[]): Promise<void> {
     const successor = members.find((other) => other !== member && !other.isLearner && other.isHealthy);
     if (!member.isLeading || successor === undefined) return;
@@ -174,7 +174,7 @@ export class MemberChanges implements StoragePeers {
       status,
       // Only the leader runs this.
       isLeader: !isOther,
-      // A learner that never starts would keep all other servers out, because etcd accepts one at a time.
+      // A learner that never starts would block all other joins, because etcd allows only one learner at a time.
       hasKeeper: keeperAddress !== undefined && (!isOther || (report !== undefined && report.isHeldBack !== true)),
       isBlank,
       sinceMs: this.#sinceMs(id, `${status} ${isBlank}`),

@@ -4,7 +4,7 @@ import type { EngineSink, ServerState, StateImage } from '@steppe/state';
 import { LmdbEngine } from '@steppe/state';
 import { existsSync, renameSync, rmSync } from 'node:fs';
 
-/** State of a single server, in the folder where it also is when the server runs alone. */
+/** The LMDB state of a single server. */
 export class SingleServerState {
   readonly #folder: string;
   readonly #logger: Logger;
@@ -14,16 +14,16 @@ export class SingleServerState {
     this.#logger = logger;
   }
 
-  /** Whether there is anything in it. */
+  /** Whether it has any rows. */
   async exists(): Promise<boolean> {
     return existsSync(this.#folder) && !isEmpty(await this.#read());
   }
 
-  /** Copies it to another storage, and keeps the original beside its folder. */
+  /** Migrates it to another storage, and keeps the original as `<directory>.old`. */
   async moveTo(storage: ServerState, clock: Clock): Promise<void> {
     const image = await this.#read();
     await whileLeading(storage, clock, async (stored) => {
-      // An earlier attempt may have got this far.
+      // An earlier attempt may have copied it already.
       if (isEmpty(stored)) await storage.engine.replace(image);
     });
     setAside(this.#folder);
@@ -54,7 +54,7 @@ export class SingleServerState {
   }
 }
 
-/** Keeps what an engine delivers first. */
+/** Captures the image that an engine delivers when it opens. */
 class Copy implements EngineSink {
   #image: StateImage = { index: 1, tables: new Map() };
 
@@ -73,7 +73,7 @@ class Copy implements EngineSink {
 
 const isEmpty = ({ tables }: StateImage): boolean => [...tables.values()].every(({ rows }) => rows.length === 0);
 
-/** Leads a storage that no other server uses, as long as `work` runs. */
+/** Holds the leadership of a storage that no other server uses while `work` runs. */
 async function whileLeading(
   { engine, leadership }: ServerState,
   clock: Clock,
@@ -94,7 +94,7 @@ async function whileLeading(
   }
 }
 
-/** Keeps a folder under another name, in place of the one that was set aside before. */
+/** Renames a directory to `<directory>.old`, replacing any earlier copy. */
 function setAside(folder: string): void {
   if (!existsSync(folder)) return;
   rmSync(`${folder}.old`, { recursive: true, force: true });

@@ -27,7 +27,7 @@ const learner = { isLearner: true };
 const dead = { isHealthy: false };
 const failed = { status: 'failed' } as const;
 
-/** The change as text, such as `remove c`. */
+/** The change as a string, such as `remove c`. */
 const change = (
   members: readonly MemberView[],
   servers: readonly ServerView[],

@@ -1,4 +1,4 @@
-/** A member of etcd, with what is known about its server. */
+/** An etcd member, as the leader sees it. */
 export interface MemberView {
   readonly id: bigint;
   /** `undefined` for a member that Steppe did not create. */
@@ -6,11 +6,11 @@ export interface MemberView {
   readonly isLearner: boolean;
   /** Whether it has ever been started. */
   readonly hasStarted: boolean;
-  /** Whether it answers, and knows a leader. */
+  /** Whether it responds and knows a leader. */
   readonly isHealthy: boolean;
-  /** Whether it leads the members. */
+  /** Whether it is etcd's leader. */
   readonly isLeading: boolean;
-  /** Unused bytes of its file, as a share of the file; 0 for a small one. */
+  /** Unused fraction of its database file; 0 for a small file. */
   readonly waste: number;
 }
 
@@ -20,7 +20,7 @@ export interface ServerView {
   readonly status: 'alive' | 'left' | 'failed';
   /** Whether it leads the region. */
   readonly isLeader: boolean;
-  /** How long this has been so, in milliseconds. */
+  /** How long `status` and `isBlank` have been unchanged, in milliseconds. */
   readonly sinceMs: number;
   /** Whether it runs a member, or is ready to run one. */
   readonly hasKeeper: boolean;
@@ -28,33 +28,33 @@ export interface ServerView {
   readonly isBlank: boolean;
 }
 
-/** Nomad's settings for the same purpose. */
+/** The settings of Nomad's autopilot that apply to etcd's membership. */
 export interface MembershipRules {
   /** Whether failed servers are removed when another server can take their place. */
   readonly cleanupDeadServers: boolean;
-  /** Number of full members below which none is removed because it has failed. */
+  /** Failed servers are not removed if fewer voters than this would remain. */
   readonly minQuorum: number;
-  /** How long a new server must be alive before it becomes a full member, in milliseconds. */
+  /** How long a new server must be alive before it is promoted to voter, in milliseconds. */
   readonly stabilizationMs: number;
 }
 
 export type MembershipChange =
   | { readonly kind: 'add'; readonly serverId: string }
   | { readonly kind: 'promote'; readonly member: MemberView }
-  /** The successor should lead instead of the member. */
+  /** Transfers etcd's leadership from the member to the successor. */
   | { readonly kind: 'relieve'; readonly member: MemberView; readonly successor: MemberView }
-  /** The member should rewrite its file without the unused parts, and answers nothing meanwhile. */
+  /** The member does not respond while it is defragmented. */
   | { readonly kind: 'defragment'; readonly member: MemberView }
   | { readonly kind: 'remove'; readonly member: MemberView; readonly reason: string };
 
 /** How long a server must have failed, or been blank, before its member is removed, in milliseconds. */
 const SURE_MS = 5_000;
-/** Files are rewritten when a larger share of them is unused. */
+/** Fraction of unused space above which a member is defragmented. */
 const MAX_WASTE = 0.5;
 
 /**
- * Returns the next change that makes etcd's members match the region's servers, or `undefined` if they do. Changes come one
- * at a time, and none may take the majority away.
+ * Returns the next change that brings etcd's membership in line with the region's servers; `undefined` if there is
+ * none. Changes are made one at a time, and never break the quorum.
  */
 export function nextChange(
   members: readonly MemberView[],
@@ -87,12 +87,12 @@ export function nextChange(
     (member) => member !== leading && member.isHealthy && serverOf(member)?.status === 'alive',
   );
   const successor = successors.find((member) => serverOf(member)?.isLeader === false) ?? successors[0];
-  // The keeper of a failed agent no longer learns where the others are.
+  // The supervisor of a failed agent no longer receives address updates.
   if (leading !== undefined && hasFailed(leading) && successor !== undefined) {
     return { kind: 'relieve', member: leading, successor };
   }
 
-  // With three servers, a failed one may return. A fourth one takes its place.
+  // One failed server of three may return, so it is only removed once a fourth can replace it.
   const hasSubstitute = newcomer !== undefined || members.some((member) => member.isLearner && !hasFailed(member));
   const canReplace = hasSubstitute || voters.filter(hasFailed).length < Math.floor(voters.length / 2);
   const dead = removable.find(
@@ -109,7 +109,7 @@ export function nextChange(
   });
   if (ready !== undefined) return { kind: 'promote', member: ready };
 
-  // If one server led both etcd and the region and failed, the others would have to wait for two elections, one after another.
+  // If the leader of both etcd and the region failed, the others would have to wait for two consecutive elections.
   const leadsBoth = leading !== undefined && serverOf(leading)?.isLeader === true;
   if (leadsBoth && successor !== undefined) return { kind: 'relieve', member: leading, successor };
 
@@ -119,7 +119,7 @@ export function nextChange(
   return wasteful === undefined ? undefined : { kind: 'defragment', member: wasteful };
 }
 
-/** Whether the others have a majority without a full member. */
+/** Whether the remaining voters have a quorum without this member. */
 export function canLose(members: readonly MemberView[], member: MemberView): boolean {
   const others = members.filter((other) => other !== member && !other.isLearner);
   return others.length > 0 && others.filter(({ isHealthy }) => isHealthy).length > others.length / 2;

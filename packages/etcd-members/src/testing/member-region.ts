@@ -32,7 +32,7 @@ interface Settings {
   readonly staysInEtcd?: boolean;
 }
 
-/** Servers of one region, which know each other at once. */
+/** Servers of one region that know each other without gossip. */
 export class Region {
   readonly folder = mkdtempSync(join(tmpdir(), 'steppe-members-'));
   readonly servers = new Map<string, Server>();
@@ -52,7 +52,7 @@ export class Region {
     return this.start(id, settings);
   }
 
-  /** Stops all agents. Their keepers end when their directories are gone. */
+  /** Stops all agents. Their supervisors exit once their directories are gone. */
   async remove(): Promise<void> {
     await Promise.all([...this.servers.values()].map((server) => server.stop()));
     rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
@@ -72,7 +72,7 @@ export class Region {
     });
   }
 
-  /** Resolves when exactly these servers count for the majority. */
+  /** Resolves when exactly these servers are the voters. */
   async consistsOf(...ids: readonly string[]): Promise<void> {
     await eventually(WITHIN_MS, async () => {
       const peers = (await this.leader?.state.peers?.list()) ?? [];

@@ -14,7 +14,7 @@ const MAX_DEPTH = 16;
 
 /**
  * Reads the cluster version from etcd's database without locking or changing it. etcd has no command for this that
- * works on all versions, and a search for the key could find the same text in a job.
+ * works on all versions, and a search for the key could find the same string in a job.
  * @returns `undefined` if there is no database, or it has no version yet
  * @throws an `Error` if the file cannot be read or is damaged
  */
@@ -46,13 +46,13 @@ class BoltFile {
     const first = this.#read(0, META.end);
     if (first.readUInt32LE(META.magic) !== MAGIC) throw new Error('not a database of etcd');
     this.#pageSize = first.readUInt32LE(META.pageSize);
-    // Transactions write the two meta pages in turn.
+    // Transactions alternate between the two meta pages.
     const second = this.#read(this.#pageSize, META.end);
     const meta = second.readBigUInt64LE(META.txid) > first.readBigUInt64LE(META.txid) ? second : first;
     this.root = this.#page(meta.readBigUInt64LE(META.root));
   }
 
-  /** The root page of a bucket. A small one is stored inline, behind its header. */
+  /** The root page of a bucket. A small one is stored inline, after its header. */
   bucket(value: Buffer): Buffer {
     const id = value.readBigUInt64LE(0);
     return id === 0n ? value.subarray(BUCKET_HEADER) : this.#page(id);

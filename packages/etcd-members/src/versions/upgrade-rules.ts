@@ -1,13 +1,13 @@
 import { parseVersion } from '@steppe/domain';
 
-/** The versions of etcd that have worked with a member's data. */
+/** The etcd versions that have run successfully on a member's data. */
 export interface VersionRecord {
   readonly last: string;
   /** The last release of the minor version before it. */
   readonly previous?: string;
 }
 
-/** Everything that is known about the origin of a member's data. */
+/** The versions that are known to have written a member's data. */
 export interface DataVersions extends Partial<VersionRecord> {
   /** etcd's cluster version, which rises when all members run a new minor version. */
   readonly cluster?: string | undefined;
@@ -50,7 +50,7 @@ export const isUntested = (version: string): boolean => compareMinors(version, N
 
 export const isSameMinor = (a: string, b: string): boolean => compareMinors(a, b) === 0;
 
-/** The record after `version` has worked with the data. */
+/** The record after `version` has run successfully on the data. */
 export function recordAfter(record: VersionRecord | undefined, version: string): VersionRecord {
   if (record === undefined || compareMinors(version, record.last) < 0) return { last: version };
   return isSameMinor(version, record.last) ? { ...record, last: version } : { last: version, previous: record.last };

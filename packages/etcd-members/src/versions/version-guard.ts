@@ -9,16 +9,16 @@ import type { PeerVersion } from './upgrade-rules.js';
 import { dataRefusal, isSameMinor, isUntested, joinRefusal, peerRefusal, recordAfter } from './upgrade-rules.js';
 
 export interface VersionGuardOptions {
-  /** Directory of the member. */
+  /** The member's directory. */
   readonly folder: string;
   readonly serverId: string;
-  /** A version of etcd that runs even if the step to it is unsafe or unknown. */
+  /** An etcd version that is started even if the upgrade or downgrade to it is unsafe or unknown. */
   readonly forceVersion?: string;
 }
 
 export interface VersionGuardDeps {
   readonly notebook: MemberNotebook;
-  /** The version that a server's member is running; `undefined` if it does not answer. */
+  /** The version that a server's member is running; `undefined` if it does not respond. */
   readonly runningVersion: (serverId: string) => Promise<string | undefined>;
   readonly logger: Logger;
 }
@@ -28,7 +28,7 @@ export class VersionRefused extends Error {
   override readonly name = 'VersionRefused';
 }
 
-/** Keeps a version of etcd away from data and from peers that it could damage or cannot understand. */
+/** Refuses an etcd version that could corrupt the member's data or is incompatible with its peers. */
 export class VersionGuard {
   readonly #options: VersionGuardOptions;
   readonly #deps: VersionGuardDeps;
@@ -41,14 +41,14 @@ export class VersionGuard {
     this.#deps = deps;
   }
 
-  /** Records that a version has worked with the data. */
+  /** Records that a version has run successfully on the data. */
   didWork(version: string): void {
     const { notebook } = this.#deps;
     const record = notebook.notes?.etcd;
     if (record?.last !== version) notebook.update({ etcd: recordAfter(record, version) });
   }
 
-  /** Checks a program for the existing member. @throws VersionRefused */
+  /** Checks a version for the existing member. @throws VersionRefused */
   async checkStart(program: string, others: readonly Neighbour[]): Promise<void> {
     const { notebook, runningVersion } = this.#deps;
     if (notebook.notes?.etcd === undefined) {
@@ -72,14 +72,14 @@ export class VersionGuard {
     this.#enforce(program, refusal ?? (isStep ? peerRefusal(program, await this.#members(others)) : undefined));
   }
 
-  /** Checks a program for a new member of the others' cluster. @throws VersionRefused */
+  /** Checks a version for a member that joins a running cluster. @throws VersionRefused */
   async checkJoin(program: string, others: readonly Neighbour[]): Promise<void> {
     const members = await this.#members(others);
     if (members.length === 0) throw new Error('no member of etcd has told its version');
     this.#enforce(program, joinRefusal(program, members));
   }
 
-  /** Checks a program for a cluster that the servers are about to found. @throws VersionRefused */
+  /** Checks a version for a cluster that is about to be bootstrapped. @throws VersionRefused */
   checkFounding(program: string, others: readonly Neighbour[]): void {
     const peers = others.flatMap(({ name, report }) =>
       report?.etcdVersion ? [{ name, version: report.etcdVersion }] : [],

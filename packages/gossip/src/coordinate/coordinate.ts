@@ -10,7 +10,7 @@ const ZERO = 1e-6;
 const TUNE_ERROR = 0.25;
 const TUNE_FORCE = 0.25;
 const GRAVITY_RHO = 150;
-/** Limit for each component: 100 seconds of latency, far beyond any honest coordinate. */
+/** Limit for each component: 100 seconds of latency, far beyond any real coordinate. */
 const MAGNITUDE_MAX = 100;
 
 /** A network coordinate (Vivaldi with heights). All numbers are seconds. Immutable. */

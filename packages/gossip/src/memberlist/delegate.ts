@@ -5,7 +5,7 @@ export interface GossipNode {
   readonly name: string;
   /** 4 or 16 bytes, exactly as announced. */
   readonly address: Uint8Array;
-  /** `address` as text. */
+  /** `address` as a string. */
   readonly host: string;
   readonly port: number;
   /** Opaque to this layer. At most 512 bytes. */
@@ -33,8 +33,8 @@ export interface MemberlistDelegate {
    */
   takeBroadcasts?(limits: { readonly overheadBytes: number; readonly limitBytes: number }): readonly Uint8Array[];
   /**
-   * Whether `takeBroadcasts` has anything to return, to save work while there is no news. Without this hook,
-   * `takeBroadcasts` is always called.
+   * Whether `takeBroadcasts` has anything to return, to save work while there is nothing to broadcast. Without this
+   * hook, `takeBroadcasts` is always called.
    */
   hasBroadcasts?(): boolean;
   /** The upper layer's local state for a push/pull. */

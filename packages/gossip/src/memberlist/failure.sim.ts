@@ -14,7 +14,7 @@ describe('a killed member', () => {
       const cluster = await convergedCluster({ size, seed });
       await cluster.kill('n1');
       // One round over all others, twice the deadline of the failing probe, the suspicion, and the time to spread the
-      // news.
+      // broadcast.
       const { minMs, maxMs, confirmations } = suspicionBounds(size, LAN_TIMING);
       const limitMs = 2 * size * LAN_TIMING.probeIntervalMs + (confirmations === 0 ? minMs : maxMs) + 2_000;
       const others = cluster.running.map(({ name }) => name);

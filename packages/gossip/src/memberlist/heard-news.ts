@@ -3,8 +3,9 @@ const SPAN = 65_536;
 const BITS = 32;
 
 /**
- * Remembers the serials of news that would change nothing if it arrived again. During a storm, that is nearly all
- * incoming news, and checking the serial avoids looking up the node. Covers only the most recently read news, in 8 KiB.
+ * Remembers the serials of broadcasts that would change nothing if they arrived again. During a storm, that is nearly
+ * all of them, and checking the serial avoids looking up the node. Covers only the most recently decoded broadcasts, in
+ * 8 KiB.
  */
 export class HeardNews {
   #from = 0;
@@ -18,7 +19,7 @@ export class HeardNews {
     return (((this.#bits[at >>> 5] as number) >>> (at & (BITS - 1))) & 1) === 1;
   }
 
-  /** Ignores news that has no serial or is older than the tracked range. */
+  /** Ignores a broadcast that has no serial or is older than the tracked range. */
   add(serial: number | undefined): void {
     if (serial === undefined || serial < this.#from) return;
     this.#bits ??= new Uint32Array(SPAN / BITS);

@@ -52,9 +52,9 @@ const DEFAULT_MAX_NODES = 16_384;
 
 export interface StartOptions {
   /**
-   * A pool that this node has supposedly been part of for a long time. Its nodes are considered alive from the start,
-   * nothing is announced, and the timers start at a random point of their intervals. The nodes are shared, not copied.
-   * Simulations that are not about joining start this way. Default: empty.
+   * An existing pool to start in, for simulations that skip the join. Its nodes are alive from the start, nothing is
+   * announced, and the timers start at a random point of their intervals. The nodes are shared, not copied. Default:
+   * empty.
    */
   readonly pool?: readonly GossipNode[];
 }
@@ -242,7 +242,7 @@ export class Memberlist {
 
   /**
    * Marks this node as left and announces it. Resolves once that has been sent often enough, or after `timeoutMs`. The
-   * node keeps answering until {@link stop}, which should be called a little later so that the news can spread.
+   * node keeps answering until {@link stop}, which should be called a little later so that the broadcast can spread.
    */
   async leave({ timeoutMs }: { readonly timeoutMs: number }): Promise<void> {
     const { local } = this.#parts();
@@ -415,7 +415,7 @@ export class Memberlist {
 
   /**
    * Runs an action periodically. The first run comes after a random part of the interval plus a full one, so that
-   * members do not act in step. A node that started long ago begins at a random point of the interval.
+   * members do not run in lockstep. A node that started long ago begins at a random point of the interval.
    */
   #every(key: 'probe' | 'gossip', ms: number, started: 'now' | 'long ago', action: () => void): void {
     const startTicker = (): void => {

@@ -5,7 +5,7 @@ import type { BroadcastOutcome } from './broadcast-queue.js';
 import type { GuardedDelegate } from './guarded-delegate.js';
 import type { NodeTable } from './node-table.js';
 
-/** Queues news about one node for the whole pool, replacing older news about it. */
+/** Queues a broadcast about one node, replacing any older one about it. */
 type AnnounceNews = (message: News, onDone?: (outcome: BroadcastOutcome) => void) => void;
 
 /** Dependencies of the membership rules. */

@@ -83,7 +83,7 @@ export class NodeStates {
     return this.#heard.has(serial) && this.#context.table.setbacks === this.#setbacks;
   }
 
-  /** Handles news passed on by a peer. */
+  /** Handles a broadcast from a peer. */
   hear(message: News): void {
     const { setbacks } = this.#context.table;
     if (setbacks !== this.#setbacks) {
@@ -119,7 +119,7 @@ export class NodeStates {
     const sameAddress =
       record !== undefined && record.node.port === port && sameBytes(record.node.address, message.address);
     const isLocal = message.node === this.#local.node.name;
-    // Most news has been received before, so this must be cheap.
+    // Most broadcasts are duplicates, so this must be cheap.
     if (sameAddress && !isLocal && message.incarnation <= record.node.incarnation) return;
     const claim: Claim = message.port === port ? (message as Claim) : { ...message, versions, port };
     if (record === undefined) {

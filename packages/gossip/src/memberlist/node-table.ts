@@ -41,8 +41,8 @@ export class NodeTable {
   }
 
   /**
-   * Counts the entries that were removed, moved or given a lower incarnation. Each time, news that was irrelevant
-   * before may matter again.
+   * Counts the entries that were removed, moved or given a lower incarnation. Each time, broadcasts that were
+   * irrelevant before may matter again.
    */
   get setbacks(): number {
     return this.#setbacks;

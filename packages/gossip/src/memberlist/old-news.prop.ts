@@ -22,7 +22,7 @@ const step = fc.oneof(
   { weight: 1, arbitrary: fc.constant('the gone are forgotten' as const) },
 );
 
-/** Encodes and decodes a message, so that it gets a serial, which is the same for equal news. */
+/** Encodes and decodes a message, so that it gets a serial, which is the same for equal messages. */
 const asRead = (message: News): News => decodePacketMessage(encodeNews(message)) as News;
 
 test('skipping old news leads to the same state and the same messages as handling everything', async () => {

@@ -124,7 +124,7 @@ export const LOCAL_TIMING: MemberlistTiming = Object.freeze({
  */
 export const SERVER_TIMING: MemberlistTiming = Object.freeze({
   ...LAN_TIMING,
-  // A lost refutation costs a live server, and in such small pools more retransmissions cost nothing.
+  // A lost refutation gets a live server declared dead, and in such small pools extra retransmissions are cheap.
   retransmitMult: 8,
   probeTimeoutMs: 600,
   probeIntervalMs: 2_000,

@@ -38,8 +38,8 @@ export class StateExchange {
   }
 
   /**
-   * Starts the periodic exchanges. @param part - fraction of the first interval to wait, so that members do not act in
-   * step
+   * Starts the periodic exchanges.
+   * @param part - fraction of the first interval to wait, so that members do not run in lockstep
    */
   start(part: number): void {
     if (this.#intervalMs > 0) this.#schedule(part);

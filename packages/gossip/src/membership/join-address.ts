@@ -11,7 +11,7 @@ const MAX_PORT = 65_535;
 
 /**
  * Parses `ip`, `ip:port`, `[ipv6]:port`, a DNS name with an optional port, or any of these after `nodename/`.
- * @returns the reason if the text is not a valid address
+ * @returns the reason if the string is not a valid address
  */
 export function parseJoinAddress(text: string, defaultPort: number): JoinAddress | string {
   const slash = text.indexOf('/');

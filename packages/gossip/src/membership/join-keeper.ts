@@ -11,7 +11,7 @@ export interface JoinKeeperOptions {
   readonly retryJoin: readonly string[];
   /** Maximum number of attempts. 0 means no limit. */
   readonly retryMax: number;
-  /** Longest pause between attempts, in milliseconds. The first pauses are shorter. */
+  /** Maximum backoff between attempts, in milliseconds. */
   readonly retryIntervalMs: number;
 }
 
@@ -24,9 +24,9 @@ export interface JoinKeeperDeps {
   readonly onExhausted: (error: Error) => void;
 }
 
-/** The first pause. It doubles after every attempt, up to `retryIntervalMs`. */
+/** The initial backoff. It doubles after every attempt, up to `retryIntervalMs`. */
 const FIRST_PAUSE_MS = 1_000;
-/** How often to check whether this agent is alone in its pool, if there are addresses to try. */
+/** Interval of the check whether this agent is the only live member, if there are addresses to try. */
 const LONELY_CHECK_MS = 60_000;
 
 /**

@@ -7,7 +7,7 @@ export interface ExpiringMapOptions {
   readonly maxSize: number;
 }
 
-/** A map whose entries expire. Its size is limited, so that names sent by strangers cannot exhaust the memory. */
+/** A map whose entries expire. Its size is limited, so that names sent by unknown peers cannot exhaust the memory. */
 export class ExpiringMap<V> {
   readonly #options: ExpiringMapOptions;
   readonly #clock: Clock;

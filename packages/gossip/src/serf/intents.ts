@@ -48,9 +48,9 @@ export class Intents {
     if (name !== this.#options.name || this.#leaving) {
       this.#deps.table.joinIntent(name, peerTime);
     } else if (peerTime > this.#ownTime()) {
-      // Differs from serf: the pool has news about this member that it has not received, perhaps that it is leaving (in
-      // a pool of two, a serf agent does not even send that). Peers that believe it show this member as leaving until
-      // it refutes.
+      // Differs from serf: the pool has an intent about this member that it has not received, perhaps that it is
+      // leaving (in a pool of two, a serf agent does not even send that). Peers that have it show this member as
+      // leaving until it refutes.
       this.announceJoin();
     }
   }

@@ -67,7 +67,7 @@ export class InternalQueries {
 
   #answerConflict(query: IncomingQuery): void {
     const name = decodeText(query.payload);
-    // The member that has this name cannot be a witness.
+    // The member with this name does not vote.
     if (name === this.#deps.name) return;
     const member = this.#deps.member(name);
     const address = member === undefined ? undefined : addressOf(member.address);

@@ -60,7 +60,7 @@ export class NameConflict {
       votes += 1;
       if (member !== 'unknown' && hostOf(member.address) === host && member.port === port) forUs += 1;
     }
-    // As in serf: without any votes, the majority is one of zero, and this member gives up the name.
+    // As in serf: without any votes, this member does not win and gives up the name.
     if (forUs >= Math.floor(votes / 2) + 1) {
       logger.info('the pool voted that this member keeps its name', { forUs, votes });
       return;

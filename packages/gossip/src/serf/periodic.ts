@@ -1,8 +1,8 @@
 import type { Clock, Random, Timer } from '@steppe/runtime';
 
 /**
- * Actions that are repeated until stopped. Each first waits a random part of its interval, so that members do not act
- * in step, followed by a full interval unless the member started long ago.
+ * Actions that are repeated until stopped. Each first waits a random part of its interval, so that members do not run
+ * in lockstep, followed by a full interval unless the member started long ago.
  */
 export class Periodic {
   readonly #clock: Clock;

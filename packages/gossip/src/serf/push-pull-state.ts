@@ -48,8 +48,8 @@ export class PushPullState {
     const statusLTimes = new Map<string, number>();
     const leftMembers: string[] = [];
     for (const { member, statusTime } of table.records()) {
-      // Differs from serf: a peer that has not received the intent to leave would take its time for that of a member
-      // that stays. It would then ignore the intent as old, and mark the member as failed instead of left.
+      // Differs from serf: a peer that has not received the intent to leave would mistake its Lamport time for that of
+      // a member that stays. It would then ignore the intent as old, and mark the member as failed instead of left.
       if (member.status === 'leaving') continue;
       statusLTimes.set(member.name, statusTime);
       if (member.status === 'left') leftMembers.push(member.name);

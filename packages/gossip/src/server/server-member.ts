@@ -47,7 +47,9 @@ export function parseServerMember(member: Member): ServerMember | undefined {
   };
 }
 
-/** Returns why a member may not join a pool of servers, or `undefined` if it may. The text is the same as in Nomad. */
+/**
+ * Returns why a member may not join a pool of servers, or `undefined` if it may. The message is the same as in Nomad.
+ */
 export function refuseNonServer(member: Member): string | undefined {
   return parseServerMember(member) === undefined ? `member '${member.name}' is not a server` : undefined;
 }

@@ -42,8 +42,8 @@ export function expectedDetection(
 }
 
 /**
- * Expected time for news to reach all members: the rounds of a push epidemic (`log(n) / log(1 + fanout)` to spread,
- * `ln(n) / fanout` for the last members), multiplied by the gossip interval.
+ * Expected time for a broadcast to reach all members: the rounds of a push epidemic (`log(n) / log(1 + fanout)` to
+ * spread, `ln(n) / fanout` for the last members), multiplied by the gossip interval.
  */
 export function expectedDisseminationMs(
   n: number,

@@ -97,8 +97,8 @@ export class SerfCluster {
   }
 
   /**
-   * Starts the members of a long-established pool: all members know each other, there is no news, and each member's
-   * timers are at a random point of their intervals.
+   * Starts the members of a long-established pool: all members know each other, no broadcasts are queued, and each
+   * member's timers are at a random point of their intervals.
    */
   static async established(options: SerfClusterOptions): Promise<SerfCluster> {
     const cluster = new SerfCluster(options);
@@ -259,7 +259,7 @@ export class SerfCluster {
     return this.#everybody(({ running, gone }) => running === this.#members.size && gone === 0);
   }
 
-  /** Whether every running member sees all running members as alive, whatever it thinks of the others. */
+  /** Whether every running member sees all running members as alive, regardless of the status of stopped ones. */
   isWhole(): boolean {
     return this.#everybody(({ running }) => running === this.#members.size);
   }

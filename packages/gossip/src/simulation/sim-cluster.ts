@@ -197,7 +197,7 @@ export class SimCluster {
     });
   }
 
-  /** Whether no running member has queued news. */
+  /** Whether no running member has queued broadcasts. */
   isQuiet(): boolean {
     return this.running.every(({ memberlist }) => memberlist.queueDepth === 0);
   }
@@ -212,8 +212,8 @@ export class SimCluster {
 
   /**
    * Checks what must hold regardless of the network. While an entry stays at its address, its incarnation never
-   * decreases, so outdated news has no effect and a refuted suspicion never causes a death. Every node considers itself
-   * alive until it leaves.
+   * decreases, so a stale broadcast has no effect and a refuted suspicion never causes a death. Every node considers
+   * itself alive until it leaves.
    * @throws Error with the seed and the time
    */
   checkInvariants(): void {

@@ -40,7 +40,7 @@ test('an established pool recovers from a partition, and then detects dead membe
   });
   expect(report).not.toHaveProperty('convergedMs');
   expect(report).not.toHaveProperty('joinTraffic');
-  // The pool counts as whole although two members are dead.
+  // The pool counts as converged although two members are dead.
   expect(report.healedMs[0]).toBeLessThan(15_000);
   const { earliestMs, latestMs } = report.expectedDetection;
   // If the target dies during a probe, detection can be faster by the rest of that probe.

@@ -173,7 +173,7 @@ class SimulationRun {
     }
   }
 
-  /** A pool that is whole right after a partition can still fall apart when suspicions time out. */
+  /** A pool that has converged right after a partition can still split when suspicions time out. */
   #lookWhetherHealed(): void {
     if (this.#healing.length === 0) return;
     const isWhole = this.#cluster.isWhole();
@@ -237,7 +237,8 @@ class SimulationRun {
       return;
     }
     const isCutOff = !network.reachable(observer.host, this.#cluster.member(name).host);
-    // A suspicion from the time of the partition, or caused by news from then, can still lead to a death after it.
+    // A suspicion from the time of the partition, or caused by a broadcast from then, can still lead to a death after
+    // it.
     const since = observer.serf.suspicions(name).at(-1)?.since;
     // An observer that never suspected the member has adopted the verdict of one that did.
     const isEcho = since === undefined ? this.#declaredCutOff.has(name) : since < this.#partitionEchoMs;

@@ -50,7 +50,7 @@ export const LARGE_POOL_SCENARIOS: Readonly<Record<string, LargePoolScenario>> =
 };
 
 /**
- * Runs one scenario on a new pool, which must be whole again afterwards.
+ * Runs one scenario on a new pool, which must converge again afterwards.
  * @throws Error with the seed if that does not happen in time
  */
 export async function runLargePool(

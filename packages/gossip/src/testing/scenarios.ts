@@ -14,7 +14,10 @@ interface Run {
   readonly hosts: readonly string[];
 }
 
-/** An event that networks or operators cause. The pool is whole before it and must be whole again afterwards. */
+/**
+ * A disruption caused by the network or an operator. The pool has converged before it and must converge again
+ * afterwards.
+ */
 type Scenario = (run: Run) => Promise<void>;
 
 /** Keyed by the name that a failing run prints and the soak script accepts. */

@@ -13,7 +13,10 @@ export function startCluster(options: SimClusterOptions): Promise<SimCluster> {
   });
 }
 
-/** Starts members that all join the first one, and waits until they all know each other and have no more news. */
+/**
+ * Starts members that all join the first one, and waits until they all know each other and their broadcast queues are
+ * empty.
+ */
 export async function convergedCluster(options: SimClusterOptions, withinMs = 90_000): Promise<SimCluster> {
   const cluster = await startCluster(options);
   await cluster.joinAll();

@@ -20,7 +20,7 @@ function reasonOf(cause: unknown): string {
   return (code === undefined ? undefined : GO_WORDS.get(code)) ?? errorMessage(cause);
 }
 
-/** The error for an address that cannot be bound. The text is the same as in Nomad. */
+/** The error for an address that cannot be bound. The message is the same as in Nomad. */
 export function listenFailure(protocol: 'tcp' | 'udp', at: GossipAddress, cause: unknown): GossipError {
   const address = formatAddress(at.host, at.port);
   const inUse = (cause as NodeJS.ErrnoException).code === 'EADDRINUSE';

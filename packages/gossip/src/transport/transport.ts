@@ -1,6 +1,6 @@
 /** The address of a node, for both datagrams and streams. */
 export interface GossipAddress {
-  /** IP address as text, without brackets. */
+  /** IP address, without brackets. */
   readonly host: string;
   readonly port: number;
 }

@@ -25,7 +25,7 @@ const uint32 = fc.integer({ min: 0, max: 0xffff_ffff });
 const uint16 = fc.integer({ min: 0, max: 0xffff });
 const uint8 = fc.integer({ min: 0, max: 0xff });
 const lTime = fc.maxSafeNat();
-/** Arbitrary bytes, decoded as text. */
+/** Arbitrary bytes, decoded as a string. */
 const text = fc.oneof(
   fc.string(),
   fc.string({ unit: 'binary', maxLength: 40 }),

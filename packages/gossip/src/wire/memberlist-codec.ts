@@ -90,7 +90,8 @@ export function encodePacketMessage(message: PacketMessage): Uint8Array {
 }
 
 /**
- * Encodes news, which is passed on many times. Equal messages return the same bytes, which must not be changed.
+ * Encodes a broadcast, which is retransmitted many times. Equal messages return the same bytes, which must not be
+ * changed.
  * @throws RangeError as {@link encodePacketMessage}
  */
 export function encodeNews(message: News): Uint8Array {
@@ -342,7 +343,7 @@ function readVersions(draft: { versions?: NodeVersions }, reader: MsgpackReader)
 export function decodePacketMessage(bytes: Uint8Array, start = 0, end = bytes.length): PacketMessage | WireRejection {
   if (start >= end) return rejected('empty');
   const type = bytes[start] as number;
-  // All peers repeat the same news, while other messages arrive only once.
+  // All peers repeat the same broadcasts, while other messages arrive only once.
   const isNews =
     type === MEMBERLIST_TYPE.alive ||
     type === MEMBERLIST_TYPE.suspect ||

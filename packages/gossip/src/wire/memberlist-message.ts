@@ -94,7 +94,7 @@ export interface AliveMessage extends Numbered {
   readonly versions?: NodeVersions;
 }
 
-/** Messages that are passed from node to node until all have received them. */
+/** Messages that are gossiped from node to node until all have received them. */
 export type News = AliveMessage | SuspectMessage | DeadMessage;
 
 /** A message of the upper layer (serf), with its own type byte and body. */

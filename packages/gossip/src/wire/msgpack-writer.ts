@@ -6,7 +6,7 @@ const INITIAL_BYTES = 2048;
 const KEPT_BYTES = 65_536;
 
 /**
- * Writes the old msgpack dialect of memberlist and serf: text and bytes as raw, integers unsigned in their shortest
+ * Writes the old msgpack dialect of memberlist and serf: strings and bytes as raw, integers unsigned in their shortest
  * form, and never str8, bin or ext. Reusable; writing is synchronous and must not be interleaved.
  */
 export class MsgpackWriter {

@@ -67,8 +67,8 @@ export function textByteLength(text: string): number {
 
 /**
  * Writes `text` into `target` at `offset`, which must have room for {@link textByteLength} bytes. Surrogates that
- * represent no byte become U+FFFD; decoded text never contains any.
- * @returns the offset after the text
+ * represent no byte become U+FFFD; a decoded string never contains any.
+ * @returns the offset after the string
  */
 export function writeText(text: string, target: Uint8Array, offset: number): number {
   let at = offset;

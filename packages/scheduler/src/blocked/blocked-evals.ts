@@ -112,7 +112,7 @@ export class BlockedEvals {
     this.#release(({ triggeredBy }) => triggeredBy === RETRY_TRIGGER);
   }
 
-  /** Forgets the evaluations of a job that needs no more capacity. @returns the removed evaluations */
+  /** Stops tracking the evaluations of a job that needs no more capacity. @returns the removed evaluations */
   untrack(namespace: string, jobId: string): readonly Evaluation[] {
     return this.#take((evaluation) => evaluation.namespace === namespace && evaluation.jobId === jobId).map(
       ({ evaluation }) => evaluation,

@@ -5,7 +5,7 @@ interface Remembered {
   readonly atMs: number;
 }
 
-/** Remembers when capacity last became available: the latest index per computed class, quota and resource. */
+/** Records the latest index at which capacity became available, per computed class, quota and resource. */
 export class UnblockMemory {
   readonly #classes = new Map<string, Remembered>();
   readonly #quotas = new Map<string, Remembered>();

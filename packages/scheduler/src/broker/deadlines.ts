@@ -11,8 +11,7 @@ export interface DeadlinesDeps {
 const MAX_TIMER_MS = 1_000;
 
 /**
- * Deadlines of equal duration that share one timer. The first to start is the first to expire, so starting and ending a
- * deadline is cheap.
+ * Deadlines of equal duration that share one timer. They expire in FIFO order, so starting and canceling one is cheap.
  */
 export class Deadlines {
   readonly #deps: DeadlinesDeps;

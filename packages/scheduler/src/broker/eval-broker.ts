@@ -324,7 +324,9 @@ export class EvalBroker implements EvalSource {
     heap.push(known, -priority, createIndex);
   }
 
-  /** Takes from the queue whose head has the highest priority. Ties are broken at random, so that no queue starves. */
+  /**
+   * Dequeues from the queue whose head has the highest priority. Ties are broken at random, so that no queue starves.
+   */
   #takeBest(types: readonly string[]): { readonly known: Known; readonly queue: string } | undefined {
     let best: string[] = [];
     let priority = Number.NEGATIVE_INFINITY;

@@ -20,6 +20,6 @@ export interface EvalSource {
   dequeue(types: readonly string[], options: DequeueOptions): Promise<Delivery | undefined>;
   /** Marks the evaluation as done. @throws EVAL_NOT_FOUND, EVAL_TOKEN_MISMATCH if another worker has it by now */
   ack(evalId: string, token: string): Promise<void>;
-  /** Returns an unprocessed evaluation for redelivery. @throws as {@link ack} */
+  /** Releases an unprocessed evaluation for redelivery. @throws as {@link ack} */
   nack(evalId: string, token: string): Promise<void>;
 }

@@ -62,7 +62,9 @@ class Belongings {
     return this;
   }
 
-  /** Whether a replacement still needs an allocation. Its node removes the data once the servers forget it. */
+  /**
+   * Whether a replacement still needs an allocation's disk. The node deletes the data once the allocation is collected.
+   */
   isDiskNeeded(source: Allocation, nowMs: number): boolean {
     const job = this.jobs.get(keyOf(source.namespace, source.jobId));
     return diskDemand(source, { job, nowMs, allocation: (id) => this.allocations.get(id) }) !== undefined;
@@ -154,7 +156,7 @@ const isOver = (evaluation: Evaluation, cutoff: number): boolean =>
 
 const isAlive = (job: Job | undefined): job is Job => job !== undefined && !job.stop && job.status !== 'dead';
 
-/** Whether the allocation has ended on its node as well and no longer affects rescheduling. */
+/** Whether the allocation is terminal on its node as well and no longer affects rescheduling. */
 function isCollectable(allocation: Allocation, job: Job | undefined, cutoff: number): boolean {
   if (!isClientTerminal(allocation) || allocation.modifyTimeMs > cutoff) return false;
   if (!isAlive(job) || allocation.desiredStatus !== 'run' || allocation.clientStatus !== 'failed') return true;

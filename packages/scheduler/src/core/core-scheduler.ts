@@ -94,7 +94,7 @@ export class CoreScheduler implements SchedulerContribution {
         await this.#deployments(cutoffs);
         await this.#jobs(cutoffs);
         await this.#evaluations(cutoffs);
-        // Nodes go last, because their allocations keep them.
+        // Nodes go last, because a node with allocations cannot be collected.
         return this.#nodes(cutoffs);
       }
       default:

@@ -13,7 +13,10 @@ export interface DiskDemandContext {
   readonly nowMs: number;
 }
 
-/** Whether a replacement still needs an allocation: to take over its ephemeral disk, or to find the one that has it. */
+/**
+ * Whether a replacement still needs an allocation: to migrate its ephemeral disk, or to find the predecessor that has
+ * it.
+ */
 export function diskDemand(source: Allocation, { job, allocation, nowMs }: DiskDemandContext): DiskDemand | undefined {
   const group = job?.stop === false ? job.taskGroups.find(({ name }) => name === source.taskGroup) : undefined;
   if (!hasStickyDisk(group)) return undefined;

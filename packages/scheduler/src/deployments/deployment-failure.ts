@@ -7,11 +7,11 @@ export interface DeploymentFailure {
   readonly text: string;
   /** The groups that failed; default: all. */
   readonly groups?: readonly string[];
-  /** Whether the description says so if there is no version to return to; default true. */
+  /** Whether the description mentions that there is no version to revert to; default true. */
   readonly tellsMissingVersion?: boolean;
 }
 
-/** Fails a deployment. If a group that failed has `auto_revert`, the job returns to its last stable version. */
+/** Fails a deployment. If a group that failed has `auto_revert`, the job reverts to its last stable version. */
 export function failedDeployment(view: DeploymentView, failure: DeploymentFailure): DeploymentChange {
   const { suffix, revertTo } = revertOf(view, failure);
   const statusDescription = `${failure.text}${suffix}`;

@@ -1,7 +1,7 @@
 import type { Allocation, Deployment, GroupDeployment } from '@steppe/domain';
 
 /**
- * Counts the health of an allocation that has been reported, also in a deployment that has ended.
+ * Updates a deployment's counters for a reported allocation health, even if the deployment is terminal.
  * @param before - the allocation before the report
  */
 export function withHealth(

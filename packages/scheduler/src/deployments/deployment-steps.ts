@@ -7,7 +7,7 @@ import { isOfCurrentJob } from './deployment-store.js';
 import { lateGroups, progressDeadline, withStartedDeadlines } from './progress-deadline.js';
 import { automaticPromotion } from './promotion.js';
 
-/** A change that must not wait, such as the failure or the promotion of a deployment; `undefined` if none is due. */
+/** A change that is not batched, such as failing or promoting a deployment; `undefined` if none is due. */
 export function urgentStep(view: DeploymentView, nowMs: number): DeploymentChange | undefined {
   if (!isFollowed(view)) return undefined;
   const hopeless = unhealthyOnes(view).filter((each) => !mayBeReplaced(view, each));
@@ -23,7 +23,7 @@ export function urgentStep(view: DeploymentView, nowMs: number): DeploymentChang
 }
 
 /**
- * The usual way on: releases unhealthy allocations for rescheduling, and evaluates the job if an allocation has become
+ * The regular step: marks unhealthy allocations for rescheduling, and evaluates the job if an allocation has become
  * healthy since its last evaluation.
  */
 export function nextStep(view: DeploymentView): DeploymentChange | undefined {
@@ -37,19 +37,18 @@ export function nextStep(view: DeploymentView): DeploymentChange | undefined {
   return isNews ? {} : undefined;
 }
 
-/** When to look at a deployment again even if nothing changes, in Unix milliseconds; `undefined` for never. */
+/** When to reconcile a deployment even if nothing changes, in Unix milliseconds; `undefined` for never. */
 export const nextLookMs = (view: DeploymentView): number | undefined =>
   isFollowed(view) ? progressDeadline(view.deployment) : undefined;
 
 const isFollowed = (view: DeploymentView): boolean => isActiveDeployment(view.deployment) && isOfCurrentJob(view);
 
-/** Index of the state that an evaluation has seen, or will see at least. */
+/** Lowest state index that an evaluation has seen or will see. */
 const seenIndex = ({ status, snapshotIndex, createIndex }: Evaluation): number =>
   status === 'canceled' ? 0 : snapshotIndex || createIndex;
 
 /**
- * Allocations that have not become healthy. Those that were told to stop had no chance to, and say nothing about the
- * version.
+ * Unhealthy allocations, except stopped ones, which had no chance to become healthy and say nothing about the version.
  */
 const unhealthyOnes = ({ allocations }: DeploymentView): readonly Allocation[] =>
   allocations.filter((each) => each.deploymentStatus?.healthy === false && !isServerTerminal(each));

@@ -1,13 +1,13 @@
 import type { Allocation, Deployment, Evaluation, Job } from '@steppe/domain';
 
-/** A deployment with everything that decides about it, as of one index. */
+/** A deployment and everything that its next step depends on, at one index. */
 export interface DeploymentView {
   readonly deployment: Deployment;
   /** The newest version of its job; `undefined` if the job was purged. */
   readonly job: Job | undefined;
-  /** All versions that the job can return to, the newest first. */
+  /** All versions that the job can revert to, newest first. */
   readonly versions: readonly Job[];
-  /** Allocations that belong to the deployment, including ended ones. */
+  /** Allocations that belong to the deployment, including terminal ones. */
   readonly allocations: readonly Allocation[];
   /** All evaluations of the job. */
   readonly evaluations: readonly Evaluation[];
@@ -17,7 +17,7 @@ export interface DeploymentView {
 export interface DeploymentChange {
   readonly deployment?: Deployment;
   readonly allocations?: readonly Allocation[];
-  /** An older version, which is registered again and is stable from the start. */
+  /** An older version, which is registered again as a stable version. */
   readonly revertTo?: Job | undefined;
 }
 
@@ -28,8 +28,8 @@ export interface DeploymentStore {
   /** `undefined` if there is no such deployment. */
   deployment(id: string): DeploymentView | undefined;
   /**
-   * Decides about each of these deployments on the newest state, and writes all changes together.
-   * @param decide - without side effects, because it may run more than once; `undefined` for no change
+   * Calls `decide` for each deployment on the newest state, and writes all changes in one transaction.
+   * @param decide - must have no side effects, because it may run more than once; returns `undefined` for no change
    * @throws if the write fails, for example after leadership was lost
    */
   change(ids: readonly string[], decide: DecideDeployment): Promise<void>;
@@ -38,8 +38,8 @@ export interface DeploymentStore {
 export type DecideDeployment = (view: DeploymentView) => DeploymentChange | undefined;
 
 /**
- * Whether a deployment brings about the job as it is now. If not, the next evaluation of the job ends the deployment,
- * and nothing else must change it.
+ * Whether a deployment rolls out the job's current version. If not, the job's next evaluation cancels it, and nothing
+ * else may change it.
  */
 export const isOfCurrentJob = ({ deployment, job }: Pick<DeploymentView, 'deployment' | 'job'>): boolean =>
   job !== undefined &&

@@ -12,7 +12,7 @@ const HEALTHY: Allocation = allocationOf('a', {
   deploymentStatus: { healthy: true, timestampMs: 0, canary: false, modifyIndex: 5 },
 });
 
-/** Active deployments that all have news, and what the watcher does with them. */
+/** Active deployments that all need an evaluation. Records what the watcher does with them. */
 class FakeStore implements DeploymentStore {
   readonly reads: number[] = [];
   readonly writes: (readonly string[])[] = [];

@@ -4,7 +4,7 @@ import type { DecideDeployment, DeploymentStore } from './deployment-store.js';
 import { nextLookMs, nextStep, urgentStep } from './deployment-steps.js';
 
 export interface DeploymentWatcherOptions {
-  /** How often the watcher reads deployments from the state, per second; default 100. */
+  /** Rate limit for reading deployments from the state; default 100. */
   readonly readsPerSecond?: number;
 }
 
@@ -14,29 +14,29 @@ export interface DeploymentWatcherDeps {
   readonly logger: Logger;
 }
 
-/** How long a deployment collects reasons for an evaluation, milliseconds. */
+/** How long changes to a deployment are coalesced into one evaluation, in milliseconds. */
 const COLLECT_MS = 1_000;
-/** The evaluations of all deployments within this time are written together, milliseconds. */
+/** Window in which the evaluations of all deployments are batched into one write, in milliseconds. */
 const SHARED_WRITE_MS = 250;
 const RETRY_MS = 5_000;
 
-/** What the watcher remembers of an active deployment. The next leader can do without. */
+/** In-memory state of an active deployment. The next leader does not need it. */
 interface Watched {
-  /** Set while the deployment collects reasons for an evaluation. */
+  /** Set while changes are being coalesced. */
   collecting?: Timer | undefined;
-  /** Fires when the deployment may have missed a deadline, or when a failed write is repeated. */
+  /** Fires at the next deadline, or to retry a failed write. */
   next?: Timer | undefined;
 }
 
 /**
- * Moves deployments on: evaluates their jobs as allocations become healthy, promotes canaries, and fails deployments
- * that do not succeed. Works on the leader, and starts from the state alone.
+ * Drives deployments: evaluates their jobs as allocations become healthy, promotes canaries, and fails deployments that
+ * make no progress. Runs on the leader, and needs only the stored state to resume.
  */
 export class DeploymentWatcher {
   readonly #deps: DeploymentWatcherDeps;
   readonly #gapMs: number;
   readonly #watched = new Map<string, Watched>();
-  /** Deployments to look at, in order. */
+  /** Queue of deployments to reconcile. */
   readonly #changed = new Set<string>();
   readonly #collected = new Set<string>();
   #isWatching = false;
@@ -105,7 +105,7 @@ export class DeploymentWatcher {
     this.#lookAt(id, nextLookMs(view));
   }
 
-  /** Looks at a deployment again at this time, instead of at an earlier chosen one. */
+  /** Schedules the next reconciliation of a deployment, replacing any earlier schedule. */
   #lookAt(id: string, atMs: number | undefined): void {
     const { clock } = this.#deps;
     const watched = this.#watched.get(id);
@@ -129,7 +129,7 @@ export class DeploymentWatcher {
     });
   }
 
-  /** Never rejects: a write that failed is repeated as long as this server leads. */
+  /** Never rejects: a failed write is retried as long as this server leads. */
   async #write(ids: readonly string[], decide: DecideDeployment): Promise<void> {
     const { store, clock, logger } = this.#deps;
     try {

@@ -5,7 +5,7 @@ import type { SchedulingState } from '../state/scheduling-state.js';
 import { withStartedDeadlines } from './progress-deadline.js';
 
 /**
- * Returns the deployments to write together with the allocations of a plan: a new one, those with another status, and
+ * Returns the deployments to write together with the allocations of a plan: a new one, those whose status changes, and
  * those whose counters change. The writer sets their indexes.
  * @param state - the state that the write builds on
  * @param written - the allocations that the same write contains, see `planWrites`
@@ -39,7 +39,7 @@ export function deploymentWrites(
     if (row !== undefined) rows.set(row.id, withPlaced(row, allocations, nowMs));
   }
   const before = new Set(known);
-  // Differs from Nomad: a deadline also runs for a group that nothing can be placed for.
+  // Differs from Nomad: the progress deadline also applies to a group with no successful placement.
   return [...rows.values()]
     .filter((row) => !before.has(row))
     .map((row) => ({ ...withStartedDeadlines(row, nowMs), modifyTimeMs: nowMs }));
@@ -49,7 +49,9 @@ export function deploymentWrites(
 const isOf = ({ jobCreateIndex }: Deployment, job: Job | undefined): boolean =>
   job?.stop === false && job.createIndex === jobCreateIndex;
 
-/** Takes over what a plan asks of an existing deployment, but keeps its counters, which may be newer than the plan. */
+/**
+ * Applies a plan's desired values to an existing deployment, but keeps its counters, which may be newer than the plan.
+ */
 function withDesired(existing: Deployment, planned: Deployment): Deployment {
   if (!isActiveDeployment(existing)) return existing;
   const taskGroups = Object.entries(planned.taskGroups).map(([name, group]) => {
@@ -88,7 +90,7 @@ function countedGroup(group: GroupDeployment, placed: readonly Allocation[], now
     ...group,
     placedAllocs: placedAllocs + placed.length,
     placedCanaries: [...placedCanaries, ...canaries],
-    // The first allocation gets the full time, however long it had to wait for a node.
+    // The first placement resets the progress deadline, however long it waited for a node.
     requireProgressByMs:
       placedAllocs === 0 && progressDeadlineMs > 0 ? nowMs + progressDeadlineMs : requireProgressByMs,
   };

@@ -12,7 +12,10 @@ export function cancellations(job: Job | undefined, { earlier }: JobDeployments)
     .map(({ id }) => ({ deploymentId: id, status: 'cancelled', statusDescription }));
 }
 
-/** Ends the current deployment once all its groups have what they ask for. Call it only if nothing is left to change. */
+/**
+ * Marks the current deployment as successful once all its groups are healthy. Call it only if nothing is left to
+ * change.
+ */
 export function success(current: Deployment | undefined): readonly DeploymentUpdate[] {
   if (current === undefined || !isActiveDeployment(current)) return [];
   if (!Object.values(current.taskGroups).every(hasSucceeded)) return [];

@@ -6,7 +6,7 @@ import { isHalted } from './job-deployments.js';
 /** Progress of groups by name. */
 export type GroupDeployments = Readonly<Record<string, GroupDeployment>>;
 
-/** How a group is updated with a deployment; `undefined` if all its allocations are replaced at once. */
+/** A group's update strategy; `undefined` if all its allocations are replaced at once, without a deployment. */
 export function rollingUpdate({ type }: Job, { update }: TaskGroup): UpdateStrategy | undefined {
   const isDeployed = type === 'service' || type === 'system';
   return isDeployed && update !== undefined && update.maxParallel > 0 ? update : undefined;
@@ -16,9 +16,9 @@ export interface GroupWork {
   readonly job: Job;
   readonly group: TaskGroup;
   readonly deployments: JobDeployments;
-  /** All allocations of the group, including ended ones. */
+  /** All allocations of the group, including terminal ones. */
   readonly allocations: readonly Allocation[];
-  /** Number of allocations to update, in place or by replacing them. */
+  /** Number of in-place and destructive updates. */
   readonly updates: number;
   /** Number of allocations to place. */
   readonly missing: number;
@@ -53,6 +53,6 @@ export const newProgress = (
   ...desired,
 });
 
-/** Whether a group has all the healthy allocations that it asks for, and no canary waits for promotion. */
+/** Whether a group has its desired number of healthy allocations, and no canary awaits promotion. */
 export const hasSucceeded = (group: GroupDeployment): boolean =>
   !isCanarying(group) && group.healthyAllocs >= Math.max(group.desiredTotal, group.desiredCanaries);

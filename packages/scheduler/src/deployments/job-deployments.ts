@@ -3,9 +3,9 @@ import { isActiveDeployment } from '@steppe/domain';
 
 /** The deployments of a job, as its next plan sees them. */
 export interface JobDeployments {
-  /** Brings about the current version. It may be paused or have failed, but has not succeeded. */
+  /** Rolls out the current version. It may be paused or failed, but not successful. */
   readonly current: Deployment | undefined;
-  /** All others, the newest first. */
+  /** All others, newest first. */
   readonly earlier: readonly Deployment[];
 }
 

@@ -31,7 +31,7 @@ export function newDeployment(
 /** Adds or changes groups of a deployment. */
 export function withGroups(deployment: Deployment, changed: GroupDeployments): Deployment {
   const taskGroups = { ...deployment.taskGroups, ...changed };
-  // The text of an existing deployment changes only with its status.
+  // The description of an existing deployment changes only with its status.
   const isNew = deployment.createIndex === 0;
   return { ...deployment, taskGroups, ...(isNew ? { statusDescription: runningText({ taskGroups }) } : {}) };
 }

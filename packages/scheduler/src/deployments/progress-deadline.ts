@@ -1,20 +1,20 @@
 import type { Deployment, GroupDeployment } from '@steppe/domain';
 import { isActiveDeployment, isCanarying } from '@steppe/domain';
 
-/** Whether a group must make progress. A person may take any time to promote healthy canaries. */
+/** Whether a group is subject to its progress deadline. Healthy canaries that await manual promotion are not. */
 function isBehind(group: GroupDeployment): boolean {
   if (group.requireProgressByMs === 0 || group.healthyAllocs >= group.desiredTotal) return false;
   return !isCanarying(group) || group.healthyAllocs < group.desiredCanaries;
 }
 
-/** When the next group must have made progress, in Unix milliseconds; `undefined` for no deadline. */
+/** The earliest progress deadline of any group, in Unix milliseconds; `undefined` for none. */
 export function progressDeadline({ status, taskGroups }: Deployment): number | undefined {
   if (status === 'paused') return undefined;
   const deadlines = Object.values(taskGroups).flatMap((group) => (isBehind(group) ? [group.requireProgressByMs] : []));
   return deadlines.length === 0 ? undefined : Math.min(...deadlines);
 }
 
-/** Names of the groups that have made no progress in time. */
+/** Names of the groups that have missed their progress deadline. */
 export function lateGroups({ status, taskGroups }: Deployment, nowMs: number): readonly string[] {
   if (status === 'paused') return [];
   return Object.entries(taskGroups).flatMap(([name, group]) =>
@@ -22,11 +22,11 @@ export function lateGroups({ status, taskGroups }: Deployment, nowMs: number): r
   );
 }
 
-/** Gives a group its full time again, if the time has begun. */
+/** Resets a group's progress deadline, if it has started. */
 export const withFullTime = (group: GroupDeployment, nowMs: number): GroupDeployment =>
   group.requireProgressByMs === 0 ? group : { ...group, requireProgressByMs: nowMs + group.progressDeadlineMs };
 
-/** Starts the deadlines that do not run yet. @returns the same deployment if there are none */
+/** Starts the deadlines that are not running yet. @returns the same deployment if there are none */
 export function withStartedDeadlines(deployment: Deployment, nowMs: number): Deployment {
   const started = Object.entries(deployment.taskGroups)
     .filter(([, group]) => group.requireProgressByMs === 0 && group.progressDeadlineMs > 0)

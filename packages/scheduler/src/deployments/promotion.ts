@@ -40,11 +40,11 @@ export function promotion(
   };
 }
 
-/** Promotes all canaries of a deployment that promotes itself, once they are healthy. */
+/** Promotes all canaries of a deployment with `auto_promote`, once they are healthy. */
 export function automaticPromotion(view: DeploymentView, nowMs: number): DeploymentChange | undefined {
   const { status, taskGroups } = view.deployment;
   const groups = Object.values(taskGroups).filter(({ desiredCanaries }) => desiredCanaries > 0);
-  // Somebody who pauses a deployment wants it to stay as it is.
+  // A paused deployment is never promoted automatically.
   if (status !== 'running' || !groups.some(isCanarying) || !groups.every(({ autoPromote }) => autoPromote)) {
     return undefined;
   }

@@ -2,7 +2,7 @@ import type { Deployment } from '@steppe/domain';
 import { DEPLOYMENT_TEXTS, isCanarying } from '@steppe/domain';
 import { withFullTime } from './progress-deadline.js';
 
-/** Describes a running deployment, and who has to promote it. */
+/** The status description of a running deployment, which says whether promotion is manual or automatic. */
 export function runningText({ taskGroups }: Pick<Deployment, 'taskGroups'>): string {
   const groups = Object.values(taskGroups);
   if (!groups.some(isCanarying)) return DEPLOYMENT_TEXTS.running;
@@ -10,7 +10,7 @@ export function runningText({ taskGroups }: Pick<Deployment, 'taskGroups'>): str
   return isAutomatic ? DEPLOYMENT_TEXTS.promotesItself : DEPLOYMENT_TEXTS.needsPromotion;
 }
 
-/** Pauses or resumes an active deployment. Either gives its groups their full time again. */
+/** Pauses or resumes an active deployment. Both reset its progress deadlines. */
 export function pausedOrResumed(deployment: Deployment, isPaused: boolean, nowMs: number): Deployment {
   const groups = Object.entries(deployment.taskGroups).map(([name, group]) => [name, withFullTime(group, nowMs)]);
   return {

@@ -52,7 +52,7 @@ function randomVersion(sim: SimulatedRegion, id: string) {
 
 const activeOnes = (sim: SimulatedRegion): readonly Deployment[] => sim.region.deployments().filter(isActiveDeployment);
 
-/** Does what a person would do for a deployment that waits. */
+/** Does what an operator would do for a deployment that is waiting. */
 async function help(sim: SimulatedRegion, { id }: Deployment): Promise<void> {
   const nowMs = sim.clock.now();
   await sim.deployments.change([id], (view) => {
@@ -94,7 +94,7 @@ async function pass(sim: SimulatedRegion, tasks: SimulatedTasks, ms: number): Pr
   }
 }
 
-/** What has not come to an end, although nothing prevents it any more. */
+/** What is still unfinished although nothing blocks it any more. */
 function unfinished(sim: SimulatedRegion): readonly string[] {
   const running = activeOnes(sim).map((each) => `the deployment of ${each.jobId} ${each.jobVersion} has not ended`);
   const state = sim.region.state();

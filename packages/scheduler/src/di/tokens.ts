@@ -17,14 +17,14 @@ export const SchedulingStore = token<core.SchedulingStore>('@steppe/scheduler/Sc
 export type PlanRejections = core.PlanRejections;
 export const PlanRejections = token<core.PlanRejections>('@steppe/scheduler/PlanRejections');
 
-/** Time between collections of dead jobs, milliseconds; bound by the assembly, optional. */
+/** Interval of job garbage collection, in milliseconds; bound by the assembly, optional. */
 export const JobGcInterval = token<number>('@steppe/scheduler/JobGcInterval');
 
 /** Scheduling duties of a server that may lead. */
 export type RegionScheduling = core.RegionScheduling;
 export const RegionScheduling = token<core.RegionScheduling>('@steppe/scheduler/RegionScheduling');
 
-/** Workers' access to the state and the leader; bound by the assembly. Without it, workers return evaluations unprocessed. */
+/** Workers' access to the state and the leader; bound by the assembly. Without it, workers nack every evaluation. */
 export type PlannerBackend = core.PlannerBackend;
 export const PlannerBackend = token<core.PlannerBackend>('@steppe/scheduler/PlannerBackend');
 

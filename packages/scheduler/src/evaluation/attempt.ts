@@ -39,10 +39,10 @@ export class Attempt {
   readonly deployments: JobDeployments;
   /** By the index of the job's version. */
   readonly #stacks = new Map<number, NodeStack>();
-  /** The deployment that the plan makes or changes. */
+  /** The deployment that the plan creates or updates. */
   #deployment: Deployment | undefined;
   #deploymentUpdates: readonly DeploymentUpdate[] = [];
-  /** The planned deployment once it is written. A plan that is refused entirely makes none. */
+  /** The planned deployment once it is committed. A plan that is rejected entirely creates none. */
   #written: Deployment | undefined;
   /** Number of allocations to place, by group. */
   readonly #wanted = new Map<string, number>();
@@ -60,7 +60,7 @@ export class Attempt {
     this.deployments = jobDeployments(this.job, state.deploymentsOfJob?.(namespace, jobId) ?? []);
   }
 
-  /** All allocations of the job, including ended ones. */
+  /** All allocations of the job, including terminal ones. */
   get allocations(): readonly Allocation[] {
     const { state, evaluation } = this.options;
     return state.allocationsOfJob(evaluation.namespace, evaluation.jobId);
@@ -71,7 +71,7 @@ export class Attempt {
     return this.options.state.jobVersion(namespace, jobId, jobModifyIndex);
   }
 
-  /** Returns the node selection for a version of a job that has not been purged. */
+  /** Returns the placement stack for a version of a job that has not been purged. */
   stack(job: Job): NodeStack {
     const known = this.#stacks.get(job.jobModifyIndex);
     if (known !== undefined) return known;
@@ -89,17 +89,15 @@ export class Attempt {
     return this.#deployment ?? this.deployments.current;
   }
 
-  /**
-   * Id of the deployment that the evaluation has led to or belongs to: the job's newest one, even if it has ended.
-   */
+  /** Id of the deployment that the evaluation created or belongs to: the job's newest one, even if it has ended. */
   get deploymentId(): string {
     const { current, earlier } = this.deployments;
     return (this.#written ?? current ?? earlier[0])?.id ?? this.options.evaluation.deploymentId;
   }
 
   /**
-   * Adds groups to the deployment of the job's current version, or changes its groups.
-   * @param made - what a new deployment needs, if there is none yet
+   * Adds or updates groups in the deployment of the job's current version.
+   * @param made - the settings of a new deployment, if there is none yet
    */
   deploy(job: Job, groups: GroupDeployments, made: () => Pick<Deployment, 'id' | 'evalPriority'>): void {
     const { deployment } = this;
@@ -130,7 +128,7 @@ export class Attempt {
     return found.node !== undefined;
   }
 
-  /** Moves an allocation to the current version of the job in place. It has to prove its health again. */
+  /** Updates an allocation in place to the current version of the job, which resets its health. */
   updateInPlace(allocation: Allocation, group: TaskGroup, { version, jobModifyIndex }: Job): void {
     this.context.place({
       ...allocation,
@@ -190,7 +188,7 @@ export class Attempt {
     };
   }
 
-  /** What the search for nodes has found out about their classes, for all versions of the job that were placed. */
+  /** Class eligibility, as determined for all versions of the job that were placed. */
   get findings(): ClassFindings {
     const all = [...this.#stacks.values()].map(({ findings }) => findings);
     const eligibility: Record<string, boolean> = {};

@@ -13,7 +13,7 @@ export interface BlockedEvalOptions {
   readonly nodeId?: string;
 }
 
-/** Results by node class, which decide what unblocks an evaluation later. */
+/** Class eligibility, which determines what unblocks the evaluation later. */
 export const learnt = ({ eligibility, hasEscaped }: ClassFindings) => ({
   classEligibility: hasEscaped ? {} : eligibility,
   escapedComputedClass: hasEscaped,

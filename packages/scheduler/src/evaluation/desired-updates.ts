@@ -2,7 +2,7 @@ import type { Allocation, DesiredUpdates, Evaluation, Job } from '@steppe/domain
 import { DESIRED_UPDATES_WIRE, isCanarying, isTerminalAllocation } from '@steppe/domain';
 import type { DraftPlan } from '../worker/planner.js';
 
-/** Counts while a plan is examined. */
+/** Mutable counters for one group. */
 type Counts = { -readonly [Name in keyof DesiredUpdates]: number };
 
 export interface PlannedChanges {
@@ -11,7 +11,7 @@ export interface PlannedChanges {
   readonly evaluation: Pick<Evaluation, 'queuedAllocations'>;
 }
 
-/** Updates by the description that schedulers give a stopped allocation; the texts are Nomad's. */
+/** Kinds of update by the description of a stopped allocation; the strings are Nomad's. */
 const REPLACED_FOR: Readonly<Record<string, keyof DesiredUpdates>> = {
   'alloc is being updated due to job update': 'DestructiveUpdate',
   'alloc is being migrated': 'Migrate',
@@ -77,7 +77,7 @@ export function desiredUpdates(
   return Object.fromEntries(groups);
 }
 
-/** Whether a plan starts with canaries of a group, which run beside its old allocations. */
+/** Whether a plan places canaries for a group, which run alongside its old allocations. */
 const isTriedOut = (drafts: PlannedChanges['drafts'], group: string): boolean =>
   drafts.some(({ deployment }) => isCanarying(deployment?.taskGroups[group]));
 

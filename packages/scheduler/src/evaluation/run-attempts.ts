@@ -5,7 +5,7 @@ import type { Planner } from '../worker/planner.js';
 import type { Attempt } from './attempt.js';
 
 export interface RunOptions {
-  /** Maximum number of consecutive plans without any effect. */
+  /** Maximum number of consecutive plans without progress. */
   readonly limit: number;
   readonly followUps: FollowUps;
   /** Whether to retry on the same state after a partial commit that names no newer state. */
@@ -14,7 +14,7 @@ export interface RunOptions {
 
 /**
  * Submits plans until one is fully committed, each based on the newest state.
- * @param make - makes one attempt on a state; its books then hold the plan
+ * @param make - computes one attempt from a state
  * @returns the last attempt, and whether the attempts are exhausted
  * @throws REFRESH_MISSING
  */

@@ -15,7 +15,7 @@ const SYSTEM: readonly EvaluationTrigger[] = [
   'job-scaling',
   'reconnect',
 ];
-/** Differs from Nomad: disconnect windows apply to system jobs as well, and an evaluation handles their end. */
+/** Differs from Nomad: disconnect windows apply to system jobs as well, and an evaluation handles their expiry. */
 const WINDOWS: readonly EvaluationTrigger[] = ['max-disconnect-timeout'];
 const GENERIC: readonly EvaluationTrigger[] = [
   ...SYSTEM,
@@ -33,7 +33,7 @@ const ACCEPTED: Readonly<Record<string, readonly string[]>> = {
   sysbatch: [...SYSTEM, ...WINDOWS, 'periodic-job'],
 };
 
-/** Fails an evaluation whose trigger its scheduler cannot process. @returns whether it has */
+/** Fails an evaluation whose trigger its scheduler cannot process. @returns whether it was failed */
 export async function isRefused(schedulerType: string, evaluation: Evaluation, planner: Planner): Promise<boolean> {
   const { triggeredBy } = evaluation;
   if (ACCEPTED[schedulerType]?.includes(triggeredBy) === true) return false;

@@ -2,7 +2,7 @@ import type { Node, TextPattern, VersionRange } from '@steppe/domain';
 import { compilePattern, parseVersion, parseVersionRange } from '@steppe/domain';
 import { resolveTarget } from './target.js';
 
-/** The sides and the operator of a constraint or affinity. */
+/** The operands and the operator of a constraint or affinity. */
 export interface Condition {
   readonly left: string;
   readonly right: string;
@@ -74,7 +74,7 @@ function compares(operand: string, left: string, right: string, cache: Condition
   }
 }
 
-/** Compares as integers if both sides are integers, else as numbers if both are numbers, else as text. */
+/** Compares as integers if both sides are integers, else as numbers if both are numbers, else as strings. */
 function order(left: string, right: string): number {
   if (isInteger(left) && isInteger(right)) {
     const difference = BigInt(left) - BigInt(right);

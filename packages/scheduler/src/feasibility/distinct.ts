@@ -3,7 +3,7 @@ import { parseGoBool } from '@steppe/domain';
 import type { PlacementContext } from '../placement/placement-context.js';
 import { resolveTarget } from './target.js';
 
-/** Whether a constraint concerns the job's other allocations rather than the node. */
+/** Whether a constraint is `distinct_hosts` or `distinct_property`. */
 export const isDistinct = ({ operand }: Constraint): boolean =>
   operand === 'distinct_hosts' || operand === 'distinct_property';
 

@@ -49,9 +49,9 @@ export class Feasibility {
   }
 
   /**
-   * Why an allocation of the group cannot run on the node; `undefined` if it can. The first node of a class gets the full
-   * reason.
-   * @param allocation - decides on its volumes
+   * Why an allocation of the group cannot run on the node; `undefined` if it can. The first node of a class gets the
+   * full reason.
+   * @param allocation - determines the volumes
    */
   problem(node: Node, group: TaskGroup, allocation: Placed): string | undefined {
     const scope = this.#scopeOf(group);
@@ -151,7 +151,7 @@ function hasDriver({ drivers, attributes }: Node, name: string): boolean {
   return parseGoBool(attributes[`driver.${name}`] ?? '') === true;
 }
 
-/** The first network of a group decides on its mode. */
+/** A group's first network determines its mode. */
 function networkProblem({ resources }: Node, { networks: [first] }: TaskGroup): string | undefined {
   if (first === undefined || first.mode === 'none') return undefined;
   const mode = first.mode || 'host';

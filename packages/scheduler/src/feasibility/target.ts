@@ -3,7 +3,9 @@ import type { Node } from '@steppe/domain';
 /** Targets that differ between individual nodes. */
 const UNIQUE = /\$\{(?:unique\.|node\.unique\.|attr\.unique\.|meta\.unique\.)/;
 
-/** Resolves a target such as `${attr.cpu.arch}` on a node. Text without `${` stands for itself; `undefined` if not found. */
+/**
+ * Resolves a target such as `${attr.cpu.arch}` on a node. A string without `${` is a literal; `undefined` if not found.
+ */
 export function resolveTarget(target: string, node: Node): string | undefined {
   if (!target.startsWith('${')) return target;
   if (!target.endsWith('}')) return undefined;

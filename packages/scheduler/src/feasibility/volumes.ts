@@ -16,7 +16,7 @@ export interface VolumeUser {
 /** Ids of the nodes whose volumes a group has claimed but does not use at the moment, by name of the volume. */
 export type FreeClaims = ReadonlyMap<string, ReadonlySet<string>>;
 
-/** Claims that the next allocation of a group has to take over, so that it finds the data of an earlier one. */
+/** Claims that the next allocation of a group must reuse, so that it gets the data of an earlier one. */
 export function freeClaims(job: JobKey, { name, volumes }: TaskGroup, context: PlacementContext): FreeClaims {
   const free = new Map<string, ReadonlySet<string>>();
   for (const { source, sticky } of Object.values(volumes)) {
@@ -38,7 +38,7 @@ export const isOfGroup = ({ namespace, jobId, taskGroup }: Allocation, job: JobK
 
 export const usesVolumes = ({ volumes }: TaskGroup): boolean => Object.keys(volumes).length > 0;
 
-/** Why a node cannot give an allocation its host volumes; `undefined` if it can. */
+/** Why a node cannot provide an allocation's host volumes; `undefined` if it can. */
 export function volumeProblem(node: Node, user: VolumeUser, context: PlacementContext): string | undefined {
   const { job, group, name, claims } = user;
   const requests = Object.values(group.volumes);
@@ -48,7 +48,7 @@ export function volumeProblem(node: Node, user: VolumeUser, context: PlacementCo
     if (request.sticky && !isClaimable(volume, request)) return false;
     return volume.created === undefined || isAllowed(node, { ...user, request, created: volume.created }, context);
   };
-  /** Only volumes that were created through the API can be claimed, each by one allocation of a group. */
+  /** Only dynamic host volumes can be claimed, each by one allocation of a group. */
   const isClaimable = ({ created }: HostVolume, { source }: VolumeRequest): boolean =>
     created !== undefined &&
     claims?.get(source)?.has(node.id) !== false &&
@@ -70,7 +70,7 @@ export function usableVolume(
   return volume?.created === undefined || volumes?.isReady(volume.created.id) !== false ? volume : undefined;
 }
 
-/** Volumes that were created through the API belong to a namespace and restrict how they are used. */
+/** Dynamic host volumes belong to a namespace and have an access mode. */
 function isAllowed(
   node: Node,
   {

@@ -20,7 +20,7 @@ export class GenericAttempt {
     this.books = new Attempt(options);
     this.#random = random;
     const { job } = this.books;
-    // The job was stopped and registered again with a type of another scheduler, which has its own evaluation.
+    // The job was stopped and registered again with another type, whose scheduler has its own evaluation.
     const isForOthers = job?.stop === false && job.type !== 'service' && job.type !== 'batch';
     if (!isForOthers) this.#make();
   }

@@ -16,7 +16,7 @@ export interface SchedulerDeps {
 
 const MAX_ATTEMPTS = { service: 5, batch: 2 } as const;
 
-/** Scheduler for service and batch jobs, which run a number of allocations on any suitable nodes. */
+/** Scheduler for service and batch jobs, which run a number of allocations on any feasible nodes. */
 export class GenericScheduler implements SchedulerContribution {
   readonly type: keyof typeof MAX_ATTEMPTS;
   readonly #deps: SchedulerDeps;
@@ -59,8 +59,8 @@ export class GenericScheduler implements SchedulerContribution {
       await planner.reblockEval({ ...evaluation, ...outcome, ...learnt(findings) });
       return;
     }
-    // Differs from Nomad: also when failed allocations are to be replaced later, which does not help those without a
-    // node.
+    // Differs from Nomad: also blocks when a delayed reschedule is pending, which does not help the unplaced
+    // allocations.
     const blocked =
       hasFailed || isExhausted
         ? blockedEvalOf(evaluation, this.#deps.random, { findings, failures, queued, byConflicts: isExhausted })

@@ -159,7 +159,7 @@ async function evaluate(harness: SchedulerHarness, given: Version | undefined): 
   expect(canaries.length).toBeLessThanOrEqual(given.maxParallel > 0 ? given.canary : 0);
 }
 
-/** Lets everything go well until nothing changes any more. */
+/** Lets all allocations become healthy until nothing changes any more. */
 async function settle(harness: SchedulerHarness): Promise<void> {
   for (let i = 0; i < NODES; i += 1) changeNode(harness, `node-${i}`, 'ready');
   if (harness.deployment()?.status === 'paused') harness.change({ status: 'running' });

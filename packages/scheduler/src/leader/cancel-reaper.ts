@@ -19,8 +19,8 @@ export interface CancelReaperDeps {
 const BATCH = 728;
 
 /**
- * Marks evaluations as canceled that newer ones have made obsolete: evaluations that were pending behind them, and
- * duplicate blocked evaluations of the same job.
+ * Cancels evaluations that newer ones have made obsolete: those that were pending behind them, and duplicate blocked
+ * evaluations of the same job.
  */
 export class CancelReaper {
   readonly #deps: CancelReaperDeps;
@@ -63,7 +63,7 @@ export class CancelReaper {
     }
   }
 
-  /** Leaves out those that have ended otherwise, because their job was purged. */
+  /** Skips evaluations that are already terminal because their job was purged. */
   async #write(batch: readonly Evaluation[]): Promise<void> {
     const { writer, current } = this.#deps;
     const open = batch.filter(({ id }) => {

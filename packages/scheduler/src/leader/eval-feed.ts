@@ -20,7 +20,7 @@ export class EvalFeed {
   written(evaluations: Iterable<Evaluation>): void {
     for (const evaluation of evaluations) {
       if (evaluation.status === 'pending') this.#broker.enqueue(evaluation);
-      // The worker that holds an evaluation reports itself whether it stays blocked.
+      // The worker that holds the evaluation reblocks it itself if necessary.
       else if (evaluation.status === 'blocked' && !this.#isInHand(evaluation)) this.#blocked.block(evaluation);
       else if (endsWaiting(evaluation)) this.#blocked.untrack(evaluation.namespace, evaluation.jobId);
     }

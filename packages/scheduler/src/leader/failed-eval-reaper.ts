@@ -21,7 +21,7 @@ export interface FailedEvalReaperDeps {
 const MIN_WAIT_MS = 60_000;
 const WAIT_SPREAD_MS = 5 * 60_000;
 
-/** Marks evaluations as failed that reached the delivery limit, and retries them one to six minutes later. */
+/** Fails evaluations that reached the delivery limit, and retries them one to six minutes later. */
 export class FailedEvalReaper {
   readonly #deps: FailedEvalReaperDeps;
 

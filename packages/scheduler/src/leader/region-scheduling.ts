@@ -15,7 +15,7 @@ export interface RegionSchedulingDeps {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly rejections?: PlanRejections | undefined;
-  /** Time between collections of dead jobs, milliseconds; 5 minutes if missing or 0. */
+  /** Interval of job garbage collection, in milliseconds; 5 minutes if absent or 0. */
   readonly jobGcIntervalMs?: number | undefined;
 }
 

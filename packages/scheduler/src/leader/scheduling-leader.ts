@@ -23,7 +23,7 @@ export interface SchedulingLeaderDeps {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly rejections?: PlanRejections | undefined;
-  /** Time between collections of dead jobs, milliseconds; 5 minutes if missing or 0. */
+  /** Interval of job garbage collection, in milliseconds; 5 minutes if absent or 0. */
   readonly jobGcIntervalMs?: number | undefined;
 }
 
@@ -103,7 +103,7 @@ export class SchedulingLeader {
     this.#pause();
     this.#term = undefined;
     for (const timer of term.timers) timer.cancel();
-    // Otherwise, this server would go on to report the evaluations that the next leader now has.
+    // Otherwise, this server would keep reporting gauges for evaluations that the next leader now has.
     this.#report();
     term.ending.abort(new Error('leadership lost'));
   }
@@ -126,7 +126,10 @@ export class SchedulingLeader {
     void this.#failed.run(signal);
   }
 
-  /** Loads the open evaluations in turns, because there may be thousands. Each is loaded as it is by then. */
+  /**
+   * Loads the non-terminal evaluations in time slices, because there may be thousands. Each is read when its turn
+   * comes.
+   */
   async #restore(signal: AbortSignal): Promise<void> {
     const { store, clock } = this.#deps;
     const turns = new Turns(clock);

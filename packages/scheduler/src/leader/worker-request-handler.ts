@@ -86,7 +86,7 @@ export class WorkerRequestHandler extends BrokerEvalSource implements Omit<Plann
     try {
       return await queue.submit(plan);
     } finally {
-      // The worker may have returned the evaluation while the plan was queued.
+      // The worker may have nacked the evaluation while the plan was queued.
       if (broker.outstanding(evalId) === evalToken) broker.resetNackTimer(evalId, evalToken);
     }
   }

@@ -34,7 +34,7 @@ export function isNodeOf(node: Node, job: Job): boolean {
 const isInPool = (node: Node, { nodePool }: Job): boolean =>
   nodePool === 'all' || nodePool === '' || node.nodePool === nodePool;
 
-/** Returns a matcher for a pattern in which `*` stands for any text. */
+/** Returns a matcher for a pattern in which `*` matches any string. */
 function wildcard(pattern: string): (text: string) => boolean {
   const [first = '', ...rest] = pattern.split('*');
   const last = rest.pop();

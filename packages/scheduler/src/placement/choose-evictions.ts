@@ -2,13 +2,13 @@ import type { Allocation } from '@steppe/domain';
 import type { Capacity, Usage } from '../resources/node-fit.js';
 import { NO_USAGE, withoutUsage, withUsage } from '../resources/node-fit.js';
 
-/** An allocation that a more important one may evict. */
+/** An allocation that one with a higher priority may preempt. */
 export interface Evictable {
   readonly allocation: Allocation;
   /** Priority of its job. */
   readonly priority: number;
   readonly usage: Usage;
-  /** Added to its distance, so that a group that has lost some keeps the others. */
+  /** Added to its distance, to avoid preempting more allocations of a group that has already lost some. */
   readonly penalty: number;
 }
 
@@ -20,10 +20,10 @@ export interface Need {
 }
 
 /**
- * Chooses which allocations of a node make room for a new one: those with the lowest priority, and among equals those
- * whose resources come closest to what is still needed.
- * @param held - allocations that have to go in any case, because they hold a port that the new one needs
- * @returns `undefined` if not even all of them make enough room
+ * Chooses the allocations of a node to preempt for a new one: those with the lowest priority, and among equals those
+ * whose resources are closest to what is still needed.
+ * @param held - allocations that must be preempted because they hold a required port
+ * @returns `undefined` if preempting all of them is not enough
  */
 export function chooseEvictions(
   evictable: readonly Evictable[],
@@ -62,10 +62,10 @@ function nextOf(evictable: Iterable<Evictable>, missing: Capacity): Evictable | 
 }
 
 /**
- * Leaves out what turned out to be unnecessary, because a larger allocation was taken later.
+ * Drops victims that are no longer needed because a larger one was chosen later.
  *
- * Differs from Nomad, which evicts more than it needs if the larger allocation has a higher priority.
- * @param before - resources that are free in any case
+ * Differs from Nomad, which preempts more than necessary if the larger allocation has a higher priority.
+ * @param before - resources that are free regardless
  */
 function onlyNeeded(taken: readonly Evictable[], { asked, isEnough }: Need, before: Usage): readonly Evictable[] {
   const chosen: Evictable[] = [];

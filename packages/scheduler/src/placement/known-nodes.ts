@@ -5,9 +5,8 @@ import type { Rating } from './node-rater.js';
 import type { NodeProblem } from './placement-metric.js';
 
 /**
- * Remembers what the searches of a group found out about nodes. A search goes through hundreds of them, most of which
- * have not changed since the last one. So what it reads is kept in arrays of numbers and of shared objects, which stay in
- * the processor's cache.
+ * Caches the feasibility and scores of nodes between the placements of a group. A search visits hundreds of nodes, most
+ * of them unchanged since the last one, so the results are kept in flat arrays that fit the CPU cache.
  */
 export class KnownNodes {
   #group: TaskGroup | undefined;
@@ -16,22 +15,23 @@ export class KnownNodes {
   readonly #positions = new Map<string, number>();
   readonly #ratings: (Rating | undefined)[] = [];
   readonly #sums: Float64Array;
-  /** How many scores are in the sum; 0 for nodes that are unsuitable or unknown. */
+  /** How many scores are in the sum; 0 for nodes that are infeasible or unknown. */
   readonly #counted: Uint8Array;
   readonly #spreadPlaces: (SpreadPlace | undefined)[] = [];
   readonly #problems: (NodeProblem | undefined)[] = [];
-  /** One object for all that are equal. */
+  /** Interns equal objects. */
   readonly #shared = new Map<string, SpreadPlace | NodeProblem>();
 
-  /** @param size - number of nodes, which are known by their positions */
+  /** @param size - number of nodes, which are addressed by position */
   constructor(size: number) {
     this.#sums = new Float64Array(size);
     this.#counted = new Uint8Array(size);
   }
 
   /**
-   * Prepares a search: forgets everything if it is for another group, and else the nodes that the plan has changed.
-   * @param changedNodes - ids of all nodes that the plan has changed so far, in the order of the changes
+   * Prepares a search: invalidates everything if it is for another group, otherwise only the nodes that the plan has
+   * changed.
+   * @param changedNodes - ids of all nodes that the plan has changed so far, in order
    */
   prepare(group: TaskGroup, changedNodes: readonly string[]): void {
     if (group === this.#group) this.forget(changedNodes.slice(this.#changes));
@@ -78,7 +78,7 @@ export class KnownNodes {
     return this.#spreadPlaces[at] as SpreadPlace;
   }
 
-  /** The mean score of a suitable node. */
+  /** The mean score of a feasible node. */
   scoreAt(at: number, spread: number): number {
     return meanScore(this.#sums[at] as number, this.#counted[at] as number, spread);
   }

@@ -13,18 +13,18 @@ import type { PlacementContext, ProposedOnNode } from './placement-context.js';
 import type { Assigned } from './resources-of.js';
 import { resourcesOf } from './resources-of.js';
 
-/** What an allocation gets on a node, and the node's scores. Holds until the plan changes the node. */
+/** The resources that an allocation gets on a node, and the node's scores. Valid until the plan changes the node. */
 export interface Rating extends Assigned, OwnScores {
   readonly node: Node;
   readonly spreadPlace: SpreadPlace;
-  /** Allocations of other jobs that have to make room; missing if none. */
+  /** Allocations of other jobs that must be preempted; absent if none. */
   readonly evicted?: readonly Allocation[];
 }
 
 export interface RatingOptions {
   readonly isPenalized: boolean;
   readonly antiAffinity: boolean;
-  /** What else the node runs; default: everything that it would run with the plan applied. */
+  /** The node's other allocations; default: its proposed allocations. */
   readonly proposed?: ProposedOnNode;
 }
 
@@ -35,7 +35,7 @@ interface GroupAsk {
   readonly affinities: readonly Affinity[];
 }
 
-/** Rates how well allocations of one job fit on nodes that can run them. */
+/** Scores how well the allocations of one job fit on feasible nodes. */
 export class NodeRater {
   readonly #job: Job;
   readonly #context: PlacementContext;
@@ -51,7 +51,7 @@ export class NodeRater {
     this.#random = random;
   }
 
-  /** Returns the name of what the node lacks if the allocation does not fit. */
+  /** Returns the exhausted dimension if the allocation does not fit. */
   rate(node: Node, group: TaskGroup, options: RatingOptions): Rating | string {
     const { isPenalized, antiAffinity, proposed = this.#context.proposedOn(node.id) } = options;
     const assigned = this.#assign(node, group, proposed);
@@ -87,7 +87,7 @@ export class NodeRater {
     return ask;
   }
 
-  /** Selects ports and cores of a node for a group; returns the name of what it lacks if that fails. */
+  /** Assigns ports and cores to a group on a node; returns the exhausted dimension if that fails. */
   #assign(
     node: Node,
     group: TaskGroup,

@@ -22,11 +22,11 @@ export interface Placement {
   readonly node: Node;
   readonly resources: AllocatedResources;
   readonly metric: AllocMetric;
-  /** Allocations of other jobs that have to make room; missing if none. */
+  /** Allocations of other jobs that must be preempted; absent if none. */
   readonly evicted?: readonly Allocation[];
 }
 
-/** No suitable node was found; the metric says why. */
+/** No feasible node was found; the metric says why. */
 export interface NoPlacement {
   readonly node: undefined;
   readonly metric: AllocMetric;
@@ -49,7 +49,7 @@ interface Search {
   readonly claims?: FreeClaims;
   readonly penaltyNodes: ReadonlySet<string>;
   readonly antiAffinity: boolean;
-  /** Whether less important allocations may be evicted. */
+  /** Whether allocations with a lower priority may be preempted. */
   readonly mayEvict?: boolean;
   readonly isVolatile: boolean;
   readonly spreads: SpreadScore;
@@ -91,7 +91,9 @@ export class NodeStack {
     return this.#feasibility.findings();
   }
 
-  /** Selects the best of a few suitable nodes. If all are full, less important allocations may have to make room. */
+  /**
+   * Selects the best of a few feasible nodes. If all are exhausted, it may preempt allocations with a lower priority.
+   */
   select(group: TaskGroup, { preferredNode, ...selection }: SelectOptions = {}): Placement | NoPlacement {
     const options = { ...selection, claims: freeClaims(this.#job, group, this.#context), antiAffinity: true };
     const search = this.#search(group, options);
@@ -105,14 +107,14 @@ export class NodeStack {
   }
 
   /**
-   * Checks a single node, for jobs that run on every node and for allocations that can stay where they are.
+   * Checks a single node, for jobs that run on every node and for in-place updates.
    * @param name - name of the allocation
    */
   selectOn(node: Node, group: TaskGroup, name?: string): SelectionOnNode {
     return this.#selectOn(node, group, { name });
   }
 
-  /** Checks a single node, where less important allocations may have to make room. */
+  /** Checks a single node, with preemption. */
   selectOrEvictOn(node: Node, group: TaskGroup): SelectionOnNode {
     return this.#selectOn(node, group, { mayEvict: this.#evictions.isAllowed });
   }
@@ -153,7 +155,7 @@ export class NodeStack {
     return { node, resources, metric: metric.result(), ...(evicted && { evicted }) };
   }
 
-  /** Checks a node for one search only. */
+  /** Checks a node without caching the result. */
   #check(node: Node, search: Search): Rating | undefined {
     search.metric.evaluate();
     const found = this.#unmet(node, search) ?? this.#rate(node, search);
@@ -162,7 +164,7 @@ export class NodeStack {
     return rating;
   }
 
-  /** Makes room on a node if the search allows it; otherwise, the node's problem remains. */
+  /** Tries preemption if the search allows it; otherwise the node stays exhausted. */
   #cleared(node: Node, problem: NodeProblem, search: Search): Rating | undefined {
     const { group, penaltyNodes, antiAffinity, mayEvict = false, metric } = search;
     const options = { isPenalized: penaltyNodes.has(node.id), antiAffinity };
@@ -197,7 +199,7 @@ export class NodeStack {
     return best === undefined ? undefined : known.ratingAt(best);
   }
 
-  /** Compares nodes on which others can make room. A search has just found that none has room as it is. */
+  /** Compares nodes with preemption, after a search without it has failed. */
   #bestWithEvictions(search: Search): Rating | undefined {
     const { length } = this.#nodes;
     const choice = new LimitedChoice<Rating>({
@@ -217,7 +219,7 @@ export class NodeStack {
     return choice.best();
   }
 
-  /** Returns `undefined` if the node is unsuitable; the metric says why. */
+  /** Returns `undefined` if the node is infeasible; the metric says why. */
   #scoreAt(at: number, search: Search): number | undefined {
     const { metric, spreads } = search;
     const known = this.#known;
@@ -233,14 +235,14 @@ export class NodeStack {
     return score;
   }
 
-  /** Examines a node, unless everything is known about it. */
+  /** Checks a node, unless the result is cached. */
   #problemAt(at: number, search: Search): NodeProblem | undefined {
     const known = this.#known;
     const node = this.#nodes[at] as Node;
     if (search.isVolatile || !known.has(at)) {
       const unmet = this.#unmet(node, search);
       if (unmet !== undefined) {
-        // The next searches get another reason, because the full one is given once for each class.
+        // Later searches report another reason, because the full one is given only once per class.
         if (!search.isVolatile) known.learn(at, node.id, this.#unmet(node, search) ?? unmet);
         return unmet;
       }

@@ -7,7 +7,7 @@ type Counts = Map<string, number>;
 export class OwnAllocations {
   readonly #node: (id: string) => Node | undefined;
   readonly #groups = new Map<string, Map<string, Allocation>>();
-  /** Counts that were asked for, by group and target. They follow all changes. The key `undefined` stands for the job. */
+  /** Cached counts by group and target, updated on every change. The key `undefined` stands for the whole job. */
   readonly #counts = new Map<string | undefined, Map<string, Counts>>();
 
   constructor(node: (id: string) => Node | undefined) {

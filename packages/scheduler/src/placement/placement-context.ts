@@ -68,7 +68,7 @@ export class PlacementContext {
     else this.#stops.set(allocation.nodeId, rest);
   }
 
-  /** Adds a new allocation, for which others may have to make room, or a new version of an existing one. */
+  /** Adds a new allocation, possibly preempting others, or a new version of an existing one. */
   place(allocation: Allocation): void {
     if (allocation.createIndex === 0) this.#evict(allocation.preemptedAllocations ?? [], allocation);
     append(this.#placed, allocation.nodeId, allocation);
@@ -77,8 +77,8 @@ export class PlacementContext {
   }
 
   /**
-   * Allocations that a node would run with the plan applied. An allocation that was told to stop keeps its resources
-   * while it runs.
+   * Allocations that a node would run with the plan applied. An allocation that has been stopped by the servers keeps
+   * its resources while it runs.
    */
   proposedOn(nodeId: string): ProposedOnNode {
     const known = this.#proposed.get(nodeId);

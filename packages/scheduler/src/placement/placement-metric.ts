@@ -8,13 +8,13 @@ const MAX_SCORES = 5;
 /** Why a node cannot run an allocation. */
 export interface NodeProblem {
   readonly nodeClass: string;
-  /** Whether the node does not meet the requirements; otherwise, it lacks room. */
+  /** Whether the node is infeasible; otherwise, it is exhausted. */
   readonly isFiltered: boolean;
-  /** The requirement, or the name of what the node lacks. */
+  /** The failed constraint, or the exhausted dimension. */
   readonly reason: string;
 }
 
-/** A suitable node with the scores that do not depend on other nodes. */
+/** A feasible node with the scores that do not depend on other nodes. */
 interface ScoredNode extends Pick<OwnScores, 'scores'> {
   readonly node: Node;
 }
@@ -47,7 +47,7 @@ export class PlacementMetric {
     this.#problems.set(problem, (this.#problems.get(problem) ?? 0) + 1);
   }
 
-  /** @param score - mean of the node's own scores and of its score for spreads */
+  /** @param score - mean of the node's own scores and of its spread score */
   addScore(node: ScoredNode, spread: number, score: number): void {
     const best = this.#best;
     if (best.length === MAX_SCORES && score <= this.#leastKept) return;

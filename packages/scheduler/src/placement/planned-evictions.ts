@@ -2,13 +2,13 @@ import type { Allocation, AllocationStop } from '@steppe/domain';
 
 type OfGroup = Pick<Allocation, 'namespace' | 'jobId' | 'taskGroup'>;
 
-/** Allocations of other jobs that a plan evicts. */
+/** Allocations of other jobs that a plan preempts. */
 export class PlannedEvictions {
   readonly #byNode = new Map<string, AllocationStop[]>();
   readonly #counts = new Map<string, number>();
   readonly #evicted: Allocation[] = [];
 
-  /** @param preemptedBy - id of the allocation that takes the place */
+  /** @param preemptedBy - id of the preempting allocation */
   add(evicted: Allocation, preemptedBy: string): void {
     const stop = {
       allocationId: evicted.id,
@@ -25,7 +25,7 @@ export class PlannedEvictions {
     return this.#evicted;
   }
 
-  /** How many allocations a group loses. */
+  /** Number of preempted allocations of a group. */
   countOf(group: OfGroup): number {
     return this.#counts.get(groupKey(group)) ?? 0;
   }

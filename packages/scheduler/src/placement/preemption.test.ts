@@ -17,7 +17,7 @@ const job = (id: string, { priority, cpu = 4_000, type = 'service', count = 1, p
   return jobOf({ ID: id, Priority: priority, Type: type, TaskGroups: [groupOf({ Count: count, Networks }, task)] });
 };
 
-/** Registers jobs one after the other on nodes of 4,000 MHz. Only the last one may evict others. */
+/** Registers jobs one after the other on nodes of 4,000 MHz. Only the last one may preempt others. */
 async function registered(jobs: Readonly<Record<string, Wanted>>, { nodes = 1, isOn = true } = {}) {
   const harness = new SchedulerHarness({ nodes });
   const off = { service: false, batch: false, system: false, sysbatch: false };
@@ -32,7 +32,7 @@ async function registered(jobs: Readonly<Record<string, Wanted>>, { nodes = 1, i
   return harness;
 }
 
-/** Ids of the jobs that have lost allocations. */
+/** Ids of the jobs with preempted allocations. */
 const losers = (harness: SchedulerHarness): readonly string[] =>
   harness.region
     .allocations()

@@ -34,7 +34,7 @@ type Given = typeof given extends fc.Arbitrary<infer T> ? T : never;
 
 const CORE_MHZ = 1_000;
 
-/** Places an allocation of the first job in a region where others may be evicted. */
+/** Places an allocation of the first job in a region where others may be preempted. */
 function place({ priorities, there: present, asked, type }: Given) {
   const memory = new MemoryRegion(new SimClock());
   memory.configure({ preemption: { service: true, system: true, batch: false, sysbatch: false } });
@@ -113,7 +113,7 @@ test('evicts only what is much less important and has to go, and the node fits a
       const left = stayingOn(node.id).filter((each) => !evicted.includes(each));
       expect(fitProblem(node, [...left, placed])).toBeUndefined();
       for (const each of evicted) expect(fitProblem(node, [...left, each, placed])).toBeDefined();
-      // No priority suffers if the lower ones are enough.
+      // No priority is preempted if the lower ones free enough.
       const highest = Math.max(0, ...evicted.map(priorityOf));
       const ofHighest = stayingOn(node.id).filter((each) => !mayGo(each) || priorityOf(each) >= highest);
       if (evicted.length > 0) expect(fitProblem(node, [...ofHighest, placed])).toBeDefined();

@@ -9,9 +9,9 @@ import { chooseEvictions } from './choose-evictions.js';
 import type { NodeRater, Rating, RatingOptions } from './node-rater.js';
 import type { PlacementContext, ProposedOnNode } from './placement-context.js';
 
-/** How much lower the priority of a job must be, so that its allocations can be evicted. */
+/** Minimum difference in job priority for preemption. */
 const PRIORITY_GAP = 10;
-/** Penalty for each allocation that a group loses beyond the number that may migrate at once. */
+/** Penalty for each preempted allocation of a group beyond its `migrate.max_parallel`. */
 const GROUP_PENALTY = 50;
 
 interface RoomByEvictionDeps {
@@ -20,13 +20,16 @@ interface RoomByEvictionDeps {
   readonly random: EvaluationRandom;
 }
 
-/** Finds room for allocations of one job on full nodes, where allocations of less important jobs can be evicted. */
+/** Finds capacity for one job on exhausted nodes, by preempting allocations of jobs with a lower priority. */
 export class RoomByEviction {
   readonly #job: Job;
   readonly #deps: RoomByEvictionDeps;
   /** Jobs of other allocations, by their version. */
   readonly #jobs = new Map<string, Job | undefined>();
-  /** What nodes run that cannot make room for a group. It becomes another object when the plan changes the node. */
+  /**
+   * Proposed allocations of the nodes where preemption failed for a group. They get a new identity when the plan
+   * changes the node.
+   */
   readonly #hopeless = new Map<TaskGroup, WeakSet<ProposedOnNode>>();
 
   constructor(job: Job, deps: RoomByEvictionDeps) {
@@ -34,13 +37,13 @@ export class RoomByEviction {
     this.#deps = deps;
   }
 
-  /** Whether the region's settings allow it for jobs of this type. */
+  /** Whether the scheduler configuration enables preemption for this job type. */
   get isAllowed(): boolean {
     const { preemption } = this.#deps.context.state.configuration;
     return preemption?.[this.#job.type as keyof typeof preemption] === true;
   }
 
-  /** Rates a full node as if enough allocations were evicted; `undefined` if that is impossible. */
+  /** Scores an exhausted node as if enough allocations were preempted; `undefined` if that is impossible. */
   rate(node: Node, group: TaskGroup, options: RatingOptions): Rating | undefined {
     const proposed = this.#deps.context.proposedOn(node.id);
     let hopeless = this.#hopeless.get(group);
@@ -53,7 +56,7 @@ export class RoomByEviction {
 
   #rate(node: Node, group: TaskGroup, options: Required<RatingOptions>): Rating | undefined {
     const { rater } = this.#deps;
-    // What has been told to end makes room by itself.
+    // Allocations that are already stopping free their resources without preemption.
     const staying = options.proposed.allocations.filter((each) => !isServerTerminal(each));
     const evictable = staying.map((each) => this.#evictable(each)).filter((each) => each !== undefined);
     const held = this.#holdersOfPorts(node, group, { staying, evictable });
@@ -84,7 +87,7 @@ export class RoomByEviction {
     return { ...rating, scores, sum: rating.sum + preemption, counted: rating.counted + 1, evicted };
   }
 
-  /** Describes an allocation for the choice; `undefined` if it has to stay. */
+  /** Describes a candidate; `undefined` if it cannot be preempted. */
   #evictable(allocation: Allocation): Evictable | undefined {
     const { namespace, jobId, taskGroup } = allocation;
     if (namespace === this.#job.namespace && jobId === this.#job.id) return undefined;
@@ -105,7 +108,7 @@ export class RoomByEviction {
     return this.#jobs.get(key);
   }
 
-  /** Allocations that hold ports that the group needs; `undefined` if others hold some as well. */
+  /** Allocations that hold ports that the group needs; `undefined` if some of those cannot be preempted. */
   #holdersOfPorts(
     node: Node,
     group: TaskGroup,

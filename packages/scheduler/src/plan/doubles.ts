@@ -6,7 +6,7 @@ import type { SchedulingState } from '../state/scheduling-state.js';
  * Finds nodes on which a plan places an allocation with the name of another live one. This happens if another worker
  * processed the same evaluation, or if the old allocation is not stopped after all.
  *
- * Differs from Nomad, where two workers with one evaluation, the first of them late, can place it twice.
+ * Differs from Nomad, where a late worker and its successor can both place the allocation.
  * @param refused - nodes that reject their part of the plan
  */
 export function doublesOf(

@@ -14,8 +14,8 @@ export interface EvaluatedPlan {
 }
 
 /**
- * Checks a plan against a newer state than the one it was based on. A node that rejects the plan loses its whole part
- * of it; an all-at-once plan is then rejected entirely.
+ * Checks a plan against a newer state than the one it was based on. A node that rejects the plan gets none of its
+ * changes; an all-at-once plan is then rejected entirely.
  * @param refused - nodes that reject the plan, with reasons from {@link nodeProblem}
  */
 export function evaluatePlan(
@@ -33,7 +33,7 @@ export function evaluatePlan(
     isNothingLeft ? {} : Object.fromEntries(Object.entries(byNode).filter(([nodeId]) => !refusals.has(nodeId)));
   const nodeUpdate = kept(plan.nodeUpdate);
   const nodeAllocation = kept(plan.nodeAllocation);
-  // If nothing is left of a plan, the next attempt decides anew about deployments.
+  // If the whole plan is rejected, the next attempt recomputes the deployment changes.
   const isRefused = refusals.size > 0 && isNoOp({ nodeUpdate, nodeAllocation });
   const { deployment, deploymentUpdates } = isRefused ? { deployment: undefined, deploymentUpdates: undefined } : plan;
   return {
@@ -58,10 +58,10 @@ function refusedNodes(state: SchedulingState, plan: Plan): ReadonlyMap<string, s
   return new Map(problems.filter((each): each is readonly [string, string] => each[1] !== undefined));
 }
 
-/** Why a node cannot take what a plan places on it; `undefined` if it can. */
+/** Why a node rejects its part of a plan; `undefined` if it accepts it. */
 export function nodeProblem(state: SchedulingState, plan: Plan, nodeId: string): string | undefined {
   const known = new Map(state.allocationsOfNode(nodeId).map((allocation) => [allocation.id, allocation]));
-  // Differs from Nomad: updates to ended allocations are accepted whatever the state of their node.
+  // Differs from Nomad: updates to terminal allocations are accepted whatever the state of their node.
   const placed = (plan.nodeAllocation[nodeId] ?? []).filter(({ id }) => {
     const before = known.get(id);
     return before === undefined || !isClientTerminal(before);

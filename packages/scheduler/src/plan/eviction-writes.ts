@@ -6,12 +6,12 @@ export interface EvictionWritesOptions {
   /** The other allocations of the same write. */
   readonly written: readonly Allocation[];
   readonly nowMs: number;
-  /** Returns an id for the evaluation of a job, given the first allocation that it loses. */
+  /** Returns an id for a job's evaluation, given its first preempted allocation. */
   readonly evaluationId: (allocationId: string) => string;
 }
 
 /**
- * Returns what the evictions of a plan change: the evicted allocations, and an evaluation for each job that loses some.
+ * Returns the writes for a plan's preemptions: the preempted allocations, and an evaluation for each affected job.
  * @param state - the state that the write builds on
  */
 export function evictionWrites(

@@ -41,7 +41,7 @@ export interface PlanApplierDeps {
 const STATE_TIMEOUT_MS = 10_000;
 
 /**
- * Applies plans on the leader, one at a time. Each plan is checked against the state that the previous one led to.
+ * Applies plans on the leader, one at a time. Each plan is checked against the result of the previous one.
  *
  * Differs from Nomad: a plan is checked after the previous one is written, not during the write; both see the same
  * state.
@@ -85,7 +85,7 @@ export class PlanApplier {
   async #checkAndWrite(plan: Plan, signal: AbortSignal): Promise<PlanResult> {
     const { store, clock } = this.#deps;
     const state = await this.#measure('planWaitForIndex', () => this.#stateFor(plan, signal));
-    // The worker may have returned the evaluation while the plan was queued.
+    // The worker may have nacked the evaluation while the plan was queued.
     if (!this.#deps.isCurrent(plan)) throw schedulerError('EVAL_TOKEN_MISMATCH');
     const turns = new Turns(clock);
     const { result, refusals } = await this.#measure('planEvaluate', () =>

@@ -23,13 +23,13 @@ export interface PlanRejectionTrackerDeps {
 
 /** Number of nodes tracked; the most recently rejected ones are kept. */
 const MAX_NODES = 50;
-/** At most this many nodes are marked at once, and then one per interval, so that a fault in Steppe cannot empty the region. */
+/** Token bucket for marking nodes as ineligible, so that a bug cannot take out the whole region. */
 const BURST = 10;
 const INTERVAL_MS = (30 * 60_000) / 5;
 
 /**
- * Marks nodes as ineligible that reject plan after plan: the servers have a wrong view of such a node, and work for it
- * would never be placed.
+ * Marks nodes as ineligible that repeatedly reject plans: the servers' view of such a node is wrong, so placements on
+ * it would never succeed.
  */
 export class PlanRejectionTracker implements PlanRejections {
   readonly #options: PlanRejectionTrackerOptions;

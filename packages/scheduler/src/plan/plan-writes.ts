@@ -57,7 +57,7 @@ function stopped(allocation: Allocation, stop: AllocationStop): Allocation {
     ...allocation,
     desiredStatus: isServerTerminal(allocation) ? allocation.desiredStatus : 'stop',
     desiredDescription,
-    // The node knows best how the allocation ended.
+    // The client's report of how the allocation ended takes precedence.
     clientStatus: isClientTerminal(allocation) ? allocation.clientStatus : (clientStatus ?? allocation.clientStatus),
     followupEvalId: followupEvalId ?? allocation.followupEvalId,
   };
@@ -75,7 +75,7 @@ function updated(before: Allocation, placed: Allocation): Allocation {
     clientDescription: before.clientDescription,
     taskStates: before.taskStates,
     nextAllocation: before.nextAllocation,
-    // Another deployment asks for health anew, and decides itself whether a failure leads to a replacement.
+    // A new deployment resets the health, and makes its own decision about rescheduling.
     deploymentStatus: isSameDeployment ? deploymentStatus : undefined,
     desiredTransition:
       isSameDeployment || desiredTransition === undefined

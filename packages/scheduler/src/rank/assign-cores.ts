@@ -1,14 +1,14 @@
 import type { Allocation, Node, TaskGroup } from '@steppe/domain';
 import { CoreSet } from '../resources/core-set.js';
 
-/** Cores of a task, and the share of the node's processors that they are. */
+/** The cores reserved for a task, and their CPU shares. */
 interface TaskCores {
   readonly cores: readonly number[];
   /** MHz. */
   readonly cpuShares: number;
 }
 
-/** The cores of an allocation, by task; tasks that share theirs with others are missing. */
+/** The reserved cores of an allocation, by task; tasks without reserved cores are absent. */
 export type AssignedCores = Readonly<Record<string, TaskCores>>;
 
 export const NO_CORES: AssignedCores = {};

@@ -73,7 +73,7 @@ function portsOfGroup({ networks }: TaskGroup, search: PortSearch): readonly All
 
 /**
  * Leaves out the other address family unless there is nothing else. Programs usually listen on all addresses, so a port
- * that is in use in one family is of no use in the other.
+ * that is in use in one family is also unusable in the other.
  */
 function ofFamily<T>(places: readonly T[], addressOf: (place: T) => string, { isIpv6 }: PortSearch): readonly T[] {
   const preferred = places.filter((place) => addressOf(place).includes(':') === isIpv6);

@@ -1,15 +1,15 @@
 export interface ChoiceOptions {
   /** Number of items to compare. */
   readonly limit: number;
-  /** Items with this score or less are set aside. */
+  /** Items with this score or less are skipped at first. */
   readonly threshold: number;
-  /** Maximum number of items to set aside. */
+  /** Maximum number of items to skip. */
   readonly maxSkipped: number;
 }
 
 /**
- * Selects the best of the first items that are offered; of equal ones, the first. Low-scoring items are set aside while
- * better ones may follow, and compared only if the offers end before the limit is reached.
+ * Selects the best of the first `limit` items; the first one wins a tie. Low-scoring items are skipped, and compared
+ * only if the input ends before the limit is reached.
  */
 export class LimitedChoice<T> {
   readonly #options: ChoiceOptions;
@@ -33,7 +33,7 @@ export class LimitedChoice<T> {
     else this.#compare(item, score);
   }
 
-  /** Ends the choice. @returns `undefined` if nothing was offered */
+  /** Ends the selection. @returns `undefined` if nothing was offered */
   best(): T | undefined {
     for (const { item, score } of this.#skipped.splice(0)) {
       if (!this.isOver) this.#compare(item, score);

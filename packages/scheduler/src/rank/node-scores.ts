@@ -51,7 +51,7 @@ export function ownScores(node: Node, use: NodeUse, context: PlacementContext, o
   return { scores, sum, counted };
 }
 
-/** The mean of a node's own scores and its score for spreads. */
+/** The mean of a node's own scores and its spread score. */
 export const meanScore = (sum: number, counted: number, spread: number): number =>
   spread === 0 ? sum / counted : (sum + spread) / (counted + 1);
 

@@ -11,7 +11,7 @@ interface Distribution {
   readonly most: number;
 }
 
-/** What nodes have in common by which a group is spread. Nodes with the same values can share an object. */
+/** A node's values for the spread attributes of a group. Nodes with the same values can share an object. */
 export interface SpreadPlace {
   /** Values of the spreads' attributes. */
   readonly values: readonly (string | undefined)[];
@@ -26,7 +26,7 @@ export const spreadPlace = (node: Node, job: Job, group: TaskGroup): SpreadPlace
   known: undefined,
 });
 
-/** Scores how well a node fits the distribution that a group's spreads ask for. */
+/** Scores how well a node fits the distribution that a group's `spread` blocks specify. */
 export class SpreadScore {
   readonly #distributions: readonly Distribution[];
   readonly #count: number;

@@ -17,7 +17,7 @@ export interface CanarySplit {
   readonly stops: readonly StoppedAllocation[];
 }
 
-/** Separates the canaries that wait for promotion, and stops those whose deployment has ended without it. */
+/** Separates the canaries that await promotion, and stops those whose deployment has ended without it. */
 export function splitCanaries({ allocations, group, deployments, node }: GroupInput): CanarySplit {
   const { current, earlier } = deployments;
   const placedBy = (deployment: Deployment): readonly string[] => {
@@ -33,14 +33,14 @@ export function splitCanaries({ allocations, group, deployments, node }: GroupIn
   return {
     canaries: allocations.filter(({ id }) => waiting.has(id)),
     others: allocations.filter(({ id }) => !waiting.has(id) && !over.has(id)),
-    // Also those that have ended, or they would take the place of others later.
+    // Includes terminal ones, which would otherwise displace other allocations later.
     stops: allocations
       .filter((each) => over.has(each.id) && !isServerTerminal(each))
       .map((allocation) => ({ allocation, stop: endOf(allocation, node) })),
   };
 }
 
-/** Stops canaries that are too many, because the node of one has returned after it was replaced. */
+/** Stops surplus canaries, which occur when the node of a replaced canary reconnects. */
 export function withoutExtraCanaries(canaries: SortedAllocations, input: GroupInput): SortedAllocations {
   const { group, deployments, node } = input;
   const desired = deployments.current?.taskGroups[group.name]?.desiredCanaries ?? 0;
@@ -56,8 +56,8 @@ const failedOf = ({ leaving }: SortedAllocations): readonly Allocation[] =>
   leaving.filter(({ reason }) => reason === 'has failed').map(({ allocation }) => allocation);
 
 /**
- * Counts the canaries that a group lacks.
- * @param canaries - those that wait for promotion
+ * Counts the canaries that a group still needs.
+ * @param canaries - those that await promotion
  * @param outdated - number of allocations that have to be replaced because the job has changed
  */
 export function lackingCanaries(
@@ -73,7 +73,7 @@ export function lackingCanaries(
   return Math.max(0, strategy.canary - canaries.kept.length - failedOf(canaries).length);
 }
 
-/** Replaces failed canaries with others. */
+/** Replaces failed canaries. */
 export const replacedCanaries = ({ group }: GroupInput, canaries: SortedAllocations): readonly Wanted[] =>
   failedOf(canaries).map((previous) => ({
     group,

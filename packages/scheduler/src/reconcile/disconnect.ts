@@ -38,7 +38,7 @@ export function nodeVerdict(
   return nowMs - unknownSinceMs(allocation) >= lostAfterMs ? 'lost' : 'unknown';
 }
 
-/** Whether a drain deadline stopped the allocation for good: it is not replaced until its job changes. */
+/** Whether a drain deadline stopped the allocation permanently: it is not replaced until its job changes. */
 export const hasGivenUp = ({ desiredDescription, jobModifyIndex, jobType }: Allocation, job: Job): boolean =>
   jobType === 'batch' && desiredDescription === DESCRIPTIONS.tainted && jobModifyIndex === job.jobModifyIndex;
 
@@ -52,7 +52,7 @@ export function unknownFrom(allocation: Allocation, nowMs: number): Allocation {
   };
 }
 
-/** Time in which a node without servers stops the group's tasks by itself, in milliseconds; 0 if it does not. */
+/** Time until a disconnected node has stopped the group (`stop_on_client_after`), in milliseconds; 0 if it never does. */
 export function selfStopMs({ disconnect, shutdownDelayMs, tasks }: TaskGroup): number {
   const afterMs = disconnect?.stopOnClientAfterMs ?? 0;
   if (afterMs <= 0) return 0;
@@ -60,14 +60,14 @@ export function selfStopMs({ disconnect, shutdownDelayMs, tasks }: TaskGroup): n
   return afterMs + (shutdownDelayMs ?? 0) + Math.max(0, ...killMs);
 }
 
-/** Whether the allocation was told to stop, but its node is gone. */
+/** Whether the allocation has been stopped by the servers, but its node is gone. */
 export function isLostWhileStopping(allocation: Allocation, node: Node | undefined): boolean {
   const isGone = node === undefined || node.status === 'down';
   return isGone && isServerTerminal(allocation) && !isClientTerminal(allocation);
 }
 
 /**
- * Chooses which of several live allocations with one name is kept when a disconnected node returns.
+ * Chooses which of several live allocations with one name is kept when a disconnected node reconnects.
  * @param candidates - at least one
  */
 export function survivorOf(candidates: readonly Allocation[], strategy: string, nowMs: number): Allocation {

@@ -9,9 +9,8 @@ type FailureContext = Pick<GroupInput, 'group' | 'deployments' | 'evalId' | 'now
 const NEVER: RescheduleDecision = { kind: 'never' };
 
 /**
- * Decides whether and when a failed allocation is replaced. The deployment of its version decides as well as its policy:
- * while it is active, it must have noted the failure first, and once it has failed, only a new version replaces the
- * allocation.
+ * Decides whether and when a failed allocation is rescheduled. Besides the policy, its deployment has a say: an active
+ * one must have marked the allocation first, and after a failed one only a new version replaces it.
  */
 export function failureDecision(
   allocation: Allocation,
@@ -22,7 +21,7 @@ export function failureDecision(
   const { forceReschedule = false, reschedule = false } = allocation.desiredTransition ?? {};
   if (decision.kind === 'never' || forceReschedule || current === undefined) return decision;
   if (isActiveDeployment(current)) {
-    // Once it was healthy, its failure says nothing about the version, and the deployment does not note it.
+    // A failure after it became healthy says nothing about the version, so the deployment does not mark it.
     const isIndependent = allocation.deploymentId !== current.id || allocation.deploymentStatus?.healthy === true;
     return isIndependent || reschedule ? decision : NEVER;
   }

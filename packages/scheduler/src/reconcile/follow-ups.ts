@@ -24,7 +24,7 @@ export class FollowUps {
     return this.#at(dueMs, 'alloc-reschedule', 'created for delayed rescheduling', WINDOW_MS);
   }
 
-  /** Schedules the end of a disconnect window. */
+  /** Schedules the expiry of a disconnect window. */
   disconnect(dueMs: number): string {
     return this.#at(dueMs, 'max-disconnect-timeout', 'created for delayed disconnect timeout');
   }

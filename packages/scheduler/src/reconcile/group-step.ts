@@ -4,18 +4,21 @@ import { joinsDeployment, newProgress, rollingUpdate } from '../deployments/grou
 import { isHalted } from '../deployments/job-deployments.js';
 import type { GroupInput } from './reconciliation.js';
 
-/** What a plan may do in a group, as its deployment sees it. */
+/** What a group's deployment allows a plan to do. */
 export interface GroupStep {
   /** The group's part of the deployment after the plan; `undefined` if it has none. */
   readonly progress: GroupDeployment | undefined;
-  /** Whether canaries wait for promotion. Everything else stays at the old version meanwhile. */
+  /** Whether canaries await promotion. Everything else stays at the old version meanwhile. */
   readonly isCanarying: boolean;
-  /** Whether only what is lost may be replaced: canaries wait, or the deployment is paused or has failed. */
+  /**
+   * Whether only lost allocations may be replaced, because canaries await promotion or the deployment is paused or
+   * failed.
+   */
   readonly isHeld: boolean;
 }
 
 export interface GroupNeeds {
-  /** Number of allocations to update, in place or by replacing them. */
+  /** Number of in-place and destructive updates. */
   readonly updates: number;
   /** Number of allocations to place, besides canaries. */
   readonly missing: number;
@@ -33,8 +36,8 @@ export function groupStep(input: GroupInput, needs: GroupNeeds): GroupStep {
 }
 
 /**
- * Whether a deployment ran out of time before the group got any allocation. That says nothing against the version, so a
- * group without an older one is still placed when there is room.
+ * Whether a deployment missed its deadline before the group had any placement. That says nothing about the version, so
+ * a group without an older one is still placed once there is capacity.
  */
 const isUntried = (deployment: Deployment | undefined, progress: GroupDeployment | undefined): boolean =>
   progress?.placedAllocs === 0 && deployment?.statusDescription.startsWith(DEPLOYMENT_TEXTS.progressDeadline) === true;

@@ -21,14 +21,14 @@ export class NameIndex {
     return this.#taken.has(name);
   }
 
-  /** Takes a name. @returns whether it was free */
+  /** Reserves a name. @returns whether it was free */
   take(name: string): boolean {
     if (this.#taken.has(name)) return false;
     this.#taken.add(name);
     return true;
   }
 
-  /** Takes the free name with the lowest index. */
+  /** Reserves the free name with the lowest index. */
   takeLowest(): string {
     for (;;) {
       const name = allocationName(this.#jobId, this.#group, this.#next);

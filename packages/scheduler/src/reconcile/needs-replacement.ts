@@ -2,8 +2,7 @@ import type { Job, JobNetwork, Port, Task, TaskGroup } from '@steppe/domain';
 import { identitiesOf } from '@steppe/domain';
 
 /**
- * Whether an allocation has to be replaced to move from one job version to another, because its tasks would start with
- * different settings.
+ * Whether the update between two job versions is destructive, because the tasks would start with different settings.
  */
 export function needsReplacement(from: Job, to: Job, groupName: string): boolean {
   const [before, after] = [from, to].map((job) => job.taskGroups.find(({ name }) => name === groupName));
@@ -53,7 +52,7 @@ function taskStartedWith(job: Job, group: TaskGroup, task: Task) {
   };
 }
 
-/** Serializes with sorted keys, so that equal values give equal text. */
+/** Serializes with sorted keys, so that equal values give equal strings. */
 const shown = (value: unknown): string =>
   JSON.stringify(value, (_key, part: unknown) =>
     typeof part === 'object' && part !== null && !Array.isArray(part)

@@ -3,8 +3,8 @@ import { isCanarying } from '@steppe/domain';
 import type { GroupInput, PlacedVersion } from './reconciliation.js';
 
 /**
- * The version of the job that replaces an allocation while canaries of the current version wait for promotion: the
- * newest one that the group has been updated to, but none older than the allocation's own.
+ * The version of the job that replaces an allocation while canaries of the current version await promotion: the newest
+ * one that the group has been updated to, but none older than the allocation's own.
  */
 export function oldVersionFor(
   allocation: Allocation,

@@ -10,13 +10,13 @@ import type { SortedAllocations } from './sort-allocations.js';
 import { updateLimit } from './update-limit.js';
 import type { VersionChanges } from './version-changes.js';
 
-/** The allocations that a group has once its surplus is gone. */
+/** A group's allocations after the surplus has been stopped. */
 export interface Present {
-  /** Canaries that wait for promotion. */
+  /** Canaries that await promotion. */
   readonly canaries: SortedAllocations;
   /** All others, before the surplus was removed. */
   readonly others: SortedAllocations;
-  /** Those of `others` that keep their place. */
+  /** Those of `others` that keep their slot. */
   readonly kept: readonly Allocation[];
   /** What has to change in those that are kept. */
   readonly versions: VersionChanges;

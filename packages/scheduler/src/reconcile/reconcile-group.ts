@@ -19,7 +19,7 @@ export interface GroupChanges extends AllocationChanges {
   readonly isDone: boolean;
 }
 
-/** Compares the allocations of a group with what its job asks for. The job is not stopped. */
+/** Reconciles a group's allocations with its desired state. The job must not be stopped. */
 export function reconcileGroup(input: GroupInput): GroupChanges {
   const { group, node } = input;
   const count = group.count ?? 1;
@@ -39,7 +39,7 @@ export function reconcileGroup(input: GroupInput): GroupChanges {
   const staying = new Set([...kept, ...canaries.kept].filter((each) => !replaced.has(each)));
   const delayed = [...others.delayed, ...canaries.delayed].filter(({ allocation }) => staying.has(allocation));
   const stops = [...split.stops, ...canaries.stops, ...others.stops, ...single.stops, ...surplus, ...away.stops];
-  // An allocation is written once in a plan.
+  // A plan writes each allocation at most once.
   const changed = new Set([...stops.map(({ allocation }) => allocation), ...versions.inPlace, ...replaced]);
   return {
     stops,

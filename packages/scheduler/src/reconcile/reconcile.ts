@@ -9,7 +9,7 @@ import type { ReconcileInput, Reconciliation, StoppedAllocation } from './reconc
 import { endOf } from './reconciliation.js';
 import { Succession } from './succession.js';
 
-/** Compares the allocations of a service or batch job with what the job asks for. */
+/** Reconciles the allocations of a service or batch job with its desired state. */
 export function reconcile(input: ReconcileInput): Reconciliation {
   const { job, allocations, deployments } = input;
   const groups = job === undefined || job.stop ? [] : job.taskGroups;
@@ -36,7 +36,7 @@ export function reconcile(input: ReconcileInput): Reconciliation {
   };
 }
 
-/** Allocations that were told to stop, but whose node is gone. */
+/** Allocations that have been stopped by the servers, but whose node is gone. */
 const lostOnes = ({ allocations, node }: ReconcileInput): readonly StoppedAllocation[] =>
   allocations
     .filter((each) => isLostWhileStopping(each, node(each.nodeId)))

@@ -14,7 +14,7 @@ export interface StoppedAllocation {
   readonly stop: Stop;
 }
 
-/** An allocation that needs a node. */
+/** An allocation to place. */
 export interface Wanted {
   /** The group in the version of the job that is placed. */
   readonly group: TaskGroup;
@@ -25,7 +25,7 @@ export interface Wanted {
   readonly previousStop?: Stop;
   /** Whether it replaces a failed or unknown allocation, and should run on another node. */
   readonly isReschedule: boolean;
-  /** Whether it tries out the current version beside the allocations of the old one. */
+  /** Whether it is a canary, which runs alongside the allocations of the old version. */
   readonly isCanary?: boolean;
   /** The version of the job that is placed; default: the current one. */
   readonly version?: PlacedVersion;
@@ -43,13 +43,13 @@ export interface AllocationChanges {
   readonly stops: readonly StoppedAllocation[];
   /** Allocations to update to the current version of the job in place. */
   readonly inPlace: readonly { readonly allocation: Allocation; readonly group: TaskGroup }[];
-  /** Allocations with updated fields that are only to be recorded. */
+  /** Allocations with attribute updates that need no action from their node. */
   readonly notes: readonly Allocation[];
   /** Allocations to place, in this order. */
   readonly wanted: readonly Wanted[];
 }
 
-/** Changes that give a job what it asks for. */
+/** Changes that bring a job to its desired state. */
 export interface Reconciliation extends AllocationChanges {
   /** Groups that join the deployment, or whose part of it changes. */
   readonly deployed: GroupDeployments;
@@ -57,13 +57,13 @@ export interface Reconciliation extends AllocationChanges {
   readonly deploymentUpdates: readonly DeploymentUpdate[];
 }
 
-/** What tells the job version of an allocation. */
+/** The fields that identify an allocation's job version. */
 export type VersionKey = Pick<Allocation, 'namespace' | 'jobId' | 'jobModifyIndex'>;
 
 export interface ReconcileInput extends RescheduleContext {
   /** `undefined` once the job is purged. */
   readonly job: Job | undefined;
-  /** All allocations of the job, including ended ones. */
+  /** All allocations of the job, including terminal ones. */
   readonly allocations: readonly Allocation[];
   readonly deployments: JobDeployments;
   readonly node: (id: string) => Node | undefined;
@@ -74,11 +74,11 @@ export interface ReconcileInput extends RescheduleContext {
   readonly followUps: FollowUps;
 }
 
-/** What one group needs. */
+/** Input for reconciling one group. */
 export interface GroupInput extends ReconcileInput {
   readonly job: Job;
   readonly group: TaskGroup;
-  /** All allocations of the group, including ended ones. */
+  /** All allocations of the group, including terminal ones. */
   readonly allocations: readonly Allocation[];
   readonly succession: Succession;
 }

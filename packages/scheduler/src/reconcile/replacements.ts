@@ -15,7 +15,7 @@ export function replaced(leaving: readonly Leaving[], room: number): readonly Le
 }
 
 /**
- * Replaces allocations that leave their place.
+ * Replaces allocations that vacate their slot.
  * @param isOldVersion - whether the replacements stay at the old version of the job
  */
 export function replacements(
@@ -42,9 +42,8 @@ export const endOfFailed = (reason: Leaving['reason']): Pick<Wanted, 'isReschedu
     : { isReschedule: reason === 'is away' };
 
 /**
- * Replaces allocations whose tasks would start with other settings. The new ones take over the names, except for those
- * that a promoted canary already has.
- * @param kept - all allocations that keep their place, including `outdated`
+ * Destructive updates. The new allocations reuse the names, except those that a promoted canary already has.
+ * @param kept - all allocations that keep their slot, including `outdated`
  */
 export function newVersions(
   outdated: readonly Allocation[],
@@ -61,8 +60,8 @@ export function newVersions(
 }
 
 /**
- * Finds allocations that were lost or had to migrate since a deployment was made, and for which there was no room
- * elsewhere.
+ * Finds allocations that were lost or migrated since a deployment was created, and whose replacement could not be
+ * placed.
  */
 export const unreplaced = (allocations: readonly Allocation[], sinceIndex: number): readonly Leaving[] =>
   allocations

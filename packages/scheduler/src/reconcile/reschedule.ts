@@ -68,7 +68,7 @@ function rescheduleDelayMs(allocation: Allocation, policy: ReschedulePolicy): nu
   if (last === undefined) return policy.delayMs;
   const delayMs = grownDelayMs(policy, last.delayMs, beforeLast?.delayMs);
   if (policy.maxDelayMs === 0 || delayMs <= policy.maxDelayMs) return delayMs;
-  // The allocation ran for longer than the maximum delay, so the series of delays starts again.
+  // The allocation ran for longer than the maximum delay, so the backoff is reset.
   const ranMs = endedAtMs(allocation) - last.rescheduleTimeMs;
   return ranMs > policy.maxDelayMs ? policy.delayMs : policy.maxDelayMs;
 }
@@ -77,11 +77,11 @@ function grownDelayMs(policy: ReschedulePolicy, lastMs: number, beforeLastMs: nu
   const { delayFunction, delayMs, maxDelayMs } = policy;
   if (delayFunction === 'exponential') return lastMs * 2;
   if (delayFunction !== 'fibonacci' || beforeLastMs === undefined) return delayMs;
-  // The series has just started again: its second delay equals the first.
+  // The Fibonacci sequence has just been reset, so its second delay equals the first.
   return beforeLastMs === maxDelayMs && lastMs === delayMs ? lastMs : lastMs + beforeLastMs;
 }
 
-/** Reschedule history of a replacement. */
+/** The reschedule tracker of a replacement. */
 export function trackerOfReplacement(
   previous: Allocation,
   policy: ReschedulePolicy | undefined,

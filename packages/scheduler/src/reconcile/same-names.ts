@@ -6,8 +6,8 @@ import { grouped } from './grouped.js';
 import type { GroupInput, StoppedAllocation } from './reconciliation.js';
 
 /**
- * Keeps one of several allocations with the same name, which occur when a disconnected node returns. A promoted canary
- * and the allocation of an old version that it did not replace yet are both kept.
+ * Keeps one of several allocations with the same name, which occur when a disconnected node reconnects. A promoted
+ * canary and the allocation of an old version that it did not replace yet are both kept.
  */
 export function withoutReturned(
   kept: readonly Allocation[],

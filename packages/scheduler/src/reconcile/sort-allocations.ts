@@ -8,22 +8,22 @@ import { endOf } from './reconciliation.js';
 import type { RescheduleDecision } from './reschedule.js';
 import { rescheduleDecision } from './reschedule.js';
 
-/** Why an allocation leaves its place, which another one may take. */
+/** Why an allocation vacates its slot. */
 type LeavingReason = 'migrates' | 'is lost' | 'is away' | 'has failed';
 
-/** An allocation that leaves or has left, and may need a replacement. */
+/** An allocation that vacates its slot, and may need a replacement. */
 export interface Leaving {
   readonly allocation: Allocation;
   readonly reason: LeavingReason;
 }
 
-/** Allocations of a group, by what happens to them regardless of the others. */
+/** A group's allocations, classified by what happens to each regardless of the others. */
 export interface SortedAllocations {
-  /** Allocations that keep their place: running, completed for good, or failed or unknown and not replaced now. */
+  /** Allocations that keep their slot: running, complete, or failed or unknown and not rescheduled yet. */
   readonly kept: readonly Allocation[];
   /**
-   * Stopped allocations whose place stays empty: batch allocations stopped by a drain deadline, and lost ones that their
-   * node is still to stop by itself.
+   * Stopped allocations whose slot stays empty: batch allocations stopped by a drain deadline, and lost ones whose
+   * `stop_on_client_after` has not passed.
    */
   readonly reserved: readonly Allocation[];
   /** Other allocations that servers have stopped. */
@@ -34,7 +34,7 @@ export interface SortedAllocations {
   /** Failed allocations that are kept until their replacement is due, in Unix milliseconds. */
   readonly delayed: readonly { readonly allocation: Allocation; readonly dueMs: number }[];
   readonly stops: readonly StoppedAllocation[];
-  /** Allocations with updated fields that are only to be recorded. */
+  /** Allocations with attribute updates that need no action from their node. */
   readonly notes: readonly Allocation[];
 }
 
@@ -118,7 +118,7 @@ function sortPresent(allocation: Allocation, { node }: GroupInput, sorted: Sorti
     sorted.kept.push(allocation);
     return;
   }
-  // The follow-up of a past disconnect would pass for that of the next failure.
+  // The follow-up of a past disconnect would be mistaken for that of the next failure.
   const reconnected = { ...allocation, followupEvalId: '', desiredDescription: '' };
   sorted.kept.push(reconnected);
   sorted.notes.push(reconnected);
@@ -141,7 +141,7 @@ function sortStopping(allocation: Allocation, reason: LeavingReason, input: Grou
   if (!isReplaced) sorted.leaving.push({ allocation, reason });
 }
 
-/** Sorts an allocation that is or becomes unknown. It keeps its place until its reschedule policy replaces it. */
+/** Classifies an allocation that is or becomes unknown. It keeps its slot until its reschedule policy replaces it. */
 function sortDisconnected(before: Allocation, input: GroupInput, sorted: Sorting): void {
   const { node, followUps, evaluation, succession } = input;
   const unknown = asUnknown(before, input);
@@ -178,7 +178,7 @@ function isWaitedFor(allocation: Allocation, input: GroupInput): boolean {
   return disconnectDecision(asUnknown(allocation, input), input).kind === 'never';
 }
 
-/** Schedules the end of a disconnect window that opens now. @returns id of the follow-up; empty if it never ends */
+/** Schedules the expiry of a disconnect window that opens now. @returns id of the follow-up; empty if it never ends */
 function windowFollowUp({ group, nowMs, followUps }: GroupInput): string {
   const { lostAfterMs = 0, replace } = group.disconnect ?? {};
   return replace === false || lostAfterMs === 0 ? '' : followUps.disconnect(nowMs + lostAfterMs);

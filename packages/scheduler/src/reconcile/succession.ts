@@ -2,7 +2,7 @@ import type { Allocation, Job } from '@steppe/domain';
 import { isServerTerminal } from '@steppe/domain';
 import { DESCRIPTIONS } from './descriptions.js';
 
-/** Tells which allocations of a group have been replaced, and which still await a replacement. */
+/** Tracks which allocations of a group have been replaced, and which still await a replacement. */
 export class Succession {
   readonly #allocations: readonly Allocation[];
   #index: Index | undefined;
@@ -12,8 +12,8 @@ export class Succession {
   }
 
   /**
-   * Whether another allocation has taken the place of one that servers have not stopped. `nextAllocation` alone does not
-   * tell: it stays set when a disconnected node returns and the replacement is stopped.
+   * Whether an allocation that the servers have not stopped has been replaced. `nextAllocation` is not enough: it stays
+   * set when a disconnected node reconnects and the replacement is stopped.
    */
   isReplaced({ name, createIndex, nextAllocation }: Allocation): boolean {
     if (nextAllocation === '') return false;
@@ -23,8 +23,8 @@ export class Succession {
   }
 
   /**
-   * The last holder of a name, if it lost its place without being replaced in the same plan: it was preempted, or there
-   * was no room for a replacement. The next allocation with that name waits for it and takes over its disk.
+   * The last holder of a name, if it lost its slot without being replaced in the same plan: it was preempted, or its
+   * replacement could not be placed. The next allocation with that name waits for it and inherits its disk.
    */
   displaced(name: string, job: Job): Allocation | undefined {
     const { byId, newest } = this.#indexed;
@@ -58,7 +58,7 @@ function indexOf(allocations: readonly Allocation[]): Index {
 export const hasLostReconnect = ({ desiredDescription }: Allocation): boolean =>
   desiredDescription === DESCRIPTIONS.reconnected;
 
-/** Whether an allocation has lost its place although its job still wants it. */
+/** Whether an allocation has lost its slot although its job still needs it. */
 export const isDisplaced = ({ desiredStatus, desiredDescription, clientStatus, jobType }: Allocation): boolean =>
   desiredStatus === 'evict' ||
   desiredDescription === DESCRIPTIONS.lost ||

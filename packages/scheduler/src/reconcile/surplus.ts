@@ -7,7 +7,7 @@ import { endOf } from './reconciliation.js';
 /**
  * Stops surplus allocations: first the old ones whose name a promoted canary has, then those with the highest indexes.
  * @param room - number of allocations that the group may have
- * @param migrating - number of other allocations that move to another node; they are given up before those that stay
+ * @param migrating - number of other allocations that move to another node; they are stopped before those that stay
  */
 export function withoutSurplus(
   kept: readonly Allocation[],

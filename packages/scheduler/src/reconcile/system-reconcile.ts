@@ -26,13 +26,13 @@ export interface WantedOnNode {
 export interface SystemGroupChanges extends SystemUpdateStep {
   readonly group: TaskGroup;
   readonly inPlace: readonly Allocation[];
-  /** New versions of allocations that cannot change in place. Only some of them are placed now, see `limit`. */
+  /** Destructive updates. Only some of them are placed now, see `limit`. */
   readonly outdated: readonly WantedOnNode[];
   /** Number of allocations that already have the current version. */
   readonly upToDate: number;
 }
 
-/** Changes that give a job what it asks for on every node. */
+/** Changes that bring a job to its desired state on every node. */
 export interface SystemReconciliation {
   readonly stops: StoppedAllocation[];
   readonly notes: Allocation[];
@@ -46,7 +46,7 @@ export interface SystemReconciliation {
 export interface SystemInput {
   /** `undefined` once the job is purged. */
   readonly job: Job | undefined;
-  /** All allocations of the job, including ended ones. */
+  /** All allocations of the job, including terminal ones. */
   readonly allocations: readonly Allocation[];
   readonly deployments: JobDeployments;
   readonly nowMs: number;
@@ -58,7 +58,7 @@ export interface SystemInput {
 }
 
 /**
- * Compares the allocations of a system or sysbatch job with what the job asks for: `count` allocations of each group on
+ * Reconciles the allocations of a system or sysbatch job with its desired state: `count` allocations of each group on
  * every node.
  */
 export function reconcileSystem(input: SystemInput): SystemReconciliation {
@@ -99,7 +99,7 @@ function keepsPlace(allocation: Allocation, job: Job, { current }: JobDeployment
   if (desiredTransition?.forceReschedule === true) return false;
   // Finished sysbatch allocations run again only if their job changes.
   if (job.type === 'sysbatch') return clientStatus === 'complete' || clientStatus === 'failed';
-  // A failure ends the deployment, and only a new version replaces what has failed in it.
+  // A failure fails the deployment, and only a new version replaces its failed allocations.
   const isJudged = deploymentId !== '' && deploymentId === current?.id && deploymentStatus?.healthy !== true;
   return clientStatus === 'failed' && isJudged;
 }
@@ -140,13 +140,13 @@ function examine(
   return isReady(home) && allocation.jobModifyIndex !== job.jobModifyIndex;
 }
 
-/** Allocations that nodes lack. */
+/** Allocations that are missing on nodes. */
 function missingOnes(
   job: Job,
   taken: ReadonlyMap<string, Allocation>,
   { allocations, nodes }: SystemInput,
 ): readonly WantedOnNode[] {
-  // The last one at each place. If the place is free now, it has ended, or this plan stops it.
+  // The last allocation in each slot. If the slot is free now, it is terminal or this plan stops it.
   const last = new Map(
     allocations.toSorted((a, b) => a.createIndex - b.createIndex).map((each) => [placeOf(each), each]),
   );
@@ -168,7 +168,7 @@ function missingOnes(
 interface GroupParts {
   readonly job: Job;
   readonly group: TaskGroup;
-  /** Allocations that keep their place on their nodes. */
+  /** Allocations that keep their slot on their node. */
   readonly known: readonly Allocation[];
   /** Those of them that have an older version of the job. */
   readonly outdated: readonly Allocation[];
@@ -192,7 +192,7 @@ function groupChanges({ job, group, known, outdated, wanted }: GroupParts, input
       const home = input.node(previous.nodeId);
       return home === undefined ? [] : { node: home, group, name: previous.name, previous, previousStop };
     }),
-    // An allocation on a disconnected node cannot show that it is healthy.
+    // An allocation on a disconnected node cannot report its health.
     upToDate: known.filter(
       (each) => isOwn(each) && each.jobModifyIndex === job.jobModifyIndex && each.clientStatus !== 'unknown',
     ).length,

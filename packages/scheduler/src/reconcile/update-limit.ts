@@ -6,7 +6,7 @@ import { isHalted } from '../deployments/job-deployments.js';
  * Maximum number of a group's allocations that may be replaced now because their job has changed. Each one that was
  * replaced before must have become healthy first.
  * @param strategy - `undefined` if the group is updated without a deployment
- * @param current - the deployment of the job's current version; `undefined` if it is only being made
+ * @param current - the deployment of the job's current version; `undefined` if it is still being created
  * @param allocations - all allocations of the group
  */
 export function updateLimit(
@@ -28,6 +28,6 @@ export function updateLimit(
   );
 }
 
-/** Whether an allocation is unhealthy, or failed before it could show that it is healthy. */
+/** Whether an allocation is unhealthy, or failed before it reported its health. */
 const hasFailed = ({ deploymentStatus, clientStatus, nextAllocation }: Allocation): boolean =>
   nextAllocation === '' && !(deploymentStatus?.healthy ?? clientStatus !== 'failed');

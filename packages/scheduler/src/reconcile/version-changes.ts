@@ -4,10 +4,10 @@ import { needsReplacement } from './needs-replacement.js';
 import type { GroupInput } from './reconciliation.js';
 import { byIndex } from './surplus.js';
 
-/** Allocations that have to change to get to the current version of their job. */
+/** Allocations that must be updated to the current version of their job. */
 export interface VersionChanges {
   readonly inPlace: readonly Allocation[];
-  /** Allocations whose tasks would start with other settings. */
+  /** Allocations whose tasks would start with different settings. */
   readonly destructive: readonly Allocation[];
 }
 
@@ -32,7 +32,7 @@ export function versionChanges(
   for (const allocation of kept) {
     if (allocation.jobModifyIndex === job.jobModifyIndex || allocation.clientStatus === 'unknown') continue;
     if (isClientTerminal(allocation)) {
-      // Differs from Nomad: a version that follows a failed deployment also replaces what has failed in it.
+      // Differs from Nomad: a version that follows a failed deployment also replaces its failed allocations.
       if (failed.has(allocation.deploymentId) || isDifferent(allocation)) destructive.push(allocation);
     } else if (!isDifferent(allocation) && canStay(allocation, group)) inPlace.push(allocation);
     else destructive.push(allocation);
@@ -41,9 +41,9 @@ export function versionChanges(
 }
 
 /**
- * Replaces allocations that could change in place if another one keeps the same name: a promoted canary, beside which
- * the old version was replaced once more. The new ones get other names.
- * @param kept - all allocations of the group that keep their place
+ * Turns an in-place update into a destructive one if a promoted canary has the same name, which happens when the old
+ * version was replaced again next to it. The new allocations get other names.
+ * @param kept - all allocations of the group that keep their slot
  */
 export function withOwnNames({ inPlace, destructive }: VersionChanges, kept: readonly Allocation[]): VersionChanges {
   const changing = new Set([...inPlace, ...destructive]);

@@ -1,10 +1,10 @@
 import type { Allocation, Node } from '@steppe/domain';
 
-/** Processor cores of one node that tasks have reserved. */
+/** The reserved CPU cores of one node. */
 export class CoreSet {
   readonly #taken = new Set<number>();
 
-  /** Takes the cores of an allocation. @returns whether no other allocation has one of them */
+  /** Reserves the cores of an allocation. @returns whether all of them were free */
   takeOf({ allocatedResources }: Allocation): boolean {
     let isAlone = true;
     if (allocatedResources === undefined) return isAlone;
@@ -17,7 +17,7 @@ export class CoreSet {
     return isAlone;
   }
 
-  /** Takes the first free cores of the node. @returns `undefined` if there are too few */
+  /** Reserves the first free cores. @returns `undefined` if there are too few */
   takeFree(count: number, { resources: { reservableCores = [] } }: Node): readonly number[] | undefined {
     const free = reservableCores.filter((core) => !this.#taken.has(core)).slice(0, count);
     if (free.length < count) return undefined;

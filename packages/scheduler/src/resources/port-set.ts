@@ -8,7 +8,7 @@ const ANY = '';
 export class PortSet {
   /** Reserved on every address. */
   readonly #reserved: ReadonlySet<number>;
-  /** Ports by address, each with whether an allocation needs it for itself. */
+  /** Ports by address, each with whether an allocation needs it exclusively. */
   readonly #used = new Map<string, Map<number, boolean>>();
 
   /** Starts with the node's reserved ports. */
@@ -25,7 +25,7 @@ export class PortSet {
     return !this.#reserved.has(port) && [address, ANY].every((each) => this.#used.get(each)?.has(port) !== true);
   }
 
-  /** @returns whether no other allocation needs the port for itself */
+  /** @returns whether no other allocation needs the port exclusively */
   take({ value, hostIp, ignoreCollision = false }: Omit<AllocatedPort, 'label' | 'to'>): boolean {
     const used = this.#on(hostIp);
     const isOwned = this.#reserved.has(value) || used.get(value) === true || this.#used.get(ANY)?.get(value) === true;
@@ -37,7 +37,7 @@ export class PortSet {
     return !isOwned;
   }
 
-  /** Takes the ports of an allocation. @returns the first one that was already in use */
+  /** Reserves the ports of an allocation. @returns the first collision */
   takeOf({ allocatedResources }: Allocation): number | undefined {
     if (allocatedResources === undefined) return undefined;
     let collision: number | undefined;

@@ -8,9 +8,9 @@ export interface SchedulingState {
   /** The version with this `jobModifyIndex`, kept as long as an allocation needs it. */
   jobVersion(namespace: string, id: string, jobModifyIndex: number): Job | undefined;
   evaluation(id: string): Evaluation | undefined;
-  /** Includes ended allocations. */
+  /** Includes terminal allocations. */
   allocationsOfJob(namespace: string, id: string): readonly Allocation[];
-  /** The job's deployments, the newest first, also those of an earlier job with this name. Default: none. */
+  /** The job's deployments, newest first, also those of an earlier job with this name. Default: none. */
   deploymentsOfJob?(namespace: string, id: string): readonly Deployment[];
   allocationsOfNode(nodeId: string): readonly Allocation[];
   nodes(): Iterable<Node>;
@@ -18,14 +18,14 @@ export interface SchedulingState {
   /** Index of the newest change to nodes, allocations or volumes. */
   readonly placementIndex: number;
   readonly configuration: SchedulerConfiguration;
-  /** What is known of the volumes that were created through the API; by default, those of the nodes are all usable. */
+  /** The state of dynamic host volumes; by default, all volumes of the nodes are usable. */
   readonly volumes?: VolumeState;
 }
 
-/** The part of a region's state that concerns volumes created through the API. */
+/** The part of a region's state that concerns dynamic host volumes. */
 export interface VolumeState {
   /** Whether a volume can be used: it exists and is not being changed or deleted. */
   isReady(volumeId: string): boolean;
-  /** Ids of the nodes on which a group has claimed a volume, because it asks for it with `sticky`. */
+  /** Ids of the nodes on which a group has claimed a `sticky` volume. */
   claimedNodes(job: JobKey, group: string, volumeName: string): readonly string[];
 }

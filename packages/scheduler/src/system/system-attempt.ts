@@ -13,10 +13,10 @@ import { reconcileSystem } from '../reconcile/system-reconcile.js';
 /** One attempt at a plan for a system or sysbatch job, based on one state. */
 export class SystemAttempt {
   readonly books: Attempt;
-  /** Why suitable nodes lack capacity, by node id and group. */
+  /** Why feasible nodes lack capacity, by node id and group. */
   readonly full = new Map<string, Map<string, AllocMetric>>();
   readonly #random: Random;
-  /** Why nodes are unsuitable, by group. */
+  /** Why nodes are infeasible, by group. */
   readonly #filtered = new Map<string, AllocMetric>();
   /** Groups with an allocation on at least one node. */
   readonly #present = new Set<string>();
@@ -24,7 +24,7 @@ export class SystemAttempt {
   readonly #unsupported = new Set<string>();
   /** Progress of groups that join the deployment with their first allocation. */
   readonly #joining = new Map<string, GroupDeployment>();
-  /** Number of allocations that a group has on all nodes in the end. */
+  /** Desired total of a group's allocations across all nodes. */
   readonly #places = new Map<string, number>();
   /** Whether anything is left to place or update. */
   #isChanging = false;
@@ -34,12 +34,15 @@ export class SystemAttempt {
     this.books = new Attempt(options);
     this.#random = random;
     const { job } = this.books;
-    // The job was stopped and registered again with a type of another scheduler, which has its own evaluation.
+    // The job was stopped and registered again with another type, whose scheduler has its own evaluation.
     const isForOthers = job?.stop === false && job.type !== 'system' && job.type !== 'sysbatch';
     if (!isForOthers) this.#make();
   }
 
-  /** Why allocations could not be placed, by group. Unsuitable nodes are no failure as long as others are suitable. */
+  /**
+   * Why allocations could not be placed, by group. Infeasible nodes do not count as failures as long as another node is
+   * feasible.
+   */
   get failures(): Readonly<Record<string, AllocMetric>> {
     const failures = new Map<string, AllocMetric>();
     for (const groups of this.full.values()) {
@@ -122,7 +125,7 @@ export class SystemAttempt {
     else this.#joining.set(name, reduced);
   }
 
-  /** Notes a place of the group that this or a later plan changes. */
+  /** Records a slot of the group that this or a later plan changes. */
   #change({ name }: TaskGroup): void {
     this.#isChanging = true;
     this.#places.set(name, (this.#places.get(name) ?? 0) + 1);
@@ -136,7 +139,7 @@ export class SystemAttempt {
     this.#deploy(job, { [name]: progress });
   }
 
-  /** Notes in the deployment how many places its groups have. This changes with the nodes. */
+  /** Updates the deployment's desired totals, which change with the nodes. */
   #count(job: Job): void {
     const { deployment } = this.books;
     if (deployment === undefined || !isActiveDeployment(deployment)) return;
@@ -153,7 +156,7 @@ export class SystemAttempt {
     this.books.deploy(job, groups, () => ({ id: this.#random.uuid(), evalPriority: job.priority }));
   }
 
-  /** @returns whether the node takes the allocation */
+  /** @returns whether the allocation was placed */
   #place({ node, group, name, previous, previousStop }: WantedOnNode, job: Job, isCanary = false): boolean {
     const { books } = this;
     const { context, options } = books;

@@ -11,7 +11,7 @@ import { SystemAttempt } from './system-attempt.js';
 const MAX_ATTEMPTS = { system: 5, sysbatch: 2 } as const;
 
 /**
- * Scheduler for system and sysbatch jobs, which run on every suitable node; sysbatch jobs run to completion.
+ * Scheduler for system and sysbatch jobs, which run on every feasible node; sysbatch jobs run to completion.
  *
  * Differs from Nomad: every full node gets a blocked evaluation, not only the first one.
  */

@@ -261,7 +261,7 @@ export class MemoryRegion implements SchedulingStore {
     return this.#deployments.get(id);
   }
 
-  /** All versions of a job, the newest first. */
+  /** All versions of a job, newest first. */
   jobVersions(namespace: string, id: string): readonly Job[] {
     return [...this.#versions.values()]
       .filter((each) => each.namespace === namespace && each.id === id)

@@ -183,7 +183,7 @@ export class SimulatedRegion {
     else await this.evaluate(job, {});
   }
 
-  /** Starts new allocations on ready nodes, and ends those that were told to stop. */
+  /** Starts new allocations on ready nodes, and ends those that have been stopped by the servers. */
   async clientsWork(): Promise<void> {
     for (const allocation of this.region.allocations()) {
       const node = this.region.state().node(allocation.nodeId);

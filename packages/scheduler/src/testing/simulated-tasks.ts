@@ -13,9 +13,9 @@ const HEALTHY_DEADLINE_MS = 10_000;
 /** Runs the tasks of a simulated region: some versions fail, and others do not become healthy in time. */
 export class SimulatedTasks {
   readonly #region: SimulatedRegion;
-  /** Probability that a shaky task fails in one look. */
+  /** Probability that a flaky task fails in one check. */
   shakiness = 0.1;
-  /** When the health of an allocation began to be judged, by its id and that of its deployment. */
+  /** When the health check of an allocation started, by allocation and deployment id. */
   readonly #since = new Map<string, number>();
 
   constructor(region: SimulatedRegion) {

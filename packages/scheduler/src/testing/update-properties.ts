@@ -5,8 +5,8 @@ import { DESCRIPTIONS } from '../reconcile/descriptions.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
 
 /**
- * Says how a plan broke the limits of updates; empty if it did not.
- * @param planned - states that the plan may be based on: a repeated plan knows more than its evaluation did
+ * Lists the update limits that a plan violates; empty if none.
+ * @param planned - states that the plan may be based on: a retried plan sees a newer state than its evaluation did
  * @param after - the state right after the plan was applied
  */
 export function brokenLimits(
@@ -18,7 +18,7 @@ export function brokenLimits(
   const job = planned[0].job(namespace, id);
   if (job === undefined || job.stop || job.type !== 'service') return [];
   return job.taskGroups.flatMap((group) => [
-    // What every one of these states forbids is wrong.
+    // Only what all of these states forbid is a violation.
     ...(planned.map((state) => tooManyUpdates(state, job, group, result)).find(({ length }) => length === 0) ??
       tooManyUpdates(planned[0], job, group, result)),
     ...tooManyAllocations(after, job, group),

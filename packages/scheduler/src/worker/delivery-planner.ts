@@ -23,7 +23,7 @@ export interface DeliveryPlannerDeps {
 const REFRESH_TIMEOUT_MS = 5_000;
 const RETRY_BASE_MS = 500;
 const RETRY_LIMIT_MS = 10_000;
-/** Errors worth retrying, because a new leader may take time to start. All others are final. */
+/** Retryable errors, because a new leader may take time to start. All others are final. */
 const WORTH_WAITING = ['No cluster leader', 'plan queue is disabled'];
 
 /** The {@link Planner} of one delivery: stamps outgoing evaluations, and retries while there is no leader. */

@@ -17,7 +17,7 @@ const randomJob = (sim: SimulatedRegion, id: string) => {
   const Type =
     ['service', 'service', 'service', 'batch', 'system', 'sysbatch'][Number(id.slice('job-'.length))] ?? 'service';
   const isSystem = Type === 'system' || Type === 'sysbatch';
-  // There is never enough room for jobs that evict each other.
+  // There is never enough capacity for jobs that preempt each other.
   const most = sim.region.state().configuration.preemption?.service === true ? 25 : 6;
   const group = {
     Count: isSystem ? 1 : sim.below(most),
@@ -57,7 +57,7 @@ test.each(Array.from({ length: 8 }, (_, i) => i + 1))(
   async (seed) => {
     const sim = new SimulatedRegion(seed, HARDSHIP);
     sim.lead(sim.servers[0]);
-    // Jobs of all types evict each other in every other run.
+    // Jobs of all types preempt each other in every other run.
     const mayEvict = seed % 2 === 0;
     sim.region.configure({ preemption: { system: true, sysbatch: mayEvict, batch: mayEvict, service: mayEvict } });
     for (let i = 0; i < 3; i += 1) await sim.changeNode(nodeOf(`node-${i}`, NODE));

@@ -20,7 +20,7 @@ export interface Planner {
   updateEval(evaluation: Evaluation): Promise<void>;
   /** Writes a follow-up, whose `previousEval` is the current evaluation. */
   createEval(evaluation: Evaluation): Promise<void>;
-  /** Blocks the evaluation again, with the latest findings about nodes. */
+  /** Blocks the evaluation again, with the latest class eligibility. */
   reblockEval(evaluation: Evaluation): Promise<void>;
 }
 

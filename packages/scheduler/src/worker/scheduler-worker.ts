@@ -33,7 +33,7 @@ export interface SchedulerWorkerOptions {
 export interface SchedulerWorkerDeps {
   readonly source: EvalSource;
   readonly link: PlannerBackend;
-  /** Aborts when the whole server stops. Evaluations in progress are then abandoned. */
+  /** Aborts when the whole server stops. Evaluations in progress are then aborted. */
   readonly shutdown: AbortSignal;
   readonly schedulers: ReadonlyMap<string, SchedulerContribution>;
   readonly clock: Clock;
@@ -46,11 +46,11 @@ const DEQUEUE_RETRIES = { baseMs: 20, maxMs: 10_000 };
 /** Used while servers are upgraded. */
 const VERSION_BACKOFF_MS = 30_000;
 const VERSION_MISMATCH = 'calling scheduler version';
-/** Dequeue errors that last no longer are not logged, because the region may just be electing a leader. */
+/** Dequeue errors are logged only after this long, because the region may just be electing a leader. */
 const SILENCE_MS = 10_000;
 /** How long the local state may take to reach the index that an evaluation needs. */
 const STATE_TIMEOUT_MS = 5_000;
-/** How long the worker waits for its server to catch up, after returning the evaluation for another worker. */
+/** How long the worker waits for its server to catch up, after nacking the evaluation. */
 const CATCH_UP_TIMEOUT_MS = 50_000;
 
 /**
@@ -173,7 +173,7 @@ export class SchedulerWorker {
         this.#deps.source[isDone ? 'ack' : 'nack'](evaluation.id, token),
       );
     } catch (error) {
-      // It is too late: another worker has the evaluation by now.
+      // Too late: the evaluation has been redelivered to another worker.
       const message = isDone ? 'failed to ack evaluation' : 'failed to nack evaluation';
       this.#deps.logger.warn(message, { eval_id: evaluation.id, error: errorMessage(error) });
     }

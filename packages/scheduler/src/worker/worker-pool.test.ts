@@ -11,7 +11,7 @@ import type { PlannerBackend } from './planner.js';
 import { WorkerPoolImpl } from './worker-pool.js';
 import type { WorkerPoolOptions } from './worker-pool.js';
 
-/** Returned evaluations are delivered again at once. */
+/** Nacked evaluations are delivered again at once. */
 const NO_DELAYS = { initialNackDelayMs: 0, subsequentNackDelayMs: 0 };
 const unused = (): Promise<never> => Promise.reject(new Error('not of this test'));
 const linkTo = (region: MemoryRegion): PlannerBackend => ({

@@ -48,7 +48,7 @@ export interface WorkerPoolOptions extends WorkerPoolConfig {
 
 export interface WorkerPoolDeps {
   readonly source: EvalSource;
-  /** Without a link, every evaluation is returned with an error that says so. */
+  /** Without a link, every evaluation is nacked with NO_SCHEDULING_LINK. */
   readonly link?: PlannerBackend | undefined;
   readonly schedulers: readonly SchedulerContribution[];
   readonly clock: Clock;
@@ -58,7 +58,7 @@ export interface WorkerPoolDeps {
 }
 
 const CORE = '_core';
-/** How long a stopping server waits for its workers to return their evaluations, milliseconds. */
+/** How long a stopping server waits for its workers to nack their evaluations, in milliseconds. */
 const RETURN_MS = 1_000;
 
 const noLink = (): Promise<never> => Promise.reject(schedulerError('NO_SCHEDULING_LINK'));
@@ -100,7 +100,7 @@ export class WorkerPoolImpl implements WorkerPool, Startable {
     this.#running = false;
     this.#shutdown.abort(new Error('the server is stopping'));
     for (const worker of this.#workers) worker.stop();
-    // Evaluations that cannot be returned by then, for example because the leader is gone, are delivered again later.
+    // Evaluations that cannot be nacked by then, for example because the leader is gone, are delivered again later.
     const late = new AbortController();
     await Promise.race([Promise.all(this.#loops), sleep(this.#deps.clock, RETURN_MS, late).catch(() => undefined)]);
     late.abort();

@@ -26,14 +26,14 @@ export interface StoredRow {
   readonly value: string;
   readonly createIndex: number;
   readonly modifyIndex: number;
-  /** Whether its source could not read it either. A restore accepts only such rows without being able to read them. */
+  /** Whether the source could not decode it either. A restore accepts an undecodable row only if this is set. */
   readonly isUnreadable?: boolean;
 }
 
 /** A stored row that its table cannot decode. It stays in the storage and in snapshots as it is. */
 export interface UnreadableRow extends StoredRow {
   readonly table: string;
-  /** Never quotes the row. */
+  /** Never includes the row's content. */
   readonly reason: string;
 }
 
@@ -51,7 +51,7 @@ export interface TableImage {
   readonly rows: readonly StoredRow[];
 }
 
-/** An empty state starts at 1, so that "index greater than 0" always means "I have seen something". */
+/** An empty state has index 1, so that index 0 always means that a caller has seen nothing yet. */
 export const FIRST_INDEX = 1;
 
 export const EMPTY_IMAGE: StateImage = Object.freeze({ index: FIRST_INDEX, tables: new Map() });

@@ -12,7 +12,9 @@ export function packRow({ createIndex, modifyIndex, value }: RowEnvelope): strin
   return `${createIndex},${modifyIndex};${value}`;
 }
 
-/** Text that {@link packRow} did not write is returned as the value, without indexes, for its table to report. */
+/**
+ * A string that {@link packRow} did not write is returned as the value, without indexes, so that its table reports it.
+ */
 export function unpackRow(text: string): RowEnvelope {
   const end = text.indexOf(';');
   const match = /^(\d{1,16}),(\d{1,16})$/.exec(text.slice(0, end));

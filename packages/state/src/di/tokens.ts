@@ -18,7 +18,7 @@ export const ServerState = token<core.ServerState>('@steppe/state/ServerState');
 export type StateEngine = core.StateEngine;
 export const StateEngine = token<core.StateEngine>('@steppe/state/StateEngine');
 
-/** Contribution point: a table declaration. Duplicate names prevent the start. */
+/** Contribution point: a table declaration. Duplicate names fail startup. */
 export type StateTable = core.Table;
 export const StateTable = token<core.Table>('@steppe/state/StateTable');
 

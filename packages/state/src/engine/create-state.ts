@@ -15,7 +15,7 @@ import type { StateEngine } from './state-engine.js';
 export type StateOptions = StorageOptions & {
   /** Encrypts the region's root keys in the stored state; by default they are not encrypted. */
   readonly secret?: Secret;
-  /** Number of commits that the log keeps at least; values below the default of 1024 do not count. */
+  /** Minimum number of commits that the log retains; values below the default of 1024 are ignored. */
   readonly logCommits?: number | undefined;
 };
 
@@ -24,7 +24,7 @@ type StorageOptions =
   | { readonly engine: 'memory' }
   | ({ readonly engine: 'lmdb' } & LmdbEngineOptions)
   | ({ readonly engine: 'etcd' } & Omit<EtcdStateOptions, keyof SingleServerOptions>)
-  /** A storage that the caller creates. */
+  /** Custom storage, created by the caller. */
   | { readonly engine: 'other'; readonly create: CreateState };
 
 /** The engine that stores the state, and the leadership that matches it. */

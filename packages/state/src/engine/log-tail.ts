@@ -1,7 +1,7 @@
 import type { Commit } from '../change/commit.js';
 import { mutationBytes } from '../change/commit.js';
 
-/** How much of the log is kept: at least this much, once there is enough, and at most twice as much. */
+/** Log retention. The log grows to at most twice these limits before it is trimmed. */
 export interface LogTailLimits {
   readonly commits: number;
   readonly bytes: number;
@@ -34,7 +34,7 @@ export class LogTail {
     this.#commits.push(commit);
     this.#bytes += bytesOf(commit);
     const { commits, bytes } = this.#limits;
-    // Trimming only at twice the limit costs next to nothing per commit.
+    // Trimming at twice the limit amortizes its cost.
     if (this.#commits.length <= commits * 2 && this.#bytes <= bytes * 2) return [];
     let drop = 0;
     for (; this.#commits.length - drop > commits || this.#bytes > bytes; drop += 1) {

@@ -10,17 +10,16 @@ export interface EngineLimits {
 export interface EngineTrouble {
   /** A short description. */
   readonly message: string;
-  /** Whether writes may succeed nevertheless. */
+  /** Whether writes may still succeed. */
   readonly isWritable: boolean;
-  /** Whether it lasts until an operator does what the message says. */
+  /** Whether the fault persists until an operator intervenes. */
   readonly needsOperator?: boolean;
 }
 
 /** Receives every commit, whichever server made it. Calls come one at a time, in the order of the log. */
 export interface EngineSink {
   /**
-   * Decodes an image before it is passed to `reset`, while other tasks run. `reset` then takes little time, if it gets
-   * the same arrays of rows.
+   * Decodes an image ahead of `reset`, yielding to the event loop. `reset` is then fast if it gets the same row arrays.
    * @throws STATE_ROW_INVALID
    */
   prepare?(image: StateImage): Promise<void>;
@@ -43,11 +42,11 @@ export interface StateEngine {
   /** Whether an append can succeed; false on a server that does not lead. */
   readonly isWritable: boolean;
   /**
-   * How old the state here may be, in milliseconds: the time since it last certainly included everything that a leader
-   * had written. Grows between contacts; 0 if nothing else can write.
+   * Upper bound on the staleness of the local state, in milliseconds: the time since it was last known to include all
+   * of the leader's writes. 0 if nothing else can write.
    */
   readonly ageMs: number;
-  /** Absent or `undefined` unless the engine knows of a problem. */
+  /** Absent or `undefined` unless the engine knows of a fault. */
   readonly trouble?: EngineTrouble | undefined;
   /**
    * Opens the storage and passes its contents to the sink's `reset`: before this resolves, or later if the storage is

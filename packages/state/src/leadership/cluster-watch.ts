@@ -10,11 +10,11 @@ export interface ClusterWatchDeps {
   readonly client: EtcdClient;
   readonly keys: EtcdKeys;
   readonly logger: Logger;
-  /** Called when the leader's key was written, or with `undefined` when it was deleted. */
+  /** Called when the leader key was written, or with `undefined` when it was deleted. */
   onLeader(kv: KeyValue | undefined, revision: number): void;
-  /** The same for the key that names the next leader. */
+  /** Called when the key with the target of a leadership transfer was written or deleted. */
   onSuccessor(kv: KeyValue | undefined, revision: number): void;
-  /** Called when changes are no longer followed, unless {@link ClusterWatch.stop} was called. */
+  /** Called when the watch ends, unless {@link ClusterWatch.stop} was called. */
   onEnd(): void;
 }
 
@@ -25,7 +25,7 @@ export interface LeaderKeys {
   readonly revision: number;
 }
 
-/** Follows the keys with which the servers of a region and their leader announce themselves in etcd. */
+/** Watches the keys under which the servers of a region and their leader are registered in etcd. */
 export class ClusterWatch {
   readonly #deps: ClusterWatchDeps;
   readonly #servers = new Map<string, ServerRecord>();
@@ -44,7 +44,7 @@ export class ClusterWatch {
     return this.#stopWatch !== undefined;
   }
 
-  /** Reads all keys again, and stops following their changes. */
+  /** Stops the watch, and reads all keys again. */
   async read(): Promise<LeaderKeys> {
     const { client, keys } = this.#deps;
     this.stop();
@@ -56,7 +56,7 @@ export class ClusterWatch {
     return { leader, successor, revision: header?.revision ?? 0 };
   }
 
-  /** Follows changes from a revision on. */
+  /** Watches from a revision on. */
   follow(startRevision: number): void {
     const { client, keys, logger } = this.#deps;
     this.#stopWatch = client.watch(
@@ -98,7 +98,7 @@ export class ClusterWatch {
   }
 }
 
-/** Reads how a server announces itself; `undefined` if the value is something else. */
+/** Parses a server record; `undefined` if the value is something else. */
 export function parseRecord(value: Buffer): ServerRecord | undefined {
   try {
     const { id, rpcAddress } = JSON.parse(value.toString('utf8')) as Partial<ServerRecord>;

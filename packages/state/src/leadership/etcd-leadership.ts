@@ -18,7 +18,9 @@ export interface EtcdLeadershipOptions {
   readonly serverId: string;
   /** Known only once the RPC listener has its port. */
   readonly rpcAddress: () => string;
-  /** How long the region may be without a leader after one has failed, in whole seconds, at least 1; default 10. */
+  /**
+   * Lease TTL, and thus the longest time until a failed leader is replaced, in whole seconds; at least 1, default 10.
+   */
   readonly leaseSeconds?: number;
 }
 
@@ -28,21 +30,21 @@ export interface EtcdLeadershipDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: Metrics;
-  /** Whether this server has read the state. Without it, the server does not run for leader. */
+  /** Whether this server has read the state. Without it, the server does not campaign. */
   readonly isStateRead: () => boolean;
   /** Resolves once this server's state includes everything that earlier leaders wrote. */
   readonly catchUp: () => Promise<void>;
 }
 
-/** Delays after consecutive failures. */
+/** Backoff after consecutive failures. */
 const RETRY = { baseMs: 200, maxMs: 3_000 };
 /** How long a transfer waits for the next leader. */
 const NEXT_LEADER_MS = 10_000;
 
 /**
  * Leadership of a region whose state is in etcd. Each server has a lease, and the leader is the server whose lease
- * holds the leader's key. A leader steps down by its own clock before its lease can have expired, whether or not etcd
- * can be reached.
+ * holds the leader key. A leader steps down by its own clock before its lease can have expired, whether or not etcd can
+ * be reached.
  */
 export class EtcdLeadership implements Leadership, Startable {
   readonly name = 'leadership';
@@ -58,12 +60,12 @@ export class EtcdLeadership implements Leadership, Startable {
   #known: { readonly record: ServerRecord; readonly createRevision: number; readonly lease: bigint } | undefined;
   readonly #succession: Succession;
   readonly #cluster: ClusterWatch;
-  /** Whether this server is giving leadership away, and must not take it back meanwhile. */
+  /** Whether a leadership transfer is in progress, during which this server must not campaign. */
   #isHandingOver = false;
   /** Revision of etcd at which `#known` is valid. */
   #knownAt = 0;
   readonly #backoff = new Backoff(RETRY);
-  /** Ends when there is something to do. */
+  /** Woken when there is work to do. */
   readonly #pause: Pause;
 
   constructor(options: EtcdLeadershipOptions, deps: EtcdLeadershipDeps) {
@@ -120,7 +122,7 @@ export class EtcdLeadership implements Leadership, Startable {
     return () => this.#listeners.delete(listener);
   }
 
-  /** Does not wait for a leader: an agent starts without etcd, and reports that there is none. */
+  /** Does not wait for a leader: an agent starts without etcd, and reports that it has no leader. */
   async start(): Promise<void> {
     this.#running = this.#run();
   }
@@ -132,13 +134,13 @@ export class EtcdLeadership implements Leadership, Startable {
     await this.#lease.giveUp();
     await this.#running;
     this.#cluster.stop();
-    // There is a new lease if it was requested before.
+    // A lease that was being granted during the stop must be revoked too.
     await this.#lease.giveUp();
     this.#deps.client.close();
   }
 
   /**
-   * Stops writing, then releases the leader's key for the other server, and waits until that one leads.
+   * Stops writing, then releases the leader key for the other server, and waits until that one leads.
    * @throws STATE_NOT_LEADER
    * @throws STATE_TRANSFER_FAILED if another server leads in the end, or none yet
    */
@@ -161,7 +163,7 @@ export class EtcdLeadership implements Leadership, Startable {
       const revision = await this.#succession.handTo(next.id, { fence, lease });
       if (revision !== undefined) this.#setKnown(undefined, revision);
     } catch (error) {
-      // The key may still be deleted later, which must not end another term of this server.
+      // A late attempt may still delete the key, which must not end a later term of this server.
       await this.#lease.giveUp();
       throw transferFailed(errorMessage(error), error);
     } finally {
@@ -177,7 +179,7 @@ export class EtcdLeadership implements Leadership, Startable {
   /** Called when a write shows that this server is no longer the leader. */
   deposed(): void {
     this.#lose('another server leads');
-    // The information about the leader has proved wrong.
+    // The cached leader is stale.
     this.#cluster.stop();
     this.#pause.wake();
   }
@@ -199,7 +201,7 @@ export class EtcdLeadership implements Leadership, Startable {
     }
   }
 
-  /** Obtains a lease, registers this server, and runs for leader again and again, until something fails. */
+  /** Obtains a lease, registers this server, and keeps campaigning until something fails. */
   async #live(): Promise<void> {
     const { clock, isStateRead } = this.#deps;
     if (!this.#lease.isValid) await this.#lease.obtain();
@@ -257,7 +259,7 @@ export class EtcdLeadership implements Leadership, Startable {
   }
 
   #setKnown(kv: KeyValue | undefined, revision: number): void {
-    // The watch reports late what the reply to the candidacy has already told.
+    // The watch may report an event that the campaign's response has already delivered.
     if (revision < this.#knownAt) return;
     this.#knownAt = revision;
     const record = kv === undefined ? undefined : parseRecord(kv.value);
@@ -273,7 +275,7 @@ export class EtcdLeadership implements Leadership, Startable {
     this.#pause.wake();
   }
 
-  /** Creates the leader's key if there is none, and leads if it then belongs to this server's lease. */
+  /** Creates the leader key if there is none, and leads if it then belongs to this server's lease. */
   async #campaign(lease: Lease): Promise<void> {
     const { client, keys } = this.#deps;
     const { compare, success } = this.#succession.candidacy;
@@ -281,7 +283,7 @@ export class EtcdLeadership implements Leadership, Startable {
       compare: [{ target: COMPARE_CREATE_REVISION, key: keys.leader, createRevision: 0 }, ...compare],
       success: [
         { put: { key: keys.leader, value: this.#record(), lease: lease.id } },
-        // Part of the reply, so that there is no need to wait for the watch.
+        // Read in the same transaction, so that there is no need to wait for the watch.
         { range: { key: keys.leader } },
         ...success,
       ],
@@ -324,7 +326,7 @@ export class EtcdLeadership implements Leadership, Startable {
     for (const listener of this.#listeners) listener(this.isLeader);
   }
 
-  /** Resolves as soon as there is a leader, or with `undefined` after a while. */
+  /** Resolves as soon as there is a leader, or with `undefined` on timeout. */
   #nextLeader(): Promise<Leader | undefined> {
     return new Promise((resolve) => {
       const finish = (): void => {

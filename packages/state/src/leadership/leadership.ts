@@ -22,7 +22,7 @@ export interface Leadership {
    */
   onDidChange(listener: (isLeader: boolean) => void): () => void;
   /**
-   * Hands leadership to another server, if this one leads. Absent if no other server can lead.
+   * Transfers leadership to another server, if this one leads. Absent if no other server can lead.
    * @param serverId - default: any other server
    */
   readonly transfer?: ((serverId?: string) => Promise<void>) | undefined;

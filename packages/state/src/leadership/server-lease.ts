@@ -2,13 +2,12 @@ import { isSteppeError } from '@steppe/domain';
 import type { Clock, Timer } from '@steppe/runtime';
 import type { EtcdClient } from '../engine/etcd/etcd-client.js';
 
-/** A lease of this server, and how long it is certain to exist. */
+/** A lease of this server, and how long it is guaranteed to be valid. */
 export interface Lease {
   readonly id: bigint;
   readonly ttlMs: number;
   /**
-   * By the local clock, counted from the request of the last renewal, and therefore earlier than by etcd's. Monotonic
-   * milliseconds.
+   * In monotonic milliseconds. Counted from when the last renewal was sent, so it expires here before it does in etcd.
    */
   validUntilMs: number;
 }
@@ -20,10 +19,10 @@ export interface ServerLeaseDeps {
   onEnd(): void;
 }
 
-/** Share of the lease that is left unused, because clocks do not run at the same speed. */
+/** Fraction of the TTL that is reserved for clock drift. */
 const SAFETY = 0.1;
 
-/** The lease under which a server announces itself in etcd. It ends by this server's own clock before it ends in etcd. */
+/** The lease under which a server is registered in etcd. It expires by the local clock before it does in etcd. */
 export class ServerLease {
   readonly #seconds: number;
   readonly #deps: ServerLeaseDeps;
@@ -31,7 +30,7 @@ export class ServerLease {
   /** The previous lease, as long as etcd may still have it. */
   #former: Lease | undefined;
   #expiry: Timer | undefined;
-  /** Ends a renewal that waits for etcd. */
+  /** Aborts a pending renewal. */
   #abandon: () => void = () => undefined;
 
   constructor(seconds: number, deps: ServerLeaseDeps) {
@@ -50,7 +49,7 @@ export class ServerLease {
   async obtain(): Promise<void> {
     const { client, clock } = this.#deps;
     this.end();
-    // Otherwise nobody could lead until it expires, which takes seconds longer after etcd's members have elected a leader.
+    // Otherwise nobody could lead until it expires, and etcd extends leases by seconds after an election of its own.
     await this.#revoke();
     const askedAt = clock.monotonic();
     const { id, ttl } = await client.leaseGrant(this.#seconds);
@@ -59,7 +58,7 @@ export class ServerLease {
     this.#armExpiry();
   }
 
-  /** @throws an `Error` if the lease has expired, or ends here before etcd answers */
+  /** @throws an `Error` if the lease has expired, or ends here before etcd responds */
   async renew(lease: Lease): Promise<void> {
     const { client, clock } = this.#deps;
     const askedAt = clock.monotonic();
@@ -85,19 +84,19 @@ export class ServerLease {
     this.#deps.onEnd();
   }
 
-  /** Ends the lease here and in etcd, so that the other servers need not wait until it expires. */
+  /** Revokes the lease, so that the other servers need not wait for it to expire. */
   async giveUp(): Promise<void> {
     this.end();
     await this.#revoke().catch(() => undefined);
   }
 
-  /** @throws an `Error` if etcd does not answer */
+  /** @throws an `Error` if etcd does not respond */
   async #revoke(): Promise<void> {
     if (this.#former === undefined) return;
     try {
       await this.#deps.client.leaseRevoke(this.#former.id, { timeoutMs: 1_000 });
     } catch (error) {
-      // It has expired if etcd refuses.
+      // A rejection means that it has already expired.
       if (!isSteppeError(error, 'STATE_STORAGE_FAILED')) throw error;
     }
     this.#former = undefined;

@@ -1,24 +1,24 @@
 import type { StateError } from '../errors.js';
 import { stateError } from '../errors.js';
 
-/** A server that stores the region's state itself, together with others. */
+/** A server that holds a replica of the region's state. */
 export interface StoragePeer {
   /** Server UUID. */
   readonly serverId: string;
-  /** Whether it counts for the majority. New servers do not until they have copied the data. */
+  /** Whether it counts towards the quorum. New servers are learners until they have caught up. */
   readonly isVoter: boolean;
 }
 
-/** The servers that store the region's state together. Absent if the storage is not made up of the servers. */
+/** The servers that replicate the region's state. Absent if the storage is external. */
 export interface StoragePeers {
   /** Includes servers that are down. */
   list(): Promise<readonly StoragePeer[]>;
   /**
    * Removes a server from the storage. One that is alive is added again later.
-   * @throws STATE_PEER_NEEDED if the others would lose their majority
+   * @throws STATE_PEER_NEEDED if the others would lose quorum
    */
   remove(serverId: string): Promise<void>;
 }
 
-/** @param reason - a clause */
+/** @param reason - a lower-case clause for the message */
 export const storagePeerNeeded = (reason: string): StateError => stateError({ code: 'STATE_PEER_NEEDED' }, reason);

@@ -9,12 +9,12 @@ export interface SuccessionDeps {
   readonly keys: EtcdKeys;
 }
 
-/** How long the other servers wait for the chosen one, in whole seconds. */
+/** How long the other servers wait for the target, in whole seconds. */
 const WAIT_SECONDS = 2;
 
 /**
- * The server that is to lead next. A leader names it in a short-lived key while it steps down, and the other servers do
- * not run for leader as long as that key exists.
+ * Transfers leadership to a chosen server. The leader names the target in a short-lived key as it steps down, and no
+ * other server campaigns while that key exists.
  */
 export class Succession {
   readonly #ownId: string;
@@ -28,23 +28,23 @@ export class Succession {
     this.#deps = deps;
   }
 
-  /** Whether this server may run for leader. */
+  /** Whether this server may campaign. */
   get isOpen(): boolean {
     return this.#chosen === undefined || this.#chosen === this.#ownId;
   }
 
-  /** Takes the key as it was read at a revision; `undefined` if it did not exist. */
+  /** Records the key as read at a revision; `undefined` if it did not exist. */
   didRead(kv: KeyValue | undefined, revision: number): void {
     this.#chosen = kv === undefined ? undefined : parseChosen(kv.value);
     this.#chosenAt = revision;
   }
 
-  /** Takes a change of the key, unless a newer one is known. */
+  /** Records a change to the key, unless a newer one is known. */
   didChange(kv: KeyValue | undefined, revision: number): void {
     if (revision >= this.#chosenAt) this.didRead(kv, revision);
   }
 
-  /** Conditions and changes of a candidacy, in addition to the leader's key. */
+  /** Additional comparisons and operations for the campaign's transaction. */
   get candidacy(): Pick<TxnRequest, 'compare' | 'success'> {
     const key = this.#deps.keys.successor;
     return this.#chosen === this.#ownId
@@ -58,9 +58,9 @@ export class Succession {
   }
 
   /**
-   * Names the next leader and deletes the leader's key, both at once.
-   * @param fence - of the leader that steps down
-   * @returns the revision at which the region has no leader; `undefined` if another server led already
+   * Atomically names the target and deletes the leader key.
+   * @param fence - the fence of the leader that steps down
+   * @returns the revision at which the region has no leader; `undefined` if another server was already the leader
    */
   async handTo(
     serverId: string,
@@ -76,7 +76,7 @@ export class Succession {
     });
     if (!succeeded) return undefined;
     const revision = header?.revision ?? 0;
-    // The watch may have reported already what happened since.
+    // The watch may already have reported later changes.
     if (revision > this.#chosenAt) [this.#chosen, this.#chosenAt] = [serverId, revision];
     return revision;
   }

@@ -72,7 +72,7 @@ function unquote(quoted: string, expression: string, at: number): string {
   }
 }
 
-/** @param reason - continues the phrase "the filter" */
+/** @param reason - a lower-case clause for the message */
 export function filterInvalid(expression: string, position: number, reason: string) {
   const before = expression.slice(0, position).split('\n');
   const place = `${before.length}:${(before.at(-1) ?? '').length + 1}`;

@@ -146,7 +146,7 @@ class Parser {
     throw this.#error(`lacks an operator: ${OPERATORS}`);
   }
 
-  /** A selector, a value, or text that may be either: the operator decides. */
+  /** A selector, a value, or a string that may be either, depending on the operator. */
   #operand(): { readonly value: FilterValue; readonly selector: Selector | undefined; readonly position: number } {
     const token = this.#next;
     const { position, text, kind } = token;
@@ -213,7 +213,7 @@ class Parser {
 
 const isWord = ({ kind, text }: FilterToken, word: string): boolean => kind === 'word' && text === word;
 
-/** Quoted text that starts with a slash may also be a selector, in the form of a JSON pointer. */
+/** A quoted string that starts with a slash may also be a selector, as a JSON pointer. */
 function pointerOf(text: string): Selector | undefined {
   if (!/^(\/[^/]+)+$/.test(text)) return undefined;
   return text

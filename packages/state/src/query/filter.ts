@@ -6,7 +6,7 @@ import { parseFilter } from './filter-parser.js';
 
 /** A compiled filter expression. */
 export interface Filter {
-  /** Names of the fields that the expression refers to, besides names that it defines itself. */
+  /** Names of the fields that the expression refers to, excluding the variables that it binds. */
   readonly fields: ReadonlySet<string>;
   /**
    * Whether a row passes the filter. The row is plain data with the API's field names, as the API shows it.
@@ -18,7 +18,7 @@ export interface Filter {
 /** What a selector can refer to. */
 interface Scope {
   readonly row: object;
-  /** Values of the names that `any` and `all` define, such as `item` in `any Tags as item { … }`. */
+  /** Values of the variables that `any` and `all` bind, such as `item` in `any Tags as item { … }`. */
   readonly items: ReadonlyMap<string, unknown>;
 }
 
@@ -31,11 +31,11 @@ const MAX_ITEMS = 5_000_000;
 const NO_ITEMS: ReadonlyMap<string, unknown> = new Map();
 
 /**
- * Compiles a filter in the language of hashicorp/go-bexpr: `==`, `!=`, `in`, `not in`, `contains`, `not contains`,
- * `is empty`, `is not empty`, `is nil`, `is not nil`, `matches`, `not matches`, with `and`, `or`, `not` and parentheses.
- * `any Tags as tag { … }` and `all Meta as key, value { … }` test the items of a list or map.
- * A value is read as the type it is compared with: a number, a boolean, or text. A field that the row does not have is
- * an error; a key that is missing from a map within the row equals nothing, matches nothing, and is empty.
+ * Compiles a filter in the language of hashicorp/go-bexpr: `==`, `!=`, `in`, `not in`, `contains`, `not contains`, `is
+ * empty`, `is not empty`, `is nil`, `is not nil`, `matches`, `not matches`, with `and`, `or`, `not` and parentheses.
+ * `any Tags as tag { … }` and `all Meta as key, value { … }` test the items of a list or map. A value is read as the
+ * type it is compared with: a number, a boolean, or a string. A field that the row does not have is an error; a key
+ * that is missing from a map within the row equals nothing, matches nothing, and is empty.
  * @throws FILTER_INVALID naming line and column
  */
 export function compileFilter(expression: string): Filter {
@@ -82,7 +82,7 @@ function compile(node: FilterNode, compilation: Compilation): Test {
     }
     case 'nil': {
       const lookup = lookupOf(node.selector);
-      // Only a missing value is nil: a single value, such as a text, never is.
+      // Only a missing value is nil; a scalar, such as a string, never is.
       return (scope) => lookup(scope) === undefined;
     }
     case 'equal': {

@@ -5,12 +5,12 @@ import { createGunzip, createGzip, gzipSync } from 'node:zlib';
 import { snapshotInvalid } from './snapshot-invalid.js';
 import { TAR_END, tarHeader, tarPadding } from './tar-header.js';
 
-/** The files of a snapshot: its description, the state, and the checksums of both. */
+/** The files of a snapshot: its metadata, the state, and the checksums of both. */
 export const META_FILE = 'meta.json';
 export const STATE_FILE = 'state.bin';
 export const SUMS_FILE = 'SHA256SUMS';
 
-/** Size of the pieces that leave compression and decompression, in bytes. */
+/** Chunk size of gzip and gunzip, in bytes. */
 const CHUNK_BYTES = 64 * 1_024;
 
 /** A file to pack. */
@@ -63,8 +63,8 @@ export const isArchive = (start: Uint8Array): boolean => MAGIC.every((byte, i) =
 
 /**
  * Unpacks a gzipped tar archive.
- * @param read - called with each file, one after the other; must read all of it
- * @throws STATE_SNAPSHOT_INVALID if the archive is damaged; and what `read` throws
+ * @param read - called with each file in turn; must consume all of it
+ * @throws STATE_SNAPSHOT_INVALID if the archive is corrupt; any error of `read`
  */
 export async function readArchive(
   input: AsyncIterable<Uint8Array>,

@@ -10,11 +10,11 @@ export interface Frame {
 
 /** The first byte of a state file: an empty map in MessagePack. */
 export const FILE_START = Buffer.from([0x80]);
-/** Begins a text in MessagePack whose length follows in four bytes. */
+/** MessagePack's marker for `str 32`: a string with a four-byte length. */
 const TEXT = 0xdb;
-/** Length of a frame before its text: type, {@link TEXT} and length. */
+/** Length of a frame's header: type, {@link STR32} and length. */
 const HEAD_BYTES = 6;
-/** Maximum length of a text in bytes, above any row that an engine accepts. */
+/** Maximum length of a string in bytes, above any row that an engine accepts. */
 const MAX_TEXT_BYTES = 300 * 1_024 * 1_024;
 
 /** Encodes a record as Nomad's tools read it: one byte for the type, then a value in MessagePack. */

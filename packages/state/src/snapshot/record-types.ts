@@ -1,6 +1,6 @@
 /**
- * Types of the records in a state file. Nomad's `operator snapshot inspect` knows them and names the rows accordingly.
- * Steppe itself reads only the first one, and finds the table of a row in the row.
+ * Record types by table, which Nomad's `operator snapshot inspect` uses to label the rows. Steppe ignores them on
+ * reading, because each row names its table.
  */
 const OF_TABLES: Readonly<Record<string, number>> = {
   nodes: 0,

@@ -29,7 +29,7 @@ export async function readSnapshot(input: AsyncIterable<Uint8Array>): Promise<Re
   try {
     return await (isArchive(start) ? readFiles(all()) : readFirstFormat(all()));
   } finally {
-    // The input may not have been read to its end. It may never end, so this does not wait for it.
+    // Not awaited, because the unread rest of the input may never end.
     chunks.return?.().catch(() => undefined);
   }
 }
@@ -74,7 +74,7 @@ async function readRecords(file: AsyncIterable<Uint8Array>): Promise<SnapshotCon
   return content;
 }
 
-/** Maximum size of the small files of a snapshot, bytes. */
+/** Maximum size of the metadata and checksum files, in bytes. */
 const MAX_SMALL_FILE = 1_024 * 1_024;
 
 async function wholeOf(file: AsyncIterable<Uint8Array>): Promise<Buffer> {

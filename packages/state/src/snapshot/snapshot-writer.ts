@@ -12,9 +12,9 @@ import { FORMAT, summaryOf } from './snapshot-content.js';
 import type { SnapshotOptions, SnapshotSummary } from './snapshot-summary.js';
 
 export const VERSION = 2;
-/** Version of the description, whose fields are Nomad's. */
+/** Version of `meta.json`, whose fields are Nomad's. */
 const META_VERSION = 1;
-/** Records are written in pieces of about this size, because every write has a cost of its own. */
+/** Records are batched into chunks of about this size, to reduce the overhead per write. */
 const PIECE_BYTES = 64 * 1_024;
 
 /** Part of a state file: the rows of one table, or what precedes them. */
@@ -49,7 +49,8 @@ export async function writeSnapshot(
     }
   }
   const options = signal === undefined ? {} : { signal };
-  // In an archive, the size of a file precedes its content, and the state is too large to encode it twice.
+  // A tar header needs the file's size in advance, and the state is too large to encode twice or to buffer
+  // uncompressed.
   const compressed = await compress(content(), options);
   const sha256 = hash.digest('hex');
   const id = `${made?.term ?? 0}-${state.index}-${made?.createdMs ?? 0}`;

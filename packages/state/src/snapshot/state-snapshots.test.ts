@@ -225,7 +225,7 @@ describe('a snapshot', () => {
     expect(JSON.parse(meta.toString())).toMatchObject({ Version: 1, Index: 31, Size: state.length });
     const sumOf = (file: Buffer): string => createHash('sha256').update(file).digest('hex');
     expect(sums.toString()).toBe(`${sumOf(meta)}  meta.json\n${sumOf(state)}  state.bin\n`);
-    // An empty map, then a type and a text for each record.
+    // An empty map, then a type and a string for each record.
     expect([state[0], state[2]]).toEqual([0x80, 0xdb]);
   });
 
@@ -278,7 +278,7 @@ describe('a snapshot', () => {
   });
 });
 
-/** A row without values that are the same as none, because later versions write other ones of these. */
+/** A row without empty values, whose representation differs between versions. */
 function shown(row: readonly unknown[]): readonly unknown[] {
   const content = JSON.parse(String(row[4]), (_, value: unknown) => {
     const isEmpty = typeof value === 'object' && value !== null && Object.keys(value).length === 0;

@@ -7,7 +7,7 @@ interface DiscardedRow extends RowIndexes {
   readonly row: UnreadableRow;
 }
 
-/** Unreadable rows that were overwritten or deleted. Only people read them, in snapshots. */
+/** Unreadable rows that were overwritten or deleted, kept for manual recovery from a snapshot. */
 export const DISCARDED_ROWS = defineTable<DiscardedRow>({
   name: 'discarded_rows',
   key: ({ row }) => createHash('sha256').update(JSON.stringify(row)).digest('hex'),

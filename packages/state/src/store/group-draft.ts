@@ -32,8 +32,8 @@ export class GroupDraft {
   }
 
   /**
-   * Adds a transaction, unless it has to wait for the next group: because this group is full, or because it has already
-   * changed one of the same rows. Two commits of a row give it two indexes, which check-and-set relies on.
+   * Adds a transaction, unless the group is full or has already changed one of the same rows. Check-and-set relies on
+   * every change to a row having its own index.
    */
   take(draft: StateDraft): boolean {
     const { mutations, bytes } = draft;

@@ -21,13 +21,13 @@ export interface ProjectionListener {
 }
 
 /**
- * The tables that result from a log. The same log gives the same tables, wherever it is read. Rows that cannot be decoded
- * are kept apart; only a row that this server is not configured to read causes STATE_ROW_INVALID.
+ * The tables that result from applying a log; deterministic. Rows that cannot be decoded are quarantined. Only a row
+ * that this server is not configured to read causes STATE_ROW_INVALID.
  */
 export class Projection implements EngineSink {
   readonly #listener: ProjectionListener;
   readonly #declared: readonly Table[];
-  /** Tables that were decoded ahead, by their stored rows. */
+  /** Tables that were decoded in advance, keyed by their stored rows. */
   readonly #prepared = new WeakMap<readonly StoredRow[], TableData>();
   #tables: ReadonlyMap<string, TableData>;
   #snapshot: StateSnapshot;
@@ -55,7 +55,10 @@ export class Projection implements EngineSink {
     for (const [name, { rows }] of image.tables) this.#prepared.set(rows, tables.get(name) as TableData);
   }
 
-  /** Prepares an image from outside. @throws STATE_ROW_INVALID for an unreadable row that its source could read */
+  /**
+   * Validates and prepares an external image.
+   * @throws STATE_ROW_INVALID for an undecodable row that its source could read
+   */
   async verify(image: StateImage): Promise<void> {
     await this.prepare(image);
     for (const [table, { rows }] of image.tables) {

@@ -68,7 +68,7 @@ export class StateDraft implements StateTransaction {
   }
 
   put<Row extends RowIndexes>(table: Table<Row>, row: Unindexed<Row>): void {
-    // The store's declaration decides in which form the row is stored.
+    // The store's own declaration determines the stored form.
     this.putPrepared(prepareRow(this.#snapshot.declaration(table), row));
   }
 
@@ -148,7 +148,7 @@ export class StateDraft implements StateTransaction {
     let changes = this.#pending.get(table.name);
     if (changes === undefined) this.#pending.set(table.name, (changes = new Map()));
     changes.set(key, { key, row });
-    // Unique values are checked at once, so that the write itself fails if a value is taken.
+    // Checked eagerly, so that the write itself throws on a unique violation.
     if (Object.values(table.indexes).some(({ unique }) => unique === true)) this.#settle(table.name);
   }
 

@@ -24,7 +24,7 @@ export interface StateReader {
   unreadable?(table: Table): ReadonlyMap<string, UnreadableRow>;
 }
 
-/** The tables at one index. A snapshot costs nothing and never changes. */
+/** The tables at one index. Immutable, and free to take. */
 export class StateSnapshot implements StateReader {
   readonly index: number;
   readonly #tables: ReadonlyMap<string, TableData>;
@@ -39,8 +39,8 @@ export class StateSnapshot implements StateReader {
   }
 
   /**
-   * A number that stays the same while the table does, and is never used again in this process. Unlike
-   * {@link tableIndex}, it also changes when the whole state is replaced.
+   * Changes whenever the table does, and is never reused in this process. Unlike {@link tableIndex}, it also changes
+   * when the whole state is replaced.
    */
   revision(table: Table): number {
     return this.#data(table).revision;

@@ -28,12 +28,9 @@ export interface StateStore {
   /** Index of the newest commit applied here. */
   readonly index: number;
   readonly engine: string;
-  /**
-   * How old the state here may be, in milliseconds: the time since this server last heard of its leader's writes; 0 on
-   * the leader.
-   */
+  /** Upper bound on the staleness of the local state, in milliseconds; 0 on the leader. */
   readonly ageMs: number;
-  /** All tables in their current state. Costs nothing. */
+  /** All tables in their current state, without copying. */
   snapshot(): StateSnapshot;
   /**
    * Runs `work` on the newest state, after all transactions requested earlier, and commits what it writes: all of it,
@@ -91,11 +88,11 @@ interface Evaluated {
   readonly value: unknown;
 }
 
-/** How often a group is run again because another write came first. */
+/** Maximum number of retries of a group after a write conflict. */
 const MAX_CONFLICTS = 5;
 /** Maximum size of a group. A larger one would only delay its first transactions. */
 const MAX_GROUP: EngineLimits = { mutations: 4_096, bytes: 8 * 1_024 * 1_024 };
-/** How long the transactions of a group may run, in milliseconds, because they block everything else. */
+/** Time budget for the transactions of a group, in milliseconds, because they block the event loop. */
 const MAX_EVALUATION_MS = 10;
 
 /** The store on top of a {@link StateEngine}, which it opens and closes. */
@@ -213,7 +210,7 @@ export class EngineStateStore implements StateStore, Startable {
 
   async replace(image: StateImage): Promise<number> {
     if (!this.#isOpen) throw closed();
-    // Finds invalid rows now, before everything is discarded.
+    // Validates the rows before the current state is discarded.
     await this.#projection.verify(image);
     return this.#alone(async () => {
       await this.#demandWritable();
@@ -236,7 +233,7 @@ export class EngineStateStore implements StateStore, Startable {
     );
   }
 
-  /** Runs `work` while nothing else is written. */
+  /** Runs `work` exclusively, with no other write in progress. */
   #alone<T>(work: () => Promise<T>): Promise<T> {
     const done = this.#exclusive.then(work);
     this.#exclusive = done.then(
@@ -258,7 +255,7 @@ export class EngineStateStore implements StateStore, Startable {
   async #commitGroup(): Promise<void> {
     let taken: readonly Waiting[] = [];
     for (let conflicts = 0; ; conflicts += 1) {
-      // The transactions of a group that was not committed go first again, in the same order.
+      // Requeues the transactions of a failed group at the front, in order.
       this.#queue.unshift(...taken);
       taken = [];
       try {
@@ -279,7 +276,7 @@ export class EngineStateStore implements StateStore, Startable {
         this.#deps.metrics.incrCounter(STATE_METRICS.failed, 1, {
           code: isSteppeError(error) ? error.code : 'unknown',
         });
-        // If the error came before any transaction was taken, it applies to all that wait.
+        // An error before any transaction was dequeued applies to all queued ones.
         const refused = taken.length > 0 ? taken : this.#queue.splice(0);
         for (const waiting of refused) waiting.reject(error);
         return;

@@ -10,7 +10,7 @@ type Rows = ReadonlyMap<string, UnreadableRow>;
 const MAX_LOGGED = 100;
 const NONE: Rows = new Map();
 
-/** Logs the rows that become unreadable, or stop being so, and keeps their gauge. */
+/** Logs rows that become unreadable or readable again, and updates the gauge. */
 export class UnreadableReport {
   readonly #deps: { readonly logger: Logger; readonly metrics: Metrics };
   readonly #known = new Map<string, Rows>();

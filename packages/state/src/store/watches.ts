@@ -25,13 +25,13 @@ interface Waiter {
 
 type Waiters = Map<string, Set<Waiter>>;
 
-/** Callers that wait for changes to tables and rows. A commit only involves those that wait for what it changed. */
+/** Callers that wait for changes to tables and rows. A commit only touches the waiters for what it changed. */
 export class Watches {
   readonly #clock: Clock;
   readonly #hasChanged: (target: WatchTarget, index: number) => boolean;
-  /** Those that wait for tables and single rows, by name and {@link rowId}. */
+  /** Waiters for tables and single rows, by table name or {@link rowId}. */
   readonly #waiters: Waiters = new Map();
-  /** Those that wait for rows with a prefix, by table and prefix. */
+  /** Waiters for key prefixes, by table and prefix. */
   readonly #ofPrefixes = new Map<string, Waiters>();
 
   /** @param hasChanged - whether a target has changed beyond an index */

@@ -5,7 +5,7 @@ const BTree = sortedBTree.default;
 
 const byText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
-/** An immutable ordered map. {@link OrderedMap.change} shares the parts that stay the same. */
+/** An immutable ordered map. {@link OrderedMap.change} uses structural sharing. */
 export class OrderedMap<V> {
   readonly #tree: InstanceType<typeof BTree<string, V>>;
 

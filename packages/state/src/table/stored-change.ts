@@ -4,13 +4,16 @@ import type { RowIndexes, Table } from './table.js';
 import { indexedRow, readRow } from './table.js';
 import type { RowChange, TableData } from './table-data.js';
 
-/** A change as the storage has it; without `stored`, the row was deleted. */
+/** A change in its stored form; without `stored`, the row was deleted. */
 export interface StoredChange {
   readonly key: string;
   readonly stored: StoredRow | undefined;
 }
 
-/** Thrown by a codec if the row is intact but the server is misconfigured. Such a server must not go on without the row. */
+/**
+ * Thrown by a codec if the row is intact but the server is misconfigured. Such a server must not continue without the
+ * row.
+ */
 export class RowAccessError extends Error {
   override readonly name = 'RowAccessError';
 }
@@ -26,7 +29,8 @@ export function applyStored(data: TableData, changes: readonly StoredChange[], i
   try {
     return data.apply(decoded, index);
   } catch {
-    // Finds the rows that the indexes refuse. The old rows go first, because one may take over another's unique value.
+    // Finds the rows that violate an index. Old rows are removed first, because a row may take over another's unique
+    // value.
     let result = data.apply(
       changes.map(({ key }) => ({ key, row: undefined })),
       index,

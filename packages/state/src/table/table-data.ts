@@ -23,7 +23,7 @@ export class TableData<Row extends RowIndexes = RowIndexes> {
   readonly table: Table<Row>;
   /** Index of the newest commit that changed the table. */
   readonly index: number;
-  /** Differs from that of every other object of this class. */
+  /** Unique to this instance. */
   readonly revision = (revisions += 1);
   /** Stored rows that cannot be decoded, by key. */
   readonly unreadable: UnreadableRows;

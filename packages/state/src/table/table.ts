@@ -11,16 +11,16 @@ export interface RowIndexes {
 /** A row to be written. Its indexes come from the log. */
 export type Unindexed<Row extends RowIndexes> = Omit<Row, keyof RowIndexes>;
 
-/** Encodes rows as text. What `encode` writes, this and later versions must be able to `decode`. */
+/** Encodes rows as strings. What `encode` writes, this and later versions must be able to `decode`. */
 export interface RowCodec<Row> {
   encode(row: Row): string;
-  /** Throws on invalid text. */
+  /** Throws on invalid input. */
   decode(text: string): Row;
 }
 
 /** A secondary index on a table. */
 export interface TableIndex<Row> {
-  /** Values to find a row by, in text order; none to omit the row. Must depend only on the row. */
+  /** Values to find a row by, ordered lexicographically; none to omit the row. Must depend only on the row. */
   values(row: Row): string | readonly string[] | undefined;
   /** Whether at most one row may have a value; default false. */
   readonly unique?: boolean;
@@ -28,7 +28,7 @@ export interface TableIndex<Row> {
 
 /** A table declaration: how its rows are stored and found. Create one with {@link defineTable}. */
 export interface Table<Row extends RowIndexes = RowIndexes> {
-  /** Lower case, `a-z`, `0-9` and `_`; part of what is stored. */
+  /** Lower case, `a-z`, `0-9` and `_`; persisted, so it must not change. */
   readonly name: string;
   /** The primary key, which also determines the order of rows. */
   key(row: Unindexed<Row>): string;
@@ -75,7 +75,7 @@ export function jsonCodec<Row>(): RowCodec<Row> {
   return { encode: (row) => JSON.stringify(row), decode: (text) => JSON.parse(text) as Row };
 }
 
-/** Returns text that sorts like the number, an integer of at least 0. For indexes by number, such as `createIndex`. */
+/** Encodes a non-negative integer as a string with the same sort order, for numeric indexes such as `createIndex`. */
 export function orderedNumber(value: number): string {
   return value.toString(16).padStart(14, '0');
 }
@@ -100,14 +100,14 @@ function checkKey(table: Table, key: string): void {
 export interface PreparedRow<Row extends RowIndexes = RowIndexes> {
   readonly table: Table<Row>;
   readonly key: string;
-  /** The text that is stored. */
+  /** The encoded row. */
   readonly value: string;
-  /** The content decoded from that text; frozen, except for its own fields. */
+  /** The content decoded from `value`; deeply frozen, except for the top level. */
   readonly content: Unindexed<Row>;
 }
 
 /**
- * Prepares a row for writing. The row is decoded from its own text, so that readers see only what a restart would
+ * Prepares a row for writing. The row is decoded from its own encoding, so that readers see only what a restart would
  * restore.
  * @throws STATE_KEY_INVALID
  */
@@ -127,7 +127,7 @@ export function readRow<Row extends RowIndexes>(
   return indexedRow(table, readContent(table, key, value), indexes);
 }
 
-/** Turns `content` itself into a row: adds the indexes and freezes it. A copy would take several times longer. */
+/** Turns `content` into a row in place: adds the indexes and freezes it. Copying would take several times as long. */
 export function indexedRow<Row extends RowIndexes>(
   { writeIndex, indexedPart }: Table<Row>,
   content: Unindexed<Row>,
@@ -150,7 +150,7 @@ function readContent<Row extends RowIndexes>(table: Table<Row>, key: string, val
     for (const field of Object.values(content)) deepFreeze(field);
     return content;
   } catch (error) {
-    // A syntax error quotes the text, which may contain a secret.
+    // A syntax error quotes the input, which may contain a secret.
     const isQuote = error instanceof SyntaxError;
     throw stateError(
       { code: 'STATE_ROW_INVALID', table: table.name, key },
@@ -162,7 +162,7 @@ function readContent<Row extends RowIndexes>(table: Table<Row>, key: string, val
 
 function deepFreeze<T>(value: T): T {
   if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return value;
-  // Bytes cannot be frozen.
+  // Typed arrays cannot be frozen.
   if (ArrayBuffer.isView(value)) return value;
   if (Array.isArray(value)) for (const item of value) deepFreeze(item);
   // Faster than `Object.values`, and there are only own properties.

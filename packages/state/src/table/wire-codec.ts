@@ -14,7 +14,7 @@ export const wireCodec = <Row>(
 
 /**
  * Stores rows as a schema describes them.
- * @param name - what errors call a row
+ * @param name - name of the row type in error messages
  * @param options.sparse - whether to omit zero values; the schema must read absent fields as zero values
  * @param options.required - as for {@link wireCodec}
  */

@@ -16,8 +16,8 @@ import { defineTable, orderedNumber } from '../table/table.js';
 import { UNINDEXED, wireCodec } from '../table/wire-codec.js';
 
 /**
- * Takes the place of an unreadable policy or role, which may deny something. Its rules do not parse, so that every agent
- * refuses the tokens that have it. No stored policy can have its name.
+ * Placeholder for an unreadable policy or role, which may have had deny rules. Its rules do not parse, so every agent
+ * rejects the tokens that have it. No stored policy can have its name.
  */
 export const UNREADABLE_POLICY: AclPolicy = Object.freeze({
   name: '(unreadable)',

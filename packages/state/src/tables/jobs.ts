@@ -19,7 +19,7 @@ import { schemaCodec } from '../table/wire-codec.js';
 /** Identifies a job in keys and indexes. A namespace contains no slash, and a job ID no space. */
 export const jobKey = ({ namespace, id }: JobKey): string => `${namespace}/${id}`;
 
-/** What servers note about a version of a job after it was written. It replaces what the version itself says. */
+/** Fields of a job version that change after it was written. They override those in the stored version. */
 export interface VersionMarks extends Partial<Pick<Job, 'stable' | 'versionTag'>> {}
 
 /** Status of a job. Its specification is in {@link JOB_VERSIONS}. */
@@ -108,7 +108,7 @@ export const JOB_SUBMISSIONS = defineTable<JobSubmissionRow>({
   indexes: { job: { values: jobKey } },
 });
 
-/** Scaling events of a group, newest first. */
+/** Scaling events of a task group, newest first. */
 export interface ScalingEventsRow extends JobKey {
   readonly group: string;
   /** The newest event has the `createIndex` 0. It stands for the row's last write, whose index is unknown in advance. */

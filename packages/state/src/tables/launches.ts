@@ -9,7 +9,7 @@ const KEY = fieldsOf(text, 'namespace', 'id');
 
 /** The last launch of a periodic job. Another leader continues from there. */
 export interface PeriodicLaunchRow extends JobKey, RowIndexes {
-  /** Unix milliseconds; at first the time when the job was registered. */
+  /** Unix milliseconds; initially the job's registration time. */
   readonly launchMs: number;
 }
 

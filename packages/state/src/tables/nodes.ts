@@ -18,7 +18,7 @@ export const NODE_SECRETS = defineTable<NodeSecret>({
   isBuiltIn: true,
   key: ({ nodeId }) => nodeId,
   codec: checkedJsonCodec(wireSchema(fieldsOf(text, 'nodeId', 'digest')), ['digest']),
-  // No secret has this digest. Without the row, any client agent could take the node's place.
+  // No secret has this digest. Without the row, any client agent could impersonate the node.
   placeholder: ({ key }) => ({ nodeId: key, digest: '0'.repeat(64) }),
   indexes: { secret: { values: ({ digest }) => digest } },
 });

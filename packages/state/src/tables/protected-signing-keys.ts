@@ -11,8 +11,8 @@ const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 
 /**
- * {@link SIGNING_KEYS} with private keys that are encrypted wherever the state is stored, so that neither its files nor
- * snapshots are enough to use them. Reads plain ones, too.
+ * {@link SIGNING_KEYS} with private keys that are encrypted at rest, so that neither the data files nor snapshots
+ * expose them. Also reads unencrypted keys.
  * @param secret - the same on all servers of the region
  */
 export const protectedSigningKeys = (secret: Secret): Table<SigningKey> => ({
@@ -25,7 +25,8 @@ function protectionBy(secret: Secret): KeyProtection {
   const [key, nonceKey] = [derived.subarray(0, KEY_BYTES), derived.subarray(KEY_BYTES)];
   return {
     seal: (privateKey, id) => {
-      // A snapshot encodes every row twice, and both texts must be the same. Different keys have different nonces.
+      // The nonce is deterministic because a row must encode to the same string every time. Different keys have
+      // different nonces.
       const hash = createHmac('sha256', nonceKey).update(`${id}\0${privateKey}`).digest();
       const nonce = hash.subarray(0, NONCE_BYTES);
       const cipher = createCipheriv(CIPHER, key, nonce).setAAD(Buffer.from(id));

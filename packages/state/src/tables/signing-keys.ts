@@ -21,7 +21,7 @@ export interface SigningKey {
   readonly privateKey: Secret;
   /** Unix milliseconds. */
   readonly createTimeMs: number;
-  /** From when on a prepublished key is used, Unix milliseconds; missing for other keys. */
+  /** When a prepublished key becomes active, in Unix milliseconds; absent for other keys. */
   readonly publishTimeMs?: number;
   /** When the key stopped signing, in Unix milliseconds; 0 while it is active. */
   readonly retiredAtMs: number;
@@ -31,14 +31,14 @@ export interface SigningKey {
 
 type Content = Omit<SigningKey, 'createIndex' | 'modifyIndex'>;
 
-/** Protects private keys in the stored text. */
+/** Encrypts and decrypts private keys for storage. */
 export interface KeyProtection {
   seal(privateKey: string, id: string): string;
-  /** @throws a {@link RowAccessError} if it cannot */
+  /** @throws a {@link RowAccessError} if the key cannot be decrypted */
   open(stored: string, id: string): string;
 }
 
-/** Begins the text of an encrypted private key. */
+/** Prefix of an encrypted private key. */
 export const ENCRYPTED = 'encrypted:';
 
 const STORED = checkedJsonCodec<Omit<Content, 'privateKey'> & { readonly privateKey: string }>(

@@ -5,7 +5,7 @@ import { defineTable } from '../table/table.js';
 
 /** A variable with encrypted items. */
 export interface VariableRow extends VariableKey {
-  /** Index of the last write that changed the variable, unlike `modifyIndex`, which also counts new encryption. */
+  /** Index of the last write that changed the variable. Unlike `modifyIndex`, it ignores rekeying. */
   readonly valueIndex: number;
   readonly createTimeMs: number;
   readonly modifyTimeMs: number;
@@ -15,7 +15,7 @@ export interface VariableRow extends VariableKey {
   readonly sealed: string;
   /** Missing while nobody holds a lock. */
   readonly lock?: VariableLock;
-  /** Until when an expired lock keeps others from locking the variable, Unix milliseconds; 0 if it does not. */
+  /** End of the lock delay after an expired lock, in Unix milliseconds; 0 if there is none. */
   readonly delayedUntilMs: number;
   readonly createIndex: number;
   readonly modifyIndex: number;
@@ -36,7 +36,8 @@ export const VARIABLES = defineTable<VariableRow>({
   isBuiltIn: true,
   key: variableKey,
   codec: checkedJsonCodec(VARIABLE_ROW, ['keyId', 'sealed']),
-  // Reading it fails. If the variable were missing, templates would render without it, and restart their tasks.
+  // Reads of the placeholder fail. If the variable were missing, templates would render without it and restart their
+  // tasks.
   placeholder: ({ key }) => {
     const [namespace = '', ...path] = key.split('/');
     const times = { createTimeMs: 0, modifyTimeMs: 0, delayedUntilMs: 0 };

@@ -18,7 +18,7 @@ export const HOST_VOLUMES = defineTable<StoredVolume>({
   indexes: { node: { values: ({ nodeId }) => nodeId } },
 });
 
-/** Volumes that groups keep using, by id. There is one row for each group and volume. */
+/** Claims of task groups on sticky volumes, by id. There is one row per group and volume. */
 export const VOLUME_CLAIMS = defineTable<VolumeClaim>({
   name: 'volume_claims',
   isBuiltIn: true,

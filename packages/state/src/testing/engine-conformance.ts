@@ -10,7 +10,7 @@ import { defineTable } from '../table/table.js';
 export interface EnginePlace {
   /** Creates an engine for this storage without opening it. Called again after the previous engine was closed. */
   create(): StateEngine | Promise<StateEngine>;
-  /** Whether the next engine finds what was acknowledged. */
+  /** Whether acknowledged writes survive reopening. */
   readonly isDurable: boolean;
   readonly clock: Clock;
 }

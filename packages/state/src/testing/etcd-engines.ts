@@ -44,7 +44,7 @@ export class EtcdEngines {
     await this.#cluster.stop();
   }
 
-  /** Makes the caller the leader, in place of any other. */
+  /** Makes the caller the leader, deposing any other. */
   async seize(prefix: string): Promise<Fence> {
     const client = this.newClient();
     const key = etcdKeys(prefix).leader;

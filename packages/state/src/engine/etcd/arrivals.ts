@@ -1,10 +1,10 @@
 import type { Clock } from '@steppe/runtime';
 import { stateError } from '../../errors.js';
 
-/** How long callers wait without any data arriving, in milliseconds. */
+/** Idle timeout of a wait, in milliseconds. */
 const SILENCE_MS = 5_000;
 
-/** Waits until changes known to etcd arrive here, for as long as data keeps coming. */
+/** Waits until this server has applied a revision. The timeout restarts whenever data arrives. */
 export class Arrivals {
   readonly #clock: Clock;
   readonly #waiters = new Set<{ check(): void; prolong(): void; fail(): void }>();
@@ -29,7 +29,7 @@ export class Arrivals {
     for (const waiter of this.#waiters) waiter.fail();
   }
 
-  /** Resolves as soon as `isHere` returns true. @throws STATE_ENGINE_UNAVAILABLE when no data arrives */
+  /** Resolves as soon as `isHere` returns true. @throws STATE_ENGINE_UNAVAILABLE on the idle timeout */
   async reaching(isHere: () => boolean): Promise<void> {
     if (isHere()) return;
     await new Promise<void>((resolve, reject) => {

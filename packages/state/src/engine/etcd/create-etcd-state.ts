@@ -18,7 +18,7 @@ export interface EtcdStateDeps {
   readonly random: Random;
   readonly logger: Logger;
   readonly metrics: Metrics;
-  /** Number of commits that the log keeps at least; values below the default of 1024 do not count. */
+  /** Minimum number of commits that the log retains; values below the default of 1024 are ignored. */
   readonly logCommits?: number | undefined;
 }
 

@@ -30,19 +30,19 @@ export interface EtcdClientOptions {
    */
   readonly addresses: readonly string[] | (() => readonly string[]);
   /**
-   * PEM texts; absent for unencrypted connections. A function is called for each connection, so that renewed
+   * PEM strings; absent for unencrypted connections. A function is called for each connection, so that renewed
    * certificates are used.
    */
   readonly tls?: ClientTls | (() => ClientTls);
   readonly user?: { readonly name: string; readonly password: Secret };
   /**
-   * How long a member may be silent before the next one is tried, in milliseconds; default 1000. A member that forwards
-   * to a dead etcd leader would otherwise delay the call much longer. A transfer may take any time.
+   * Idle timeout before a call fails over to the next member, in milliseconds; default 1000. Without it, a member that
+   * forwards to a dead etcd leader would stall the call much longer. A transfer that makes progress never times out.
    */
   readonly attemptTimeoutMs?: number;
   /** Where `https_proxy` and `no_proxy` are looked up; default: the environment of the process. */
   readonly environment?: ProxyEnvironment;
-  /** Number of the stream after which a connection is replaced; default 2^30. Stream numbers end at 2^31. */
+  /** HTTP/2 stream id after which a connection is replaced; default 2^30. Stream ids run out at 2^31. */
   readonly lastStreamId?: number;
 }
 
@@ -51,7 +51,7 @@ export interface CallOptions {
   readonly timeoutMs?: number;
   /** Default: any number within the timeout. */
   readonly maxAttempts?: number;
-  /** How long a member may be silent, for calls that take a member long; defaults to `attemptTimeoutMs`. */
+  /** Idle timeout for slow calls; defaults to `attemptTimeoutMs`. */
   readonly silenceMs?: number;
 }
 
@@ -71,21 +71,21 @@ const RETRYABLE: ReadonlySet<number> = new Set([
 ]);
 /** etcd's errors for a token from before the users were changed, and for a missing token once users are required. */
 const STALE_TOKEN = /revision of auth store is old|invalid auth token|user name is empty/;
-/** etcd's error for a request that only a full member answers. */
+/** etcd's error for a request that a learner does not serve. */
 const LEARNER = /not supported for learner/;
 /** etcd's error while authentication is disabled. */
 const NO_USERS = /authentication is not enabled/;
 /** etcd's error for a user without the needed role. Some maintenance calls send it with the status `unknown`. */
 const DENIED = /(?:etcdserver|auth): permission denied/;
-/** How often a token is replaced during one call. */
+/** Maximum number of token refreshes per call. */
 const MAX_NEW_TOKENS = 2;
 
 /**
- * Client for the part of etcd's API that Steppe uses. It tries one member after another until one answers. A call may
- * therefore be executed more than once, and an earlier attempt after a later one; callers must make sure that this does
- * no harm.
- * @throws STATE_ENGINE_UNAVAILABLE when no member answered in time, STATE_STORAGE_FAILED when etcd refused (its error
- * is the cause)
+ * Client for the part of etcd's API that Steppe uses. It fails over from member to member until one responds. A call
+ * may therefore be executed more than once, and attempts may be reordered, so callers must make their writes
+ * idempotent.
+ * @throws STATE_ENGINE_UNAVAILABLE if no member responds in time; STATE_STORAGE_FAILED if etcd rejects the call, with
+ * its error as the cause
  */
 export class EtcdClient {
   readonly #options: EtcdClientOptions;
@@ -93,7 +93,7 @@ export class EtcdClient {
   /** By address, including connections that are being opened. */
   readonly #connections = new Map<string, Promise<GrpcConnection>>();
   readonly #watches = new Set<EtcdWatch>();
-  /** Position in the list of addresses of the member that is tried first. */
+  /** Index of the address that is tried first. */
   #current = 0;
   #token: Promise<string | undefined> | undefined;
   #isClosed = false;
@@ -128,7 +128,7 @@ export class EtcdClient {
     await this.#retry(REVOKE, { id }, options);
   }
 
-  /** Calls any other method, on the first member that answers. */
+  /** Calls any other method, on the first member that responds. */
   async ask<Request extends object, Reply extends object>(
     what: EtcdCall<Request, Reply>,
     request: Partial<Request>,
@@ -140,7 +140,7 @@ export class EtcdClient {
   /**
    * Calls a method once on every member, one after another.
    * @param silenceMs - how long a member may take to respond
-   * @throws GrpcError of the first member that does not answer or refuses
+   * @throws GrpcError of the first member that does not respond or refuses
    */
   async askEach<Request extends object, Reply extends object>(
     what: EtcdCall<Request, Reply>,
@@ -227,7 +227,7 @@ export class EtcdClient {
         return { reply: what.reply.decode(bytes), attempts };
       } catch (thrown) {
         const error = unavailable(thrown);
-        // An attempt cut short by the deadline says less than the one before.
+        // The previous attempt's error is more informative than a timeout caused by the deadline.
         if (lastError === undefined || leftMs >= this.#attemptMs) lastError = error;
         if (this.#options.user !== undefined && newTokens < MAX_NEW_TOKENS && isStaleToken(error)) {
           newTokens += 1;
@@ -236,7 +236,7 @@ export class EtcdClient {
         else throw stateError({ code: 'STATE_STORAGE_FAILED' }, `etcd refused: ${error.message}`, error);
         metrics.incrCounter(STATE_METRICS.etcdRetries, 1, { code: `${error.code}` });
         logger.debug('retrying etcd call', { address, call: what.path, error: error.message });
-        // Pause briefly once every member has been tried.
+        // Back off once every member has been tried.
         if (attempts % this.#addresses.length === 0) await sleep(clock, Math.min(50, Math.max(0, leftMs)));
       }
     }
@@ -276,7 +276,7 @@ export class EtcdClient {
           (bytes) => reply.decode(bytes).token,
           (error: unknown) => {
             if (NO_USERS.test(errorMessage(error))) return undefined;
-            // A failed request is not kept.
+            // Do not cache a failed request.
             if (this.#token === token) this.#token = undefined;
             throw error;
           },
@@ -296,7 +296,7 @@ export class EtcdClient {
     return addresses[this.#current % addresses.length] as string;
   }
 
-  /** Makes the next member the first to be tried, unless another call has already done so. */
+  /** Fails over to the next member, unless another call has already done so. */
   #turnFrom(address: string): void {
     if (this.#address() === address) this.#current += 1;
   }

@@ -35,24 +35,26 @@ export interface EtcdEngineDeps extends EtcdWriterDeps {
   /** Whether this server knows of a leader. */
   readonly hasLeader: () => boolean;
   readonly space?: EtcdSpaceOptions;
-  /** Number of commits that the log keeps at least; values below the default of 1024 do not count. */
+  /** Minimum number of commits that the log retains; values below the default of 1024 are ignored. */
   readonly logCommits?: number | undefined;
 }
 
 const FORMAT = 'steppe-state 1';
-/** How long a start waits for etcd before it continues without, in milliseconds. Also the timeout of each later attempt. */
+/**
+ * How long startup waits for etcd before it continues without it, in milliseconds. Also the timeout of each later
+ * attempt.
+ */
 const OPEN_TIMEOUT_MS = 2_000;
 /** Delays between attempts to read the whole state. */
 const READ_RETRY = { baseMs: 500, maxMs: 5_000 };
-/** How often etcd is checked for commits that are missing here, in milliseconds. */
+/** Interval of the check for commits that this server has missed, in milliseconds. */
 const ASK_MS = 1_000;
-/** How often a replacement is started again because another write came first. */
+/** Maximum number of retries of a replacement after a write conflict. */
 const MAX_CONFLICTS = 3;
 
 /**
- * State in etcd, shared by the servers of a region. All servers follow the changes, and the leader makes them. Each
- * write requires that the leader's key still exists and that the previous commit is the newest. An index is etcd's
- * revision.
+ * State in etcd, shared by the servers of a region. The leader writes, and all servers watch. Each write is conditional
+ * on the leader key and on the previous commit being the newest. Indexes are etcd revisions.
  */
 export class EtcdEngine implements StateEngine {
   readonly kind = 'etcd';
@@ -98,7 +100,7 @@ export class EtcdEngine implements StateEngine {
     });
   }
 
-  /** Time since etcd last had nothing newer than this server while there was a leader. */
+  /** Time since this server was last known to be up to date while there was a leader. */
   get ageMs(): number {
     return Math.max(0, this.#deps.clock.monotonic() - this.#contactAt);
   }
@@ -127,7 +129,7 @@ export class EtcdEngine implements StateEngine {
       await this.#read({ timeoutMs: OPEN_TIMEOUT_MS });
       this.#isReading = false;
     } catch (error) {
-      // Other errors do not resolve themselves.
+      // Other errors are permanent.
       if (!isSteppeError(error, 'STATE_ENGINE_UNAVAILABLE')) throw error;
       void this.#readUntilDone(error);
     }
@@ -150,8 +152,8 @@ export class EtcdEngine implements StateEngine {
   }
 
   /**
-   * Makes one commit of more data than etcd accepts at once: the rows are written to a new generation, which is not
-   * read until the head names it.
+   * Commits more data than fits into one etcd transaction: the rows are written to a new generation, which is invisible
+   * until the head points to it.
    */
   async replace(image: StateImage): Promise<number> {
     for (let conflicts = 1; ; conflicts += 1) {
@@ -213,7 +215,7 @@ export class EtcdEngine implements StateEngine {
     return this.#isLoaded && this.#head.revision >= revision;
   }
 
-  /** Reads from etcd's quorum, so that no acknowledged write is missed. @returns revision of the newest commit */
+  /** A linearizable read, so that no acknowledged write is missed. @returns revision of the newest commit */
   async #newest(): Promise<number> {
     const { client, keys } = this.#deps;
     const [before, header, wasLoaded] = [this.#head, this.#header, this.#isLoaded];
@@ -229,7 +231,7 @@ export class EtcdEngine implements StateEngine {
     return newest.revision;
   }
 
-  /** Checks whether commits are missing here. Never rejects. */
+  /** Checks for missed commits. Never rejects. */
   async #ask(): Promise<void> {
     if (this.#isAsking || !this.#isLoaded) return;
     this.#isAsking = true;
@@ -274,7 +276,7 @@ export class EtcdEngine implements StateEngine {
     this.#arrivals.didArrive();
   }
 
-  /** Retries with increasing delays until the state has been read, and logs each failure. Never rejects. */
+  /** Retries with backoff until the state has been read, and logs each failure. Never rejects. */
   async #readUntilDone(failure?: unknown): Promise<void> {
     const { clock, logger } = this.#deps;
     const { signal } = this.#closing;
@@ -296,7 +298,7 @@ export class EtcdEngine implements StateEngine {
     this.#isReading = false;
   }
 
-  /** @param reason - why changes cannot be followed one by one, unless this server replaced the state itself */
+  /** @param reason - why a resync is needed; absent if this server replaced the state itself */
   #readAgain(reason?: string): void {
     if (this.#isReading || this.#sink === undefined) return;
     this.#isReading = true;

@@ -24,7 +24,7 @@ const imageOf = (rows: Readonly<Record<string, string>>) => ({
   ]),
 });
 
-/** Makes etcd execute each write again when the test says so, like an attempt that a paused member had kept. */
+/** Replays each write when the test says so, like a delayed attempt from a paused member. */
 class RepeatingClient extends EtcdClient {
   readonly #writes: (() => Promise<unknown>)[] = [];
 

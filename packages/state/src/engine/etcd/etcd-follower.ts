@@ -21,14 +21,14 @@ export interface EtcdFollowerDeps {
   onCommit(commit: Commit, head: Position): void;
   /** Called when data arrives, even if only part of a commit. */
   onProgress(): void;
-  /** Called when changes cannot be followed one by one, and the whole state has to be read again. */
+  /** Called when the watch has a gap, so that the whole state has to be read again. */
   onGap(reason: string): void;
 }
 
-/** Delays between watches that deliver nothing. */
+/** Backoff between watches that deliver nothing. */
 const RETRY = { baseMs: 100, maxMs: 3_000 };
 
-/** Delivers the commits of other servers in order, with watches that each continue where the previous one ended. */
+/** Delivers the commits of other servers in order. Each watch resumes where the previous one ended. */
 export class EtcdFollower {
   readonly #deps: EtcdFollowerDeps;
   #stopWatch: () => void = () => undefined;
@@ -83,7 +83,7 @@ export class EtcdFollower {
     this.#stopWatch();
   }
 
-  /** @returns why the changes cannot be followed, if so. Never throws, because a stream calls it. */
+  /** @returns the reason if there is a gap. Never throws, because it runs in a stream callback. */
   #gapIn(response: WatchResponse, groups: EventGroups): string | undefined {
     if (response.compactRevision > 0) return 'changes missing here were compacted';
     try {

@@ -12,8 +12,8 @@ import { ALARM_DEACTIVATE, ALARM_GET, ALARM_NO_SPACE } from './wire/etcd-message
 
 export interface EtcdSpaceOptions {
   /**
-   * How long replaced and deleted data is kept, in milliseconds; default one minute. With 0, compaction and freeing
-   * space are left to etcd and its operators. Servers that were away for longer read the whole state again.
+   * History retention in milliseconds; default one minute. With 0, compaction and defragmentation are left to etcd and
+   * its operators. A server that was offline for longer reads the whole state again.
    */
   readonly historyMs?: number;
   /** etcd's `--quota-backend-bytes`, which its API does not report; default 2 GiB, as in etcd. */
@@ -29,18 +29,18 @@ export interface EtcdHousekeepingDeps {
   readonly logger: Logger;
   readonly isLeader: () => boolean;
   readonly hasLeader: () => boolean;
-  /** Deletes data that will never be read again; called on the leader. */
+  /** Deletes unreachable generations; called on the leader. */
   readonly clearLitter: () => Promise<void>;
 }
 
-/** Share of the quota from which etcd counts as nearly full. History is then kept only as long as necessary. */
+/** Fraction of the quota above which etcd counts as nearly full. History is then kept only as long as necessary. */
 const LOW_SPACE = 0.8;
 /** Timeout for compaction and defragmentation, during which a member does not respond, in milliseconds. */
 const WORK_MS = 300_000;
 
 /**
- * Manages etcd's disk space. The leader compacts old history. If etcd is full nevertheless and rejects writes, the
- * leader has the members defragment their files, and disarms the alarm.
+ * Manages etcd's disk space. The leader compacts old history. If etcd exceeds its quota anyway, the leader defragments
+ * the members and disarms the alarm.
  */
 export class EtcdHousekeeping {
   readonly #deps: EtcdHousekeepingDeps;
@@ -108,7 +108,7 @@ export class EtcdHousekeeping {
     }
   }
 
-  /** Some releases of etcd answer maintenance calls only for the role `root`. @returns `undefined` then */
+  /** Some etcd releases require the role `root` for maintenance calls. @returns `undefined` if permission is denied */
   async #ifPermitted<Reply>(call: string, reply: Promise<Reply>): Promise<Reply | undefined> {
     try {
       return await reply;
@@ -132,7 +132,7 @@ export class EtcdHousekeeping {
 
   async #compact(status: StatusResponse | undefined): Promise<void> {
     const { client, clock, logger } = this.#deps;
-    // A follower may lack changes since the last check that it has not placed a hold on yet.
+    // A follower may still need changes since the last check without having placed a hold yet.
     const keptMs = this.#isLow(status) ? Math.min(this.#checkMs, this.#historyMs) : this.#historyMs;
     const old = this.#revisions.findLast(({ atMs }) => atMs <= clock.monotonic() - keptMs);
     // Watches start one revision before the first that they need.
@@ -171,7 +171,7 @@ export class EtcdHousekeeping {
     const { client, logger } = this.#deps;
     const limits = { silenceMs: WORK_MS };
     try {
-      // Once per compaction, because members respond to nothing else meanwhile.
+      // Only once per compaction, because defragmentation blocks a member.
       if (this.#defragmented < this.#compacted) await client.askEach(DEFRAGMENT, {}, limits);
       this.#defragmented = this.#compacted;
       const members = await client.askEach(STATUS, {}, limits);

@@ -10,12 +10,12 @@ export interface EtcdKeys {
   readonly generations: string;
   /** Prefix of one generation's rows, followed by `<table>/<key>`. */
   rows(generation: number): string;
-  /** Prefix of the holds: each server that is behind stores the oldest revision that it still needs. */
+  /** Prefix of the compaction holds: each lagging server stores the oldest revision that it still needs. */
   readonly holds: string;
   /** Prefix of the leader and the servers, whose keys are kept alive by leases. */
   readonly cluster: string;
   readonly leader: string;
-  /** The server that the last leader chose to lead next; exists for a few seconds at most. */
+  /** The target of a leadership transfer; exists for a few seconds at most. */
   readonly successor: string;
   server(id: string): string;
 }
@@ -52,7 +52,7 @@ export interface EtcdHead {
   readonly tables: Readonly<Record<string, number>>;
 }
 
-/** How the leader and the servers announce themselves. */
+/** The value of the leader key and of the server keys. */
 export interface ServerRecord {
   readonly id: string;
   readonly rpcAddress: string;

@@ -28,7 +28,7 @@ suite('the members of an etcd cluster', () => {
       for (const status of await statuses()) expect(status.leader).toBe(next?.id);
     });
 
-    // etcd demands that all members have been connected for five seconds.
+    // etcd requires that all members have been connected for five seconds.
     await eventually(WITHIN_MS, () => membership.addLearner('http://127.91.14.4:2380'));
     const learner = (await membership.list()).find(({ isLearner }) => isLearner);
     expect(learner).toMatchObject({ name: '', peerUrls: ['http://127.91.14.4:2380'] });

@@ -17,7 +17,7 @@ export type EtcdMember = Readonly<MemberInfo>;
 
 /** Status of a member, as it reports it. */
 export interface EtcdMemberStatus {
-  /** Id of the member that leads; 0 if this one knows of none. */
+  /** Id of etcd's leader; 0 if this member knows of none. */
   readonly leader: bigint;
   /** Index of the newest entry in its log. */
   readonly raftIndex: number;
@@ -29,9 +29,9 @@ export interface EtcdMemberStatus {
   readonly version?: string;
 }
 
-/** Longest time for a defragmentation, in milliseconds. */
+/** Timeout for defragmentation, in milliseconds. */
 const DEFRAGMENT_MS = 300_000;
-/** Another attempt could come too late, and each refusal is logged. */
+/** No retries: one could take effect too late, and etcd logs every refusal. */
 const ONCE = { maxAttempts: 1 };
 
 /** The members of an etcd cluster, and changes to them. @throws as `EtcdClient` */
@@ -50,15 +50,15 @@ export class EtcdMembership {
   }
 
   /**
-   * Adds a member that copies the data and does not count for the majority. etcd refuses this within five seconds after
-   * another change, or while a member is down.
-   * @param peerUrl - where it will be reached
+   * Adds a learner, which replicates the data but does not vote. etcd refuses this within five seconds of another
+   * membership change, or while a member is down.
+   * @param peerUrl - the new member's peer URL
    */
   async addLearner(peerUrl: string): Promise<void> {
     await this.#client.ask(MEMBER_ADD, { peerUrls: [peerUrl], isLearner: true }, ONCE);
   }
 
-  /** Makes a learner a full member. @returns false if it has not copied enough of the data yet */
+  /** Promotes a learner to voter. @returns false if it has not caught up yet */
   async promote(id: bigint): Promise<boolean> {
     try {
       await this.#client.ask(MEMBER_PROMOTE, { id }, ONCE);
@@ -73,18 +73,18 @@ export class EtcdMembership {
     await this.#client.ask(MEMBER_REMOVE, { id }, ONCE);
   }
 
-  /** Makes another member lead. @param address - of the member that leads now */
+  /** Transfers etcd's leadership. @param address - address of the current leader */
   async moveLeader(address: string, to: bigint): Promise<void> {
     await this.#client.askAt(address, MOVE_LEADER, { targetId: to });
   }
 
-  /** Asks one member. @throws an `Error` if it does not answer */
+  /** Requests the status of one member. @throws an `Error` if it does not respond */
   async status(address: string): Promise<EtcdMemberStatus> {
     const { leader, raftIndex, dbSize, dbSizeInUse, version } = await this.#client.askAt(address, STATUS, {});
     return { leader, raftIndex, dbSize, dbSizeInUse, version };
   }
 
-  /** Lets one member rewrite its file without the unused parts. It answers nothing else meanwhile. */
+  /** Defragments one member, which serves no requests meanwhile. */
   async defragment(address: string): Promise<void> {
     await this.#client.askAt(address, DEFRAGMENT, {}, { silenceMs: DEFRAGMENT_MS });
   }

@@ -26,7 +26,7 @@ export interface ReaderDeps {
   readonly hold: HistoryHold;
   /** Called after each page. */
   readonly onProgress: () => void;
-  /** Called with the state before its history may be deleted. */
+  /** Called with the state while its revision is still protected from compaction. */
   readonly prepare: (image: StateImage) => Promise<void>;
 }
 
@@ -110,7 +110,7 @@ function nextLimit({ kvs }: RangeResponse): number {
   return Math.max(1, Math.min(fitting, 4 * kvs.length, PAGE.maxRows));
 }
 
-/** Whether etcd's history is not the one known so far, because etcd was recreated or restored from a backup. */
+/** Whether etcd's history has diverged from the known one, because etcd was recreated or restored from a backup. */
 export function isOtherHistory(known: ResponseHeader, now: ResponseHeader | undefined): boolean {
   return now !== undefined && (now.clusterId !== known.clusterId || now.revision < known.revision);
 }

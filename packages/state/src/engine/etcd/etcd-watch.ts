@@ -22,7 +22,7 @@ export interface EtcdWatchDeps {
 
 /** How often a member is asked for progress, in milliseconds. */
 const PROGRESS_MS = 1_000;
-/** A watch without any response for this long has failed, whatever TCP says; in milliseconds. */
+/** Idle timeout of a watch, in milliseconds, regardless of the state of the TCP connection. */
 const SILENCE_MS = 3 * PROGRESS_MS;
 
 /**

@@ -8,7 +8,7 @@ import { parseHead } from './etcd-rows.js';
 import type { RequestOp, TxnRequest } from './wire/etcd-messages.js';
 import { COMPARE_CREATE_REVISION, COMPARE_MOD_REVISION } from './wire/etcd-messages.js';
 
-/** Proof of leadership: etcd accepts a write only while this exact key exists. */
+/** Fencing token: etcd accepts a write only while this exact leader key exists. */
 export interface Fence {
   readonly key: string;
   readonly createRevision: number;
@@ -26,8 +26,8 @@ export interface EtcdWriterDeps {
 type Changes = readonly Partial<RequestOp>[];
 
 /**
- * Writes of the leader. The client may try a write several times, and etcd may execute an attempt much later, for
- * example after a member was paused. Every write is therefore made so that a late attempt changes nothing.
+ * The leader's writes. The client may retry a write, and etcd may execute an attempt much later, for example after a
+ * member was paused. Every write is therefore guarded so that a late attempt has no effect.
  */
 export class EtcdWriter {
   readonly #deps: EtcdWriterDeps;
@@ -48,8 +48,8 @@ export class EtcdWriter {
   }
 
   /**
-   * Writes rows that are not read until a commit names their generation. A late attempt after that commit would bring
-   * back old rows, but it fails, because `known` is no longer the newest commit.
+   * Writes rows that are not read until a commit points to their generation. A late attempt after that commit would
+   * bring back old rows, but it fails, because `known` is no longer the newest commit.
    * @throws as {@link commit}
    */
   async lay(known: number, rows: Changes): Promise<number> {
@@ -57,9 +57,9 @@ export class EtcdWriter {
   }
 
   /**
-   * Deletes the rows of replaced states, and of replacements that were not completed.
-   * @param head - the newest commit. A commit that is still to name a generation would have to follow an older one than
-   * this, so rows that were written before it will never be read
+   * Deletes the rows of replaced states and of aborted replacements.
+   * @param head - the newest commit. A pending commit of another generation is conditional on an older head and will
+   * fail, so rows written before this one are unreachable
    * @throws as {@link commit}
    */
   async clearLitter({ generation: current, revision }: Position): Promise<void> {

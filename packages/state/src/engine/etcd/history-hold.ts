@@ -12,14 +12,14 @@ export interface HistoryHoldDeps {
   readonly logger: Logger;
 }
 
-/** Shorter operations end before anything is compacted. */
+/** Shorter operations finish before their revision can be compacted. */
 const PATIENCE_MS = 3_000;
 const LEASE_SECONDS = 30;
 const RENEW_MS = (LEASE_SECONDS * 1_000) / 3;
 
 /**
- * Keeps the leader from compacting history that this server still needs: while it reads the whole state at one
- * revision, or follows changes from long ago. The hold is stored in etcd and expires with this server.
+ * Keeps the leader from compacting history that this server still needs, while it reads the whole state at one revision
+ * or catches up. The hold is a key in etcd, with a lease.
  */
 export class HistoryHold {
   readonly #deps: HistoryHoldDeps;
@@ -28,7 +28,7 @@ export class HistoryHold {
     this.#deps = deps;
   }
 
-  /** Runs `work`, which needs the history from `revision` on. Places a hold only once that takes long. */
+  /** Runs `work`, which needs the history from `revision` on. Places a hold only if it takes long. */
   async during<T>(revision: number, work: () => Promise<T>): Promise<T> {
     const { clock, client, keys, random, logger } = this.#deps;
     let held: { readonly lease: bigint; readonly renewing: Timer } | undefined;

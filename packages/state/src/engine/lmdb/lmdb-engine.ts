@@ -34,7 +34,7 @@ export class LmdbEngine implements StateEngine {
   readonly #logger: Logger;
   readonly #tail: LogTail;
   #opened: Opened | undefined;
-  /** Ends with the running access, if any. */
+  /** Tail of the queue that serializes accesses. */
   #access: Promise<unknown> = Promise.resolve();
   #index = FIRST_INDEX;
   /** Log entries that the next commit deletes. */
@@ -107,7 +107,7 @@ export class LmdbEngine implements StateEngine {
     await opened?.storage.root.close();
   }
 
-  /** Runs `work` after earlier accesses, because what is stored and what is in memory differ while they run. */
+  /** Serializes accesses, because disk and memory differ while one is in progress. */
   #alone<T>(work: (opened: Opened) => Promise<T>): Promise<T> {
     const done = this.#access.then(() => {
       if (this.#opened === undefined) throw stateError({ code: 'STATE_CLOSED' }, 'the state is not open');
@@ -140,7 +140,7 @@ export class LmdbEngine implements StateEngine {
     return commit.index;
   }
 
-  /** Writes step by step within one transaction, so that other tasks can run meanwhile. */
+  /** Writes in steps within one transaction, yielding to the event loop in between. */
   async #replace({ storage, sink }: Opened, image: StateImage): Promise<number> {
     const index = Math.max(this.#index, image.index) + 1;
     await this.#write(storage, async ({ meta, rows, log }) => {
@@ -164,8 +164,8 @@ export class LmdbEngine implements StateEngine {
   }
 
   /**
-   * Writes everything that `work` does, or nothing, and resolves once it is on the disk. `work` must not throw, because
-   * LMDB would keep half of it.
+   * Runs `work` atomically, and resolves once it is flushed. `work` must not throw, because LMDB would commit its
+   * partial writes.
    */
   async #write(storage: LmdbStorage, work: (storage: LmdbStorage) => void | Promise<void>): Promise<void> {
     const expected = this.#index;
@@ -227,7 +227,7 @@ interface Opened {
 
 const storedIndex = ({ meta }: LmdbStorage): number => Number(meta.get('index') ?? FIRST_INDEX);
 
-/** What LMDB tells about a database. */
+/** LMDB's statistics for a database. */
 interface Pages {
   readonly pageSize: number;
   readonly treeBranchPageCount: number;

@@ -4,7 +4,9 @@ import type { Steps } from '../../steps.js';
 import { partsOf } from '../../steps.js';
 import type { LmdbStorage } from './lmdb-storage.js';
 
-/** Reads the stored log after its last unreadable entry. The rows do not depend on it; only watchers and events do. */
+/**
+ * Reads the stored log from after its last unreadable entry. Only watchers and events depend on the log, not the rows.
+ */
 export function* readLog({ log }: LmdbStorage, logger: Logger): Steps<readonly Commit[]> {
   let commits: Commit[] = [];
   for (const part of partsOf(log.getRange())) {

@@ -11,13 +11,13 @@ import { loadLmdb } from './load-lmdb.js';
 /** Version of the storage format; later versions can read older ones. */
 const FORMAT = 'steppe-state 1';
 const FILE = 'state.mdb';
-/** With less free space, the next commits would hardly succeed. */
+/** Below this much free space, commits are likely to fail. */
 const MIN_FREE_BYTES = 1_024 * 1_024;
 /** Position and value of the magic number in an LMDB file. */
 const MAGIC_OFFSET = 24;
 const MAGIC = Buffer.from('dec0efbe', 'hex');
 
-/** A database file with the three parts of the state. All values are text. */
+/** A database file with the three parts of the state. All values are strings. */
 export interface LmdbStorage {
   readonly root: RootDatabase<string, string>;
   /** `format`, `index`, and `table/<name>` with the index of each table. */
@@ -40,7 +40,7 @@ export async function openLmdb(folder: string): Promise<LmdbStorage> {
   await demandLmdbFile(file);
   let root: RootDatabase<string, string>;
   try {
-    // All writes are transactions. Batches of other writes would be rejected along with them, and nothing handles that.
+    // All writes are transactions. LMDB would reject its implicit batches along with them, as unhandled rejections.
     const batching = { eventTurnBatching: false };
     root = open<string, string>({ path: file, noSubdir: true, maxDbs: 4, encoding: 'string', ...batching });
   } catch (error) {
@@ -67,7 +67,10 @@ export async function openLmdb(folder: string): Promise<LmdbStorage> {
   }
 }
 
-/** Checks the file first, because LMDB ends the process when it opens a foreign one. @throws STATE_FORMAT_UNSUPPORTED */
+/**
+ * Checks the magic number first, because LMDB crashes the process on a file of another format.
+ * @throws STATE_FORMAT_UNSUPPORTED
+ */
 async function demandLmdbFile(file: string): Promise<void> {
   let handle: FileHandle;
   try {
@@ -115,7 +118,7 @@ export async function compactLmdb(folder: string, storage: LmdbStorage): Promise
 /** Finds the cause that LMDB hides behind a failed commit. */
 export async function commitFailure(folder: string, error: unknown): Promise<Error> {
   const cause = await causeOf(error);
-  // LMDB reports an input/output error when a commit does not fit on the disk.
+  // LMDB reports an I/O error when the disk is full.
   const message = isFull(folder)
     ? diskFull(folder)
     : `${errorMessage(cause)}, with ${Math.floor(freeBytes(folder) / 2 ** 20)} MiB free for ${folder}`;

@@ -19,5 +19,5 @@ export async function loadLmdb(load = () => import('#lmdb')): ReturnType<typeof 
   }
 }
 
-/** Node adds the modules that required a missing one. */
+/** Drops the require stack that Node.js appends to the message. */
 const firstLine = (text: string): string => text.split('\n', 1)[0] ?? text;

@@ -19,10 +19,12 @@ export interface GrpcCallHandlers {
 
 /** Size of each write, small enough to tell whether the server accepts data. */
 const CHUNK_BYTES = 16 * 1_024;
-/** Bytes that may be in flight before the server must have accepted some, and the lowest rate in bytes per millisecond. */
+/**
+ * Bytes that may be in flight before the server must have accepted some, and the minimum rate in bytes per millisecond.
+ */
 const IN_FLIGHT = { bytes: 64 * 1_024, perMs: 32 };
 
-/** One call on its own stream. It may take any time, as long as data moves. */
+/** One call on its own stream. It times out only when no data moves. */
 export class GrpcCall {
   readonly #stream: ClientHttp2Stream;
   readonly #options: GrpcCallOptions;
@@ -67,7 +69,8 @@ export class GrpcCall {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#silence?.cancel();
-    // Most streams have ended by then. Node.js can damage its memory if a stream is reset while data is being received.
+    // Most streams have ended by then. Node.js can corrupt its memory if a stream is reset while data is being
+    // received.
     setImmediate(() => {
       if (!this.#stream.closed && !this.#stream.destroyed) this.#stream.close(constants.NGHTTP2_CANCEL);
     });

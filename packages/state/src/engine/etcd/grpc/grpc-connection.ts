@@ -10,7 +10,7 @@ import type { SocketOptions } from './open-socket.js';
 import { openSocket } from './open-socket.js';
 
 export interface GrpcConnectionOptions extends SocketOptions {
-  /** Stream numbers end at 2^31: a connection accepts no more calls beyond this one. */
+  /** HTTP/2 stream ids run out at 2^31: the connection accepts no calls beyond this id. */
   readonly lastStreamId: number;
 }
 
@@ -23,7 +23,7 @@ export interface GrpcRequest extends GrpcCallOptions {
 /** Flow control windows in bytes, for one call and for all calls together. */
 const WINDOW_BYTES = { stream: 1_024 * 1_024, session: 8 * 1_024 * 1_024 };
 
-/** A connection to a server, which carries any number of calls at once. */
+/** A connection to a server that multiplexes any number of calls. */
 export class GrpcConnection {
   readonly #session: ClientHttp2Session;
   readonly #socket: Socket;
@@ -42,7 +42,7 @@ export class GrpcConnection {
     const widen = (): void => session.setLocalWindowSize(WINDOW_BYTES.session);
     if (session.connecting) session.once('connect', widen);
     else widen();
-    // Each call receives the error by itself.
+    // Each call gets its own error event.
     session.on('error', () => undefined);
     this.#session = session;
   }
@@ -89,7 +89,7 @@ export class GrpcConnection {
     });
   }
 
-  /** Closes the connection once all open calls have ended, and accepts no new ones. */
+  /** Drains the connection: accepts no new calls, and closes it once the open ones have ended. */
   retire(): void {
     this.#session.close();
   }

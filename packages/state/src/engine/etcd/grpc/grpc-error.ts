@@ -23,7 +23,7 @@ export class GrpcError extends Error {
   }
 }
 
-/** Turns a network error into a status after which another server is tried. */
+/** Converts a network error to the status `unavailable`, which causes a failover. */
 export const unavailable = (cause: unknown): GrpcError =>
   cause instanceof GrpcError
     ? cause

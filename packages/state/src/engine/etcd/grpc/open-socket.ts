@@ -8,7 +8,7 @@ import { GrpcError, GrpcStatus, unavailable } from './grpc-error.js';
 import type { ProxyEnvironment } from './proxy-settings.js';
 import { proxyFor } from './proxy-settings.js';
 
-/** PEM texts. */
+/** PEM strings. */
 export interface ClientTls {
   /** Certificate authority of the servers; default: those that Node.js trusts. */
   readonly ca?: string;
@@ -78,7 +78,7 @@ function step(socket: Socket, event: 'connect' | 'secureConnect', stepMs: number
       settle();
     };
     socket.once(event, end(resolve));
-    // This listener stays, because a later error of a socket without one would end the process.
+    // Never removed: an `error` event without a listener would crash the process.
     socket.on('error', (error) => end(() => reject(error))());
     socket.once(
       'close',

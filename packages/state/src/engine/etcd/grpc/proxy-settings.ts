@@ -5,7 +5,8 @@ export type ProxyEnvironment = Readonly<Record<string, string | undefined>>;
 
 /**
  * Returns the proxy for a connection to `host`, by the rules of etcd's own client: `https_proxy` also applies to
- * unencrypted connections, and `http_proxy` is ignored. This machine and the hosts in `no_proxy` are reached directly.
+ * unencrypted connections, and `http_proxy` is ignored. Loopback addresses and the hosts in `no_proxy` bypass the
+ * proxy.
  * @throws RangeError for a proxy that is not an `http` URL
  */
 export function proxyFor(host: string, port: number, environment: ProxyEnvironment): URL | undefined {

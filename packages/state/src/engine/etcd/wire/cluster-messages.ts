@@ -1,7 +1,7 @@
 import { bool, int64, many, one, ResponseHeader, text } from './etcd-messages.js';
 import { MessageCodec } from './protobuf.js';
 
-// The messages with which etcd's members are listed and changed.
+// Messages of etcd's cluster API.
 
 export interface MemberInfo {
   id: bigint;

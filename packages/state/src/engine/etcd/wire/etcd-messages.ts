@@ -166,7 +166,7 @@ export const WatchRequest = new MessageCodec<WatchRequest>({
 export const EVENT_PUT = 0;
 
 export interface WatchEvent {
-  /** {@link EVENT_PUT}, or 1 for a deletion, whose `kv` has only key and `modRevision`. */
+  /** {@link EVENT_PUT}, or 1 for a deletion, whose `kv` has only `key` and `modRevision`. */
   type: number;
   kv: KeyValue | undefined;
 }
@@ -176,7 +176,9 @@ export interface WatchResponse {
   header: ResponseHeader | undefined;
   created: boolean;
   canceled: boolean;
-  /** Not 0 if the watch ended because its first events were compacted; then the oldest revision still available. */
+  /**
+   * Non-zero if the watch was canceled because its start revision was compacted: the oldest revision still available.
+   */
   compactRevision: number;
   cancelReason: string;
   /** Whether the next response continues this one, perhaps within a transaction. */
@@ -238,7 +240,7 @@ export interface StatusResponse {
   version: string;
   /** Size of the member's file in bytes, which never shrinks by itself. */
   dbSize: number;
-  /** Member that leads etcd; 0 if this one knows of none. */
+  /** Id of etcd's leader; 0 if this member knows of none. */
   leader: bigint;
   /** Index of the newest entry in the member's log. */
   raftIndex: number;
