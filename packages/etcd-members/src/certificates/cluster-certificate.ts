@@ -26,7 +26,7 @@ interface Certificate {
  */
 export function clusterTls(keys: readonly Secret[]): TunnelTls {
   const [own, ...others] = keys.map(certificateOf);
-  if (own === undefined) throw new RangeError('a certificate needs a key');
+  if (own === undefined) throw new RangeError('at least one key is required');
   return { ...own, ca: [own, ...others].map(({ cert }) => cert).join(''), minVersion: 'TLSv1.3', isNameNeeded: false };
 }
 

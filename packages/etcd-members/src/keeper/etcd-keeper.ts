@@ -96,7 +96,7 @@ export class EtcdKeeper {
         void this.end();
         return undefined;
       default:
-        throw new Error(`the keeper has no call "${name}"`);
+        throw new Error(`unknown etcd supervisor call "${name}"`);
     }
   }
 

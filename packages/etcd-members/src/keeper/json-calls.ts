@@ -22,7 +22,7 @@ interface Waiting {
 
 /** Rejects all calls. */
 export const noCalls: Handle = (name) => {
-  throw new Error(`there is no call "${name}"`);
+  throw new Error(`unknown call "${name}"`);
 };
 
 /** Bidirectional RPC over one stream, as newline-delimited JSON. */
@@ -86,7 +86,7 @@ export class JsonCalls {
     const reply = new Promise<T>((resolve, reject) => {
       this.#waiting.set(id, { resolve, reject });
       sleep(this.#clock, timeoutMs, { signal: over.signal }).then(
-        () => reject(new Error(`no answer for ${timeoutMs} ms`)),
+        () => reject(new Error(`no response within ${timeoutMs} ms`)),
         () => undefined,
       );
       this.#stream.write(jsonLine({ id, call, body }));

@@ -123,7 +123,7 @@ export class KeeperLink {
       keeper.tell('end');
       await keeper.closed;
     }
-    throw new Error(`failed to start the keeper of etcd: ${problem}`);
+    throw new Error(`failed to start the etcd supervisor: ${problem}`);
   }
 
   #take(name: string, body: unknown): unknown {
@@ -156,12 +156,12 @@ export class KeeperLink {
       let complaint = '';
       keeper.stderr.on('data', (chunk: Buffer) => (complaint += chunk.toString('utf8')));
       keeper.once('error', (error) => resolve(errorMessage(error)));
-      keeper.once('exit', (code) => resolve(`it ended with code ${code}. ${complaint.slice(0, 1_000)}`));
+      keeper.once('exit', (code) => resolve(`it exited with code ${code}. ${complaint.slice(0, 1_000)}`));
       keeper.stdout.once('data', () => {
         keeper.stdout.destroy();
         keeper.stderr.destroy();
         keeper.unref();
-        resolve('it does not listen');
+        resolve('it is not listening');
       });
     });
   }

@@ -69,7 +69,7 @@ export function dialKeeper(
       socket.setNoDelay(true).setKeepAlive(true, 10_000);
       resolve(socket);
     });
-    const timer = clock.setTimer(timeoutMs, () => socket.destroy(new Error(`${address} is silent`)));
+    const timer = clock.setTimer(timeoutMs, () => socket.destroy(new Error(`timed out connecting to ${address}`)));
     // Never removed: an `error` event without a listener would crash the process.
     socket.on('error', (error) => {
       timer.cancel();

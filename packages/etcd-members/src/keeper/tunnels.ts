@@ -122,12 +122,12 @@ export class Tunnels {
       (socket) => void this.#welcome(socket),
     );
     listener.on('tlsClientError', (error, { remoteAddress = '' }) =>
-      this.#deps.onTrouble('refused connection of another server', { error: error.message, from: remoteAddress }),
+      this.#deps.onTrouble('rejected a connection from another server', { error: error.message, from: remoteAddress }),
     );
     await listening(listener, () => listener.listen({ host, port })).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'EADDRINUSE') throw error;
       throw new Error(
-        `port ${port} of ${host} is in use, perhaps by the etcd member of an earlier data_dir, which ends five minutes after its agent`,
+        `port ${port} of ${host} is in use, perhaps by the etcd member of an earlier data_dir, which exits five minutes after its agent`,
       );
     });
     this.#listener = listener;
@@ -159,7 +159,7 @@ export class Tunnels {
         joinSockets(socket, connect({ path: socketName(settings.self, hello.channel) }));
       }
     } catch (error) {
-      this.#deps.onTrouble('refused connection of another server', { error: errorMessage(error), from: remoteAddress });
+      this.#deps.onTrouble('rejected a connection from another server', { error: errorMessage(error), from: remoteAddress });
       socket.destroy();
     }
   }
@@ -226,7 +226,7 @@ function refused({ to, region, channel, cluster }: Hello, settings: TunnelSettin
   if (region !== settings.region) return `this server belongs to region ${settings.region}`;
   if (to !== settings.self) return `this is server ${settings.self}`;
   if (channel === 'questions') return undefined;
-  if (!CHANNELS.includes(channel)) return 'the channel is unknown';
+  if (!CHANNELS.includes(channel)) return 'unknown channel';
   return cluster !== '' && cluster === settings.cluster ? undefined : 'this server belongs to another cluster';
 }
 

@@ -60,7 +60,7 @@ export class ClusterSearch {
     if (await this.#deps.hasEarlierState()) {
       if (others.some(({ report }) => report?.cluster !== undefined)) {
         throw new Error(
-          'this server has its own state of the region: to make it join the others, stop it and delete its data_dir',
+          'this server has its own region state: to join the existing cluster, stop it and delete its data_dir',
         );
       }
       return this.#founding([serverId], { isEmpty: true });
@@ -84,7 +84,7 @@ export class ClusterSearch {
   }
 
   #founding(members: readonly string[], { id = this.#deps.random.uuid(), isEmpty = false } = {}): Beginning {
-    this.#deps.logger.info('founding the region', { servers: members.length });
+    this.#deps.logger.info('bootstrapping the region', { servers: members.length });
     return { cluster: { id, epoch: 0 }, first: { members, state: 'new' }, isEmpty };
   }
 
@@ -94,7 +94,7 @@ export class ClusterSearch {
     const answers = await Promise.allSettled(partners.map((id) => this.#deps.askPledge(id, pledge)));
     if (answers.every((answer) => answer.status === 'fulfilled' && answer.value))
       return this.#founding(members, pledge);
-    throw new Error('not all servers are ready to found the region');
+    throw new Error('not all servers are ready to bootstrap the region');
   }
 
   /** Joins a running cluster, once its leader has added this server. */
@@ -103,7 +103,7 @@ export class ClusterSearch {
     await this.#deps.checkJoin(others);
     const own = members.find(({ peerUrls }) => peerUrls.includes(peerUrl(this.#options.serverId)));
     // A member with a name has been started before, so its data is lost. The leader will replace it.
-    if (own === undefined || own.name !== '') throw new Error('the leader is about to add this server');
+    if (own === undefined || own.name !== '') throw new Error('waiting for the leader to add this server');
     const ids = members.flatMap(({ peerUrls }) => serverIdOf(peerUrls) ?? []);
     return { cluster, first: { members: ids, state: 'existing' }, isEmpty: false };
   }

@@ -14,9 +14,9 @@ export async function findEtcd(program: string, path: string): Promise<Pick<Etcd
   const candidates = isAbsolute(program) ? [program] : path.split(delimiter).map((folder) => join(folder, program));
   const found = candidates.find(isExecutable);
   if (found === undefined) {
-    const place = isAbsolute(program) ? `there is no ${program}` : `the program "${program}" is not in ${path}`;
+    const place = isAbsolute(program) ? `${program} is missing or not executable` : `the program "${program}" is not in ${path}`;
     throw new Error(
-      `several servers store their state in etcd, and ${place}: install etcd 3.4 or newer (Debian's package is etcd-server), or set server.state.etcd.program`,
+      `a region with several servers requires etcd, but ${place}: install etcd 3.4 or newer (Debian's package is etcd-server), or set server.state.etcd.program`,
     );
   }
   const version = await etcdVersion(found);

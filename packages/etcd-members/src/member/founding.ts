@@ -48,26 +48,26 @@ export function foundingStep(
   if (clusters.length > 0) {
     const working = clusters.filter(({ isWorking }) => isWorking).toSorted((a, b) => b.epoch - a.epoch);
     const [newest] = working;
-    if (newest === undefined) return wait('the members of etcd have no leader');
-    if (working.some(({ id }) => id !== newest.id)) return wait('the other servers have different states');
+    if (newest === undefined) return wait('the etcd cluster has no leader');
+    if (working.some(({ id }) => id !== newest.id)) return wait('the other servers belong to different etcd clusters');
     return { kind: 'join', cluster: { id: newest.id, epoch: newest.epoch } };
   }
   const alone = others.find(({ hasKeeper }) => !hasKeeper);
   if (alone !== undefined) {
     return wait(
-      `server ${alone.name} stores the state of the region alone: set its server.bootstrap_expect to ${self.expect}, and restart it`,
+      `server ${alone.name} runs as a single server: set its server.bootstrap_expect to ${self.expect}, and restart it`,
     );
   }
   const silent = others.find(({ report }) => report === undefined);
-  if (silent !== undefined) return wait(`server ${silent.name} does not answer`);
+  if (silent !== undefined) return wait(`server ${silent.name} is not responding`);
   const ids = [self.id, ...others.map(({ id }) => id)].toSorted();
-  if (self.expect === 0) return wait('there is no server that founds the region');
-  if (ids.length < self.expect) return wait(`${ids.length} of ${self.expect} servers are there`);
+  if (self.expect === 0) return wait('no cluster to join, and server.bootstrap_expect is not set');
+  if (ids.length < self.expect) return wait(`waiting for servers to bootstrap: found ${ids.length} of ${self.expect}`);
   const other = others.find(({ report }) => report?.expect !== self.expect && report?.expect !== 0);
   if (other !== undefined) {
     return wait(`server.bootstrap_expect is ${self.expect} here, and ${other.report?.expect} on server ${other.name}`);
   }
   return ids[0] === self.id
     ? { kind: 'found', members: ids.slice(0, self.expect) }
-    : wait('another server founds the region');
+    : wait('waiting for another server to bootstrap the region');
 }

@@ -116,7 +116,7 @@ export function decodeMemberNotes(stored: string, path: string): MemberNotes {
     if (typeof version !== 'number' || version <= 1) {
       const required = ['version', 'cluster', 'first', 'isEmpty', 'hasWorked'] as const;
       const notes = decodeStored<MemberNotes>(NOTES, value, { name: 'notes', required });
-      if (notes.cluster.id === '') throw new Error('it names no cluster');
+      if (notes.cluster.id === '') throw new Error('the cluster id is missing');
       return notes;
     }
   } catch (error) {

@@ -220,7 +220,7 @@ export class OwnMember {
     if (this.#deps.isLeaving()) return;
     const program = await this.#findProgram();
     await this.#connectServers();
-    if (this.#wasRemoved) await this.#startOver('they have removed its member');
+    if (this.#wasRemoved) await this.#startOver('its member was removed from the cluster');
     const { notes } = this.#notebook;
     const others = await this.#neighbours.ask(notes?.servers ?? {});
     if (notes !== undefined) {
@@ -228,7 +228,7 @@ export class OwnMember {
       return;
     }
     if (this.#recovery.accept(this.#deps.clock.now())) {
-      this.#recovery.reply({ refusal: 'this server has no data of the region' });
+      this.#recovery.reply({ refusal: 'this server has no region state' });
     }
     if (others.every(({ report }) => report?.cluster === undefined)) this.#guard.checkFounding(program.version, others);
     const beginning = await this.#search.next(others);
@@ -251,7 +251,7 @@ export class OwnMember {
     const tls = this.#deps.tls();
     if (tls === undefined) {
       throw new Error(
-        'servers that store the state together need server.encrypt, the same on all of them, or tls { rpc = true }',
+        'replication between servers requires the same server.encrypt on all of them, or tls { rpc = true }',
       );
     }
     const servers = this.#neighbours.addresses(notes?.servers ?? {});
@@ -290,13 +290,13 @@ export class OwnMember {
     );
     if (stranger !== undefined) {
       throw new Error(
-        `server ${stranger.name} has a different state of the region: stop one of the two, and delete its data_dir`,
+        `server ${stranger.name} belongs to a different etcd cluster: stop one of the two servers, and delete its data_dir`,
       );
     }
     if (this.#status.isWorking) return;
     const isAlone = others.some(({ report }) => report?.cluster?.isWorking === true);
     throw new Error(
-      isAlone ? 'etcd fails on this server only, as its log explains' : 'there is no majority of the members',
+      isAlone ? 'etcd is failing on this server only: see its log' : 'the etcd cluster has no quorum',
     );
   }
 
@@ -331,14 +331,14 @@ export class OwnMember {
       const cluster = { ...notes.cluster, epoch: notes.cluster.epoch + 1 };
       this.#notebook.update({ cluster, servers: {} });
       await this.#link.run(command);
-      this.#deps.logger.warn('this server continues alone, with its own data', { epoch: cluster.epoch });
+      this.#deps.logger.warn('recovered as a single-server cluster from local data', { epoch: cluster.epoch });
     }
     this.#recovery.reply(refusal === undefined ? {} : { refusal });
   }
 
   /** Discards the member, and rejoins as a new server. */
   async #startOver(reason: string): Promise<void> {
-    this.#deps.logger.warn('joining the other servers again, without the own data', { reason });
+    this.#deps.logger.warn('discarding local data and rejoining the cluster', { reason });
     await this.#link.halt();
     this.#notebook.forget();
     this.#wasRemoved = false;
@@ -359,16 +359,16 @@ export class OwnMember {
     this.#wasRemoved = wasRemoved;
     if (wasRemoved) this.#pause.wake();
     else if (this.#trouble.isRefusal) {
-      this.#deps.logger.error('etcd has ended', { reason });
+      this.#deps.logger.error('etcd exited', { reason });
       // The supervisor of an earlier release would restart the refused binary.
       this.#link.halt().catch(() => undefined);
-    } else this.#deps.logger.error('etcd has ended, starting it again', { reason });
+    } else this.#deps.logger.error('etcd exited, restarting it', { reason });
   }
 
   #answer({ name, body }: ForeignQuestion): unknown {
     const { notes } = this.#notebook;
     if (name === 'pledge') return notes === undefined && this.#search.takePledge(body as Pledge);
-    if (name !== 'report') throw new Error(`an agent has no answer to "${name}"`);
+    if (name !== 'report') throw new Error(`unknown peer request "${name}"`);
     const own = { expect: this.#options.expect, etcdVersion: this.#program?.version };
     const report: MemberReport =
       notes === undefined || notes.isEmpty

@@ -24,14 +24,14 @@ const CHECK_MS = 200;
  */
 export async function recoverAlone(others: readonly Neighbour[], own: OwnEtcd): Promise<string | undefined> {
   const working = others.find(({ report }) => report?.cluster?.isWorking === true);
-  if (working !== undefined) return `the region works, and server ${working.name} belongs to it`;
+  if (working !== undefined) return `the region is healthy, and server ${working.name} belongs to it`;
   const ahead = others.find(({ report }) => (report?.cluster?.logIndex ?? 0) > own.logIndex);
   if (ahead !== undefined) return `server ${ahead.name} has newer data: run this command there`;
-  if (await worksWithin(MAJORITY_MS, own)) return 'the servers have a majority, so there is nothing to recover';
+  if (await worksWithin(MAJORITY_MS, own)) return 'the servers have a quorum, so there is nothing to recover';
   await own.restart('--force-new-cluster=true');
   if (await worksWithin(START_MS, own)) return undefined;
   await own.restart();
-  return 'etcd cannot continue with the data of this server, as the log of the agent explains';
+  return 'etcd failed to start with the data of this server: see the agent log';
 }
 
 async function worksWithin(ms: number, { clock, isWorking }: OwnEtcd): Promise<boolean> {

@@ -47,11 +47,11 @@ export class Trouble {
     if (nowMs - (this.#loggedMs ?? this.#sinceMs) < (this.#loggedMs === undefined ? firstMs : againMs)) return;
     this.#loggedMs = nowMs;
     if (isRefusal) this.#logger.error('refusing to start the installed etcd', { reason });
-    else this.#logger.warn('the etcd member of this server does not work yet', { reason });
+    else this.#logger.warn('the local etcd member is not healthy yet', { reason });
   }
 
   end(): void {
-    if (this.#loggedMs !== undefined) this.#logger.info('the etcd member of this server works');
+    if (this.#loggedMs !== undefined) this.#logger.info('the local etcd member is healthy');
     this.#reason = undefined;
     this.#isRefusal = false;
     this.#loggedMs = undefined;

@@ -111,10 +111,10 @@ export function createMemberState(
     try {
       const { length } = await changes.list();
       if (length > 1)
-        logger.warn('this server is not alone, so server.bootstrap_expect has no effect', { servers: length });
+        logger.warn('the cluster has other members, so server.bootstrap_expect has no effect', { servers: length });
       return length === 1;
     } catch (error) {
-      logger.warn('the members of etcd have no majority', { error: errorMessage(error) });
+      logger.warn('the etcd cluster has no quorum', { error: errorMessage(error) });
       return false;
     }
   };
@@ -156,7 +156,7 @@ class PeersOrNone implements StoragePeers {
   }
 
   async remove(serverId: string): Promise<void> {
-    if (this.#isSingle()) throw storagePeerNeeded('this server stores the state alone');
+    if (this.#isSingle()) throw storagePeerNeeded('it is the only server');
     await this.#peers.remove(serverId);
   }
 }

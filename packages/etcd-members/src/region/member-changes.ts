@@ -67,7 +67,7 @@ export class MemberChanges implements StoragePeers {
     const member = members.find((each) => each.serverId === serverId);
     if (member === undefined) return;
     if (!member.isLearner && !canLose(members, member)) {
-      throw storagePeerNeeded('the other servers would have no majority without it');
+      throw storagePeerNeeded('the other servers would lose quorum without it');
     }
     await this.#remove(member, members);
   }
@@ -87,7 +87,7 @@ export class MemberChanges implements StoragePeers {
         if (change !== undefined) await this.#make(change, members);
       } catch (error) {
         waitMs = REFUSED_MS;
-        this.#deps.logger.debug('failed to change the members of etcd', { error: errorMessage(error) });
+        this.#deps.logger.debug('failed to change etcd membership', { error: errorMessage(error) });
       }
       await this.#pause.wait(waitMs);
     }
@@ -115,7 +115,7 @@ export class MemberChanges implements StoragePeers {
       await this.#remove(change.member, members);
       logger.info('removed the etcd member of a server', { server: serverId, reason: change.reason });
     } else if (await this.#membership.promote(id)) {
-      logger.info('the etcd member of a server counts for the majority now', { server: serverId });
+      logger.info('promoted the etcd member of a server to voter', { server: serverId });
     }
   }
 

@@ -88,7 +88,7 @@ suite('servers that run their own etcd members', () => {
       region.servers.delete(id);
       await lost.stop();
     }
-    await eventually(WITHIN_MS, () => expect(a.state.engine.trouble?.message).toMatch(/no majority/));
+    await eventually(WITHIN_MS, () => expect(a.state.engine.trouble?.message).toMatch(/no quorum/));
     const request = new RecoveryRequest(join(a.folder, 'etcd'));
     request.make();
     await eventually(WITHIN_MS, () => expect(request.answer).toEqual({}));
@@ -98,7 +98,7 @@ suite('servers that run their own etcd members', () => {
     await region.consistsOf('a', 'b');
     await eventually(WITHIN_MS, () => expect(b.notes).toEqual(['kept', 'later']));
     request.make();
-    await eventually(WITHIN_MS, () => expect(request.answer?.refusal).toMatch(/the region works/));
+    await eventually(WITHIN_MS, () => expect(request.answer?.refusal).toMatch(/the region is healthy/));
   });
 
   test('say what to install if there is no etcd', async () => {
@@ -123,9 +123,9 @@ suite('servers that run their own etcd members', () => {
     await region.led();
     const stranger = await region.start('c', { tls: other });
     await eventually(WITHIN_MS, () => {
-      expect(stranger.state.engine.trouble?.message).toMatch(/does not answer/);
+      expect(stranger.state.engine.trouble?.message).toMatch(/is not responding/);
       const refusals = region.leader?.logger.lines.filter(
-        ({ message }) => message === 'refused connection of another server',
+        ({ message }) => message === 'rejected a connection from another server',
       );
       expect(refusals?.length).toBeGreaterThan(0);
     });

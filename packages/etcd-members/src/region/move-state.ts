@@ -27,7 +27,7 @@ export class SingleServerState {
       if (isEmpty(stored)) await storage.engine.replace(image);
     });
     setAside(this.#folder);
-    this.#logger.info('moved the state of this server to etcd', { index: image.index });
+    this.#logger.info('migrated the local state to etcd', { index: image.index });
   }
 
   /** Replaces it with the content of another storage. */
@@ -42,7 +42,7 @@ export class SingleServerState {
     });
     setAside(this.#folder);
     renameSync(next, this.#folder);
-    this.#logger.info('moved the state from etcd to this server');
+    this.#logger.info('migrated the state from etcd to local storage');
   }
 
   async #read(): Promise<StateImage> {

@@ -73,7 +73,7 @@ export function nextChange(
     const server = serverOf(member);
     return member.hasStarted && server?.isBlank === true && server.status === 'alive' && server.sinceMs >= SURE_MS;
   });
-  if (blank !== undefined) return remove(blank, 'its server has lost the data');
+  if (blank !== undefined) return remove(blank, 'its server has lost its data');
 
   const isMember = new Set(members.map(({ serverId }) => serverId));
   const newcomer = servers.find(({ id, status, hasKeeper }) => status === 'alive' && hasKeeper && !isMember.has(id));

@@ -44,7 +44,7 @@ class BoltFile {
   constructor(fd: number) {
     this.#fd = fd;
     const first = this.#read(0, META.end);
-    if (first.readUInt32LE(META.magic) !== MAGIC) throw new Error('not a database of etcd');
+    if (first.readUInt32LE(META.magic) !== MAGIC) throw new Error('not an etcd database');
     this.#pageSize = first.readUInt32LE(META.pageSize);
     // Transactions alternate between the two meta pages.
     const second = this.#read(this.#pageSize, META.end);
@@ -66,7 +66,7 @@ class BoltFile {
       if (type !== BRANCH_PAGE) break;
       page = this.#page(childId(page, key));
     }
-    throw new Error('damaged page');
+    throw new Error('corrupt page');
   }
 
   #page(id: bigint): Buffer {

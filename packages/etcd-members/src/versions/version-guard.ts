@@ -75,7 +75,7 @@ export class VersionGuard {
   /** Checks a version for a member that joins a running cluster. @throws VersionRefused */
   async checkJoin(program: string, others: readonly Neighbour[]): Promise<void> {
     const members = await this.#members(others);
-    if (members.length === 0) throw new Error('no member of etcd has told its version');
+    if (members.length === 0) throw new Error('no etcd member has reported its version');
     this.#enforce(program, joinRefusal(program, members));
   }
 
@@ -105,7 +105,7 @@ export class VersionGuard {
     this.#warned = program;
     const { logger } = this.#deps;
     if (refusal === undefined)
-      logger.warn('this etcd is newer than those that Steppe was tested with', { version: program });
+      logger.warn('this etcd version is newer than any that Steppe was tested with', { version: program });
     else logger.warn('running etcd because of server.state.etcd.force_version', { despite: refusal });
   }
 }

@@ -171,11 +171,11 @@ export class Prober {
     if (probe.answeredOverStream) {
       awareness.adjust(-1);
       metrics.incrCounter(GOSSIP_METRICS.answeredOverStreamOnly);
-      logger.warn('node answers over TCP but not over UDP: check whether the network blocks UDP', { node: name });
+      logger.warn('node responds over TCP but not over UDP: check whether the network blocks UDP', { node: name });
       return;
     }
     awareness.adjust(probe.nacksExpected > 0 ? Math.max(0, probe.nacksExpected - probe.nacks) : 1);
-    logger.info('node does not answer, marking it as suspect', { node: name, nacks: probe.nacks });
+    logger.info('node is not responding, marking it as suspect', { node: name, nacks: probe.nacks });
     suspect({ type: 'suspect', node: name, incarnation, from: local.node.name });
   }
 

@@ -89,7 +89,7 @@ export class StreamPort {
     };
     // Dial errors already name the address.
     const cancelDial = transport.dial(to, { timeoutMs }, { onOpen, onError: finish });
-    const cancel = (): void => fail('given up');
+    const cancel = (): void => fail('canceled');
     this.#cancels.add(cancel);
     return cancel;
   }

@@ -112,7 +112,7 @@ export class Queries {
       metrics.incrCounter(ack ? GOSSIP_METRICS.queryAcks : GOSSIP_METRICS.queryResponses);
     } else if (outcome !== 'duplicate') {
       // Relays cause duplicates by design, and those that follow the last response are late.
-      logger.debug('dropping an answer to a query', { from, outcome });
+      logger.debug('dropping a query response', { from, outcome });
     }
   }
 

@@ -30,7 +30,7 @@ describe('rejoin', () => {
   });
 
   test('logs a warning if no member answers', async () => {
-    expect((await run(() => false)).logger.messages('warn')).toEqual(['no member of the snapshot answers']);
+    expect((await run(() => false)).logger.messages('warn')).toEqual(['no member of the snapshot responded']);
   });
 
   test('stops silently when aborted', async () => {

@@ -23,5 +23,5 @@ export async function rejoin(
     }
   }
   if (previous.size > 0 && !signal.aborted)
-    logger.warn('no member of the snapshot answers', { members: previous.size });
+    logger.warn('no member of the snapshot responded', { members: previous.size });
 }

@@ -191,7 +191,7 @@ export class NetTransport implements Transport {
     const family = isIP(target);
     if (family === this.#family) callback(null, target, family);
     else if (family === 4) callback(null, MAPPED_PREFIX + target, 6);
-    else callback(new Error(`no address of this socket's family: ${target}`), target, family);
+    else callback(new Error(`address family does not match the socket: ${target}`), target, family);
   }
 
   #askReceiveBuffer(socket: UdpSocket): void {

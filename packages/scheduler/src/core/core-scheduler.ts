@@ -136,7 +136,7 @@ export class CoreScheduler implements SchedulerContribution {
   async #deployments(cutoffs: Cutoffs): Promise<void> {
     const { store, clock, logger } = this.#deps;
     const ids = await collectableDeployments(store.state(), cutoffs, new Turns(clock));
-    if (ids.length > 0) logger.debug('collecting ended deployments', { deployments: ids.length });
+    if (ids.length > 0) logger.debug('collecting terminal deployments', { deployments: ids.length });
     for (let at = 0; at < ids.length; at += BATCH) await store.deleteDeployments?.(ids.slice(at, at + BATCH));
   }
 

@@ -143,7 +143,7 @@ suite('leadership of a region whose state is in etcd', () => {
     const waits = () => logger.lines.filter(({ message }) => message.startsWith('failed to read state from etcd'));
     await until(() => waits().length > 1);
     expect(waits().map(({ fields }) => fields)).toMatchObject([
-      { error: expect.stringContaining(`etcd at 127.0.0.1:${port} does not answer: `), retry_ms: 500 },
+      { error: expect.stringContaining(`etcd at 127.0.0.1:${port} is not responding: `), retry_ms: 500 },
       { retry_ms: 1_000 },
     ]);
     expect(logger.messages('info')).not.toContain('state opened');

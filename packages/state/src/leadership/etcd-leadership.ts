@@ -75,7 +75,7 @@ export class EtcdLeadership implements Leadership, Startable {
     this.#lease = new ServerLease(options.leaseSeconds ?? 10, {
       ...deps,
       onEnd: () => {
-        this.#lose(this.#stopping.signal.aborted ? 'this server stops' : 'the lease was not renewed in time');
+        this.#lose(this.#stopping.signal.aborted ? 'this server is stopping' : 'the lease was not renewed in time');
         this.#setKnown(undefined, this.#knownAt);
       },
     });
@@ -128,7 +128,7 @@ export class EtcdLeadership implements Leadership, Startable {
   }
 
   async stop(): Promise<void> {
-    this.#stopping.abort(new Error('leadership stops'));
+    this.#stopping.abort(new Error('leadership is stopping'));
     this.#pause.wake();
     // Before anything else, because a renewal may wait for etcd as long as the lease is valid.
     await this.#lease.giveUp();
@@ -158,7 +158,7 @@ export class EtcdLeadership implements Leadership, Startable {
     const { fence } = this;
     if (fence === undefined) throw notLeader();
     this.#isHandingOver = true;
-    this.#lose(`it is handed to server ${next.id}`);
+    this.#lose(`transferring leadership to server ${next.id}`);
     try {
       const revision = await this.#succession.handTo(next.id, { fence, lease });
       if (revision !== undefined) this.#setKnown(undefined, revision);
@@ -172,13 +172,13 @@ export class EtcdLeadership implements Leadership, Startable {
     }
     const leader = await this.#nextLeader();
     if (leader?.id === next.id) return;
-    const instead = leader === undefined ? 'there is no leader yet' : `server ${leader.id} leads`;
+    const instead = leader === undefined ? 'there is no leader yet' : `server ${leader.id} is the leader`;
     throw transferFailed(`server ${next.id} did not take over; ${instead}`);
   }
 
   /** Called when a write shows that this server is no longer the leader. */
   deposed(): void {
-    this.#lose('another server leads');
+    this.#lose('another server is the leader');
     // The cached leader is stale.
     this.#cluster.stop();
     this.#pause.wake();
@@ -270,7 +270,7 @@ export class EtcdLeadership implements Leadership, Startable {
         : { record, createRevision: kv.createRevision, lease: kv.lease };
     if (before?.createRevision === this.#known?.createRevision) return;
     if (this.#fence !== undefined && this.#fence.createRevision !== this.#known?.createRevision) {
-      this.#lose('another server leads');
+      this.#lose('another server is the leader');
     } else if (this.#fence === undefined) this.#tell();
     this.#pause.wake();
   }

@@ -42,7 +42,7 @@ test('a renewal that etcd refuses ends the lease', async () => {
 
 test('giving up a lease does not wait for a renewal that etcd does not answer', async () => {
   const renewal = lease.renew(lease.current as Lease);
-  await Promise.all([lease.giveUp(), expect(renewal).rejects.toThrow('the lease has ended')]);
+  await Promise.all([lease.giveUp(), expect(renewal).rejects.toThrow('the lease was released')]);
   expect(calls).toEqual(['end', 'revoke 7']);
   await lease.giveUp();
   expect(calls).toEqual(['end', 'revoke 7', 'end']);

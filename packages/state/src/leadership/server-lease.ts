@@ -64,7 +64,7 @@ export class ServerLease {
     const askedAt = clock.monotonic();
     const timeoutMs = Math.max(1, lease.validUntilMs - askedAt);
     const ended = new Promise<never>((_, reject) => {
-      this.#abandon = () => reject(new Error('the lease has ended'));
+      this.#abandon = () => reject(new Error('the lease was released'));
     });
     const { ttl } = await Promise.race([client.leaseKeepAlive(lease.id, { timeoutMs }), ended]);
     if (ttl === 0) {

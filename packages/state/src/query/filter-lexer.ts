@@ -22,7 +22,7 @@ const QUOTED_TEXT = /"(?:[^"\\\n]|\\.)*"/y;
 
 /** @throws FILTER_INVALID */
 export function readTokens(expression: string): readonly FilterToken[] {
-  if (expression.length > MAX_LENGTH) throw filterInvalid(expression, 0, `is longer than ${MAX_LENGTH} characters`);
+  if (expression.length > MAX_LENGTH) throw filterInvalid(expression, 0, `longer than ${MAX_LENGTH} characters`);
   const tokens: FilterToken[] = [];
   let at = 0;
   const match = (pattern: RegExp): RegExpExecArray | null => {
@@ -58,7 +58,7 @@ function readToken(
   const quoted = match(QUOTED_TEXT)?.[0];
   if (quoted === undefined) {
     const isOpen = expression[at] === '"' || expression[at] === '`';
-    throw filterInvalid(expression, at, isOpen ? 'has a quote without an end' : 'has a character that means nothing');
+    throw filterInvalid(expression, at, isOpen ? 'unterminated string' : 'unexpected character');
   }
   return [{ kind: 'text', text: unquote(quoted, expression, at) }, quoted.length];
 }
@@ -68,7 +68,7 @@ function unquote(quoted: string, expression: string, at: number): string {
   try {
     return JSON.parse(quoted.replaceAll('\t', String.raw`\t`)) as string;
   } catch {
-    throw filterInvalid(expression, at, 'has an escape that is not known');
+    throw filterInvalid(expression, at, 'invalid escape sequence');
   }
 }
 
@@ -76,5 +76,5 @@ function unquote(quoted: string, expression: string, at: number): string {
 export function filterInvalid(expression: string, position: number, reason: string) {
   const before = expression.slice(0, position).split('\n');
   const place = `${before.length}:${(before.at(-1) ?? '').length + 1}`;
-  return stateError({ code: 'FILTER_INVALID', position }, `the filter ${reason}, at ${place}`);
+  return stateError({ code: 'FILTER_INVALID', position }, `invalid filter at ${place}: ${reason}`);
 }

@@ -47,7 +47,7 @@ class Parser {
 
   parse(): FilterNode {
     const node = this.#or();
-    if (this.#next.kind !== 'end') throw this.#error('goes on where it should end');
+    if (this.#next.kind !== 'end') throw this.#error('expected the end of the expression');
     return node;
   }
 
@@ -83,7 +83,7 @@ class Parser {
   #group(): FilterNode {
     if (!this.#takeSymbol('(')) return this.#match();
     const node = this.#deeper(() => this.#or());
-    if (!this.#takeSymbol(')')) throw this.#error('lacks a closing parenthesis');
+    if (!this.#takeSymbol(')')) throw this.#error('expected a closing parenthesis');
     return node;
   }
 
@@ -113,19 +113,19 @@ class Parser {
   #items(kind: 'any' | 'all'): FilterNode {
     this.#at += 1;
     const selector = this.#selectorOf(this.#operand());
-    if (!this.#takeWord('as')) throw this.#error(`lacks \`as\` after the field of \`${kind}\``);
+    if (!this.#takeWord('as')) throw this.#error(`expected \`as\` after the field of \`${kind}\``);
     const first = this.#name();
     const names = this.#takeSymbol(',') ? ([first, this.#name()] as const) : ([first] as const);
-    if (names[0] === names[1] && first !== '_') throw this.#error('has the same name for a key and its value');
-    if (!this.#takeSymbol('{')) throw this.#error('lacks an opening brace');
+    if (names[0] === names[1] && first !== '_') throw this.#error('key and value have the same name');
+    if (!this.#takeSymbol('{')) throw this.#error('expected an opening brace');
     const body = this.#deeper(() => this.#or());
-    if (!this.#takeSymbol('}')) throw this.#error('lacks a closing brace');
+    if (!this.#takeSymbol('}')) throw this.#error('expected a closing brace');
     return { kind, selector, names, body };
   }
 
   #name(): string {
     const { kind, text } = this.#next;
-    if (kind !== 'word') throw this.#error('lacks a name for the items');
+    if (kind !== 'word') throw this.#error('expected a variable name');
     this.#at += 1;
     return text;
   }
@@ -139,18 +139,18 @@ class Parser {
     if (this.#takeWord('is')) {
       const isNegated = this.#takeWord('not');
       for (const kind of ['empty', 'nil'] as const) if (this.#takeWord(kind)) return { kind, isNegated };
-      throw this.#error('lacks `empty` or `nil` after `is`');
+      throw this.#error('expected `empty` or `nil` after `is`');
     }
     const isNegated = this.#takeWord('not');
     for (const kind of ['in', 'contains', 'matches'] as const) if (this.#takeWord(kind)) return { kind, isNegated };
-    throw this.#error(`lacks an operator: ${OPERATORS}`);
+    throw this.#error(`expected an operator: ${OPERATORS}`);
   }
 
   /** A selector, a value, or a string that may be either, depending on the operator. */
   #operand(): { readonly value: FilterValue; readonly selector: Selector | undefined; readonly position: number } {
     const token = this.#next;
     const { position, text, kind } = token;
-    if (kind === 'end' || kind === 'symbol') throw this.#error('lacks a field or a value');
+    if (kind === 'end' || kind === 'symbol') throw this.#error('expected a field or a value');
     this.#at += 1;
     if (kind === 'number') return { value: { text, position }, selector: undefined, position };
     if (kind === 'text') return { value: { text, position }, selector: pointerOf(text), position };
@@ -164,11 +164,11 @@ class Parser {
       this.#at += 1;
       const part = this.#next;
       const isPart = isIndex ? part.kind === 'text' : part.kind === 'word' || part.kind === 'number';
-      if (!isPart) throw this.#error(isIndex ? 'lacks a quoted name within brackets' : 'lacks a name after the dot');
+      if (!isPart) throw this.#error(isIndex ? 'expected a quoted name in brackets' : 'expected a name after the dot');
       this.#at += 1;
       // In `a.1.2`, the lexer reads `1.2` as one number.
       selector.push(...(part.kind === 'number' ? part.text.split('.') : [part.text]));
-      if (isIndex && !this.#takeSymbol(']')) throw this.#error('lacks a closing bracket');
+      if (isIndex && !this.#takeSymbol(']')) throw this.#error('expected a closing bracket');
     }
     // As a value, it is the text as written.
     const last = this.#tokens[this.#at - 1] as FilterToken;
@@ -183,12 +183,12 @@ class Parser {
     readonly selector: Selector | undefined;
     readonly position: number;
   }): Selector {
-    if (selector === undefined) throw filterInvalid(this.#expression, position, 'has a value where a field belongs');
+    if (selector === undefined) throw filterInvalid(this.#expression, position, 'expected a field, found a value');
     return selector;
   }
 
   #deeper(read: () => FilterNode): FilterNode {
-    if ((this.#depth += 1) > MAX_DEPTH) throw this.#error(`is nested more than ${MAX_DEPTH} deep`);
+    if ((this.#depth += 1) > MAX_DEPTH) throw this.#error(`nested more than ${MAX_DEPTH} levels deep`);
     const node = read();
     this.#depth -= 1;
     return node;

@@ -132,17 +132,17 @@ function entriesOf(found: unknown, selector: Selector): Iterable<readonly [strin
   if (found === undefined) return [];
   if (Array.isArray(found)) return found.entries();
   if (typeof found === 'object' && found !== null) return Object.entries(found);
-  throw notApplicable(selector, 'is a single value, which has no items');
+  throw notApplicable(selector, 'is not a list or a map');
 }
 
 function compileMatches(selector: Selector, value: FilterValue, { expression }: Compilation): Test {
   const lookup = lookupOf(selector);
   const pattern = patternOrProblem(value.text);
-  if (typeof pattern === 'string') throw filterInvalid(expression, value.position, `has a wrong pattern: ${pattern}`);
+  if (typeof pattern === 'string') throw filterInvalid(expression, value.position, `invalid regular expression: ${pattern}`);
   return (scope) => {
     const found = lookup(scope);
     if (found === undefined) return false;
-    if (typeof found !== 'string') throw notApplicable(selector, 'is no text, which `matches` needs');
+    if (typeof found !== 'string') throw notApplicable(selector, 'is not a string, which `matches` requires');
     return pattern.test(found);
   };
 }
@@ -153,7 +153,7 @@ function lookupOf(selector: Selector): Lookup {
     let found: unknown;
     if (items.has(first)) found = items.get(first);
     else if (Object.hasOwn(row, first)) found = (row as Record<string, unknown>)[first];
-    else throw notApplicable(selector, 'is not a field of what is listed');
+    else throw notApplicable(selector, 'is not a known field');
     for (const part of rest) {
       if (typeof found !== 'object' || found === null || !Object.hasOwn(found, part)) return undefined;
       found = (found as Record<string, unknown>)[part];
@@ -168,17 +168,17 @@ function equals(found: unknown, { text }: FilterValue, selector: Selector): bool
       return found === text;
     case 'boolean': {
       const value = parseGoBool(text);
-      if (value === undefined) throw notApplicable(selector, `is a boolean, which ${JSON.stringify(text)} is not`);
+      if (value === undefined) throw notApplicable(selector, `is a boolean, but ${JSON.stringify(text)} is not`);
       return found === value;
     }
     case 'number': {
       if (!/^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(text)) {
-        throw notApplicable(selector, `is a number, which ${JSON.stringify(text)} is not`);
+        throw notApplicable(selector, `is a number, but ${JSON.stringify(text)} is not`);
       }
       return found === Number(text);
     }
     default:
-      throw notApplicable(selector, 'holds more than one value, which cannot be compared');
+      throw notApplicable(selector, 'is a list or a map, and cannot be compared');
   }
 }
 
@@ -186,14 +186,14 @@ function contains(found: unknown, value: FilterValue, selector: Selector): boole
   if (typeof found === 'string') return found.includes(value.text);
   if (Array.isArray(found)) return found.some((each) => equals(each, value, selector));
   if (typeof found === 'object' && found !== null) return Object.hasOwn(found, value.text);
-  throw notApplicable(selector, 'is a single value, which contains nothing');
+  throw notApplicable(selector, 'is not a string, a list or a map');
 }
 
 function isEmpty(found: unknown, selector: Selector): boolean {
   if (found === undefined) return true;
   if (typeof found === 'string' || Array.isArray(found)) return found.length === 0;
   if (typeof found === 'object' && found !== null) return Object.keys(found).length === 0;
-  throw notApplicable(selector, 'is a single value, which cannot be empty');
+  throw notApplicable(selector, 'is not a string, a list or a map');
 }
 
 function notApplicable(selector: Selector, reason: string) {

@@ -143,6 +143,6 @@ function rowsFrom<Row extends RowIndexes>(
   }
   if (nextToken === '') return reader.ordered(table, order.index, { reverse });
   const from = order.position(nextToken);
-  if (from === undefined) throw stateError({ code: 'PAGE_TOKEN_INVALID' }, 'the page token is not one of this list');
+  if (from === undefined) throw stateError({ code: 'PAGE_TOKEN_INVALID' }, 'invalid page token for this list');
   return reader.ordered(table, order.index, { reverse, from });
 }

@@ -16,7 +16,7 @@ export async function readFirstFormat(input: AsyncIterable<Uint8Array>) {
   let content: SnapshotContent | undefined;
   let sha256: string | undefined;
   for await (const line of readLines(input, snapshotInvalid)) {
-    if (sha256 !== undefined) throw snapshotInvalid('something follows the checksum');
+    if (sha256 !== undefined) throw snapshotInvalid('there is data after the checksum');
     const size = line.length + 1;
     bytes += size;
     const record = parseRecord(line);
@@ -24,10 +24,10 @@ export async function readFirstFormat(input: AsyncIterable<Uint8Array>) {
     else if (Array.isArray(record)) content.add(record, size);
     else {
       sha256 = hash.copy().digest('hex');
-      if ((record as { sha256?: unknown }).sha256 !== sha256) throw snapshotInvalid('the checksum is wrong');
+      if ((record as { sha256?: unknown }).sha256 !== sha256) throw snapshotInvalid('the checksum does not match');
     }
     hash.update(line).update('\n');
   }
-  if (content === undefined || sha256 === undefined) throw snapshotInvalid('it is cut short');
+  if (content === undefined || sha256 === undefined) throw snapshotInvalid('it is truncated');
   return { image: content.image(), summary: content.summary({ id: sha256, bytes, sha256 }) };
 }

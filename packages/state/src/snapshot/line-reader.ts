@@ -24,5 +24,5 @@ export async function* readLines(
     length += rest.length;
     if (length > MAX_LINE_BYTES) throw fail('a line is too long');
   }
-  if (length > 0) throw fail('it is cut short');
+  if (length > 0) throw fail('it is truncated');
 }

@@ -41,7 +41,7 @@ export async function* readFrames(input: AsyncIterable<Uint8Array>): AsyncGenera
     let rest = Buffer.concat(parts);
     if (!hasStarted) {
       if (!rest.subarray(0, FILE_START.length).equals(FILE_START))
-        throw snapshotInvalid('it is not a snapshot of Steppe');
+        throw snapshotInvalid('it is not a Steppe snapshot');
       hasStarted = true;
       rest = rest.subarray(FILE_START.length);
     }
@@ -54,12 +54,12 @@ export async function* readFrames(input: AsyncIterable<Uint8Array>): AsyncGenera
     parts = [rest];
     length = rest.length;
   }
-  if (!hasStarted || length > 0) throw snapshotInvalid('it is cut short');
+  if (!hasStarted || length > 0) throw snapshotInvalid('it is truncated');
 }
 
 function textLength(frame: Buffer): number {
   // Snapshots of Nomad contain other values.
-  if (frame[1] !== TEXT) throw snapshotInvalid('it is not a snapshot of Steppe');
+  if (frame[1] !== TEXT) throw snapshotInvalid('it is not a Steppe snapshot');
   const length = frame.readUInt32BE(2);
   if (length > MAX_TEXT_BYTES) throw snapshotInvalid('a row is too long');
   return length;

@@ -43,7 +43,7 @@ export class SnapshotContent {
   add(record: object, bytes: number): void {
     const [table, row] = checkedRow(record);
     const rows = this.#rows[table];
-    if (rows === undefined) throw snapshotInvalid('a row is of no table');
+    if (rows === undefined) throw snapshotInvalid('a row refers to an unknown table');
     rows.push(row);
     this.#tableBytes[table] = (this.#tableBytes[table] ?? 0) + bytes;
   }
@@ -79,13 +79,13 @@ export function parseRecord(text: Buffer): object {
     content = undefined;
   }
   if (typeof content === 'object' && content !== null) return content;
-  throw snapshotInvalid('it is not a snapshot of Steppe, or damaged');
+  throw snapshotInvalid('it is corrupt or not a Steppe snapshot');
 }
 
 function checkedHeader(content: object, known: number): SnapshotHeader {
   const { format, version, index, term, createdMs, tables } = content as Partial<SnapshotHeader>;
-  if (format !== FORMAT) throw snapshotInvalid('it is not a snapshot of Steppe');
-  if (version !== known) throw snapshotInvalid(`its version is ${version}, and this Steppe knows ${known}`);
+  if (format !== FORMAT) throw snapshotInvalid('it is not a Steppe snapshot');
+  if (version !== known) throw snapshotInvalid(`its version is ${version}, but this release supports ${known}`);
   const isTable = (table: Partial<TableHeader> | null) =>
     isTableName(table?.name ?? '') && isIndex(table?.index) && isIndex(table?.rows);
   const isMade = [term, createdMs].every((each) => each === undefined || isIndex(each));

@@ -19,7 +19,7 @@ export async function readSnapshot(input: AsyncIterable<Uint8Array>): Promise<Re
   let start: Uint8Array = Buffer.alloc(0);
   while (start.length < 2) {
     const { value, done } = await chunks.next();
-    if (done === true) throw snapshotInvalid('it is cut short');
+    if (done === true) throw snapshotInvalid('it is truncated');
     start = Buffer.concat([start, value]);
   }
   async function* all(): AsyncGenerator<Uint8Array> {
@@ -59,7 +59,7 @@ async function readFiles(input: AsyncIterable<Uint8Array>): Promise<ReadSnapshot
   });
   if (content === undefined) throw snapshotInvalid('the state is missing');
   for (const name of [META_FILE, STATE_FILE]) {
-    if (!sums.split('\n').includes(`${found.get(name)}  ${name}`)) throw snapshotInvalid('the checksum is wrong');
+    if (!sums.split('\n').includes(`${found.get(name)}  ${name}`)) throw snapshotInvalid('the checksum does not match');
   }
   return { image: content.image(), summary: content.summary({ id, bytes, sha256: found.get(STATE_FILE) ?? '' }) };
 }
@@ -83,7 +83,7 @@ async function wholeOf(file: AsyncIterable<Uint8Array>): Promise<Buffer> {
   for await (const chunk of file) {
     chunks.push(chunk);
     length += chunk.length;
-    if (length > MAX_SMALL_FILE) throw snapshotInvalid('its description is too large');
+    if (length > MAX_SMALL_FILE) throw snapshotInvalid('its metadata is too large');
   }
   return Buffer.concat(chunks);
 }

@@ -242,14 +242,14 @@ describe('a snapshot', () => {
   test.each([
     ['is cut off', (content: Buffer) => content.subarray(0, -1), ''],
     ['has lost its second half', (content: Buffer) => content.subarray(0, content.length / 2), ''],
-    ['was altered', altered(({ state }) => ({ state: replaced(state, '"l3"', '"x3"') })), 'the checksum is wrong'],
-    ['has another description', altered(({ meta }) => ({ meta: replaced(meta, '31', '32') })), 'the checksum is wrong'],
-    ['has no checksums', altered(() => ({ sums: Buffer.alloc(0) })), 'the checksum is wrong'],
-    ['ends within a row', altered(({ state }) => ({ state: state.subarray(0, -1) })), 'it is cut short'],
+    ['was altered', altered(({ state }) => ({ state: replaced(state, '"l3"', '"x3"') })), 'the checksum does not match'],
+    ['has another description', altered(({ meta }) => ({ meta: replaced(meta, '31', '32') })), 'the checksum does not match'],
+    ['has no checksums', altered(() => ({ sums: Buffer.alloc(0) })), 'the checksum does not match'],
+    ['ends within a row', altered(({ state }) => ({ state: state.subarray(0, -1) })), 'it is truncated'],
     [
       'is one of Nomad',
       altered(({ state }) => ({ state: replaced(state, '\u00db', '\u0081') })),
-      'not a snapshot of Steppe',
+      'not a Steppe snapshot',
     ],
     [
       'is of a later version',
@@ -263,8 +263,8 @@ describe('a snapshot', () => {
       'the header is damaged',
     ],
     ['has a row without a key', altered(({ state }) => ({ state: replaced(state, '"l3"', '""  ') })), 'damaged'],
-    ['is something else', () => Buffer.from('hello\n'), 'it is not a snapshot of Steppe'],
-    ['is empty', () => Buffer.alloc(0), 'it is cut short'],
+    ['is something else', () => Buffer.from('hello\n'), 'it is not a Steppe snapshot'],
+    ['is empty', () => Buffer.alloc(0), 'it is truncated'],
   ])('is refused if it %s, and nothing is changed', async (_, alter, reason) => {
     const store = await storeOn(new MemoryEngine());
     await filled(store);
@@ -312,11 +312,11 @@ describe('a snapshot in the first format', () => {
   });
 
   test.each([
-    ['is cut off', (text: string) => text.slice(0, -1), 'it is cut short'],
-    ['has lost its last line', (text: string) => text.replace(/\{"sha256".*\n/, ''), 'it is cut short'],
-    ['was altered', (text: string) => text.replace('"raw_exec', '"xaw_exec'), 'the checksum is wrong'],
-    ['has lost a row', (text: string) => text.replace(/\n\[.*\n/, '\n'), 'the checksum is wrong'],
-    ['has something added', (text: string) => `${text}[]\n`, 'something follows the checksum'],
+    ['is cut off', (text: string) => text.slice(0, -1), 'it is truncated'],
+    ['has lost its last line', (text: string) => text.replace(/\{"sha256".*\n/, ''), 'it is truncated'],
+    ['was altered', (text: string) => text.replace('"raw_exec', '"xaw_exec'), 'the checksum does not match'],
+    ['has lost a row', (text: string) => text.replace(/\n\[.*\n/, '\n'), 'the checksum does not match'],
+    ['has something added', (text: string) => `${text}[]\n`, 'there is data after the checksum'],
     ['has a damaged row', (text: string) => text.replace(/\[0,("[^"]+"),\d+/, '[0,$1,-1'), 'a row is damaged'],
   ])('is refused if it %s', async (_, alter, reason) => {
     await expect(inspectState(streamOf(Buffer.from(alter(first))))).rejects.toMatchObject({

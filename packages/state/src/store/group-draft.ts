@@ -57,7 +57,7 @@ export function demandWithin({ mutations, bytes }: StateDraft, limits: EngineLim
     if (size <= limit) continue;
     throw stateError(
       { code: 'STATE_TRANSACTION_TOO_LARGE', size, limit, unit },
-      `a transaction of ${size} ${unit} is more than the ${limit} that can be committed at once; make it several`,
+      `a transaction of ${size} ${unit} exceeds the limit of ${limit} per commit; split it`,
     );
   }
 }

@@ -87,7 +87,7 @@ export class StateSnapshot implements StateReader {
   #data<Row extends RowIndexes>(table: Table<Row>): TableData<Row> {
     const data = this.#tables.get(table.name);
     if (data === undefined || !isSameTable(data.table, table)) {
-      throw new RangeError(`table ${table.name} is not one of this store's`);
+      throw new RangeError(`table ${table.name} is not declared in this store`);
     }
     return data as unknown as TableData<Row>;
   }

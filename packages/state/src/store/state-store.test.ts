@@ -208,14 +208,14 @@ describe('transactions', () => {
     });
     const others = [add('d'), add('e'), add('f')];
     await expect(large).rejects.toThrow(
-      'a transaction of 3 mutations is more than the 2 that can be committed at once; make it several',
+      'a transaction of 3 mutations exceeds the limit of 2 per commit; split it',
     );
     expect((await Promise.all(others)).map(({ index }) => index)).toEqual([2, 2, 3]);
   });
 
   test('reject asynchronous work, whose reads would be from different times', async () => {
     const { store } = await setUp();
-    await expect(store.transact(async () => 1)).rejects.toThrow('must not be asynchronous');
+    await expect(store.transact(async () => 1)).rejects.toThrow('must be synchronous');
   });
 
   test('are rejected before start and after stop', async () => {
@@ -331,8 +331,8 @@ describe('snapshots', () => {
   test('cannot read a table that was not declared', async () => {
     const { store } = await setUp();
     const other = defineTable<Book>({ name: 'books', key: ({ id }) => id });
-    expect(() => store.snapshot().rows(other)).toThrow("table books is not one of this store's");
-    expect(() => defineTable<Book>({ name: 'Books', key: ({ id }) => id })).toThrow('no table name: Books');
+    expect(() => store.snapshot().rows(other)).toThrow("table books is not declared in this store");
+    expect(() => defineTable<Book>({ name: 'Books', key: ({ id }) => id })).toThrow('invalid table name: Books');
   });
 });
 
@@ -341,7 +341,7 @@ test('reads built-in tables with the declarations of another copy of this packag
   const store = new EngineStateStore({ tables: BUILT_IN_TABLES }, deps);
   for (const table of BUILT_IN_TABLES) expect(store.snapshot().rows({ ...table })).toEqual([]);
   const own = defineTable<Node>({ name: 'nodes', key: ({ id }) => id });
-  expect(() => store.snapshot().rows(own)).toThrow("table nodes is not one of this store's");
+  expect(() => store.snapshot().rows(own)).toThrow("table nodes is not declared in this store");
 });
 
 describe('waiting', () => {

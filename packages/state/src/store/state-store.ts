@@ -309,7 +309,7 @@ export class EngineStateStore implements StateStore, Startable {
       const draft = group.next();
       try {
         const value = waiting.work(draft);
-        if (value instanceof Promise) throw new TypeError('the work of a transaction must not be asynchronous');
+        if (value instanceof Promise) throw new TypeError('a transaction callback must be synchronous');
         demandWithin(draft, limits);
         if (!group.take(draft)) break;
         evaluated.push({ waiting, value });

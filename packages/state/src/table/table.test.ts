@@ -77,5 +77,5 @@ test('prepares a row exactly as it will be read, apart from its indexes', () => 
 });
 
 test.each(['', 'Things', '1st', 'a-b', 'x'.repeat(64)])('rejects the table name %j', (name) => {
-  expect(() => defineTable<Thing>({ name, key: ({ id }) => id })).toThrow(`no table name: ${name}`);
+  expect(() => defineTable<Thing>({ name, key: ({ id }) => id })).toThrow(`invalid table name: ${name}`);
 });

@@ -60,7 +60,7 @@ const MAX_KEY_BYTES = 1_024;
  * @throws RangeError for a name that cannot be stored
  */
 export function defineTable<Row extends RowIndexes>(definition: TableDefinition<Row>): Table<Row> {
-  if (!isTableName(definition.name)) throw new RangeError(`no table name: ${definition.name}`);
+  if (!isTableName(definition.name)) throw new RangeError(`invalid table name: ${definition.name}`);
   return Object.freeze({ codec: jsonCodec<Unindexed<Row>>(), indexes: {}, ...definition });
 }
 

@@ -57,7 +57,7 @@ test('private keys are stored encrypted, and only readable with the same secret'
   expect(keyIn(restored)).toBe(PRIVATE_KEY);
   for (const [table, problem] of [
     [SIGNING_KEYS, 'its private key is encrypted, and server.state.secret_file is not set'],
-    [protectedSigningKeys(new Secret('other')), 'its private key is encrypted with another secret'],
+    [protectedSigningKeys(new Secret('other')), 'its private key is encrypted with a different secret'],
   ] as const) {
     const other = await storeWith(table);
     await expect(restoreState(other, Readable.from([snapshot]))).rejects.toThrow(problem);

@@ -44,7 +44,7 @@ function protectionBy(secret: Secret): KeyProtection {
         return Buffer.concat([decipher.update(sealed.subarray(NONCE_BYTES, end)), decipher.final()]).toString();
       } catch (error) {
         throw new RowAccessError(
-          'its private key is encrypted with another secret than that of server.state.secret_file',
+          'its private key is encrypted with a different secret from the one in server.state.secret_file',
           {
             cause: error,
           },

@@ -36,7 +36,7 @@ export class Arrivals {
       const fail = (): void => {
         this.#waiters.delete(waiter);
         timer.cancel();
-        reject(stateError({ code: 'STATE_ENGINE_UNAVAILABLE' }, 'changes known to etcd did not arrive in time'));
+        reject(stateError({ code: 'STATE_ENGINE_UNAVAILABLE' }, 'timed out catching up with etcd'));
       };
       let timer = this.#clock.setTimer(SILENCE_MS, fail);
       const waiter = {

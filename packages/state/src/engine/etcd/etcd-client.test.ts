@@ -170,7 +170,7 @@ afterAll(() => clients.forEach((client) => client.close()));
     while (logger.messages('warn').length < 2) await new Promise((resolve) => setTimeout(resolve, 10));
     for (const { message, fields } of logger.lines.filter(({ level }) => level === 'warn')) {
       expect(message).toBe('failed to read state from etcd, retrying');
-      expect(fields['error']).toMatch(/^etcd at 127\.91\.5\.1:2379 does not answer: .*certificate/);
+      expect(fields['error']).toMatch(/^etcd at 127\.91\.5\.1:2379 is not responding: .*certificate/);
     }
     await store.stop();
   }, 20_000);

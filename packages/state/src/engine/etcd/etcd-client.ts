@@ -334,7 +334,7 @@ export class EtcdClient {
     const addresses = this.#addresses.join(', ');
     return stateError(
       { code: 'STATE_ENGINE_UNAVAILABLE' },
-      `etcd at ${addresses} does not answer: ${errorMessage(cause)}`,
+      `etcd at ${addresses} is not responding: ${errorMessage(cause)}`,
       cause,
     );
   }

@@ -170,7 +170,7 @@ suite('EtcdEngine', () => {
     const client = new EtcdClient({ addresses: ['127.91.1.200:2379', '127.91.1.201:2379'] }, runtime);
     await expect(client.range({ key: 'a' }, { timeoutMs: 300 })).rejects.toMatchObject({
       code: 'STATE_ENGINE_UNAVAILABLE',
-      message: expect.stringMatching(/^etcd at 127\.91\.1\.200:2379, 127\.91\.1\.201:2379 does not answer: /),
+      message: expect.stringMatching(/^etcd at 127\.91\.1\.200:2379, 127\.91\.1\.201:2379 is not responding: /),
     });
     client.close();
   });

@@ -304,7 +304,7 @@ export class EtcdEngine implements StateEngine {
     this.#isReading = true;
     this.#follower.stop();
     if (reason !== undefined) {
-      this.#deps.logger.info('reading the whole state again', { reason });
+      this.#deps.logger.info('resyncing state from etcd', { reason });
       this.#deps.metrics.incrCounter(STATE_METRICS.etcdResyncs);
     }
     void this.#readUntilDone();

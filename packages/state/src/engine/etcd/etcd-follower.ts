@@ -85,7 +85,7 @@ export class EtcdFollower {
 
   /** @returns the reason if there is a gap. Never throws, because it runs in a stream callback. */
   #gapIn(response: WatchResponse, groups: EventGroups): string | undefined {
-    if (response.compactRevision > 0) return 'changes missing here were compacted';
+    if (response.compactRevision > 0) return 'the required revision was compacted';
     try {
       return this.#tell(response, groups) ? undefined : 'the state was replaced';
     } catch (error) {

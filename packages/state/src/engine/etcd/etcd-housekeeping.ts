@@ -116,7 +116,7 @@ export class EtcdHousekeeping {
       if (!isPermissionDenied(error)) throw error;
       if (!this.#denied.has(call)) {
         const fix = "grant etcd's user the role root, or monitor the size and the alarms of etcd yourself";
-        this.#deps.logger.warn('cannot watch the free space of etcd', { call, error: errorMessage(error), fix });
+        this.#deps.logger.warn('cannot monitor etcd disk usage', { call, error: errorMessage(error), fix });
       }
       this.#denied.add(call);
       return undefined;
@@ -149,7 +149,7 @@ export class EtcdHousekeeping {
       }
     }
     this.#compacted = revision;
-    if (this.#refusal !== undefined) logger.info('etcd compacts its history again');
+    if (this.#refusal !== undefined) logger.info('etcd compaction has resumed');
     this.#refusal = undefined;
   }
 

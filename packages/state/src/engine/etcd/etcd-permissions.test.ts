@@ -85,8 +85,8 @@ suite('a user without the role root', () => {
     await eventually(WITHIN_MS, () => expect(client.refusedCompactions).toBeGreaterThan(3));
     expect(engine.trouble).toEqual({ message: expect.stringContaining('compact_after = "0s"'), isWritable: true });
     expect(logger.messages('warn')).toEqual([
-      'cannot watch the free space of etcd',
-      'cannot watch the free space of etcd',
+      'cannot monitor etcd disk usage',
+      'cannot monitor etcd disk usage',
       engine.trouble?.message,
     ]);
     client.denied.delete(COMPACT);

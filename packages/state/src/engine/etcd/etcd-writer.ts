@@ -108,7 +108,7 @@ export class EtcdWriter {
     // An earlier attempt succeeded, but its reply was lost.
     if (newest !== undefined && found !== known && parseHead(newest).id === headId) return found;
     if (leader?.createRevision === fence.createRevision) {
-      throw stateError({ code: 'STATE_CONFLICT' }, 'another write of this leader came first');
+      throw stateError({ code: 'STATE_CONFLICT' }, 'write conflict with another write of this leader');
     }
     onDeposed();
     if (headId !== undefined && attempts > 1 && found !== known) throw outcomeUnknown();
@@ -141,4 +141,4 @@ const fenceCompare = ({ key, createRevision }: Fence) =>
 const deposed = () => stateError({ code: 'STATE_DEPOSED' }, 'this server is no longer the leader');
 
 const outcomeUnknown = (cause?: unknown) =>
-  stateError({ code: 'STATE_OUTCOME_UNKNOWN' }, 'etcd did not answer: the write may or may not have been made', cause);
+  stateError({ code: 'STATE_OUTCOME_UNKNOWN' }, 'etcd did not respond: the write may or may not have been committed', cause);

@@ -175,7 +175,7 @@ export class LmdbEngine implements StateEngine {
         const written = work(storage);
         return written === undefined ? true : written.then(() => true);
       });
-      if (!isOurs) throw stateError({ code: 'STATE_CONFLICT' }, `another process writes to ${this.#options.folder}`);
+      if (!isOurs) throw stateError({ code: 'STATE_CONFLICT' }, `another process is writing to ${this.#options.folder}`);
       await storage.root.flushed;
     } catch (error) {
       throw isSteppeError(error) ? error : await commitFailure(this.#options.folder, error);

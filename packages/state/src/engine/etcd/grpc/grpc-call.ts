@@ -104,7 +104,7 @@ export class GrpcCall {
       const message = readMessage(String(headers['grpc-message'] ?? ''));
       this.#finish(Number(status) === GrpcStatus.ok ? undefined : new GrpcError(Number(status), message));
     } else if (http !== undefined && http !== 200) {
-      this.#finish(new GrpcError(GrpcStatus.unavailable, `the server answered with HTTP status ${http}`));
+      this.#finish(new GrpcError(GrpcStatus.unavailable, `the server responded with HTTP status ${http}`));
     }
   }
 

@@ -82,7 +82,7 @@ export class GrpcConnection {
       let reply: Buffer | undefined;
       const onEnd = (error: GrpcError | undefined): void => {
         if (error !== undefined) reject(error);
-        else if (reply === undefined) reject(unavailable(new Error('the server has not answered')));
+        else if (reply === undefined) reject(unavailable(new Error('the server has not responded')));
         else resolve(reply);
       };
       this.call(request, { onProgress, onMessage: (bytes) => (reply = bytes), onEnd }).send(message, true);

@@ -69,7 +69,7 @@ function encodeField(out: Buffer[], { number, kind, repeated }: Field, value: un
 
 function decodeField(reader: Reader, { kind }: Field, wireType: number): unknown {
   const expected = typeof kind === 'function' || kind === 'bytes' || kind === 'text' ? 2 : 0;
-  if (wireType !== expected) throw new RangeError(`wire type ${wireType} where ${expected} belongs`);
+  if (wireType !== expected) throw new RangeError(`expected wire type ${expected}, got ${wireType}`);
   if (typeof kind === 'function') return kind().decode(reader.bytes());
   if (kind === 'bytes') return reader.bytes();
   if (kind === 'text') return reader.bytes().toString('utf8');
@@ -101,12 +101,12 @@ class Reader {
     let value = 0n;
     for (let shift = 0n; shift < 70n; shift += 7n) {
       const byte = this.#bytes[this.#at];
-      if (byte === undefined) throw new RangeError('message ends within a number');
+      if (byte === undefined) throw new RangeError('truncated varint');
       this.#at += 1;
       value |= BigInt(byte & 0x7f) << shift;
       if (byte < 0x80) return value;
     }
-    throw new RangeError('number is longer than 64 bits');
+    throw new RangeError('varint is longer than 64 bits');
   }
 
   int(): number {
@@ -117,13 +117,13 @@ class Reader {
       return byte;
     }
     const value = Number(BigInt.asIntN(64, this.varint()));
-    if (!Number.isSafeInteger(value)) throw new RangeError('number is beyond 2^53');
+    if (!Number.isSafeInteger(value)) throw new RangeError('integer exceeds 2^53');
     return value;
   }
 
   bytes(): Buffer {
     const length = this.int();
-    if (length < 0 || length > this.#bytes.length - this.#at) throw new RangeError('message ends within a field');
+    if (length < 0 || length > this.#bytes.length - this.#at) throw new RangeError('truncated field');
     const bytes = this.#bytes.subarray(this.#at, this.#at + length);
     this.#at += length;
     return bytes;
@@ -133,7 +133,7 @@ class Reader {
     if (wireType === 0) this.varint();
     else if (wireType === 2) this.bytes();
     else if (wireType === 1 || wireType === 5) this.#at += wireType === 1 ? 8 : 4;
-    else throw new RangeError(`wire type ${wireType} is unknown`);
-    if (this.#at > this.#bytes.length) throw new RangeError('message ends within a field');
+    else throw new RangeError(`unknown wire type ${wireType}`);
+    if (this.#at > this.#bytes.length) throw new RangeError('truncated field');
   }
 }
