@@ -1,9 +1,10 @@
 import { errorMessage, isSteppeError } from '@steppe/domain';
-import { createTarDecoder } from 'modern-tar';
+import { createTarDecoder, createTarPacker } from 'modern-tar';
+import type { Writable } from 'node:stream';
+import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { createGunzip, createGzip, gzipSync } from 'node:zlib';
+import { constants, createGunzip, createGzip } from 'node:zlib';
 import { snapshotInvalid } from './snapshot-invalid.js';
-import { TAR_END, tarHeader, tarPadding } from './tar-header.js';
 
 /** The files of a snapshot: its metadata, the state, and the checksums of both. */
 export const META_FILE = 'meta.json';
@@ -16,43 +17,49 @@ const CHUNK_BYTES = 64 * 1_024;
 /** A file to pack. */
 export interface ArchiveFile {
   readonly name: string;
-  /** Bytes, before compression. */
+  /** Length of the content, in bytes. */
   readonly size: number;
-  readonly content: Buffer | Compressed;
+  readonly content: Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
 }
 
-/** The output of gzip. */
-export interface Compressed {
-  readonly gzip: readonly Buffer[];
-}
-
-/** Compresses data as it arrives. @throws the reason of an abort */
-export async function compress(
-  data: Iterable<Buffer> | AsyncIterable<Buffer>,
+/**
+ * Buffers a stream in memory, compressed.
+ * @returns the same bytes, which can be read once
+ * @throws the reason of an abort
+ */
+export async function spool(
+  data: AsyncIterable<Buffer>,
   options: { readonly signal?: AbortSignal },
-): Promise<Compressed> {
-  const gzip: Buffer[] = [];
+): Promise<AsyncIterable<Uint8Array>> {
+  const compressed: Buffer[] = [];
   const collect = async (chunks: AsyncIterable<Buffer>): Promise<void> => {
-    for await (const chunk of chunks) gzip.push(chunk);
+    for await (const chunk of chunks) compressed.push(chunk);
   };
-  await pipeline(data, createGzip({ chunkSize: CHUNK_BYTES }), collect, options);
-  return { gzip };
+  await pipeline(data, createGzip({ chunkSize: CHUNK_BYTES, level: constants.Z_BEST_SPEED }), collect, options);
+  return Readable.from(compressed).pipe(createGunzip({ chunkSize: CHUNK_BYTES }));
 }
 
-/** Packs files as a gzipped tar archive. Content that is compressed already becomes a gzip stream within the file. */
-export function* archiveOf(files: readonly ArchiveFile[], { modifiedMs }: { readonly modifiedMs: number }) {
-  let plain: Buffer[] = [];
-  for (const { name, size, content } of files) {
-    plain.push(tarHeader(name, size, modifiedMs));
-    if (Buffer.isBuffer(content)) plain.push(content);
-    else {
-      yield gzipSync(Buffer.concat(plain));
-      yield* content.gzip;
-      plain = [];
+/** Streams files to `out` as a gzipped tar archive, and ends it. @throws the error of `out`; the reason of an abort */
+export async function writeArchive(
+  files: readonly ArchiveFile[],
+  out: Writable,
+  { modifiedMs, ...options }: { readonly modifiedMs: number; readonly signal?: AbortSignal },
+): Promise<void> {
+  const { readable, controller } = createTarPacker();
+  const pack = async (): Promise<void> => {
+    for (const { name, size, content } of files) {
+      const body = controller.add({ name, size, mode: 0o600, mtime: new Date(modifiedMs) }).getWriter();
+      for await (const chunk of content) await body.write(chunk);
+      await body.close();
     }
-    plain.push(tarPadding(size));
-  }
-  yield gzipSync(Buffer.concat([...plain, TAR_END]));
+    controller.finalize();
+  };
+  // The pipeline reports the error.
+  const packed = pack().catch((error: unknown) => controller.error(error));
+  await Promise.all([
+    packed,
+    pipeline(Readable.fromWeb(readable), createGzip({ chunkSize: CHUNK_BYTES }), out, options),
+  ]);
 }
 
 /** The gzip magic number. */

@@ -1,10 +1,9 @@
 import { createHash } from 'node:crypto';
 import type { Writable } from 'node:stream';
-import { pipeline } from 'node:stream/promises';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { storedRows } from '../store/state-image.js';
 import type { StateSnapshot } from '../store/state-snapshot.js';
-import { archiveOf, compress, META_FILE, STATE_FILE, SUMS_FILE } from './archive.js';
+import { META_FILE, spool, STATE_FILE, SUMS_FILE, writeArchive } from './archive.js';
 import { encodeFrame, FILE_START } from './record-frames.js';
 import { METADATA_TYPE, recordTypeOf } from './record-types.js';
 import type { RowRecord, SnapshotHeader } from './snapshot-content.js';
@@ -51,18 +50,18 @@ export async function writeSnapshot(
   const options = signal === undefined ? {} : { signal };
   // A tar header needs the file's size in advance, and the state is too large to encode twice or to buffer
   // uncompressed.
-  const compressed = await compress(content(), options);
+  const spooled = await spool(content(), options);
   const sha256 = hash.digest('hex');
   const id = `${made?.term ?? 0}-${state.index}-${made?.createdMs ?? 0}`;
   const meta = Buffer.from(JSON.stringify(metaOf(id, header, bytes)));
   const metaSum = createHash('sha256').update(meta).digest('hex');
   const sums = Buffer.from(`${metaSum}  ${META_FILE}\n${sha256}  ${STATE_FILE}\n`);
   const files = [
-    { name: META_FILE, size: meta.length, content: meta },
-    { name: STATE_FILE, size: bytes, content: compressed },
-    { name: SUMS_FILE, size: sums.length, content: sums },
+    { name: META_FILE, size: meta.length, content: [meta] },
+    { name: STATE_FILE, size: bytes, content: spooled },
+    { name: SUMS_FILE, size: sums.length, content: [sums] },
   ];
-  await pipeline(archiveOf(files, { modifiedMs: made?.createdMs ?? 0 }), out, options);
+  await writeArchive(files, out, { modifiedMs: made?.createdMs ?? 0, ...options });
   return summaryOf(header, tableBytes, { id, bytes, sha256 });
 }
 
