@@ -28,7 +28,17 @@ test('formats an IPv4 address in 16 bytes as IPv4', () => {
   expect(hostOf(mapped)).toBe('10.1.2.3');
 });
 
+test.each([
+  ['::10.1.2.3', '::a01:203'],
+  ['64:ff9b::10.1.2.3', '64:ff9b::a01:203'],
+  ['fe80::1%eth0.100', 'fe80::1'],
+  ['1:2:3:4:5:6:7::', '1:2:3:4:5:6:7:0'],
+])('normalizes %s to %s', (host, normalized) => {
+  expect(hostOf(addressOf(host) as Uint8Array)).toBe(normalized);
+});
+
 test('returns undefined for invalid addresses', () => {
   expect(addressOf('example.org')).toBeUndefined();
+  expect(addressOf('010.1.2.3')).toBeUndefined();
   expect(hostOf(new Uint8Array(5))).toBeUndefined();
 });
