@@ -1,4 +1,4 @@
-import { Clock, Logger, Metrics, Random, Startable } from '@steppe/runtime/di';
+import { Clock, many, Metrics, namedLogger, optional, provide, Random, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { EvalBroker as EvalBrokerImpl } from '../broker/eval-broker.js';
 import { BrokerEvalSource } from '../broker/broker-eval-source.js';
@@ -28,96 +28,54 @@ import {
  * `SchedulingStore`, `EvalSource` and `PlannerBackend`.
  */
 export const schedulerModule = new ContainerModule(({ bind }) => {
-  bind(EvalBroker)
-    .toResolvedValue(
-      (clock: Clock, random: Random, metrics: Metrics, store: SchedulingStore | undefined) =>
-        new EvalBrokerImpl(
-          {},
-          { clock, random, metrics, jobEvalIndex: (namespace, jobId) => store?.jobEvalIndex(namespace, jobId) ?? 0 },
-        ),
-      [Clock, Random, Metrics, { serviceIdentifier: SchedulingStore, optional: true }],
-    )
-    .inSingletonScope();
-  bind(RegionScheduling)
-    .toResolvedValue(
-      (
-        broker: EvalBroker,
-        store: SchedulingStore,
-        rejections: PlanRejections | undefined,
-        jobGcIntervalMs: number | undefined,
-        clock: Clock,
-        random: Random,
-        logger: Logger,
-        metrics: Metrics,
-      ) =>
-        new RegionSchedulingImpl({
-          broker,
-          store,
-          rejections,
-          jobGcIntervalMs,
-          clock,
-          random,
-          logger: logger.named('nomad'),
-          metrics,
-        }),
-      [
-        EvalBroker,
-        SchedulingStore,
-        { serviceIdentifier: PlanRejections, optional: true },
-        { serviceIdentifier: JobGcInterval, optional: true },
-        Clock,
-        Random,
-        Logger,
-        Metrics,
-      ],
-    )
-    .inSingletonScope();
+  provide(
+    bind(EvalBroker),
+    { clock: Clock, random: Random, metrics: Metrics, store: optional(SchedulingStore) },
+    ({ store, ...deps }) =>
+      new EvalBrokerImpl(
+        {},
+        { ...deps, jobEvalIndex: (namespace, jobId) => store?.jobEvalIndex(namespace, jobId) ?? 0 },
+      ),
+  );
+  provide(
+    bind(RegionScheduling),
+    {
+      broker: EvalBroker,
+      store: SchedulingStore,
+      rejections: optional(PlanRejections),
+      jobGcIntervalMs: optional(JobGcInterval),
+      clock: Clock,
+      random: Random,
+      logger: namedLogger('nomad'),
+      metrics: Metrics,
+    },
+    (deps) => new RegionSchedulingImpl(deps),
+  );
   for (const { token, type } of [
     { token: ServiceScheduler, type: 'service' },
     { token: BatchScheduler, type: 'batch' },
     { token: SystemScheduler, type: 'system' },
     { token: SysbatchScheduler, type: 'sysbatch' },
   ] as const) {
-    bind(token)
-      .toResolvedValue((clock: Clock, random: Random) => builtInScheduler(type, { clock, random }), [Clock, Random])
-      .inSingletonScope();
+    provide(bind(token), { clock: Clock, random: Random }, (deps) => builtInScheduler(type, deps));
     bind(SchedulerContribution).toService(token);
   }
-  bind(DefaultWorkerPool)
-    .toResolvedValue(
-      (
-        options: WorkerPoolOptions,
-        source: EvalSource | undefined,
-        broker: EvalBroker,
-        link: PlannerBackend | undefined,
-        schedulers: SchedulerContribution[],
-        clock: Clock,
-        random: Random,
-        logger: Logger,
-        metrics: Metrics,
-      ) =>
-        new WorkerPoolImpl(options, {
-          source: source ?? new BrokerEvalSource({ broker, clock }),
-          link,
-          schedulers,
-          clock,
-          random,
-          logger: logger.named('nomad.worker'),
-          metrics,
-        }),
-      [
-        WorkerPoolOptions,
-        { serviceIdentifier: EvalSource, optional: true },
-        EvalBroker,
-        { serviceIdentifier: PlannerBackend, optional: true },
-        { serviceIdentifier: SchedulerContribution, isMultiple: true },
-        Clock,
-        Random,
-        Logger,
-        Metrics,
-      ],
-    )
-    .inSingletonScope();
+  provide(
+    bind(DefaultWorkerPool),
+    {
+      options: WorkerPoolOptions,
+      source: optional(EvalSource),
+      broker: EvalBroker,
+      link: optional(PlannerBackend),
+      schedulers: many(SchedulerContribution),
+      clock: Clock,
+      random: Random,
+      logger: namedLogger('nomad.worker'),
+      metrics: Metrics,
+    },
+    ({ options, source, broker, ...deps }) =>
+      new WorkerPoolImpl(options, { ...deps, source: source ?? new BrokerEvalSource({ broker, clock: deps.clock }) }),
+  );
   bind(WorkerPool).toService(DefaultWorkerPool);
   bind(Startable).toService(DefaultWorkerPool);
 });

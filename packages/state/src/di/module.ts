@@ -1,4 +1,4 @@
-import { Clock, Logger, Metrics, Random, Startable } from '@steppe/runtime/di';
+import { Clock, many, Metrics, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { createState } from '../engine/create-state.js';
 import { EngineStateStore } from '../store/state-store.js';
@@ -22,47 +22,39 @@ export const stateModule = new ContainerModule(({ bind }) => {
   for (const table of BUILT_IN_TABLES) {
     if (table.name !== SIGNING_KEYS.name) bind(StateTable).toConstantValue(table);
   }
-  bind(StateTable).toResolvedValue(
-    ({ secret }: StateOptions): StateTable => (secret === undefined ? SIGNING_KEYS : protectedSigningKeys(secret)),
-    [StateOptions],
+  provide(bind(StateTable), { options: StateOptions }, ({ options: { secret } }) =>
+    secret === undefined ? SIGNING_KEYS : protectedSigningKeys(secret),
   );
-  bind(ServerState)
-    .toResolvedValue(
-      (
-        options: StateOptions,
-        server: SingleServerOptions,
-        clock: Clock,
-        random: Random,
-        logger: Logger,
-        metrics: Metrics,
-      ) => createState(options, server, { clock, random, logger: logger.named('nomad'), metrics }),
-      [StateOptions, SingleServerOptions, Clock, Random, Logger, Metrics],
-    )
-    .inSingletonScope();
-  bind(StateEngine)
-    .toResolvedValue(({ engine }: ServerState) => engine, [ServerState])
-    .inSingletonScope();
-  bind(EngineStateStore)
-    .toResolvedValue(
-      (
-        tables: StateTable[],
-        engine: StateEngine,
-        leadership: Leadership,
-        clock: Clock,
-        logger: Logger,
-        metrics: Metrics,
-      ) =>
-        new EngineStateStore({ tables }, { engine, leadership, clock, logger: logger.named('nomad.state'), metrics }),
-      [{ serviceIdentifier: StateTable, isMultiple: true }, StateEngine, Leadership, Clock, Logger, Metrics],
-    )
-    .inSingletonScope();
+  provide(
+    bind(ServerState),
+    {
+      options: StateOptions,
+      server: SingleServerOptions,
+      clock: Clock,
+      random: Random,
+      logger: namedLogger('nomad'),
+      metrics: Metrics,
+    },
+    ({ options, server, ...deps }) => createState(options, server, deps),
+  );
+  provide(bind(StateEngine), { state: ServerState }, ({ state }) => state.engine);
+  provide(
+    bind(EngineStateStore),
+    {
+      tables: many(StateTable),
+      engine: StateEngine,
+      leadership: Leadership,
+      clock: Clock,
+      logger: namedLogger('nomad.state'),
+      metrics: Metrics,
+    },
+    ({ tables, ...deps }) => new EngineStateStore({ tables }, deps),
+  );
   bind(DefaultStateStore).toService(EngineStateStore);
   bind(StateStore).toService(DefaultStateStore);
   bind(Startable).toService(EngineStateStore);
 
-  bind(DefaultLeadership)
-    .toResolvedValue(({ leadership }: ServerState) => leadership, [ServerState])
-    .inSingletonScope();
+  provide(bind(DefaultLeadership), { state: ServerState }, ({ state }) => state.leadership);
   bind(Leadership).toService(DefaultLeadership);
   bind(Startable).toService(DefaultLeadership);
 });
