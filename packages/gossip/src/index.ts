@@ -16,8 +16,19 @@ export { serverTags } from './server/server-tags.js';
 export type { ServerTagsInput } from './server/server-tags.js';
 export { parseServerMember, refuseNonServer } from './server/server-member.js';
 export type { ServerMember } from './server/server-member.js';
-export { JoinKeeper } from './membership/join-keeper.js';
-export type { JoinKeeperDeps, JoinKeeperOptions } from './membership/join-keeper.js';
+export {
+  RetryJoiner,
+  /** @deprecated Use `RetryJoiner`. */
+  RetryJoiner as JoinKeeper,
+} from './membership/retry-joiner.js';
+export type {
+  RetryJoinerDeps,
+  /** @deprecated Use `RetryJoinerDeps`. */
+  RetryJoinerDeps as JoinKeeperDeps,
+  RetryJoinerOptions,
+  /** @deprecated Use `RetryJoinerOptions`. */
+  RetryJoinerOptions as JoinKeeperOptions,
+} from './membership/retry-joiner.js';
 export type { GossipError, GossipErrorDetail } from './errors.js';
 export { GOSSIP_METRICS } from './metrics.js';
 

@@ -25,7 +25,11 @@ export type {
   PlanRejectionTrackerDeps,
   PlanRejectionTrackerOptions,
 } from './plan/plan-rejection-tracker.js';
-export { evictionWrites } from './plan/eviction-writes.js';
+export {
+  preemptionWrites,
+  /** @deprecated Use `preemptionWrites`. */
+  preemptionWrites as evictionWrites,
+} from './plan/preemption-writes.js';
 export { newlyPlaced, planWrites } from './plan/plan-writes.js';
 
 export { ConditionCache, meets } from './feasibility/condition.js';
@@ -69,7 +73,12 @@ export type { RegionSchedulingDeps } from './leader/region-scheduling.js';
 export type { EvalWriter, SchedulingStore } from './leader/scheduling-store.js';
 export { WorkerRequestHandler } from './leader/worker-request-handler.js';
 export type { WorkerRequestHandlerDeps } from './leader/worker-request-handler.js';
-export { EvalFeed, pointlessAfter } from './leader/eval-feed.js';
+export {
+  EvalFeed,
+  obsoletedBy,
+  /** @deprecated Use `obsoletedBy`. */
+  obsoletedBy as pointlessAfter,
+} from './leader/eval-feed.js';
 export { SchedulingLeader } from './leader/scheduling-leader.js';
 export type { SchedulingLeaderDeps } from './leader/scheduling-leader.js';
 

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Steps } from './steps.js';
-import { atOnce, inTurns, partsOf } from './steps.js';
+import { runSync, runYielding, partsOf } from './steps.js';
 
 function* counting(log: string[]): Steps<string> {
   for (let i = 1; i <= 3; i += 1) {
@@ -17,13 +17,13 @@ test('other tasks run between the steps of long work', async () => {
     if (log.length < 6) setImmediate(other);
   };
   setImmediate(other);
-  expect(await inTurns(counting(log))).toBe('done');
+  expect(await runYielding(counting(log))).toBe('done');
   expect(log).toEqual(['step 1', 'other', 'step 2', 'other', 'step 3', 'other']);
 });
 
 test('the same work can be done at once', () => {
   const log: string[] = [];
-  expect(atOnce(counting(log))).toBe('done');
+  expect(runSync(counting(log))).toBe('done');
   expect(log).toEqual(['step 1', 'step 2', 'step 3']);
 });
 

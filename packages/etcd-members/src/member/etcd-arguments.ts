@@ -1,12 +1,12 @@
-import { socketName } from '../keeper/keeper-messages.js';
-import type { MemberNotes } from './member-notes.js';
-import { DATA_FOLDER } from './member-notes.js';
+import { socketName } from '../supervisor/supervisor-messages.js';
+import type { MemberRecord } from './member-state-file.js';
+import { DATA_FOLDER } from './member-state-file.js';
 
 export interface EtcdOptions {
   /** etcd's backend quota, in bytes. */
   readonly quotaBytes: number;
   /** Scales the heartbeat interval and the election timeout; 1 is the fastest. */
-  readonly slowness: number;
+  readonly raftMultiplier: number;
 }
 
 const HEARTBEAT_MS = 100;
@@ -23,8 +23,8 @@ export const serverIdOf = (urls: readonly string[]): string | undefined =>
 
 export function etcdArguments(
   serverId: string,
-  { cluster, first }: Pick<MemberNotes, 'cluster' | 'first'>,
-  { quotaBytes, slowness }: EtcdOptions,
+  { cluster, first }: Pick<MemberRecord, 'cluster' | 'first'>,
+  { quotaBytes, raftMultiplier }: EtcdOptions,
 ): readonly string[] {
   const clientUrl = `unix://${socketName(serverId, 'client')}`;
   const flags = {
@@ -37,8 +37,8 @@ export function etcdArguments(
     'initial-cluster': first.members.map((id) => `${id}=${peerUrl(id)}`).join(),
     'initial-cluster-state': first.state,
     'initial-cluster-token': cluster.id,
-    'heartbeat-interval': HEARTBEAT_MS * slowness,
-    'election-timeout': ELECTION_MS * slowness,
+    'heartbeat-interval': HEARTBEAT_MS * raftMultiplier,
+    'election-timeout': ELECTION_MS * raftMultiplier,
     'pre-vote': true,
     'quota-backend-bytes': quotaBytes,
     'snapshot-count': SNAPSHOT_COUNT,

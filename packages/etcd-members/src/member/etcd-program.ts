@@ -1,7 +1,7 @@
 import { accessSync, constants } from 'node:fs';
 import { delimiter, isAbsolute, join } from 'node:path';
-import { etcdVersion } from '../keeper/etcd-version.js';
-import type { EtcdCommand } from '../keeper/keeper-messages.js';
+import { etcdVersion } from '../supervisor/etcd-version.js';
+import type { EtcdCommand } from '../supervisor/supervisor-messages.js';
 import { isTooOld } from '../versions/upgrade-rules.js';
 
 /**
@@ -14,7 +14,9 @@ export async function findEtcd(program: string, path: string): Promise<Pick<Etcd
   const candidates = isAbsolute(program) ? [program] : path.split(delimiter).map((folder) => join(folder, program));
   const found = candidates.find(isExecutable);
   if (found === undefined) {
-    const place = isAbsolute(program) ? `${program} is missing or not executable` : `the program "${program}" is not in ${path}`;
+    const place = isAbsolute(program)
+      ? `${program} is missing or not executable`
+      : `the program "${program}" is not in ${path}`;
     throw new Error(
       `a region with several servers requires etcd, but ${place}: install etcd 3.4 or newer (Debian's package is etcd-server), or set server.state.etcd.program`,
     );

@@ -4,5 +4,7 @@ export interface KnownServer {
   readonly name: string;
   readonly status: 'alive' | 'left' | 'failed';
   /** `host:port` of the supervisor of its etcd member; absent if it runs none. */
+  readonly supervisorAddress?: string;
+  /** @deprecated Use `supervisorAddress`. */
   readonly keeperAddress?: string;
 }

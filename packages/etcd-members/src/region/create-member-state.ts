@@ -8,22 +8,26 @@ import type {
 } from '@steppe/state';
 import { createEtcdState, LmdbEngine, SingleServerLeadership, storagePeerNeeded } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
-import type { TunnelTls } from '../keeper/keeper-messages.js';
-import type { OwnMemberOptions } from '../member/own-member.js';
-import { OwnMember } from '../member/own-member.js';
+import type { TunnelTls } from '../supervisor/supervisor-messages.js';
+import type { LocalMemberOptions } from '../member/local-member.js';
+import { LocalMember } from '../member/local-member.js';
 import type { KnownServer } from '../member/known-server.js';
-import { LateState } from './late-state.js';
-import { MemberChanges } from './member-changes.js';
-import { SingleServerState } from './move-state.js';
+import { DeferredState } from './deferred-state.js';
+import { MembershipReconciler } from './membership-reconciler.js';
+import { SingleServerState } from './single-server-state.js';
 import type { MembershipRules } from './next-change.js';
 
-export interface MemberStateOptions extends Omit<OwnMemberOptions, 'serverId' | 'expect'> {
+export interface MemberStateOptions extends Omit<LocalMemberOptions, 'serverId' | 'expect' | 'raftMultiplier'> {
   /** Directory of the LMDB state that a single server uses. */
   readonly singleFolder: string;
   /** Whether a single server also keeps its state in etcd, so that others can join without a restart. */
   readonly staysInEtcd: boolean;
   readonly prefix: string;
   readonly historyMs: number;
+  /** Nomad's `raft_multiplier`: scales etcd's heartbeat interval and election timeout, and the lease TTL. 1 is the fastest. */
+  readonly slowness: number;
+  /** @deprecated Use `supervisorProgram`. */
+  readonly keeperProgram?: string;
 }
 
 export interface MemberStateSources {
@@ -52,7 +56,9 @@ export function createMemberState(
   deps: ServerStateDeps,
 ): ServerState {
   const { clock, logger } = deps;
-  const { prefix, historyMs, quotaBytes, slowness, singleFolder, staysInEtcd } = options;
+  const { prefix, historyMs, quotaBytes, slowness: raftMultiplier, singleFolder, staysInEtcd } = options;
+  const supervisorProgram = options.supervisorProgram ?? options.keeperProgram;
+  const servers = (): readonly KnownServer[] => sources.servers().map(withSupervisorAddress);
   const { serverId, bootstrapExpect } = server;
   const single = new SingleServerState(singleFolder, deps);
   let hasEarlierState: Promise<boolean> | undefined;
@@ -60,16 +66,22 @@ export function createMemberState(
     ...server,
     addresses: () => member.clientAddresses,
     prefix,
-    leaseSeconds: LEASE_SECONDS * slowness,
-    attemptTimeoutMs: ATTEMPT_MS * slowness,
+    leaseSeconds: LEASE_SECONDS * raftMultiplier,
+    attemptTimeoutMs: ATTEMPT_MS * raftMultiplier,
     space: { historyMs, quotaBytes },
   };
-  const member: OwnMember = new OwnMember(
-    { ...options, serverId, expect: bootstrapExpect },
+  const member: LocalMember = new LocalMember(
+    {
+      ...options,
+      ...(supervisorProgram === undefined ? {} : { supervisorProgram }),
+      serverId,
+      expect: bootstrapExpect,
+      raftMultiplier,
+    },
     {
       ...deps,
       logger: logger.named('etcd'),
-      servers: sources.servers,
+      servers,
       isLeaving: sources.isLeaving,
       tls: sources.tls,
       earlier: {
@@ -78,10 +90,10 @@ export function createMemberState(
       },
     },
   );
-  const changes = new MemberChanges({
+  const changes = new MembershipReconciler({
     ...deps,
     member,
-    servers: () => [{ id: serverId, name: serverId, status: 'alive', keeperAddress: '' }, ...sources.servers()],
+    servers: () => [{ id: serverId, name: serverId, status: 'alive', supervisorAddress: '' }, ...servers()],
     rules: sources.rules,
   });
   sources.onServersChange(() => {
@@ -96,7 +108,7 @@ export function createMemberState(
     if (bootstrapExpect <= 1 && !staysInEtcd && (await isAlone())) {
       await single.takeFrom(createEtcdState(etcdOptions, deps), clock);
       await changes.close();
-      await member.dissolve();
+      await member.decommission();
       isSingle = true;
       return {
         engine: new LmdbEngine({ folder: singleFolder }, deps),
@@ -119,7 +131,7 @@ export function createMemberState(
     }
   };
 
-  const { engine, leadership } = new LateState(
+  const { engine, leadership } = new DeferredState(
     {
       limits: { mutations: 127, bytes: 1_048_576 },
       rpcAddress: server.rpcAddress,
@@ -136,11 +148,15 @@ export function createMemberState(
       },
     },
   );
-  return { engine, leadership, peers: new PeersOrNone(changes, () => isSingle, serverId) };
+  return { engine, leadership, peers: new PeersOrSelf(changes, () => isSingle, serverId) };
 }
 
+/** Accepts the deprecated name of the address. */
+const withSupervisorAddress = ({ keeperAddress, ...server }: KnownServer): KnownServer =>
+  keeperAddress === undefined ? server : { supervisorAddress: keeperAddress, ...server };
+
 /** The members of the etcd cluster, or only this server while it uses LMDB. */
-class PeersOrNone implements StoragePeers {
+class PeersOrSelf implements StoragePeers {
   readonly #peers: StoragePeers;
   readonly #isSingle: () => boolean;
   readonly #serverId: string;

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { clusterTls } from '../certificates/cluster-certificate.js';
-import type { TunnelTls } from '../keeper/keeper-messages.js';
+import type { TunnelTls } from '../supervisor/supervisor-messages.js';
 import { RecoveryRequest } from '../member/recovery-request.js';
 import type { Server } from '../testing/member-region.js';
 import { KEY, Region, WITHIN_MS } from '../testing/member-region.js';

@@ -11,7 +11,7 @@ const member = (serverId: string, more: Partial<MemberView> = {}): MemberView =>
   hasStarted: true,
   isHealthy: true,
   isLeading: false,
-  waste: 0,
+  fragmentation: 0,
   ...more,
 });
 const server = (id: string, more: Partial<ServerView> = {}): ServerView => ({
@@ -19,7 +19,7 @@ const server = (id: string, more: Partial<ServerView> = {}): ServerView => ({
   status: 'alive',
   isLeader: false,
   sinceMs: 60_000,
-  hasKeeper: true,
+  runsMember: true,
   isBlank: false,
   ...more,
 });
@@ -34,7 +34,7 @@ const change = (
   rules: Partial<MembershipRules> = {},
 ) => {
   const next = nextChange(members, servers, { ...RULES, ...rules });
-  if (next?.kind === 'relieve') return `let ${next.successor.serverId} lead instead of ${next.member.serverId}`;
+  if (next?.kind === 'move-leader') return `let ${next.successor.serverId} lead instead of ${next.member.serverId}`;
   return next && `${next.kind} ${next.kind === 'add' ? next.serverId : next.member.serverId}`;
 };
 
@@ -47,7 +47,7 @@ describe('the next change of the members', () => {
   test.each([
     ['is none if all servers are members', three, servers, undefined],
     ['adds a new server', three, [...servers, server('d', { isBlank: true, sinceMs: 0 })], 'add d'],
-    ['adds no server that runs no member', three, [...servers, server('d', { hasKeeper: false })], undefined],
+    ['adds no server that runs no member', three, [...servers, server('d', { runsMember: false })], undefined],
     [
       'waits while there is a learner',
       [...three, member('d', learner)],
@@ -125,13 +125,13 @@ describe('the next change of the members', () => {
     ],
     [
       'defragments one member after another',
-      [a, member('b', { waste: 0.6 }), member('c', { waste: 0.9 })],
+      [a, member('b', { fragmentation: 0.6 }), member('c', { fragmentation: 0.9 })],
       servers,
       'defragment b',
     ],
     [
       'defragments no member that the others need',
-      [a, member('b', { waste: 0.6 }), member('c', dead)],
+      [a, member('b', { fragmentation: 0.6 }), member('c', dead)],
       servers,
       undefined,
     ],

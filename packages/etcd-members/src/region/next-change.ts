@@ -11,7 +11,7 @@ export interface MemberView {
   /** Whether it is etcd's leader. */
   readonly isLeading: boolean;
   /** Unused fraction of its database file; 0 for a small file. */
-  readonly waste: number;
+  readonly fragmentation: number;
 }
 
 /** A server of the region, with what is known about its member. */
@@ -23,7 +23,7 @@ export interface ServerView {
   /** How long `status` and `isBlank` have been unchanged, in milliseconds. */
   readonly sinceMs: number;
   /** Whether it runs a member, or is ready to run one. */
-  readonly hasKeeper: boolean;
+  readonly runsMember: boolean;
   /** Whether it has no data, although it may be a member. */
   readonly isBlank: boolean;
 }
@@ -42,15 +42,15 @@ export type MembershipChange =
   | { readonly kind: 'add'; readonly serverId: string }
   | { readonly kind: 'promote'; readonly member: MemberView }
   /** Transfers etcd's leadership from the member to the successor. */
-  | { readonly kind: 'relieve'; readonly member: MemberView; readonly successor: MemberView }
+  | { readonly kind: 'move-leader'; readonly member: MemberView; readonly successor: MemberView }
   /** The member does not respond while it is defragmented. */
   | { readonly kind: 'defragment'; readonly member: MemberView }
   | { readonly kind: 'remove'; readonly member: MemberView; readonly reason: string };
 
 /** How long a server must have failed, or been blank, before its member is removed, in milliseconds. */
-const SURE_MS = 5_000;
+const GRACE_MS = 5_000;
 /** Fraction of unused space above which a member is defragmented. */
-const MAX_WASTE = 0.5;
+const MAX_FRAGMENTATION = 0.5;
 
 /**
  * Returns the next change that brings etcd's membership in line with the region's servers; `undefined` if there is
@@ -64,22 +64,22 @@ export function nextChange(
   const byId = new Map(servers.map((server) => [server.id, server]));
   const serverOf = ({ serverId = '' }: MemberView): ServerView | undefined => byId.get(serverId);
   const remove = (member: MemberView, reason: string): MembershipChange => ({ kind: 'remove', member, reason });
-  const removable = members.filter((member) => member.isLearner || canLose(members, member));
+  const removable = members.filter((member) => member.isLearner || hasQuorumWithout(members, member));
 
   const left = removable.find((member) => serverOf(member)?.status === 'left');
   if (left !== undefined) return remove(left, 'its server has left');
 
   const blank = removable.find((member) => {
     const server = serverOf(member);
-    return member.hasStarted && server?.isBlank === true && server.status === 'alive' && server.sinceMs >= SURE_MS;
+    return member.hasStarted && server?.isBlank === true && server.status === 'alive' && server.sinceMs >= GRACE_MS;
   });
   if (blank !== undefined) return remove(blank, 'its server has lost its data');
 
   const isMember = new Set(members.map(({ serverId }) => serverId));
-  const newcomer = servers.find(({ id, status, hasKeeper }) => status === 'alive' && hasKeeper && !isMember.has(id));
+  const newcomer = servers.find(({ id, status, runsMember }) => status === 'alive' && runsMember && !isMember.has(id));
   const hasFailed = (member: MemberView): boolean => {
     const server = serverOf(member);
-    return server?.status === 'failed' && server.sinceMs >= SURE_MS;
+    return server?.status === 'failed' && server.sinceMs >= GRACE_MS;
   };
   const voters = members.filter(({ isLearner }) => !isLearner);
   const leading = voters.find(({ isLeading }) => isLeading);
@@ -89,7 +89,7 @@ export function nextChange(
   const successor = successors.find((member) => serverOf(member)?.isLeader === false) ?? successors[0];
   // The supervisor of a failed agent no longer receives address updates.
   if (leading !== undefined && hasFailed(leading) && successor !== undefined) {
-    return { kind: 'relieve', member: leading, successor };
+    return { kind: 'move-leader', member: leading, successor };
   }
 
   // One failed server of three may return, so it is only removed once a fourth can replace it.
@@ -111,16 +111,16 @@ export function nextChange(
 
   // If the leader of both etcd and the region failed, the others would have to wait for two consecutive elections.
   const leadsBoth = leading !== undefined && serverOf(leading)?.isLeader === true;
-  if (leadsBoth && successor !== undefined) return { kind: 'relieve', member: leading, successor };
+  if (leadsBoth && successor !== undefined) return { kind: 'move-leader', member: leading, successor };
 
-  const wasteful = members.find(
-    (member) => member.waste > MAX_WASTE && (members.length === 1 || canLose(members, member)),
+  const fragmented = members.find(
+    (member) => member.fragmentation > MAX_FRAGMENTATION && (members.length === 1 || hasQuorumWithout(members, member)),
   );
-  return wasteful === undefined ? undefined : { kind: 'defragment', member: wasteful };
+  return fragmented === undefined ? undefined : { kind: 'defragment', member: fragmented };
 }
 
 /** Whether the remaining voters have a quorum without this member. */
-export function canLose(members: readonly MemberView[], member: MemberView): boolean {
+export function hasQuorumWithout(members: readonly MemberView[], member: MemberView): boolean {
   const others = members.filter((other) => other !== member && !other.isLearner);
   return others.length > 0 && others.filter(({ isHealthy }) => isHealthy).length > others.length / 2;
 }

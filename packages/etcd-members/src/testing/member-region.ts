@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { clusterTls } from '../certificates/cluster-certificate.js';
-import type { TunnelTls } from '../keeper/keeper-messages.js';
+import type { TunnelTls } from '../supervisor/supervisor-messages.js';
 import type { KnownServer } from '../member/known-server.js';
 import { createMemberState } from '../region/create-member-state.js';
 
@@ -17,7 +17,7 @@ const NOTES = defineTable<{ id: string; text: string; createIndex: number; modif
   name: 'notes',
   key: ({ id }) => id,
 });
-const keeperProgram = fileURLToPath(new URL('../../dist/keeper/keeper-main.js', import.meta.url));
+const supervisorProgram = fileURLToPath(new URL('../../dist/supervisor/supervisor-main.js', import.meta.url));
 const { signal } = new AbortController();
 export const KEY = new Secret('the key of the cluster');
 const PORT = 4_649;
@@ -109,7 +109,7 @@ export class Server {
       id: other,
       name: other,
       status: 'alive',
-      keeperAddress: `${host}:${PORT}`,
+      supervisorAddress: `${host}:${PORT}`,
     });
     this.state = createMemberState(
       {
@@ -127,7 +127,7 @@ export class Server {
         slowness: 1,
         lingerMs,
         forceVersion,
-        keeperProgram,
+        supervisorProgram,
       },
       {
         servers: () => [

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { etcdEnvironment } from '../keeper/etcd-version.js';
+import { etcdEnvironment } from '../supervisor/etcd-version.js';
 import type { DataVersions } from './upgrade-rules.js';
 import { dataRefusal, joinRefusal, peerRefusal, recordAfter } from './upgrade-rules.js';
 

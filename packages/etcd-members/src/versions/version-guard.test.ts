@@ -4,7 +4,7 @@ import { eventually } from '@steppe/testing';
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findEtcd } from '../member/etcd-program.js';
-import type { MemberNotes } from '../member/member-notes.js';
+import type { MemberRecord } from '../member/member-state-file.js';
 import type { Server } from '../testing/member-region.js';
 import { Region, WITHIN_MS } from '../testing/member-region.js';
 import { readClusterVersion } from './cluster-version.js';
@@ -29,7 +29,7 @@ function install(version: string): void {
 const hasStarted = (version: string): boolean => existsSync(join(searchPath, `started-${version}`));
 const fileOf = (server: Server, path: string): string => join(server.folder, 'etcd', path);
 const readJson = (path: string): unknown => JSON.parse(readFileSync(path, 'utf8'));
-const notesOf = (server: Server): MemberNotes => readJson(fileOf(server, 'member.json')) as MemberNotes;
+const notesOf = (server: Server): MemberRecord => readJson(fileOf(server, 'member.json')) as MemberRecord;
 const pidOf = (server: Server): number => (readJson(fileOf(server, 'etcd.pid')) as { pid: number }).pid;
 
 const refuses = (server: Server): Promise<void> =>

@@ -1,9 +1,9 @@
 import type { Logger } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import { join } from 'node:path';
-import type { Neighbour } from '../member/founding.js';
-import type { MemberNotebook } from '../member/member-notes.js';
-import { DATA_FOLDER } from '../member/member-notes.js';
+import type { Peer } from '../member/bootstrap.js';
+import type { MemberStateFile } from '../member/member-state-file.js';
+import { DATA_FOLDER } from '../member/member-state-file.js';
 import { readClusterVersion } from './cluster-version.js';
 import type { PeerVersion } from './upgrade-rules.js';
 import { dataRefusal, isSameMinor, isUntested, joinRefusal, peerRefusal, recordAfter } from './upgrade-rules.js';
@@ -17,7 +17,7 @@ export interface VersionGuardOptions {
 }
 
 export interface VersionGuardDeps {
-  readonly notebook: MemberNotebook;
+  readonly stateFile: MemberStateFile;
   /** The version that a server's member is running; `undefined` if it does not respond. */
   readonly runningVersion: (serverId: string) => Promise<string | undefined>;
   readonly logger: Logger;
@@ -42,21 +42,21 @@ export class VersionGuard {
   }
 
   /** Records that a version has run successfully on the data. */
-  didWork(version: string): void {
-    const { notebook } = this.#deps;
-    const record = notebook.notes?.etcd;
-    if (record?.last !== version) notebook.update({ etcd: recordAfter(record, version) });
+  recordSuccess(version: string): void {
+    const { stateFile } = this.#deps;
+    const record = stateFile.record?.etcd;
+    if (record?.last !== version) stateFile.update({ etcd: recordAfter(record, version) });
   }
 
   /** Checks a version for the existing member. @throws VersionRefused */
-  async checkStart(program: string, others: readonly Neighbour[]): Promise<void> {
-    const { notebook, runningVersion } = this.#deps;
-    if (notebook.notes?.etcd === undefined) {
+  async checkStart(program: string, others: readonly Peer[]): Promise<void> {
+    const { stateFile, runningVersion } = this.#deps;
+    if (stateFile.record?.etcd === undefined) {
       // Earlier releases kept no record, but their member may still be running.
       const running = await runningVersion(this.#options.serverId);
-      if (running !== undefined) this.didWork(running);
+      if (running !== undefined) this.recordSuccess(running);
     }
-    const record = notebook.notes?.etcd;
+    const record = stateFile.record?.etcd;
     let cluster: string | undefined;
     try {
       cluster = readClusterVersion(join(this.#options.folder, DATA_FOLDER, 'member', 'snap', 'db'));
@@ -73,21 +73,21 @@ export class VersionGuard {
   }
 
   /** Checks a version for a member that joins a running cluster. @throws VersionRefused */
-  async checkJoin(program: string, others: readonly Neighbour[]): Promise<void> {
+  async checkJoin(program: string, others: readonly Peer[]): Promise<void> {
     const members = await this.#members(others);
     if (members.length === 0) throw new Error('no etcd member has reported its version');
     this.#enforce(program, joinRefusal(program, members));
   }
 
   /** Checks a version for a cluster that is about to be bootstrapped. @throws VersionRefused */
-  checkFounding(program: string, others: readonly Neighbour[]): void {
+  checkBootstrap(program: string, others: readonly Peer[]): void {
     const peers = others.flatMap(({ name, report }) =>
       report?.etcdVersion ? [{ name, version: report.etcdVersion }] : [],
     );
     this.#enforce(program, peerRefusal(program, peers));
   }
 
-  async #members(others: readonly Neighbour[]): Promise<readonly PeerVersion[]> {
+  async #members(others: readonly Peer[]): Promise<readonly PeerVersion[]> {
     const peers = await Promise.all(
       others.map(async ({ id, name }) => {
         const version = (await this.#deps.runningVersion(id)) ?? this.#peers.get(id);

@@ -3,8 +3,8 @@ import { gossipError } from '../errors.js';
 import type { LocalKeyring } from '../keyring/local-keyring.js';
 import { GOSSIP_METRICS } from '../metrics.js';
 import type { GossipAddress, Transport } from '../transport/transport.js';
-import { encodeNews } from '../wire/memberlist-codec.js';
-import type { News } from '../wire/memberlist-message.js';
+import { encodeBroadcast } from '../wire/memberlist-codec.js';
+import type { BroadcastMessage } from '../wire/memberlist-message.js';
 import { PacketCodec } from '../wire/packet-codec.js';
 import { StreamCodec } from '../wire/stream-codec.js';
 import { AckRegistry } from './ack-registry.js';
@@ -427,13 +427,13 @@ export class Memberlist {
 }
 
 /** Messages decoded from the same bytes share their broadcast. */
-const broadcasts = new WeakMap<News, Broadcast>();
+const broadcasts = new WeakMap<BroadcastMessage, Broadcast>();
 
-function broadcastOf(message: News): Broadcast {
-  if (message.serial === undefined) return { bytes: encodeNews(message), key: message.node };
+function broadcastOf(message: BroadcastMessage): Broadcast {
+  if (message.serial === undefined) return { bytes: encodeBroadcast(message), key: message.node };
   let broadcast = broadcasts.get(message);
   if (broadcast === undefined) {
-    broadcast = Object.freeze({ bytes: encodeNews(message), key: message.node });
+    broadcast = Object.freeze({ bytes: encodeBroadcast(message), key: message.node });
     broadcasts.set(message, broadcast);
   }
   return broadcast;

@@ -2,7 +2,7 @@ import { GOSSIP_METRICS } from '../metrics.js';
 import type {
   AliveMessage,
   DeadMessage,
-  News,
+  BroadcastMessage,
   NodeVersions,
   PushPullNode,
   SuspectMessage,
@@ -10,7 +10,7 @@ import type {
 import { sameBytes } from '../wire/same-bytes.js';
 import { isValidText, textByteLength } from '../wire/text.js';
 import type { GossipNode } from './delegate.js';
-import { HeardNews } from './heard-news.js';
+import { SeenBroadcasts } from './seen-broadcasts.js';
 import { hostOf } from './ip-address.js';
 import { sameVersions } from './local-node.js';
 import type { LocalNode } from './local-node.js';
@@ -67,8 +67,8 @@ export class NodeStates {
   readonly #options: NodeStatesOptions;
   readonly #context: MembershipContext;
   readonly #local: LocalNode;
-  readonly #heard = new HeardNews();
-  /** The table's `setbacks` for which `#heard` is valid. */
+  readonly #seen = new SeenBroadcasts();
+  /** The table's `setbacks` for which `#seen` is valid. */
   #setbacks = 0;
   #lastBounds: { readonly n: number; readonly bounds: SuspicionBounds } | undefined;
 
@@ -79,15 +79,15 @@ export class NodeStates {
   }
 
   /** Whether a message is already known to change nothing. Very cheap. */
-  isOldNews({ serial }: News): boolean {
-    return this.#heard.has(serial) && this.#context.table.setbacks === this.#setbacks;
+  isStale({ serial }: BroadcastMessage): boolean {
+    return this.#seen.has(serial) && this.#context.table.setbacks === this.#setbacks;
   }
 
   /** Handles a broadcast from a peer. */
-  hear(message: News): void {
+  hear(message: BroadcastMessage): void {
     const { setbacks } = this.#context.table;
     if (setbacks !== this.#setbacks) {
-      this.#heard.clear();
+      this.#seen.clear();
       this.#setbacks = setbacks;
     }
     switch (message.type) {
@@ -101,7 +101,7 @@ export class NodeStates {
         this.dead(message);
         break;
     }
-    if (this.#meansNothing(message)) this.#heard.add(message.serial);
+    if (this.#isNoOp(message)) this.#seen.add(message.serial);
   }
 
   alive(message: AliveMessage): void {
@@ -216,7 +216,7 @@ export class NodeStates {
    * never decreases. Within one incarnation, the state only moves from alive to suspect to gone, and the accusers are
    * remembered until then.
    */
-  #meansNothing(message: News): boolean {
+  #isNoOp(message: BroadcastMessage): boolean {
     const record = this.#context.table.get(message.node);
     if (record === undefined || message.node === this.#local.node.name) return false;
     const { node, suspicion } = record;
@@ -323,7 +323,7 @@ export class NodeStates {
     );
   }
 
-  #spread(message: News, metric: string): void {
+  #spread(message: BroadcastMessage, metric: string): void {
     this.#context.announce(message);
     this.#context.metrics.incrCounter(metric);
   }

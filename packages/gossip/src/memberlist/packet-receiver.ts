@@ -72,7 +72,7 @@ export class PacketReceiver {
       case 'alive':
       case 'suspect':
       case 'dead':
-        if (states.isOldNews(message)) break;
+        if (states.isStale(message)) break;
         this.#enqueue(message);
         break;
       case 'user':

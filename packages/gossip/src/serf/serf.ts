@@ -142,7 +142,7 @@ export class Serf {
     if (this.#leave === undefined) {
       if (this.#state !== 'running') return Promise.reject(notRunning());
       this.#state = 'leaving';
-      this.#leave = this.#sayGoodbye();
+      this.#leave = this.#announceLeave();
     }
     return this.#leave;
   }
@@ -296,7 +296,7 @@ export class Serf {
     if (outcome?.error !== undefined) throw outcome.error;
   }
 
-  async #sayGoodbye(): Promise<void> {
+  async #announceLeave(): Promise<void> {
     const { snapshot, intents, memberlist, timing, table } = this.#parts;
     snapshot?.leave();
     const isAlone = table.liveCount() <= 1;

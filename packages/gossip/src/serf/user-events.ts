@@ -37,7 +37,9 @@ export class UserEvents {
   /** @throws RangeError for a limit beyond 9216 bytes */
   constructor(options: UserEventsOptions, deps: UserEventsDeps) {
     if (options.maxBytes > LARGEST_LIMIT_BYTES) {
-      throw new RangeError(`the size limit of user events must be at most ${LARGEST_LIMIT_BYTES} bytes, got ${options.maxBytes}`);
+      throw new RangeError(
+        `the size limit of user events must be at most ${LARGEST_LIMIT_BYTES} bytes, got ${options.maxBytes}`,
+      );
     }
     this.#options = options;
     this.#deps = deps;

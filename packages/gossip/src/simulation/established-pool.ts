@@ -2,7 +2,7 @@ import type { GossipNode } from '../memberlist/delegate.js';
 import { addressOf } from '../memberlist/ip-address.js';
 import { NOMAD_VERSIONS } from '../memberlist/options.js';
 import type { NodeVersions } from '../wire/memberlist-message.js';
-import { sharedAddress, sharedName } from '../wire/shared-values.js';
+import { internAddress, internName } from '../wire/intern.js';
 import { encodeTags } from '../wire/tags.js';
 import { SIM_PORT, simHost } from './sim-cluster.js';
 
@@ -25,9 +25,9 @@ export function establishedPool(
   const meta = encodeTags(tags);
   return Array.from({ length: size }, (_, i) => {
     const host = simHost(i);
-    const address = sharedAddress(addressOf(host) as Uint8Array);
+    const address = internAddress(addressOf(host) as Uint8Array);
     return Object.freeze({
-      name: sharedName(`n${i}`),
+      name: internName(`n${i}`),
       address,
       host,
       port: SIM_PORT,

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { SeededRandom } from '@steppe/testing';
 import { NOMAD_VERSIONS } from '../memberlist/options.js';
-import { encodeNews, encodePacketMessage } from '../wire/memberlist-codec.js';
+import { encodeBroadcast, encodePacketMessage } from '../wire/memberlist-codec.js';
 import { PacketCodec } from '../wire/packet-codec.js';
 import { encodeTags } from '../wire/tags.js';
 import { HandOverCodec } from './hand-over-codec.js';
@@ -15,10 +15,18 @@ function gossip(random: SeededRandom, count: number): { readonly parts: Uint8Arr
   const pick = (): number => Math.floor(random.next() * 1_000);
   const parts = Array.from({ length: count }, () => {
     const node = `n${pick()}`;
-    if (random.next() < 0.6) return encodeNews({ type: 'suspect', node, from: `n${pick()}`, incarnation: 1 });
+    if (random.next() < 0.6) return encodeBroadcast({ type: 'suspect', node, from: `n${pick()}`, incarnation: 1 });
     const address = Uint8Array.from(simHost(pick()).split('.'), Number);
     const meta = encodeTags({ role: 'test' });
-    return encodeNews({ type: 'alive', node, address, port: 7946, meta, versions: NOMAD_VERSIONS, incarnation: 2 });
+    return encodeBroadcast({
+      type: 'alive',
+      node,
+      address,
+      port: 7946,
+      meta,
+      versions: NOMAD_VERSIONS,
+      incarnation: 2,
+    });
   });
   return { parts: [...parts, Uint8Array.of(3, 128), Uint8Array.of(3, 129)], userFrom: count };
 }

@@ -5,7 +5,7 @@ import { formatAddress } from '../membership/join-address.js';
 import type { GossipAddress } from './transport.js';
 
 /** Descriptions of socket errors, as in agents written in Go. */
-const GO_WORDS: ReadonlyMap<string, string> = new Map([
+const GO_MESSAGES: ReadonlyMap<string, string> = new Map([
   ['ECONNREFUSED', 'connect: connection refused'],
   ['EHOSTUNREACH', 'connect: no route to host'],
   ['ENETUNREACH', 'connect: network is unreachable'],
@@ -17,7 +17,7 @@ const GO_WORDS: ReadonlyMap<string, string> = new Map([
 
 function reasonOf(cause: unknown): string {
   const { code } = cause as { readonly code?: string };
-  return (code === undefined ? undefined : GO_WORDS.get(code)) ?? errorMessage(cause);
+  return (code === undefined ? undefined : GO_MESSAGES.get(code)) ?? errorMessage(cause);
 }
 
 /** The error for an address that cannot be bound. The message is the same as in Nomad. */

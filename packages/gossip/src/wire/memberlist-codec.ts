@@ -7,7 +7,7 @@ import type {
   ErrorMessage,
   IndirectPingMessage,
   NackMessage,
-  News,
+  BroadcastMessage,
   NodeState,
   NodeVersions,
   PacketMessage,
@@ -20,7 +20,7 @@ import type {
 } from './memberlist-message.js';
 import { MsgpackReader } from './msgpack-reader.js';
 import { MsgpackWriter } from './msgpack-writer.js';
-import { sharedAddress, sharedName } from './shared-values.js';
+import { internAddress, internName } from './intern.js';
 import { StructReader, fieldName } from './struct.js';
 import type { Draft } from './struct.js';
 import { rejected } from './wire-rejection.js';
@@ -76,7 +76,7 @@ const writer = new MsgpackWriter();
 /** Serials are uint32. When they run out, messages have none and are merely handled a little more slowly. */
 const MAX_SERIAL = 2 ** 32 - 1;
 let lastSerial = 0;
-const news = new DecodedCache<PacketMessage>();
+const decodedBroadcasts = new DecodedCache<PacketMessage>();
 const entries = new DecodedCache<PushPullNode>();
 
 /**
@@ -94,13 +94,13 @@ export function encodePacketMessage(message: PacketMessage): Uint8Array {
  * changed.
  * @throws RangeError as {@link encodePacketMessage}
  */
-export function encodeNews(message: News): Uint8Array {
+export function encodeBroadcast(message: BroadcastMessage): Uint8Array {
   writePacketMessage(message);
-  const known = news.bytesOf(writer.view());
+  const known = decodedBroadcasts.bytesOf(writer.view());
   if (known !== undefined) return known;
   const bytes = writer.take();
   decodePacketMessage(bytes);
-  return news.bytesOf(bytes) ?? bytes;
+  return decodedBroadcasts.bytesOf(bytes) ?? bytes;
 }
 
 function writePacketMessage(message: PacketMessage): void {
@@ -344,20 +344,20 @@ export function decodePacketMessage(bytes: Uint8Array, start = 0, end = bytes.le
   if (start >= end) return rejected('empty');
   const type = bytes[start] as number;
   // All peers repeat the same broadcasts, while other messages arrive only once.
-  const isNews =
+  const isBroadcast =
     type === MEMBERLIST_TYPE.alive ||
     type === MEMBERLIST_TYPE.suspect ||
     type === MEMBERLIST_TYPE.dead ||
     type === MEMBERLIST_TYPE.user;
-  const known = isNews ? news.get(bytes, start, end) : undefined;
+  const known = isBroadcast ? decodedBroadcasts.get(bytes, start, end) : undefined;
   if (known !== undefined) return known;
   const message = readPacketMessage(type, bytes, start, end);
-  if (isNews && message.type !== 'rejected') {
+  if (isBroadcast && message.type !== 'rejected') {
     if (message.type !== 'user' && lastSerial < MAX_SERIAL) {
       lastSerial += 1;
       Object.defineProperty(message, 'serial', { value: lastSerial });
     }
-    news.set(bytes, start, end, message);
+    decodedBroadcasts.set(bytes, start, end, message);
   }
   return message;
 }
@@ -383,8 +383,8 @@ function readPacketBody(type: number, reader: MsgpackReader): PacketMessage | Wi
       const message = aliveReader.read(reader);
       if (!isIpBytes(message.address)) reader.fail('malformed');
       else {
-        message.node = sharedName(message.node);
-        message.address = sharedAddress(message.address);
+        message.node = internName(message.node);
+        message.address = internAddress(message.address);
       }
       return message;
     }
@@ -398,8 +398,8 @@ function readPacketBody(type: number, reader: MsgpackReader): PacketMessage | Wi
 }
 
 function withSharedNames<T extends Draft<SuspectMessage | DeadMessage>>(message: T): T {
-  message.node = sharedName(message.node);
-  message.from = sharedName(message.from);
+  message.node = internName(message.node);
+  message.from = internName(message.from);
   return message;
 }
 
@@ -472,8 +472,8 @@ export function readPushPullNode(reader: MsgpackReader): PushPullNode | undefine
     return undefined;
   }
   if (node.state === undefined || !isIpBytes(node.address)) return undefined;
-  node.name = sharedName(node.name);
-  node.address = sharedAddress(node.address);
+  node.name = internName(node.name);
+  node.address = internAddress(node.address);
   entries.set(reader.source, start, end, node as PushPullNode);
   return node as PushPullNode;
 }

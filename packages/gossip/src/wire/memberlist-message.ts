@@ -95,7 +95,7 @@ export interface AliveMessage extends Numbered {
 }
 
 /** Messages that are gossiped from node to node until all have received them. */
-export type News = AliveMessage | SuspectMessage | DeadMessage;
+export type BroadcastMessage = AliveMessage | SuspectMessage | DeadMessage;
 
 /** A message of the upper layer (serf), with its own type byte and body. */
 export interface UserMessage {

@@ -16,7 +16,7 @@ import type {
   SerfPushPull,
   UserEventMessage,
 } from './serf-message.js';
-import { sharedName } from './shared-values.js';
+import { internName } from './intern.js';
 import { StructReader, fieldName, readList } from './struct.js';
 import type { Draft } from './struct.js';
 import { readTags, writeTags } from './tags.js';
@@ -242,7 +242,7 @@ function readStatusLTimes(reader: MsgpackReader): ReadonlyMap<string, number> {
   const times = new Map<string, number>();
   const count = reader.map();
   for (let i = 0; i < count && reader.failure === undefined; i += 1)
-    times.set(sharedName(reader.text()), reader.uint53());
+    times.set(internName(reader.text()), reader.uint53());
   return times;
 }
 
@@ -265,7 +265,7 @@ export function decodeSerfMessage(bytes: Uint8Array): SerfMessage | WireRejectio
 }
 
 function withSharedName<T extends Draft<JoinIntent | LeaveIntent>>(intent: T): T {
-  intent.node = sharedName(intent.node);
+  intent.node = internName(intent.node);
   return intent;
 }
 

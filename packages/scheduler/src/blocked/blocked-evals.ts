@@ -1,6 +1,6 @@
 import type { Evaluation } from '@steppe/domain';
 import type { Clock, Timer } from '@steppe/runtime';
-import { UnblockMemory } from './unblock-memory.js';
+import { UnblockIndexes } from './unblock-indexes.js';
 
 export interface BlockedEvalsDeps {
   readonly clock: Clock;
@@ -32,7 +32,7 @@ const RETRY_TRIGGER = 'max-plan-attempts';
 export class BlockedEvals {
   readonly #deps: BlockedEvalsDeps;
   readonly #byJob = new Map<string, Blocked>();
-  readonly #memory = new UnblockMemory();
+  readonly #memory = new UnblockIndexes();
   #duplicates: Evaluation[] = [];
   #enabled = false;
   #pruning: Timer | undefined;

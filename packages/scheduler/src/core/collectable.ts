@@ -37,7 +37,7 @@ export interface Collectable {
 const keyOf = (namespace: string, id: string): string => `${namespace}\0${id}`;
 
 /** {@link CoreState}, indexed by job and evaluation. */
-class Belongings {
+class GcIndex {
   readonly jobs = new Map<string, Job>();
   readonly evaluationsOfJob = new Map<string, Evaluation[]>();
   readonly allocationsOfJob = new Map<string, Allocation[]>();
@@ -76,20 +76,20 @@ class Belongings {
  * allocations is.
  */
 export async function collectableEvaluations(state: CoreState, cutoffs: Cutoffs, turns: Turns): Promise<Collectable> {
-  const belongings = await new Belongings().add(state, turns);
+  const gcIndex = await new GcIndex().add(state, turns);
   const evaluationIds: string[] = [];
   const allocationIds: string[] = [];
   for (const evaluation of state.evaluations()) {
     if (turns.isOver) await turns.next();
-    const job = belongings.jobs.get(keyOf(evaluation.namespace, evaluation.jobId));
-    const allocations = belongings.allocationsOfEval.get(evaluation.id) ?? [];
+    const job = gcIndex.jobs.get(keyOf(evaluation.namespace, evaluation.jobId));
+    const allocations = gcIndex.allocationsOfEval.get(evaluation.id) ?? [];
     const isBatch = evaluation.type === 'batch' || evaluation.type === 'sysbatch';
     const cutoff = isBatch ? cutoffs.batchEvaluations : cutoffs.evaluations;
     if (!isOver(evaluation, cutoff)) continue;
     // Without its allocations on record, a batch job would run again.
     if (isBatch && isAlive(job) && allocations.some((each) => each.jobModifyIndex >= job.jobModifyIndex)) continue;
     if (!allocations.every((each) => isCollectable(each, job, cutoff))) continue;
-    if (allocations.some((each) => belongings.isDiskNeeded(each, cutoffs.now))) continue;
+    if (allocations.some((each) => gcIndex.isDiskNeeded(each, cutoffs.now))) continue;
     evaluationIds.push(evaluation.id);
     allocationIds.push(...allocations.map(({ id }) => id));
   }
@@ -98,7 +98,7 @@ export async function collectableEvaluations(state: CoreState, cutoffs: Cutoffs,
 
 /** Finds dead jobs with all their evaluations and allocations, once those ended before the cutoff. */
 export async function collectableJobs(state: CoreState, cutoffs: Cutoffs, turns: Turns): Promise<Collectable> {
-  const { jobs, evaluationsOfJob, allocationsOfJob } = await new Belongings().add(state, turns);
+  const { jobs, evaluationsOfJob, allocationsOfJob } = await new GcIndex().add(state, turns);
   const found: JobKey[] = [];
   const evaluationIds: string[] = [];
   const allocationIds: string[] = [];

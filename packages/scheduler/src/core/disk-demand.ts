@@ -1,7 +1,7 @@
 import type { Allocation, DiskDemand, Job } from '@steppe/domain';
 import { hasStickyDisk, isTerminalAllocation, wasSetUp } from '@steppe/domain';
 import { isReplaceable } from '../reconcile/reschedule.js';
-import { hasLostReconnect, isDisplaced } from '../reconcile/succession.js';
+import { hasLostReconnect, isDisplaced } from '../reconcile/replacement-history.js';
 
 /** How long a disk is kept for a replacement that finds no node. */
 const RESERVATION_MS = 3_600_000;

@@ -10,7 +10,7 @@ import { automaticPromotion } from './promotion.js';
 /** A change that is not batched, such as failing or promoting a deployment; `undefined` if none is due. */
 export function urgentStep(view: DeploymentView, nowMs: number): DeploymentChange | undefined {
   if (!isFollowed(view)) return undefined;
-  const hopeless = unhealthyOnes(view).filter((each) => !mayBeReplaced(view, each));
+  const hopeless = unhealthyAllocations(view).filter((each) => !mayBeReplaced(view, each));
   if (hopeless.length > 0) {
     const groups = hopeless.map(({ taskGroup }) => taskGroup);
     return failedDeployment(view, { text: DEPLOYMENT_TEXTS.unhealthyAllocations, groups });
@@ -28,7 +28,7 @@ export function urgentStep(view: DeploymentView, nowMs: number): DeploymentChang
  */
 export function nextStep(view: DeploymentView): DeploymentChange | undefined {
   if (!isFollowed(view)) return undefined;
-  const unmarked = unhealthyOnes(view).filter(({ desiredTransition }) => desiredTransition?.reschedule !== true);
+  const unmarked = unhealthyAllocations(view).filter(({ desiredTransition }) => desiredTransition?.reschedule !== true);
   if (unmarked.length > 0) return { allocations: unmarked.map((each) => withTransition(each, { reschedule: true })) };
   const seen = Math.max(0, ...view.evaluations.map(seenIndex));
   const isNews = view.allocations.some(
@@ -38,7 +38,7 @@ export function nextStep(view: DeploymentView): DeploymentChange | undefined {
 }
 
 /** When to reconcile a deployment even if nothing changes, in Unix milliseconds; `undefined` for never. */
-export const nextLookMs = (view: DeploymentView): number | undefined =>
+export const nextReconcileMs = (view: DeploymentView): number | undefined =>
   isFollowed(view) ? progressDeadline(view.deployment) : undefined;
 
 const isFollowed = (view: DeploymentView): boolean => isActiveDeployment(view.deployment) && isOfCurrentJob(view);
@@ -50,7 +50,7 @@ const seenIndex = ({ status, snapshotIndex, createIndex }: Evaluation): number =
 /**
  * Unhealthy allocations, except stopped ones, which had no chance to become healthy and say nothing about the version.
  */
-const unhealthyOnes = ({ allocations }: DeploymentView): readonly Allocation[] =>
+const unhealthyAllocations = ({ allocations }: DeploymentView): readonly Allocation[] =>
   allocations.filter((each) => each.deploymentStatus?.healthy === false && !isServerTerminal(each));
 
 /** Whether an unhealthy allocation is replaced, or will be once it fails. */

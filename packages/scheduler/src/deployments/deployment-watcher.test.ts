@@ -62,7 +62,7 @@ afterEach(() => expect(clock.pending).toBe(0));
 test('reads the state only as often as allowed', async () => {
   const store = new FakeStore(['a', 'b', 'c', 'd'], clock);
   const watcher = new DeploymentWatcher({ readsPerSecond: 2 }, { store, clock, logger });
-  watcher.gain();
+  watcher.start();
   watcher.deploymentChanged('a');
   await clock.advance(10_000);
   expect(store.reads).toEqual([0, 500, 1_000, 1_500]);
@@ -70,14 +70,14 @@ test('reads the state only as often as allowed', async () => {
   watcher.allocationChanged('of a deployment that has ended');
   await clock.advance(10_000);
   expect(store.reads).toHaveLength(5);
-  watcher.lose();
+  watcher.stop();
 });
 
 test('repeats a write that has failed, until this server no longer leads', async () => {
   const store = new FakeStore(['a'], clock);
   store.isBroken = true;
   const watcher = new DeploymentWatcher({}, { store, clock, logger });
-  watcher.gain();
+  watcher.start();
   await clock.advance(5_000);
   expect(store.writes).toEqual([]);
   store.isBroken = false;
@@ -85,7 +85,7 @@ test('repeats a write that has failed, until this server no longer leads', async
   expect(store.writes).toEqual([['a']]);
   watcher.allocationChanged('a');
   await clock.advance(100);
-  watcher.lose();
+  watcher.stop();
   watcher.deploymentChanged('a');
   await clock.advance(10_000);
   expect(store.writes).toHaveLength(1);

@@ -1,7 +1,7 @@
 import { errorMessage, isActiveDeployment } from '@steppe/domain';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
 import type { DecideDeployment, DeploymentStore } from './deployment-store.js';
-import { nextLookMs, nextStep, urgentStep } from './deployment-steps.js';
+import { nextReconcileMs, nextStep, urgentStep } from './deployment-steps.js';
 
 export interface DeploymentWatcherOptions {
   /** Rate limit for reading deployments from the state; default 100. */
@@ -15,15 +15,15 @@ export interface DeploymentWatcherDeps {
 }
 
 /** How long changes to a deployment are coalesced into one evaluation, in milliseconds. */
-const COLLECT_MS = 1_000;
+const COALESCE_MS = 1_000;
 /** Window in which the evaluations of all deployments are batched into one write, in milliseconds. */
-const SHARED_WRITE_MS = 250;
+const BATCH_MS = 250;
 const RETRY_MS = 5_000;
 
 /** In-memory state of an active deployment. The next leader does not need it. */
 interface Watched {
   /** Set while changes are being coalesced. */
-  collecting?: Timer | undefined;
+  coalescing?: Timer | undefined;
   /** Fires at the next deadline, or to retry a failed write. */
   next?: Timer | undefined;
 }
@@ -40,8 +40,8 @@ export class DeploymentWatcher {
   readonly #changed = new Set<string>();
   readonly #collected = new Set<string>();
   #isWatching = false;
-  #looking: Timer | undefined;
-  #writing: Timer | undefined;
+  #reconcileTimer: Timer | undefined;
+  #writeTimer: Timer | undefined;
   /** Monotonic milliseconds. */
   #nextReadMs = 0;
 
@@ -51,20 +51,30 @@ export class DeploymentWatcher {
   }
 
   /** Starts to watch all active deployments. Does nothing if it is watching already. */
-  gain(): void {
+  start(): void {
     if (this.#isWatching) return;
     this.#isWatching = true;
     for (const id of this.#deps.store.activeDeployments()) this.deploymentChanged(id);
   }
 
-  lose(): void {
+  stop(): void {
     this.#isWatching = false;
     for (const id of this.#watched.keys()) this.#forget(id);
-    for (const timer of [this.#looking, this.#writing]) timer?.cancel();
-    this.#looking = undefined;
-    this.#writing = undefined;
+    for (const timer of [this.#reconcileTimer, this.#writeTimer]) timer?.cancel();
+    this.#reconcileTimer = undefined;
+    this.#writeTimer = undefined;
     this.#changed.clear();
     this.#collected.clear();
+  }
+
+  /** @deprecated Use `start`. */
+  gain(): void {
+    this.start();
+  }
+
+  /** @deprecated Use `stop`. */
+  lose(): void {
+    this.stop();
   }
 
   /** Call this after each write of a deployment, and after its deletion. */
@@ -73,7 +83,7 @@ export class DeploymentWatcher {
     if (!this.#watched.has(id)) this.#watched.set(id, {});
     this.#changed.add(id);
     const { clock } = this.#deps;
-    this.#looking ??= clock.setTimer(Math.max(0, this.#nextReadMs - clock.monotonic()), () => this.#look());
+    this.#reconcileTimer ??= clock.setTimer(Math.max(0, this.#nextReadMs - clock.monotonic()), () => this.#reconcile());
   }
 
   /** Call this after each write of an allocation that belongs to a deployment. */
@@ -81,14 +91,14 @@ export class DeploymentWatcher {
     if (this.#watched.has(deploymentId)) this.deploymentChanged(deploymentId);
   }
 
-  #look(): void {
+  #reconcile(): void {
     const { store, clock } = this.#deps;
     const [id] = this.#changed;
-    this.#looking = undefined;
+    this.#reconcileTimer = undefined;
     if (id === undefined) return;
     this.#changed.delete(id);
     this.#nextReadMs = clock.monotonic() + this.#gapMs;
-    if (this.#changed.size > 0) this.#looking = clock.setTimer(this.#gapMs, () => this.#look());
+    if (this.#changed.size > 0) this.#reconcileTimer = clock.setTimer(this.#gapMs, () => this.#reconcile());
     const view = store.deployment(id);
     const watched = this.#watched.get(id);
     if (watched === undefined) return;
@@ -101,12 +111,12 @@ export class DeploymentWatcher {
       void this.#write([id], (newest) => urgentStep(newest, nowMs));
       return;
     }
-    if (nextStep(view) !== undefined) watched.collecting ??= clock.setTimer(COLLECT_MS, () => this.#collect(id));
-    this.#lookAt(id, nextLookMs(view));
+    if (nextStep(view) !== undefined) watched.coalescing ??= clock.setTimer(COALESCE_MS, () => this.#collect(id));
+    this.#reconcileAt(id, nextReconcileMs(view));
   }
 
   /** Schedules the next reconciliation of a deployment, replacing any earlier schedule. */
-  #lookAt(id: string, atMs: number | undefined): void {
+  #reconcileAt(id: string, atMs: number | undefined): void {
     const { clock } = this.#deps;
     const watched = this.#watched.get(id);
     if (watched === undefined) return;
@@ -117,13 +127,13 @@ export class DeploymentWatcher {
 
   #collect(id: string): void {
     this.#collected.add(id);
-    this.#writing ??= this.#deps.clock.setTimer(SHARED_WRITE_MS, () => {
-      this.#writing = undefined;
+    this.#writeTimer ??= this.#deps.clock.setTimer(BATCH_MS, () => {
+      this.#writeTimer = undefined;
       const ids = [...this.#collected];
       this.#collected.clear();
       for (const each of ids) {
         const watched = this.#watched.get(each);
-        if (watched !== undefined) watched.collecting = undefined;
+        if (watched !== undefined) watched.coalescing = undefined;
       }
       void this.#write(ids, nextStep);
     });
@@ -137,13 +147,13 @@ export class DeploymentWatcher {
     } catch (error) {
       if (!this.#isWatching) return;
       logger.warn('failed to update deployments', { deployments: ids.length, error: errorMessage(error) });
-      for (const id of ids) this.#lookAt(id, clock.now() + RETRY_MS);
+      for (const id of ids) this.#reconcileAt(id, clock.now() + RETRY_MS);
     }
   }
 
   #forget(id: string): void {
     const watched = this.#watched.get(id);
-    watched?.collecting?.cancel();
+    watched?.coalescing?.cancel();
     watched?.next?.cancel();
     this.#watched.delete(id);
   }

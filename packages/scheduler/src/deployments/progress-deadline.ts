@@ -23,7 +23,7 @@ export function lateGroups({ status, taskGroups }: Deployment, nowMs: number): r
 }
 
 /** Resets a group's progress deadline, if it has started. */
-export const withFullTime = (group: GroupDeployment, nowMs: number): GroupDeployment =>
+export const withResetDeadline = (group: GroupDeployment, nowMs: number): GroupDeployment =>
   group.requireProgressByMs === 0 ? group : { ...group, requireProgressByMs: nowMs + group.progressDeadlineMs };
 
 /** Starts the deadlines that are not running yet. @returns the same deployment if there are none */

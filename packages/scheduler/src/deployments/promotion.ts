@@ -1,7 +1,7 @@
 import type { Allocation, Deployment } from '@steppe/domain';
 import { isCanarying, isTerminalAllocation } from '@steppe/domain';
 import type { DeploymentChange, DeploymentView } from './deployment-store.js';
-import { withFullTime } from './progress-deadline.js';
+import { withResetDeadline } from './progress-deadline.js';
 import { runningText } from './running-deployment.js';
 
 /** A promotion, or why it is not possible. */
@@ -27,7 +27,7 @@ export function promotion(
       problems.push(`Task group "${name}" has ${healthy.length}/${group.desiredCanaries} healthy allocations`);
     }
     canaries.push(...healthy.filter(({ deploymentStatus }) => deploymentStatus?.canary === true));
-    taskGroups[name] = { ...withFullTime(group, nowMs), promoted: true };
+    taskGroups[name] = { ...withResetDeadline(group, nowMs), promoted: true };
   }
   const promoted = { ...deployment, taskGroups };
   const isRunning = deployment.status === 'running' && !Object.values(taskGroups).some(isCanarying);

@@ -1,6 +1,6 @@
 import type { Deployment } from '@steppe/domain';
 import { DEPLOYMENT_TEXTS, isCanarying } from '@steppe/domain';
-import { withFullTime } from './progress-deadline.js';
+import { withResetDeadline } from './progress-deadline.js';
 
 /** The status description of a running deployment, which says whether promotion is manual or automatic. */
 export function runningText({ taskGroups }: Pick<Deployment, 'taskGroups'>): string {
@@ -12,7 +12,7 @@ export function runningText({ taskGroups }: Pick<Deployment, 'taskGroups'>): str
 
 /** Pauses or resumes an active deployment. Both reset its progress deadlines. */
 export function pausedOrResumed(deployment: Deployment, isPaused: boolean, nowMs: number): Deployment {
-  const groups = Object.entries(deployment.taskGroups).map(([name, group]) => [name, withFullTime(group, nowMs)]);
+  const groups = Object.entries(deployment.taskGroups).map(([name, group]) => [name, withResetDeadline(group, nowMs)]);
   return {
     ...deployment,
     status: isPaused ? 'paused' : 'running',

@@ -181,7 +181,7 @@ export class Attempt {
   get annotations(): Evaluation['planAnnotations'] {
     if (this.job === undefined) return undefined;
     const changes = { drafts: [this.#draft()], evaluation: { queuedAllocations: this.queued } };
-    const { all: preemptedAllocs } = this.context.evictions;
+    const { all: preemptedAllocs } = this.context.preemptions;
     return {
       desiredTgUpdates: desiredUpdates(this.job, this.allocations, changes),
       ...(preemptedAllocs.length > 0 && { preemptedAllocs }),

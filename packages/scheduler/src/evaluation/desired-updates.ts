@@ -62,7 +62,7 @@ export function desiredUpdates(
   }
   const left = allocations.filter((each) => !isTerminalAllocation(each) && !touched.has(each.id));
   for (const [name, count] of Object.entries(evaluation.queuedAllocations)) {
-    if (job.type === 'service' && isTriedOut(drafts, name)) {
+    if (job.type === 'service' && placesCanaries(drafts, name)) {
       of(name).Canary += count;
       continue;
     }
@@ -78,7 +78,7 @@ export function desiredUpdates(
 }
 
 /** Whether a plan places canaries for a group, which run alongside its old allocations. */
-const isTriedOut = (drafts: PlannedChanges['drafts'], group: string): boolean =>
+const placesCanaries = (drafts: PlannedChanges['drafts'], group: string): boolean =>
   drafts.some(({ deployment }) => isCanarying(deployment?.taskGroups[group]));
 
 const nothing = (): Counts => ({ ...DESIRED_UPDATES_WIRE.empty });

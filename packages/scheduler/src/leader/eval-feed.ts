@@ -21,7 +21,7 @@ export class EvalFeed {
     for (const evaluation of evaluations) {
       if (evaluation.status === 'pending') this.#broker.enqueue(evaluation);
       // The worker that holds the evaluation reblocks it itself if necessary.
-      else if (evaluation.status === 'blocked' && !this.#isInHand(evaluation)) this.#blocked.block(evaluation);
+      else if (evaluation.status === 'blocked' && !this.#isOutstanding(evaluation)) this.#blocked.block(evaluation);
       else if (endsWaiting(evaluation)) this.#blocked.untrack(evaluation.namespace, evaluation.jobId);
     }
   }
@@ -56,7 +56,7 @@ export class EvalFeed {
     this.#blocked.untrack(namespace, jobId);
   }
 
-  #isInHand({ id }: Evaluation): boolean {
+  #isOutstanding({ id }: Evaluation): boolean {
     return this.#broker.outstanding(id) !== undefined;
   }
 }
@@ -68,7 +68,7 @@ const endsWaiting = ({ status, failedTgAllocs }: Evaluation): boolean =>
  * Returns the blocked evaluations of a job that this evaluation makes obsolete, to be canceled in the same write.
  * @param others - evaluations of the same job
  */
-export function pointlessAfter(evaluation: Evaluation, others: Iterable<Evaluation>): readonly Evaluation[] {
+export function obsoletedBy(evaluation: Evaluation, others: Iterable<Evaluation>): readonly Evaluation[] {
   if (!endsWaiting(evaluation)) return [];
   return [...others]
     .filter(({ id, status }) => id !== evaluation.id && status === 'blocked')

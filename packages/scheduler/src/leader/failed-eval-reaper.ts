@@ -46,7 +46,7 @@ export class FailedEvalReaper {
     const { broker, writer, logger } = this.#deps;
     try {
       // Core evaluations exist only in the broker and are created periodically.
-      if (evaluation.type !== CORE) await writer.writeEvaluations(this.#writtenOff(evaluation));
+      if (evaluation.type !== CORE) await writer.writeEvaluations(this.#markedFailed(evaluation));
       await broker.ack(evaluation.id, token);
     } catch (error) {
       // The broker delivers the evaluation again after the nack timeout.
@@ -54,7 +54,7 @@ export class FailedEvalReaper {
     }
   }
 
-  #writtenOff(evaluation: Evaluation): readonly Evaluation[] {
+  #markedFailed(evaluation: Evaluation): readonly Evaluation[] {
     const { state, clock, random, logger } = this.#deps;
     const nowMs = clock.now();
     const failed: Evaluation = {

@@ -9,7 +9,7 @@ export function newAllocation(
     name,
     evalId,
     group,
-    found: { node, resources, metric, evicted },
+    found: { node, resources, metric, preempted },
   }: {
     readonly id: string;
     readonly name: string;
@@ -36,6 +36,6 @@ export function newAllocation(
     clientStatus: 'pending',
     allocatedResources: resources,
     metrics: metric,
-    ...(evicted && { preemptedAllocations: evicted.map((each) => each.id) }),
+    ...(preempted && { preemptedAllocations: preempted.map((each) => each.id) }),
   };
 }

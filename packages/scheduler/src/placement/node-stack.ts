@@ -3,19 +3,19 @@ import type { ClassFindings } from '../feasibility/feasibility.js';
 import { Feasibility } from '../feasibility/feasibility.js';
 import type { FreeClaims } from '../feasibility/volumes.js';
 import { freeClaims } from '../feasibility/volumes.js';
-import { LimitedChoice } from '../rank/limited-choice.js';
+import { LimitSelector } from '../rank/limit-selector.js';
 import { affinitiesOf, meanScore } from '../rank/node-scores.js';
 import type { EvaluationRandom } from '../rank/seeded-order.js';
 import { SpreadScore } from '../rank/spread-score.js';
 import type { CandidateNodes } from './candidate-nodes.js';
-import { KnownNodes } from './known-nodes.js';
-import type { Rating } from './node-rater.js';
-import { NodeRater } from './node-rater.js';
+import { NodeCache } from './node-cache.js';
+import type { Rating } from './node-scorer.js';
+import { NodeScorer } from './node-scorer.js';
 import type { PlacementContext } from './placement-context.js';
 import type { NodeProblem } from './placement-metric.js';
 import { PlacementMetric } from './placement-metric.js';
 import { resourcesOf } from './resources-of.js';
-import { RoomByEviction } from './room-by-eviction.js';
+import { Preemptor } from './preemptor.js';
 
 /** The node selected for an allocation, with the allocated resources. */
 export interface Placement {
@@ -23,7 +23,7 @@ export interface Placement {
   readonly resources: AllocatedResources;
   readonly metric: AllocMetric;
   /** Allocations of other jobs that must be preempted; absent if none. */
-  readonly evicted?: readonly Allocation[];
+  readonly preempted?: readonly Allocation[];
 }
 
 /** No feasible node was found; the metric says why. */
@@ -50,7 +50,7 @@ interface Search {
   readonly penaltyNodes: ReadonlySet<string>;
   readonly antiAffinity: boolean;
   /** Whether allocations with a lower priority may be preempted. */
-  readonly mayEvict?: boolean;
+  readonly mayPreempt?: boolean;
   readonly isVolatile: boolean;
   readonly spreads: SpreadScore;
   readonly metric: PlacementMetric;
@@ -65,10 +65,10 @@ export class NodeStack {
   readonly #job: Job;
   readonly #context: PlacementContext;
   readonly #feasibility: Feasibility;
-  readonly #rater: NodeRater;
-  readonly #evictions: RoomByEviction;
+  readonly #scorer: NodeScorer;
+  readonly #preemptor: Preemptor;
   readonly #nodes: readonly Node[];
-  readonly #known: KnownNodes;
+  readonly #known: NodeCache;
   readonly #counts: CandidateNodes['counts'];
   /** Start of the next search, so that searches do not always begin with the same nodes. */
   #offset = 0;
@@ -80,11 +80,11 @@ export class NodeStack {
     this.#job = job;
     this.#context = context;
     this.#feasibility = new Feasibility(job, context);
-    this.#rater = new NodeRater(job, { context, random });
-    this.#evictions = new RoomByEviction(job, { context, rater: this.#rater, random });
+    this.#scorer = new NodeScorer(job, { context, random });
+    this.#preemptor = new Preemptor(job, { context, scorer: this.#scorer, random });
     this.#counts = candidates.counts;
     this.#nodes = random.shuffled(candidates.nodes);
-    this.#known = new KnownNodes(this.#nodes.length);
+    this.#known = new NodeCache(this.#nodes.length);
   }
 
   get findings(): ClassFindings {
@@ -99,10 +99,10 @@ export class NodeStack {
     const search = this.#search(group, options);
     const preferred = preferredNode === undefined ? undefined : this.#check(preferredNode, search);
     const found = preferred ?? this.#best(search);
-    if (found !== undefined || !this.#evictions.isAllowed) return this.#placement(found, search);
-    const second = this.#search(group, { ...options, mayEvict: true });
+    if (found !== undefined || !this.#preemptor.isAllowed) return this.#placement(found, search);
+    const second = this.#search(group, { ...options, mayPreempt: true });
     const cleared = preferredNode === undefined ? undefined : this.#check(preferredNode, second);
-    const best = cleared ?? this.#bestWithEvictions(second);
+    const best = cleared ?? this.#bestWithPreemption(second);
     return this.#placement(best, best === undefined ? search : second);
   }
 
@@ -115,14 +115,14 @@ export class NodeStack {
   }
 
   /** Checks a single node, with preemption. */
-  selectOrEvictOn(node: Node, group: TaskGroup): SelectionOnNode {
-    return this.#selectOn(node, group, { mayEvict: this.#evictions.isAllowed });
+  selectOrPreemptOn(node: Node, group: TaskGroup): SelectionOnNode {
+    return this.#selectOn(node, group, { mayPreempt: this.#preemptor.isAllowed });
   }
 
   #selectOn(
     node: Node,
     group: TaskGroup,
-    options: Pick<SelectOptions, 'name'> & Pick<Search, 'mayEvict'>,
+    options: Pick<SelectOptions, 'name'> & Pick<Search, 'mayPreempt'>,
   ): SelectionOnNode {
     const search = this.#search(group, { ...options, antiAffinity: false });
     const found = this.#placement(this.#check(node, search), search);
@@ -135,7 +135,7 @@ export class NodeStack {
       name = '',
       penaltyNodes = NO_NODES,
       ...options
-    }: Omit<SelectOptions, 'preferredNode'> & Pick<Search, 'claims' | 'antiAffinity' | 'mayEvict'>,
+    }: Omit<SelectOptions, 'preferredNode'> & Pick<Search, 'claims' | 'antiAffinity' | 'mayPreempt'>,
   ): Search {
     return {
       ...options,
@@ -151,30 +151,30 @@ export class NodeStack {
   #placement(found: Rating | undefined, { group, metric }: Search): Placement | NoPlacement {
     if (found === undefined) return { node: undefined, metric: metric.result() };
     const resources = resourcesOf(group, found, this.#context.state.configuration);
-    const { node, evicted } = found;
-    return { node, resources, metric: metric.result(), ...(evicted && { evicted }) };
+    const { node, preempted } = found;
+    return { node, resources, metric: metric.result(), ...(preempted && { preempted }) };
   }
 
   /** Checks a node without caching the result. */
   #check(node: Node, search: Search): Rating | undefined {
     search.metric.evaluate();
     const found = this.#unmet(node, search) ?? this.#rate(node, search);
-    const rating = 'reason' in found ? this.#cleared(node, found, search) : found;
+    const rating = 'reason' in found ? this.#withPreemption(node, found, search) : found;
     if (rating !== undefined) this.#addScore(rating, search);
     return rating;
   }
 
   /** Tries preemption if the search allows it; otherwise the node stays exhausted. */
-  #cleared(node: Node, problem: NodeProblem, search: Search): Rating | undefined {
-    const { group, penaltyNodes, antiAffinity, mayEvict = false, metric } = search;
+  #withPreemption(node: Node, problem: NodeProblem, search: Search): Rating | undefined {
+    const { group, penaltyNodes, antiAffinity, mayPreempt = false, metric } = search;
     const options = { isPenalized: penaltyNodes.has(node.id), antiAffinity };
-    const rating = mayEvict && !problem.isFiltered ? this.#evictions.rate(node, group, options) : undefined;
+    const rating = mayPreempt && !problem.isFiltered ? this.#preemptor.rate(node, group, options) : undefined;
     if (rating === undefined) metric.addProblem(problem);
     return rating;
   }
 
   #addScore(rating: Rating, { metric, spreads }: Search): number {
-    const spread = spreads.of(rating.spreadPlace);
+    const spread = spreads.of(rating.spreadValues);
     const score = meanScore(rating.sum, rating.counted, spread);
     metric.addScore(rating, spread, score);
     return score;
@@ -187,7 +187,7 @@ export class NodeStack {
     const known = this.#known;
     known.prepare(group, this.#context.changedNodes);
     known.forget(penaltyNodes);
-    const choice = new LimitedChoice<number>({ limit: this.#limit(group), threshold: 0, maxSkipped: MAX_SKIPPED });
+    const choice = new LimitSelector<number>({ limit: this.#limit(group), threshold: 0, maxSkipped: MAX_SKIPPED });
     for (let seen = 0; seen < length && !choice.isOver; seen += 1) {
       const at = this.#offset;
       this.#offset = (at + 1) % length;
@@ -200,9 +200,9 @@ export class NodeStack {
   }
 
   /** Compares nodes with preemption, after a search without it has failed. */
-  #bestWithEvictions(search: Search): Rating | undefined {
+  #bestWithPreemption(search: Search): Rating | undefined {
     const { length } = this.#nodes;
-    const choice = new LimitedChoice<Rating>({
+    const choice = new LimitSelector<Rating>({
       limit: this.#limit(search.group),
       threshold: 0,
       maxSkipped: MAX_SKIPPED,
@@ -212,7 +212,7 @@ export class NodeStack {
       this.#offset = (at + 1) % length;
       search.metric.evaluate();
       const problem = this.#problemAt(at, search);
-      const rating = problem && this.#cleared(this.#nodes[at] as Node, problem, search);
+      const rating = problem && this.#withPreemption(this.#nodes[at] as Node, problem, search);
       if (rating !== undefined) choice.offer(rating, this.#addScore(rating, search));
     }
     this.#known.forget(search.penaltyNodes);
@@ -257,7 +257,7 @@ export class NodeStack {
   }
 
   #rate(node: Node, { group, penaltyNodes, antiAffinity }: Search): Rating | NodeProblem {
-    const rating = this.#rater.rate(node, group, { isPenalized: penaltyNodes.has(node.id), antiAffinity });
+    const rating = this.#scorer.rate(node, group, { isPenalized: penaltyNodes.has(node.id), antiAffinity });
     return typeof rating === 'string' ? { nodeClass: node.nodeClass, isFiltered: false, reason: rating } : rating;
   }
 

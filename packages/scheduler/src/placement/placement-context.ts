@@ -6,7 +6,7 @@ import { ConditionCache } from '../feasibility/condition.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
 import type { DraftPlan } from '../worker/planner.js';
 import { OwnAllocations } from './own-allocations.js';
-import { PlannedEvictions } from './planned-evictions.js';
+import { PlannedPreemptions } from './planned-preemptions.js';
 
 /** Allocations that a node would run with the plan applied. */
 export interface ProposedOnNode {
@@ -24,7 +24,7 @@ export type PlannedJob = Pick<Job, 'namespace' | 'id' | 'priority' | 'allAtOnce'
 export class PlacementContext {
   readonly state: SchedulingState;
   readonly conditions = new ConditionCache();
-  readonly evictions = new PlannedEvictions();
+  readonly preemptions = new PlannedPreemptions();
   readonly #job: PlannedJob;
   readonly #stops = new Map<string, AllocationStop[]>();
   readonly #placed = new Map<string, Allocation[]>();
@@ -70,7 +70,7 @@ export class PlacementContext {
 
   /** Adds a new allocation, possibly preempting others, or a new version of an existing one. */
   place(allocation: Allocation): void {
-    if (allocation.createIndex === 0) this.#evict(allocation.preemptedAllocations ?? [], allocation);
+    if (allocation.createIndex === 0) this.#preempt(allocation.preemptedAllocations ?? [], allocation);
     append(this.#placed, allocation.nodeId, allocation);
     this.#ofJob.put(allocation);
     this.#didChange(allocation.nodeId);
@@ -103,7 +103,7 @@ export class PlacementContext {
   }
 
   plan(): DraftPlan {
-    const nodePreemptions = this.evictions.byNode;
+    const nodePreemptions = this.preemptions.byNode;
     return {
       priority: this.#job.priority,
       allAtOnce: this.#job.allAtOnce,
@@ -114,12 +114,12 @@ export class PlacementContext {
     };
   }
 
-  #evict(ids: readonly string[], { id, nodeId }: Allocation): void {
+  #preempt(ids: readonly string[], { id, nodeId }: Allocation): void {
     if (ids.length === 0) return;
-    for (const evicted of this.state.allocationsOfNode(nodeId)) {
-      if (!ids.includes(evicted.id)) continue;
-      this.evictions.add(evicted, id);
-      this.#stoppedIds.add(evicted.id);
+    for (const preempted of this.state.allocationsOfNode(nodeId)) {
+      if (!ids.includes(preempted.id)) continue;
+      this.preemptions.add(preempted, id);
+      this.#stoppedIds.add(preempted.id);
     }
   }
 

@@ -68,10 +68,10 @@ describe('preemption', () => {
   test('records on both sides who made room for whom, and asks for another place', async () => {
     const harness = await registered({ low: { priority: 20 }, high: { priority: 50 } });
     const [placed] = harness.live('high');
-    const [evicted] = harness.allocations('low');
-    expect(placed?.preemptedAllocations).toEqual([evicted?.id]);
+    const [preempted] = harness.allocations('low');
+    expect(placed?.preemptedAllocations).toEqual([preempted?.id]);
     expect(placed?.metrics?.scoreMetaData[0]?.scores).toHaveProperty('preemption');
-    expect(evicted).toMatchObject({
+    expect(preempted).toMatchObject({
       desiredStatus: 'evict',
       desiredDescription: `Preempted by alloc ID ${placed?.id}`,
       preemptedByAllocation: placed?.id,

@@ -2,7 +2,7 @@ import type { Allocation, Node, Plan, PlanResult } from '@steppe/domain';
 import { isClientTerminal, isNoOp, isTerminalAllocation } from '@steppe/domain';
 import { fitProblem } from '../resources/node-fit.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
-import { doublesOf } from './doubles.js';
+import { duplicateAllocations } from './duplicate-allocations.js';
 import { volumeConflicts } from './volume-conflicts.js';
 
 /** The part of a plan that can be committed, and why the rest was rejected. */
@@ -25,8 +25,12 @@ export function evaluatePlan(
 ): EvaluatedPlan {
   const refusals = new Map([...volumeConflicts(state, plan), ...refused]);
   // Rejecting one node may keep an allocation that the plan was to replace on another.
-  for (let doubles = doublesOf(state, plan, refusals); doubles.size > 0; doubles = doublesOf(state, plan, refusals)) {
-    for (const [nodeId, reason] of doubles) refusals.set(nodeId, reason);
+  for (
+    let duplicates = duplicateAllocations(state, plan, refusals);
+    duplicates.size > 0;
+    duplicates = duplicateAllocations(state, plan, refusals)
+  ) {
+    for (const [nodeId, reason] of duplicates) refusals.set(nodeId, reason);
   }
   const isNothingLeft = plan.allAtOnce && refusals.size > 0;
   const kept = <T>(byNode: Readonly<Record<string, T>>): Readonly<Record<string, T>> =>

@@ -65,14 +65,14 @@ export class PlanApplier {
 
   async #apply({ plan, resolve, reject }: PendingPlan, signal: AbortSignal): Promise<void> {
     try {
-      resolve(await this.#carryOut(plan, signal));
+      resolve(await this.#commit(plan, signal));
     } catch (error) {
       this.#deps.logger.error('failed to apply plan', { eval_id: plan.evalId, error: errorMessage(error) });
       reject(error);
     }
   }
 
-  async #carryOut(plan: Plan, signal: AbortSignal): Promise<PlanResult> {
+  async #commit(plan: Plan, signal: AbortSignal): Promise<PlanResult> {
     for (;;) {
       try {
         return await this.#checkAndWrite(plan, signal);

@@ -36,13 +36,13 @@ export class PlanRejectionTracker implements PlanRejections {
   readonly #deps: PlanRejectionTrackerDeps;
   /** Rejection times on the monotonic clock, oldest first, by node; the most recently rejected node comes last. */
   readonly #rejections = new Map<string, number[]>();
-  #left = BURST;
-  #filledMs: number;
+  #tokens = BURST;
+  #refilledMs: number;
 
   constructor(options: PlanRejectionTrackerOptions, deps: PlanRejectionTrackerDeps) {
     this.#options = options;
     this.#deps = deps;
-    this.#filledMs = deps.clock.monotonic();
+    this.#refilledMs = deps.clock.monotonic();
   }
 
   rejected(nodeId: string): void {
@@ -50,7 +50,7 @@ export class PlanRejectionTracker implements PlanRejections {
     const score = this.#count(nodeId, clock.monotonic());
     metrics.setGauge(SCHEDULER_METRICS.rejectionScore, score, { node_id: nodeId });
     if (score < this.#options.nodeThreshold) return;
-    if (!this.#mayKeepOut()) {
+    if (!this.#takeToken()) {
       logger.warn('node has too many plan rejections, but the limit on marking nodes as ineligible has been reached', {
         node_id: nodeId,
         rejections: score,
@@ -79,13 +79,13 @@ export class PlanRejectionTracker implements PlanRejections {
     return recent.length;
   }
 
-  #mayKeepOut(): boolean {
+  #takeToken(): boolean {
     const nowMs = this.#deps.clock.monotonic();
-    const filled = Math.floor((nowMs - this.#filledMs) / INTERVAL_MS);
-    this.#filledMs += filled * INTERVAL_MS;
-    this.#left = Math.min(BURST, this.#left + filled);
-    if (this.#left === 0) return false;
-    this.#left -= 1;
+    const filled = Math.floor((nowMs - this.#refilledMs) / INTERVAL_MS);
+    this.#refilledMs += filled * INTERVAL_MS;
+    this.#tokens = Math.min(BURST, this.#tokens + filled);
+    if (this.#tokens === 0) return false;
+    this.#tokens -= 1;
     return true;
   }
 }

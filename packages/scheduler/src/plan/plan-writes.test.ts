@@ -33,8 +33,8 @@ test('changes the desired state on a stop, and keeps what the node reported', ()
   expect(writes({ stop: [{ ...there, as: 'lost' }] }, [there])).toMatchObject([{ clientStatus: 'lost' }]);
   const ended = allocationOf('a', { clientStatus: 'complete' });
   expect(writes({ stop: [{ ...there, as: 'lost' }] }, [ended])).toMatchObject([{ clientStatus: 'complete' }]);
-  const evicted = allocationOf('a', { desiredStatus: 'evict' });
-  expect(writes({ stop: [{ ...there, as: 'lost' }] }, [evicted])).toMatchObject([
+  const preempted = allocationOf('a', { desiredStatus: 'evict' });
+  expect(writes({ stop: [{ ...there, as: 'lost' }] }, [preempted])).toMatchObject([
     { desiredStatus: 'evict', clientStatus: 'lost' },
   ]);
 });

@@ -11,7 +11,7 @@ import { groupOf, jobOf } from '../testing/job-of.js';
 import { MemoryRegion } from '../testing/memory-region.js';
 import { nodeOf } from '../testing/node-of.js';
 import { binpackFit, spreadFit } from './fit-score.js';
-import { LimitedChoice } from './limited-choice.js';
+import { LimitSelector } from './limit-selector.js';
 import { EvaluationRandom } from './seeded-order.js';
 
 interface Given {
@@ -174,9 +174,9 @@ describe('other scores', () => {
   });
 });
 
-describe('LimitedChoice', () => {
+describe('LimitSelector', () => {
   const choose = (scores: readonly number[]) => {
-    const choice = new LimitedChoice<string>({ limit: 2, threshold: -1, maxSkipped: 2 });
+    const choice = new LimitSelector<string>({ limit: 2, threshold: -1, maxSkipped: 2 });
     for (const [i, score] of scores.entries()) if (!choice.isOver) choice.offer(`${i}: ${score}`, score);
     return choice.best();
   };

@@ -12,7 +12,7 @@ interface Distribution {
 }
 
 /** A node's values for the spread attributes of a group. Nodes with the same values can share an object. */
-export interface SpreadPlace {
+export interface SpreadValues {
   /** Values of the spreads' attributes. */
   readonly values: readonly (string | undefined)[];
   /** The newest score, and the instance that calculated it. */
@@ -21,7 +21,7 @@ export interface SpreadPlace {
 
 const spreadsOf = (job: Job, group: TaskGroup): readonly Spread[] => [...group.spreads, ...job.spreads];
 
-export const spreadPlace = (node: Node, job: Job, group: TaskGroup): SpreadPlace => ({
+export const spreadValues = (node: Node, job: Job, group: TaskGroup): SpreadValues => ({
   values: spreadsOf(job, group).map(({ attribute }) => resolveTarget(attribute, node)),
   known: undefined,
 });
@@ -50,7 +50,7 @@ export class SpreadScore {
     });
   }
 
-  of(place: SpreadPlace): number {
+  of(place: SpreadValues): number {
     const { known } = place;
     if (known?.by === this) return known.score;
     let score = 0;

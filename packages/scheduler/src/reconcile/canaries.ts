@@ -6,7 +6,7 @@ import type { GroupInput, StoppedAllocation, Wanted } from './reconciliation.js'
 import { endOf } from './reconciliation.js';
 import { endOfFailed } from './replacements.js';
 import { withoutReturned } from './same-names.js';
-import type { SortedAllocations } from './sort-allocations.js';
+import type { ClassifiedAllocations } from './classify-allocations.js';
 
 /** Allocations of a group, by whether they are canaries that have not been promoted. */
 export interface CanarySplit {
@@ -41,7 +41,7 @@ export function splitCanaries({ allocations, group, deployments, node }: GroupIn
 }
 
 /** Stops surplus canaries, which occur when the node of a replaced canary reconnects. */
-export function withoutExtraCanaries(canaries: SortedAllocations, input: GroupInput): SortedAllocations {
+export function withoutExtraCanaries(canaries: ClassifiedAllocations, input: GroupInput): ClassifiedAllocations {
   const { group, deployments, node } = input;
   const desired = deployments.current?.taskGroups[group.name]?.desiredCanaries ?? 0;
   if (canaries.kept.length <= desired) return canaries;
@@ -52,7 +52,7 @@ export function withoutExtraCanaries(canaries: SortedAllocations, input: GroupIn
   return { ...canaries, kept: kept.slice(0, desired), stops: [...canaries.stops, ...single.stops, ...extra] };
 }
 
-const failedOf = ({ leaving }: SortedAllocations): readonly Allocation[] =>
+const failedOf = ({ leaving }: ClassifiedAllocations): readonly Allocation[] =>
   leaving.filter(({ reason }) => reason === 'has failed').map(({ allocation }) => allocation);
 
 /**
@@ -62,7 +62,7 @@ const failedOf = ({ leaving }: SortedAllocations): readonly Allocation[] =>
  */
 export function lackingCanaries(
   { job, group, deployments }: GroupInput,
-  canaries: SortedAllocations,
+  canaries: ClassifiedAllocations,
   outdated: number,
 ): number {
   const strategy = rollingUpdate(job, group);
@@ -74,7 +74,7 @@ export function lackingCanaries(
 }
 
 /** Replaces failed canaries. */
-export const replacedCanaries = ({ group }: GroupInput, canaries: SortedAllocations): readonly Wanted[] =>
+export const replacedCanaries = ({ group }: GroupInput, canaries: ClassifiedAllocations): readonly Wanted[] =>
   failedOf(canaries).map((previous) => ({
     group,
     name: previous.name,
@@ -96,7 +96,7 @@ export function newCanaries(
     outdated,
     others,
   }: {
-    readonly canaries: SortedAllocations;
+    readonly canaries: ClassifiedAllocations;
     readonly outdated: readonly Allocation[];
     readonly others: NameIndex;
   },

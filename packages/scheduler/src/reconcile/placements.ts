@@ -6,16 +6,16 @@ import { groupStep } from './group-step.js';
 import { NameIndex } from './name-index.js';
 import type { GroupInput, Wanted } from './reconciliation.js';
 import { newVersions, replaced, replacements, unreplaced } from './replacements.js';
-import type { SortedAllocations } from './sort-allocations.js';
+import type { ClassifiedAllocations } from './classify-allocations.js';
 import { updateLimit } from './update-limit.js';
 import type { VersionChanges } from './version-changes.js';
 
 /** A group's allocations after the surplus has been stopped. */
 export interface Present {
   /** Canaries that await promotion. */
-  readonly canaries: SortedAllocations;
+  readonly canaries: ClassifiedAllocations;
   /** All others, before the surplus was removed. */
-  readonly others: SortedAllocations;
+  readonly others: ClassifiedAllocations;
   /** Those of `others` that keep their slot. */
   readonly kept: readonly Allocation[];
   /** What has to change in those that are kept. */
@@ -61,7 +61,7 @@ export function placements(input: GroupInput, present: Present): Placements {
   const replacing = replacements(leaving, { names, isOldVersion: isCanarying }, input);
   const adding = Array.from({ length: added }, (): Wanted => {
     const name = names.takeLowest();
-    const previous = input.succession.displaced(name, job);
+    const previous = input.history.displaced(name, job);
     return { group, name, isReschedule: false, ...(previous && { previous }) };
   });
   const updating = newVersions(outdated.slice(0, Math.max(0, limit)), { kept, names }, input);

@@ -6,8 +6,8 @@ import { placements } from './placements.js';
 import type { AllocationChanges, GroupInput } from './reconciliation.js';
 import { endOf } from './reconciliation.js';
 import { withoutReturned } from './same-names.js';
-import type { SortedAllocations } from './sort-allocations.js';
-import { sortAllocations } from './sort-allocations.js';
+import type { ClassifiedAllocations } from './classify-allocations.js';
+import { classifyAllocations } from './classify-allocations.js';
 import { withoutSurplus } from './surplus.js';
 import { versionChanges, withOwnNames } from './version-changes.js';
 
@@ -25,8 +25,8 @@ export function reconcileGroup(input: GroupInput): GroupChanges {
   const count = group.count ?? 1;
   if (count === 0) return stopAll(input);
   const split = splitCanaries(input);
-  const canaries = withoutExtraCanaries(sortAllocations(split.canaries, input), input);
-  const others = sortAllocations(split.others, input);
+  const canaries = withoutExtraCanaries(classifyAllocations(split.canaries, input), input);
+  const others = classifyAllocations(split.others, input);
   const single = withoutReturned(others.kept, input);
   const room = Math.max(0, count - others.reserved.length);
   const migrating = others.leaving.filter(({ reason }) => reason === 'migrates').length;
@@ -65,7 +65,7 @@ function stopAll({ allocations, node }: GroupInput): GroupChanges {
 
 /** Allocations on disconnected nodes stay if something replaces them. Otherwise the group's count was reduced. */
 function awayAllocations(
-  away: SortedAllocations['away'],
+  away: ClassifiedAllocations['away'],
   names: NameIndex,
   { node }: GroupInput,
 ): Pick<AllocationChanges, 'stops' | 'notes'> {
@@ -78,7 +78,7 @@ function awayAllocations(
 
 /** Records on failed allocations which evaluation will replace them. */
 const delayNotes = (
-  delayed: SortedAllocations['delayed'],
+  delayed: ClassifiedAllocations['delayed'],
   { followUps, evaluation }: GroupInput,
 ): readonly Allocation[] =>
   delayed

@@ -7,7 +7,7 @@ import { grouped } from './grouped.js';
 import { reconcileGroup } from './reconcile-group.js';
 import type { ReconcileInput, Reconciliation, StoppedAllocation } from './reconciliation.js';
 import { endOf } from './reconciliation.js';
-import { Succession } from './succession.js';
+import { ReplacementHistory } from './replacement-history.js';
 
 /** Reconciles the allocations of a service or batch job with its desired state. */
 export function reconcile(input: ReconcileInput): Reconciliation {
@@ -16,7 +16,7 @@ export function reconcile(input: ReconcileInput): Reconciliation {
   const byGroup = grouped(allocations, ({ taskGroup }) => taskGroup);
   const changes = groups.map((group) => {
     const own = byGroup.get(group.name) ?? [];
-    const ofGroup = { ...input, job: job as Job, group, allocations: own, succession: new Succession(own) };
+    const ofGroup = { ...input, job: job as Job, group, allocations: own, history: new ReplacementHistory(own) };
     return { name: group.name, ...reconcileGroup(ofGroup) };
   });
   const { current } = deployments;
@@ -24,7 +24,7 @@ export function reconcile(input: ReconcileInput): Reconciliation {
     progress === undefined || progress === current?.taskGroups[name] ? [] : [[name, progress] as const],
   );
   return {
-    stops: [...lostOnes(input), ...ofRemovedGroups(input), ...changes.flatMap(({ stops }) => stops)],
+    stops: [...lostAllocations(input), ...ofRemovedGroups(input), ...changes.flatMap(({ stops }) => stops)],
     inPlace: changes.flatMap(({ inPlace }) => inPlace),
     notes: changes.flatMap(({ notes }) => notes),
     wanted: changes.flatMap(({ wanted }) => wanted),
@@ -37,7 +37,7 @@ export function reconcile(input: ReconcileInput): Reconciliation {
 }
 
 /** Allocations that have been stopped by the servers, but whose node is gone. */
-const lostOnes = ({ allocations, node }: ReconcileInput): readonly StoppedAllocation[] =>
+const lostAllocations = ({ allocations, node }: ReconcileInput): readonly StoppedAllocation[] =>
   allocations
     .filter((each) => isLostWhileStopping(each, node(each.nodeId)))
     .map((allocation) => ({ allocation, stop: { desiredDescription: DESCRIPTIONS.lost, clientStatus: 'lost' } }));

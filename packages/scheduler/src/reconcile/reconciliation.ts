@@ -4,7 +4,7 @@ import type { JobDeployments } from '../deployments/job-deployments.js';
 import { DESCRIPTIONS } from './descriptions.js';
 import type { FollowUps } from './follow-ups.js';
 import type { RescheduleContext } from './reschedule.js';
-import type { Succession } from './succession.js';
+import type { ReplacementHistory } from './replacement-history.js';
 
 /** How an existing allocation is stopped. */
 export type Stop = Omit<AllocationStop, 'allocationId'>;
@@ -80,7 +80,7 @@ export interface GroupInput extends ReconcileInput {
   readonly group: TaskGroup;
   /** All allocations of the group, including terminal ones. */
   readonly allocations: readonly Allocation[];
-  readonly succession: Succession;
+  readonly history: ReplacementHistory;
 }
 
 /** How to stop an allocation that is no longer needed. If its node is gone, the allocation is lost. */

@@ -5,7 +5,7 @@ import { grouped } from './grouped.js';
 import type { NameIndex } from './name-index.js';
 import { oldVersionFor } from './old-version.js';
 import type { GroupInput, Wanted } from './reconciliation.js';
-import type { Leaving } from './sort-allocations.js';
+import type { Leaving } from './classify-allocations.js';
 import { byIndex } from './surplus.js';
 
 /** Chooses the allocations that get a replacement: those that migrate first, then those with the lowest indexes. */

@@ -73,7 +73,7 @@ export function reconcileSystem(input: SystemInput): SystemReconciliation {
     }
     const group = job?.taskGroups.find(({ name }) => name === allocation.taskGroup);
     if (isTerminalAllocation(allocation)) {
-      if (job !== undefined && keepsPlace(allocation, job, input.deployments))
+      if (job !== undefined && keepsSlot(allocation, job, input.deployments))
         taken.set(placeOf(allocation), allocation);
       continue;
     }
@@ -84,7 +84,7 @@ export function reconcileSystem(input: SystemInput): SystemReconciliation {
     else result.running.add(allocation.taskGroup);
   }
   if (job === undefined) return result;
-  const wanted = missingOnes(job, taken, input);
+  const wanted = missingAllocations(job, taken, input);
   const known = [...taken.values()];
   const groups = job.taskGroups.map((group) => groupChanges({ job, group, known, outdated, wanted }, input));
   return { ...result, groups, wanted };
@@ -93,7 +93,7 @@ export function reconcileSystem(input: SystemInput): SystemReconciliation {
 const placeOf = ({ nodeId, name }: Allocation): string => `${nodeId}\0${name}`;
 
 /** Whether an allocation that has ended is not replaced on its node. */
-function keepsPlace(allocation: Allocation, job: Job, { current }: JobDeployments): boolean {
+function keepsSlot(allocation: Allocation, job: Job, { current }: JobDeployments): boolean {
   const { clientStatus, desiredTransition, jobModifyIndex, deploymentId, deploymentStatus } = allocation;
   if (isServerTerminal(allocation) || jobModifyIndex !== job.jobModifyIndex) return false;
   if (desiredTransition?.forceReschedule === true) return false;
@@ -141,7 +141,7 @@ function examine(
 }
 
 /** Allocations that are missing on nodes. */
-function missingOnes(
+function missingAllocations(
   job: Job,
   taken: ReadonlyMap<string, Allocation>,
   { allocations, nodes }: SystemInput,

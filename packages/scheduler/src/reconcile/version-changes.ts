@@ -48,14 +48,14 @@ export function versionChanges(
 export function withOwnNames({ inPlace, destructive }: VersionChanges, kept: readonly Allocation[]): VersionChanges {
   const changing = new Set([...inPlace, ...destructive]);
   const names = new Set(kept.filter((each) => !changing.has(each)).map(({ name }) => name));
-  const doubles = inPlace.filter(({ name }) => {
+  const duplicates = inPlace.filter(({ name }) => {
     const isTaken = names.has(name);
     names.add(name);
     return isTaken;
   });
-  if (doubles.length === 0) return { inPlace, destructive };
+  if (duplicates.length === 0) return { inPlace, destructive };
   return {
-    inPlace: inPlace.filter((each) => !doubles.includes(each)),
-    destructive: [...destructive, ...doubles].toSorted(byIndex),
+    inPlace: inPlace.filter((each) => !duplicates.includes(each)),
+    destructive: [...destructive, ...duplicates].toSorted(byIndex),
   };
 }

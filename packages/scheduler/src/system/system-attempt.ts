@@ -161,7 +161,7 @@ export class SystemAttempt {
     const { books } = this;
     const { context, options } = books;
     if (previous !== undefined && previousStop !== undefined) context.stop(previous, previousStop);
-    const found = books.stack(job).selectOrEvictOn(node, group);
+    const found = books.stack(job).selectOrPreemptOn(node, group);
     if (found.node === undefined) {
       if (previous !== undefined && previousStop !== undefined) {
         context.unstop(previous);

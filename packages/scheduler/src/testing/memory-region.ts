@@ -12,9 +12,9 @@ import { DEFAULT_SCHEDULER_CONFIGURATION, isTerminalEvaluation } from '@steppe/d
 import type { Clock } from '@steppe/runtime';
 import { withHealth } from '../deployments/deployment-health.js';
 import { deploymentWrites } from '../deployments/deployment-writes.js';
-import { pointlessAfter } from '../leader/eval-feed.js';
+import { obsoletedBy } from '../leader/eval-feed.js';
 import type { SchedulingStore } from '../leader/scheduling-store.js';
-import { evictionWrites } from '../plan/eviction-writes.js';
+import { preemptionWrites } from '../plan/preemption-writes.js';
 import { planWrites } from '../plan/plan-writes.js';
 import type { AwaitIndexOptions } from '../state/await-index.js';
 import { awaitIndex } from '../state/await-index.js';
@@ -205,7 +205,7 @@ export class MemoryRegion implements SchedulingStore {
 
   async writeEvaluations(evaluations: readonly Evaluation[]): Promise<void> {
     const index = this.#next();
-    const all = evaluations.flatMap((each) => [each, ...pointlessAfter(each, this.evaluationsOf(each))]);
+    const all = evaluations.flatMap((each) => [each, ...obsoletedBy(each, this.evaluationsOf(each))]);
     const written = all.map((each) => {
       const createIndex = this.#evaluations.get(each.id)?.createIndex ?? index;
       const stamped = { ...each, createIndex, modifyIndex: index };
@@ -218,7 +218,7 @@ export class MemoryRegion implements SchedulingStore {
   async write(plan: Plan, result: PlanResult): Promise<number> {
     const nowMs = this.#clock.now();
     const written = planWrites(this.state(), plan, result, nowMs);
-    const { evicted, evaluations } = evictionWrites(this.state(), result, {
+    const { evicted, evaluations } = preemptionWrites(this.state(), result, {
       written,
       nowMs,
       evaluationId: (allocationId) => `after-${allocationId}`,

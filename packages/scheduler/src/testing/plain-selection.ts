@@ -2,13 +2,13 @@ import type { Job, Node, TaskGroup } from '@steppe/domain';
 import { Feasibility } from '../feasibility/feasibility.js';
 import { freeClaims } from '../feasibility/volumes.js';
 import type { CandidateNodes } from '../placement/candidate-nodes.js';
-import { NodeRater } from '../placement/node-rater.js';
+import { NodeScorer } from '../placement/node-scorer.js';
 import type { SelectOptions } from '../placement/node-stack.js';
 import type { PlacementContext } from '../placement/placement-context.js';
 import { PlacementMetric } from '../placement/placement-metric.js';
 import { affinitiesOf } from '../rank/node-scores.js';
 import { EvaluationRandom } from '../rank/seeded-order.js';
-import { SpreadScore, spreadPlace } from '../rank/spread-score.js';
+import { SpreadScore, spreadValues } from '../rank/spread-score.js';
 
 interface Scored {
   readonly node: Node;
@@ -56,7 +56,7 @@ export class PlainSelection {
   #scorer(group: TaskGroup, options: SelectOptions, metric: PlacementMetric) {
     const { name = '', penaltyNodes } = options;
     const context = this.#context;
-    const rater = new NodeRater(this.#job, { context, random: new EvaluationRandom('', 0) });
+    const scorer = new NodeScorer(this.#job, { context, random: new EvaluationRandom('', 0) });
     const spreads = new SpreadScore(this.#job, group, context);
     const claims = freeClaims(this.#job, group, context);
     return (node: Node): Scored | undefined => {
@@ -66,10 +66,10 @@ export class PlainSelection {
       if (unmet !== undefined) metric.addProblem({ nodeClass, isFiltered: true, reason: unmet });
       if (unmet !== undefined) return undefined;
       const isPenalized = penaltyNodes?.has(node.id) === true;
-      const rating = rater.rate(node, group, { isPenalized, antiAffinity: true });
+      const rating = scorer.rate(node, group, { isPenalized, antiAffinity: true });
       if (typeof rating === 'string') metric.addProblem({ nodeClass, isFiltered: false, reason: rating });
       if (typeof rating === 'string') return undefined;
-      const spread = spreads.of(spreadPlace(node, this.#job, group));
+      const spread = spreads.of(spreadValues(node, this.#job, group));
       const scores = { ...rating.scores, ...(spread === 0 ? {} : { 'allocation-spread': spread }) };
       const counted = Object.entries(scores).filter(([key, each]) => key === 'binpack' || each !== 0);
       const score = counted.reduce((sum, [, each]) => sum + each, 0) / counted.length;

@@ -24,7 +24,7 @@ import { MemoryRegion } from './memory-region.js';
 import { brokenLimits } from './update-properties.js';
 
 /** Faults that the simulation injects. */
-export interface Hardship {
+export interface Faults {
   /** Probability that a request or a response is lost. */
   readonly loss: number;
   /** Maximum delay of a message, in milliseconds. */
@@ -35,7 +35,7 @@ export interface Hardship {
   readonly slowness: number;
 }
 
-const CALM: Hardship = { loss: 0, maxDelayMs: 5, maxLagMs: 20, slowness: 0 };
+const CALM: Faults = { loss: 0, maxDelayMs: 5, maxLagMs: 20, slowness: 0 };
 const TYPES = ['service', 'batch', 'system', 'sysbatch'];
 
 interface Connection {
@@ -66,15 +66,15 @@ export class SimulatedRegion {
   readonly history: string[] = [];
   readonly problems: string[] = [];
   readonly servers: readonly Server[];
-  hardship: Hardship;
+  faults: Faults;
   readonly #states: SchedulingState[] = [];
   readonly #jobs: string[] = [];
   #leading: Server | undefined;
   #ids = 0;
 
-  constructor(seed: number, hardship: Hardship, servers = 2) {
+  constructor(seed: number, faults: Faults, servers = 2) {
     this.random = new SeededRandom(seed);
-    this.hardship = hardship;
+    this.faults = faults;
     this.region = new MemoryRegion(this.clock, {
       onEvaluations: (evaluations) => {
         this.note(`evaluations ${evaluations.map((each) => `${shortened(each.id)}=${each.status}`).join(' ')}`);
@@ -126,17 +126,17 @@ export class SimulatedRegion {
 
   /** Stops injecting faults. */
   calm(): void {
-    this.hardship = CALM;
+    this.faults = CALM;
   }
 
   /** Moves leadership to a server, or to none. */
   lead(server: Server | undefined): void {
     this.note(`${server?.name ?? 'nobody'} leads`);
     this.#leading?.leader.lose();
-    this.#leading?.watcher.lose();
+    this.#leading?.watcher.stop();
     this.#leading = server;
     server?.leader.gain();
-    server?.watcher.gain();
+    server?.watcher.start();
   }
 
   /** Crashes all workers of a server while they are busy, and replaces them. */
@@ -280,7 +280,7 @@ export class SimulatedRegion {
   #server(name: string): Server {
     const { clock, random, region } = this;
     const guarded = async <T>(write: () => Promise<T>): Promise<T> => {
-      await sleep(clock, this.below(this.hardship.maxDelayMs));
+      await sleep(clock, this.below(this.faults.maxDelayMs));
       // A write fails if the server no longer leads.
       if (this.#leading !== server) throw new Error('No cluster leader');
       return write();
@@ -341,7 +341,7 @@ export class SimulatedRegion {
     };
     const link: PlannerBackend = {
       stateAt: async (index, options) => {
-        const lag = this.below(this.hardship.maxLagMs + 1);
+        const lag = this.below(this.faults.maxLagMs + 1);
         await sleep(clock, lag, { signal: options.signal });
         await awaitIndex(index, () => this.#applied(server), { ...options, clock });
         return this.#states[server.applied] as SchedulingState;
@@ -375,7 +375,7 @@ export class SimulatedRegion {
   #applied(server: Server): number {
     const state = this.region.state();
     this.#states[state.index] = state;
-    if (this.hardship.maxLagMs === CALM.maxLagMs || this.chance(0.3)) server.applied = state.index;
+    if (this.faults.maxLagMs === CALM.maxLagMs || this.chance(0.3)) server.applied = state.index;
     if (this.#states[server.applied] === undefined) server.applied = state.index;
     return server.applied;
   }
@@ -385,7 +385,7 @@ export class SimulatedRegion {
       type: scheduler.type,
       process: async (evaluation, planner, options) => {
         this.note(`${shortened(evaluation.id)} of ${evaluation.jobId} is scheduled on ${planner.state.index}`);
-        if (this.chance(this.hardship.slowness)) await sleep(this.clock, 55_000 + this.below(30_000));
+        if (this.chance(this.faults.slowness)) await sleep(this.clock, 55_000 + this.below(30_000));
         await scheduler.process(evaluation, planner, options);
       },
     };
@@ -393,10 +393,10 @@ export class SimulatedRegion {
 
   /** Calls the current leader. The request or the response may be late or lost. */
   async #call<T>(connection: Connection, ask: (leader: Server) => Promise<T>): Promise<T> {
-    const { clock, hardship } = this;
+    const { clock, faults } = this;
     const pass = async (): Promise<void> => {
-      await sleep(clock, this.below(hardship.maxDelayMs + 1));
-      if (!connection.isOpen || this.chance(hardship.loss)) {
+      await sleep(clock, this.below(faults.maxDelayMs + 1));
+      if (!connection.isOpen || this.chance(faults.loss)) {
         await sleep(clock, 1_000);
         throw new Error('the connection was lost');
       }

@@ -24,7 +24,7 @@ const REFRESH_TIMEOUT_MS = 5_000;
 const RETRY_BASE_MS = 500;
 const RETRY_LIMIT_MS = 10_000;
 /** Retryable errors, because a new leader may take time to start. All others are final. */
-const WORTH_WAITING = ['No cluster leader', 'plan queue is disabled'];
+const RETRYABLE = ['No cluster leader', 'plan queue is disabled'];
 
 /** The {@link Planner} of one delivery: stamps outgoing evaluations, and retries while there is no leader. */
 export class DeliveryPlanner implements Planner {
@@ -78,7 +78,7 @@ export class DeliveryPlanner implements Planner {
         return await call();
       } catch (error) {
         const text = errorMessage(error);
-        if (!WORTH_WAITING.some((reason) => text.includes(reason))) throw error;
+        if (!RETRYABLE.some((reason) => text.includes(reason))) throw error;
       }
       this.#deps.onDidRetry?.(true);
       await sleep(this.#deps.clock, delayMs, { signal: this.#deps.signal });

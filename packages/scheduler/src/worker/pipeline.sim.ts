@@ -58,8 +58,10 @@ test.each(Array.from({ length: 8 }, (_, i) => i + 1))(
     const sim = new SimulatedRegion(seed, HARDSHIP);
     sim.lead(sim.servers[0]);
     // Jobs of all types preempt each other in every other run.
-    const mayEvict = seed % 2 === 0;
-    sim.region.configure({ preemption: { system: true, sysbatch: mayEvict, batch: mayEvict, service: mayEvict } });
+    const mayPreempt = seed % 2 === 0;
+    sim.region.configure({
+      preemption: { system: true, sysbatch: mayPreempt, batch: mayPreempt, service: mayPreempt },
+    });
     for (let i = 0; i < 3; i += 1) await sim.changeNode(nodeOf(`node-${i}`, NODE));
     for (let i = 0; i < STEPS; i += 1) await step(sim);
     sim.calm();

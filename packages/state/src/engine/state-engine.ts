@@ -7,7 +7,7 @@ export interface EngineLimits {
 }
 
 /** A problem with an engine's storage. */
-export interface EngineTrouble {
+export interface EngineFault {
   /** A short description. */
   readonly message: string;
   /** Whether writes may still succeed. */
@@ -47,7 +47,7 @@ export interface StateEngine {
    */
   readonly ageMs: number;
   /** Absent or `undefined` unless the engine knows of a fault. */
-  readonly trouble?: EngineTrouble | undefined;
+  readonly trouble?: EngineFault | undefined;
   /**
    * Opens the storage and passes its contents to the sink's `reset`: before this resolves, or later if the storage is
    * on other machines that cannot be reached yet. Until then the engine is not writable, and `catchUp` waits.

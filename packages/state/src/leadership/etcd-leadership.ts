@@ -12,7 +12,7 @@ import { ClusterWatch, parseRecord } from './cluster-watch.js';
 import type { Leader, Leadership } from './leadership.js';
 import type { Lease } from './server-lease.js';
 import { ServerLease } from './server-lease.js';
-import { Succession } from './succession.js';
+import { LeadershipTransfer } from './leadership-transfer.js';
 
 export interface EtcdLeadershipOptions {
   readonly serverId: string;
@@ -58,10 +58,10 @@ export class EtcdLeadership implements Leadership, Startable {
   /** Permits writes. Set from the moment leadership is announced until it is lost. */
   #fence: Fence | undefined;
   #known: { readonly record: ServerRecord; readonly createRevision: number; readonly lease: bigint } | undefined;
-  readonly #succession: Succession;
+  readonly #transfer: LeadershipTransfer;
   readonly #cluster: ClusterWatch;
   /** Whether a leadership transfer is in progress, during which this server must not campaign. */
-  #isHandingOver = false;
+  #isTransferring = false;
   /** Revision of etcd at which `#known` is valid. */
   #knownAt = 0;
   readonly #backoff = new Backoff(RETRY);
@@ -79,12 +79,12 @@ export class EtcdLeadership implements Leadership, Startable {
         this.#setKnown(undefined, this.#knownAt);
       },
     });
-    this.#succession = new Succession(options.serverId, deps);
+    this.#transfer = new LeadershipTransfer(options.serverId, deps);
     this.#cluster = new ClusterWatch({
       ...deps,
       onLeader: (kv, revision) => this.#setKnown(kv, revision),
       onSuccessor: (kv, revision) => {
-        this.#succession.didChange(kv, revision);
+        this.#transfer.didChange(kv, revision);
         this.#pause.wake();
       },
       onEnd: () => this.#pause.wake(),
@@ -154,20 +154,20 @@ export class EtcdLeadership implements Leadership, Startable {
       throw transferFailed(
         serverId === undefined ? 'there is no other server' : `server ${serverId} does not share the state`,
       );
-    const lease = await this.#succession.grant();
+    const lease = await this.#transfer.grant();
     const { fence } = this;
     if (fence === undefined) throw notLeader();
-    this.#isHandingOver = true;
+    this.#isTransferring = true;
     this.#lose(`transferring leadership to server ${next.id}`);
     try {
-      const revision = await this.#succession.handTo(next.id, { fence, lease });
+      const revision = await this.#transfer.transferTo(next.id, { fence, lease });
       if (revision !== undefined) this.#setKnown(undefined, revision);
     } catch (error) {
       // A late attempt may still delete the key, which must not end a later term of this server.
       await this.#lease.giveUp();
       throw transferFailed(errorMessage(error), error);
     } finally {
-      this.#isHandingOver = false;
+      this.#isTransferring = false;
       this.#pause.wake();
     }
     const leader = await this.#nextLeader();
@@ -216,8 +216,8 @@ export class EtcdLeadership implements Leadership, Startable {
         renewAt = clock.monotonic() + lease.ttlMs / 4;
       }
       if (!this.#cluster.isFollowed) await this.#observe();
-      if (!this.#isHandingOver) {
-        if (this.#known === undefined && isStateRead() && this.#succession.isOpen) await this.#campaign(lease);
+      if (!this.#isTransferring) {
+        if (this.#known === undefined && isStateRead() && this.#transfer.isOpen) await this.#campaign(lease);
         else if (this.#known?.lease === lease.id && this.#fence === undefined) await this.#lead(lease);
       }
       await this.#pause.wait(Math.max(0, renewAt - clock.monotonic()));
@@ -251,7 +251,7 @@ export class EtcdLeadership implements Leadership, Startable {
   /** Reads the leader and the other servers, and follows their changes from then on. */
   async #observe(): Promise<void> {
     const { leader, successor, revision } = await this.#cluster.read();
-    this.#succession.didRead(successor, revision);
+    this.#transfer.didRead(successor, revision);
     // Earlier information may be from before etcd was restored from a backup, which lowers its revisions.
     this.#knownAt = 0;
     this.#setKnown(leader, revision);
@@ -278,7 +278,7 @@ export class EtcdLeadership implements Leadership, Startable {
   /** Creates the leader key if there is none, and leads if it then belongs to this server's lease. */
   async #campaign(lease: Lease): Promise<void> {
     const { client, keys } = this.#deps;
-    const { compare, success } = this.#succession.candidacy;
+    const { compare, success } = this.#transfer.candidacy;
     const { succeeded, responses, header } = await client.txn({
       compare: [{ target: COMPARE_CREATE_REVISION, key: keys.leader, createRevision: 0 }, ...compare],
       success: [

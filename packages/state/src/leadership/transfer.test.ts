@@ -81,7 +81,7 @@ suite('a transfer of leadership', () => {
     servers.push(dead);
     await until(() => first?.leadership.peers().length === 2);
     proxy.setFault('held');
-    await expect(first?.leadership.transfer('b')).rejects.toThrow('server b did not take over; server a leads');
+    await expect(first?.leadership.transfer('b')).rejects.toThrow('server b did not take over; server a is the leader');
     await first?.note('n');
     expect(dead.changes).not.toContain(true);
     // Closes its connections, so that it does not wait for replies while it stops.

@@ -135,7 +135,10 @@ describe('a filter', () => {
     ['Meta["rack" == y', 'invalid filter at 1:13: expected a closing bracket'],
     ['Meta. == y', 'invalid filter at 1:7: expected a name after the dot'],
     ['5 == ID', 'invalid filter at 1:1: expected a field, found a value'],
-    ['ID matches "("', 'invalid filter at 1:12: invalid regular expression: error parsing regexp: missing closing ): `(`'],
+    [
+      'ID matches "("',
+      'invalid filter at 1:12: invalid regular expression: error parsing regexp: missing closing ): `(`',
+    ],
     [
       'ID matches "(?=x)"',
       'invalid filter at 1:12: invalid regular expression: error parsing regexp: invalid or unsupported Perl syntax: `(?=`',

@@ -138,7 +138,8 @@ function entriesOf(found: unknown, selector: Selector): Iterable<readonly [strin
 function compileMatches(selector: Selector, value: FilterValue, { expression }: Compilation): Test {
   const lookup = lookupOf(selector);
   const pattern = patternOrProblem(value.text);
-  if (typeof pattern === 'string') throw filterInvalid(expression, value.position, `invalid regular expression: ${pattern}`);
+  if (typeof pattern === 'string')
+    throw filterInvalid(expression, value.position, `invalid regular expression: ${pattern}`);
   return (scope) => {
     const found = lookup(scope);
     if (found === undefined) return false;

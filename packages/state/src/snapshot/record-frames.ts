@@ -11,7 +11,7 @@ export interface Frame {
 /** The first byte of a state file: an empty map in MessagePack. */
 export const FILE_START = Buffer.from([0x80]);
 /** MessagePack's marker for `str 32`: a string with a four-byte length. */
-const TEXT = 0xdb;
+const STR32 = 0xdb;
 /** Length of a frame's header: type, {@link STR32} and length. */
 const HEAD_BYTES = 6;
 /** Maximum length of a string in bytes, above any row that an engine accepts. */
@@ -22,7 +22,7 @@ export function encodeFrame(type: number, text: string): Buffer {
   const length = Buffer.byteLength(text);
   const frame = Buffer.allocUnsafe(HEAD_BYTES + length);
   frame[0] = type;
-  frame[1] = TEXT;
+  frame[1] = STR32;
   frame.writeUInt32BE(length, 2);
   frame.write(text, HEAD_BYTES);
   return frame;
@@ -40,8 +40,7 @@ export async function* readFrames(input: AsyncIterable<Uint8Array>): AsyncGenera
     if (length < needed) continue;
     let rest = Buffer.concat(parts);
     if (!hasStarted) {
-      if (!rest.subarray(0, FILE_START.length).equals(FILE_START))
-        throw snapshotInvalid('it is not a Steppe snapshot');
+      if (!rest.subarray(0, FILE_START.length).equals(FILE_START)) throw snapshotInvalid('it is not a Steppe snapshot');
       hasStarted = true;
       rest = rest.subarray(FILE_START.length);
     }
@@ -59,7 +58,7 @@ export async function* readFrames(input: AsyncIterable<Uint8Array>): AsyncGenera
 
 function textLength(frame: Buffer): number {
   // Snapshots of Nomad contain other values.
-  if (frame[1] !== TEXT) throw snapshotInvalid('it is not a Steppe snapshot');
+  if (frame[1] !== STR32) throw snapshotInvalid('it is not a Steppe snapshot');
   const length = frame.readUInt32BE(2);
   if (length > MAX_TEXT_BYTES) throw snapshotInvalid('a row is too long');
   return length;

@@ -51,8 +51,8 @@ async function readFiles(input: AsyncIterable<Uint8Array>): Promise<ReadSnapshot
       }
     }
     if (name === STATE_FILE) content = await readRecords(seen());
-    else if (name === META_FILE) id = String((parseRecord(await wholeOf(seen())) as { ID?: unknown }).ID);
-    else if (name === SUMS_FILE) sums = (await wholeOf(seen())).toString('utf8');
+    else if (name === META_FILE) id = String((parseRecord(await readAll(seen())) as { ID?: unknown }).ID);
+    else if (name === SUMS_FILE) sums = (await readAll(seen())).toString('utf8');
     else throw snapshotInvalid(`it contains an unknown file, ${JSON.stringify(name)}`);
     if (name === STATE_FILE) bytes = size;
     found.set(name, hash.digest('hex'));
@@ -77,7 +77,7 @@ async function readRecords(file: AsyncIterable<Uint8Array>): Promise<SnapshotCon
 /** Maximum size of the metadata and checksum files, in bytes. */
 const MAX_SMALL_FILE = 1_024 * 1_024;
 
-async function wholeOf(file: AsyncIterable<Uint8Array>): Promise<Buffer> {
+async function readAll(file: AsyncIterable<Uint8Array>): Promise<Buffer> {
   const chunks: Uint8Array[] = [];
   let length = 0;
   for await (const chunk of file) {

@@ -242,8 +242,16 @@ describe('a snapshot', () => {
   test.each([
     ['is cut off', (content: Buffer) => content.subarray(0, -1), ''],
     ['has lost its second half', (content: Buffer) => content.subarray(0, content.length / 2), ''],
-    ['was altered', altered(({ state }) => ({ state: replaced(state, '"l3"', '"x3"') })), 'the checksum does not match'],
-    ['has another description', altered(({ meta }) => ({ meta: replaced(meta, '31', '32') })), 'the checksum does not match'],
+    [
+      'was altered',
+      altered(({ state }) => ({ state: replaced(state, '"l3"', '"x3"') })),
+      'the checksum does not match',
+    ],
+    [
+      'has another description',
+      altered(({ meta }) => ({ meta: replaced(meta, '31', '32') })),
+      'the checksum does not match',
+    ],
     ['has no checksums', altered(() => ({ sums: Buffer.alloc(0) })), 'the checksum does not match'],
     ['ends within a row', altered(({ state }) => ({ state: state.subarray(0, -1) })), 'it is truncated'],
     [
@@ -256,14 +264,14 @@ describe('a snapshot', () => {
       altered(({ state }) => ({ state: replaced(state, '"version":2', '"version":3') })),
       'its version is 3',
     ],
-    ['has a damaged row', altered(({ state }) => ({ state: replaced(state, '[0,"l3",', '[0,"l3"-') })), 'damaged'],
+    ['has a damaged row', altered(({ state }) => ({ state: replaced(state, '[0,"l3",', '[0,"l3"-') })), 'corrupt'],
     [
       'has a damaged header',
       altered(({ state }) => ({ state: replaced(state, '"left"', '"LEFT"') })),
       'the header is damaged',
     ],
     ['has a row without a key', altered(({ state }) => ({ state: replaced(state, '"l3"', '""  ') })), 'damaged'],
-    ['is something else', () => Buffer.from('hello\n'), 'it is not a Steppe snapshot'],
+    ['is something else', () => Buffer.from('hello\n'), 'not a Steppe snapshot'],
     ['is empty', () => Buffer.alloc(0), 'it is truncated'],
   ])('is refused if it %s, and nothing is changed', async (_, alter, reason) => {
     const store = await storeOn(new MemoryEngine());

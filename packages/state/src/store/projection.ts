@@ -3,7 +3,7 @@ import { EMPTY_IMAGE } from '../change/commit.js';
 import type { EngineSink } from '../engine/state-engine.js';
 import { stateError } from '../errors.js';
 import type { Steps } from '../steps.js';
-import { atOnce, inTurns, partsOf } from '../steps.js';
+import { runSync, runYielding, partsOf } from '../steps.js';
 import type { StoredChange } from '../table/stored-change.js';
 import { applyStored } from '../table/stored-change.js';
 import type { Table } from '../table/table.js';
@@ -38,7 +38,7 @@ export class Projection implements EngineSink {
     this.#listener = listener;
     const names = new Set(tables.map(({ name }) => name));
     if (names.size !== tables.length) throw new RangeError('two tables have the same name');
-    this.#tables = atOnce(this.#load(EMPTY_IMAGE));
+    this.#tables = runSync(this.#load(EMPTY_IMAGE));
     this.#snapshot = new StateSnapshot(EMPTY_IMAGE.index, this.#tables);
   }
 
@@ -51,7 +51,7 @@ export class Projection implements EngineSink {
   }
 
   async prepare(image: StateImage): Promise<void> {
-    const tables = await inTurns(this.#load(image));
+    const tables = await runYielding(this.#load(image));
     for (const [name, { rows }] of image.tables) this.#prepared.set(rows, tables.get(name) as TableData);
   }
 
@@ -74,7 +74,7 @@ export class Projection implements EngineSink {
 
   /** @throws STATE_ROW_INVALID without changing anything */
   reset(image: StateImage): void {
-    this.#tables = atOnce(this.#load(image));
+    this.#tables = runSync(this.#load(image));
     this.#snapshot = new StateSnapshot(image.index, this.#tables);
     this.#listener.didReset();
   }

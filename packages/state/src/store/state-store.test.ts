@@ -207,9 +207,7 @@ describe('transactions', () => {
       for (const id of ['a', 'b', 'c']) tx.put(BOOKS, book(id));
     });
     const others = [add('d'), add('e'), add('f')];
-    await expect(large).rejects.toThrow(
-      'a transaction of 3 mutations exceeds the limit of 2 per commit; split it',
-    );
+    await expect(large).rejects.toThrow('a transaction of 3 mutations exceeds the limit of 2 per commit; split it');
     expect((await Promise.all(others)).map(({ index }) => index)).toEqual([2, 2, 3]);
   });
 
@@ -331,7 +329,7 @@ describe('snapshots', () => {
   test('cannot read a table that was not declared', async () => {
     const { store } = await setUp();
     const other = defineTable<Book>({ name: 'books', key: ({ id }) => id });
-    expect(() => store.snapshot().rows(other)).toThrow("table books is not declared in this store");
+    expect(() => store.snapshot().rows(other)).toThrow('table books is not declared in this store');
     expect(() => defineTable<Book>({ name: 'Books', key: ({ id }) => id })).toThrow('invalid table name: Books');
   });
 });
@@ -341,7 +339,7 @@ test('reads built-in tables with the declarations of another copy of this packag
   const store = new EngineStateStore({ tables: BUILT_IN_TABLES }, deps);
   for (const table of BUILT_IN_TABLES) expect(store.snapshot().rows({ ...table })).toEqual([]);
   const own = defineTable<Node>({ name: 'nodes', key: ({ id }) => id });
-  expect(() => store.snapshot().rows(own)).toThrow("table nodes is not declared in this store");
+  expect(() => store.snapshot().rows(own)).toThrow('table nodes is not declared in this store');
 });
 
 describe('waiting', () => {

@@ -109,7 +109,7 @@ export class EngineStateStore implements StateStore, Startable {
   #isOpen = false;
   /** Whether the engine has delivered the state for the first time. */
   #isLoaded = false;
-  #isTold = false;
+  #hasLoggedOpen = false;
   /** Set after an unknown outcome: no transaction may run until the log has been read again. */
   #mustCatchUp = false;
 
@@ -126,7 +126,7 @@ export class EngineStateStore implements StateStore, Startable {
       didReset: () => {
         this.#isLoaded = true;
         report.update(this.snapshot(), { isCommit: false });
-        this.#tellOpened();
+        this.#logOpened();
         for (const listener of this.#listeners) listener(undefined);
         this.#watches.didReset();
         deps.metrics.setGauge(STATE_METRICS.appliedIndex, this.index);
@@ -157,13 +157,13 @@ export class EngineStateStore implements StateStore, Startable {
       throw error;
     }
     this.#isOpen = true;
-    this.#tellOpened();
+    this.#logOpened();
   }
 
   /** Logs once, when the store is open and has its state. */
-  #tellOpened(): void {
-    if (this.#isTold || !this.#isOpen || !this.#isLoaded) return;
-    this.#isTold = true;
+  #logOpened(): void {
+    if (this.#hasLoggedOpen || !this.#isOpen || !this.#isLoaded) return;
+    this.#hasLoggedOpen = true;
     this.#deps.logger.info('state opened', { engine: this.engine, index: this.index });
   }
 
@@ -187,7 +187,7 @@ export class EngineStateStore implements StateStore, Startable {
       this.#queue.push({ work, resolve: resolve as Waiting['resolve'], reject });
       if (this.#isDraining) return;
       this.#isDraining = true;
-      void this.#alone(() => this.#drain());
+      void this.#exclusively(() => this.#drain());
     });
   }
 
@@ -212,7 +212,7 @@ export class EngineStateStore implements StateStore, Startable {
     if (!this.#isOpen) throw closed();
     // Validates the rows before the current state is discarded.
     await this.#projection.verify(image);
-    return this.#alone(async () => {
+    return this.#exclusively(async () => {
       await this.#demandWritable();
       return this.#deps.engine.replace(image);
     });
@@ -234,7 +234,7 @@ export class EngineStateStore implements StateStore, Startable {
   }
 
   /** Runs `work` exclusively, with no other write in progress. */
-  #alone<T>(work: () => Promise<T>): Promise<T> {
+  #exclusively<T>(work: () => Promise<T>): Promise<T> {
     const done = this.#exclusive.then(work);
     this.#exclusive = done.then(
       () => undefined,

@@ -3,7 +3,7 @@ import sortedBTree from 'sorted-btree';
 // The package is CommonJS, so its default export is nested.
 const BTree = sortedBTree.default;
 
-const byText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
+const compareStrings = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 /** An immutable ordered map. {@link OrderedMap.change} uses structural sharing. */
 export class OrderedMap<V> {
@@ -14,7 +14,7 @@ export class OrderedMap<V> {
   }
 
   static empty<V>(): OrderedMap<V> {
-    return new OrderedMap<V>(new BTree<string, V>(undefined, byText));
+    return new OrderedMap<V>(new BTree<string, V>(undefined, compareStrings));
   }
 
   get size(): number {

@@ -52,7 +52,7 @@ export interface CallOptions {
   /** Default: any number within the timeout. */
   readonly maxAttempts?: number;
   /** Idle timeout for slow calls; defaults to `attemptTimeoutMs`. */
-  readonly silenceMs?: number;
+  readonly idleTimeoutMs?: number;
 }
 
 export interface EtcdClientDeps {
@@ -139,16 +139,16 @@ export class EtcdClient {
 
   /**
    * Calls a method once on every member, one after another.
-   * @param silenceMs - how long a member may take to respond
+   * @param idleTimeoutMs - how long a member may take to respond
    * @throws GrpcError of the first member that does not respond or refuses
    */
   async askEach<Request extends object, Reply extends object>(
     what: EtcdCall<Request, Reply>,
     request: Partial<Request>,
-    { silenceMs }: { readonly silenceMs: number },
+    { idleTimeoutMs }: { readonly idleTimeoutMs: number },
   ): Promise<readonly Reply[]> {
     const replies: Reply[] = [];
-    for (const address of this.#addresses) replies.push(await this.askAt(address, what, request, { silenceMs }));
+    for (const address of this.#addresses) replies.push(await this.askAt(address, what, request, { idleTimeoutMs }));
     return replies;
   }
 
@@ -157,9 +157,9 @@ export class EtcdClient {
     address: string,
     what: EtcdCall<Request, Reply>,
     request: Partial<Request>,
-    { silenceMs = this.#attemptMs }: { readonly silenceMs?: number } = {},
+    { idleTimeoutMs = this.#attemptMs }: { readonly idleTimeoutMs?: number } = {},
   ): Promise<Reply> {
-    return what.reply.decode(await this.#attempt(address, what.path, what.request.encode(request), { silenceMs }));
+    return what.reply.decode(await this.#attempt(address, what.path, what.request.encode(request), { idleTimeoutMs }));
   }
 
   /**
@@ -178,7 +178,7 @@ export class EtcdClient {
         onResponse: (response) => handlers.onResponse(response),
         onEnd: (error) => {
           this.#watches.delete(watch);
-          this.#turnFrom(address);
+          this.#failOver(address);
           // The token may have become invalid, and requesting a new one is cheap.
           this.#token = undefined;
           handlers.onEnd(error);
@@ -208,7 +208,7 @@ export class EtcdClient {
   async #retry<Request extends object, Reply extends object>(
     what: EtcdCall<Request, Reply>,
     request: Partial<Request>,
-    { timeoutMs = 5_000, maxAttempts = Number.POSITIVE_INFINITY, silenceMs = this.#attemptMs }: CallOptions = {},
+    { timeoutMs = 5_000, maxAttempts = Number.POSITIVE_INFINITY, idleTimeoutMs = this.#attemptMs }: CallOptions = {},
   ): Promise<{ readonly reply: Reply; readonly attempts: number }> {
     const { clock, metrics, logger } = this.#deps;
     const message = what.request.encode(request);
@@ -222,7 +222,7 @@ export class EtcdClient {
       if (leftMs <= 0 || attempts > maxAttempts) throw this.#unavailable(lastError);
       const address = this.#address();
       try {
-        const limits = { silenceMs: Math.min(leftMs, silenceMs), onProgress };
+        const limits = { idleTimeoutMs: Math.min(leftMs, idleTimeoutMs), onProgress };
         const bytes = await this.#attempt(address, what.path, message, limits);
         return { reply: what.reply.decode(bytes), attempts };
       } catch (thrown) {
@@ -232,7 +232,7 @@ export class EtcdClient {
         if (this.#options.user !== undefined && newTokens < MAX_NEW_TOKENS && isStaleToken(error)) {
           newTokens += 1;
           this.#token = undefined;
-        } else if (isRetryable(error)) this.#turnFrom(address);
+        } else if (isRetryable(error)) this.#failOver(address);
         else throw stateError({ code: 'STATE_STORAGE_FAILED' }, `etcd refused: ${error.message}`, error);
         metrics.incrCounter(STATE_METRICS.etcdRetries, 1, { code: `${error.code}` });
         logger.debug('retrying etcd call', { address, call: what.path, error: error.message });
@@ -247,31 +247,34 @@ export class EtcdClient {
     address: string,
     path: string,
     message: Buffer,
-    { silenceMs, onProgress = () => undefined }: { readonly silenceMs: number; readonly onProgress?: () => void },
+    {
+      idleTimeoutMs,
+      onProgress = () => undefined,
+    }: { readonly idleTimeoutMs: number; readonly onProgress?: () => void },
   ): Promise<Buffer> {
-    const connectMs = Math.min(silenceMs, this.#attemptMs);
+    const connectMs = Math.min(idleTimeoutMs, this.#attemptMs);
     const connection = await this.#connect(address, connectMs);
     const headers = await this.#headers(connection, connectMs);
-    return connection.ask({ path, headers, silenceMs }, message, onProgress);
+    return connection.ask({ path, headers, idleTimeoutMs }, message, onProgress);
   }
 
   get #attemptMs(): number {
     return this.#options.attemptTimeoutMs ?? 1_000;
   }
 
-  async #headers(connection: GrpcConnection, silenceMs: number): Promise<Readonly<Record<string, string>>> {
-    const token = await this.#authenticated(connection, silenceMs);
+  async #headers(connection: GrpcConnection, idleTimeoutMs: number): Promise<Readonly<Record<string, string>>> {
+    const token = await this.#authenticated(connection, idleTimeoutMs);
     return token === undefined ? {} : { token };
   }
 
-  #authenticated(connection: GrpcConnection, silenceMs: number): Promise<string | undefined> {
+  #authenticated(connection: GrpcConnection, idleTimeoutMs: number): Promise<string | undefined> {
     const { user } = this.#options;
     if (user === undefined) return Promise.resolve(undefined);
     if (this.#token === undefined) {
       const { path, request, reply } = AUTHENTICATE;
       const message = request.encode({ name: user.name, password: user.password.reveal() });
       const token = connection
-        .ask({ path, headers: {}, silenceMs }, message, () => undefined)
+        .ask({ path, headers: {}, idleTimeoutMs }, message, () => undefined)
         .then(
           (bytes) => reply.decode(bytes).token,
           (error: unknown) => {
@@ -297,7 +300,7 @@ export class EtcdClient {
   }
 
   /** Fails over to the next member, unless another call has already done so. */
-  #turnFrom(address: string): void {
+  #failOver(address: string): void {
     if (this.#address() === address) this.#current += 1;
   }
 

@@ -7,8 +7,8 @@ import { packRow } from '../../change/row-envelope.js';
 import { stateError } from '../../errors.js';
 import { STATE_METRICS } from '../../metrics.js';
 import { LogTail, logTailLimits } from '../log-tail.js';
-import type { EngineSink, EngineTrouble, StateEngine } from '../state-engine.js';
-import { Arrivals } from './arrivals.js';
+import type { EngineSink, EngineFault, StateEngine } from '../state-engine.js';
+import { RevisionWaiter } from './revision-waiter.js';
 import type { CallOptions, EtcdClient } from './etcd-client.js';
 import { EtcdFollower } from './etcd-follower.js';
 import type { EtcdSpaceOptions } from './etcd-housekeeping.js';
@@ -19,7 +19,7 @@ import type { Position } from './etcd-rows.js';
 import { batches, EMPTY_POSITION, ETCD_LIMITS, settledTables, toPosition } from './etcd-rows.js';
 import type { EtcdWriterDeps } from './etcd-writer.js';
 import { EtcdWriter } from './etcd-writer.js';
-import { HistoryHold } from './history-hold.js';
+import { CompactionGuard } from './compaction-guard.js';
 import type { RequestOp, ResponseHeader } from './wire/etcd-messages.js';
 import { COMPARE_CREATE_REVISION } from './wire/etcd-messages.js';
 
@@ -48,7 +48,7 @@ const OPEN_TIMEOUT_MS = 2_000;
 /** Delays between attempts to read the whole state. */
 const READ_RETRY = { baseMs: 500, maxMs: 5_000 };
 /** Interval of the check for commits that this server has missed, in milliseconds. */
-const ASK_MS = 1_000;
+const POLL_MS = 1_000;
 /** Maximum number of retries of a replacement after a write conflict. */
 const MAX_CONFLICTS = 3;
 
@@ -63,9 +63,9 @@ export class EtcdEngine implements StateEngine {
   readonly #writer: EtcdWriter;
   readonly #follower: EtcdFollower;
   readonly #housekeeping: EtcdHousekeeping;
-  readonly #hold: HistoryHold;
+  readonly #compactionGuard: CompactionGuard;
   readonly #tail: LogTail;
-  readonly #arrivals: Arrivals;
+  readonly #revisionWaiter: RevisionWaiter;
   readonly #closing = new AbortController();
   #sink: EngineSink | undefined;
   #head = EMPTY_POSITION;
@@ -74,29 +74,29 @@ export class EtcdEngine implements StateEngine {
   #isLoaded = false;
   /** Whether the whole state is being read again. */
   #isReading = false;
-  #isAsking = false;
+  #isPolling = false;
   /** When this server last knew that it had all of the leader's writes, in monotonic milliseconds. */
   #contactAt: number;
-  #stopAsking: () => void = () => undefined;
+  #stopPolling: () => void = () => undefined;
 
   constructor(deps: EtcdEngineDeps) {
     this.#deps = deps;
     this.#tail = new LogTail(FIRST_INDEX, logTailLimits(deps.logCommits));
     this.#contactAt = deps.clock.monotonic();
     this.#writer = new EtcdWriter(deps);
-    this.#arrivals = new Arrivals(deps);
-    this.#hold = new HistoryHold(deps);
+    this.#revisionWaiter = new RevisionWaiter(deps);
+    this.#compactionGuard = new CompactionGuard(deps);
     this.#housekeeping = new EtcdHousekeeping(deps.space ?? {}, {
       ...deps,
       isLeader: () => this.isWritable,
-      clearLitter: () => this.#writer.clearLitter(this.#head),
+      deleteOrphans: () => this.#writer.deleteOrphans(this.#head),
     });
     this.#follower = new EtcdFollower({
       ...deps,
       position: () => this.#head,
       onCommit: (commit, head) => this.#apply(commit, head),
-      onProgress: () => this.#arrivals.didProgress(),
-      onGap: (reason) => this.#readAgain(reason),
+      onProgress: () => this.#revisionWaiter.didProgress(),
+      onGap: (reason) => this.#resync(reason),
     });
   }
 
@@ -109,7 +109,7 @@ export class EtcdEngine implements StateEngine {
     return this.#sink !== undefined && this.#isLoaded && this.#deps.fence() !== undefined;
   }
 
-  get trouble(): EngineTrouble | undefined {
+  get trouble(): EngineFault | undefined {
     return this.#housekeeping.trouble;
   }
 
@@ -122,8 +122,8 @@ export class EtcdEngine implements StateEngine {
   async open(sink: EngineSink): Promise<void> {
     this.#sink = sink;
     this.#isReading = true;
-    const ticker = this.#deps.clock.setTicker(ASK_MS, () => void this.#ask());
-    this.#stopAsking = () => ticker.cancel();
+    const ticker = this.#deps.clock.setTicker(POLL_MS, () => void this.#poll());
+    this.#stopPolling = () => ticker.cancel();
     this.#housekeeping.start();
     try {
       await this.#read({ timeoutMs: OPEN_TIMEOUT_MS });
@@ -173,16 +173,16 @@ export class EtcdEngine implements StateEngine {
     const generation = 1 + Math.floor(random.next() * 2 ** 48);
     const rows = keys.rows(generation);
     let { revision } = old;
-    for (const batch of batches(image, rows)) revision = await this.#writer.lay(old.revision, batch);
+    for (const batch of batches(image, rows)) revision = await this.#writer.stage(old.revision, batch);
     const offset = Math.max(old.offset, image.index - revision);
     const tables = Object.fromEntries([...image.tables.keys()].map((name) => [name, 0]));
     const next: EtcdHead = { id: random.uuid(), generation, offset, tables };
     const head = { ...next, revision: await this.#writer.commit(old.revision, next, []) };
-    this.#readAgain();
-    await this.#arrivals.reaching(() => this.#has(head.revision));
+    this.#resync();
+    await this.#revisionWaiter.until(() => this.#has(head.revision));
     // The next replacement can delete them as well.
     await this.#writer
-      .clearLitter(head)
+      .deleteOrphans(head)
       .catch((error: unknown) => logger.warn('failed to delete replaced state', { error: errorMessage(error) }));
     return head.revision + head.offset;
   }
@@ -190,7 +190,7 @@ export class EtcdEngine implements StateEngine {
   async catchUp(): Promise<void> {
     this.#demandOpen();
     const target = await this.#newest();
-    await this.#arrivals.reaching(() => this.#has(target));
+    await this.#revisionWaiter.until(() => this.#has(target));
   }
 
   tail(index: number): readonly Commit[] | undefined {
@@ -200,10 +200,10 @@ export class EtcdEngine implements StateEngine {
   async close(): Promise<void> {
     this.#sink = undefined;
     this.#closing.abort(new Error('the state is closed'));
-    this.#stopAsking();
+    this.#stopPolling();
     this.#housekeeping.stop();
     this.#follower.stop();
-    this.#arrivals.close();
+    this.#revisionWaiter.close();
     this.#deps.client.close();
   }
 
@@ -226,15 +226,15 @@ export class EtcdEngine implements StateEngine {
     if (wasLoaded && this.#isLoaded && (!isOurs || isOtherHistory(seen, now))) {
       // The state known so far is no longer valid.
       this.#isLoaded = false;
-      this.#readAgain('etcd was restored from a backup or recreated');
+      this.#resync('etcd was restored from a backup or recreated');
     } else if (now !== undefined && now.revision > this.#header.revision) this.#header = now;
     return newest.revision;
   }
 
   /** Checks for missed commits. Never rejects. */
-  async #ask(): Promise<void> {
-    if (this.#isAsking || !this.#isLoaded) return;
-    this.#isAsking = true;
+  async #poll(): Promise<void> {
+    if (this.#isPolling || !this.#isLoaded) return;
+    this.#isPolling = true;
     const { clock, hasLeader, logger } = this.#deps;
     const askedAt = clock.monotonic();
     try {
@@ -242,7 +242,7 @@ export class EtcdEngine implements StateEngine {
       const { revision } = this.#header;
       const missing = this.#head.revision + 1;
       if (!this.#has(target)) {
-        await this.#hold.during(missing, () => this.#arrivals.reaching(() => this.#has(target)));
+        await this.#compactionGuard.during(missing, () => this.#revisionWaiter.until(() => this.#has(target)));
       }
       this.#follower.didReach(revision);
       if (hasLeader()) this.#contactAt = askedAt;
@@ -250,7 +250,7 @@ export class EtcdEngine implements StateEngine {
       if (this.#sink !== undefined)
         logger.debug('failed to check whether state is up to date', { error: errorMessage(error) });
     } finally {
-      this.#isAsking = false;
+      this.#isPolling = false;
     }
   }
 
@@ -261,8 +261,8 @@ export class EtcdEngine implements StateEngine {
     const reader = {
       client,
       keys,
-      hold: this.#hold,
-      onProgress: () => this.#arrivals.didProgress(),
+      hold: this.#compactionGuard,
+      onProgress: () => this.#revisionWaiter.didProgress(),
       prepare: async (image: StateImage) => this.#sink?.prepare?.(image),
     };
     const { header, position, image } = await readState(reader, options);
@@ -273,7 +273,7 @@ export class EtcdEngine implements StateEngine {
     this.#sink.reset(image);
     this.#isLoaded = true;
     this.#follower.follow(header.revision + 1);
-    this.#arrivals.didArrive();
+    this.#revisionWaiter.didArrive();
   }
 
   /** Retries with backoff until the state has been read, and logs each failure. Never rejects. */
@@ -299,7 +299,7 @@ export class EtcdEngine implements StateEngine {
   }
 
   /** @param reason - why a resync is needed; absent if this server replaced the state itself */
-  #readAgain(reason?: string): void {
+  #resync(reason?: string): void {
     if (this.#isReading || this.#sink === undefined) return;
     this.#isReading = true;
     this.#follower.stop();
@@ -341,6 +341,6 @@ export class EtcdEngine implements StateEngine {
     this.#head = { ...head, tables: settledTables(head) };
     this.#tail.add(commit);
     this.#sink.commit(commit);
-    this.#arrivals.didArrive();
+    this.#revisionWaiter.didArrive();
   }
 }

@@ -87,7 +87,7 @@ export class EtcdFollower {
   #gapIn(response: WatchResponse, groups: EventGroups): string | undefined {
     if (response.compactRevision > 0) return 'the required revision was compacted';
     try {
-      return this.#tell(response, groups) ? undefined : 'the state was replaced';
+      return this.#deliver(response, groups) ? undefined : 'the state was replaced';
     } catch (error) {
       this.#deps.logger.error('failed to decode state change', { error: errorMessage(error) });
       return 'a change could not be decoded';
@@ -95,7 +95,7 @@ export class EtcdFollower {
   }
 
   /** @returns false when the state was replaced */
-  #tell(response: WatchResponse, groups: EventGroups): boolean {
+  #deliver(response: WatchResponse, groups: EventGroups): boolean {
     const { keys, position } = this.#deps;
     for (const { revision, events } of groups.take(response)) {
       const { generation, revision: known } = position();

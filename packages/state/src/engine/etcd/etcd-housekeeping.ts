@@ -1,12 +1,12 @@
 import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Clock, LogFields, Logger } from '@steppe/runtime';
-import type { EngineTrouble } from '../state-engine.js';
+import type { EngineFault } from '../state-engine.js';
 import { ALARM, COMPACT, DEFRAGMENT, STATUS } from './etcd-calls.js';
 import type { EtcdClient } from './etcd-client.js';
 import { grpcCodeOf, isPermissionDenied } from './etcd-client.js';
 import type { EtcdKeys } from './etcd-keys.js';
 import { GrpcStatus } from './grpc/grpc-error.js';
-import { heldRevision } from './history-hold.js';
+import { heldRevision } from './compaction-guard.js';
 import type { AlarmMember, StatusResponse } from './wire/etcd-messages.js';
 import { ALARM_DEACTIVATE, ALARM_GET, ALARM_NO_SPACE } from './wire/etcd-messages.js';
 
@@ -30,7 +30,7 @@ export interface EtcdHousekeepingDeps {
   readonly isLeader: () => boolean;
   readonly hasLeader: () => boolean;
   /** Deletes unreachable generations; called on the leader. */
-  readonly clearLitter: () => Promise<void>;
+  readonly deleteOrphans: () => Promise<void>;
 }
 
 /** Fraction of the quota above which etcd counts as nearly full. History is then kept only as long as necessary. */
@@ -52,12 +52,12 @@ export class EtcdHousekeeping {
   #compacted = 0;
   /** Value of `#compacted` at the last defragmentation. */
   #defragmented = 0;
-  #trouble: EngineTrouble | undefined;
+  #fault: EngineFault | undefined;
   /** Set while etcd refuses to compact. */
-  #refusal: EngineTrouble | undefined;
+  #refusal: EngineFault | undefined;
   /** Calls that etcd's user may not make. */
   readonly #denied = new Set<string>();
-  #complaint = '';
+  #lastLogged = '';
   #isBusy = false;
   #stop: () => void = () => undefined;
 
@@ -71,8 +71,8 @@ export class EtcdHousekeeping {
     this.#deps = deps;
   }
 
-  get trouble(): EngineTrouble | undefined {
-    return this.#trouble ?? (this.#deps.isLeader() ? this.#refusal : undefined);
+  get trouble(): EngineFault | undefined {
+    return this.#fault ?? (this.#deps.isLeader() ? this.#refusal : undefined);
   }
 
   start(): void {
@@ -92,15 +92,15 @@ export class EtcdHousekeeping {
     try {
       const status = await this.#ifPermitted('Status', client.ask(STATUS, {}));
       const { alarms = [] } = (await this.#ifPermitted('Alarm', client.ask(ALARM, { action: ALARM_GET }))) ?? {};
-      this.#judge(status, alarms);
+      this.#assess(status, alarms);
       this.#note(status ?? (await client.range({ key: keys.format })));
       if (this.#historyMs === 0) return;
       const full = alarms.filter(({ alarm }) => alarm === ALARM_NO_SPACE);
-      if (isLeader()) await this.#deps.clearLitter();
+      if (isLeader()) await this.#deps.deleteOrphans();
       // While etcd is full, no server can become the leader.
       if (isLeader() || (full.length > 0 && !hasLeader())) await this.#compact(status);
       const isOurs = isLeader() || !hasLeader();
-      if (full.length > 0 && isOurs && this.#compacted > 0) await this.#makeRoom(full);
+      if (full.length > 0 && isOurs && this.#compacted > 0) await this.#defragment(full);
     } catch (error) {
       logger.debug('etcd maintenance failed', { error: errorMessage(error) });
     } finally {
@@ -139,7 +139,7 @@ export class EtcdHousekeeping {
     const revision = Math.min(old?.revision ?? 0, await heldRevision(this.#deps)) - 1;
     if (revision <= this.#compacted) return;
     try {
-      await client.ask(COMPACT, { revision, physical: true }, { timeoutMs: WORK_MS, silenceMs: WORK_MS });
+      await client.ask(COMPACT, { revision, physical: true }, { timeoutMs: WORK_MS, idleTimeoutMs: WORK_MS });
       logger.debug('compacted etcd history', { revision });
     } catch (error) {
       // Another server compacted first.
@@ -167,9 +167,9 @@ export class EtcdHousekeeping {
   }
 
   /** Defragments the members, because etcd counts free space within a file as used until the file is rewritten. */
-  async #makeRoom(full: readonly AlarmMember[]): Promise<void> {
+  async #defragment(full: readonly AlarmMember[]): Promise<void> {
     const { client, logger } = this.#deps;
-    const limits = { silenceMs: WORK_MS };
+    const limits = { idleTimeoutMs: WORK_MS };
     try {
       // Only once per compaction, because defragmentation blocks a member.
       if (this.#defragmented < this.#compacted) await client.askEach(DEFRAGMENT, {}, limits);
@@ -177,39 +177,39 @@ export class EtcdHousekeeping {
       const members = await client.askEach(STATUS, {}, limits);
       const sizes = { bytes: Math.max(...members.map(({ dbSize }) => dbSize)), quota_bytes: this.#quotaBytes };
       if (sizes.bytes > LOW_SPACE * this.#quotaBytes) {
-        this.#complain('etcd is full of live data: raise its quota and server.state.etcd.quota', sizes);
+        this.#logOnce('etcd is full of live data: raise its quota and server.state.etcd.quota', sizes);
         return;
       }
       for (const { memberId, alarm } of full) await client.ask(ALARM, { action: ALARM_DEACTIVATE, memberId, alarm });
       logger.info('freed space in etcd, which accepts writes again', sizes);
-      for (const status of members) this.#judge(status, []);
+      for (const status of members) this.#assess(status, []);
     } catch (error) {
       const fields = { error: errorMessage(error) };
-      this.#complain('failed to free space in etcd, which is full: defragment it and disarm the alarm', fields);
+      this.#logOnce('failed to free space in etcd, which is full: defragment it and disarm the alarm', fields);
     }
   }
 
   /** Logs a message once, until etcd's condition changes. */
-  #complain(message: string, fields: LogFields): void {
-    if (this.#complaint !== message) this.#deps.logger.error(message, fields);
-    this.#complaint = message;
+  #logOnce(message: string, fields: LogFields): void {
+    if (this.#lastLogged !== message) this.#deps.logger.error(message, fields);
+    this.#lastLogged = message;
   }
 
-  #judge(status: StatusResponse | undefined, alarms: readonly AlarmMember[]): void {
+  #assess(status: StatusResponse | undefined, alarms: readonly AlarmMember[]): void {
     const { logger } = this.#deps;
-    const before = this.#trouble;
+    const before = this.#fault;
     const mebibytes = (bytes: number): string => `${Math.round(bytes / 2 ** 20)} MiB`;
     if (alarms.some(({ alarm }) => alarm === ALARM_NO_SPACE)) {
-      this.#trouble = { message: 'etcd is full and rejects writes', isWritable: false };
+      this.#fault = { message: 'etcd is full and rejects writes', isWritable: false };
     } else if (alarms.length > 0) {
-      this.#trouble = { message: 'etcd reports corrupt data and rejects writes', isWritable: false };
+      this.#fault = { message: 'etcd reports corrupt data and rejects writes', isWritable: false };
     } else if (this.#isLow(status)) {
       const message = `etcd is nearly full: ${mebibytes(status.dbSizeInUse)} of ${mebibytes(this.#quotaBytes)}`;
-      this.#trouble = { message, isWritable: true };
-    } else this.#trouble = undefined;
-    if (this.#trouble?.isWritable === before?.isWritable) return;
-    this.#complaint = '';
-    if (this.#trouble === undefined) logger.info('etcd has recovered');
-    else logger[this.#trouble.isWritable ? 'warn' : 'error'](this.#trouble.message);
+      this.#fault = { message, isWritable: true };
+    } else this.#fault = undefined;
+    if (this.#fault?.isWritable === before?.isWritable) return;
+    this.#lastLogged = '';
+    if (this.#fault === undefined) logger.info('etcd has recovered');
+    else logger[this.#fault.isWritable ? 'warn' : 'error'](this.#fault.message);
   }
 }

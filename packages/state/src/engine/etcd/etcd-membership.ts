@@ -86,7 +86,7 @@ export class EtcdMembership {
 
   /** Defragments one member, which serves no requests meanwhile. */
   async defragment(address: string): Promise<void> {
-    await this.#client.askAt(address, DEFRAGMENT, {}, { silenceMs: DEFRAGMENT_MS });
+    await this.#client.askAt(address, DEFRAGMENT, {}, { idleTimeoutMs: DEFRAGMENT_MS });
   }
 
   close(): void {

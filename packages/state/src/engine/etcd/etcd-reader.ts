@@ -5,7 +5,7 @@ import { grpcCodeOf } from './etcd-client.js';
 import type { EtcdKeys } from './etcd-keys.js';
 import { rangeEnd } from './etcd-keys.js';
 import { GrpcStatus } from './grpc/grpc-error.js';
-import type { HistoryHold } from './history-hold.js';
+import type { CompactionGuard } from './compaction-guard.js';
 import type { Position } from './etcd-rows.js';
 import { readPut, settledTables, toPosition } from './etcd-rows.js';
 import type { RangeRequest, RangeResponse, ResponseHeader } from './wire/etcd-messages.js';
@@ -23,7 +23,7 @@ const PAGE = { firstRows: 32, maxRows: 1_024, bytes: 4 * 1_024 * 1_024 };
 export interface ReaderDeps {
   readonly client: EtcdClient;
   readonly keys: EtcdKeys;
-  readonly hold: HistoryHold;
+  readonly hold: CompactionGuard;
   /** Called after each page. */
   readonly onProgress: () => void;
   /** Called with the state while its revision is still protected from compaction. */

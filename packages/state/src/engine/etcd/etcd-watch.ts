@@ -23,7 +23,7 @@ export interface EtcdWatchDeps {
 /** How often a member is asked for progress, in milliseconds. */
 const PROGRESS_MS = 1_000;
 /** Idle timeout of a watch, in milliseconds, regardless of the state of the TCP connection. */
-const SILENCE_MS = 3 * PROGRESS_MS;
+const IDLE_TIMEOUT_MS = 3 * PROGRESS_MS;
 
 /**
  * A watch on one member. It starts one revision before the requested one and drops those events, for two reasons: etcd
@@ -32,7 +32,7 @@ const SILENCE_MS = 3 * PROGRESS_MS;
  */
 export class EtcdWatch {
   readonly #deps: EtcdWatchDeps;
-  readonly #stopAsking: () => void;
+  readonly #stopPolling: () => void;
   readonly #startRevision: number;
   #call: GrpcCall | undefined;
   #isOver = false;
@@ -40,7 +40,7 @@ export class EtcdWatch {
   constructor(request: Partial<WatchCreateRequest>, deps: EtcdWatchDeps) {
     this.#deps = deps;
     const ticker = deps.clock.setTicker(PROGRESS_MS, () => this.#call?.send(WATCH.request.encode({ progress: {} })));
-    this.#stopAsking = () => ticker.cancel();
+    this.#stopPolling = () => ticker.cancel();
     this.#startRevision = request.startRevision ?? 0;
     // 0 means the current revision.
     const startRevision = this.#startRevision > 1 ? this.#startRevision - 1 : this.#startRevision;
@@ -49,7 +49,7 @@ export class EtcdWatch {
 
   stop(): void {
     this.#isOver = true;
-    this.#stopAsking();
+    this.#stopPolling();
     this.#call?.cancel();
   }
 
@@ -58,7 +58,7 @@ export class EtcdWatch {
     if (this.#isOver) return;
     this.#call = connection.call(
       // A member without a leader ends the stream, instead of serving outdated state.
-      { path: WATCH.path, headers: { ...headers, hasleader: 'true' }, silenceMs: SILENCE_MS },
+      { path: WATCH.path, headers: { ...headers, hasleader: 'true' }, idleTimeoutMs: IDLE_TIMEOUT_MS },
       {
         onMessage: (bytes) => this.#onResponse(WATCH.reply.decode(bytes)),
         onEnd: (error) => this.#end(error ?? new Error('etcd ended the watch')),

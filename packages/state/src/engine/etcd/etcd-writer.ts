@@ -52,7 +52,7 @@ export class EtcdWriter {
    * bring back old rows, but it fails, because `known` is no longer the newest commit.
    * @throws as {@link commit}
    */
-  async lay(known: number, rows: Changes): Promise<number> {
+  async stage(known: number, rows: Changes): Promise<number> {
     return this.#write(known, rows, undefined);
   }
 
@@ -62,7 +62,7 @@ export class EtcdWriter {
    * fail, so rows written before this one are unreachable
    * @throws as {@link commit}
    */
-  async clearLitter({ generation: current, revision }: Position): Promise<void> {
+  async deleteOrphans({ generation: current, revision }: Position): Promise<void> {
     for (const { generation, writtenAt } of await this.#generations()) {
       if (generation !== current && writtenAt < revision) await this.#clear(generation);
     }
@@ -141,4 +141,8 @@ const fenceCompare = ({ key, createRevision }: Fence) =>
 const deposed = () => stateError({ code: 'STATE_DEPOSED' }, 'this server is no longer the leader');
 
 const outcomeUnknown = (cause?: unknown) =>
-  stateError({ code: 'STATE_OUTCOME_UNKNOWN' }, 'etcd did not respond: the write may or may not have been committed', cause);
+  stateError(
+    { code: 'STATE_OUTCOME_UNKNOWN' },
+    'etcd did not respond: the write may or may not have been committed',
+    cause,
+  );

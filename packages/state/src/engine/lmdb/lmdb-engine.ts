@@ -6,10 +6,10 @@ import { FIRST_INDEX } from '../../change/commit.js';
 import { packRow, unpackRow } from '../../change/row-envelope.js';
 import { stateError } from '../../errors.js';
 import type { Steps } from '../../steps.js';
-import { inTurns, partsOf } from '../../steps.js';
+import { runYielding, partsOf } from '../../steps.js';
 import { isKey, isTableName } from '../../table/table.js';
 import { LogTail, logTailLimits } from '../log-tail.js';
-import type { EngineSink, EngineTrouble, StateEngine } from '../state-engine.js';
+import type { EngineSink, EngineFault, StateEngine } from '../state-engine.js';
 import { readLog } from './lmdb-log.js';
 import type { LmdbStorage } from './lmdb-storage.js';
 import { commitFailure, compactLmdb, diskFull, isFull, lmdbFileBytes, openLmdb } from './lmdb-storage.js';
@@ -53,7 +53,7 @@ export class LmdbEngine implements StateEngine {
     return this.#opened !== undefined;
   }
 
-  get trouble(): EngineTrouble | undefined {
+  get trouble(): EngineFault | undefined {
     const { folder } = this.#options;
     return this.isWritable && isFull(folder) ? { message: diskFull(folder), isWritable: false } : undefined;
   }
@@ -82,16 +82,16 @@ export class LmdbEngine implements StateEngine {
   }
 
   append(mutations: readonly Mutation[]): Promise<number> {
-    return this.#alone((opened) => this.#append(opened, mutations));
+    return this.#exclusively((opened) => this.#append(opened, mutations));
   }
 
   replace(image: StateImage): Promise<number> {
-    return this.#alone((opened) => this.#replace(opened, image));
+    return this.#exclusively((opened) => this.#replace(opened, image));
   }
 
   /** No other process writes, but after a failed write the disk may differ from memory. */
   catchUp(): Promise<void> {
-    return this.#alone(async (opened) => {
+    return this.#exclusively(async (opened) => {
       if (storedIndex(opened.storage) !== this.#index) await this.#load(opened);
     });
   }
@@ -108,7 +108,7 @@ export class LmdbEngine implements StateEngine {
   }
 
   /** Serializes accesses, because disk and memory differ while one is in progress. */
-  #alone<T>(work: (opened: Opened) => Promise<T>): Promise<T> {
+  #exclusively<T>(work: (opened: Opened) => Promise<T>): Promise<T> {
     const done = this.#access.then(() => {
       if (this.#opened === undefined) throw stateError({ code: 'STATE_CLOSED' }, 'the state is not open');
       return work(this.#opened);
@@ -175,7 +175,8 @@ export class LmdbEngine implements StateEngine {
         const written = work(storage);
         return written === undefined ? true : written.then(() => true);
       });
-      if (!isOurs) throw stateError({ code: 'STATE_CONFLICT' }, `another process is writing to ${this.#options.folder}`);
+      if (!isOurs)
+        throw stateError({ code: 'STATE_CONFLICT' }, `another process is writing to ${this.#options.folder}`);
       await storage.root.flushed;
     } catch (error) {
       throw isSteppeError(error) ? error : await commitFailure(this.#options.folder, error);
@@ -183,8 +184,8 @@ export class LmdbEngine implements StateEngine {
   }
 
   async #load({ storage, sink }: Opened): Promise<void> {
-    const image = await inTurns(this.#readRows(storage));
-    const log = await inTurns(readLog(storage, this.#logger));
+    const image = await runYielding(this.#readRows(storage));
+    const log = await runYielding(readLog(storage, this.#logger));
     await sink.prepare?.(image);
     const [first] = log;
     // The first entry kept may have any index above that of the entry deleted before it.

@@ -24,7 +24,7 @@ function calling() {
   const errors: (GrpcError | undefined)[] = [];
   const handlers = { onMessage: () => undefined, onEnd: (error: GrpcError | undefined) => void errors.push(error) };
   const deps = { clock: new SimClock(), handlers };
-  const call = new GrpcCall(stream as unknown as ClientHttp2Stream, { silenceMs: 1_000 }, deps);
+  const call = new GrpcCall(stream as unknown as ClientHttp2Stream, { idleTimeoutMs: 1_000 }, deps);
   return { call, stream, errors };
 }
 

@@ -6,7 +6,7 @@ import { frame, FrameReader } from './message-frames.js';
 
 export interface GrpcCallOptions {
   /** How long the call may go without progress in either direction before it fails, in milliseconds. */
-  readonly silenceMs: number;
+  readonly idleTimeoutMs: number;
 }
 
 export interface GrpcCallHandlers {
@@ -31,7 +31,7 @@ export class GrpcCall {
   readonly #clock: Clock;
   readonly #handlers: GrpcCallHandlers;
   readonly #reader = new FrameReader();
-  #silence: Timer | undefined;
+  #idleTimer: Timer | undefined;
   #isOver = false;
 
   constructor(
@@ -54,7 +54,7 @@ export class GrpcCall {
   send(message: Buffer, isLast = false): void {
     const bytes = frame(message);
     const extraMs = Math.min(bytes.length, IN_FLIGHT.bytes) / IN_FLIGHT.perMs;
-    if (this.#silence === undefined) this.#moved(extraMs);
+    if (this.#idleTimer === undefined) this.#moved(extraMs);
     for (let at = 0; at < bytes.length; at += CHUNK_BYTES) {
       this.#stream.write(bytes.subarray(at, at + CHUNK_BYTES), () => {
         // Before that, the data may only have been buffered.
@@ -68,7 +68,7 @@ export class GrpcCall {
   cancel(): void {
     if (this.#isOver) return;
     this.#isOver = true;
-    this.#silence?.cancel();
+    this.#idleTimer?.cancel();
     // Most streams have ended by then. Node.js can corrupt its memory if a stream is reset while data is being
     // received.
     setImmediate(() => {
@@ -78,10 +78,10 @@ export class GrpcCall {
 
   #moved(extraMs = 0): void {
     if (this.#isOver) return;
-    this.#silence?.cancel();
-    const { silenceMs } = this.#options;
-    this.#silence = this.#clock.setTimer(silenceMs + extraMs, () =>
-      this.#finish(new GrpcError(GrpcStatus.deadlineExceeded, `no progress for ${Math.round(silenceMs)} ms`)),
+    this.#idleTimer?.cancel();
+    const { idleTimeoutMs } = this.#options;
+    this.#idleTimer = this.#clock.setTimer(idleTimeoutMs + extraMs, () =>
+      this.#finish(new GrpcError(GrpcStatus.deadlineExceeded, `no progress for ${Math.round(idleTimeoutMs)} ms`)),
     );
   }
 

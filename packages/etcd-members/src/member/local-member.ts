@@ -1,0 +1,386 @@
+import type { Clock, Logger, Metrics, Random } from '@steppe/runtime';
+import { Deferred, Pause } from '@steppe/runtime';
+import type { EngineFault, EtcdMemberStatus } from '@steppe/state';
+import { EtcdMembership } from '@steppe/state';
+import { errorMessage } from '@steppe/values';
+import { isDeepStrictEqual } from 'node:util';
+import { SupervisorClient } from '../supervisor/supervisor-client.js';
+import type { EtcdCommand, EtcdExit, PeerRequest, TunnelTls } from '../supervisor/supervisor-messages.js';
+import { socketName } from '../supervisor/supervisor-messages.js';
+import { VersionGuard, VersionRefused } from '../versions/version-guard.js';
+import type { BootstrapProposal } from './cluster-discovery.js';
+import { ClusterDiscovery } from './cluster-discovery.js';
+import type { EtcdOptions } from './etcd-arguments.js';
+import { etcdArguments } from './etcd-arguments.js';
+import { findEtcd } from './etcd-program.js';
+import type { MemberReport, Peer } from './bootstrap.js';
+import type { Cluster, MemberRecord } from './member-state-file.js';
+import { MemberStateFile } from './member-state-file.js';
+import { forceNewCluster } from './force-new-cluster.js';
+import { RecoveryRequest } from './recovery-request.js';
+import type { KnownServer } from './known-server.js';
+import { Peers } from './peers.js';
+import { DegradedStatus } from './degraded-status.js';
+
+export interface LocalMemberOptions extends EtcdOptions {
+  /** The member's directory, accessible only to this user. */
+  readonly folder: string;
+  readonly serverId: string;
+  readonly region: string;
+  /** `server.bootstrap_expect` */
+  readonly expect: number;
+  /** Listen address for the tunnels of other servers. */
+  readonly host: string;
+  readonly port: number;
+  /** Name or path of the etcd binary. */
+  readonly program: string;
+  /** An etcd version that is started even if the upgrade or downgrade to it is unsafe or unknown. */
+  readonly forceVersion?: string;
+  /** Directories to search for the binary, in the format of `PATH`. */
+  readonly searchPath: string;
+  /** How long etcd keeps running without its agent, in milliseconds. */
+  readonly lingerMs: number;
+  /** Path of the supervisor's script. Default: the one in this package. */
+  readonly supervisorProgram?: string;
+}
+
+/** The server's state from before it used etcd. */
+interface EarlierState {
+  exists(): Promise<boolean>;
+  /** Copies it to the cluster, whose only member is this server. Idempotent. */
+  copy(): Promise<void>;
+}
+
+export interface LocalMemberDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+  /** The other servers of the region. */
+  readonly servers: () => readonly KnownServer[];
+  /** `undefined` if servers cannot authenticate each other. */
+  readonly tls: () => TunnelTls | undefined;
+  readonly earlier: EarlierState;
+  /** Whether this server is leaving the region. */
+  readonly isLeaving: () => boolean;
+}
+
+/** Check interval in milliseconds: until the member is healthy, and afterwards. */
+const CHECK_MS = { soon: 200, later: 2_000 };
+type Program = Pick<EtcdCommand, 'program' | 'version'>;
+const NOT_RUNNING = { isWorking: false, logIndex: 0 };
+
+/**
+ * This server's etcd member. Joins or bootstraps the region's cluster, keeps the member connected, and rejoins with
+ * empty data if the cluster has moved on without it.
+ */
+export class LocalMember {
+  readonly #options: LocalMemberOptions;
+  readonly #deps: LocalMemberDeps;
+  readonly #supervisor: SupervisorClient;
+  readonly #stateFile: MemberStateFile;
+  readonly #membership: EtcdMembership;
+  readonly #peers: Peers;
+  readonly #discovery: ClusterDiscovery;
+  readonly #recovery: RecoveryRequest;
+  readonly #guard: VersionGuard;
+  readonly #degraded: DegradedStatus;
+  readonly #pause: Pause;
+  readonly #joined = new Deferred<void>();
+  /** Cached, so that a package upgrade on all machines does not restart all members at once. */
+  #program: Program | undefined;
+  /** Whether `#program` may open the data, or join the cluster if there is no data. */
+  #isApproved = false;
+  #isStopping = false;
+  #wasRemoved = false;
+  #running: Promise<void> = Promise.resolve();
+  /** The cluster that a server without a member is about to join. */
+  #target: Cluster | undefined;
+  #status = NOT_RUNNING;
+
+  /** @throws an `Error` if `member.json` is unreadable */
+  constructor(options: LocalMemberOptions, deps: LocalMemberDeps) {
+    this.#options = options;
+    this.#deps = deps;
+    this.#pause = new Pause(deps);
+    this.#degraded = new DegradedStatus(deps);
+    this.#stateFile = new MemberStateFile(options.folder);
+    this.#recovery = new RecoveryRequest(options.folder);
+    this.#supervisor = new SupervisorClient(options.folder, options, {
+      ...deps,
+      onPeerRequest: (question) => this.#answer(question),
+      onExit: (exit) => this.#onExit(exit),
+    });
+    this.#membership = new EtcdMembership({ addresses: () => this.clientAddresses }, deps);
+    this.#peers = new Peers({ servers: deps.servers, report: (id) => this.report(id) });
+    this.#guard = new VersionGuard(options, {
+      stateFile: this.#stateFile,
+      runningVersion: async (id) => (await this.#statusOf(id))?.version,
+      logger: deps.logger,
+    });
+    this.#discovery = new ClusterDiscovery(options, {
+      ...deps,
+      hasEarlierState: () => deps.earlier.exists(),
+      propose: (id, proposal) => this.#supervisor.ask<boolean>(id, 'pledge', proposal),
+      membersOf: async (cluster) => {
+        this.#target = cluster;
+        await this.#connectServers();
+        this.#joined.resolve();
+        return this.#membership.list();
+      },
+      checkJoin: async (others) => {
+        await this.#guard.checkJoin(this.#program?.version ?? '', others);
+        this.#isApproved = true;
+      },
+    });
+    if (this.isMember) this.#joined.resolve();
+  }
+
+  get serverId(): string {
+    return this.#options.serverId;
+  }
+
+  /** Whether this server belongs to a cluster. */
+  get isMember(): boolean {
+    return this.#stateFile.record?.isEmpty === false;
+  }
+
+  /** Why the member is not healthy; `undefined` if it is. */
+  get trouble(): EngineFault | undefined {
+    const { reason, isRefusal } = this.#degraded;
+    return reason === undefined ? undefined : { message: reason, isWritable: false, needsOperator: isRefusal };
+  }
+
+  /** Client addresses of all members, the local one first. */
+  get clientAddresses(): readonly string[] {
+    return [this.serverId, ...this.#peers.withMember].map((id) => this.addressOf(id));
+  }
+
+  /** Resolves when the server knows the cluster, and can read its data. */
+  get joined(): Promise<void> {
+    return this.#joined.promise;
+  }
+
+  /** Client address of a server's member. */
+  addressOf(serverId: string): string {
+    return `unix:${this.#supervisor.pathOf(socketName(serverId, 'client'))}`;
+  }
+
+  start(): void {
+    // A rolling upgrade must not see a healthy server before its etcd has been checked.
+    this.#degraded.begin('the member is starting');
+    this.#running = this.#run();
+  }
+
+  /** Leaves etcd running for the next agent. */
+  async stop(): Promise<void> {
+    await this.#end();
+    this.#supervisor.close();
+  }
+
+  /** Stops the member permanently. Its data is kept in `data.old`. */
+  async decommission(): Promise<void> {
+    await this.#end();
+    await this.#supervisor.end();
+    this.#stateFile.forget();
+  }
+
+  /** Called when the servers have changed. */
+  wake(): void {
+    this.#pause.wake();
+  }
+
+  /** Requests the report of another server. */
+  report(serverId: string): Promise<MemberReport> {
+    return this.#supervisor.ask<MemberReport>(serverId, 'report');
+  }
+
+  async #end(): Promise<void> {
+    this.#isStopping = true;
+    this.#pause.wake();
+    await this.#running;
+    this.#membership.close();
+  }
+
+  async #run(): Promise<void> {
+    while (!this.#isStopping) {
+      try {
+        await this.#check();
+        this.#degraded.end();
+      } catch (error) {
+        this.#degraded.begin(errorMessage(error), { isRefusal: error instanceof VersionRefused });
+      }
+      await this.#pause.wait(this.#status.isWorking || this.#degraded.isRefusal ? CHECK_MS.later : CHECK_MS.soon);
+    }
+  }
+
+  /** @throws an `Error` that says what is missing */
+  async #check(): Promise<void> {
+    // The leader is about to remove this member, and etcd keeps running until then.
+    if (this.#deps.isLeaving()) return;
+    const program = await this.#findProgram();
+    await this.#connectServers();
+    if (this.#wasRemoved) await this.#rejoin('its member was removed from the cluster');
+    const { record } = this.#stateFile;
+    const others = await this.#peers.ask(record?.servers ?? {});
+    if (record !== undefined) {
+      await this.#keepRunning(program, record, others);
+      return;
+    }
+    if (this.#recovery.accept(this.#deps.clock.now())) {
+      this.#recovery.reply({ refusal: 'this server has no region state' });
+    }
+    if (others.every(({ report }) => report?.cluster === undefined))
+      this.#guard.checkBootstrap(program.version, others);
+    const initial = await this.#discovery.next(others);
+    this.#stateFile.write({ ...initial, version: 1, hasWorked: false, servers: {} });
+    this.#target = undefined;
+    this.#pause.wake();
+  }
+
+  /** Searches again after a version was refused, so that installing the right etcd needs no restart. */
+  async #findProgram(): Promise<Program> {
+    if (this.#program !== undefined && !this.#degraded.isRefusal) return this.#program;
+    this.#isApproved = false;
+    this.#program = await findEtcd(this.#options.program, this.#options.searchPath);
+    return this.#program;
+  }
+
+  async #connectServers(): Promise<void> {
+    const { serverId, region, host, port } = this.#options;
+    const { record } = this.#stateFile;
+    const tls = this.#deps.tls();
+    if (tls === undefined) {
+      throw new Error(
+        'replication between servers requires the same server.encrypt on all of them, or tls { rpc = true }',
+      );
+    }
+    const servers = this.#peers.addresses(record?.servers ?? {});
+    const cluster = nameOf(record?.cluster ?? this.#target);
+    await this.#supervisor.update({ self: serverId, region, host, port, tls, cluster, servers });
+    if (record !== undefined && !isDeepStrictEqual(servers, record.servers)) this.#stateFile.update({ servers });
+  }
+
+  /** Keeps the member running. @throws an `Error` if it is not healthy */
+  async #keepRunning(program: Program, record: MemberRecord, others: readonly Peer[]): Promise<void> {
+    const better = others.find(
+      ({ report }) => report?.cluster !== undefined && this.#isSupersededBy(report.cluster, record),
+    );
+    if (better !== undefined) {
+      await this.#rejoin(`server ${better.name} has newer data`);
+      return;
+    }
+    await this.#approve(program, others);
+    const command = { ...program, args: etcdArguments(this.serverId, record, this.#options) };
+    await this.#supervisor.run(command).catch((error: unknown) => {
+      // The supervisor refuses a binary that was replaced after the check.
+      this.#program = undefined;
+      throw error;
+    });
+    await this.#readStatus();
+    if (this.#status.isWorking && (!record.hasWorked || record.isEmpty)) {
+      if (record.isEmpty) await this.#deps.earlier.copy();
+      this.#stateFile.update({ hasWorked: true, isEmpty: false });
+    }
+    if (this.#status.isWorking) this.#guard.recordSuccess(program.version);
+    if (this.isMember) this.#joined.resolve();
+    if (this.#recovery.accept(this.#deps.clock.now())) {
+      await this.#recover(record, command, others);
+      return;
+    }
+    const foreign = others.find(
+      ({ report }) => report?.cluster !== undefined && nameOf(report.cluster) !== nameOf(record.cluster),
+    );
+    if (foreign !== undefined) {
+      throw new Error(
+        `server ${foreign.name} belongs to a different etcd cluster: stop one of the two servers, and delete its data_dir`,
+      );
+    }
+    if (this.#status.isWorking) return;
+    const isAlone = others.some(({ report }) => report?.cluster?.isWorking === true);
+    throw new Error(isAlone ? 'etcd is failing on this server only: see its log' : 'the etcd cluster has no quorum');
+  }
+
+  /** Leaves a member running that still uses the previous binary. @throws VersionRefused */
+  async #approve({ version }: Program, others: readonly Peer[]): Promise<void> {
+    if (this.#isApproved) return;
+    try {
+      await this.#guard.checkStart(version, others);
+      this.#isApproved = true;
+    } catch (error) {
+      await this.#readStatus();
+      if (this.#recovery.accept(this.#deps.clock.now())) this.#recovery.reply({ refusal: errorMessage(error) });
+      throw error;
+    }
+  }
+
+  /** Whether a peer's cluster supersedes the local one. A cluster with a quorum never discards its writes. */
+  #isSupersededBy(theirs: NonNullable<MemberReport['cluster']>, { cluster, hasWorked }: MemberRecord): boolean {
+    if (this.#status.isWorking) return false;
+    return theirs.id === cluster.id ? theirs.epoch > cluster.epoch : !hasWorked && theirs.isWorking;
+  }
+
+  /** Forces a new cluster from the local data, unless a peer has newer data. */
+  async #recover(record: MemberRecord, command: EtcdCommand, others: readonly Peer[]): Promise<void> {
+    const refusal = await forceNewCluster(others, {
+      clock: this.#deps.clock,
+      logIndex: this.#status.logIndex,
+      isWorking: async () => hasLeader(await this.#statusOf(this.serverId)),
+      restart: (...more) => this.#supervisor.run({ ...command, args: [...command.args, ...more] }),
+    });
+    if (refusal === undefined) {
+      const cluster = { ...record.cluster, epoch: record.cluster.epoch + 1 };
+      this.#stateFile.update({ cluster, servers: {} });
+      await this.#supervisor.run(command);
+      this.#deps.logger.warn('recovered as a single-server cluster from local data', { epoch: cluster.epoch });
+    }
+    this.#recovery.reply(refusal === undefined ? {} : { refusal });
+  }
+
+  /** Discards the member, and rejoins as a new server. */
+  async #rejoin(reason: string): Promise<void> {
+    this.#deps.logger.warn('discarding local data and rejoining the cluster', { reason });
+    await this.#supervisor.halt();
+    this.#stateFile.forget();
+    this.#wasRemoved = false;
+    this.#isApproved = false;
+    this.#status = NOT_RUNNING;
+  }
+
+  async #readStatus(): Promise<void> {
+    const status = await this.#statusOf(this.serverId);
+    this.#status = { isWorking: hasLeader(status), logIndex: status?.raftIndex ?? 0 };
+  }
+
+  #statusOf(serverId: string): Promise<EtcdMemberStatus | undefined> {
+    return this.#membership.status(this.addressOf(serverId)).catch(() => undefined);
+  }
+
+  #onExit({ wasRemoved, reason }: EtcdExit): void {
+    this.#wasRemoved = wasRemoved;
+    if (wasRemoved) this.#pause.wake();
+    else if (this.#degraded.isRefusal) {
+      this.#deps.logger.error('etcd exited', { reason });
+      // The supervisor of an earlier release would restart the refused binary.
+      this.#supervisor.halt().catch(() => undefined);
+    } else this.#deps.logger.error('etcd exited, restarting it', { reason });
+  }
+
+  #answer({ name, body }: PeerRequest): unknown {
+    const { record } = this.#stateFile;
+    if (name === 'pledge') return record === undefined && this.#discovery.acceptProposal(body as BootstrapProposal);
+    if (name !== 'report') throw new Error(`unknown peer request "${name}"`);
+    const local = { expect: this.#options.expect, etcdVersion: this.#program?.version };
+    const report: MemberReport =
+      record === undefined || record.isEmpty
+        ? { ...local, isHeldBack: !this.#isApproved }
+        : { ...local, cluster: { ...record.cluster, ...this.#status } };
+    return report;
+  }
+}
+
+const hasLeader = (status: EtcdMemberStatus | undefined): boolean => status !== undefined && status.leader !== 0n;
+
+/** Tunnels only connect members whose clusters have the same name. */
+const nameOf = (cluster: Cluster | undefined): string =>
+  cluster === undefined ? '' : `${cluster.id}/${cluster.epoch}`;

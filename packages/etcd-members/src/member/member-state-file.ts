@@ -1,0 +1,128 @@
+import type { AnyWireSchema } from '@steppe/domain';
+import {
+  decodeStored,
+  errorMessage,
+  flag,
+  integer,
+  object,
+  optional,
+  text,
+  textList,
+  textMap,
+  wireSchema,
+} from '@steppe/domain';
+import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { VersionRecord } from '../versions/upgrade-rules.js';
+
+/** An etcd cluster. Recovery from a loss of quorum starts a new epoch, which members of the older epoch join. */
+export interface Cluster {
+  readonly id: string;
+  readonly epoch: number;
+}
+
+/** What a server persists about its etcd member. */
+export interface MemberRecord {
+  readonly version: 1;
+  readonly cluster: Cluster;
+  /** etcd's `--initial-cluster` as server ids, and its `--initial-cluster-state`. */
+  readonly first: { readonly members: readonly string[]; readonly state: 'new' | 'existing' };
+  /** Whether the server's single-server state has yet to be migrated to the cluster. */
+  readonly isEmpty: boolean;
+  /** Whether the member has ever known a leader. One that has not holds no data. */
+  readonly hasWorked: boolean;
+  /** Last known `host:port` of the other supervisors, by server id, so that all servers can start at once. */
+  readonly servers: Readonly<Record<string, string>>;
+  /** Absent until the member has been healthy, and in files of earlier releases. */
+  readonly etcd?: VersionRecord;
+}
+
+const FILE = 'member.json';
+/** etcd's data directory, relative to the member's directory. */
+export const DATA_FOLDER = 'data';
+
+/** Reads and atomically writes `member.json`. */
+export class MemberStateFile {
+  readonly #folder: string;
+  #record: MemberRecord | undefined;
+
+  /** @throws an `Error` if the file cannot be read, or was written by a newer version */
+  constructor(folder: string) {
+    this.#folder = folder;
+    this.#record = readRecord(join(folder, FILE));
+  }
+
+  /** `undefined` while the server has no member. */
+  get record(): MemberRecord | undefined {
+    return this.#record;
+  }
+
+  write(record: MemberRecord): void {
+    const path = join(this.#folder, FILE);
+    writeFileSync(`${path}.new`, JSON.stringify(record), { mode: 0o600, flush: true });
+    renameSync(`${path}.new`, path);
+    this.#record = record;
+  }
+
+  /** Does nothing while the server has no member. */
+  update(changes: Partial<MemberRecord>): void {
+    if (this.#record !== undefined) this.write({ ...this.#record, ...changes });
+  }
+
+  /** Deletes the file, and moves etcd's data to `data.old`, replacing any earlier copy. */
+  forget(): void {
+    const [data, old] = [join(this.#folder, DATA_FOLDER), join(this.#folder, `${DATA_FOLDER}.old`)];
+    rmSync(join(this.#folder, FILE), { force: true });
+    this.#record = undefined;
+    rmSync(old, { recursive: true, force: true });
+    try {
+      renameSync(data, old);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+    }
+  }
+}
+
+function readRecord(path: string): MemberRecord | undefined {
+  let stored: string;
+  try {
+    stored = readFileSync(path, 'utf8');
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    throw error;
+  }
+  return decodeMemberRecord(stored, path);
+}
+
+const RECORD_SCHEMA: AnyWireSchema = wireSchema({
+  version: integer(''),
+  cluster: object('', wireSchema({ id: text(''), epoch: integer('') })),
+  first: object('', wireSchema({ members: textList(''), state: text('') })),
+  isEmpty: flag(''),
+  hasWorked: flag(''),
+  servers: textMap(''),
+  etcd: object('', wireSchema({ last: text(''), previous: optional(text('')) })),
+});
+
+/**
+ * Decodes `member.json`. A server must not start without it, because it would bootstrap a second cluster.
+ * @throws an `Error` that names the file and how to recover
+ */
+export function decodeMemberRecord(stored: string, path: string): MemberRecord {
+  let version: unknown;
+  try {
+    const value: unknown = JSON.parse(stored);
+    ({ version } = Object(value) as { readonly version?: unknown });
+    if (typeof version !== 'number' || version <= 1) {
+      const required = ['version', 'cluster', 'first', 'isEmpty', 'hasWorked'] as const;
+      const record = decodeStored<MemberRecord>(RECORD_SCHEMA, value, { name: 'notes', required });
+      if (record.cluster.id === '') throw new Error('the cluster id is missing');
+      return record;
+    }
+  } catch (error) {
+    const advice =
+      "restore it, or replace this server by one with an empty data_dir while the region's other servers run";
+    throw new Error(`${path} cannot be read (${errorMessage(error)}): ${advice}`, { cause: error });
+  }
+  throw new Error(`${path} was written by a newer version of Steppe: upgrade`);
+}

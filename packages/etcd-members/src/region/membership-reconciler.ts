@@ -1,0 +1,191 @@
+import type { Clock, Logger, Metrics } from '@steppe/runtime';
+import { Pause } from '@steppe/runtime';
+import type { EtcdMember, EtcdMemberStatus, StoragePeer, StoragePeers } from '@steppe/state';
+import { EtcdMembership, storagePeerNeeded } from '@steppe/state';
+import { errorMessage } from '@steppe/values';
+import { peerUrl, serverIdOf } from '../member/etcd-arguments.js';
+import type { LocalMember } from '../member/local-member.js';
+import type { KnownServer } from '../member/known-server.js';
+import type { MembershipChange, MembershipRules, MemberView, ServerView } from './next-change.js';
+import { hasQuorumWithout, nextChange } from './next-change.js';
+
+export interface MembershipReconcilerDeps {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+  readonly member: LocalMember;
+  /** All servers of the region, this one included. */
+  readonly servers: () => readonly KnownServer[];
+  readonly rules: () => MembershipRules;
+}
+
+const CHECK_MS = 2_000;
+/** Smaller databases are not worth defragmenting. */
+const SMALL_BYTES = 64 * 2 ** 20;
+/** Backoff after a failed change, in milliseconds. */
+const REFUSED_MS = 3_000;
+
+const fragmentationOf = (status: EtcdMemberStatus | undefined): number =>
+  status === undefined || status.dbSize < SMALL_BYTES ? 0 : 1 - status.dbSizeInUse / status.dbSize;
+
+/** Reconciles etcd's membership with the region's servers, and defragments members. Runs on the leader. */
+export class MembershipReconciler implements StoragePeers {
+  readonly #deps: MembershipReconcilerDeps;
+  readonly #membership: EtcdMembership;
+  readonly #pause: Pause;
+  /** Condition of each server, and since when, in monotonic milliseconds. */
+  readonly #since = new Map<string, { readonly condition: string; readonly atMs: number }>();
+  #isLeading = false;
+  #running: Promise<void> = Promise.resolve();
+
+  constructor(deps: MembershipReconcilerDeps) {
+    this.#deps = deps;
+    this.#pause = new Pause(deps);
+    this.#membership = new EtcdMembership({ addresses: () => deps.member.clientAddresses }, deps);
+  }
+
+  /** Starts or stops the loop when leadership changes. */
+  lead(isLeading: boolean): void {
+    if (isLeading === this.#isLeading) return;
+    this.#isLeading = isLeading;
+    this.#pause.wake();
+    if (isLeading) this.#running = this.#running.then(() => this.#run());
+  }
+
+  /** Called when the servers have changed. */
+  wake(): void {
+    this.#pause.wake();
+  }
+
+  async list(): Promise<readonly StoragePeer[]> {
+    const members = await this.#membership.list();
+    return members.map(({ peerUrls, isLearner }) => ({ serverId: serverIdOf(peerUrls) ?? '', isVoter: !isLearner }));
+  }
+
+  async remove(serverId: string): Promise<void> {
+    const members = await this.#views();
+    const member = members.find((each) => each.serverId === serverId);
+    if (member === undefined) return;
+    if (!member.isLearner && !hasQuorumWithout(members, member)) {
+      throw storagePeerNeeded('the other servers would lose quorum without it');
+    }
+    await this.#remove(member, members);
+  }
+
+  async close(): Promise<void> {
+    this.lead(false);
+    await this.#running;
+    this.#membership.close();
+  }
+
+  async #run(): Promise<void> {
+    while (this.#isLeading) {
+      let waitMs = CHECK_MS;
+      try {
+        const members = await this.#views();
+        const change = nextChange(members, await this.#servers(members), this.#deps.rules());
+        if (change !== undefined) await this.#make(change, members);
+      } catch (error) {
+        waitMs = REFUSED_MS;
+        this.#deps.logger.debug('failed to change etcd membership', { error: errorMessage(error) });
+      }
+      await this.#pause.wait(waitMs);
+    }
+  }
+
+  async #make(change: MembershipChange, members: readonly MemberView[]): Promise<void> {
+    const { logger } = this.#deps;
+    if (change.kind === 'add') {
+      await this.#membership.addLearner(peerUrl(change.serverId));
+      logger.info('added the etcd member of a server', { server: change.serverId });
+      return;
+    }
+    const { id, serverId } = change.member;
+    if (change.kind === 'move-leader') {
+      await this.#membership.moveLeader(this.#deps.member.addressOf(serverId ?? ''), change.successor.id);
+      return;
+    }
+    if (change.kind === 'defragment') {
+      await this.#moveLeaderAway(change.member, members);
+      await this.#membership.defragment(this.#deps.member.addressOf(serverId ?? ''));
+      logger.info('defragmented the etcd member of a server', { server: serverId });
+      return;
+    }
+    if (change.kind === 'remove') {
+      await this.#remove(change.member, members);
+      logger.info('removed the etcd member of a server', { server: serverId, reason: change.reason });
+    } else if (await this.#membership.promote(id)) {
+      logger.info('promoted the etcd member of a server to voter', { server: serverId });
+    }
+  }
+
+  async #remove(member: MemberView, members: readonly MemberView[]): Promise<void> {
+    await this.#moveLeaderAway(member, members);
+    await this.#membership.remove(member.id);
+  }
+
+  /** Transfers etcd's leadership away from a member, so that the region does not have to wait for an election. */
+  async #moveLeaderAway(member: MemberView, members: readonly MemberView[]): Promise<void> {
+    const successor = members.find((other) => other !== member && !other.isLearner && other.isHealthy);
+    if (!member.isLeading || successor === undefined) return;
+    await this.#membership.moveLeader(this.#deps.member.addressOf(member.serverId ?? ''), successor.id);
+  }
+
+  async #views(): Promise<readonly MemberView[]> {
+    return Promise.all((await this.#membership.list()).map((member) => this.#view(member)));
+  }
+
+  async #view({ id, name, peerUrls, isLearner }: EtcdMember): Promise<MemberView> {
+    const serverId = serverIdOf(peerUrls);
+    const status =
+      serverId === undefined
+        ? undefined
+        : await this.#membership.status(this.#deps.member.addressOf(serverId)).catch(() => undefined);
+    const leader = status?.leader ?? 0n;
+    return {
+      id,
+      serverId,
+      isLearner,
+      hasStarted: name !== '',
+      isHealthy: leader !== 0n,
+      isLeading: leader === id,
+      fragmentation: fragmentationOf(status),
+    };
+  }
+
+  /** Members whose servers gossip does not know count as failed. */
+  #servers(members: readonly MemberView[]): Promise<readonly ServerView[]> {
+    const servers = this.#deps.servers();
+    const missing = members.flatMap(({ serverId }): KnownServer[] =>
+      serverId === undefined || servers.some(({ id }) => id === serverId)
+        ? []
+        : [{ id: serverId, name: serverId, status: 'failed' }],
+    );
+    return Promise.all([...servers, ...missing].map((server) => this.#server(server)));
+  }
+
+  async #server({ id, status, supervisorAddress }: KnownServer): Promise<ServerView> {
+    const isOther = id !== this.#deps.member.serverId;
+    const report =
+      isOther && status === 'alive' ? await this.#deps.member.report(id).catch(() => undefined) : undefined;
+    const isBlank = report !== undefined && report.cluster === undefined;
+    return {
+      id,
+      status,
+      // Only the leader runs this.
+      isLeader: !isOther,
+      // A learner that never starts would block all other joins, because etcd allows only one learner at a time.
+      runsMember: supervisorAddress !== undefined && (!isOther || (report !== undefined && report.isHeldBack !== true)),
+      isBlank,
+      sinceMs: this.#sinceMs(id, `${status} ${isBlank}`),
+    };
+  }
+
+  #sinceMs(id: string, condition: string): number {
+    const nowMs = this.#deps.clock.monotonic();
+    const known = this.#since.get(id);
+    if (known?.condition === condition) return nowMs - known.atMs;
+    this.#since.set(id, { condition, atMs: nowMs });
+    return 0;
+  }
+}

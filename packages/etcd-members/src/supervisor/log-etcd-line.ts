@@ -1,0 +1,56 @@
+import type { LogFields, Logger, RecordLevel } from '@steppe/runtime';
+
+/** Overrides for messages that etcd logs at a misleading level. Patterns match `<message>: <error>`. */
+const LEVELS: readonly (readonly [RegExp, RecordLevel])[] = [
+  // The sockets are in a private folder.
+  [/^serving client traffic insecurely/, 'debug'],
+  [/^Running http and grpc server on single port/, 'debug'],
+  [/^simple token is not cryptographically signed/, 'debug'],
+  [/^established TCP streaming connection/, 'info'],
+  // Servers revoke leases that may already have expired.
+  [/^failed to (apply request|revoke lease): lease not found$/, 'debug'],
+];
+const KNOWN: Readonly<Record<string, RecordLevel>> = {
+  debug: 'debug',
+  info: 'info',
+  warn: 'warn',
+  error: 'error',
+  panic: 'error',
+  dpanic: 'error',
+  fatal: 'error',
+};
+/** etcd packages that log every step at info level, about ninety lines per start. */
+const VERBOSE_PACKAGES = /^(?:rafthttp|raft|embed|etcdmain|fileutil|flags|traceutil|api|wal|snap|mvcc)\//;
+/** Messages from those packages that stay at info level. */
+const LEADER_CHANGES = /elected leader|lost leader/;
+const STRUCTURAL = new Set(['level', 'ts', 'msg', 'stacktrace']);
+
+/** Forwards a line of etcd's log to the agent's logger, with its level and fields. */
+export function logEtcdLine(line: string, logger: Logger): void {
+  const entry = parsed(line);
+  if (entry === undefined) {
+    // etcd's gRPC library writes these lines when a client disconnects.
+    if (/^(?:INFO|WARNING): .*\[core\]/.test(line)) logger.debug(line);
+    else if (/^(?:panic|fatal error):/.test(line)) logger.error(line);
+    else if (line.trim() !== '') logger.info(line);
+    return;
+  }
+  const message = textOf(entry['msg']);
+  const text = entry['error'] === undefined ? message : `${message}: ${textOf(entry['error'])}`;
+  const known = LEVELS.find(([pattern]) => pattern.test(text))?.[1] ?? KNOWN[textOf(entry['level'])] ?? 'info';
+  const isRoutine = known === 'info' && VERBOSE_PACKAGES.test(textOf(entry['caller'])) && !LEADER_CHANGES.test(message);
+  const level = isRoutine ? 'debug' : known;
+  const fields: LogFields = Object.fromEntries(Object.entries(entry).filter(([name]) => !STRUCTURAL.has(name)));
+  logger[level](message, fields);
+}
+
+const textOf = (value: unknown): string => (typeof value === 'string' ? value : '');
+
+function parsed(line: string): Readonly<Record<string, unknown>> | undefined {
+  try {
+    const value: unknown = JSON.parse(line);
+    return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : undefined;
+  } catch {
+    return undefined;
+  }
+}

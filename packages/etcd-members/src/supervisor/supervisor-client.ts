@@ -1,0 +1,174 @@
+import type { Clock, Logger } from '@steppe/runtime';
+import { makePrivateFolder, programFile, SocketFolder } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
+import { spawn } from 'node:child_process';
+import type { Socket } from 'node:net';
+import { connect } from 'node:net';
+import { isDeepStrictEqual } from 'node:util';
+import type { OutboundRequest, SupervisorWarning } from './etcd-supervisor.js';
+import { JsonCalls } from './json-calls.js';
+import type { EtcdCommand, EtcdExit, PeerRequest, SupervisorOptions, TunnelSettings } from './supervisor-messages.js';
+import { SUPERVISOR_PROTOCOL, SUPERVISOR_SOCKET, UNCHECKED_SUPERVISOR_PROTOCOL } from './supervisor-messages.js';
+import { logEtcdLine } from './log-etcd-line.js';
+
+export interface SupervisorClientDeps {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Handles a request from another server's agent. */
+  onPeerRequest(question: PeerRequest): unknown;
+  onExit(exit: EtcdExit): void;
+}
+
+export interface SupervisorClientOptions extends SupervisorOptions {
+  /** Path of the supervisor's script. Default: the one in this package. */
+  readonly supervisorProgram?: string;
+}
+
+const MAX_LAUNCHES = 3;
+/** Timeout for starting or stopping etcd, in milliseconds. */
+const CHANGE_MS = 30_000;
+/** A small heap is enough, because the supervisor only proxies data. */
+const SUPERVISOR_FLAGS = ['--max-old-space-size=128', '--max-semi-space-size=1'];
+
+/** The agent's connection to the supervisor of its etcd member. Spawns a supervisor if none is running. */
+export class SupervisorClient {
+  readonly #folder: string;
+  readonly #options: SupervisorClientOptions;
+  readonly #deps: SupervisorClientDeps;
+  readonly #sockets: SocketFolder;
+  #supervisor: JsonCalls | undefined;
+  #connecting: Promise<JsonCalls> | undefined;
+  #settings: TunnelSettings | undefined;
+  #isOutdated = false;
+
+  constructor(folder: string, options: SupervisorClientOptions, deps: SupervisorClientDeps) {
+    this.#folder = folder;
+    this.#options = options;
+    this.#deps = deps;
+    this.#sockets = new SocketFolder(folder);
+  }
+
+  /** Path of a socket in the supervisor's folder. */
+  pathOf(name: string): string {
+    return this.#sockets.pathOf(name);
+  }
+
+  /** Sends the settings if they have changed or the supervisor is new. @throws an `Error` if they cannot be used */
+  async update(settings: TunnelSettings): Promise<void> {
+    const supervisor = await this.#connected();
+    if (isDeepStrictEqual(settings, this.#settings)) return;
+    await supervisor.call('settings', settings);
+    this.#settings = settings;
+  }
+
+  /** Runs etcd with these arguments, and keeps it running. */
+  async run(command: EtcdCommand): Promise<void> {
+    // An outdated supervisor is replaced only now: its etcd must keep running until a binary has been approved.
+    if (this.#isOutdated) {
+      const settings = this.#settings;
+      await this.end();
+      if (settings !== undefined) await this.update(settings);
+    }
+    await (await this.#connected()).call('run', command, { timeoutMs: CHANGE_MS });
+  }
+
+  async halt(): Promise<void> {
+    await (await this.#connected()).call('halt', undefined, { timeoutMs: CHANGE_MS });
+  }
+
+  /** Sends a request to the agent of another server. @throws an `Error` */
+  async ask<T>(to: string, name: string, body?: unknown, { timeoutMs = 1_000 } = {}): Promise<T> {
+    const question: OutboundRequest = { to, question: { name, body }, timeoutMs };
+    return (await this.#connected()).call<T>('ask', question, { timeoutMs: timeoutMs + 1_000 });
+  }
+
+  /** Leaves the supervisor and etcd running. */
+  close(): void {
+    this.#supervisor?.close();
+  }
+
+  /** Stops the supervisor and etcd. */
+  async end(): Promise<void> {
+    const supervisor = await this.#connected();
+    supervisor.notify('end');
+    await supervisor.closed;
+  }
+
+  async #connected(): Promise<JsonCalls> {
+    if (this.#supervisor?.isOpen === true) return this.#supervisor;
+    this.#connecting ??= this.#connect().finally(() => (this.#connecting = undefined));
+    return this.#connecting;
+  }
+
+  async #connect(): Promise<JsonCalls> {
+    this.#settings = undefined;
+    makePrivateFolder(this.#folder);
+    let problem = '';
+    for (let launches = 0; launches <= MAX_LAUNCHES; launches += 1) {
+      const socket = await connected(this.pathOf(SUPERVISOR_SOCKET));
+      if (socket === undefined) {
+        problem = await this.#launch();
+        continue;
+      }
+      const supervisor = new JsonCalls(socket, (name, body) => this.#take(name, body), this.#deps);
+      const protocol = await supervisor.call<number>('options', {
+        lingerMs: this.#options.lingerMs,
+      } satisfies SupervisorOptions);
+      this.#isOutdated = protocol === UNCHECKED_SUPERVISOR_PROTOCOL;
+      if (protocol === SUPERVISOR_PROTOCOL || this.#isOutdated) {
+        this.#supervisor = supervisor;
+        return supervisor;
+      }
+      // It speaks the protocol of another release.
+      supervisor.notify('end');
+      await supervisor.closed;
+    }
+    throw new Error(`failed to start the etcd supervisor: ${problem}`);
+  }
+
+  #take(name: string, body: unknown): unknown {
+    const { logger } = this.#deps;
+    if (name === 'question') return this.#deps.onPeerRequest(body as PeerRequest);
+    if (name === 'line') logEtcdLine(body as string, logger);
+    else if (name === 'ended') this.#deps.onExit(body as EtcdExit);
+    else {
+      const { message, fields } = body as SupervisorWarning;
+      logger.warn(message, fields);
+    }
+    return undefined;
+  }
+
+  /**
+   * Resolves when the new supervisor is listening or has exited.
+   * @returns the problem to report if connecting still fails
+   */
+  #launch(): Promise<string> {
+    const program =
+      this.#options.supervisorProgram ??
+      programFile({ packageName: '@steppe/etcd-members', name: 'etcd-keeper', from: import.meta.url });
+    const supervisor = spawn(process.execPath, [...SUPERVISOR_FLAGS, program, this.#folder], {
+      detached: true,
+      stdio: ['ignore', 'pipe', 'pipe'],
+      // Leaves out the agent's environment, which may contain secrets.
+      env: {},
+    });
+    return new Promise((resolve) => {
+      let stderr = '';
+      supervisor.stderr.on('data', (chunk: Buffer) => (stderr += chunk.toString('utf8')));
+      supervisor.once('error', (error) => resolve(errorMessage(error)));
+      supervisor.once('exit', (code) => resolve(`it exited with code ${code}. ${stderr.slice(0, 1_000)}`));
+      supervisor.stdout.once('data', () => {
+        supervisor.stdout.destroy();
+        supervisor.stderr.destroy();
+        supervisor.unref();
+        resolve('it is not listening');
+      });
+    });
+  }
+}
+
+const connected = (path: string): Promise<Socket | undefined> =>
+  new Promise((resolve) => {
+    const socket = connect(path, () => resolve(socket));
+    socket.on('error', () => resolve(undefined));
+  });

@@ -1,0 +1,67 @@
+import { expect, test } from '@jest/globals';
+import { Secret } from '@steppe/domain';
+import { deriveClientKey } from '@steppe/rpc';
+import { SystemClock } from '@steppe/runtime';
+import type { AddressInfo } from 'node:net';
+import { createServer } from 'node:net';
+import { connect } from 'node:tls';
+import { clusterTls } from '../certificates/cluster-certificate.js';
+import { refusedCertificate, TUNNEL_PROTOCOL } from './tunnel-tls.js';
+import { Tunnels } from './tunnels.js';
+
+const CLUSTER_KEY = new Secret(Buffer.alloc(32, 1).toString('base64'));
+
+test.each([
+  ['DNS:server.global.nomad', true, true],
+  ['DNS:client.global.nomad', false, false],
+  ['DNS:cli.global.nomad, DNS:localhost', false, false],
+  ['DNS:localhost', false, false],
+  ['', true, false],
+  ['', false, true],
+])(
+  'a certificate with the names %p and isNameNeeded %p opens the tunnel: %p',
+  (subjectaltname, isNameNeeded, opens) => {
+    const tls = { ca: '', cert: '', key: '', isNameNeeded };
+    expect(refusedCertificate({ subjectaltname }, { region: 'global', tls }) === undefined).toBe(opens);
+  },
+);
+
+async function freePort(): Promise<number> {
+  const server = createServer();
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  const { port } = server.address() as AddressInfo;
+  await new Promise((resolve) => server.close(resolve));
+  return port;
+}
+
+/** The first line that the tunnel sends to the holder of a key; empty if it closes the connection. */
+function greet(port: number, secret: Secret): Promise<string> {
+  const { cert, key } = clusterTls([secret]);
+  const options = { cert, key, rejectUnauthorized: false, ALPNProtocols: [TUNNEL_PROTOCOL] };
+  const socket = connect({ host: '127.0.0.1', port, ...options });
+  socket.write(`${JSON.stringify({ from: 'b', to: 'a', region: 'global', channel: 'questions', cluster: '' })}\n`);
+  return new Promise<string>((resolve) => {
+    socket.once('data', (line) => resolve(String(line).trim()));
+    socket.on('error', () => undefined).once('close', () => resolve(''));
+  }).finally(() => socket.destroy());
+}
+
+test('the cluster key opens the tunnel, and no part of its client key does', async () => {
+  const tunnels = new Tunnels({
+    clock: new SystemClock(),
+    onPeerRequest: async () => null,
+    onWarning: () => undefined,
+  });
+  const port = await freePort();
+  const tls = clusterTls([CLUSTER_KEY]);
+  await tunnels.update({ self: 'a', region: 'global', host: '127.0.0.1', port, tls, cluster: '', servers: {} });
+  try {
+    expect(await greet(port, CLUSTER_KEY)).toBe('{}');
+    const clientKey = deriveClientKey(CLUSTER_KEY);
+    const bytes = Buffer.from(clientKey.reveal().split('.')[1] ?? '', 'base64url');
+    const halves = [bytes.subarray(0, 32), bytes.subarray(32)].map((half) => new Secret(half.toString('base64')));
+    for (const key of [clientKey, ...halves]) expect(await greet(port, key)).toBe('');
+  } finally {
+    tunnels.close();
+  }
+});

@@ -1,0 +1,246 @@
+import type { Clock, LogFields } from '@steppe/runtime';
+import { jsonLine, sleep } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
+import { rmSync } from 'node:fs';
+import type { Server, Socket } from 'node:net';
+import { connect, createServer } from 'node:net';
+import type { SecureContext, Server as TlsServer, TLSSocket } from 'node:tls';
+import { createSecureContext, createServer as createTlsServer } from 'node:tls';
+import { firstLine } from './first-line.js';
+import { pipeSockets } from './pipe-sockets.js';
+import type { Handle } from './json-calls.js';
+import { JsonCalls, noCalls } from './json-calls.js';
+import type { PeerRequest, TunnelSettings } from './supervisor-messages.js';
+import { socketName } from './supervisor-messages.js';
+import { contextOptions, dialSupervisor, refusedCertificate, TUNNEL_PROTOCOL } from './tunnel-tls.js';
+
+export interface TunnelsDeps {
+  readonly clock: Clock;
+  /** Handles a request from another server's agent. */
+  onPeerRequest(question: PeerRequest): Promise<unknown>;
+  onWarning(message: string, fields: LogFields): void;
+}
+
+type Channel = 'peer' | 'client' | 'questions';
+
+/** First line of a connection. */
+interface Hello {
+  readonly from: string;
+  readonly to: string;
+  readonly region: string;
+  readonly channel: Channel;
+  readonly cluster: string;
+}
+
+/** Response to {@link Hello}. */
+interface Welcome {
+  readonly refusal?: string;
+}
+
+/** Timeout for each step of the handshake, in milliseconds. */
+const STEP_MS = 3_000;
+/** Delay before a connection to an unreachable member is closed, in milliseconds. */
+const REFUSED_MS = 500;
+const CHANNELS = ['peer', 'client'] as const;
+
+/**
+ * Connects etcd to the members of other servers. etcd and the agent only see one Unix socket per member and channel;
+ * connections to these are tunnelled over TLS.
+ */
+export class Tunnels {
+  readonly #deps: TunnelsDeps;
+  /** Unix socket listeners that stand in for remote members, by server id. */
+  readonly #locals = new Map<string, readonly Server[]>();
+  readonly #rpcChannels = new Map<string, Promise<JsonCalls>>();
+  /** Open connections, with the cluster that they were opened for. */
+  readonly #open = new Map<Socket, string>();
+  #settings: TunnelSettings | undefined;
+  /** Cached until the settings change. */
+  #context: SecureContext | undefined;
+  #listener: TlsServer | undefined;
+
+  constructor(deps: TunnelsDeps) {
+    this.#deps = deps;
+  }
+
+  /** @throws an `Error` if the port or the certificates cannot be used */
+  async update(settings: TunnelSettings): Promise<void> {
+    const before = this.#settings;
+    this.#settings = settings;
+    this.#context = undefined;
+    if (before?.host !== settings.host || before.port !== settings.port || this.#listener === undefined) {
+      await this.#listen(settings);
+    } else this.#listener.setSecureContext(contextOptions(settings.tls));
+    if (before?.cluster !== settings.cluster) {
+      for (const [socket, cluster] of this.#open) if (cluster !== settings.cluster) socket.destroy();
+    }
+    for (const [id, address] of Object.entries(before?.servers ?? {})) {
+      if (settings.servers[id] !== address) this.#closeRpcChannel(id);
+      if (settings.servers[id] === undefined) this.#closeLocal(id);
+    }
+    for (const id of Object.keys(settings.servers)) {
+      if (!this.#locals.has(id)) await this.#openLocal(id);
+    }
+  }
+
+  /** Sends a request to the agent of another server. @throws an `Error` */
+  async ask(id: string, { name, body }: Omit<PeerRequest, 'from'>, timeoutMs: number): Promise<unknown> {
+    let opening = this.#rpcChannels.get(id);
+    if (opening === undefined || !(await opening).isOpen) {
+      opening = this.#dial(id, 'questions').then((socket) => new JsonCalls(socket, noCalls, this.#deps));
+      this.#rpcChannels.set(id, opening);
+      opening.catch(() => this.#rpcChannels.delete(id));
+    }
+    return (await opening).call(name, body, { timeoutMs });
+  }
+
+  close(): void {
+    this.#listener?.close();
+    for (const id of this.#locals.keys()) this.#closeLocal(id);
+    for (const socket of this.#open.keys()) socket.destroy();
+  }
+
+  #closeRpcChannel(id: string): void {
+    this.#rpcChannels.get(id)?.then(
+      (calls) => calls.close(),
+      () => undefined,
+    );
+    this.#rpcChannels.delete(id);
+  }
+
+  async #listen({ host, port, tls }: TunnelSettings): Promise<void> {
+    this.#listener?.close();
+    this.#listener = undefined;
+    const listener = createTlsServer(
+      {
+        ...contextOptions(tls),
+        requestCert: true,
+        rejectUnauthorized: true,
+        handshakeTimeout: STEP_MS,
+        ALPNProtocols: [TUNNEL_PROTOCOL],
+      },
+      (socket) => void this.#accept(socket),
+    );
+    listener.on('tlsClientError', (error, { remoteAddress = '' }) =>
+      this.#deps.onWarning('rejected a connection from another server', { error: error.message, from: remoteAddress }),
+    );
+    await listening(listener, () => listener.listen({ host, port })).catch((error: NodeJS.ErrnoException) => {
+      if (error.code !== 'EADDRINUSE') throw error;
+      throw new Error(
+        `port ${port} of ${host} is in use, perhaps by the etcd member of an earlier data_dir, which exits five minutes after its agent`,
+      );
+    });
+    this.#listener = listener;
+  }
+
+  /** Routes an incoming tunnel to the local member or agent. */
+  async #accept(socket: TLSSocket): Promise<void> {
+    const { clock } = this.#deps;
+    socket.on('error', () => undefined);
+    const settings = this.#settings as TunnelSettings;
+    const { remoteAddress = '' } = socket;
+    try {
+      const wrong = refusedCertificate(socket.getPeerCertificate(), settings);
+      if (wrong !== undefined) throw wrong;
+      const hello = JSON.parse(await firstLine(socket, STEP_MS, clock)) as Hello;
+      const refusal = refused(hello, settings);
+      const welcome: Welcome = refusal === undefined ? {} : { refusal };
+      socket.write(jsonLine(welcome));
+      if (refusal !== undefined) {
+        socket.end();
+        return;
+      }
+      socket.setNoDelay(true).setKeepAlive(true, 10_000);
+      if (hello.channel === 'questions') {
+        const answer: Handle = (name, body) => this.#deps.onPeerRequest({ from: hello.from, name, body });
+        await new JsonCalls(socket, answer, this.#deps).closed;
+      } else {
+        this.#track(socket, settings.cluster);
+        pipeSockets(socket, connect({ path: socketName(settings.self, hello.channel) }));
+      }
+    } catch (error) {
+      this.#deps.onWarning('rejected a connection from another server', {
+        error: errorMessage(error),
+        from: remoteAddress,
+      });
+      socket.destroy();
+    }
+  }
+
+  async #openLocal(id: string): Promise<void> {
+    const servers: Server[] = [];
+    this.#locals.set(id, servers);
+    for (const channel of CHANNELS) {
+      const name = socketName(id, channel);
+      rmSync(name, { force: true });
+      const server = createServer((socket) => void this.#tunnel(socket, id, channel));
+      servers.push(server);
+      await listening(server, () => server.listen(name));
+    }
+  }
+
+  #closeLocal(id: string): void {
+    for (const server of this.#locals.get(id) ?? []) server.close();
+    this.#locals.delete(id);
+  }
+
+  /** Tunnels a connection from the local member or agent to another server. */
+  async #tunnel(socket: Socket, id: string, channel: Channel): Promise<void> {
+    socket.on('error', () => undefined);
+    socket.pause();
+    try {
+      pipeSockets(socket, await this.#dial(id, channel));
+    } catch {
+      // etcd and the agent retry and log failures themselves. Without the delay, etcd would retry ten times a second.
+      if (channel === 'peer') await sleep(this.#deps.clock, REFUSED_MS);
+      socket.destroy();
+    }
+  }
+
+  /** @throws an `Error` */
+  async #dial(id: string, channel: Channel): Promise<Socket> {
+    const { clock } = this.#deps;
+    const settings = this.#settings;
+    const address = settings?.servers[id];
+    if (settings === undefined || address === undefined) throw new Error(`the address of server ${id} is not known`);
+    const { self, region, cluster } = settings;
+    const secureContext = (this.#context ??= createSecureContext(contextOptions(settings.tls)));
+    const socket = await dialSupervisor(address, settings, { clock, timeoutMs: STEP_MS, secureContext });
+    if (channel !== 'questions') this.#track(socket, cluster);
+    try {
+      const hello: Hello = { from: self, to: id, region, channel, cluster };
+      socket.write(jsonLine(hello));
+      const { refusal } = JSON.parse(await firstLine(socket, STEP_MS, clock)) as Welcome;
+      if (refusal !== undefined) throw new Error(refusal);
+      return socket;
+    } catch (error) {
+      socket.destroy();
+      throw error;
+    }
+  }
+
+  #track(socket: Socket, cluster: string): void {
+    this.#open.set(socket, cluster);
+    socket.once('close', () => this.#open.delete(socket));
+  }
+}
+
+function refused({ to, region, channel, cluster }: Hello, settings: TunnelSettings): string | undefined {
+  if (region !== settings.region) return `this server belongs to region ${settings.region}`;
+  if (to !== settings.self) return `this is server ${settings.self}`;
+  if (channel === 'questions') return undefined;
+  if (!CHANNELS.includes(channel)) return 'unknown channel';
+  return cluster !== '' && cluster === settings.cluster ? undefined : 'this server belongs to another cluster';
+}
+
+function listening(server: Server, listen: () => void): Promise<void> {
+  return new Promise((resolve, reject) => {
+    server.once('error', reject);
+    server.once('listening', () => {
+      server.off('error', reject);
+      server.on('error', () => undefined);
+      resolve();
+    });
+    listen();
+  });
+}
