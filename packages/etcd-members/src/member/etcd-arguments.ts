@@ -1,20 +1,20 @@
-import { socketName } from '../keeper/keeper-messages.js';
-import type { MemberNotes } from './member-notes.js';
-import { DATA_FOLDER } from './member-notes.js';
+import { socketName } from '../supervisor/supervisor-messages.js';
+import type { MemberRecord } from './member-state-file.js';
+import { DATA_FOLDER } from './member-state-file.js';
 
 export interface EtcdOptions {
-  /** Size at which etcd rejects writes, in bytes. */
+  /** etcd's backend quota, in bytes. */
   readonly quotaBytes: number;
-  /** Multiplies the times after which a silent leader is replaced; 1 is the fastest. */
-  readonly slowness: number;
+  /** Scales the heartbeat interval and the election timeout; 1 is the fastest. */
+  readonly raftMultiplier: number;
 }
 
 const HEARTBEAT_MS = 100;
 const ELECTION_MS = 1_000;
-/** Entries of the log between two snapshots. They are kept in memory. */
+/** Raft log entries between two snapshots. etcd keeps them in memory. */
 const SNAPSHOT_COUNT = 10_000;
 
-/** URL of a member for the other members. Its host is the server id, and it names a socket in the keeper's folder. */
+/** A member's peer URL. Its host is the server id, and it names a socket in the member's directory. */
 export const peerUrl = (serverId: string): string => `unix://${socketName(serverId, 'peer')}`;
 
 /** @returns the server id in a member's URL, or `undefined` for a member that is not Steppe's */
@@ -23,8 +23,8 @@ export const serverIdOf = (urls: readonly string[]): string | undefined =>
 
 export function etcdArguments(
   serverId: string,
-  { cluster, first }: Pick<MemberNotes, 'cluster' | 'first'>,
-  { quotaBytes, slowness }: EtcdOptions,
+  { cluster, first }: Pick<MemberRecord, 'cluster' | 'first'>,
+  { quotaBytes, raftMultiplier }: EtcdOptions,
 ): readonly string[] {
   const clientUrl = `unix://${socketName(serverId, 'client')}`;
   const flags = {
@@ -37,8 +37,8 @@ export function etcdArguments(
     'initial-cluster': first.members.map((id) => `${id}=${peerUrl(id)}`).join(),
     'initial-cluster-state': first.state,
     'initial-cluster-token': cluster.id,
-    'heartbeat-interval': HEARTBEAT_MS * slowness,
-    'election-timeout': ELECTION_MS * slowness,
+    'heartbeat-interval': HEARTBEAT_MS * raftMultiplier,
+    'election-timeout': ELECTION_MS * raftMultiplier,
     'pre-vote': true,
     'quota-backend-bytes': quotaBytes,
     'snapshot-count': SNAPSHOT_COUNT,

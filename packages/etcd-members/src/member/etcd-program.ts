@@ -1,22 +1,24 @@
 import { accessSync, constants } from 'node:fs';
 import { delimiter, isAbsolute, join } from 'node:path';
-import { etcdVersion } from '../keeper/etcd-version.js';
-import type { EtcdCommand } from '../keeper/keeper-messages.js';
+import { etcdVersion } from '../supervisor/etcd-version.js';
+import type { EtcdCommand } from '../supervisor/supervisor-messages.js';
 import { isTooOld } from '../versions/upgrade-rules.js';
 
 /**
- * Finds the program `etcd` and checks its version.
+ * Finds the etcd binary and checks its version.
  * @param program - name or absolute path
- * @param path - folders to search, as in the variable `PATH`
+ * @param path - directories to search, in the format of `PATH`
  * @throws an `Error` that says what to install
  */
 export async function findEtcd(program: string, path: string): Promise<Pick<EtcdCommand, 'program' | 'version'>> {
   const candidates = isAbsolute(program) ? [program] : path.split(delimiter).map((folder) => join(folder, program));
   const found = candidates.find(isExecutable);
   if (found === undefined) {
-    const place = isAbsolute(program) ? `there is no ${program}` : `the program "${program}" is not in ${path}`;
+    const place = isAbsolute(program)
+      ? `${program} is missing or not executable`
+      : `the program "${program}" is not in ${path}`;
     throw new Error(
-      `several servers store their state in etcd, and ${place}: install etcd 3.4 or newer (Debian's package is etcd-server), or set server.state.etcd.program`,
+      `a region with several servers requires etcd, but ${place}: install etcd 3.4 or newer (Debian's package is etcd-server), or set server.state.etcd.program`,
     );
   }
   const version = await etcdVersion(found);

@@ -8,22 +8,26 @@ import type {
 } from '@steppe/state';
 import { createEtcdState, LmdbEngine, SingleServerLeadership, storagePeerNeeded } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
-import type { TunnelTls } from '../keeper/keeper-messages.js';
-import type { OwnMemberOptions } from '../member/own-member.js';
-import { OwnMember } from '../member/own-member.js';
+import type { TunnelTls } from '../supervisor/supervisor-messages.js';
+import type { LocalMemberOptions } from '../member/local-member.js';
+import { LocalMember } from '../member/local-member.js';
 import type { KnownServer } from '../member/known-server.js';
-import { LateState } from './late-state.js';
-import { MemberChanges } from './member-changes.js';
-import { SingleServerState } from './move-state.js';
+import { DeferredState } from './deferred-state.js';
+import { MembershipReconciler } from './membership-reconciler.js';
+import { SingleServerState } from './single-server-state.js';
 import type { MembershipRules } from './next-change.js';
 
-export interface MemberStateOptions extends Omit<OwnMemberOptions, 'serverId' | 'expect'> {
-  /** Folder of the state while the server is alone. */
+export interface MemberStateOptions extends Omit<LocalMemberOptions, 'serverId' | 'expect' | 'raftMultiplier'> {
+  /** Directory of the LMDB state that a single server uses. */
   readonly singleFolder: string;
   /** Whether a single server also keeps its state in etcd, so that others can join without a restart. */
   readonly staysInEtcd: boolean;
   readonly prefix: string;
   readonly historyMs: number;
+  /** Nomad's `raft_multiplier`: scales etcd's heartbeat interval and election timeout, and the lease TTL. 1 is the fastest. */
+  readonly slowness: number;
+  /** @deprecated Use `supervisorProgram`. */
+  readonly keeperProgram?: string;
 }
 
 export interface MemberStateSources {
@@ -37,14 +41,14 @@ export interface MemberStateSources {
   readonly rules: () => MembershipRules;
 }
 
-/** Seconds until another server can lead, multiplied by `slowness`. Less is too little for machines with more work than cores. */
+/** Lease TTL in seconds, scaled by the Raft multiplier. A shorter one expires spuriously on overloaded machines. */
 const LEASE_SECONDS = 3;
-/** How long a member may be silent before the next one is asked, in milliseconds; also multiplied. */
+/** Timeout before a call fails over to the next member, in milliseconds; scaled by the Raft multiplier. */
 const ATTEMPT_MS = 500;
-/** How long the start of a server waits for the state that it had before, in milliseconds. */
+/** How long startup waits for the existing state, in milliseconds. */
 const OPEN_MS = 1_500;
 
-/** State that the servers of a region store together, each with an etcd member of its own. */
+/** Creates state that is replicated across the servers of a region, each of which runs an etcd member. */
 export function createMemberState(
   options: MemberStateOptions,
   sources: MemberStateSources,
@@ -52,7 +56,9 @@ export function createMemberState(
   deps: ServerStateDeps,
 ): ServerState {
   const { clock, logger } = deps;
-  const { prefix, historyMs, quotaBytes, slowness, singleFolder, staysInEtcd } = options;
+  const { prefix, historyMs, quotaBytes, slowness: raftMultiplier, singleFolder, staysInEtcd } = options;
+  const supervisorProgram = options.supervisorProgram ?? options.keeperProgram;
+  const servers = (): readonly KnownServer[] => sources.servers().map(withSupervisorAddress);
   const { serverId, bootstrapExpect } = server;
   const single = new SingleServerState(singleFolder, deps);
   let hasEarlierState: Promise<boolean> | undefined;
@@ -60,16 +66,22 @@ export function createMemberState(
     ...server,
     addresses: () => member.clientAddresses,
     prefix,
-    leaseSeconds: LEASE_SECONDS * slowness,
-    attemptTimeoutMs: ATTEMPT_MS * slowness,
+    leaseSeconds: LEASE_SECONDS * raftMultiplier,
+    attemptTimeoutMs: ATTEMPT_MS * raftMultiplier,
     space: { historyMs, quotaBytes },
   };
-  const member: OwnMember = new OwnMember(
-    { ...options, serverId, expect: bootstrapExpect },
+  const member: LocalMember = new LocalMember(
+    {
+      ...options,
+      ...(supervisorProgram === undefined ? {} : { supervisorProgram }),
+      serverId,
+      expect: bootstrapExpect,
+      raftMultiplier,
+    },
     {
       ...deps,
       logger: logger.named('etcd'),
-      servers: sources.servers,
+      servers,
       isLeaving: sources.isLeaving,
       tls: sources.tls,
       earlier: {
@@ -78,10 +90,10 @@ export function createMemberState(
       },
     },
   );
-  const changes = new MemberChanges({
+  const changes = new MembershipReconciler({
     ...deps,
     member,
-    servers: () => [{ id: serverId, name: serverId, status: 'alive', keeperAddress: '' }, ...sources.servers()],
+    servers: () => [{ id: serverId, name: serverId, status: 'alive', supervisorAddress: '' }, ...servers()],
     rules: sources.rules,
   });
   sources.onServersChange(() => {
@@ -96,7 +108,7 @@ export function createMemberState(
     if (bootstrapExpect <= 1 && !staysInEtcd && (await isAlone())) {
       await single.takeFrom(createEtcdState(etcdOptions, deps), clock);
       await changes.close();
-      await member.dissolve();
+      await member.decommission();
       isSingle = true;
       return {
         engine: new LmdbEngine({ folder: singleFolder }, deps),
@@ -111,15 +123,15 @@ export function createMemberState(
     try {
       const { length } = await changes.list();
       if (length > 1)
-        logger.warn('this server is not alone, so server.bootstrap_expect has no effect', { servers: length });
+        logger.warn('the cluster has other members, so server.bootstrap_expect has no effect', { servers: length });
       return length === 1;
     } catch (error) {
-      logger.warn('the members of etcd have no majority', { error: errorMessage(error) });
+      logger.warn('the etcd cluster has no quorum', { error: errorMessage(error) });
       return false;
     }
   };
 
-  const { engine, leadership } = new LateState(
+  const { engine, leadership } = new DeferredState(
     {
       limits: { mutations: 127, bytes: 1_048_576 },
       rpcAddress: server.rpcAddress,
@@ -136,11 +148,15 @@ export function createMemberState(
       },
     },
   );
-  return { engine, leadership, peers: new PeersOrNone(changes, () => isSingle, serverId) };
+  return { engine, leadership, peers: new PeersOrSelf(changes, () => isSingle, serverId) };
 }
 
-/** The servers that store the state together, or this server alone. */
-class PeersOrNone implements StoragePeers {
+/** Accepts the deprecated name of the address. */
+const withSupervisorAddress = ({ keeperAddress, ...server }: KnownServer): KnownServer =>
+  keeperAddress === undefined ? server : { supervisorAddress: keeperAddress, ...server };
+
+/** The members of the etcd cluster, or only this server while it uses LMDB. */
+class PeersOrSelf implements StoragePeers {
   readonly #peers: StoragePeers;
   readonly #isSingle: () => boolean;
   readonly #serverId: string;
@@ -156,7 +172,7 @@ class PeersOrNone implements StoragePeers {
   }
 
   async remove(serverId: string): Promise<void> {
-    if (this.#isSingle()) throw storagePeerNeeded('this server stores the state alone');
+    if (this.#isSingle()) throw storagePeerNeeded('it is the only server');
     await this.#peers.remove(serverId);
   }
 }

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { clusterTls } from '../certificates/cluster-certificate.js';
-import type { TunnelTls } from '../keeper/keeper-messages.js';
+import type { TunnelTls } from '../supervisor/supervisor-messages.js';
 import type { KnownServer } from '../member/known-server.js';
 import { createMemberState } from '../region/create-member-state.js';
 
@@ -17,7 +17,7 @@ const NOTES = defineTable<{ id: string; text: string; createIndex: number; modif
   name: 'notes',
   key: ({ id }) => id,
 });
-const keeperProgram = fileURLToPath(new URL('../../dist/keeper/keeper-main.js', import.meta.url));
+const supervisorProgram = fileURLToPath(new URL('../../dist/supervisor/supervisor-main.js', import.meta.url));
 const { signal } = new AbortController();
 export const KEY = new Secret('the key of the cluster');
 const PORT = 4_649;
@@ -32,7 +32,7 @@ interface Settings {
   readonly staysInEtcd?: boolean;
 }
 
-/** Servers of one region, which know each other at once. */
+/** Servers of one region that know each other without gossip. */
 export class Region {
   readonly folder = mkdtempSync(join(tmpdir(), 'steppe-members-'));
   readonly servers = new Map<string, Server>();
@@ -52,7 +52,7 @@ export class Region {
     return this.start(id, settings);
   }
 
-  /** Stops all agents. Their keepers end when their directories are gone. */
+  /** Stops all agents. Their supervisors exit once their directories are gone. */
   async remove(): Promise<void> {
     await Promise.all([...this.servers.values()].map((server) => server.stop()));
     rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
@@ -72,7 +72,7 @@ export class Region {
     });
   }
 
-  /** Resolves when exactly these servers count for the majority. */
+  /** Resolves when exactly these servers are the voters. */
   async consistsOf(...ids: readonly string[]): Promise<void> {
     await eventually(WITHIN_MS, async () => {
       const peers = (await this.leader?.state.peers?.list()) ?? [];
@@ -109,7 +109,7 @@ export class Server {
       id: other,
       name: other,
       status: 'alive',
-      keeperAddress: `${host}:${PORT}`,
+      supervisorAddress: `${host}:${PORT}`,
     });
     this.state = createMemberState(
       {
@@ -127,7 +127,7 @@ export class Server {
         slowness: 1,
         lingerMs,
         forceVersion,
-        keeperProgram,
+        supervisorProgram,
       },
       {
         servers: () => [

@@ -1,24 +1,24 @@
 import type { Logger } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import { join } from 'node:path';
-import type { Neighbour } from '../member/founding.js';
-import type { MemberNotebook } from '../member/member-notes.js';
-import { DATA_FOLDER } from '../member/member-notes.js';
+import type { Peer } from '../member/bootstrap.js';
+import type { MemberStateFile } from '../member/member-state-file.js';
+import { DATA_FOLDER } from '../member/member-state-file.js';
 import { readClusterVersion } from './cluster-version.js';
 import type { PeerVersion } from './upgrade-rules.js';
 import { dataRefusal, isSameMinor, isUntested, joinRefusal, peerRefusal, recordAfter } from './upgrade-rules.js';
 
 export interface VersionGuardOptions {
-  /** Directory of the member. */
+  /** The member's directory. */
   readonly folder: string;
   readonly serverId: string;
-  /** A version of etcd that runs even if the step to it is unsafe or unknown. */
+  /** An etcd version that is started even if the upgrade or downgrade to it is unsafe or unknown. */
   readonly forceVersion?: string;
 }
 
 export interface VersionGuardDeps {
-  readonly notebook: MemberNotebook;
-  /** The version that a server's member is running; `undefined` if it does not answer. */
+  readonly stateFile: MemberStateFile;
+  /** The version that a server's member is running; `undefined` if it does not respond. */
   readonly runningVersion: (serverId: string) => Promise<string | undefined>;
   readonly logger: Logger;
 }
@@ -28,7 +28,7 @@ export class VersionRefused extends Error {
   override readonly name = 'VersionRefused';
 }
 
-/** Keeps a version of etcd away from data and from peers that it could damage or cannot understand. */
+/** Refuses an etcd version that could corrupt the member's data or is incompatible with its peers. */
 export class VersionGuard {
   readonly #options: VersionGuardOptions;
   readonly #deps: VersionGuardDeps;
@@ -41,22 +41,22 @@ export class VersionGuard {
     this.#deps = deps;
   }
 
-  /** Records that a version has worked with the data. */
-  didWork(version: string): void {
-    const { notebook } = this.#deps;
-    const record = notebook.notes?.etcd;
-    if (record?.last !== version) notebook.update({ etcd: recordAfter(record, version) });
+  /** Records that a version has run successfully on the data. */
+  recordSuccess(version: string): void {
+    const { stateFile } = this.#deps;
+    const record = stateFile.record?.etcd;
+    if (record?.last !== version) stateFile.update({ etcd: recordAfter(record, version) });
   }
 
-  /** Checks a program for the existing member. @throws VersionRefused */
-  async checkStart(program: string, others: readonly Neighbour[]): Promise<void> {
-    const { notebook, runningVersion } = this.#deps;
-    if (notebook.notes?.etcd === undefined) {
+  /** Checks a version for the existing member. @throws VersionRefused */
+  async checkStart(program: string, others: readonly Peer[]): Promise<void> {
+    const { stateFile, runningVersion } = this.#deps;
+    if (stateFile.record?.etcd === undefined) {
       // Earlier releases kept no record, but their member may still be running.
       const running = await runningVersion(this.#options.serverId);
-      if (running !== undefined) this.didWork(running);
+      if (running !== undefined) this.recordSuccess(running);
     }
-    const record = notebook.notes?.etcd;
+    const record = stateFile.record?.etcd;
     let cluster: string | undefined;
     try {
       cluster = readClusterVersion(join(this.#options.folder, DATA_FOLDER, 'member', 'snap', 'db'));
@@ -72,22 +72,22 @@ export class VersionGuard {
     this.#enforce(program, refusal ?? (isStep ? peerRefusal(program, await this.#members(others)) : undefined));
   }
 
-  /** Checks a program for a new member of the others' cluster. @throws VersionRefused */
-  async checkJoin(program: string, others: readonly Neighbour[]): Promise<void> {
+  /** Checks a version for a member that joins a running cluster. @throws VersionRefused */
+  async checkJoin(program: string, others: readonly Peer[]): Promise<void> {
     const members = await this.#members(others);
-    if (members.length === 0) throw new Error('no member of etcd has told its version');
+    if (members.length === 0) throw new Error('no etcd member has reported its version');
     this.#enforce(program, joinRefusal(program, members));
   }
 
-  /** Checks a program for a cluster that the servers are about to found. @throws VersionRefused */
-  checkFounding(program: string, others: readonly Neighbour[]): void {
+  /** Checks a version for a cluster that is about to be bootstrapped. @throws VersionRefused */
+  checkBootstrap(program: string, others: readonly Peer[]): void {
     const peers = others.flatMap(({ name, report }) =>
       report?.etcdVersion ? [{ name, version: report.etcdVersion }] : [],
     );
     this.#enforce(program, peerRefusal(program, peers));
   }
 
-  async #members(others: readonly Neighbour[]): Promise<readonly PeerVersion[]> {
+  async #members(others: readonly Peer[]): Promise<readonly PeerVersion[]> {
     const peers = await Promise.all(
       others.map(async ({ id, name }) => {
         const version = (await this.#deps.runningVersion(id)) ?? this.#peers.get(id);
@@ -105,7 +105,7 @@ export class VersionGuard {
     this.#warned = program;
     const { logger } = this.#deps;
     if (refusal === undefined)
-      logger.warn('this etcd is newer than those that Steppe was tested with', { version: program });
+      logger.warn('this etcd version is newer than any that Steppe was tested with', { version: program });
     else logger.warn('running etcd because of server.state.etcd.force_version', { despite: refusal });
   }
 }

@@ -94,8 +94,8 @@ export interface AliveMessage extends Numbered {
   readonly versions?: NodeVersions;
 }
 
-/** Messages that are passed from node to node until all have received them. */
-export type News = AliveMessage | SuspectMessage | DeadMessage;
+/** Messages that are gossiped from node to node until all have received them. */
+export type BroadcastMessage = AliveMessage | SuspectMessage | DeadMessage;
 
 /** A message of the upper layer (serf), with its own type byte and body. */
 export interface UserMessage {

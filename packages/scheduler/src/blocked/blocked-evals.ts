@@ -1,6 +1,6 @@
 import type { Evaluation } from '@steppe/domain';
 import type { Clock, Timer } from '@steppe/runtime';
-import { UnblockMemory } from './unblock-memory.js';
+import { UnblockIndexes } from './unblock-indexes.js';
 
 export interface BlockedEvalsDeps {
   readonly clock: Clock;
@@ -32,7 +32,7 @@ const RETRY_TRIGGER = 'max-plan-attempts';
 export class BlockedEvals {
   readonly #deps: BlockedEvalsDeps;
   readonly #byJob = new Map<string, Blocked>();
-  readonly #memory = new UnblockMemory();
+  readonly #memory = new UnblockIndexes();
   #duplicates: Evaluation[] = [];
   #enabled = false;
   #pruning: Timer | undefined;
@@ -112,7 +112,7 @@ export class BlockedEvals {
     this.#release(({ triggeredBy }) => triggeredBy === RETRY_TRIGGER);
   }
 
-  /** Forgets the evaluations of a job that needs no more capacity. @returns the removed evaluations */
+  /** Stops tracking the evaluations of a job that needs no more capacity. @returns the removed evaluations */
   untrack(namespace: string, jobId: string): readonly Evaluation[] {
     return this.#take((evaluation) => evaluation.namespace === namespace && evaluation.jobId === jobId).map(
       ({ evaluation }) => evaluation,

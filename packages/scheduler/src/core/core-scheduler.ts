@@ -94,7 +94,7 @@ export class CoreScheduler implements SchedulerContribution {
         await this.#deployments(cutoffs);
         await this.#jobs(cutoffs);
         await this.#evaluations(cutoffs);
-        // Nodes go last, because their allocations keep them.
+        // Nodes go last, because a node with allocations cannot be collected.
         return this.#nodes(cutoffs);
       }
       default:
@@ -136,7 +136,7 @@ export class CoreScheduler implements SchedulerContribution {
   async #deployments(cutoffs: Cutoffs): Promise<void> {
     const { store, clock, logger } = this.#deps;
     const ids = await collectableDeployments(store.state(), cutoffs, new Turns(clock));
-    if (ids.length > 0) logger.debug('collecting ended deployments', { deployments: ids.length });
+    if (ids.length > 0) logger.debug('collecting terminal deployments', { deployments: ids.length });
     for (let at = 0; at < ids.length; at += BATCH) await store.deleteDeployments?.(ids.slice(at, at + BATCH));
   }
 

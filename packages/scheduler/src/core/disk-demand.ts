@@ -1,7 +1,7 @@
 import type { Allocation, DiskDemand, Job } from '@steppe/domain';
 import { hasStickyDisk, isTerminalAllocation, wasSetUp } from '@steppe/domain';
 import { isReplaceable } from '../reconcile/reschedule.js';
-import { hasLostReconnect, isDisplaced } from '../reconcile/succession.js';
+import { hasLostReconnect, isDisplaced } from '../reconcile/replacement-history.js';
 
 /** How long a disk is kept for a replacement that finds no node. */
 const RESERVATION_MS = 3_600_000;
@@ -13,7 +13,10 @@ export interface DiskDemandContext {
   readonly nowMs: number;
 }
 
-/** Whether a replacement still needs an allocation: to take over its ephemeral disk, or to find the one that has it. */
+/**
+ * Whether a replacement still needs an allocation: to migrate its ephemeral disk, or to find the predecessor that has
+ * it.
+ */
 export function diskDemand(source: Allocation, { job, allocation, nowMs }: DiskDemandContext): DiskDemand | undefined {
   const group = job?.stop === false ? job.taskGroups.find(({ name }) => name === source.taskGroup) : undefined;
   if (!hasStickyDisk(group)) return undefined;

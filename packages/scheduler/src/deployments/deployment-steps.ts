@@ -7,10 +7,10 @@ import { isOfCurrentJob } from './deployment-store.js';
 import { lateGroups, progressDeadline, withStartedDeadlines } from './progress-deadline.js';
 import { automaticPromotion } from './promotion.js';
 
-/** A change that must not wait, such as the failure or the promotion of a deployment; `undefined` if none is due. */
+/** A change that is not batched, such as failing or promoting a deployment; `undefined` if none is due. */
 export function urgentStep(view: DeploymentView, nowMs: number): DeploymentChange | undefined {
   if (!isFollowed(view)) return undefined;
-  const hopeless = unhealthyOnes(view).filter((each) => !mayBeReplaced(view, each));
+  const hopeless = unhealthyAllocations(view).filter((each) => !mayBeReplaced(view, each));
   if (hopeless.length > 0) {
     const groups = hopeless.map(({ taskGroup }) => taskGroup);
     return failedDeployment(view, { text: DEPLOYMENT_TEXTS.unhealthyAllocations, groups });
@@ -23,12 +23,12 @@ export function urgentStep(view: DeploymentView, nowMs: number): DeploymentChang
 }
 
 /**
- * The usual way on: releases unhealthy allocations for rescheduling, and evaluates the job if an allocation has become
+ * The regular step: marks unhealthy allocations for rescheduling, and evaluates the job if an allocation has become
  * healthy since its last evaluation.
  */
 export function nextStep(view: DeploymentView): DeploymentChange | undefined {
   if (!isFollowed(view)) return undefined;
-  const unmarked = unhealthyOnes(view).filter(({ desiredTransition }) => desiredTransition?.reschedule !== true);
+  const unmarked = unhealthyAllocations(view).filter(({ desiredTransition }) => desiredTransition?.reschedule !== true);
   if (unmarked.length > 0) return { allocations: unmarked.map((each) => withTransition(each, { reschedule: true })) };
   const seen = Math.max(0, ...view.evaluations.map(seenIndex));
   const isNews = view.allocations.some(
@@ -37,21 +37,20 @@ export function nextStep(view: DeploymentView): DeploymentChange | undefined {
   return isNews ? {} : undefined;
 }
 
-/** When to look at a deployment again even if nothing changes, in Unix milliseconds; `undefined` for never. */
-export const nextLookMs = (view: DeploymentView): number | undefined =>
+/** When to reconcile a deployment even if nothing changes, in Unix milliseconds; `undefined` for never. */
+export const nextReconcileMs = (view: DeploymentView): number | undefined =>
   isFollowed(view) ? progressDeadline(view.deployment) : undefined;
 
 const isFollowed = (view: DeploymentView): boolean => isActiveDeployment(view.deployment) && isOfCurrentJob(view);
 
-/** Index of the state that an evaluation has seen, or will see at least. */
+/** Lowest state index that an evaluation has seen or will see. */
 const seenIndex = ({ status, snapshotIndex, createIndex }: Evaluation): number =>
   status === 'canceled' ? 0 : snapshotIndex || createIndex;
 
 /**
- * Allocations that have not become healthy. Those that were told to stop had no chance to, and say nothing about the
- * version.
+ * Unhealthy allocations, except stopped ones, which had no chance to become healthy and say nothing about the version.
  */
-const unhealthyOnes = ({ allocations }: DeploymentView): readonly Allocation[] =>
+const unhealthyAllocations = ({ allocations }: DeploymentView): readonly Allocation[] =>
   allocations.filter((each) => each.deploymentStatus?.healthy === false && !isServerTerminal(each));
 
 /** Whether an unhealthy allocation is replaced, or will be once it fails. */

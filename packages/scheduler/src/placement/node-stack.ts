@@ -3,30 +3,30 @@ import type { ClassFindings } from '../feasibility/feasibility.js';
 import { Feasibility } from '../feasibility/feasibility.js';
 import type { FreeClaims } from '../feasibility/volumes.js';
 import { freeClaims } from '../feasibility/volumes.js';
-import { LimitedChoice } from '../rank/limited-choice.js';
+import { LimitSelector } from '../rank/limit-selector.js';
 import { affinitiesOf, meanScore } from '../rank/node-scores.js';
 import type { EvaluationRandom } from '../rank/seeded-order.js';
 import { SpreadScore } from '../rank/spread-score.js';
 import type { CandidateNodes } from './candidate-nodes.js';
-import { KnownNodes } from './known-nodes.js';
-import type { Rating } from './node-rater.js';
-import { NodeRater } from './node-rater.js';
+import { NodeCache } from './node-cache.js';
+import type { Rating } from './node-scorer.js';
+import { NodeScorer } from './node-scorer.js';
 import type { PlacementContext } from './placement-context.js';
 import type { NodeProblem } from './placement-metric.js';
 import { PlacementMetric } from './placement-metric.js';
 import { resourcesOf } from './resources-of.js';
-import { RoomByEviction } from './room-by-eviction.js';
+import { Preemptor } from './preemptor.js';
 
 /** The node selected for an allocation, with the allocated resources. */
 export interface Placement {
   readonly node: Node;
   readonly resources: AllocatedResources;
   readonly metric: AllocMetric;
-  /** Allocations of other jobs that have to make room; missing if none. */
-  readonly evicted?: readonly Allocation[];
+  /** Allocations of other jobs that must be preempted; absent if none. */
+  readonly preempted?: readonly Allocation[];
 }
 
-/** No suitable node was found; the metric says why. */
+/** No feasible node was found; the metric says why. */
 export interface NoPlacement {
   readonly node: undefined;
   readonly metric: AllocMetric;
@@ -49,8 +49,8 @@ interface Search {
   readonly claims?: FreeClaims;
   readonly penaltyNodes: ReadonlySet<string>;
   readonly antiAffinity: boolean;
-  /** Whether less important allocations may be evicted. */
-  readonly mayEvict?: boolean;
+  /** Whether allocations with a lower priority may be preempted. */
+  readonly mayPreempt?: boolean;
   readonly isVolatile: boolean;
   readonly spreads: SpreadScore;
   readonly metric: PlacementMetric;
@@ -65,10 +65,10 @@ export class NodeStack {
   readonly #job: Job;
   readonly #context: PlacementContext;
   readonly #feasibility: Feasibility;
-  readonly #rater: NodeRater;
-  readonly #evictions: RoomByEviction;
+  readonly #scorer: NodeScorer;
+  readonly #preemptor: Preemptor;
   readonly #nodes: readonly Node[];
-  readonly #known: KnownNodes;
+  readonly #known: NodeCache;
   readonly #counts: CandidateNodes['counts'];
   /** Start of the next search, so that searches do not always begin with the same nodes. */
   #offset = 0;
@@ -80,47 +80,49 @@ export class NodeStack {
     this.#job = job;
     this.#context = context;
     this.#feasibility = new Feasibility(job, context);
-    this.#rater = new NodeRater(job, { context, random });
-    this.#evictions = new RoomByEviction(job, { context, rater: this.#rater, random });
+    this.#scorer = new NodeScorer(job, { context, random });
+    this.#preemptor = new Preemptor(job, { context, scorer: this.#scorer, random });
     this.#counts = candidates.counts;
     this.#nodes = random.shuffled(candidates.nodes);
-    this.#known = new KnownNodes(this.#nodes.length);
+    this.#known = new NodeCache(this.#nodes.length);
   }
 
   get findings(): ClassFindings {
     return this.#feasibility.findings();
   }
 
-  /** Selects the best of a few suitable nodes. If all are full, less important allocations may have to make room. */
+  /**
+   * Selects the best of a few feasible nodes. If all are exhausted, it may preempt allocations with a lower priority.
+   */
   select(group: TaskGroup, { preferredNode, ...selection }: SelectOptions = {}): Placement | NoPlacement {
     const options = { ...selection, claims: freeClaims(this.#job, group, this.#context), antiAffinity: true };
     const search = this.#search(group, options);
     const preferred = preferredNode === undefined ? undefined : this.#check(preferredNode, search);
     const found = preferred ?? this.#best(search);
-    if (found !== undefined || !this.#evictions.isAllowed) return this.#placement(found, search);
-    const second = this.#search(group, { ...options, mayEvict: true });
+    if (found !== undefined || !this.#preemptor.isAllowed) return this.#placement(found, search);
+    const second = this.#search(group, { ...options, mayPreempt: true });
     const cleared = preferredNode === undefined ? undefined : this.#check(preferredNode, second);
-    const best = cleared ?? this.#bestWithEvictions(second);
+    const best = cleared ?? this.#bestWithPreemption(second);
     return this.#placement(best, best === undefined ? search : second);
   }
 
   /**
-   * Checks a single node, for jobs that run on every node and for allocations that can stay where they are.
+   * Checks a single node, for jobs that run on every node and for in-place updates.
    * @param name - name of the allocation
    */
   selectOn(node: Node, group: TaskGroup, name?: string): SelectionOnNode {
     return this.#selectOn(node, group, { name });
   }
 
-  /** Checks a single node, where less important allocations may have to make room. */
-  selectOrEvictOn(node: Node, group: TaskGroup): SelectionOnNode {
-    return this.#selectOn(node, group, { mayEvict: this.#evictions.isAllowed });
+  /** Checks a single node, with preemption. */
+  selectOrPreemptOn(node: Node, group: TaskGroup): SelectionOnNode {
+    return this.#selectOn(node, group, { mayPreempt: this.#preemptor.isAllowed });
   }
 
   #selectOn(
     node: Node,
     group: TaskGroup,
-    options: Pick<SelectOptions, 'name'> & Pick<Search, 'mayEvict'>,
+    options: Pick<SelectOptions, 'name'> & Pick<Search, 'mayPreempt'>,
   ): SelectionOnNode {
     const search = this.#search(group, { ...options, antiAffinity: false });
     const found = this.#placement(this.#check(node, search), search);
@@ -133,7 +135,7 @@ export class NodeStack {
       name = '',
       penaltyNodes = NO_NODES,
       ...options
-    }: Omit<SelectOptions, 'preferredNode'> & Pick<Search, 'claims' | 'antiAffinity' | 'mayEvict'>,
+    }: Omit<SelectOptions, 'preferredNode'> & Pick<Search, 'claims' | 'antiAffinity' | 'mayPreempt'>,
   ): Search {
     return {
       ...options,
@@ -149,30 +151,30 @@ export class NodeStack {
   #placement(found: Rating | undefined, { group, metric }: Search): Placement | NoPlacement {
     if (found === undefined) return { node: undefined, metric: metric.result() };
     const resources = resourcesOf(group, found, this.#context.state.configuration);
-    const { node, evicted } = found;
-    return { node, resources, metric: metric.result(), ...(evicted && { evicted }) };
+    const { node, preempted } = found;
+    return { node, resources, metric: metric.result(), ...(preempted && { preempted }) };
   }
 
-  /** Checks a node for one search only. */
+  /** Checks a node without caching the result. */
   #check(node: Node, search: Search): Rating | undefined {
     search.metric.evaluate();
     const found = this.#unmet(node, search) ?? this.#rate(node, search);
-    const rating = 'reason' in found ? this.#cleared(node, found, search) : found;
+    const rating = 'reason' in found ? this.#withPreemption(node, found, search) : found;
     if (rating !== undefined) this.#addScore(rating, search);
     return rating;
   }
 
-  /** Makes room on a node if the search allows it; otherwise, the node's problem remains. */
-  #cleared(node: Node, problem: NodeProblem, search: Search): Rating | undefined {
-    const { group, penaltyNodes, antiAffinity, mayEvict = false, metric } = search;
+  /** Tries preemption if the search allows it; otherwise the node stays exhausted. */
+  #withPreemption(node: Node, problem: NodeProblem, search: Search): Rating | undefined {
+    const { group, penaltyNodes, antiAffinity, mayPreempt = false, metric } = search;
     const options = { isPenalized: penaltyNodes.has(node.id), antiAffinity };
-    const rating = mayEvict && !problem.isFiltered ? this.#evictions.rate(node, group, options) : undefined;
+    const rating = mayPreempt && !problem.isFiltered ? this.#preemptor.rate(node, group, options) : undefined;
     if (rating === undefined) metric.addProblem(problem);
     return rating;
   }
 
   #addScore(rating: Rating, { metric, spreads }: Search): number {
-    const spread = spreads.of(rating.spreadPlace);
+    const spread = spreads.of(rating.spreadValues);
     const score = meanScore(rating.sum, rating.counted, spread);
     metric.addScore(rating, spread, score);
     return score;
@@ -185,7 +187,7 @@ export class NodeStack {
     const known = this.#known;
     known.prepare(group, this.#context.changedNodes);
     known.forget(penaltyNodes);
-    const choice = new LimitedChoice<number>({ limit: this.#limit(group), threshold: 0, maxSkipped: MAX_SKIPPED });
+    const choice = new LimitSelector<number>({ limit: this.#limit(group), threshold: 0, maxSkipped: MAX_SKIPPED });
     for (let seen = 0; seen < length && !choice.isOver; seen += 1) {
       const at = this.#offset;
       this.#offset = (at + 1) % length;
@@ -197,10 +199,10 @@ export class NodeStack {
     return best === undefined ? undefined : known.ratingAt(best);
   }
 
-  /** Compares nodes on which others can make room. A search has just found that none has room as it is. */
-  #bestWithEvictions(search: Search): Rating | undefined {
+  /** Compares nodes with preemption, after a search without it has failed. */
+  #bestWithPreemption(search: Search): Rating | undefined {
     const { length } = this.#nodes;
-    const choice = new LimitedChoice<Rating>({
+    const choice = new LimitSelector<Rating>({
       limit: this.#limit(search.group),
       threshold: 0,
       maxSkipped: MAX_SKIPPED,
@@ -210,14 +212,14 @@ export class NodeStack {
       this.#offset = (at + 1) % length;
       search.metric.evaluate();
       const problem = this.#problemAt(at, search);
-      const rating = problem && this.#cleared(this.#nodes[at] as Node, problem, search);
+      const rating = problem && this.#withPreemption(this.#nodes[at] as Node, problem, search);
       if (rating !== undefined) choice.offer(rating, this.#addScore(rating, search));
     }
     this.#known.forget(search.penaltyNodes);
     return choice.best();
   }
 
-  /** Returns `undefined` if the node is unsuitable; the metric says why. */
+  /** Returns `undefined` if the node is infeasible; the metric says why. */
   #scoreAt(at: number, search: Search): number | undefined {
     const { metric, spreads } = search;
     const known = this.#known;
@@ -233,14 +235,14 @@ export class NodeStack {
     return score;
   }
 
-  /** Examines a node, unless everything is known about it. */
+  /** Checks a node, unless the result is cached. */
   #problemAt(at: number, search: Search): NodeProblem | undefined {
     const known = this.#known;
     const node = this.#nodes[at] as Node;
     if (search.isVolatile || !known.has(at)) {
       const unmet = this.#unmet(node, search);
       if (unmet !== undefined) {
-        // The next searches get another reason, because the full one is given once for each class.
+        // Later searches report another reason, because the full one is given only once per class.
         if (!search.isVolatile) known.learn(at, node.id, this.#unmet(node, search) ?? unmet);
         return unmet;
       }
@@ -255,7 +257,7 @@ export class NodeStack {
   }
 
   #rate(node: Node, { group, penaltyNodes, antiAffinity }: Search): Rating | NodeProblem {
-    const rating = this.#rater.rate(node, group, { isPenalized: penaltyNodes.has(node.id), antiAffinity });
+    const rating = this.#scorer.rate(node, group, { isPenalized: penaltyNodes.has(node.id), antiAffinity });
     return typeof rating === 'string' ? { nodeClass: node.nodeClass, isFiltered: false, reason: rating } : rating;
   }
 

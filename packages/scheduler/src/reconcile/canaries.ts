@@ -6,7 +6,7 @@ import type { GroupInput, StoppedAllocation, Wanted } from './reconciliation.js'
 import { endOf } from './reconciliation.js';
 import { endOfFailed } from './replacements.js';
 import { withoutReturned } from './same-names.js';
-import type { SortedAllocations } from './sort-allocations.js';
+import type { ClassifiedAllocations } from './classify-allocations.js';
 
 /** Allocations of a group, by whether they are canaries that have not been promoted. */
 export interface CanarySplit {
@@ -17,7 +17,7 @@ export interface CanarySplit {
   readonly stops: readonly StoppedAllocation[];
 }
 
-/** Separates the canaries that wait for promotion, and stops those whose deployment has ended without it. */
+/** Separates the canaries that await promotion, and stops those whose deployment has ended without it. */
 export function splitCanaries({ allocations, group, deployments, node }: GroupInput): CanarySplit {
   const { current, earlier } = deployments;
   const placedBy = (deployment: Deployment): readonly string[] => {
@@ -33,15 +33,15 @@ export function splitCanaries({ allocations, group, deployments, node }: GroupIn
   return {
     canaries: allocations.filter(({ id }) => waiting.has(id)),
     others: allocations.filter(({ id }) => !waiting.has(id) && !over.has(id)),
-    // Also those that have ended, or they would take the place of others later.
+    // Includes terminal ones, which would otherwise displace other allocations later.
     stops: allocations
       .filter((each) => over.has(each.id) && !isServerTerminal(each))
       .map((allocation) => ({ allocation, stop: endOf(allocation, node) })),
   };
 }
 
-/** Stops canaries that are too many, because the node of one has returned after it was replaced. */
-export function withoutExtraCanaries(canaries: SortedAllocations, input: GroupInput): SortedAllocations {
+/** Stops surplus canaries, which occur when the node of a replaced canary reconnects. */
+export function withoutExtraCanaries(canaries: ClassifiedAllocations, input: GroupInput): ClassifiedAllocations {
   const { group, deployments, node } = input;
   const desired = deployments.current?.taskGroups[group.name]?.desiredCanaries ?? 0;
   if (canaries.kept.length <= desired) return canaries;
@@ -52,17 +52,17 @@ export function withoutExtraCanaries(canaries: SortedAllocations, input: GroupIn
   return { ...canaries, kept: kept.slice(0, desired), stops: [...canaries.stops, ...single.stops, ...extra] };
 }
 
-const failedOf = ({ leaving }: SortedAllocations): readonly Allocation[] =>
+const failedOf = ({ leaving }: ClassifiedAllocations): readonly Allocation[] =>
   leaving.filter(({ reason }) => reason === 'has failed').map(({ allocation }) => allocation);
 
 /**
- * Counts the canaries that a group lacks.
- * @param canaries - those that wait for promotion
+ * Counts the canaries that a group still needs.
+ * @param canaries - those that await promotion
  * @param outdated - number of allocations that have to be replaced because the job has changed
  */
 export function lackingCanaries(
   { job, group, deployments }: GroupInput,
-  canaries: SortedAllocations,
+  canaries: ClassifiedAllocations,
   outdated: number,
 ): number {
   const strategy = rollingUpdate(job, group);
@@ -73,8 +73,8 @@ export function lackingCanaries(
   return Math.max(0, strategy.canary - canaries.kept.length - failedOf(canaries).length);
 }
 
-/** Replaces failed canaries with others. */
-export const replacedCanaries = ({ group }: GroupInput, canaries: SortedAllocations): readonly Wanted[] =>
+/** Replaces failed canaries. */
+export const replacedCanaries = ({ group }: GroupInput, canaries: ClassifiedAllocations): readonly Wanted[] =>
   failedOf(canaries).map((previous) => ({
     group,
     name: previous.name,
@@ -96,7 +96,7 @@ export function newCanaries(
     outdated,
     others,
   }: {
-    readonly canaries: SortedAllocations;
+    readonly canaries: ClassifiedAllocations;
     readonly outdated: readonly Allocation[];
     readonly others: NameIndex;
   },

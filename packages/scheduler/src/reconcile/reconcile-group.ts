@@ -6,8 +6,8 @@ import { placements } from './placements.js';
 import type { AllocationChanges, GroupInput } from './reconciliation.js';
 import { endOf } from './reconciliation.js';
 import { withoutReturned } from './same-names.js';
-import type { SortedAllocations } from './sort-allocations.js';
-import { sortAllocations } from './sort-allocations.js';
+import type { ClassifiedAllocations } from './classify-allocations.js';
+import { classifyAllocations } from './classify-allocations.js';
 import { withoutSurplus } from './surplus.js';
 import { versionChanges, withOwnNames } from './version-changes.js';
 
@@ -19,14 +19,14 @@ export interface GroupChanges extends AllocationChanges {
   readonly isDone: boolean;
 }
 
-/** Compares the allocations of a group with what its job asks for. The job is not stopped. */
+/** Reconciles a group's allocations with its desired state. The job must not be stopped. */
 export function reconcileGroup(input: GroupInput): GroupChanges {
   const { group, node } = input;
   const count = group.count ?? 1;
   if (count === 0) return stopAll(input);
   const split = splitCanaries(input);
-  const canaries = withoutExtraCanaries(sortAllocations(split.canaries, input), input);
-  const others = sortAllocations(split.others, input);
+  const canaries = withoutExtraCanaries(classifyAllocations(split.canaries, input), input);
+  const others = classifyAllocations(split.others, input);
   const single = withoutReturned(others.kept, input);
   const room = Math.max(0, count - others.reserved.length);
   const migrating = others.leaving.filter(({ reason }) => reason === 'migrates').length;
@@ -39,7 +39,7 @@ export function reconcileGroup(input: GroupInput): GroupChanges {
   const staying = new Set([...kept, ...canaries.kept].filter((each) => !replaced.has(each)));
   const delayed = [...others.delayed, ...canaries.delayed].filter(({ allocation }) => staying.has(allocation));
   const stops = [...split.stops, ...canaries.stops, ...others.stops, ...single.stops, ...surplus, ...away.stops];
-  // An allocation is written once in a plan.
+  // A plan writes each allocation at most once.
   const changed = new Set([...stops.map(({ allocation }) => allocation), ...versions.inPlace, ...replaced]);
   return {
     stops,
@@ -65,7 +65,7 @@ function stopAll({ allocations, node }: GroupInput): GroupChanges {
 
 /** Allocations on disconnected nodes stay if something replaces them. Otherwise the group's count was reduced. */
 function awayAllocations(
-  away: SortedAllocations['away'],
+  away: ClassifiedAllocations['away'],
   names: NameIndex,
   { node }: GroupInput,
 ): Pick<AllocationChanges, 'stops' | 'notes'> {
@@ -78,7 +78,7 @@ function awayAllocations(
 
 /** Records on failed allocations which evaluation will replace them. */
 const delayNotes = (
-  delayed: SortedAllocations['delayed'],
+  delayed: ClassifiedAllocations['delayed'],
   { followUps, evaluation }: GroupInput,
 ): readonly Allocation[] =>
   delayed

@@ -12,13 +12,15 @@ import { ClusterWatch, parseRecord } from './cluster-watch.js';
 import type { Leader, Leadership } from './leadership.js';
 import type { Lease } from './server-lease.js';
 import { ServerLease } from './server-lease.js';
-import { Succession } from './succession.js';
+import { LeadershipTransfer } from './leadership-transfer.js';
 
 export interface EtcdLeadershipOptions {
   readonly serverId: string;
   /** Known only once the RPC listener has its port. */
   readonly rpcAddress: () => string;
-  /** How long the region may be without a leader after one has failed, in whole seconds, at least 1; default 10. */
+  /**
+   * Lease TTL, and thus the longest time until a failed leader is replaced, in whole seconds; at least 1, default 10.
+   */
   readonly leaseSeconds?: number;
 }
 
@@ -28,21 +30,21 @@ export interface EtcdLeadershipDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: Metrics;
-  /** Whether this server has read the state. Without it, the server does not run for leader. */
+  /** Whether this server has read the state. Without it, the server does not campaign. */
   readonly isStateRead: () => boolean;
   /** Resolves once this server's state includes everything that earlier leaders wrote. */
   readonly catchUp: () => Promise<void>;
 }
 
-/** Delays after consecutive failures. */
+/** Backoff after consecutive failures. */
 const RETRY = { baseMs: 200, maxMs: 3_000 };
 /** How long a transfer waits for the next leader. */
 const NEXT_LEADER_MS = 10_000;
 
 /**
  * Leadership of a region whose state is in etcd. Each server has a lease, and the leader is the server whose lease
- * holds the leader's key. A leader steps down by its own clock before its lease can have expired, whether or not etcd
- * can be reached.
+ * holds the leader key. A leader steps down by its own clock before its lease can have expired, whether or not etcd can
+ * be reached.
  */
 export class EtcdLeadership implements Leadership, Startable {
   readonly name = 'leadership';
@@ -56,14 +58,14 @@ export class EtcdLeadership implements Leadership, Startable {
   /** Permits writes. Set from the moment leadership is announced until it is lost. */
   #fence: Fence | undefined;
   #known: { readonly record: ServerRecord; readonly createRevision: number; readonly lease: bigint } | undefined;
-  readonly #succession: Succession;
+  readonly #transfer: LeadershipTransfer;
   readonly #cluster: ClusterWatch;
-  /** Whether this server is giving leadership away, and must not take it back meanwhile. */
-  #isHandingOver = false;
+  /** Whether a leadership transfer is in progress, during which this server must not campaign. */
+  #isTransferring = false;
   /** Revision of etcd at which `#known` is valid. */
   #knownAt = 0;
   readonly #backoff = new Backoff(RETRY);
-  /** Ends when there is something to do. */
+  /** Woken when there is work to do. */
   readonly #pause: Pause;
 
   constructor(options: EtcdLeadershipOptions, deps: EtcdLeadershipDeps) {
@@ -73,16 +75,16 @@ export class EtcdLeadership implements Leadership, Startable {
     this.#lease = new ServerLease(options.leaseSeconds ?? 10, {
       ...deps,
       onEnd: () => {
-        this.#lose(this.#stopping.signal.aborted ? 'this server stops' : 'the lease was not renewed in time');
+        this.#lose(this.#stopping.signal.aborted ? 'this server is stopping' : 'the lease was not renewed in time');
         this.#setKnown(undefined, this.#knownAt);
       },
     });
-    this.#succession = new Succession(options.serverId, deps);
+    this.#transfer = new LeadershipTransfer(options.serverId, deps);
     this.#cluster = new ClusterWatch({
       ...deps,
       onLeader: (kv, revision) => this.#setKnown(kv, revision),
       onSuccessor: (kv, revision) => {
-        this.#succession.didChange(kv, revision);
+        this.#transfer.didChange(kv, revision);
         this.#pause.wake();
       },
       onEnd: () => this.#pause.wake(),
@@ -120,25 +122,25 @@ export class EtcdLeadership implements Leadership, Startable {
     return () => this.#listeners.delete(listener);
   }
 
-  /** Does not wait for a leader: an agent starts without etcd, and reports that there is none. */
+  /** Does not wait for a leader: an agent starts without etcd, and reports that it has no leader. */
   async start(): Promise<void> {
     this.#running = this.#run();
   }
 
   async stop(): Promise<void> {
-    this.#stopping.abort(new Error('leadership stops'));
+    this.#stopping.abort(new Error('leadership is stopping'));
     this.#pause.wake();
     // Before anything else, because a renewal may wait for etcd as long as the lease is valid.
     await this.#lease.giveUp();
     await this.#running;
     this.#cluster.stop();
-    // There is a new lease if it was requested before.
+    // A lease that was being granted during the stop must be revoked too.
     await this.#lease.giveUp();
     this.#deps.client.close();
   }
 
   /**
-   * Stops writing, then releases the leader's key for the other server, and waits until that one leads.
+   * Stops writing, then releases the leader key for the other server, and waits until that one leads.
    * @throws STATE_NOT_LEADER
    * @throws STATE_TRANSFER_FAILED if another server leads in the end, or none yet
    */
@@ -152,32 +154,32 @@ export class EtcdLeadership implements Leadership, Startable {
       throw transferFailed(
         serverId === undefined ? 'there is no other server' : `server ${serverId} does not share the state`,
       );
-    const lease = await this.#succession.grant();
+    const lease = await this.#transfer.grant();
     const { fence } = this;
     if (fence === undefined) throw notLeader();
-    this.#isHandingOver = true;
-    this.#lose(`it is handed to server ${next.id}`);
+    this.#isTransferring = true;
+    this.#lose(`transferring leadership to server ${next.id}`);
     try {
-      const revision = await this.#succession.handTo(next.id, { fence, lease });
+      const revision = await this.#transfer.transferTo(next.id, { fence, lease });
       if (revision !== undefined) this.#setKnown(undefined, revision);
     } catch (error) {
-      // The key may still be deleted later, which must not end another term of this server.
+      // A late attempt may still delete the key, which must not end a later term of this server.
       await this.#lease.giveUp();
       throw transferFailed(errorMessage(error), error);
     } finally {
-      this.#isHandingOver = false;
+      this.#isTransferring = false;
       this.#pause.wake();
     }
     const leader = await this.#nextLeader();
     if (leader?.id === next.id) return;
-    const instead = leader === undefined ? 'there is no leader yet' : `server ${leader.id} leads`;
+    const instead = leader === undefined ? 'there is no leader yet' : `server ${leader.id} is the leader`;
     throw transferFailed(`server ${next.id} did not take over; ${instead}`);
   }
 
   /** Called when a write shows that this server is no longer the leader. */
   deposed(): void {
-    this.#lose('another server leads');
-    // The information about the leader has proved wrong.
+    this.#lose('another server is the leader');
+    // The cached leader is stale.
     this.#cluster.stop();
     this.#pause.wake();
   }
@@ -199,7 +201,7 @@ export class EtcdLeadership implements Leadership, Startable {
     }
   }
 
-  /** Obtains a lease, registers this server, and runs for leader again and again, until something fails. */
+  /** Obtains a lease, registers this server, and keeps campaigning until something fails. */
   async #live(): Promise<void> {
     const { clock, isStateRead } = this.#deps;
     if (!this.#lease.isValid) await this.#lease.obtain();
@@ -214,8 +216,8 @@ export class EtcdLeadership implements Leadership, Startable {
         renewAt = clock.monotonic() + lease.ttlMs / 4;
       }
       if (!this.#cluster.isFollowed) await this.#observe();
-      if (!this.#isHandingOver) {
-        if (this.#known === undefined && isStateRead() && this.#succession.isOpen) await this.#campaign(lease);
+      if (!this.#isTransferring) {
+        if (this.#known === undefined && isStateRead() && this.#transfer.isOpen) await this.#campaign(lease);
         else if (this.#known?.lease === lease.id && this.#fence === undefined) await this.#lead(lease);
       }
       await this.#pause.wait(Math.max(0, renewAt - clock.monotonic()));
@@ -249,7 +251,7 @@ export class EtcdLeadership implements Leadership, Startable {
   /** Reads the leader and the other servers, and follows their changes from then on. */
   async #observe(): Promise<void> {
     const { leader, successor, revision } = await this.#cluster.read();
-    this.#succession.didRead(successor, revision);
+    this.#transfer.didRead(successor, revision);
     // Earlier information may be from before etcd was restored from a backup, which lowers its revisions.
     this.#knownAt = 0;
     this.#setKnown(leader, revision);
@@ -257,7 +259,7 @@ export class EtcdLeadership implements Leadership, Startable {
   }
 
   #setKnown(kv: KeyValue | undefined, revision: number): void {
-    // The watch reports late what the reply to the candidacy has already told.
+    // The watch may report an event that the campaign's response has already delivered.
     if (revision < this.#knownAt) return;
     this.#knownAt = revision;
     const record = kv === undefined ? undefined : parseRecord(kv.value);
@@ -268,20 +270,20 @@ export class EtcdLeadership implements Leadership, Startable {
         : { record, createRevision: kv.createRevision, lease: kv.lease };
     if (before?.createRevision === this.#known?.createRevision) return;
     if (this.#fence !== undefined && this.#fence.createRevision !== this.#known?.createRevision) {
-      this.#lose('another server leads');
+      this.#lose('another server is the leader');
     } else if (this.#fence === undefined) this.#tell();
     this.#pause.wake();
   }
 
-  /** Creates the leader's key if there is none, and leads if it then belongs to this server's lease. */
+  /** Creates the leader key if there is none, and leads if it then belongs to this server's lease. */
   async #campaign(lease: Lease): Promise<void> {
     const { client, keys } = this.#deps;
-    const { compare, success } = this.#succession.candidacy;
+    const { compare, success } = this.#transfer.candidacy;
     const { succeeded, responses, header } = await client.txn({
       compare: [{ target: COMPARE_CREATE_REVISION, key: keys.leader, createRevision: 0 }, ...compare],
       success: [
         { put: { key: keys.leader, value: this.#record(), lease: lease.id } },
-        // Part of the reply, so that there is no need to wait for the watch.
+        // Read in the same transaction, so that there is no need to wait for the watch.
         { range: { key: keys.leader } },
         ...success,
       ],
@@ -324,7 +326,7 @@ export class EtcdLeadership implements Leadership, Startable {
     for (const listener of this.#listeners) listener(this.isLeader);
   }
 
-  /** Resolves as soon as there is a leader, or with `undefined` after a while. */
+  /** Resolves as soon as there is a leader, or with `undefined` on timeout. */
   #nextLeader(): Promise<Leader | undefined> {
     return new Promise((resolve) => {
       const finish = (): void => {

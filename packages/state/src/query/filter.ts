@@ -6,7 +6,7 @@ import { parseFilter } from './filter-parser.js';
 
 /** A compiled filter expression. */
 export interface Filter {
-  /** Names of the fields that the expression refers to, besides names that it defines itself. */
+  /** Names of the fields that the expression refers to, excluding the variables that it binds. */
   readonly fields: ReadonlySet<string>;
   /**
    * Whether a row passes the filter. The row is plain data with the API's field names, as the API shows it.
@@ -18,7 +18,7 @@ export interface Filter {
 /** What a selector can refer to. */
 interface Scope {
   readonly row: object;
-  /** Values of the names that `any` and `all` define, such as `item` in `any Tags as item { … }`. */
+  /** Values of the variables that `any` and `all` bind, such as `item` in `any Tags as item { … }`. */
   readonly items: ReadonlyMap<string, unknown>;
 }
 
@@ -31,11 +31,11 @@ const MAX_ITEMS = 5_000_000;
 const NO_ITEMS: ReadonlyMap<string, unknown> = new Map();
 
 /**
- * Compiles a filter in the language of hashicorp/go-bexpr: `==`, `!=`, `in`, `not in`, `contains`, `not contains`,
- * `is empty`, `is not empty`, `is nil`, `is not nil`, `matches`, `not matches`, with `and`, `or`, `not` and parentheses.
- * `any Tags as tag { … }` and `all Meta as key, value { … }` test the items of a list or map.
- * A value is read as the type it is compared with: a number, a boolean, or text. A field that the row does not have is
- * an error; a key that is missing from a map within the row equals nothing, matches nothing, and is empty.
+ * Compiles a filter in the language of hashicorp/go-bexpr: `==`, `!=`, `in`, `not in`, `contains`, `not contains`, `is
+ * empty`, `is not empty`, `is nil`, `is not nil`, `matches`, `not matches`, with `and`, `or`, `not` and parentheses.
+ * `any Tags as tag { … }` and `all Meta as key, value { … }` test the items of a list or map. A value is read as the
+ * type it is compared with: a number, a boolean, or a string. A field that the row does not have is an error; a key
+ * that is missing from a map within the row equals nothing, matches nothing, and is empty.
  * @throws FILTER_INVALID naming line and column
  */
 export function compileFilter(expression: string): Filter {
@@ -82,7 +82,7 @@ function compile(node: FilterNode, compilation: Compilation): Test {
     }
     case 'nil': {
       const lookup = lookupOf(node.selector);
-      // Only a missing value is nil: a single value, such as a text, never is.
+      // Only a missing value is nil; a scalar, such as a string, never is.
       return (scope) => lookup(scope) === undefined;
     }
     case 'equal': {
@@ -132,17 +132,18 @@ function entriesOf(found: unknown, selector: Selector): Iterable<readonly [strin
   if (found === undefined) return [];
   if (Array.isArray(found)) return found.entries();
   if (typeof found === 'object' && found !== null) return Object.entries(found);
-  throw notApplicable(selector, 'is a single value, which has no items');
+  throw notApplicable(selector, 'is not a list or a map');
 }
 
 function compileMatches(selector: Selector, value: FilterValue, { expression }: Compilation): Test {
   const lookup = lookupOf(selector);
   const pattern = patternOrProblem(value.text);
-  if (typeof pattern === 'string') throw filterInvalid(expression, value.position, `has a wrong pattern: ${pattern}`);
+  if (typeof pattern === 'string')
+    throw filterInvalid(expression, value.position, `invalid regular expression: ${pattern}`);
   return (scope) => {
     const found = lookup(scope);
     if (found === undefined) return false;
-    if (typeof found !== 'string') throw notApplicable(selector, 'is no text, which `matches` needs');
+    if (typeof found !== 'string') throw notApplicable(selector, 'is not a string, which `matches` requires');
     return pattern.test(found);
   };
 }
@@ -153,7 +154,7 @@ function lookupOf(selector: Selector): Lookup {
     let found: unknown;
     if (items.has(first)) found = items.get(first);
     else if (Object.hasOwn(row, first)) found = (row as Record<string, unknown>)[first];
-    else throw notApplicable(selector, 'is not a field of what is listed');
+    else throw notApplicable(selector, 'is not a known field');
     for (const part of rest) {
       if (typeof found !== 'object' || found === null || !Object.hasOwn(found, part)) return undefined;
       found = (found as Record<string, unknown>)[part];
@@ -168,17 +169,17 @@ function equals(found: unknown, { text }: FilterValue, selector: Selector): bool
       return found === text;
     case 'boolean': {
       const value = parseGoBool(text);
-      if (value === undefined) throw notApplicable(selector, `is a boolean, which ${JSON.stringify(text)} is not`);
+      if (value === undefined) throw notApplicable(selector, `is a boolean, but ${JSON.stringify(text)} is not`);
       return found === value;
     }
     case 'number': {
       if (!/^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(text)) {
-        throw notApplicable(selector, `is a number, which ${JSON.stringify(text)} is not`);
+        throw notApplicable(selector, `is a number, but ${JSON.stringify(text)} is not`);
       }
       return found === Number(text);
     }
     default:
-      throw notApplicable(selector, 'holds more than one value, which cannot be compared');
+      throw notApplicable(selector, 'is a list or a map, and cannot be compared');
   }
 }
 
@@ -186,14 +187,14 @@ function contains(found: unknown, value: FilterValue, selector: Selector): boole
   if (typeof found === 'string') return found.includes(value.text);
   if (Array.isArray(found)) return found.some((each) => equals(each, value, selector));
   if (typeof found === 'object' && found !== null) return Object.hasOwn(found, value.text);
-  throw notApplicable(selector, 'is a single value, which contains nothing');
+  throw notApplicable(selector, 'is not a string, a list or a map');
 }
 
 function isEmpty(found: unknown, selector: Selector): boolean {
   if (found === undefined) return true;
   if (typeof found === 'string' || Array.isArray(found)) return found.length === 0;
   if (typeof found === 'object' && found !== null) return Object.keys(found).length === 0;
-  throw notApplicable(selector, 'is a single value, which cannot be empty');
+  throw notApplicable(selector, 'is not a string, a list or a map');
 }
 
 function notApplicable(selector: Selector, reason: string) {

@@ -10,11 +10,11 @@ export interface Frame {
 
 /** The first byte of a state file: an empty map in MessagePack. */
 export const FILE_START = Buffer.from([0x80]);
-/** Begins a text in MessagePack whose length follows in four bytes. */
-const TEXT = 0xdb;
-/** Length of a frame before its text: type, {@link TEXT} and length. */
+/** MessagePack's marker for `str 32`: a string with a four-byte length. */
+const STR32 = 0xdb;
+/** Length of a frame's header: type, {@link STR32} and length. */
 const HEAD_BYTES = 6;
-/** Maximum length of a text in bytes, above any row that an engine accepts. */
+/** Maximum length of a string in bytes, above any row that an engine accepts. */
 const MAX_TEXT_BYTES = 300 * 1_024 * 1_024;
 
 /** Encodes a record as Nomad's tools read it: one byte for the type, then a value in MessagePack. */
@@ -22,7 +22,7 @@ export function encodeFrame(type: number, text: string): Buffer {
   const length = Buffer.byteLength(text);
   const frame = Buffer.allocUnsafe(HEAD_BYTES + length);
   frame[0] = type;
-  frame[1] = TEXT;
+  frame[1] = STR32;
   frame.writeUInt32BE(length, 2);
   frame.write(text, HEAD_BYTES);
   return frame;
@@ -40,8 +40,7 @@ export async function* readFrames(input: AsyncIterable<Uint8Array>): AsyncGenera
     if (length < needed) continue;
     let rest = Buffer.concat(parts);
     if (!hasStarted) {
-      if (!rest.subarray(0, FILE_START.length).equals(FILE_START))
-        throw snapshotInvalid('it is not a snapshot of Steppe');
+      if (!rest.subarray(0, FILE_START.length).equals(FILE_START)) throw snapshotInvalid('it is not a Steppe snapshot');
       hasStarted = true;
       rest = rest.subarray(FILE_START.length);
     }
@@ -54,12 +53,12 @@ export async function* readFrames(input: AsyncIterable<Uint8Array>): AsyncGenera
     parts = [rest];
     length = rest.length;
   }
-  if (!hasStarted || length > 0) throw snapshotInvalid('it is cut short');
+  if (!hasStarted || length > 0) throw snapshotInvalid('it is truncated');
 }
 
 function textLength(frame: Buffer): number {
   // Snapshots of Nomad contain other values.
-  if (frame[1] !== TEXT) throw snapshotInvalid('it is not a snapshot of Steppe');
+  if (frame[1] !== STR32) throw snapshotInvalid('it is not a Steppe snapshot');
   const length = frame.readUInt32BE(2);
   if (length > MAX_TEXT_BYTES) throw snapshotInvalid('a row is too long');
   return length;

@@ -19,7 +19,7 @@ export async function readSnapshot(input: AsyncIterable<Uint8Array>): Promise<Re
   let start: Uint8Array = Buffer.alloc(0);
   while (start.length < 2) {
     const { value, done } = await chunks.next();
-    if (done === true) throw snapshotInvalid('it is cut short');
+    if (done === true) throw snapshotInvalid('it is truncated');
     start = Buffer.concat([start, value]);
   }
   async function* all(): AsyncGenerator<Uint8Array> {
@@ -29,7 +29,7 @@ export async function readSnapshot(input: AsyncIterable<Uint8Array>): Promise<Re
   try {
     return await (isArchive(start) ? readFiles(all()) : readFirstFormat(all()));
   } finally {
-    // The input may not have been read to its end. It may never end, so this does not wait for it.
+    // Not awaited, because the unread rest of the input may never end.
     chunks.return?.().catch(() => undefined);
   }
 }
@@ -51,15 +51,15 @@ async function readFiles(input: AsyncIterable<Uint8Array>): Promise<ReadSnapshot
       }
     }
     if (name === STATE_FILE) content = await readRecords(seen());
-    else if (name === META_FILE) id = String((parseRecord(await wholeOf(seen())) as { ID?: unknown }).ID);
-    else if (name === SUMS_FILE) sums = (await wholeOf(seen())).toString('utf8');
+    else if (name === META_FILE) id = String((parseRecord(await readAll(seen())) as { ID?: unknown }).ID);
+    else if (name === SUMS_FILE) sums = (await readAll(seen())).toString('utf8');
     else throw snapshotInvalid(`it contains an unknown file, ${JSON.stringify(name)}`);
     if (name === STATE_FILE) bytes = size;
     found.set(name, hash.digest('hex'));
   });
   if (content === undefined) throw snapshotInvalid('the state is missing');
   for (const name of [META_FILE, STATE_FILE]) {
-    if (!sums.split('\n').includes(`${found.get(name)}  ${name}`)) throw snapshotInvalid('the checksum is wrong');
+    if (!sums.split('\n').includes(`${found.get(name)}  ${name}`)) throw snapshotInvalid('the checksum does not match');
   }
   return { image: content.image(), summary: content.summary({ id, bytes, sha256: found.get(STATE_FILE) ?? '' }) };
 }
@@ -74,16 +74,16 @@ async function readRecords(file: AsyncIterable<Uint8Array>): Promise<SnapshotCon
   return content;
 }
 
-/** Maximum size of the small files of a snapshot, bytes. */
+/** Maximum size of the metadata and checksum files, in bytes. */
 const MAX_SMALL_FILE = 1_024 * 1_024;
 
-async function wholeOf(file: AsyncIterable<Uint8Array>): Promise<Buffer> {
+async function readAll(file: AsyncIterable<Uint8Array>): Promise<Buffer> {
   const chunks: Uint8Array[] = [];
   let length = 0;
   for await (const chunk of file) {
     chunks.push(chunk);
     length += chunk.length;
-    if (length > MAX_SMALL_FILE) throw snapshotInvalid('its description is too large');
+    if (length > MAX_SMALL_FILE) throw snapshotInvalid('its metadata is too large');
   }
   return Buffer.concat(chunks);
 }

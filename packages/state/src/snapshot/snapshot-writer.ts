@@ -1,10 +1,9 @@
 import { createHash } from 'node:crypto';
 import type { Writable } from 'node:stream';
-import { pipeline } from 'node:stream/promises';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { storedRows } from '../store/state-image.js';
 import type { StateSnapshot } from '../store/state-snapshot.js';
-import { archiveOf, compress, META_FILE, STATE_FILE, SUMS_FILE } from './archive.js';
+import { META_FILE, spool, STATE_FILE, SUMS_FILE, writeArchive } from './archive.js';
 import { encodeFrame, FILE_START } from './record-frames.js';
 import { METADATA_TYPE, recordTypeOf } from './record-types.js';
 import type { RowRecord, SnapshotHeader } from './snapshot-content.js';
@@ -12,9 +11,9 @@ import { FORMAT, summaryOf } from './snapshot-content.js';
 import type { SnapshotOptions, SnapshotSummary } from './snapshot-summary.js';
 
 export const VERSION = 2;
-/** Version of the description, whose fields are Nomad's. */
+/** Version of `meta.json`, whose fields are Nomad's. */
 const META_VERSION = 1;
-/** Records are written in pieces of about this size, because every write has a cost of its own. */
+/** Records are batched into chunks of about this size, to reduce the overhead per write. */
 const PIECE_BYTES = 64 * 1_024;
 
 /** Part of a state file: the rows of one table, or what precedes them. */
@@ -49,19 +48,20 @@ export async function writeSnapshot(
     }
   }
   const options = signal === undefined ? {} : { signal };
-  // In an archive, the size of a file precedes its content, and the state is too large to encode it twice.
-  const compressed = await compress(content(), options);
+  // A tar header needs the file's size in advance, and the state is too large to encode twice or to buffer
+  // uncompressed.
+  const spooled = await spool(content(), options);
   const sha256 = hash.digest('hex');
   const id = `${made?.term ?? 0}-${state.index}-${made?.createdMs ?? 0}`;
   const meta = Buffer.from(JSON.stringify(metaOf(id, header, bytes)));
   const metaSum = createHash('sha256').update(meta).digest('hex');
   const sums = Buffer.from(`${metaSum}  ${META_FILE}\n${sha256}  ${STATE_FILE}\n`);
   const files = [
-    { name: META_FILE, size: meta.length, content: meta },
-    { name: STATE_FILE, size: bytes, content: compressed },
-    { name: SUMS_FILE, size: sums.length, content: sums },
+    { name: META_FILE, size: meta.length, content: [meta] },
+    { name: STATE_FILE, size: bytes, content: spooled },
+    { name: SUMS_FILE, size: sums.length, content: [sums] },
   ];
-  await pipeline(archiveOf(files, { modifiedMs: made?.createdMs ?? 0 }), out, options);
+  await writeArchive(files, out, { modifiedMs: made?.createdMs ?? 0, ...options });
   return summaryOf(header, tableBytes, { id, bytes, sha256 });
 }
 

@@ -32,8 +32,8 @@ export class GroupDraft {
   }
 
   /**
-   * Adds a transaction, unless it has to wait for the next group: because this group is full, or because it has already
-   * changed one of the same rows. Two commits of a row give it two indexes, which check-and-set relies on.
+   * Adds a transaction, unless the group is full or has already changed one of the same rows. Check-and-set relies on
+   * every change to a row having its own index.
    */
   take(draft: StateDraft): boolean {
     const { mutations, bytes } = draft;
@@ -57,7 +57,7 @@ export function demandWithin({ mutations, bytes }: StateDraft, limits: EngineLim
     if (size <= limit) continue;
     throw stateError(
       { code: 'STATE_TRANSACTION_TOO_LARGE', size, limit, unit },
-      `a transaction of ${size} ${unit} is more than the ${limit} that can be committed at once; make it several`,
+      `a transaction of ${size} ${unit} exceeds the limit of ${limit} per commit; split it`,
     );
   }
 }

@@ -3,7 +3,7 @@ import { EMPTY_IMAGE } from '../change/commit.js';
 import type { EngineSink } from '../engine/state-engine.js';
 import { stateError } from '../errors.js';
 import type { Steps } from '../steps.js';
-import { atOnce, inTurns, partsOf } from '../steps.js';
+import { runSync, runYielding, partsOf } from '../steps.js';
 import type { StoredChange } from '../table/stored-change.js';
 import { applyStored } from '../table/stored-change.js';
 import type { Table } from '../table/table.js';
@@ -21,13 +21,13 @@ export interface ProjectionListener {
 }
 
 /**
- * The tables that result from a log. The same log gives the same tables, wherever it is read. Rows that cannot be decoded
- * are kept apart; only a row that this server is not configured to read causes STATE_ROW_INVALID.
+ * The tables that result from applying a log; deterministic. Rows that cannot be decoded are quarantined. Only a row
+ * that this server is not configured to read causes STATE_ROW_INVALID.
  */
 export class Projection implements EngineSink {
   readonly #listener: ProjectionListener;
   readonly #declared: readonly Table[];
-  /** Tables that were decoded ahead, by their stored rows. */
+  /** Tables that were decoded in advance, keyed by their stored rows. */
   readonly #prepared = new WeakMap<readonly StoredRow[], TableData>();
   #tables: ReadonlyMap<string, TableData>;
   #snapshot: StateSnapshot;
@@ -38,7 +38,7 @@ export class Projection implements EngineSink {
     this.#listener = listener;
     const names = new Set(tables.map(({ name }) => name));
     if (names.size !== tables.length) throw new RangeError('two tables have the same name');
-    this.#tables = atOnce(this.#load(EMPTY_IMAGE));
+    this.#tables = runSync(this.#load(EMPTY_IMAGE));
     this.#snapshot = new StateSnapshot(EMPTY_IMAGE.index, this.#tables);
   }
 
@@ -51,11 +51,14 @@ export class Projection implements EngineSink {
   }
 
   async prepare(image: StateImage): Promise<void> {
-    const tables = await inTurns(this.#load(image));
+    const tables = await runYielding(this.#load(image));
     for (const [name, { rows }] of image.tables) this.#prepared.set(rows, tables.get(name) as TableData);
   }
 
-  /** Prepares an image from outside. @throws STATE_ROW_INVALID for an unreadable row that its source could read */
+  /**
+   * Validates and prepares an external image.
+   * @throws STATE_ROW_INVALID for an undecodable row that its source could read
+   */
   async verify(image: StateImage): Promise<void> {
     await this.prepare(image);
     for (const [table, { rows }] of image.tables) {
@@ -71,7 +74,7 @@ export class Projection implements EngineSink {
 
   /** @throws STATE_ROW_INVALID without changing anything */
   reset(image: StateImage): void {
-    this.#tables = atOnce(this.#load(image));
+    this.#tables = runSync(this.#load(image));
     this.#snapshot = new StateSnapshot(image.index, this.#tables);
     this.#listener.didReset();
   }

@@ -28,12 +28,9 @@ export interface StateStore {
   /** Index of the newest commit applied here. */
   readonly index: number;
   readonly engine: string;
-  /**
-   * How old the state here may be, in milliseconds: the time since this server last heard of its leader's writes; 0 on
-   * the leader.
-   */
+  /** Upper bound on the staleness of the local state, in milliseconds; 0 on the leader. */
   readonly ageMs: number;
-  /** All tables in their current state. Costs nothing. */
+  /** All tables in their current state, without copying. */
   snapshot(): StateSnapshot;
   /**
    * Runs `work` on the newest state, after all transactions requested earlier, and commits what it writes: all of it,
@@ -91,11 +88,11 @@ interface Evaluated {
   readonly value: unknown;
 }
 
-/** How often a group is run again because another write came first. */
+/** Maximum number of retries of a group after a write conflict. */
 const MAX_CONFLICTS = 5;
 /** Maximum size of a group. A larger one would only delay its first transactions. */
 const MAX_GROUP: EngineLimits = { mutations: 4_096, bytes: 8 * 1_024 * 1_024 };
-/** How long the transactions of a group may run, in milliseconds, because they block everything else. */
+/** Time budget for the transactions of a group, in milliseconds, because they block the event loop. */
 const MAX_EVALUATION_MS = 10;
 
 /** The store on top of a {@link StateEngine}, which it opens and closes. */
@@ -112,7 +109,7 @@ export class EngineStateStore implements StateStore, Startable {
   #isOpen = false;
   /** Whether the engine has delivered the state for the first time. */
   #isLoaded = false;
-  #isTold = false;
+  #hasLoggedOpen = false;
   /** Set after an unknown outcome: no transaction may run until the log has been read again. */
   #mustCatchUp = false;
 
@@ -129,7 +126,7 @@ export class EngineStateStore implements StateStore, Startable {
       didReset: () => {
         this.#isLoaded = true;
         report.update(this.snapshot(), { isCommit: false });
-        this.#tellOpened();
+        this.#logOpened();
         for (const listener of this.#listeners) listener(undefined);
         this.#watches.didReset();
         deps.metrics.setGauge(STATE_METRICS.appliedIndex, this.index);
@@ -160,13 +157,13 @@ export class EngineStateStore implements StateStore, Startable {
       throw error;
     }
     this.#isOpen = true;
-    this.#tellOpened();
+    this.#logOpened();
   }
 
   /** Logs once, when the store is open and has its state. */
-  #tellOpened(): void {
-    if (this.#isTold || !this.#isOpen || !this.#isLoaded) return;
-    this.#isTold = true;
+  #logOpened(): void {
+    if (this.#hasLoggedOpen || !this.#isOpen || !this.#isLoaded) return;
+    this.#hasLoggedOpen = true;
     this.#deps.logger.info('state opened', { engine: this.engine, index: this.index });
   }
 
@@ -190,7 +187,7 @@ export class EngineStateStore implements StateStore, Startable {
       this.#queue.push({ work, resolve: resolve as Waiting['resolve'], reject });
       if (this.#isDraining) return;
       this.#isDraining = true;
-      void this.#alone(() => this.#drain());
+      void this.#exclusively(() => this.#drain());
     });
   }
 
@@ -213,9 +210,9 @@ export class EngineStateStore implements StateStore, Startable {
 
   async replace(image: StateImage): Promise<number> {
     if (!this.#isOpen) throw closed();
-    // Finds invalid rows now, before everything is discarded.
+    // Validates the rows before the current state is discarded.
     await this.#projection.verify(image);
-    return this.#alone(async () => {
+    return this.#exclusively(async () => {
       await this.#demandWritable();
       return this.#deps.engine.replace(image);
     });
@@ -236,8 +233,8 @@ export class EngineStateStore implements StateStore, Startable {
     );
   }
 
-  /** Runs `work` while nothing else is written. */
-  #alone<T>(work: () => Promise<T>): Promise<T> {
+  /** Runs `work` exclusively, with no other write in progress. */
+  #exclusively<T>(work: () => Promise<T>): Promise<T> {
     const done = this.#exclusive.then(work);
     this.#exclusive = done.then(
       () => undefined,
@@ -258,7 +255,7 @@ export class EngineStateStore implements StateStore, Startable {
   async #commitGroup(): Promise<void> {
     let taken: readonly Waiting[] = [];
     for (let conflicts = 0; ; conflicts += 1) {
-      // The transactions of a group that was not committed go first again, in the same order.
+      // Requeues the transactions of a failed group at the front, in order.
       this.#queue.unshift(...taken);
       taken = [];
       try {
@@ -279,7 +276,7 @@ export class EngineStateStore implements StateStore, Startable {
         this.#deps.metrics.incrCounter(STATE_METRICS.failed, 1, {
           code: isSteppeError(error) ? error.code : 'unknown',
         });
-        // If the error came before any transaction was taken, it applies to all that wait.
+        // An error before any transaction was dequeued applies to all queued ones.
         const refused = taken.length > 0 ? taken : this.#queue.splice(0);
         for (const waiting of refused) waiting.reject(error);
         return;
@@ -312,7 +309,7 @@ export class EngineStateStore implements StateStore, Startable {
       const draft = group.next();
       try {
         const value = waiting.work(draft);
-        if (value instanceof Promise) throw new TypeError('the work of a transaction must not be asynchronous');
+        if (value instanceof Promise) throw new TypeError('a transaction callback must be synchronous');
         demandWithin(draft, limits);
         if (!group.take(draft)) break;
         evaluated.push({ waiting, value });

@@ -7,8 +7,8 @@ import { packRow } from '../../change/row-envelope.js';
 import { stateError } from '../../errors.js';
 import { STATE_METRICS } from '../../metrics.js';
 import { LogTail, logTailLimits } from '../log-tail.js';
-import type { EngineSink, EngineTrouble, StateEngine } from '../state-engine.js';
-import { Arrivals } from './arrivals.js';
+import type { EngineSink, EngineFault, StateEngine } from '../state-engine.js';
+import { RevisionWaiter } from './revision-waiter.js';
 import type { CallOptions, EtcdClient } from './etcd-client.js';
 import { EtcdFollower } from './etcd-follower.js';
 import type { EtcdSpaceOptions } from './etcd-housekeeping.js';
@@ -19,7 +19,7 @@ import type { Position } from './etcd-rows.js';
 import { batches, EMPTY_POSITION, ETCD_LIMITS, settledTables, toPosition } from './etcd-rows.js';
 import type { EtcdWriterDeps } from './etcd-writer.js';
 import { EtcdWriter } from './etcd-writer.js';
-import { HistoryHold } from './history-hold.js';
+import { CompactionGuard } from './compaction-guard.js';
 import type { RequestOp, ResponseHeader } from './wire/etcd-messages.js';
 import { COMPARE_CREATE_REVISION } from './wire/etcd-messages.js';
 
@@ -35,24 +35,26 @@ export interface EtcdEngineDeps extends EtcdWriterDeps {
   /** Whether this server knows of a leader. */
   readonly hasLeader: () => boolean;
   readonly space?: EtcdSpaceOptions;
-  /** Number of commits that the log keeps at least; values below the default of 1024 do not count. */
+  /** Minimum number of commits that the log retains; values below the default of 1024 are ignored. */
   readonly logCommits?: number | undefined;
 }
 
 const FORMAT = 'steppe-state 1';
-/** How long a start waits for etcd before it continues without, in milliseconds. Also the timeout of each later attempt. */
+/**
+ * How long startup waits for etcd before it continues without it, in milliseconds. Also the timeout of each later
+ * attempt.
+ */
 const OPEN_TIMEOUT_MS = 2_000;
 /** Delays between attempts to read the whole state. */
 const READ_RETRY = { baseMs: 500, maxMs: 5_000 };
-/** How often etcd is checked for commits that are missing here, in milliseconds. */
-const ASK_MS = 1_000;
-/** How often a replacement is started again because another write came first. */
+/** Interval of the check for commits that this server has missed, in milliseconds. */
+const POLL_MS = 1_000;
+/** Maximum number of retries of a replacement after a write conflict. */
 const MAX_CONFLICTS = 3;
 
 /**
- * State in etcd, shared by the servers of a region. All servers follow the changes, and the leader makes them. Each
- * write requires that the leader's key still exists and that the previous commit is the newest. An index is etcd's
- * revision.
+ * State in etcd, shared by the servers of a region. The leader writes, and all servers watch. Each write is conditional
+ * on the leader key and on the previous commit being the newest. Indexes are etcd revisions.
  */
 export class EtcdEngine implements StateEngine {
   readonly kind = 'etcd';
@@ -61,9 +63,9 @@ export class EtcdEngine implements StateEngine {
   readonly #writer: EtcdWriter;
   readonly #follower: EtcdFollower;
   readonly #housekeeping: EtcdHousekeeping;
-  readonly #hold: HistoryHold;
+  readonly #compactionGuard: CompactionGuard;
   readonly #tail: LogTail;
-  readonly #arrivals: Arrivals;
+  readonly #revisionWaiter: RevisionWaiter;
   readonly #closing = new AbortController();
   #sink: EngineSink | undefined;
   #head = EMPTY_POSITION;
@@ -72,33 +74,33 @@ export class EtcdEngine implements StateEngine {
   #isLoaded = false;
   /** Whether the whole state is being read again. */
   #isReading = false;
-  #isAsking = false;
+  #isPolling = false;
   /** When this server last knew that it had all of the leader's writes, in monotonic milliseconds. */
   #contactAt: number;
-  #stopAsking: () => void = () => undefined;
+  #stopPolling: () => void = () => undefined;
 
   constructor(deps: EtcdEngineDeps) {
     this.#deps = deps;
     this.#tail = new LogTail(FIRST_INDEX, logTailLimits(deps.logCommits));
     this.#contactAt = deps.clock.monotonic();
     this.#writer = new EtcdWriter(deps);
-    this.#arrivals = new Arrivals(deps);
-    this.#hold = new HistoryHold(deps);
+    this.#revisionWaiter = new RevisionWaiter(deps);
+    this.#compactionGuard = new CompactionGuard(deps);
     this.#housekeeping = new EtcdHousekeeping(deps.space ?? {}, {
       ...deps,
       isLeader: () => this.isWritable,
-      clearLitter: () => this.#writer.clearLitter(this.#head),
+      deleteOrphans: () => this.#writer.deleteOrphans(this.#head),
     });
     this.#follower = new EtcdFollower({
       ...deps,
       position: () => this.#head,
       onCommit: (commit, head) => this.#apply(commit, head),
-      onProgress: () => this.#arrivals.didProgress(),
-      onGap: (reason) => this.#readAgain(reason),
+      onProgress: () => this.#revisionWaiter.didProgress(),
+      onGap: (reason) => this.#resync(reason),
     });
   }
 
-  /** Time since etcd last had nothing newer than this server while there was a leader. */
+  /** Time since this server was last known to be up to date while there was a leader. */
   get ageMs(): number {
     return Math.max(0, this.#deps.clock.monotonic() - this.#contactAt);
   }
@@ -107,7 +109,7 @@ export class EtcdEngine implements StateEngine {
     return this.#sink !== undefined && this.#isLoaded && this.#deps.fence() !== undefined;
   }
 
-  get trouble(): EngineTrouble | undefined {
+  get trouble(): EngineFault | undefined {
     return this.#housekeeping.trouble;
   }
 
@@ -120,14 +122,14 @@ export class EtcdEngine implements StateEngine {
   async open(sink: EngineSink): Promise<void> {
     this.#sink = sink;
     this.#isReading = true;
-    const ticker = this.#deps.clock.setTicker(ASK_MS, () => void this.#ask());
-    this.#stopAsking = () => ticker.cancel();
+    const ticker = this.#deps.clock.setTicker(POLL_MS, () => void this.#poll());
+    this.#stopPolling = () => ticker.cancel();
     this.#housekeeping.start();
     try {
       await this.#read({ timeoutMs: OPEN_TIMEOUT_MS });
       this.#isReading = false;
     } catch (error) {
-      // Other errors do not resolve themselves.
+      // Other errors are permanent.
       if (!isSteppeError(error, 'STATE_ENGINE_UNAVAILABLE')) throw error;
       void this.#readUntilDone(error);
     }
@@ -150,8 +152,8 @@ export class EtcdEngine implements StateEngine {
   }
 
   /**
-   * Makes one commit of more data than etcd accepts at once: the rows are written to a new generation, which is not
-   * read until the head names it.
+   * Commits more data than fits into one etcd transaction: the rows are written to a new generation, which is invisible
+   * until the head points to it.
    */
   async replace(image: StateImage): Promise<number> {
     for (let conflicts = 1; ; conflicts += 1) {
@@ -171,16 +173,16 @@ export class EtcdEngine implements StateEngine {
     const generation = 1 + Math.floor(random.next() * 2 ** 48);
     const rows = keys.rows(generation);
     let { revision } = old;
-    for (const batch of batches(image, rows)) revision = await this.#writer.lay(old.revision, batch);
+    for (const batch of batches(image, rows)) revision = await this.#writer.stage(old.revision, batch);
     const offset = Math.max(old.offset, image.index - revision);
     const tables = Object.fromEntries([...image.tables.keys()].map((name) => [name, 0]));
     const next: EtcdHead = { id: random.uuid(), generation, offset, tables };
     const head = { ...next, revision: await this.#writer.commit(old.revision, next, []) };
-    this.#readAgain();
-    await this.#arrivals.reaching(() => this.#has(head.revision));
+    this.#resync();
+    await this.#revisionWaiter.until(() => this.#has(head.revision));
     // The next replacement can delete them as well.
     await this.#writer
-      .clearLitter(head)
+      .deleteOrphans(head)
       .catch((error: unknown) => logger.warn('failed to delete replaced state', { error: errorMessage(error) }));
     return head.revision + head.offset;
   }
@@ -188,7 +190,7 @@ export class EtcdEngine implements StateEngine {
   async catchUp(): Promise<void> {
     this.#demandOpen();
     const target = await this.#newest();
-    await this.#arrivals.reaching(() => this.#has(target));
+    await this.#revisionWaiter.until(() => this.#has(target));
   }
 
   tail(index: number): readonly Commit[] | undefined {
@@ -198,10 +200,10 @@ export class EtcdEngine implements StateEngine {
   async close(): Promise<void> {
     this.#sink = undefined;
     this.#closing.abort(new Error('the state is closed'));
-    this.#stopAsking();
+    this.#stopPolling();
     this.#housekeeping.stop();
     this.#follower.stop();
-    this.#arrivals.close();
+    this.#revisionWaiter.close();
     this.#deps.client.close();
   }
 
@@ -213,7 +215,7 @@ export class EtcdEngine implements StateEngine {
     return this.#isLoaded && this.#head.revision >= revision;
   }
 
-  /** Reads from etcd's quorum, so that no acknowledged write is missed. @returns revision of the newest commit */
+  /** A linearizable read, so that no acknowledged write is missed. @returns revision of the newest commit */
   async #newest(): Promise<number> {
     const { client, keys } = this.#deps;
     const [before, header, wasLoaded] = [this.#head, this.#header, this.#isLoaded];
@@ -224,15 +226,15 @@ export class EtcdEngine implements StateEngine {
     if (wasLoaded && this.#isLoaded && (!isOurs || isOtherHistory(seen, now))) {
       // The state known so far is no longer valid.
       this.#isLoaded = false;
-      this.#readAgain('etcd was restored from a backup or recreated');
+      this.#resync('etcd was restored from a backup or recreated');
     } else if (now !== undefined && now.revision > this.#header.revision) this.#header = now;
     return newest.revision;
   }
 
-  /** Checks whether commits are missing here. Never rejects. */
-  async #ask(): Promise<void> {
-    if (this.#isAsking || !this.#isLoaded) return;
-    this.#isAsking = true;
+  /** Checks for missed commits. Never rejects. */
+  async #poll(): Promise<void> {
+    if (this.#isPolling || !this.#isLoaded) return;
+    this.#isPolling = true;
     const { clock, hasLeader, logger } = this.#deps;
     const askedAt = clock.monotonic();
     try {
@@ -240,7 +242,7 @@ export class EtcdEngine implements StateEngine {
       const { revision } = this.#header;
       const missing = this.#head.revision + 1;
       if (!this.#has(target)) {
-        await this.#hold.during(missing, () => this.#arrivals.reaching(() => this.#has(target)));
+        await this.#compactionGuard.during(missing, () => this.#revisionWaiter.until(() => this.#has(target)));
       }
       this.#follower.didReach(revision);
       if (hasLeader()) this.#contactAt = askedAt;
@@ -248,7 +250,7 @@ export class EtcdEngine implements StateEngine {
       if (this.#sink !== undefined)
         logger.debug('failed to check whether state is up to date', { error: errorMessage(error) });
     } finally {
-      this.#isAsking = false;
+      this.#isPolling = false;
     }
   }
 
@@ -259,8 +261,8 @@ export class EtcdEngine implements StateEngine {
     const reader = {
       client,
       keys,
-      hold: this.#hold,
-      onProgress: () => this.#arrivals.didProgress(),
+      hold: this.#compactionGuard,
+      onProgress: () => this.#revisionWaiter.didProgress(),
       prepare: async (image: StateImage) => this.#sink?.prepare?.(image),
     };
     const { header, position, image } = await readState(reader, options);
@@ -271,10 +273,10 @@ export class EtcdEngine implements StateEngine {
     this.#sink.reset(image);
     this.#isLoaded = true;
     this.#follower.follow(header.revision + 1);
-    this.#arrivals.didArrive();
+    this.#revisionWaiter.didArrive();
   }
 
-  /** Retries with increasing delays until the state has been read, and logs each failure. Never rejects. */
+  /** Retries with backoff until the state has been read, and logs each failure. Never rejects. */
   async #readUntilDone(failure?: unknown): Promise<void> {
     const { clock, logger } = this.#deps;
     const { signal } = this.#closing;
@@ -296,13 +298,13 @@ export class EtcdEngine implements StateEngine {
     this.#isReading = false;
   }
 
-  /** @param reason - why changes cannot be followed one by one, unless this server replaced the state itself */
-  #readAgain(reason?: string): void {
+  /** @param reason - why a resync is needed; absent if this server replaced the state itself */
+  #resync(reason?: string): void {
     if (this.#isReading || this.#sink === undefined) return;
     this.#isReading = true;
     this.#follower.stop();
     if (reason !== undefined) {
-      this.#deps.logger.info('reading the whole state again', { reason });
+      this.#deps.logger.info('resyncing state from etcd', { reason });
       this.#deps.metrics.incrCounter(STATE_METRICS.etcdResyncs);
     }
     void this.#readUntilDone();
@@ -339,6 +341,6 @@ export class EtcdEngine implements StateEngine {
     this.#head = { ...head, tables: settledTables(head) };
     this.#tail.add(commit);
     this.#sink.commit(commit);
-    this.#arrivals.didArrive();
+    this.#revisionWaiter.didArrive();
   }
 }

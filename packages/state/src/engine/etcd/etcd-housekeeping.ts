@@ -1,19 +1,19 @@
 import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Clock, LogFields, Logger } from '@steppe/runtime';
-import type { EngineTrouble } from '../state-engine.js';
+import type { EngineFault } from '../state-engine.js';
 import { ALARM, COMPACT, DEFRAGMENT, STATUS } from './etcd-calls.js';
 import type { EtcdClient } from './etcd-client.js';
 import { grpcCodeOf, isPermissionDenied } from './etcd-client.js';
 import type { EtcdKeys } from './etcd-keys.js';
 import { GrpcStatus } from './grpc/grpc-error.js';
-import { heldRevision } from './history-hold.js';
+import { heldRevision } from './compaction-guard.js';
 import type { AlarmMember, StatusResponse } from './wire/etcd-messages.js';
 import { ALARM_DEACTIVATE, ALARM_GET, ALARM_NO_SPACE } from './wire/etcd-messages.js';
 
 export interface EtcdSpaceOptions {
   /**
-   * How long replaced and deleted data is kept, in milliseconds; default one minute. With 0, compaction and freeing
-   * space are left to etcd and its operators. Servers that were away for longer read the whole state again.
+   * History retention in milliseconds; default one minute. With 0, compaction and defragmentation are left to etcd and
+   * its operators. A server that was offline for longer reads the whole state again.
    */
   readonly historyMs?: number;
   /** etcd's `--quota-backend-bytes`, which its API does not report; default 2 GiB, as in etcd. */
@@ -29,18 +29,18 @@ export interface EtcdHousekeepingDeps {
   readonly logger: Logger;
   readonly isLeader: () => boolean;
   readonly hasLeader: () => boolean;
-  /** Deletes data that will never be read again; called on the leader. */
-  readonly clearLitter: () => Promise<void>;
+  /** Deletes unreachable generations; called on the leader. */
+  readonly deleteOrphans: () => Promise<void>;
 }
 
-/** Share of the quota from which etcd counts as nearly full. History is then kept only as long as necessary. */
+/** Fraction of the quota above which etcd counts as nearly full. History is then kept only as long as necessary. */
 const LOW_SPACE = 0.8;
 /** Timeout for compaction and defragmentation, during which a member does not respond, in milliseconds. */
 const WORK_MS = 300_000;
 
 /**
- * Manages etcd's disk space. The leader compacts old history. If etcd is full nevertheless and rejects writes, the
- * leader has the members defragment their files, and disarms the alarm.
+ * Manages etcd's disk space. The leader compacts old history. If etcd exceeds its quota anyway, the leader defragments
+ * the members and disarms the alarm.
  */
 export class EtcdHousekeeping {
   readonly #deps: EtcdHousekeepingDeps;
@@ -52,12 +52,12 @@ export class EtcdHousekeeping {
   #compacted = 0;
   /** Value of `#compacted` at the last defragmentation. */
   #defragmented = 0;
-  #trouble: EngineTrouble | undefined;
+  #fault: EngineFault | undefined;
   /** Set while etcd refuses to compact. */
-  #refusal: EngineTrouble | undefined;
+  #refusal: EngineFault | undefined;
   /** Calls that etcd's user may not make. */
   readonly #denied = new Set<string>();
-  #complaint = '';
+  #lastLogged = '';
   #isBusy = false;
   #stop: () => void = () => undefined;
 
@@ -71,8 +71,8 @@ export class EtcdHousekeeping {
     this.#deps = deps;
   }
 
-  get trouble(): EngineTrouble | undefined {
-    return this.#trouble ?? (this.#deps.isLeader() ? this.#refusal : undefined);
+  get trouble(): EngineFault | undefined {
+    return this.#fault ?? (this.#deps.isLeader() ? this.#refusal : undefined);
   }
 
   start(): void {
@@ -92,15 +92,15 @@ export class EtcdHousekeeping {
     try {
       const status = await this.#ifPermitted('Status', client.ask(STATUS, {}));
       const { alarms = [] } = (await this.#ifPermitted('Alarm', client.ask(ALARM, { action: ALARM_GET }))) ?? {};
-      this.#judge(status, alarms);
+      this.#assess(status, alarms);
       this.#note(status ?? (await client.range({ key: keys.format })));
       if (this.#historyMs === 0) return;
       const full = alarms.filter(({ alarm }) => alarm === ALARM_NO_SPACE);
-      if (isLeader()) await this.#deps.clearLitter();
+      if (isLeader()) await this.#deps.deleteOrphans();
       // While etcd is full, no server can become the leader.
       if (isLeader() || (full.length > 0 && !hasLeader())) await this.#compact(status);
       const isOurs = isLeader() || !hasLeader();
-      if (full.length > 0 && isOurs && this.#compacted > 0) await this.#makeRoom(full);
+      if (full.length > 0 && isOurs && this.#compacted > 0) await this.#defragment(full);
     } catch (error) {
       logger.debug('etcd maintenance failed', { error: errorMessage(error) });
     } finally {
@@ -108,7 +108,7 @@ export class EtcdHousekeeping {
     }
   }
 
-  /** Some releases of etcd answer maintenance calls only for the role `root`. @returns `undefined` then */
+  /** Some etcd releases require the role `root` for maintenance calls. @returns `undefined` if permission is denied */
   async #ifPermitted<Reply>(call: string, reply: Promise<Reply>): Promise<Reply | undefined> {
     try {
       return await reply;
@@ -116,7 +116,7 @@ export class EtcdHousekeeping {
       if (!isPermissionDenied(error)) throw error;
       if (!this.#denied.has(call)) {
         const fix = "grant etcd's user the role root, or monitor the size and the alarms of etcd yourself";
-        this.#deps.logger.warn('cannot watch the free space of etcd', { call, error: errorMessage(error), fix });
+        this.#deps.logger.warn('cannot monitor etcd disk usage', { call, error: errorMessage(error), fix });
       }
       this.#denied.add(call);
       return undefined;
@@ -132,14 +132,14 @@ export class EtcdHousekeeping {
 
   async #compact(status: StatusResponse | undefined): Promise<void> {
     const { client, clock, logger } = this.#deps;
-    // A follower may lack changes since the last check that it has not placed a hold on yet.
+    // A follower may still need changes since the last check without having placed a hold yet.
     const keptMs = this.#isLow(status) ? Math.min(this.#checkMs, this.#historyMs) : this.#historyMs;
     const old = this.#revisions.findLast(({ atMs }) => atMs <= clock.monotonic() - keptMs);
     // Watches start one revision before the first that they need.
     const revision = Math.min(old?.revision ?? 0, await heldRevision(this.#deps)) - 1;
     if (revision <= this.#compacted) return;
     try {
-      await client.ask(COMPACT, { revision, physical: true }, { timeoutMs: WORK_MS, silenceMs: WORK_MS });
+      await client.ask(COMPACT, { revision, physical: true }, { timeoutMs: WORK_MS, idleTimeoutMs: WORK_MS });
       logger.debug('compacted etcd history', { revision });
     } catch (error) {
       // Another server compacted first.
@@ -149,7 +149,7 @@ export class EtcdHousekeeping {
       }
     }
     this.#compacted = revision;
-    if (this.#refusal !== undefined) logger.info('etcd compacts its history again');
+    if (this.#refusal !== undefined) logger.info('etcd compaction has resumed');
     this.#refusal = undefined;
   }
 
@@ -167,49 +167,49 @@ export class EtcdHousekeeping {
   }
 
   /** Defragments the members, because etcd counts free space within a file as used until the file is rewritten. */
-  async #makeRoom(full: readonly AlarmMember[]): Promise<void> {
+  async #defragment(full: readonly AlarmMember[]): Promise<void> {
     const { client, logger } = this.#deps;
-    const limits = { silenceMs: WORK_MS };
+    const limits = { idleTimeoutMs: WORK_MS };
     try {
-      // Once per compaction, because members respond to nothing else meanwhile.
+      // Only once per compaction, because defragmentation blocks a member.
       if (this.#defragmented < this.#compacted) await client.askEach(DEFRAGMENT, {}, limits);
       this.#defragmented = this.#compacted;
       const members = await client.askEach(STATUS, {}, limits);
       const sizes = { bytes: Math.max(...members.map(({ dbSize }) => dbSize)), quota_bytes: this.#quotaBytes };
       if (sizes.bytes > LOW_SPACE * this.#quotaBytes) {
-        this.#complain('etcd is full of live data: raise its quota and server.state.etcd.quota', sizes);
+        this.#logOnce('etcd is full of live data: raise its quota and server.state.etcd.quota', sizes);
         return;
       }
       for (const { memberId, alarm } of full) await client.ask(ALARM, { action: ALARM_DEACTIVATE, memberId, alarm });
       logger.info('freed space in etcd, which accepts writes again', sizes);
-      for (const status of members) this.#judge(status, []);
+      for (const status of members) this.#assess(status, []);
     } catch (error) {
       const fields = { error: errorMessage(error) };
-      this.#complain('failed to free space in etcd, which is full: defragment it and disarm the alarm', fields);
+      this.#logOnce('failed to free space in etcd, which is full: defragment it and disarm the alarm', fields);
     }
   }
 
   /** Logs a message once, until etcd's condition changes. */
-  #complain(message: string, fields: LogFields): void {
-    if (this.#complaint !== message) this.#deps.logger.error(message, fields);
-    this.#complaint = message;
+  #logOnce(message: string, fields: LogFields): void {
+    if (this.#lastLogged !== message) this.#deps.logger.error(message, fields);
+    this.#lastLogged = message;
   }
 
-  #judge(status: StatusResponse | undefined, alarms: readonly AlarmMember[]): void {
+  #assess(status: StatusResponse | undefined, alarms: readonly AlarmMember[]): void {
     const { logger } = this.#deps;
-    const before = this.#trouble;
+    const before = this.#fault;
     const mebibytes = (bytes: number): string => `${Math.round(bytes / 2 ** 20)} MiB`;
     if (alarms.some(({ alarm }) => alarm === ALARM_NO_SPACE)) {
-      this.#trouble = { message: 'etcd is full and rejects writes', isWritable: false };
+      this.#fault = { message: 'etcd is full and rejects writes', isWritable: false };
     } else if (alarms.length > 0) {
-      this.#trouble = { message: 'etcd reports corrupt data and rejects writes', isWritable: false };
+      this.#fault = { message: 'etcd reports corrupt data and rejects writes', isWritable: false };
     } else if (this.#isLow(status)) {
       const message = `etcd is nearly full: ${mebibytes(status.dbSizeInUse)} of ${mebibytes(this.#quotaBytes)}`;
-      this.#trouble = { message, isWritable: true };
-    } else this.#trouble = undefined;
-    if (this.#trouble?.isWritable === before?.isWritable) return;
-    this.#complaint = '';
-    if (this.#trouble === undefined) logger.info('etcd has recovered');
-    else logger[this.#trouble.isWritable ? 'warn' : 'error'](this.#trouble.message);
+      this.#fault = { message, isWritable: true };
+    } else this.#fault = undefined;
+    if (this.#fault?.isWritable === before?.isWritable) return;
+    this.#lastLogged = '';
+    if (this.#fault === undefined) logger.info('etcd has recovered');
+    else logger[this.#fault.isWritable ? 'warn' : 'error'](this.#fault.message);
   }
 }

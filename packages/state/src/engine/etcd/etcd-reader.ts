@@ -5,7 +5,7 @@ import { grpcCodeOf } from './etcd-client.js';
 import type { EtcdKeys } from './etcd-keys.js';
 import { rangeEnd } from './etcd-keys.js';
 import { GrpcStatus } from './grpc/grpc-error.js';
-import type { HistoryHold } from './history-hold.js';
+import type { CompactionGuard } from './compaction-guard.js';
 import type { Position } from './etcd-rows.js';
 import { readPut, settledTables, toPosition } from './etcd-rows.js';
 import type { RangeRequest, RangeResponse, ResponseHeader } from './wire/etcd-messages.js';
@@ -23,10 +23,10 @@ const PAGE = { firstRows: 32, maxRows: 1_024, bytes: 4 * 1_024 * 1_024 };
 export interface ReaderDeps {
   readonly client: EtcdClient;
   readonly keys: EtcdKeys;
-  readonly hold: HistoryHold;
+  readonly hold: CompactionGuard;
   /** Called after each page. */
   readonly onProgress: () => void;
-  /** Called with the state before its history may be deleted. */
+  /** Called with the state while its revision is still protected from compaction. */
   readonly prepare: (image: StateImage) => Promise<void>;
 }
 
@@ -110,7 +110,7 @@ function nextLimit({ kvs }: RangeResponse): number {
   return Math.max(1, Math.min(fitting, 4 * kvs.length, PAGE.maxRows));
 }
 
-/** Whether etcd's history is not the one known so far, because etcd was recreated or restored from a backup. */
+/** Whether etcd's history has diverged from the known one, because etcd was recreated or restored from a backup. */
 export function isOtherHistory(known: ResponseHeader, now: ResponseHeader | undefined): boolean {
   return now !== undefined && (now.clusterId !== known.clusterId || now.revision < known.revision);
 }

@@ -6,7 +6,7 @@ import { frame, FrameReader } from './message-frames.js';
 
 export interface GrpcCallOptions {
   /** How long the call may go without progress in either direction before it fails, in milliseconds. */
-  readonly silenceMs: number;
+  readonly idleTimeoutMs: number;
 }
 
 export interface GrpcCallHandlers {
@@ -19,17 +19,19 @@ export interface GrpcCallHandlers {
 
 /** Size of each write, small enough to tell whether the server accepts data. */
 const CHUNK_BYTES = 16 * 1_024;
-/** Bytes that may be in flight before the server must have accepted some, and the lowest rate in bytes per millisecond. */
+/**
+ * Bytes that may be in flight before the server must have accepted some, and the minimum rate in bytes per millisecond.
+ */
 const IN_FLIGHT = { bytes: 64 * 1_024, perMs: 32 };
 
-/** One call on its own stream. It may take any time, as long as data moves. */
+/** One call on its own stream. It times out only when no data moves. */
 export class GrpcCall {
   readonly #stream: ClientHttp2Stream;
   readonly #options: GrpcCallOptions;
   readonly #clock: Clock;
   readonly #handlers: GrpcCallHandlers;
   readonly #reader = new FrameReader();
-  #silence: Timer | undefined;
+  #idleTimer: Timer | undefined;
   #isOver = false;
 
   constructor(
@@ -52,7 +54,7 @@ export class GrpcCall {
   send(message: Buffer, isLast = false): void {
     const bytes = frame(message);
     const extraMs = Math.min(bytes.length, IN_FLIGHT.bytes) / IN_FLIGHT.perMs;
-    if (this.#silence === undefined) this.#moved(extraMs);
+    if (this.#idleTimer === undefined) this.#moved(extraMs);
     for (let at = 0; at < bytes.length; at += CHUNK_BYTES) {
       this.#stream.write(bytes.subarray(at, at + CHUNK_BYTES), () => {
         // Before that, the data may only have been buffered.
@@ -66,8 +68,9 @@ export class GrpcCall {
   cancel(): void {
     if (this.#isOver) return;
     this.#isOver = true;
-    this.#silence?.cancel();
-    // Most streams have ended by then. Node.js can damage its memory if a stream is reset while data is being received.
+    this.#idleTimer?.cancel();
+    // Most streams have ended by then. Node.js can corrupt its memory if a stream is reset while data is being
+    // received.
     setImmediate(() => {
       if (!this.#stream.closed && !this.#stream.destroyed) this.#stream.close(constants.NGHTTP2_CANCEL);
     });
@@ -75,10 +78,10 @@ export class GrpcCall {
 
   #moved(extraMs = 0): void {
     if (this.#isOver) return;
-    this.#silence?.cancel();
-    const { silenceMs } = this.#options;
-    this.#silence = this.#clock.setTimer(silenceMs + extraMs, () =>
-      this.#finish(new GrpcError(GrpcStatus.deadlineExceeded, `no progress for ${Math.round(silenceMs)} ms`)),
+    this.#idleTimer?.cancel();
+    const { idleTimeoutMs } = this.#options;
+    this.#idleTimer = this.#clock.setTimer(idleTimeoutMs + extraMs, () =>
+      this.#finish(new GrpcError(GrpcStatus.deadlineExceeded, `no progress for ${Math.round(idleTimeoutMs)} ms`)),
     );
   }
 
@@ -101,7 +104,7 @@ export class GrpcCall {
       const message = readMessage(String(headers['grpc-message'] ?? ''));
       this.#finish(Number(status) === GrpcStatus.ok ? undefined : new GrpcError(Number(status), message));
     } else if (http !== undefined && http !== 200) {
-      this.#finish(new GrpcError(GrpcStatus.unavailable, `the server answered with HTTP status ${http}`));
+      this.#finish(new GrpcError(GrpcStatus.unavailable, `the server responded with HTTP status ${http}`));
     }
   }
 
