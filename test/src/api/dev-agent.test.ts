@@ -391,9 +391,9 @@ describe('nodes', () => {
   });
 
   test.each([
-    ['Status ==', /lacks a field or a value, at 1:10$/],
-    ['Statu == "ready"', /Statu is not a field/],
-    ['Status matches "("', /^the filter has a wrong pattern: .*, at 1:16$/],
+    ['Status ==', /at 1:10: expected a field or a value$/],
+    ['Statu == "ready"', /Statu is not a known field/],
+    ['Status matches "("', /^invalid filter at 1:16: invalid regular expression: /],
   ])('an invalid filter gives 400 with the position: %s', async (filter, says) => {
     const { status, text } = await filtered(filter);
     expect(status).toBe(400);
@@ -473,7 +473,7 @@ describe('snapshots', () => {
   test('may exceed the body limit of other routes', async () => {
     const body = Buffer.from(firstFormat(recordsOf((await save()).body)));
     const reply = await restore(Buffer.concat([body, Buffer.alloc(3 * 1024 * 1024, ' '), Buffer.from('\n')]));
-    expect(reply).toMatchObject({ status: 400, text: 'the snapshot cannot be used: something follows the checksum' });
+    expect(reply).toMatchObject({ status: 400, text: 'the snapshot cannot be used: there is data after the checksum' });
   });
 
   test('lists of several nodes support pages, reverse order and filters', async () => {
@@ -502,15 +502,15 @@ describe('snapshots', () => {
   });
 
   test.each<[string, (body: string) => string, string]>([
-    ['nothing', () => '', 'it is cut short'],
-    ['other data', () => 'hello\n', 'it is not a snapshot of Steppe, or damaged'],
+    ['nothing', () => '', 'it is truncated'],
+    ['other data', () => 'hello\n', 'it is corrupt or not a Steppe snapshot'],
     [
       'a newer version',
       (body) => body.replace('"version":1', '"version":9'),
-      'its version is 9, and this Steppe knows 1',
+      'its version is 9, but this release supports 1',
     ],
-    ['a truncated snapshot', (body) => body.slice(0, body.length / 2), 'it is cut short'],
-    ['a modified snapshot', (body) => body.replace('ready', 'steady'), 'the checksum is wrong'],
+    ['a truncated snapshot', (body) => body.slice(0, body.length / 2), 'it is truncated'],
+    ['a modified snapshot', (body) => body.replace('ready', 'steady'), 'the checksum does not match'],
   ])('%s gives 400 with the reason and changes nothing', async (_, damage, reason) => {
     const text = firstFormat(recordsOf((await save()).body));
     const index = (await agent.request('/v1/nodes')).headers.get('x-nomad-index');

@@ -243,7 +243,7 @@ describe.each(['none', 'certificates'] as const)('requests that name another age
     });
     expect([reply.status, await reply.text()]).toEqual([
       400,
-      'the snapshot cannot be used: it is not a snapshot of Steppe',
+      'the snapshot cannot be used: it is not a Steppe snapshot',
     ]);
     leave.abort();
   });

@@ -102,7 +102,7 @@ describe('write commands', () => {
     [
       'node status',
       ['-filter', 'Status =='],
-      'Error querying node status: Unexpected response code: 400 (the filter lacks',
+      'Error querying node status: Unexpected response code: 400 (invalid filter at ',
     ],
     ['node eligibility', ['-self'], "Either the '-enable' or '-disable' flag must be set"],
     ['node eligibility', ['-enable'], "Node ID must be specified if -self isn't being used"],
@@ -278,7 +278,7 @@ describe('snapshots', () => {
   test('a damaged file is rejected by the command and by the agent', async () => {
     const file = join(folder, 'damaged.snap');
     writeFileSync(file, 'hello\n');
-    const reason = 'the snapshot cannot be used: it is not a snapshot of Steppe, or damaged';
+    const reason = 'the snapshot cannot be used: it is corrupt or not a Steppe snapshot';
     expect(await finished(steppe('operator', 'snapshot', 'inspect', file))).toEqual({
       code: 1,
       text: `Error verifying snapshot: ${reason}\n`,
