@@ -828,7 +828,7 @@ describe('request bodies', () => {
   test('a body over the limit is a 413', async () => {
     const { port } = await startFrame();
     const answer = await send(port, '/v1/body', { method: 'PUT', payload: `"${'x'.repeat(1024 * 1024)}"` });
-    expect(answer).toMatchObject({ status: 413, text: 'the request is too large: its body may have up to 1 MiB' });
+    expect(answer).toMatchObject({ status: 413, text: 'request body too large: the limit is 1 MiB' });
   });
 
   test('a streamed body has its own limit', async () => {
@@ -837,7 +837,7 @@ describe('request bodies', () => {
     expect(await put(4 * 1024 * 1024)).toMatchObject({ status: 200, text: '{"bytes":4194304}' });
     expect(await put(4 * 1024 * 1024 + 1)).toMatchObject({
       status: 413,
-      text: 'the request is too large: its body may have up to 4 MiB',
+      text: 'request body too large: the limit is 4 MiB',
     });
     expect(await put(0)).toMatchObject({ status: 200, text: '{"bytes":0}' });
   });
@@ -992,7 +992,7 @@ describe('TLS', () => {
 
   test('names the setting if TLS files are unusable at startup', async () => {
     await expect(startFrame({ tls: { ...tls('server-global'), keyFile: '' } })).rejects.toThrow(
-      'Error starting http server: tls.cert_file and tls.key_file are required when tls.http is on',
+      'Error starting http server: tls.cert_file and tls.key_file are required when tls.http is enabled',
     );
   });
 });

@@ -91,7 +91,7 @@ describe('AuditLog', () => {
   test('refuses to continue a file whose last line is not a record', async () => {
     await write(200);
     writeFileSync(path, `${lines().join('\n')}\n{"torn":`);
-    expect(() => new AuditLog({ path }, { clock: new SimClock() })).toThrow(/cannot be continued: not a record/);
+    expect(() => new AuditLog({ path }, { clock: new SimClock() })).toThrow(/is invalid: not a record/);
   });
 });
 
@@ -106,17 +106,17 @@ describe('verifyAuditLog', () => {
     [
       'a removed record',
       (records) => records.toSpliced(1, 1),
-      { records: 1, problem: { line: 2, reason: 'it does not follow the record before it' } },
+      { records: 1, problem: { line: 2, reason: 'it does not link to the previous record' } },
     ],
     [
       'records in another order',
       ([a = '', b = '', c = '', d = '']) => [a, c, b, d],
-      { records: 1, problem: { line: 2, reason: 'it does not follow the record before it' } },
+      { records: 1, problem: { line: 2, reason: 'it does not link to the previous record' } },
     ],
     [
       'a removed first record',
       (records) => records.slice(1),
-      { records: 0, problem: { line: 1, reason: 'it does not follow the record before it' } },
+      { records: 0, problem: { line: 1, reason: 'it does not link to the previous record' } },
     ],
     ['a line that is not JSON', () => ['hello'], { records: 0, problem: { line: 1, reason: 'not a record' } }],
     ['a list', () => ['[]'], { records: 0, problem: { line: 1, reason: 'not a record' } }],

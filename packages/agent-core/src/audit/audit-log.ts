@@ -117,5 +117,5 @@ function lastLine(path: string): string | undefined {
 const invalid = (path: string, reason: string): SteppeError =>
   new SteppeError(
     { code: 'AUDIT_LOG_INVALID', path },
-    `audit_log.path: the last line of ${path} cannot be continued: ${reason}; move the file away to begin a new one`,
+    `audit_log.path: the last line of ${path} is invalid: ${reason}; move the file aside to start a new log`,
   );

@@ -62,8 +62,8 @@ export function verifyRecord(line: string, before: ChainEnd): ChainEnd | string 
   if (typeof record !== 'object' || record === null || Array.isArray(record)) return 'not a record';
   const { Hash: hash, ...content } = record;
   if (typeof hash !== 'string' || hashOf(content) !== hash) return 'its content does not match its hash';
-  if (content.Prev !== before.hash) return 'it does not follow the record before it';
-  if (content.Seq !== before.sequence + 1) return `its number is ${String(content.Seq)}, not ${before.sequence + 1}`;
+  if (content.Prev !== before.hash) return 'it does not link to the previous record';
+  if (content.Seq !== before.sequence + 1) return `its sequence number is ${String(content.Seq)}, expected ${before.sequence + 1}`;
   return { sequence: before.sequence + 1, hash };
 }
 

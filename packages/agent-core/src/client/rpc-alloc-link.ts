@@ -54,7 +54,7 @@ export class RpcAllocLink {
       fetched.push((await this.#rpc.call(server, AllocGetAllocs, request, { signal })).allocations);
     };
     await inMessages(query.ids, fetch, async (id) => {
-      this.#logger.warn('allocation cannot run: its job is too large for a message', { alloc_id: id });
+      this.#logger.warn('allocation cannot run: its job exceeds the RPC message size limit', { alloc_id: id });
     });
     return fetched.flat();
   }

@@ -104,7 +104,7 @@ export class ShutdownDrain {
       }
       if (clock.monotonic() >= giveUpAtMs) {
         const cause = errors.length === 0 ? 'no servers are known' : errorMessage(errors.at(-1));
-        throw new Error(`no server has answered for ${goDuration(UNREACHABLE_MS)}: ${cause}`);
+        throw new Error(`no server has responded for ${goDuration(UNREACHABLE_MS)}: ${cause}`);
       }
       await sleep(clock, POLL_MS, { signal });
     }

@@ -90,7 +90,7 @@ export class TaskApiCalls implements TaskApi {
 
   async #fetchKeys(): Promise<string> {
     const over = new AbortController();
-    const timer = this.#deps.clock.setTimer(KEYS_TIMEOUT_MS, () => over.abort(new Error('no server answered in time')));
+    const timer = this.#deps.clock.setTimer(KEYS_TIMEOUT_MS, () => over.abort(new Error('no server responded in time')));
     try {
       const { status, body } = await this.get('/.well-known/jwks.json', { token: undefined, signal: over.signal });
       if (status !== 200) throw new Error(body);

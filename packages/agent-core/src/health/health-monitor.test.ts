@@ -66,7 +66,7 @@ describe('HealthMonitor', () => {
     const hanging = broken(() => new Promise(() => undefined));
     const report = hanging.monitor.report({ roles: ['server'], stale: false });
     await hanging.clock.advance(HEALTH_DEADLINE_MS);
-    expect((await report).server).toEqual({ ok: false, message: 'db: no answer within 250 ms' });
+    expect((await report).server).toEqual({ ok: false, message: 'db: timed out after 250 ms' });
     expect(hanging.clock.pending).toBe(0);
   });
 

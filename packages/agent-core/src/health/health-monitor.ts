@@ -113,7 +113,7 @@ function runCheck(check: HealthCheck, options: HealthCheckOptions): Pending<Heal
 function withinDeadline(check: HealthCheck, result: Promise<HealthResult>, signal: AbortSignal): Promise<HealthResult> {
   return new Promise((resolve) => {
     const late = (): void =>
-      resolve({ ok: false, message: `${check.name}: no answer within ${HEALTH_DEADLINE_MS} ms` });
+      resolve({ ok: false, message: `${check.name}: timed out after ${HEALTH_DEADLINE_MS} ms` });
     signal.addEventListener('abort', late, { once: true });
     void result
       .catch(unhealthy)

@@ -55,7 +55,7 @@ function serverId(folder: string | undefined, random: Random): string {
     if (UUID.test(known)) return known;
     throw new SteppeError(
       { code: 'SERVER_ID_INVALID', file },
-      `${file} does not hold a UUID; remove it to get a new one`,
+      `${file} does not contain a UUID; remove it to generate a new one`,
     );
   }
   const id = random.uuid();

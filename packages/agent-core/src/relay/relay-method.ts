@@ -78,19 +78,19 @@ export async function readRelayReply(
   const wanted = (): number => {
     if (bytes.length < LENGTH_BYTES) return LENGTH_BYTES;
     const length = bytes.readUInt32BE();
-    if (length > MAX_HEAD_BYTES) throw new Error(`the head of a relayed reply is ${length} bytes long`);
+    if (length > MAX_HEAD_BYTES) throw new Error(`the header of a forwarded response is too large: ${length} bytes`);
     return LENGTH_BYTES + length;
   };
   while (bytes.length < LENGTH_BYTES || bytes.length < wanted()) {
     const { done, value } = await iterator.next();
-    if (done === true) throw new Error('a relayed reply ended before its head');
+    if (done === true) throw new Error('a forwarded response ended before its header was complete');
     bytes = Buffer.concat([bytes, value]);
   }
   const end = wanted();
   const head = decodeHead(bytes.subarray(LENGTH_BYTES, end));
   if (head === undefined) {
     await iterator.return?.();
-    throw new Error('the head of a relayed reply is invalid');
+    throw new Error('the header of a forwarded response is invalid');
   }
   const rest = bytes.subarray(end);
   async function* body(): AsyncGenerator<Uint8Array> {

@@ -3,7 +3,7 @@ import { errorFactory } from '@steppe/http';
 
 /** Errors of `/v1/agent`, `/v1/client` and `/v1/metrics`. */
 export const AGENT_ERRORS = {
-  PROFILE_PARAMETER: { status: 400, text: (parameter: string, what: string) => `${parameter} is not for ${what}` },
+  PROFILE_PARAMETER: { status: 400, text: (parameter: string, what: string) => `${parameter} is not supported for ${what}` },
   PROFILE_SINCE_INVALID: { status: 400, text: (reason: string) => `invalid since: ${reason}` },
   ALLOC_ID_MISSING: { status: 400, text: 'must provide a valid alloc id' },
   ALLOC_TASK_MISSING: { status: 400, text: 'must provide task name' },
@@ -16,7 +16,7 @@ export const AGENT_ERRORS = {
   ALLOC_FILE_IS_FOLDER: { status: 400, text: (path: string) => `file ${JSON.stringify(path)} is a directory` },
   ALLOC_COUNT_INVALID: {
     status: 400,
-    text: (name: string, value: string) => `error parsing ${name}: ${JSON.stringify(value)} is no count of bytes`,
+    text: (name: string, value: string) => `error parsing ${name}: ${JSON.stringify(value)} is not a valid byte count`,
   },
   ALLOC_RESTART_CONFLICT: {
     status: 400,
@@ -34,7 +34,7 @@ export const AGENT_ERRORS = {
     status: 400,
     text: (option: string, reason: string) => `Unknown option for ${option}: ${reason}`,
   },
-  LOG_RING_DISABLED: { status: 400, text: 'log_ring is not enabled on the agent: it has no past log to stream' },
+  LOG_RING_DISABLED: { status: 400, text: 'log history is not available: log_ring is not enabled on the agent' },
   LOG_LEVEL_BODY_INVALID: { status: 400, text: (reason: string) => reason },
   EXPORT_OPTION_INVALID: {
     status: 400,

@@ -91,7 +91,7 @@ function decodeChange(body: Buffer) {
   const text = (name: string, fallback: string): string => {
     const value = fields.get(name.toLowerCase()) ?? fallback;
     if (typeof value === 'string') return value;
-    throw agentError('LOG_LEVEL_BODY_INVALID', `${name} must be a text, got ${JSON.stringify(value)}`);
+    throw agentError('LOG_LEVEL_BODY_INVALID', `${name} must be a string, got ${JSON.stringify(value)}`);
   };
   const levelText = text('Level', '');
   const level = levelText === '' ? undefined : parseLogLevel(levelText);

@@ -129,7 +129,7 @@ export const nodeRegistration: Schema<NodeRegistration> = v.pipe(
   ),
   v.check(
     (node) => reservedPortCount(node) <= MAX_RESERVED_PORTS,
-    `more than ${MAX_RESERVED_PORTS} ports are reserved on all addresses together`,
+    `more than ${MAX_RESERVED_PORTS} ports are reserved across all addresses`,
   ),
 );
 

@@ -70,7 +70,7 @@ function file(setting: string, path: string): string {
   try {
     return decodeAsciiText(readFileSync(path));
   } catch (error) {
-    const problem = path === '' ? 'is needed when tls.rpc is on' : `cannot read ${path}`;
+    const problem = path === '' ? 'is required when tls.rpc is on' : `cannot read ${path}`;
     throw new SteppeError({ code: 'TLS_FILE_UNREADABLE' }, `${setting}: ${problem}`, { cause: error });
   }
 }

@@ -18,7 +18,7 @@ test.each([
   ['a server with a key and its certificate', 'server', tls('server-global'), 1, /^$/],
   ['a client with its certificate', 'client', tls('client'), 0, /^$/],
   ['a server without credentials', 'server', {}, 0, /every process on this machine.*set server.encrypt/],
-  ['an insecure server', 'server', { insecure: true }, 0, /whoever reaches the ports of this server/],
+  ['an insecure server', 'server', { insecure: true }, 0, /anyone who can reach the ports of this server/],
   ['a server with only a certificate', 'server', tls('server-global'), 0, /^gossip is not authenticated/],
   ['a server with the wrong certificate', 'server', tls('client'), 1, /refuse tls.cert_file \S+client.pem: .*-server/],
   ['a client with that of a server', 'client', tls('server-global'), 0, /server-global.pem gives this client agent/],

@@ -45,10 +45,10 @@ export class SecurityWarnings implements Startable, Reloadable {
     const { server, tls } = config;
     const { logger } = this.#deps;
     const refusal = certificateProblem(pem, server.enabled ? 'server' : 'client', config);
-    if (refusal !== undefined) logger.error(`other agents will refuse tls.cert_file ${tls.certFile}: ${refusal}`);
+    if (refusal !== undefined) logger.error(`other agents will reject tls.cert_file ${tls.certFile}: ${refusal}`);
     else if (!server.enabled && certificateProblem(pem, 'server', config) === undefined) {
       logger.warn(
-        `tls.cert_file ${tls.certFile} gives this client agent the rights of a server; replace it with one from \`steppe tls cert create -client\``,
+        `tls.cert_file ${tls.certFile} gives this client agent server privileges; replace it with one from \`steppe tls cert create -client\``,
       );
     }
   }
@@ -56,7 +56,7 @@ export class SecurityWarnings implements Startable, Reloadable {
 
 /** The consequence of running a server without a cluster key. */
 function exposure({ tls, insecure }: AgentConfig): string {
-  if (tls.rpc) return 'gossip is not authenticated, so whoever reaches its port can add and remove members';
-  const who = insecure ? 'whoever reaches the ports of this server' : 'every process on this machine, including tasks,';
+  if (tls.rpc) return 'gossip is not authenticated, so anyone who can reach its port can add and remove members';
+  const who = insecure ? 'anyone who can reach the ports of this server' : 'every process on this machine, including tasks,';
   return `agents are not authenticated, so ${who} can act as a server, regardless of ACLs`;
 }

@@ -10,17 +10,17 @@ export const HTTP_ERRORS = {
   TOKEN_REFUSED: { status: 403, text: (reason: string) => reason },
   PERMISSION_UNCHECKED: {
     status: 500,
-    text: (path: string) => `the handler of ${path} replied without checking the caller's permissions`,
+    text: (path: string) => `the handler of ${path} responded without checking the caller's permissions`,
   },
   ORIGIN_REFUSED: {
     status: 403,
-    text: 'Permission denied: a page of another origin needs an ACL token for this request, unless Access-Control-Allow-Origin in http_api_response_headers names it',
+    text: 'Permission denied: this cross-origin request requires an ACL token, unless its origin is set as Access-Control-Allow-Origin in http_api_response_headers',
   },
   HOST_REFUSED: {
     status: 403,
-    text: 'Permission denied: a browser has reached a loopback address under a public host name; use localhost, or name this origin as Access-Control-Allow-Origin in http_api_response_headers',
+    text: 'Permission denied: a browser reached a loopback address through a public host name (possible DNS rebinding); use localhost, or set this origin as Access-Control-Allow-Origin in http_api_response_headers',
   },
-  REPLY_UNWRITABLE: { status: 500, text: (reason: string) => `the reply cannot be sent: ${reason}` },
+  REPLY_UNWRITABLE: { status: 500, text: (reason: string) => `failed to send the response: ${reason}` },
   AGENT_NOT_RUNNING: { status: 503, text: (obstacle: string) => `the agent ${obstacle}` },
   BODY_READ_BEFORE: {
     status: 500,
@@ -30,7 +30,7 @@ export const HTTP_ERRORS = {
   BODY_INVALID: { status: 400, text: (reason: string) => reason },
   BODY_TOO_LARGE: {
     status: 413,
-    text: (limit: number) => `the request is too large: its body may have up to ${inMib(limit)}`,
+    text: (limit: number) => `request body too large: the limit is ${inMib(limit)}`,
   },
   STALE_INVALID: { status: 400, text: 'Expect `true` or `false` for `stale` query string parameter' },
   PER_PAGE_INVALID: { status: 400, text: 'Expect a number for `per_page` query string parameter' },
@@ -40,7 +40,7 @@ export const HTTP_ERRORS = {
   /** Starts with the text of `NO_LEADER`, which tells clients that they may retry. */
   LEADER_UNREACHABLE: {
     status: 500,
-    text: (reason: string) => `No cluster leader can be reached, and nothing has been done: ${reason}`,
+    text: (reason: string) => `No cluster leader is reachable, so the request was not executed: ${reason}`,
   },
   NO_SERVERS: { status: 500, text: 'no servers' },
   REGION_UNKNOWN: { status: 500, text: 'No path to region' },
@@ -51,20 +51,20 @@ export const HTTP_ERRORS = {
   NODE_UNREACHABLE: { status: 404, text: 'No path to node' },
   NODE_VERSION_UNKNOWN: { status: 400, text: 'Unable to determine Nomad version' },
   NODE_RPC_UNSUPPORTED: { status: 400, text: 'Node does not support RPC; requires 0.8 or later' },
-  ROUTE_UNKNOWN: { status: 404, text: (path: string) => `the agent that answers has no ${path}` },
-  TOO_MANY_HOPS: { status: 500, text: 'the request was passed on too often: the agents disagree about who answers it' },
+  ROUTE_UNKNOWN: { status: 404, text: (path: string) => `the target agent has no route for ${path}` },
+  TOO_MANY_HOPS: { status: 500, text: 'too many forwarding hops: the agents disagree about which of them handles the request' },
   ALLOC_UNKNOWN: { status: 404, text: (id: string) => `Unknown allocation "${id}"` },
   TARGET_REFUSED: { status: 400, text: (reason: string) => reason },
   TARGETS_CONFLICT: { status: 400, text: 'Cannot target node and server simultaneously' },
   JOB_REQUEST_INVALID: { status: 400, text: (reason: string) => reason },
   FILTER_CONFLICT: { status: 400, text: 'Filter expression cannot be used with other filter parameters' },
   CAS_INVALID: { status: 400, text: (reason: string) => `Error parsing cas value: ${reason}` },
-  WEB_SOCKET_MISSING: { status: 400, text: 'this needs a WebSocket: the request must ask for an upgrade' },
+  WEB_SOCKET_MISSING: { status: 400, text: 'this endpoint requires a WebSocket upgrade' },
   OBJECT_TYPE_UNKNOWN: { status: 404, text: 'resource not found' },
   STREAMS_FULL: { status: 429, text: (reason: string) => reason },
   READER_STALLED: {
     status: 408,
-    text: (seconds: number) => `the reader of the stream has taken nothing for ${seconds} seconds`,
+    text: (seconds: number) => `stream stalled: the client has read nothing for ${seconds} seconds`,
   },
 } as const satisfies ErrorTable;
 

@@ -23,7 +23,7 @@ export class Components {
       this.schemas[title] = {};
       this.schemas[title] = this.#inside(unnamed);
     } else if (known !== source && !isSame(this.schemas[title], this.#inside(unnamed))) {
-      throw new Error(`the description of the API has two objects called ${title}`);
+      throw new Error(`the OpenAPI document has two different schemas named ${title}`);
     }
     return { $ref: `#/components/schemas/${title}` };
   }

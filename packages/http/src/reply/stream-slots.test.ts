@@ -15,12 +15,12 @@ describe('stream slots', () => {
   test('are limited per token and in total', async () => {
     const few = slots();
     for (const token of ['a', 'a', 'b']) await few.take(requestOf(token).request);
-    const full = { code: 'STREAMS_FULL', message: 'the agent has 3 event streams open, and may have no more' };
+    const full = { code: 'STREAMS_FULL', message: 'the agent has reached its limit of 3 open event streams' };
     await expect(few.take(requestOf('c').request)).rejects.toMatchObject(full);
     const own = slots();
     for (const token of ['a', 'a']) await own.take(requestOf(token).request);
     await expect(own.take(requestOf('a').request)).rejects.toMatchObject({
-      message: 'this token has 2 event streams open, and may have no more',
+      message: 'this token has reached its limit of 2 open event streams',
     });
     await own.take(requestOf('b').request);
     expect(own.total).toBe(3);

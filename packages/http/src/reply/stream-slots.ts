@@ -36,7 +36,7 @@ export class StreamSlots {
     const token = accessorId === '' ? `node ${nodeId}` : accessorId;
     const own = this.#byToken.get(token) ?? 0;
     const full = (who: string, max: number) =>
-      apiError('STREAMS_FULL', `${who} has ${max} ${this.#kind} streams open, and may have no more`);
+      apiError('STREAMS_FULL', `${who} has reached its limit of ${max} open ${this.#kind} streams`);
     if (this.#total >= maxTotal) throw full('the agent', maxTotal);
     // Without ACLs, all callers share one identity.
     if (own >= maxPerToken && token !== 'acls-disabled') throw full('this token', maxPerToken);

@@ -46,7 +46,7 @@ export class WebSocketCalls {
     perMessageDeflate: false,
     // Any page can open a WebSocket to any host, and an agent without ACLs would let it run commands.
     verifyClient: ({ origin, req }, decide) =>
-      decide(isOwnPage(origin, req.headers.host), 403, 'WebSockets are refused to pages of other hosts'),
+      decide(isOwnPage(origin, req.headers.host), 403, 'cross-origin WebSocket connections are not allowed'),
   });
   readonly #open = new Set<AbortController>();
 

@@ -81,7 +81,7 @@ test('a restore wakes nodes and readers of single rows, and refuses reports of t
   await restore(region);
   expect([(await poll).region?.epoch === epoch, await read]).toEqual([false, true]);
   const report = { id: 'x', clientStatus: 'complete', clientDescription: '', taskStates: {} } as const;
-  expect(() => region.reports.report(NODE, [report], epoch)).toThrow('not of the requested epoch');
+  expect(() => region.reports.report(NODE, [report], epoch)).toThrow('epoch mismatch');
 });
 
 test('a node that has seen a higher index is answered at once', async () => {

@@ -48,7 +48,7 @@ describe('reads from another region', () => {
   test('fail for invalid JSON without quoting it', async () => {
     const { reads } = readsOf(200, `[{"SecretID":"${SECRET}"`);
     await expect(reads.get('/v1/acl/tokens', signal)).rejects.toThrow(
-      new Error('/v1/acl/tokens: the reply is not JSON'),
+      new Error('/v1/acl/tokens: the response is not JSON'),
     );
   });
 
@@ -61,7 +61,7 @@ describe('reads from another region', () => {
       'acl.replication_token: not a management token of region "north"',
     ],
     [403, 'Permission denied', '/v1/acl/token/self: 403 Permission denied'],
-    [200, `{"SecretID":"${SECRET}`, '/v1/acl/token/self: the reply is not JSON'],
+    [200, `{"SecretID":"${SECRET}`, '/v1/acl/token/self: the response is not JSON'],
     [200, 'null', 'acl.replication_token: not a management token of region "north"'],
   ])('require a management token if ACLs are enabled: %i %s', async (status, text, problem) => {
     const demand = readsOf(status, text).reads.demandManagement(signal);

@@ -80,7 +80,7 @@ export class RegionReads implements RegionSource {
       },
       destination,
     );
-    if (reply.kind !== 'chunks') throw new Error(`${path}: unexpected reply`);
+    if (reply.kind !== 'chunks') throw new Error(`${path}: unexpected response`);
     return {
       status: reply.status,
       text: await collect(reply.body),
@@ -94,7 +94,7 @@ function parse(path: string, text: string): unknown {
   try {
     return JSON.parse(text) as unknown;
   } catch {
-    throw new Error(`${path}: the reply is not JSON`);
+    throw new Error(`${path}: the response is not JSON`);
   }
 }
 
@@ -107,7 +107,7 @@ async function collect(body: AsyncIterable<Uint8Array>): Promise<string> {
   let size = 0;
   for await (const chunk of body) {
     size += chunk.length;
-    if (size > MAX_REPLY_BYTES) throw new Error(`the reply has more than ${MAX_REPLY_BYTES} bytes`);
+    if (size > MAX_REPLY_BYTES) throw new Error(`the response exceeds ${MAX_REPLY_BYTES} bytes`);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString('utf8');

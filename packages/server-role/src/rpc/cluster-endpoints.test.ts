@@ -137,7 +137,7 @@ test('an unreachable leader is retried for up to five seconds', async () => {
   lost.set(OTHER.rpcAddress, { wasSent: false });
   const held = expect(heartbeat()).rejects.toMatchObject({
     code: 'LEADER_UNREACHABLE',
-    message: 'No cluster leader can be reached, and nothing has been done: dial tcp 10.0.0.2:4647: refused',
+    message: 'No cluster leader is reachable, so the request was not executed: dial tcp 10.0.0.2:4647: refused',
   });
   await clock.advance(HOLD_MS);
   await held;

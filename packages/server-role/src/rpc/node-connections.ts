@@ -48,7 +48,7 @@ export class NodeConnections {
           );
           return establishedMs === null ? undefined : { peerAddress, establishedMs };
         } catch (error) {
-          logger.debug('failed to ask server for node connection', {
+          logger.debug('failed to query server for node connection', {
             server: peerAddress,
             error: errorMessage(error),
           });

@@ -41,7 +41,7 @@ function storageOf(config: AgentConfig): StateOptions {
     case 'memory':
       return { engine: 'memory' };
     case 'lmdb':
-      if (folder === undefined) throw invalid('server.state.engine', 'lmdb needs a data_dir, which -dev does without');
+      if (folder === undefined) throw invalid('server.state.engine', 'lmdb requires a data_dir, which -dev does not use');
       return { engine: 'lmdb', folder: join(folder, 'state') };
     default:
       return folder === undefined ? { engine: 'memory' } : { engine: 'lmdb', folder: join(folder, 'state') };
@@ -51,7 +51,7 @@ function storageOf(config: AgentConfig): StateOptions {
 function etcdSettings({ region, server }: AgentConfig): StateOptions {
   const { addresses, prefix, user, password, caFile, certFile, keyFile } = server.state.etcd;
   const { leaseTtlMs, compactAfterMs, quotaBytes } = server.state.etcd;
-  if (addresses.length === 0) throw invalid('server.state.etcd.addresses', 'at least one address of etcd is needed');
+  if (addresses.length === 0) throw invalid('server.state.etcd.addresses', 'at least one etcd address is required');
   for (const address of addresses) {
     if (!/^(?:\[[0-9A-Fa-f:.]+\]|[^\s/:[\]]+):\d{1,5}$/.test(address)) {
       throw invalid(
@@ -61,7 +61,7 @@ function etcdSettings({ region, server }: AgentConfig): StateOptions {
     }
   }
   if ((certFile === '') !== (keyFile === '')) {
-    throw invalid('server.state.etcd.cert_file', 'cert_file and key_file go together');
+    throw invalid('server.state.etcd.cert_file', 'cert_file and key_file must be set together');
   }
   if (leaseTtlMs < 1_000) throw invalid('server.state.etcd.lease_ttl', `must be at least 1s, got ${leaseTtlMs}ms`);
   if (compactAfterMs !== 0 && compactAfterMs < MIN_HISTORY_MS) {

@@ -33,7 +33,7 @@ const RIGHTS = decidedLater(
 
 const TASK = {
   task: { ...TEXT, isRequired: true },
-  tty: { ...FLAG, description: 'Whether the command gets a terminal.' },
+  tty: { ...FLAG, description: 'Whether to allocate a pseudo-terminal.' },
 };
 
 /** `/v1/client/allocation/:id/exec` and `/v1/job/:id/action`: commands beside running tasks, over a WebSocket. */
@@ -56,7 +56,7 @@ export class CommandRoutes implements HttpRouteContribution {
         ...common,
         path: '/v1/client/allocation/:id/exec',
         cors: true,
-        summary: 'Run a command beside a task.',
+        summary: 'Execute a command in a task.',
         describes: {
           query: {
             command: { ...TEXT, description: 'The program and its arguments as a JSON list.', isRequired: true },
@@ -71,7 +71,7 @@ export class CommandRoutes implements HttpRouteContribution {
       defineRoute({
         ...common,
         path: '/v1/job/:id+/action',
-        summary: 'Run an action of a job beside one of its tasks.',
+        summary: 'Run an action of a job in one of its tasks.',
         describes: {
           query: { allocID: { ...TEXT, isRequired: true }, action: { ...TEXT, isRequired: true }, ...TASK },
           body: COMMAND_INPUT,

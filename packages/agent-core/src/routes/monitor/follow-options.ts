@@ -27,7 +27,7 @@ export const FOLLOW_QUERY = {
   tail: { type: 'integer', minimum: 0, description: 'Maximum number of past records.' },
   follow: { ...FLAG, description: 'Whether to wait for new records. Default: `true`.' },
   logger: { ...listOf(TEXT), description: 'Returns only records of these loggers, and of those below them.' },
-  grep: { ...TEXT, description: 'Returns only lines with this text, or that match this regular expression.' },
+  grep: { ...TEXT, description: 'Returns only lines that contain this string or match this regular expression.' },
   fields: {
     type: 'object',
     propertyNames: { pattern: String.raw`^field\.` },
@@ -47,7 +47,7 @@ export function parseFollow(query: Query): FollowParameters {
   const loggers = query.all('logger').filter((name) => name !== '');
   const fields = query.below(FIELD);
   for (const [label, list] of Object.entries({ logger: loggers, 'field.<key>': fields })) {
-    if (list.length > MAX_CONDITIONS) throw invalid(label, `it may be given ${MAX_CONDITIONS} times at most`);
+    if (list.length > MAX_CONDITIONS) throw invalid(label, `at most ${MAX_CONDITIONS} values are allowed`);
   }
   const grep = parseGrep(query.get('grep'));
   // `follow=true` does not count, because existing user interfaces always send it.

@@ -15,7 +15,7 @@ const PLAIN = { plain: { ...FLAG, description: 'Whether to send the log as text,
 export const MONITOR_QUERY = {
   log_level: { ...LOG_LEVEL, description: 'Lowest level. Default: `info`.' },
   log_json: { ...FLAG, description: 'Whether lines are JSON objects.' },
-  log_include_location: { ...FLAG, description: 'Whether lines name the place in the source.' },
+  log_include_location: { ...FLAG, description: 'Whether lines include their source location.' },
   ...PLAIN,
 };
 

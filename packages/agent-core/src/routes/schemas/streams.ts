@@ -31,7 +31,7 @@ export const COMMAND_INPUT = named(
       shown: {
         ...INTEGER,
         description:
-          'Bytes of output that the caller has shown since the start. If it tells them, output that is far ahead waits.',
+          'Total bytes of output that the caller has displayed. If sent, the agent uses it for flow control.',
       },
       stdin: orNull(BYTES),
       tty_size: orNull(objectOf({}, { height: INTEGER, width: INTEGER })),
