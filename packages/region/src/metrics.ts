@@ -1,8 +1,8 @@
 /** Gauges of this package, measured by `RegionMetrics`. */
 export const REGION_METRICS = {
-  /** Nodes whose heartbeats this server waits for; 0 unless it leads. */
+  /** Nodes whose heartbeats this server waits for; 0 unless it is the leader. */
   heartbeatActive: 'nomad.heartbeat.active',
-  /** Index of the newest change, under the names that Nomad has for its log. */
+  /** The latest index, under the names of Nomad's Raft metrics. */
   lastIndex: 'raft.lastIndex',
   snapshotIndex: 'state.snapshotIndex',
   /** Servers that share the region's state. */

@@ -52,7 +52,7 @@ export interface HttpApiDeps {
   readonly targets: TargetResolver;
   readonly relay: ApiRelay;
   /** Receives requests that other agents forward. */
-  readonly entrance: RelayedRequestHandler;
+  readonly relayHandler: RelayedRequestHandler;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: Metrics;
@@ -76,7 +76,7 @@ export class HttpApi implements Startable, Reloadable {
   readonly #listener: HttpListener | undefined;
 
   constructor({ config, identity, listens }: HttpApiOptions, deps: HttpApiDeps) {
-    const { clock, logger, metrics, gate, errors, targets, relay, entrance, audit } = deps;
+    const { clock, logger, metrics, gate, errors, targets, relay, relayHandler, audit } = deps;
     const responseHeaders = validHeaders(config.httpApiResponseHeaders);
     const options = { responseHeaders, aclEnabled: config.acl.enabled };
     const meter = new OperationMeter({ metrics, clock });
@@ -86,7 +86,7 @@ export class HttpApi implements Startable, Reloadable {
       { roles: identity.roles, authoritativeRegion: config.server.authoritativeRegion },
       { table, gate, targets, relay, errors, audit, logger },
     );
-    entrance.attach({ table, pipeline });
+    relayHandler.attach({ table, pipeline });
     deps.mounted.attach(table);
     const dispatcher = new ApiDispatcher(options, { table, pipeline, clock, logger, metrics });
     const sockets = new WebSocketCalls({ table, pipeline, origins: new OriginGuard(options), clock });
@@ -110,7 +110,7 @@ export class HttpApi implements Startable, Reloadable {
     this.mounted = guarded(handler);
     deps.mounted.handler = this.mounted.handler;
     if (!listens) return;
-    const parseErrors = new ParseErrors({ responseHeaders }, { refuseMethod: (path) => dispatcher.refuseMethod(path) });
+    const parseErrors = new ParseErrors({ responseHeaders }, { rejectMethod: (path) => dispatcher.rejectMethod(path) });
     this.#listener = new HttpListener(
       {
         hosts: config.addresses.http.split(/\s+/),
@@ -122,7 +122,7 @@ export class HttpApi implements Startable, Reloadable {
       {
         handler,
         onUpgrade: this.upgradeHandlerAt(''),
-        onParseError: parseErrors.answer,
+        onParseError: parseErrors.respond,
         onStop,
         clock,
         logger,

@@ -293,7 +293,7 @@ async function startFrame(options: FrameOptions = {}) {
     { responseHeaders, aclEnabled: true },
     { table, pipeline, clock, logger, metrics: noMetrics },
   );
-  const parseErrors = new ParseErrors({ responseHeaders }, { refuseMethod: (path) => dispatcher.refuseMethod(path) });
+  const parseErrors = new ParseErrors({ responseHeaders }, { rejectMethod: (path) => dispatcher.rejectMethod(path) });
   const listener = new HttpListener(
     {
       hosts: options.hosts ?? ['127.0.0.1'],
@@ -309,7 +309,7 @@ async function startFrame(options: FrameOptions = {}) {
         routes: (request, response, next) => void (dispatcher.handle(request, response) || next?.()),
         shortcut: (request, response) => dispatcher.handleRoute(request, response),
       }).handler,
-      onParseError: parseErrors.answer,
+      onParseError: parseErrors.respond,
       onStop: () => dispatcher.stop(),
       clock,
       logger,
@@ -992,7 +992,7 @@ describe('TLS', () => {
 
   test('names the setting if TLS files are unusable at startup', async () => {
     await expect(startFrame({ tls: { ...tls('server-global'), keyFile: '' } })).rejects.toThrow(
-      'Error starting http server: tls.cert_file and tls.key_file are required when tls.http is enabled',
+      'Error starting http server: tls.cert_file and tls.key_file are required when tls.http is on',
     );
   });
 });

@@ -50,7 +50,7 @@ export function chainRecord(entry: AuditEntry, before: ChainEnd): { readonly lin
 
 /**
  * Checks a line against the previous one.
- * @returns the new end of the chain, or a text that describes the problem
+ * @returns the new end of the chain, or a description of the problem
  */
 export function verifyRecord(line: string, before: ChainEnd): ChainEnd | string {
   let record: { readonly Hash?: unknown; readonly Seq?: unknown; readonly Prev?: unknown };
@@ -63,7 +63,8 @@ export function verifyRecord(line: string, before: ChainEnd): ChainEnd | string 
   const { Hash: hash, ...content } = record;
   if (typeof hash !== 'string' || hashOf(content) !== hash) return 'its content does not match its hash';
   if (content.Prev !== before.hash) return 'it does not link to the previous record';
-  if (content.Seq !== before.sequence + 1) return `its sequence number is ${String(content.Seq)}, expected ${before.sequence + 1}`;
+  if (content.Seq !== before.sequence + 1)
+    return `its sequence number is ${String(content.Seq)}, expected ${before.sequence + 1}`;
   return { sequence: before.sequence + 1, hash };
 }
 

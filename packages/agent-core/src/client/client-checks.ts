@@ -17,7 +17,7 @@ export class KnownServersCheck implements HealthCheck {
   }
 }
 
-/** A client is healthy while its servers have the state of its region. */
+/** A client is healthy while the state of its servers belongs to its region. */
 export class RegionCheck implements HealthCheck {
   readonly name = 'region-state';
   readonly role = 'client';

@@ -17,8 +17,8 @@ interface CallOptions {
   readonly signal: AbortSignal;
 }
 
-/** Time allowed for a call in addition to its requested wait, milliseconds. */
-const ANSWER_MS = 30_000;
+/** Timeout of a call, on top of the wait time of its blocking query. */
+const RESPONSE_TIMEOUT_MS = 30_000;
 
 /** Sends a client node's allocation calls to servers by RPC, even if the server runs in the same process. */
 export class RpcAllocLink {
@@ -38,7 +38,7 @@ export class RpcAllocLink {
     query: AllocationsQuery,
     { signal }: CallOptions,
   ): Promise<AllocationIndexes> {
-    const options = { signal, timeoutMs: query.maxWaitMs + ANSWER_MS };
+    const options = { signal, timeoutMs: query.maxWaitMs + RESPONSE_TIMEOUT_MS };
     return this.#rpc.call(server, NodeGetClientAllocs, { ...proof(node), ...query }, options);
   }
 
@@ -53,7 +53,7 @@ export class RpcAllocLink {
       const request = { ...proof(node), ids, minIndex: query.minIndex };
       fetched.push((await this.#rpc.call(server, AllocGetAllocs, request, { signal })).allocations);
     };
-    await inMessages(query.ids, fetch, async (id) => {
+    await inBatches(query.ids, fetch, async (id) => {
       this.#logger.warn('allocation cannot run: its job exceeds the RPC message size limit', { alloc_id: id });
     });
     return fetched.flat();
@@ -77,7 +77,7 @@ export class RpcAllocLink {
   ): Promise<void> {
     const send = (part: readonly AllocReport[]): Promise<unknown> =>
       this.#rpc.call(server, NodeUpdateAlloc, { ...proof(node), reports: part, epoch }, { signal });
-    await inMessages(reports, send, ({ id, clientStatus, clientDescription, health }) => {
+    await inBatches(reports, send, ({ id, clientStatus, clientDescription, health }) => {
       this.#logger.warn('reporting only the status of an allocation: the rest is too large', { alloc_id: id });
       return send([{ id, clientStatus, clientDescription, taskStates: {}, ...(health && { health }) }]);
     });
@@ -85,7 +85,7 @@ export class RpcAllocLink {
 }
 
 /** Splits a call until its parts fit into messages, so that one large job does not block all others on its node. */
-async function inMessages<Item>(
+async function inBatches<Item>(
   items: readonly Item[],
   call: (part: readonly Item[]) => Promise<unknown>,
   onOversized: (item: Item) => Promise<unknown>,
@@ -100,8 +100,8 @@ async function inMessages<Item>(
       return;
     }
     const half = Math.ceil(items.length / 2);
-    await inMessages(items.slice(0, half), call, onOversized);
-    await inMessages(items.slice(half), call, onOversized);
+    await inBatches(items.slice(0, half), call, onOversized);
+    await inBatches(items.slice(half), call, onOversized);
   }
 }
 

@@ -3,13 +3,13 @@ import type { NodeCredentials } from '@steppe/domain';
 import type { RpcClient } from '@steppe/rpc';
 import { AllocGetPredecessors, DiskGetDemands, DiskRead } from '../rpc/disk-methods.js';
 
-/** Time allowed for a call in addition to its requested wait, milliseconds. */
-const ANSWER_MS = 10_000;
+/** Timeout of a call, on top of the wait time of its blocking query. */
+const RESPONSE_TIMEOUT_MS = 10_000;
 
 /** Sends a client node's calls about ephemeral disks to servers by RPC. */
 export const rpcDiskLink = (rpc: RpcClient): NonNullable<AllocLink['disks']> => ({
   async predecessors(server, node, query, { signal }) {
-    const options = { signal, timeoutMs: query.maxWaitMs + ANSWER_MS };
+    const options = { signal, timeoutMs: query.maxWaitMs + RESPONSE_TIMEOUT_MS };
     return (await rpc.call(server, AllocGetPredecessors, { ...proof(node), ...query }, options)).predecessors;
   },
   async demands(server, node, ids, { signal }) {

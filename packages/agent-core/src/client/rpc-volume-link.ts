@@ -7,8 +7,8 @@ interface CallOptions {
   readonly signal: AbortSignal;
 }
 
-/** Time allowed for a call in addition to its requested wait, milliseconds. */
-const ANSWER_MS = 30_000;
+/** Timeout of a call, on top of the wait time of its blocking query. */
+const RESPONSE_TIMEOUT_MS = 30_000;
 
 /** Sends a client node's volume calls to servers by RPC, even if the server runs in the same process. */
 export class RpcVolumeLink implements VolumeLink {
@@ -19,7 +19,7 @@ export class RpcVolumeLink implements VolumeLink {
   }
 
   volumes(server: string, node: NodeCredentials, query: VolumesQuery, { signal }: CallOptions): Promise<NodeVolumes> {
-    const options = { signal, timeoutMs: query.maxWaitMs + ANSWER_MS };
+    const options = { signal, timeoutMs: query.maxWaitMs + RESPONSE_TIMEOUT_MS };
     return this.#rpc.call(server, NodeGetVolumes, { ...proof(node), ...query }, options);
   }
 

@@ -21,11 +21,11 @@ export interface ShutdownDrainDeps {
 }
 
 const POLL_MS = 500;
-/** Longer than a server holds a call while there is no leader. */
+/** Longer than the RPC hold timeout, for which a server waits for a leader. */
 const CALL_TIMEOUT_MS = 7_000;
-/** How long the servers may fail to answer, which is enough for an election. */
+/** How long the servers may be unreachable; long enough for a leader election. */
 const UNREACHABLE_MS = 15_000;
-/** Time for the orders of the servers and the last reports of the node. */
+/** Time for the servers to stop the allocations, and for the node's final updates. */
 const GRACE_MS = 5_000;
 
 /** Implements `drain_on_shutdown`: asks the servers to drain this node, and waits until they have. */
@@ -81,7 +81,7 @@ export class ShutdownDrain {
     if (status !== 'complete') throw new Error('the drain was canceled');
   }
 
-  /** Tries the servers in turn, until one answers or none has for {@link UNREACHABLE_MS}. */
+  /** Tries the servers in turn, until one responds or none has for {@link UNREACHABLE_MS}. */
   async #call<Request, Reply>(
     method: RpcMethod<Request, Reply>,
     request: Request,
@@ -95,7 +95,7 @@ export class ShutdownDrain {
         try {
           return await rpc.call(server, method, request, { signal, timeoutMs: CALL_TIMEOUT_MS });
         } catch (error) {
-          if (signal.aborted || isRefusal(error)) throw error;
+          if (signal.aborted || isPermanent(error)) throw error;
           errors.push(error);
         }
       }
@@ -111,7 +111,7 @@ export class ShutdownDrain {
   }
 }
 
-const isRefusal = (error: unknown): boolean =>
+const isPermanent = (error: unknown): boolean =>
   isSteppeError(error, 'NODE_NOT_FOUND') || isSteppeError(error, 'NODE_SECRET_MISMATCH');
 
 const goDuration = (ms: number): string => formatGoDuration(msToNanoseconds(ms));

@@ -11,9 +11,9 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { RelayedRequestHandler } from '../relay/relayed-request-handler.js';
 
 interface TaskApiCallsDeps {
-  readonly entrance: RelayedRequestHandler;
+  readonly relayHandler: RelayedRequestHandler;
   readonly mounted: MountedRoutes;
-  /** `undefined` without ACLs, because the resolver then accepts any text. */
+  /** `undefined` without ACLs, because the resolver then accepts any string. */
   readonly resolver: () => TokenResolver | undefined;
   /** Whether an allocation is on this node and has not ended. */
   readonly isLive: (allocationId: string) => boolean;
@@ -25,7 +25,7 @@ interface TaskApiCallsDeps {
 
 const KEYS_TIMEOUT_MS = 5_000;
 
-/** Answers requests on behalf of tasks inside this agent, which forwards them like those of any client. */
+/** Serves the API requests of tasks in process. The agent forwards them like those of any API client. */
 export class TaskApiCalls implements TaskApi {
   readonly #deps: TaskApiCallsDeps;
   readonly #keys: PublishedKeys;
@@ -38,13 +38,13 @@ export class TaskApiCalls implements TaskApi {
   handle(request: IncomingMessage, response: ServerResponse): void {
     const { handler } = this.#deps.mounted;
     const token = presentedToken(request.headers);
-    if (handler === undefined) return refuse(response, 503, 'the agent is starting');
-    if (token === undefined) return refuse(response, 401, 'Unauthorized');
+    if (handler === undefined) return respondWithError(response, 503, 'the agent is starting');
+    if (token === undefined) return respondWithError(response, 401, 'Unauthorized');
     void this.#authenticate(token).then(
       () => handler(request, response),
       (error: unknown) => {
-        if (isTokenError(error)) refuse(response, 403, 'Permission denied');
-        else refuse(response, 503, `the token cannot be verified: ${errorMessage(error)}`);
+        if (isTokenError(error)) respondWithError(response, 403, 'Permission denied');
+        else respondWithError(response, 503, `the token cannot be verified: ${errorMessage(error)}`);
       },
     );
   }
@@ -60,7 +60,7 @@ export class TaskApiCalls implements TaskApi {
       authToken: token ?? null,
       hops: 0,
     };
-    const { body, headers, status } = await this.#deps.entrance.ask(request, { signal });
+    const { body, headers, status } = await this.#deps.relayHandler.dispatch(request, { signal });
     const chunks: Uint8Array[] = [];
     for await (const chunk of body) chunks.push(chunk);
     const index = Number(headers['X-Nomad-Index'] ?? 0);
@@ -71,7 +71,7 @@ export class TaskApiCalls implements TaskApi {
     return this.#deps.region()?.onDidRestore(listener) ?? ((): void => undefined);
   }
 
-  /** Ties a read to the state that the node follows, because empty servers would answer that there is no data. */
+  /** Fences a read with the node's epoch, because servers with an empty state would report that there is no data. */
   #fenced(url: string): string {
     const { mismatch, epoch = '' } = this.#deps.region() ?? {};
     if (mismatch !== undefined) throw new Error(mismatch);
@@ -89,10 +89,12 @@ export class TaskApiCalls implements TaskApi {
   }
 
   async #fetchKeys(): Promise<string> {
-    const over = new AbortController();
-    const timer = this.#deps.clock.setTimer(KEYS_TIMEOUT_MS, () => over.abort(new Error('no server responded in time')));
+    const timeout = new AbortController();
+    const timer = this.#deps.clock.setTimer(KEYS_TIMEOUT_MS, () =>
+      timeout.abort(new Error('no server responded in time')),
+    );
     try {
-      const { status, body } = await this.get('/.well-known/jwks.json', { token: undefined, signal: over.signal });
+      const { status, body } = await this.get('/.well-known/jwks.json', { token: undefined, signal: timeout.signal });
       if (status !== 200) throw new Error(body);
       return body;
     } finally {
@@ -101,6 +103,6 @@ export class TaskApiCalls implements TaskApi {
   }
 }
 
-function refuse(response: ServerResponse, status: number, text: string): void {
+function respondWithError(response: ServerResponse, status: number, text: string): void {
   response.writeHead(status, { 'Content-Type': 'text/plain; charset=utf-8' }).end(text);
 }

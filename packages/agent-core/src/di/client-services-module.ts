@@ -20,7 +20,7 @@ export const clientServicesModule = new ContainerModule(({ bind }) => {
   bind(TaskApi).toDynamicValue((context) => {
     const { acl } = context.get(AgentConfig);
     return new TaskApiCalls({
-      entrance: context.get(RelayedRequestHandler),
+      relayHandler: context.get(RelayedRequestHandler),
       mounted: context.get(MountedRoutes),
       // Resolved on use, because the client runtime depends on this service.
       resolver: () => (acl.enabled ? context.get(TokenResolver) : undefined),

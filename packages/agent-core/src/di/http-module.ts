@@ -73,7 +73,7 @@ export const httpModule = new ContainerModule(({ bind }) => {
       errors: HttpErrorMapper,
       targets: TargetResolver,
       relay: ApiRelay,
-      entrance: RelayedRequestHandler,
+      relayHandler: RelayedRequestHandler,
       audit: AuditLog,
       mounted: MountedRoutes,
       listener: optional(HttpListenerSwitch),

@@ -29,7 +29,7 @@ export const metricsModule = new ContainerModule(({ bind, rebind }) => {
     bind(CurrentMetrics),
     { sources: many(MetricSource), clock: Clock, config: AgentConfig, host: AgentHost, logger: namedLogger('agent') },
     ({ sources, clock, config, host, logger }) => {
-      // The sources only report what exists in the region and on this node, so their number is limited already.
+      // The sources only report what exists in the region and on this node, so their cardinality is already bounded.
       const options = { ...registryOptions(config, host), maxSeries: Number.POSITIVE_INFINITY };
       return new CurrentMetrics({
         sources,

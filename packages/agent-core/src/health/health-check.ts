@@ -9,7 +9,7 @@ export interface HealthResult {
 /**
  * Contribution point: a condition that a role must meet to be healthy. Each request runs all checks of the enabled
  * roles at once. The first failing check by order provides the role's message, or else the first warning. A check fails
- * if it throws, or does not answer before the signal aborts.
+ * if it throws, or does not settle before the signal aborts.
  */
 export interface HealthCheck extends Contribution {
   /** Unique; identifies the check in messages. */
@@ -19,7 +19,7 @@ export interface HealthCheck extends Contribution {
 }
 
 export interface HealthCheckOptions {
-  /** The caller accepts an answer from this agent's own data. */
+  /** The caller accepts a result based on this agent's local, possibly stale, state. */
   readonly stale: boolean;
   /** Aborts when the time limit is exceeded. */
   readonly signal: () => AbortSignal;

@@ -20,7 +20,7 @@ type Role = 'client' | 'server';
 
 /**
  * Time limit for every report, milliseconds. Differs from Nomad, which waits up to five seconds for a leader: probes
- * time out earlier, and an agent that cannot answer in time is not healthy.
+ * time out earlier, and an agent that cannot respond in time is not healthy.
  */
 export const HEALTH_DEADLINE_MS = 250;
 
@@ -43,11 +43,11 @@ export class HealthMonitor {
 
   /** Returns synchronously if every check does, which is the usual case. */
   report({ roles, stale }: HealthQuery): Pending<HealthReport> {
-    const asked = roles ?? (['client', 'server'] as const).filter((role) => this.#roles[role]);
+    const requested = roles ?? (['client', 'server'] as const).filter((role) => this.#roles[role]);
     const deadline = new Deadline(this.#clock);
     const report = combine(
-      asked.map((role) => this.#roleHealth(role, stale, deadline)),
-      (results): HealthReport => Object.fromEntries(asked.map((role, i) => [role, results[i]])),
+      requested.map((role) => this.#roleHealth(role, stale, deadline)),
+      (results): HealthReport => Object.fromEntries(requested.map((role, i) => [role, results[i]])),
     );
     return report instanceof Promise ? report.finally(() => deadline.cancel()) : report;
   }
@@ -112,13 +112,13 @@ function runCheck(check: HealthCheck, options: HealthCheckOptions): Pending<Heal
 
 function withinDeadline(check: HealthCheck, result: Promise<HealthResult>, signal: AbortSignal): Promise<HealthResult> {
   return new Promise((resolve) => {
-    const late = (): void =>
+    const onTimeout = (): void =>
       resolve({ ok: false, message: `${check.name}: timed out after ${HEALTH_DEADLINE_MS} ms` });
-    signal.addEventListener('abort', late, { once: true });
+    signal.addEventListener('abort', onTimeout, { once: true });
     void result
       .catch(unhealthy)
       .then(resolve)
-      .finally(() => signal.removeEventListener('abort', late));
+      .finally(() => signal.removeEventListener('abort', onTimeout));
   });
 }
 

@@ -2,7 +2,7 @@ import type { AgentConfig } from '@steppe/config';
 import { basename, dirname, resolve } from 'node:path';
 
 /** Another agent on the same machine may have its files there. */
-const USUAL_DIRECTORIES = ['/etc/steppe', '/etc/steppe.d', '/etc/nomad', '/etc/nomad.d'];
+const DEFAULT_DIRECTORIES = ['/etc/steppe', '/etc/steppe.d', '/etc/nomad', '/etc/nomad.d'];
 /** Settings that name a file with a key or with credentials, by their path in the configuration. */
 const SECRET_FILE = /(?:key|secret|token)_?file$|\.tls\.key$|\.auth\.config$/i;
 
@@ -13,7 +13,7 @@ export function privatePaths(config: AgentConfig): readonly string[] {
   // Hiding the directory also covers backups of a file, and a new file that replaces it while a task runs.
   const ownDirectories = files.map(dirname).filter((path) => /steppe|nomad/i.test(basename(path)));
   const data = [dataDir, client.stateDir, client.hostVolumesDir].filter((path) => path !== '');
-  return [...new Set([...USUAL_DIRECTORIES, ...data, ...ownDirectories, ...files])];
+  return [...new Set([...DEFAULT_DIRECTORIES, ...data, ...ownDirectories, ...files])];
 }
 
 function secretFiles(value: unknown, path: string): readonly string[] {

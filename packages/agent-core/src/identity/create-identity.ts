@@ -50,7 +50,7 @@ export function stateFolders(config: AgentConfig): readonly string[] {
 function serverId(folder: string | undefined, random: Random): string {
   if (folder === undefined) return random.uuid();
   const file = join(folder, FILE);
-  const known = readIfThere(file);
+  const known = readIfExists(file);
   if (known !== undefined) {
     if (UUID.test(known)) return known;
     throw new SteppeError(
@@ -66,7 +66,7 @@ function serverId(folder: string | undefined, random: Random): string {
   return id;
 }
 
-function readIfThere(file: string): string | undefined {
+function readIfExists(file: string): string | undefined {
   try {
     return decodeAsciiText(readFileSync(file)).trim();
   } catch (error) {

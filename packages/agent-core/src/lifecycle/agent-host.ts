@@ -2,8 +2,8 @@ import type { AgentConfig } from '@steppe/config';
 import type { ProcessFacts } from '@steppe/profiling';
 
 /**
- * Facts and functions that the process provides to the agent. They are read once and passed on, so that other code does
- * not access the process itself.
+ * Values and functions that the process provides to the agent. They are read once and passed on, so that other code
+ * does not access the process itself.
  */
 export interface AgentHost {
   readonly environment: Readonly<Record<string, string | undefined>>;

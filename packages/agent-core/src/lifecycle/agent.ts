@@ -67,7 +67,7 @@ export class Agent {
 
   /**
    * Serves the HTTP API in another application's server: `app.use('/cluster', agent.requestHandler)` in Express, or
-   * `createServer(agent.requestHandler)`. Answers 503 before the start and after the stop.
+   * `createServer(agent.requestHandler)`. Responds with 503 before the start and after the stop.
    */
   get requestHandler(): RequestHandler {
     return this.#deps.api.mounted.handler;
@@ -83,8 +83,8 @@ export class Agent {
 
   /**
    * Serves the WebSockets of the API, such as those of `alloc exec`, in another application's server:
-   * `server.on('upgrade', agent.upgradeHandlerAt('/cluster'))`. The handler returns whether a request was for the API;
-   * it leaves the others alone.
+   * `server.on('upgrade', agent.upgradeHandlerAt('/cluster'))`. The handler returns whether a request was for the API,
+   * and ignores all others.
    * @param path - where the API is mounted; default: at the root
    */
   upgradeHandlerAt(path = ''): UpgradeHandler {
@@ -121,7 +121,7 @@ export class Agent {
   }
 
   /**
-   * Drains the node as `drain_on_shutdown` says, once. Never rejects.
+   * Drains the node as configured in `drain_on_shutdown`, at most once. Never rejects.
    * @returns false if the drain failed or did not finish in time
    */
   drain(): Promise<boolean> {
@@ -130,7 +130,7 @@ export class Agent {
 
   /**
    * Drains the node if `drain_on_shutdown` is set, leaves the gossip pool, then stops. Never rejects.
-   * @param options - `signal`: when it aborts, the agent no longer waits until it has left
+   * @param options - `signal`: when it aborts, the agent stops waiting for the drain and the leave
    * @returns whether the node was drained and the agent had left before that
    */
   async leave({ signal }: { readonly signal?: AbortSignal } = {}): Promise<boolean> {

@@ -15,11 +15,11 @@ const MAX_KNOWN = 100;
 
 /**
  * Logs uncaught errors with the function that was running: exceptions in callbacks of timers, sockets and events, and
- * unhandled rejections. They are no reason to end an agent that other agents and tasks depend on.
+ * unhandled rejections. They do not justify terminating an agent that other agents and tasks depend on.
  */
 export class UncaughtFailures {
   readonly #deps: UncaughtFailuresDeps;
-  readonly #known = new Map<string, { loggedAtMs: number; sinceThen: number }>();
+  readonly #known = new Map<string, { loggedAtMs: number; suppressed: number }>();
 
   constructor(deps: UncaughtFailuresDeps) {
     this.#deps = deps;
@@ -34,16 +34,16 @@ export class UncaughtFailures {
     const key = `${message}\n${running}`;
     const known = this.#known.get(key);
     if (known !== undefined && clock.monotonic() - known.loggedAtMs < REPEAT_MS) {
-      known.sinceThen += 1;
+      known.suppressed += 1;
       return;
     }
     if (this.#known.size >= MAX_KNOWN) this.#known.clear();
-    this.#known.set(key, { loggedAtMs: clock.monotonic(), sinceThen: 0 });
+    this.#known.set(key, { loggedAtMs: clock.monotonic(), suppressed: 0 });
     logger.error('uncaught error, agent continues', {
       error: message,
       running,
       kind,
-      ...(known === undefined || known.sinceThen === 0 ? {} : { repeated: known.sinceThen }),
+      ...(known === undefined || known.suppressed === 0 ? {} : { repeated: known.suppressed }),
       stack: error instanceof Error ? error.stack : undefined,
     });
   }

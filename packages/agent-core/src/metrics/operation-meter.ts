@@ -18,7 +18,7 @@ const seriesOf = ({ rate, timer }: OperationNames): Series => ({
   timer: timer === undefined ? undefined : `nomad.${timer}`,
 });
 
-/** Measures operations under Nomad's names, on the agent that carries them out. */
+/** Measures operations under Nomad's names, on the agent that executes them. */
 export class OperationMeter {
   readonly #deps: { readonly metrics: Metrics; readonly clock: Clock };
 

@@ -6,7 +6,7 @@ export interface OperationNames {
   readonly timer?: string;
 }
 
-/** Operations by route, or by the name of the method that agents call. */
+/** Operations by route, or by RPC method name. */
 export const OPERATION_NAMES: Readonly<Record<string, OperationNames>> = {
   'GET /v1/jobs': { rate: 'job.list', timer: 'job.list' },
   'PUT /v1/jobs': { rate: 'job.write', timer: 'job.register' },

@@ -21,10 +21,10 @@ export function startBanner(agent: Agent, config: AgentConfig): string {
   ];
   const width = Math.max(...rows.map(([label]) => label.length));
   const table = rows.map(([label, value]) => `    ${label.padStart(width)}: ${value}`).join('\n');
-  return `==> Steppe agent configuration:\n\n${table}\n\n${thingsToTry(http[0])}==> Steppe agent started! Log data will stream in below:\n\n`;
+  return `==> Steppe agent configuration:\n\n${table}\n\n${exampleCommands(http[0])}==> Steppe agent started! Log data will stream in below:\n\n`;
 }
 
-function thingsToTry(url: string | undefined): string {
+function exampleCommands(url: string | undefined): string {
   if (url === undefined) return '';
   return [
     '==> Three things to try in another terminal:',

@@ -2,9 +2,10 @@ import { mkdirSync, readFileSync, readlinkSync, symlinkSync, unlinkSync } from '
 import { dirname } from 'node:path';
 
 /**
- * Claims the folders in which an agent keeps its state, because two agents with the same state would overwrite each
- * other's. A claim is a link beside the folder that names the process; it also works on a full disk. Claims of processes
- * that no longer run do not count. Only Linux can tell whether a process still runs, so elsewhere nothing is claimed.
+ * Claims the folders in which an agent keeps its state, because two agents would overwrite each other's state. A claim
+ * is a symlink next to the folder whose target identifies the process; it also works on a full disk. Stale claims of
+ * processes that have exited are ignored. Only Linux can tell whether a process still runs, so elsewhere nothing is
+ * claimed.
  * @returns a function that releases the claims
  * @throws an error that names the folder and the process that uses it
  */
@@ -26,7 +27,7 @@ export function claimFolders(folders: readonly string[]): () => void {
 
 const claimOf = (folder: string): string => `${folder.replace(/\/+$/, '')}.claim`;
 
-/** @returns whether the folder could be claimed; if the disk refuses, the start will name a better reason */
+/** @returns whether the folder could be claimed; on an I/O error, the startup will fail with a better message */
 function claim(folder: string, self: string): boolean {
   const link = claimOf(folder);
   for (let attempt = 0; attempt < 2; attempt += 1) {
@@ -51,7 +52,7 @@ function remove(link: string): void {
   try {
     unlinkSync(link);
   } catch {
-    // Somebody has removed it already, or the folder is read-only; the next agent will see that its owner has ended.
+    // It is already gone, or the directory is read-only; the next agent will detect that the claim is stale.
   }
 }
 
@@ -63,7 +64,7 @@ function ownerOf(link: string): string {
   }
 }
 
-/** Identifies a running process, as `PID-START TIME-BOOT`: ids are used again. `undefined` if there is none. */
+/** Identifies a running process, as `PID-START TIME-BOOT`, because pids are reused. `undefined` if there is none. */
 function runningProcess(pid: string): string | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');

@@ -32,28 +32,26 @@ interface RelayOptions {
 /** The body of a forwarded request. It can be sent to another agent as long as nothing has been read from it. */
 class RelayedBody implements AsyncIterable<Uint8Array> {
   readonly #call: ApiCall;
-  isBegun = false;
+  isStarted = false;
 
   constructor(call: ApiCall) {
     this.#call = call;
   }
 
   [Symbol.asyncIterator](): AsyncIterator<Uint8Array> {
-    this.isBegun = true;
-    // The answering agent enforces its own limit.
+    this.isStarted = true;
+    // The target agent enforces its own limit.
     return this.#call.bodyStream({ maxBytes: Infinity })[Symbol.asyncIterator]();
   }
 }
 
-/**
- * Maximum number of forwards: client, its server, a server of the other region or one connected to the node, the node.
- */
+/** Maximum number of hops: client, its server, a server of the other region or one connected to the node, the node. */
 const MAX_HOPS = 4;
 
-/** Whether a request has a body. That of a WebSocket are the messages of the client. */
+/** Whether a request has a body. For a WebSocket, the client's messages are the body. */
 const hasBody = (call: ApiCall): boolean => !['GET', 'HEAD'].includes(call.method) || call.header('upgrade') !== '';
 
-/** Forwards requests to the agents that answer them. */
+/** Forwards requests to their target agents. */
 export class ApiRelay {
   readonly #deps: ApiRelayDeps;
 
@@ -65,7 +63,7 @@ export class ApiRelay {
    * Resolves when the other agent starts to reply, whatever the reply is.
    * @throws TOO_MANY_HOPS, NO_SERVERS, NODE_UNREACHABLE, or the reason why the agent could not be reached
    */
-  async pass(call: ApiCall, to: Exclude<Destination, { readonly kind: 'here' }>): Promise<Reply> {
+  async forward(call: ApiCall, to: Exclude<Destination, { readonly kind: 'here' }>): Promise<Reply> {
     if (call.hops >= MAX_HOPS) throw apiError('TOO_MANY_HOPS');
     const headers = carriedHeaders(call);
     const request: RelayRequest = {
@@ -82,39 +80,39 @@ export class ApiRelay {
     };
     switch (to.kind) {
       case 'server':
-        return this.#begin(this.#deps.rpc.stream(to.address, AgentApi, request, { region: to.region, ...options }));
+        return this.#readReply(this.#deps.rpc.stream(to.address, AgentApi, request, { region: to.region, ...options }));
       case 'node': {
         const token = call.token && (await this.#deps.nodeTokens?.substitute(call.token));
-        return this.#askNode(to.nodeId, { ...request, authToken: token?.reveal() ?? request.authToken }, options);
+        return this.#forwardToNode(to.nodeId, { ...request, authToken: token?.reveal() ?? request.authToken }, options);
       }
       case 'known-server':
-        return this.#askKnownServers(request, options);
+        return this.#forwardToKnownServers(request, options);
     }
   }
 
-  #askNode(nodeId: string, request: RelayRequest, options: RelayOptions): Promise<Reply> {
+  #forwardToNode(nodeId: string, request: RelayRequest, options: RelayOptions): Promise<Reply> {
     const session = this.#deps.nodes?.get(nodeId);
     // The node disconnected after it was selected.
     if (session === undefined) throw apiError('NODE_UNREACHABLE');
-    return this.#begin(session.stream(AgentApi, request, options), restrictNodeHead);
+    return this.#readReply(session.stream(AgentApi, request, options), restrictNodeHead);
   }
 
-  async #askKnownServers(request: RelayRequest, options: RelayOptions): Promise<Reply> {
+  async #forwardToKnownServers(request: RelayRequest, options: RelayOptions): Promise<Reply> {
     let unreachable: unknown;
     for (const server of this.#deps.knownServers()) {
       try {
-        return withOrigin(await this.#begin(this.#deps.rpc.stream(server, AgentApi, request, options)));
+        return withRpcErrorPrefix(await this.#readReply(this.#deps.rpc.stream(server, AgentApi, request, options)));
       } catch (error) {
         if (!isSteppeError(error, 'RPC_UNREACHABLE') && !isSteppeError(error, 'RPC_PEER_REFUSED')) throw error;
         // The part of the body that has already been read cannot be sent again.
-        if (options.body?.isBegun === true) throw new Error(`rpc error: ${errorMessage(error)}`, { cause: error });
+        if (options.body?.isStarted === true) throw new Error(`rpc error: ${errorMessage(error)}`, { cause: error });
         unreachable = error;
       }
     }
     throw unreachable === undefined ? apiError('NO_SERVERS') : new Error(`rpc error: ${errorMessage(unreachable)}`);
   }
 
-  async #begin(chunks: AsyncIterable<Uint8Array>, restrict = (head: RelayHead): RelayHead => head): Promise<Reply> {
+  async #readReply(chunks: AsyncIterable<Uint8Array>, restrict = (head: RelayHead): RelayHead => head): Promise<Reply> {
     const { head: sent, body } = await readRelayReply(chunks);
     const head = restrict(sent);
     if (head.isEmpty !== true) return chunkedReply(body, head.headers, head.status);
@@ -125,7 +123,7 @@ export class ApiRelay {
 }
 
 /** Nomad: a client agent adds `rpc error: ` to errors of its server. */
-function withOrigin(reply: Reply): Reply {
+function withRpcErrorPrefix(reply: Reply): Reply {
   if (reply.kind !== 'chunks' || reply.status !== 500) return reply;
   if (!(reply.headers['Content-Type'] ?? '').startsWith('text/plain')) return reply;
   return { ...reply, body: prefixed('rpc error: ', reply.body) };

@@ -1,11 +1,14 @@
 import type { RelayHead } from './relay-method.js';
 
-/** Headers that routes of nodes set. Others, such as `Location` and `Set-Cookie`, would act in the name of the server. */
+/**
+ * Headers that routes of nodes set. Others, such as `Location` and `Set-Cookie`, would take effect for the server's
+ * origin.
+ */
 const NODE_HEADERS = /^(?:content-type|content-disposition|cache-control|retry-after|x-(?:nomad|steppe)-[\w-]+)$/i;
 /** Types that browsers never run scripts in. */
 const INERT_TYPES =
   /^(?:application\/(?:json|x-ndjson|octet-stream)|text\/(?:plain|event-stream))(?:; ?charset=utf-8)?$/;
-/** Gives a page an origin of its own. Flame graphs need scripts. */
+/** Gives a page an opaque origin. Flame graphs need scripts. */
 const SANDBOX = 'sandbox allow-scripts';
 
 /**

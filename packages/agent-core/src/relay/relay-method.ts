@@ -9,9 +9,9 @@ export interface RelayRequest {
   readonly method: string;
   /** Path and query as the first agent received them. */
   readonly url: string;
-  /** `null` for an anonymous caller. The answering agent checks it again. */
+  /** `null` for an anonymous caller. The target agent checks it again. */
   readonly authToken: string | null;
-  /** See `CarriedHeader`; absent if there are none. */
+  /** See `ForwardedHeader`; absent if there are none. */
   readonly headers?: Readonly<Record<string, string>>;
   /** Number of agents that have forwarded the request, including the sender. */
   readonly hops: number;
@@ -35,11 +35,11 @@ const RELAY_REQUEST = fields<RelayRequest>({
   url: text(MAX_TEXT_LENGTH),
   authToken: v.nullable(text(MAX_TEXT_LENGTH)),
   headers: v.exactOptional(record(text(MAX_TEXT_LENGTH), HTTP_TOKEN)),
-  // A forwarded request cannot claim to be direct, nor avoid the limit on forwards.
+  // A forwarded request cannot claim to be direct, nor evade the hop limit.
   hops: integer(1, 255),
 });
 
-/** Node.js throws when it is told to send any other status or header. */
+/** Node.js throws on any other status or header. */
 const RELAY_HEAD = fields<RelayHead>({
   status: integer(200, 599),
   headers: record(v.pipe(v.string(), v.regex(/^[\t\u0020-\u007e\u0080-\u00ff]*$/)), HTTP_TOKEN),

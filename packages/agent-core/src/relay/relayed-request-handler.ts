@@ -22,10 +22,10 @@ const asReferenceOrSecret: TokenReader = (text) => TokenReference.orSecret(text)
 export class RelayedRequestHandler implements RpcContribution {
   #api: Api | undefined;
 
-  readonly endpoints = [rpcStreamEndpoint(AgentApi, (request, context) => this.#answer(request, context, asSecret))];
-  /** For the reverse session of a node, which is the only way that a reference to a token may arrive. */
+  readonly endpoints = [rpcStreamEndpoint(AgentApi, (request, context) => this.#handle(request, context, asSecret))];
+  /** For the reverse session of a node, the only channel on which token references are accepted. */
   readonly reverse: RpcContribution = {
-    endpoints: [rpcStreamEndpoint(AgentApi, (request, context) => this.#answer(request, context, asReferenceOrSecret))],
+    endpoints: [rpcStreamEndpoint(AgentApi, (request, context) => this.#handle(request, context, asReferenceOrSecret))],
   };
 
   /** Sets the API, which is created after the RPC listener. */
@@ -33,20 +33,20 @@ export class RelayedRequestHandler implements RpcContribution {
     this.#api = api;
   }
 
-  async *#answer(request: RelayRequest, context: RpcCallContext, readToken: TokenReader): AsyncGenerator<Uint8Array> {
+  async *#handle(request: RelayRequest, context: RpcCallContext, readToken: TokenReader): AsyncGenerator<Uint8Array> {
     if (context.peer.role === 'client') this.#requireForwardable(request);
-    const over = new AbortController();
+    const controller = new AbortController();
     try {
-      const signal = AbortSignal.any([context.signal, over.signal]);
-      yield* this.#answerCall(request, callOf(request, { body: context.body, signal }, readToken));
+      const signal = AbortSignal.any([context.signal, controller.signal]);
+      yield* this.#respond(request, callOf(request, { body: context.body, signal }, readToken));
     } finally {
-      // Ends all work on behalf of the caller.
-      over.abort(new Error('the request has ended'));
+      // Aborts all remaining work for the request.
+      controller.abort(new Error('the request has ended'));
     }
   }
 
   /**
-   * Client agents only forward requests that another agent must answer. The others concern this server itself, such as
+   * Client agents only forward requests that another agent must handle. The others concern this server itself, such as
    * its keyring, and are only served on its HTTP port.
    * @throws PERMISSION_DENIED
    */
@@ -58,20 +58,20 @@ export class RelayedRequestHandler implements RpcContribution {
     if (isLocal) throw apiError('PERMISSION_DENIED');
   }
 
-  /** Answers a request from inside this agent. @param request - `body` is empty */
-  async ask(request: RelayRequest, { signal }: { readonly signal: AbortSignal }): Promise<EncodedReply> {
-    return (await this.#encoded(request, callOf(request, { body: noBody(), signal }, asSecret))).encoded;
+  /** Handles a request without a body that originates in this process. */
+  async dispatch(request: RelayRequest, { signal }: { readonly signal: AbortSignal }): Promise<EncodedReply> {
+    return (await this.#encodedReply(request, callOf(request, { body: noBody(), signal }, asSecret))).encoded;
   }
 
-  async *#answerCall(request: RelayRequest, call: ApiCall): AsyncGenerator<Uint8Array> {
+  async *#respond(request: RelayRequest, call: ApiCall): AsyncGenerator<Uint8Array> {
     // Starts a stream before its head is sent, so that the caller misses nothing after the head.
-    const { encoded, isEmpty } = await this.#encoded(request, call);
+    const { encoded, isEmpty } = await this.#encodedReply(request, call);
     const { status, headers, body } = encoded;
     yield encodeRelayHead({ status, headers, ...(isEmpty && { isEmpty }) });
     yield* body;
   }
 
-  async #encoded(
+  async #encodedReply(
     { url }: RelayRequest,
     call: ApiCall,
   ): Promise<{ readonly encoded: EncodedReply; readonly isEmpty: boolean }> {
@@ -87,7 +87,7 @@ export class RelayedRequestHandler implements RpcContribution {
     const match = this.#api?.table.match(path);
     // Agents of the same version have the same routes; another version may lack some.
     if (this.#api === undefined || match === undefined) throw apiError('ROUTE_UNKNOWN', path);
-    return this.#api.pipeline.answer(call, match, query);
+    return this.#api.pipeline.handle(call, match, query);
   }
 }
 
@@ -102,7 +102,7 @@ function callOf(
 ): ApiCall {
   const body = new CallBody({
     whole: () => collectBody(chunks),
-    pieces: (limits) => limitBody(chunks, limits),
+    stream: (limits) => limitBody(chunks, limits),
   });
   return {
     id,
@@ -113,6 +113,6 @@ function callOf(
     hops,
     signal,
     body: () => body.whole(),
-    bodyStream: (limits) => body.pieces(limits),
+    bodyStream: (limits) => body.stream(limits),
   };
 }

@@ -32,7 +32,7 @@ export class Reloader {
   readonly #filesOf: ReloaderDeps['files'];
   readonly #logger: Logger;
   #files: ReadonlyMap<string, string>;
-  #parts: readonly Reloadable[] = [];
+  #services: readonly Reloadable[] = [];
   #current: AgentConfig;
   #running: Promise<void> = Promise.resolve();
 
@@ -45,8 +45,8 @@ export class Reloader {
   }
 
   /** Sets the services to reload. They are created later, because some of them can request a reload themselves. */
-  attach(parts: readonly Reloadable[]): void {
-    this.#parts = parts;
+  attach(services: readonly Reloadable[]): void {
+    this.#services = services;
   }
 
   /** The current configuration: the one at startup, with the settings that later reloads changed. */
@@ -75,15 +75,18 @@ export class Reloader {
       return;
     }
     const { reloadable, restart } = diffConfig(this.#current, config);
-    const inForce = reloadedConfig(this.#current, config);
-    await this.#check(inForce);
-    this.#current = inForce;
+    const effective = reloadedConfig(this.#current, config);
+    await this.#check(effective);
+    this.#current = effective;
     let failure: unknown;
-    for (const part of this.#parts) {
+    for (const service of this.#services) {
       try {
-        await part.reload(inForce);
+        await service.reload(effective);
       } catch (error) {
-        this.#logger.error('failed to apply reloaded configuration', { part: part.name, error: errorMessage(error) });
+        this.#logger.error('failed to apply reloaded configuration', {
+          part: service.name,
+          error: errorMessage(error),
+        });
         failure ??= error;
       }
     }
@@ -100,12 +103,12 @@ export class Reloader {
   }
 
   async #check(config: AgentConfig): Promise<void> {
-    for (const part of this.#parts) {
+    for (const service of this.#services) {
       try {
-        await part.check?.(config);
+        await service.check?.(config);
       } catch (error) {
         this.#logger.error('failed to check reloaded configuration, keeping the current one', {
-          part: part.name,
+          part: service.name,
           error: errorMessage(error),
         });
         throw error;

@@ -42,12 +42,12 @@ export class DebugPprofRoutes implements HttpRouteContribution {
         reply: [{ media: 'application/octet-stream' }, { media: 'text/plain' }],
       },
       acl: undefined,
-      handle: (request: ApiRequest<undefined>) => this.#answer(request),
+      handle: (request: ApiRequest<undefined>) => this.#handle(request),
     });
     this.routes = enabled ? [route] : [];
   }
 
-  async #answer({ path, query, signal }: ApiRequest<undefined>): Promise<Reply> {
+  async #handle({ path, query, signal }: ApiRequest<undefined>): Promise<Reply> {
     const name = path['*'] ?? '';
     try {
       switch (name) {

@@ -3,7 +3,10 @@ import { errorFactory } from '@steppe/http';
 
 /** Errors of `/v1/agent`, `/v1/client` and `/v1/metrics`. */
 export const AGENT_ERRORS = {
-  PROFILE_PARAMETER: { status: 400, text: (parameter: string, what: string) => `${parameter} is not supported for ${what}` },
+  PROFILE_PARAMETER: {
+    status: 400,
+    text: (parameter: string, what: string) => `${parameter} is not supported for ${what}`,
+  },
   PROFILE_SINCE_INVALID: { status: 400, text: (reason: string) => `invalid since: ${reason}` },
   ALLOC_ID_MISSING: { status: 400, text: 'must provide a valid alloc id' },
   ALLOC_TASK_MISSING: { status: 400, text: 'must provide task name' },

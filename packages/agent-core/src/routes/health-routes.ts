@@ -33,10 +33,10 @@ export class HealthRoutes implements HttpRouteContribution {
           // Nomad: the leader check runs in the requested region, so the server role is unhealthy if the region is
           // unknown.
           const elsewhere = common.region !== '' && common.region !== options.region;
-          const answer = (report: HealthReport): Reply =>
+          const respond = (report: HealthReport): Reply =>
             replies.of(elsewhere && report.server?.ok ? withoutRegion(report) : report);
           const report = monitor.report({ roles: parameters.roles, stale: common.stale });
-          return report instanceof Promise ? report.then(answer) : answer(report);
+          return report instanceof Promise ? report.then(respond) : respond(report);
         },
       }),
     ];
@@ -48,7 +48,7 @@ const withoutRegion = (report: HealthReport): HealthReport => ({
   server: { ok: false, message: 'No path to region' },
 });
 
-/** Creates replies. Healthy agents give the same one each time. */
+/** Creates replies. The reply of a healthy agent is cached. */
 class HealthReplies {
   #last: { readonly report: HealthReport; readonly reply: Reply } | undefined;
 

@@ -4,8 +4,8 @@ import { parseTarget } from './monitor/log-options.js';
 import { hasTarget } from './target-query.js';
 
 /**
- * For routes of Nomad that answer for the agent that receives the request, in whatever region the request is for. Only
- * requests that name another agent go there.
+ * For routes that Nomad handles on the receiving agent, regardless of `region`. A request is forwarded only if it names
+ * another agent.
  */
 export const NAMED_AGENT = {
   parameters: (query: Query): AgentName => {
@@ -15,7 +15,7 @@ export const NAMED_AGENT = {
   answeredBy: { kind: 'agent', name: (name) => name, unnamed: 'this-agent' } satisfies AnsweredBy<AgentName>,
 } as const;
 
-/** Their parameters, for the description of the API. */
+/** Their parameters, for the OpenAPI document. */
 export const NAMED_AGENT_QUERY = {
   ...AGENT,
   region: { type: 'string', description: 'Region of the named agent. Default: that of this agent.' },

@@ -19,12 +19,12 @@ export class OpenApiRoutes implements HttpRouteContribution {
         summary: 'Describe the API.',
         describes: { reply: mapOf(ANYTHING) },
         acl: undefined,
-        handle: () => ({ kind: 'bytes', status: 200, body: this.#written(), headers: JSON_HEADERS, isShared: true }),
+        handle: () => ({ kind: 'bytes', status: 200, body: this.#encoded(), headers: JSON_HEADERS, isShared: true }),
       }),
     ];
   }
 
-  #written(): Uint8Array {
+  #encoded(): Uint8Array {
     this.#document ??= Buffer.from(encodeJson(apiDocument(this.#mounted.routes)));
     return this.#document;
   }

@@ -24,7 +24,10 @@ export class PprofRoutes implements HttpRouteContribution {
           query: {
             ...PROFILE_QUERY,
             format: { ...oneOf(...PROFILE_FORMATS), description: 'Default: `pprof`.' },
-            since: { ...TEXT, description: 'Returns the recorded CPU profile of this period, such as `5m`, instead of a new one.' },
+            since: {
+              ...TEXT,
+              description: 'Returns the recorded CPU profile of this period, such as `5m`, instead of a new one.',
+            },
             ...AGENT,
           },
           reply: [{ media: 'application/octet-stream' }, { media: 'text/plain' }, { media: 'text/html' }],

@@ -1,4 +1,4 @@
-/** Parameters of both routes for profiles. */
+/** Parameters of both pprof routes. */
 export const PROFILE_QUERY = {
   seconds: { type: 'integer', description: 'Duration of a profile or trace.' },
   debug: { type: 'integer', description: 'Returns text instead of a file, unless it is 0.' },

@@ -38,12 +38,12 @@ export class SelfRoutes implements HttpRouteContribution {
       describes: { query: NAMED_AGENT_QUERY, reply: AGENT_SELF },
       ...NAMED_AGENT,
       acl: { requires: ['AgentRead'], tokenErrors: 'explained' },
-      handle: () => json(this.#reading()),
+      handle: () => json(this.#snapshot()),
     }),
   ];
 
   /** Requests in the same event loop turn share one result, because they are simultaneous. */
-  #reading(): JsonSnapshot {
+  #snapshot(): JsonSnapshot {
     if (this.#shared === undefined) {
       this.#shared = this.#read();
       setImmediate(() => (this.#shared = undefined));

@@ -5,9 +5,9 @@ import { agentError } from './errors.js';
 
 /** The list of servers that a client uses. */
 export interface KnownServers {
-  /** `ip:port` texts. */
+  /** Addresses as `ip:port`. */
   servers(): readonly string[];
-  /** Pings all servers and keeps those that answer. Rejects with all causes if none does. */
+  /** Pings all servers and keeps those that respond. Rejects with all causes if none does. */
   setServers(addresses: readonly string[]): Promise<void>;
 }
 

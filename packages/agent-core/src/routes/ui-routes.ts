@@ -18,7 +18,7 @@ const TYPES: Readonly<Record<string, string>> = {
 };
 
 /**
- * The console loads nothing from other servers, and runs no script that is not a file of its own.
+ * The console loads nothing from other servers, and runs only its own script files.
  * @param nonce - marks the style elements that the page creates itself
  */
 const policy = (nonce: string): string =>
@@ -33,15 +33,15 @@ const policy = (nonce: string): string =>
     "frame-ancestors 'none'",
     "require-trusted-types-for 'script'",
   ].join('; ');
-const GUARDS: ReplyHeaders = { 'X-Content-Type-Options': 'nosniff', 'Referrer-Policy': 'no-referrer' };
+const SECURITY_HEADERS: ReplyHeaders = { 'X-Content-Type-Options': 'nosniff', 'Referrer-Policy': 'no-referrer' };
 const PAGE_HEADERS: ReplyHeaders = {
-  ...GUARDS,
+  ...SECURITY_HEADERS,
   'Content-Type': HTML,
   'Cache-Control': 'no-cache',
 };
 
-/** What the console knows from its page. */
-export interface ConsoleFacts {
+/** Settings that are injected into the console's page. */
+export interface ConsoleOptions {
   /** Whether users sign in. Default: no. */
   readonly aclEnabled?: boolean;
   /** Region of the agent. */
@@ -54,16 +54,16 @@ export interface ConsoleFacts {
  */
 export class UiRoutes implements HttpRouteContribution {
   readonly #folder: string | undefined;
-  readonly #facts: ConsoleFacts;
+  readonly #options: ConsoleOptions;
   /** Files by name, read on first use. */
   #files: ReadonlyMap<string, Uint8Array> | undefined;
-  /** The page by the number of folders in its address. */
+  /** The rendered page, by the depth of its URL path. */
   readonly #pages = new Map<number, string>();
 
   /** @param folder - the built console */
-  constructor(folder?: string, facts: ConsoleFacts = {}) {
+  constructor(folder?: string, options: ConsoleOptions = {}) {
     this.#folder = folder;
-    this.#facts = facts;
+    this.#options = options;
   }
 
   readonly routes = [
@@ -83,8 +83,12 @@ export class UiRoutes implements HttpRouteContribution {
     const type = TYPES[extname(path)];
     const file = type === undefined ? undefined : this.#files.get(path);
     if (file !== undefined && type !== undefined) {
-      // The names of these files change with their content.
-      const headers = { ...GUARDS, 'Content-Type': type, 'Cache-Control': 'public, max-age=31536000, immutable' };
+      // These files have a content hash in their names.
+      const headers = {
+        ...SECURITY_HEADERS,
+        'Content-Type': type,
+        'Cache-Control': 'public, max-age=31536000, immutable',
+      };
       return { kind: 'bytes', status: 200, body: file, headers, isShared: true };
     }
     if (type !== undefined && !path.includes('/')) throw apiError('OBJECT_TYPE_UNKNOWN');
@@ -93,17 +97,19 @@ export class UiRoutes implements HttpRouteContribution {
     return bytes(page, { ...PAGE_HEADERS, 'Content-Security-Policy': policy(nonce) });
   }
 
-  /** The page refers to its files relative to its own address, so that it also works below a path of another server. */
+  /**
+   * The page refers to its files by relative URLs, so that it also works when the API is mounted under a path prefix.
+   */
   #page(depth: number): string {
     const known = this.#pages.get(depth);
     if (known !== undefined) return known;
     const text = Buffer.from(this.#files?.get(PAGE) ?? '').toString('utf8');
-    const { aclEnabled = false, region = '' } = this.#facts;
+    const { aclEnabled = false, region = '' } = this.#options;
     const page = text
       .replace('BASE', depth === 0 ? './' : '../'.repeat(depth))
       .replace('ACL', aclEnabled ? 'on' : 'off')
       .replace('REGION', () => escapeHtml(region));
-    // Links lead at most two folders deep; longer addresses are mistakes.
+    // Bounds the cache: the console's own links are only a few segments deep.
     if (depth <= MAX_DEPTH) this.#pages.set(depth, page);
     return page;
   }
@@ -111,7 +117,7 @@ export class UiRoutes implements HttpRouteContribution {
 
 const MAX_DEPTH = 4;
 
-/** Number of folders below `/ui/` in an address. Browsers do not count the encoded slashes in the names of jobs. */
+/** The depth of a URL path below `/ui/`. Browsers do not count the encoded slashes in the names of jobs. */
 function depthOf(url: string): number {
   const [path = ''] = url.split('?');
   return path.slice(path.indexOf(ROOT) + ROOT.length).split('/').length - 1;

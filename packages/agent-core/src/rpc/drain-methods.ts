@@ -21,7 +21,7 @@ interface DrainSelfRequest extends NodeProof {
 const callers = ['server', 'client'] as const;
 const proof = { nodeId, secretId: name };
 
-/** Drains the calling node. Safe to repeat. */
+/** Drains the calling node. Idempotent. */
 export const NodeDrainSelf = defineRpcMethod<DrainSelfRequest, null>('Node.DrainSelf', {
   callers,
   schema: request(

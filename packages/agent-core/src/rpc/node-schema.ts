@@ -17,7 +17,7 @@ const MAX_ADDRESSES = 4_096;
 const MAX_RESERVED_PORTS = 2 ** 20;
 const MAX_PORT = 65_535;
 
-/** Ids are keys of the state, and appear in URLs. The registry refuses an empty one with Nomad's message. */
+/** Ids are keys of the state, and appear in URLs. The registry rejects an empty one with Nomad's message. */
 export const nodeId: Schema<string> = v.pipe(v.string(), v.regex(/^[\w-]{0,128}$/, 'Invalid node ID'));
 
 /** Only limited by the size of the registration. */

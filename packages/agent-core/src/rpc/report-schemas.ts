@@ -3,8 +3,8 @@ import * as v from 'valibot';
 import type { Schema } from './schema-parts.js';
 import { amount, count, fields, jsonBytes, name, record, time, truncatedText } from './schema-parts.js';
 
-// Jobs determine the sizes of most parts of a report, and a node sends the reports of many jobs in one call. Such parts are
-// truncated, because refusing the call would let one job block the reports of all others.
+// Jobs determine the sizes of most parts of a report, and a node sends the reports of many jobs in one call. Such parts
+// are truncated, because rejecting the call would let one job block the reports of all others.
 
 type NetworkStatus = NonNullable<AllocReport['networkStatus']>;
 

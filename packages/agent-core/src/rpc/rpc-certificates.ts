@@ -37,7 +37,7 @@ export class RpcCertificates implements Reloadable {
   }
 }
 
-/** The reason why other agents would refuse a certificate for a role; `undefined` if they accept it. */
+/** The reason why other agents would reject a certificate for a role; `undefined` if they accept it. */
 export function certificateProblem(
   pem: string | Buffer,
   role: 'server' | 'client',

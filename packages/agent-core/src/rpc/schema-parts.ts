@@ -21,7 +21,7 @@ export const text = (maxLength: number): Schema<string> => v.pipe(v.string(), v.
 
 export const name = text(MAX_NAME_LENGTH);
 
-/** Free text that is truncated instead of refused, because a job can determine its length. */
+/** Free text that is truncated instead of rejected, because a job can determine its length. */
 export const truncatedText = (maxLength: number): Schema<string> =>
   v.pipe(
     v.string(),

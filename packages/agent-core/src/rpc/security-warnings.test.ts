@@ -20,7 +20,7 @@ test.each([
   ['a server without credentials', 'server', {}, 0, /every process on this machine.*set server.encrypt/],
   ['an insecure server', 'server', { insecure: true }, 0, /anyone who can reach the ports of this server/],
   ['a server with only a certificate', 'server', tls('server-global'), 0, /^gossip is not authenticated/],
-  ['a server with the wrong certificate', 'server', tls('client'), 1, /refuse tls.cert_file \S+client.pem: .*-server/],
+  ['a server with the wrong certificate', 'server', tls('client'), 1, /reject tls.cert_file \S+client.pem: .*-server/],
   ['a client with that of a server', 'client', tls('server-global'), 0, /server-global.pem gives this client agent/],
 ])('%s', async (_, role, settings, keyCount, expected) => {
   const config = withSettings(defaultAgentConfig(), { ...settings, [role]: { enabled: true } });

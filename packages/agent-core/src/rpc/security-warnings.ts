@@ -12,7 +12,10 @@ export interface SecurityWarningsDeps {
   readonly logger: Logger;
 }
 
-/** Logs credentials that other agents will refuse or that leave the region open, at the start and after each reload. */
+/**
+ * Logs credentials that other agents will reject or that leave the region unprotected, at the start and after each
+ * reload.
+ */
 export class SecurityWarnings implements Startable, Reloadable {
   readonly name = 'security-warnings';
   /** After membership, which loads the keyring. */
@@ -44,8 +47,8 @@ export class SecurityWarnings implements Startable, Reloadable {
   #checkCertificate(pem: string | Buffer, config: AgentConfig): void {
     const { server, tls } = config;
     const { logger } = this.#deps;
-    const refusal = certificateProblem(pem, server.enabled ? 'server' : 'client', config);
-    if (refusal !== undefined) logger.error(`other agents will reject tls.cert_file ${tls.certFile}: ${refusal}`);
+    const problem = certificateProblem(pem, server.enabled ? 'server' : 'client', config);
+    if (problem !== undefined) logger.error(`other agents will reject tls.cert_file ${tls.certFile}: ${problem}`);
     else if (!server.enabled && certificateProblem(pem, 'server', config) === undefined) {
       logger.warn(
         `tls.cert_file ${tls.certFile} gives this client agent server privileges; replace it with one from \`steppe tls cert create -client\``,
@@ -57,6 +60,8 @@ export class SecurityWarnings implements Startable, Reloadable {
 /** The consequence of running a server without a cluster key. */
 function exposure({ tls, insecure }: AgentConfig): string {
   if (tls.rpc) return 'gossip is not authenticated, so anyone who can reach its port can add and remove members';
-  const who = insecure ? 'anyone who can reach the ports of this server' : 'every process on this machine, including tasks,';
+  const who = insecure
+    ? 'anyone who can reach the ports of this server'
+    : 'every process on this machine, including tasks,';
   return `agents are not authenticated, so ${who} can act as a server, regardless of ACLs`;
 }

@@ -44,7 +44,7 @@ export class AclGate {
     try {
       caller = this.caller(call);
     } catch (error) {
-      throw this.#refusal(error, rule.tokenErrors, call);
+      throw this.#toApiError(error, rule.tokenErrors, call);
     }
     const demand = (resolved: ResolvedCaller): ResolvedCaller => {
       onCaller?.(resolved);
@@ -52,7 +52,7 @@ export class AclGate {
     };
     if (!('then' in caller)) return demand(caller);
     return caller.then(demand, (error: unknown) => {
-      throw this.#refusal(error, rule.tokenErrors, call);
+      throw this.#toApiError(error, rule.tokenErrors, call);
     });
   }
 
@@ -61,7 +61,7 @@ export class AclGate {
     return this.#deps.resolver.resolve(token);
   }
 
-  /** Whether the caller passes a check; an invalid credential passes none. */
+  /** Whether the caller passes a check; an invalid credential fails every check. */
   async allows(requirement: Requirement, call: ApiCall): Promise<boolean> {
     try {
       return this.#grants((await this.caller(call)).acl, requirement);
@@ -88,7 +88,7 @@ export class AclGate {
   watch(rule: () => AclRule, call: ApiCall, target: RequestTarget, onEnded: (reason: unknown) => void): () => void {
     const isAllowed = (acl: Acl): boolean => this.#missing(rule().requires, acl, target) === undefined;
     return this.#deps.watch.watch(call.token, isAllowed, (error) =>
-      onEnded(this.#refusal(error, rule().tokenErrors, call)),
+      onEnded(this.#toApiError(error, rule().tokenErrors, call)),
     );
   }
 
@@ -127,7 +127,7 @@ export class AclGate {
    * Differs from Nomad: an expired or malformed token is always a 403, never a 500 or an empty 200; the texts are the
    * same.
    */
-  #refusal(error: unknown, style: TokenErrorStyle, call: ApiCall): unknown {
+  #toApiError(error: unknown, style: TokenErrorStyle, call: ApiCall): unknown {
     if (!isTokenError(error)) return error;
     const reason = errorMessage(error);
     this.logDenial(call, '', reason);
@@ -152,7 +152,7 @@ function checkLabel(requirement: Requirement): string {
   if (requirement === 'AgentDebug') return 'AgentDebug: enable_debug is false';
   if (typeof requirement === 'string') return requirement;
   const { check, ...values } = requirement;
-  // The caller itself is in the log entry, not in the check.
+  // The log entry already identifies the caller.
   const shown = Object.entries(values).filter(([name]) => name !== 'claim');
   return `${check}(${shown.map(([, value]) => String(value)).join(', ')})`;
 }
@@ -160,6 +160,6 @@ function checkLabel(requirement: Requirement): string {
 const isUnknown = (error: unknown): boolean =>
   isSteppeError(error, 'ACL_TOKEN_NOT_FOUND') || isSteppeError(error, 'ACL_PERMISSION_DENIED');
 
-/** Whether an error says that a credential is not valid. */
+/** Whether an error reports an invalid credential. */
 export const isTokenError = (error: unknown): boolean =>
   isUnknown(error) || isSteppeError(error, 'ACL_TOKEN_EXPIRED') || isSteppeError(error, 'ACL_TOKEN_MALFORMED');

@@ -39,7 +39,7 @@ export type TokenErrorStyle = 'denied' | 'plain' | 'explained';
 export interface AclRule {
   /** Required checks, in this order. */
   readonly requires: readonly RuleRequirement[];
-  /** Checks that only the answering agent runs, not one that forwards the request; none by default. */
+  /** Checks that only the target agent runs, not the agents that forward the request. Default: none. */
   readonly askedWhereAnswered?: readonly RuleRequirement[];
   /**
    * Describes the checks that the handler runs later, once it knows the object of the request. If `requires` is empty, a

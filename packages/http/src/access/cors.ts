@@ -10,29 +10,29 @@ const METHODS: ReadonlySet<string> = new Set(['GET', 'HEAD']);
  */
 const ALLOWED: ReplyHeaders = { 'Access-Control-Allow-Origin': '*', 'Access-Control-Allow-Credentials': 'true' };
 
-/** Far above what browsers send; longer lists are not returned. */
+/** Far above what browsers send; longer lists are not echoed. */
 const MAX_NAMES_LENGTH = 4_096;
-/** Comma-separated header names. Other texts are not returned. */
+/** Comma-separated header names. Any other value is not echoed. */
 const HEADER_NAMES = /^[!#$%&'*+.^_`|~0-9A-Za-z-]+( *, *[!#$%&'*+.^_`|~0-9A-Za-z-]+)*$/;
 
-type Asked = Pick<IncomingMessage, 'method' | 'headers'>;
+type CorsRequest = Pick<IncomingMessage, 'method' | 'headers'>;
 
 /** Whether a request is a CORS preflight. */
-export function isPreflight({ method, headers }: Asked): boolean {
+export function isPreflight({ method, headers }: CorsRequest): boolean {
   return method === 'OPTIONS' && headers['access-control-request-method'] !== undefined;
 }
 
 /** CORS headers for the replies of routes with `cors`, including preflights. */
-export function corsHeaders(asked: Asked): ReplyHeaders {
-  const { method = '', headers } = asked;
-  if (isPreflight(asked)) return { Vary: PREFLIGHT_VARY, ...preflightHeaders(headers) };
+export function corsHeaders(request: CorsRequest): ReplyHeaders {
+  const { method = '', headers } = request;
+  if (isPreflight(request)) return { Vary: PREFLIGHT_VARY, ...preflightHeaders(headers) };
   const isAllowed = headers.origin !== undefined && METHODS.has(method);
   return { Vary: 'Accept-Encoding, Origin', ...(isAllowed ? ALLOWED : {}) };
 }
 
 const PREFLIGHT_VARY = 'Accept-Encoding, Origin, Access-Control-Request-Method, Access-Control-Request-Headers';
 
-/** Returns no headers if the request is not allowed, which is how browsers detect a refusal. */
+/** Returns no headers if the request is not allowed, which browsers treat as a denial. */
 function preflightHeaders(headers: IncomingHttpHeaders): ReplyHeaders {
   const method = headers['access-control-request-method'] ?? '';
   const names = headers['access-control-request-headers'] ?? '';

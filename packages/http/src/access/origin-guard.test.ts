@@ -68,7 +68,7 @@ test.each<[string, IncomingHttpHeaders, Setting, string]>([
   const headers = { host: '127.0.0.1:4646', ...given };
   const call = { token: hasToken ? new Secret('x') : undefined };
   const allowed = Object.entries(ROUTES).filter(
-    ([, { method, ...route }]) => guard.refusal({ method, headers, socket }, route, call) === undefined,
+    ([, { method, ...route }]) => guard.check({ method, headers, socket }, route, call) === undefined,
   );
   expect(allowed.map(([name]) => name).join(' ')).toBe(expected);
 });

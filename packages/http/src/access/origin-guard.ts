@@ -8,9 +8,9 @@ import type { ApiCall } from '../request/api-call.js';
 import type { AnyHttpRoute } from '../routing/route.js';
 
 export interface OriginGuardOptions {
-  /** Without ACLs any text passes as a token, so tokens prove nothing. */
+  /** Without ACLs any string is accepted as a token, so tokens prove nothing. */
   readonly aclEnabled: boolean;
-  /** `http_api_response_headers`, whose CORS headers name the pages that the operator trusts. */
+  /** `http_api_response_headers`, whose CORS headers name the origins that the operator trusts. */
   readonly responseHeaders: ReplyHeaders;
 }
 
@@ -29,8 +29,8 @@ const PRIVATE_NAME = /^[^.]+\.?$|\.(localhost|localdomain|local|internal|home\.a
 const LOOPBACK = /^(::ffff:)?127\.|^::1$/;
 
 /**
- * Keeps web pages from using their visitor's network access to an agent. Without a token, a page of another origin can
- * neither change anything nor read confidential data.
+ * Protects against cross-site request forgery and DNS rebinding. Without a token, a page of another origin can neither
+ * change anything nor read confidential data.
  */
 export class OriginGuard {
   readonly #aclEnabled: boolean;
@@ -44,28 +44,28 @@ export class OriginGuard {
     this.#allowedMethods = configured.get('access-control-allow-methods')?.match(/[^\s,]+/g) ?? [];
   }
 
-  /** The reason to refuse a request; `undefined` if it may proceed. */
-  refusal(request: BrowserRequest, route: GuardedRoute, call: Pick<ApiCall, 'token'>): StatusError | undefined {
+  /** The error to reject a request with; `undefined` if it may proceed. */
+  check(request: BrowserRequest, route: GuardedRoute, call: Pick<ApiCall, 'token'>): StatusError | undefined {
     const { headers, method } = request;
     if (!isFromBrowser(headers) || (this.#aclEnabled && call.token !== undefined)) return undefined;
     const reads = isRead(route, method);
     const isPublic = reads && route.confidential !== true;
-    if (!(isPublic && route.acl === undefined) && this.#isRebound(request)) return apiError('HOST_REFUSED');
+    if (!(isPublic && route.acl === undefined) && this.#isDnsRebinding(request)) return apiError('HOST_REFUSED');
     if (isPublic || isSameOrigin(request, route) || this.#isTrusted(request, reads)) return undefined;
     return apiError('ORIGIN_REFUSED');
   }
 
-  /** A named origin may do everything. `*` opens reads, and the methods in `Access-Control-Allow-Methods`. */
+  /** A named origin may do everything. `*` allows reads, and the methods in `Access-Control-Allow-Methods`. */
   #isTrusted({ headers, method = '' }: BrowserRequest, reads: boolean): boolean {
     if (this.#allowedOrigin !== '*') return headers.origin === this.#allowedOrigin && headers.origin !== '';
     return reads || (method !== 'GET' && this.#allowedMethods.some((each) => each === '*' || each === method));
   }
 
   /**
-   * Detects DNS rebinding: a public name that leads straight to a loopback port. A proxy has a port of its own, and TLS
-   * would fail for a foreign name.
+   * Detects DNS rebinding: a public host name that connects directly to a loopback port. A proxy has a port of its own,
+   * and TLS would fail for a foreign name.
    */
-  #isRebound({ headers, socket }: BrowserRequest): boolean {
+  #isDnsRebinding({ headers, socket }: BrowserRequest): boolean {
     if (socket.encrypted === true || !LOOPBACK.test(socket.localAddress ?? '')) return false;
     const url = urlOf(`http://${headers.host ?? ''}`);
     if (url === undefined || Number(url.port || 80) !== socket.localPort) return false;
@@ -87,7 +87,8 @@ function isSameOrigin({ headers, method }: BrowserRequest, { mutates }: GuardedR
   // Browsers send `Sec-Fetch-Site` only over HTTPS and to localhost.
   const { origin, host, referer } = headers;
   const isGet = method === 'GET' || method === 'HEAD';
-  // A GET without an origin may come from an `<img>` of any page, which cannot read the reply but causes its effect.
+  // A GET without an origin may come from an `<img>` of any page, which cannot read the reply but still triggers the
+  // side effect.
   if (origin === undefined) return !isGet || mutates !== true || hasHost(referer, host);
   if (hasHost(origin, host)) return true;
   // A proxy may have replaced `Host`. Other origins cannot add these headers, because preflights succeed only for GET.

@@ -6,7 +6,7 @@ import type { CallerAccess } from '../request/api-request.js';
 import { callerSignal } from '../request/caller-signal.js';
 import { whenReady } from '../pipeline/when-ready.js';
 
-interface Checked {
+interface AccessContext {
   /** `undefined` if the route has no checks. */
   readonly rule: AclRule | undefined;
   readonly call: ApiCall;
@@ -20,69 +20,69 @@ const VALID_TOKEN: AclRule = { requires: [], tokenErrors: 'plain' };
 /** Gives the handler of a route access to the caller's identity and permissions, and records what the handler checks. */
 export class RouteAccess implements CallerAccess {
   readonly #gate: AclGate;
-  readonly #checked: Checked;
+  readonly #context: AccessContext;
   /** The handler's additional checks. A stream also ends when the caller fails one of those. */
   readonly #demanded: Requirement[] = [];
-  /** The rights that the reply is based on. */
+  /** The caller whose permissions the reply is based on. */
   #caller: ResolvedCaller | undefined;
-  #owesCheck: boolean;
+  #isCheckPending: boolean;
 
-  constructor(gate: AclGate, checked: Checked) {
-    const { rule, caller } = checked;
+  constructor(gate: AclGate, context: AccessContext) {
+    const { rule, caller } = context;
     this.#gate = gate;
-    this.#checked = checked;
+    this.#context = context;
     this.#caller = caller;
-    this.#owesCheck = rule?.later !== undefined && rule.requires.length === 0;
+    this.#isCheckPending = rule?.later !== undefined && rule.requires.length === 0;
   }
 
-  /** Whether the route leaves all checks to its handler, which has not made any so far. */
-  get owesCheck(): boolean {
-    return this.#owesCheck;
+  /** Whether the route leaves all checks to its handler, and the handler has not run one yet. */
+  get isCheckPending(): boolean {
+    return this.#isCheckPending;
   }
 
   caller(): ResolvedCaller | Promise<ResolvedCaller> {
     const caller = this.#resolved();
-    if (!this.#owesCheck || this.#checked.rule?.strict === true) return caller;
+    if (!this.#isCheckPending || this.#context.rule?.strict === true) return caller;
     return whenReady(caller, (resolved) => observed(resolved, () => this.noteInspection()));
   }
 
   noteInspection(): void {
-    if (this.#checked.rule?.strict !== true) this.#owesCheck = false;
+    if (this.#context.rule?.strict !== true) this.#isCheckPending = false;
   }
 
   async permissions(): Promise<Acl> {
     const { acl } = await this.#resolved();
-    this.#owesCheck = false;
+    this.#isCheckPending = false;
     return acl;
   }
 
   async allows(requirement: Requirement): Promise<boolean> {
-    const isAllowed = await this.#gate.allows(requirement, this.#checked.call);
-    this.#owesCheck = false;
+    const isAllowed = await this.#gate.allows(requirement, this.#context.call);
+    this.#isCheckPending = false;
     return isAllowed;
   }
 
   async demand(requirement: Requirement): Promise<void> {
-    const { call, target } = this.#checked;
+    const { call, target } = this.#context;
     await this.#gate.demand(requirement, call, target);
     this.#demanded.push(requirement);
-    this.#owesCheck = false;
+    this.#isCheckPending = false;
   }
 
   signal(): AbortSignal {
-    const { rule, call, target } = this.#checked;
+    const { rule, call, target } = this.#context;
     if (rule === undefined && this.#caller === undefined) return call.signal;
     const { requires, tokenErrors } = rule ?? VALID_TOKEN;
     const current = (): AclRule => ({ requires: [...requires, ...this.#demanded], tokenErrors });
     return callerSignal(call.signal, (onEnded) => this.#gate.watch(current, call, target, onEnded));
   }
 
-  /** Whether the caller's token or rights have changed since the request was authorized. */
+  /** Whether the caller's token or permissions have changed since the request was authorized. */
   async isOutdated(): Promise<boolean> {
     const before = this.#caller;
     if (before === undefined) return this.#demanded.length > 0;
     try {
-      const now = await this.#gate.caller(this.#checked.call);
+      const now = await this.#gate.caller(this.#context.call);
       // Resolvers share one `Acl` among equal sets of policies.
       return now.acl !== before.acl || now.token?.modifyIndex !== before.token?.modifyIndex;
     } catch {
@@ -91,7 +91,7 @@ export class RouteAccess implements CallerAccess {
   }
 
   #resolved(): ResolvedCaller | Promise<ResolvedCaller> {
-    return this.#caller ?? whenReady(this.#gate.caller(this.#checked.call), (caller) => (this.#caller ??= caller));
+    return this.#caller ?? whenReady(this.#gate.caller(this.#context.call), (caller) => (this.#caller ??= caller));
   }
 }
 
@@ -99,7 +99,7 @@ export class RouteAccess implements CallerAccess {
 const observed = (caller: ResolvedCaller, onRead: () => void): ResolvedCaller =>
   new Proxy(caller, {
     get: (target, field): unknown => {
-      // `await` looks for a field `then`.
+      // `await` probes for `then`, which must not count as a read.
       if (field in target) onRead();
       return Reflect.get(target, field);
     },

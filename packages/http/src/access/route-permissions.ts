@@ -1,7 +1,7 @@
 import type { RuleRequirement } from './acl-rule.js';
 import type { AnyHttpRoute } from '../routing/route.js';
 
-/** The permissions that a route requires, in words; `undefined` if it has no checks. */
+/** A description of the permissions that a route requires; `undefined` if it has no checks. */
 export function permissionsOf({ acl }: Pick<AnyHttpRoute, 'acl'>): string | undefined {
   if (acl === undefined) return undefined;
   const rights = [...acl.requires.map(checkText), ...(acl.later === undefined ? [] : [acl.later])];

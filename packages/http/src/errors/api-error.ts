@@ -21,7 +21,7 @@ export const HTTP_ERRORS = {
     text: 'Permission denied: a browser reached a loopback address through a public host name (possible DNS rebinding); use localhost, or set this origin as Access-Control-Allow-Origin in http_api_response_headers',
   },
   REPLY_UNWRITABLE: { status: 500, text: (reason: string) => `failed to send the response: ${reason}` },
-  AGENT_NOT_RUNNING: { status: 503, text: (obstacle: string) => `the agent ${obstacle}` },
+  AGENT_NOT_RUNNING: { status: 503, text: (state: string) => `the agent ${state}` },
   BODY_READ_BEFORE: {
     status: 500,
     text: 'the application has already read the request body: its body parsers must come after the agent',
@@ -52,7 +52,10 @@ export const HTTP_ERRORS = {
   NODE_VERSION_UNKNOWN: { status: 400, text: 'Unable to determine Nomad version' },
   NODE_RPC_UNSUPPORTED: { status: 400, text: 'Node does not support RPC; requires 0.8 or later' },
   ROUTE_UNKNOWN: { status: 404, text: (path: string) => `the target agent has no route for ${path}` },
-  TOO_MANY_HOPS: { status: 500, text: 'too many forwarding hops: the agents disagree about which of them handles the request' },
+  TOO_MANY_HOPS: {
+    status: 500,
+    text: 'too many forwarding hops: the agents disagree about which of them handles the request',
+  },
   ALLOC_UNKNOWN: { status: 404, text: (id: string) => `Unknown allocation "${id}"` },
   TARGET_REFUSED: { status: 400, text: (reason: string) => reason },
   TARGETS_CONFLICT: { status: 400, text: 'Cannot target node and server simultaneously' },

@@ -50,7 +50,7 @@ const STATUS_BY_CODE: Readonly<Record<string, number>> = {
   WIRE_INVALID: 400,
 };
 
-/** Texts that determine the status, even behind a prefix that other agents add. */
+/** Error messages that determine the status, even after other agents have prefixed them. */
 const STATUS_BY_SUFFIX: readonly (readonly [suffix: string, status: number])[] = [
   ['Permission denied', 403],
   ['ACL token not found', 403],

@@ -21,7 +21,7 @@ export interface ExpressHostDeps {
   readonly contributions: readonly ExpressContribution[];
   /** The route table as middleware: the API, the console and `/debug/pprof`. */
   readonly routes: RequestHandler;
-  /** Answers a request for a route without Express. @returns false, with no side effect, if none matches */
+  /** Handles a request without Express. @returns false, with no side effect, if none matches */
   readonly shortcut: (request: IncomingMessage, response: ServerResponse) => boolean;
 }
 
@@ -39,8 +39,8 @@ export class ExpressHost {
   readonly #deps: ExpressHostDeps;
   #app: Express | undefined;
   #hasShortcut = true;
-  /** By response: whether its request goes on to a host application if nothing matches. */
-  readonly #passesOn = new WeakMap<object, boolean>();
+  /** By response: whether an unmatched request falls through to a host application. */
+  readonly #hasNext = new WeakMap<object, boolean>();
 
   constructor(deps: ExpressHostDeps) {
     this.#deps = deps;
@@ -59,8 +59,8 @@ export class ExpressHost {
       routes(request, response, next ?? (() => notFound(response)));
       return;
     }
-    this.#passesOn.set(response, next !== undefined);
-    handleAsGuest(this.#app, request, response, next);
+    this.#hasNext.set(response, next !== undefined);
+    handleAsSubApp(this.#app, request, response, next);
   };
 
   #mount(app: Express): Express {
@@ -74,7 +74,9 @@ export class ExpressHost {
     return app;
   }
 
-  /** Programs can add routes to the app at any time. The 404 then yields to them, and is mounted again behind them. */
+  /**
+   * Programs can add routes to the app at any time. The 404 handler then calls `next`, and is mounted again after them.
+   */
   #mountNotFound(app: Express): void {
     const { stack } = app.router;
     const end = stack.length + 1;
@@ -85,7 +87,7 @@ export class ExpressHost {
         this.#mountNotFound(app);
       }
       // Express sets `parent` on an app that another one mounts.
-      if (isSuperseded || (this.#passesOn.get(response) ?? 'parent' in app)) next();
+      if (isSuperseded || (this.#hasNext.get(response) ?? 'parent' in app)) next();
       else notFound(response);
     });
   }
@@ -96,8 +98,8 @@ function notFound(response: ServerResponse): void {
   response.end();
 }
 
-/** Runs an Express app. If it passes a request on, the next application gets it with its own prototypes. */
-function handleAsGuest(app: RequestHandler, ...[request, response, next]: Parameters<RequestHandler>): void {
+/** Runs an Express app. Before a request falls through to the host application, its prototypes are restored. */
+function handleAsSubApp(app: RequestHandler, ...[request, response, next]: Parameters<RequestHandler>): void {
   if (next === undefined) {
     app(request, response);
     return;

@@ -13,15 +13,15 @@ export interface MountedApiDeps {
   readonly clock: Clock;
 }
 
-/** Time that running replies have to finish when the agent stops, milliseconds. */
+/** Grace period for in-flight responses when the agent stops. */
 const DRAIN_MS = 1_000;
 
 /** Serves the API in the HTTP server of another application, which owns the connections. */
 export class MountedApi {
   readonly #deps: MountedApiDeps;
-  readonly #running = new Set<ServerResponse>();
-  /** Why there are no answers; `undefined` while the agent is running. */
-  #obstacle: 'has not started yet' | 'has stopped' | undefined = 'has not started yet';
+  readonly #inFlight = new Set<ServerResponse>();
+  /** Why the API is unavailable; `undefined` while the agent is running. */
+  #unavailable: 'has not started yet' | 'has stopped' | undefined = 'has not started yet';
 
   constructor(deps: MountedApiDeps) {
     this.#deps = deps;
@@ -29,17 +29,18 @@ export class MountedApi {
 
   /** For servers that remove the path of the API from the URL, or serve the API at the root. */
   readonly handler: RequestHandler = (request, response, next) => {
-    // The caller has disconnected while middleware of the application was waiting. No event would end the work for it.
+    // The caller has disconnected while middleware of the application was waiting. `close` has already fired, so
+    // nothing would abort the request.
     if (response.destroyed) return;
-    if (this.#obstacle === undefined) {
-      this.#running.add(response);
-      response.once('close', () => this.#running.delete(response));
-      this.#deps.handler(request, response, next && this.#passOn(response, next));
+    if (this.#unavailable === undefined) {
+      this.#inFlight.add(response);
+      response.once('close', () => this.#inFlight.delete(response));
+      this.#deps.handler(request, response, next && this.#wrapNext(response, next));
       return;
     }
     const [path = ''] = (request.url ?? '').split('?');
     if (next !== undefined && !this.#deps.hasRoute(path)) next();
-    else refuse(response, this.#obstacle);
+    else respondUnavailable(response, this.#unavailable);
   };
 
   /** For servers that leave the path of the API in the URL. @param path - such as `/cluster` */
@@ -57,41 +58,41 @@ export class MountedApi {
       const above = mountPath(request);
       const moveTo = (baseUrl: string, to: string): void => void Object.assign(request, { baseUrl, url: to });
       moveTo(above + prefix, rest.startsWith('/') ? rest : `/${rest}`);
-      const passOn = (error?: unknown): void => {
+      const restoreAndNext = (error?: unknown): void => {
         moveTo(above, url);
         next?.(error);
       };
-      this.handler(request, response, next && passOn);
+      this.handler(request, response, next && restoreAndNext);
     };
   }
 
   start(): void {
-    this.#obstacle = undefined;
+    this.#unavailable = undefined;
   }
 
-  /** Resolves when all running replies have ended. */
+  /** Resolves when all in-flight responses have ended. */
   async stop(): Promise<void> {
-    this.#obstacle = 'has stopped';
+    this.#unavailable = 'has stopped';
     this.#deps.onStop();
-    const running = Array.from(this.#running);
-    const ended = running.map((response) => new Promise<void>((resolve) => response.once('close', () => resolve())));
+    const inFlight = Array.from(this.#inFlight);
+    const ended = inFlight.map((response) => new Promise<void>((resolve) => response.once('close', () => resolve())));
     const drain = this.#deps.clock.setTimer(DRAIN_MS, () => {
-      for (const response of running) response.destroy();
+      for (const response of inFlight) response.destroy();
     });
     await Promise.all(ended);
     drain.cancel();
   }
 
-  /** The application answers requests without a route, so the agent does not wait for them when it stops. */
-  #passOn(response: ServerResponse, next: (error?: unknown) => void): (error?: unknown) => void {
+  /** The application handles requests without a route, so the agent does not wait for them when it stops. */
+  #wrapNext(response: ServerResponse, next: (error?: unknown) => void): (error?: unknown) => void {
     return (error) => {
-      this.#running.delete(response);
+      this.#inFlight.delete(response);
       next(error);
     };
   }
 }
 
-function refuse(response: ServerResponse, obstacle: string): void {
-  const { detail, message } = apiError('AGENT_NOT_RUNNING', obstacle);
+function respondUnavailable(response: ServerResponse, reason: string): void {
+  const { detail, message } = apiError('AGENT_NOT_RUNNING', reason);
   response.writeHead(detail.status, { 'Content-Type': 'text/plain; charset=utf-8' }).end(message);
 }

@@ -1,13 +1,16 @@
 import type { Clock } from '@steppe/runtime';
 
-/** Decision on a new connection. `silent` closes it without a reply, because there are too many refusals. */
+/**
+ * Decision on a new connection. `silent` closes it without a reply, because replies to rejected connections are
+ * rate-limited.
+ */
 export type Admission = 'admitted' | 'refused' | 'silent';
 
-/** Refusal replies per second, and the maximum burst. */
+/** Rate and burst size of the token bucket for replies to rejected connections. */
 const REPLIES_PER_SECOND = 10;
 const REPLY_BURST = 100;
 
-/** Counts open connections by source address and refuses those over the limit. */
+/** Counts open connections by source address and rejects those over the limit. */
 export class ConnectionLimiter {
   readonly #limit: number;
   readonly #clock: Clock;

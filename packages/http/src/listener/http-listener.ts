@@ -12,9 +12,9 @@ import type { TlsOptions } from 'node:tls';
 import { HTTP_METRICS } from '../metrics.js';
 import type { RequestHandler } from '../hosting/request-handler.js';
 import type { UpgradeHandler } from '../socket/upgrade-handler.js';
-import { answerPlainly } from '../socket/decline-upgrade.js';
+import { declineUpgrade } from '../socket/decline-upgrade.js';
 import { ConnectionLimiter } from './connection-limiter.js';
-import { refusalBytes } from './raw-reply.js';
+import { rawResponse } from './raw-reply.js';
 import type { TlsSettings } from './tls-settings.js';
 import { loadTlsOptions } from './tls-settings.js';
 
@@ -32,9 +32,9 @@ export interface HttpListenerOptions {
 
 export interface HttpListenerDeps {
   readonly handler: RequestHandler;
-  /** Takes over requests for a WebSocket; default: none are taken. */
+  /** Handles WebSocket upgrades. By default, all are declined. */
   readonly onUpgrade?: UpgradeHandler;
-  /** Answers requests that the HTTP parser rejects. */
+  /** Responds to requests that the HTTP parser rejects. */
   readonly onParseError: (error: Error, socket: Duplex) => void;
   /** Ends live streams so that their connections can close. */
   readonly onStop: () => void;
@@ -49,7 +49,7 @@ const MAX_HEADER_BYTES = 1024 * 1024;
 const TLS_HANDSHAKE = 0x16;
 /** Detects disconnected readers of idle streams. */
 const KEEP_ALIVE_MS = 15_000;
-/** Time that running replies have to finish when the agent stops, milliseconds. */
+/** Grace period for in-flight responses when the agent stops. */
 const DRAIN_MS = 1_000;
 
 const CONNECTIONS_REFUSED = 'Your IP is issuing too many concurrent connections, please rate limit your calls\n';
@@ -67,8 +67,8 @@ export class HttpListener implements Startable {
   readonly #limiter: ConnectionLimiter;
   readonly #listeners: TcpServer[] = [];
   readonly #sockets = new Set<Socket>();
-  /** Running replies by connection. */
-  readonly #answers = new Map<Socket, Set<ServerResponse>>();
+  /** In-flight responses by connection. */
+  readonly #responses = new Map<Socket, Set<ServerResponse>>();
   readonly #handshakes = new WeakMap<Socket, Timer>();
   #protocol: HttpServer | HttpsServer | undefined;
   #tls: TlsOptions | undefined;
@@ -109,8 +109,8 @@ export class HttpListener implements Startable {
     const closed = this.#listeners.map((listener) => new Promise<void>((resolve) => listener.close(() => resolve())));
     this.#deps.onStop();
     const drain = this.#deps.clock.setTimer(DRAIN_MS, () => this.#destroySockets());
-    // Connections without a running request are closed immediately.
-    for (const socket of this.#sockets) if ((this.#answers.get(socket)?.size ?? 0) === 0) socket.destroy();
+    // Idle connections are closed immediately.
+    for (const socket of this.#sockets) if ((this.#responses.get(socket)?.size ?? 0) === 0) socket.destroy();
     await Promise.all(closed);
     drain.cancel();
   }
@@ -140,7 +140,7 @@ export class HttpListener implements Startable {
     const admission = this.#limiter.admit(address);
     if (admission !== 'admitted') {
       this.#deps.metrics.incrCounter(HTTP_METRICS.httpRefused);
-      this.#refuse(socket, admission === 'refused');
+      this.#reject(socket, admission === 'refused');
       return;
     }
     this.#sockets.add(socket);
@@ -148,7 +148,7 @@ export class HttpListener implements Startable {
     socket.once('close', () => {
       this.#sockets.delete(socket);
       this.#countConnections();
-      this.#answers.delete(socket);
+      this.#responses.delete(socket);
       this.#limiter.release(address);
     });
     if (this.#tls === undefined) this.#protocol?.emit('connection', socket);
@@ -178,12 +178,12 @@ export class HttpListener implements Startable {
     });
   }
 
-  #refuse(socket: Socket, withReply: boolean): void {
+  #reject(socket: Socket, withReply: boolean): void {
     if (!withReply) {
       socket.destroy();
       return;
     }
-    const reply = refusalBytes('429 Too Many Requests', 'text/plain', CONNECTIONS_REFUSED);
+    const reply = rawResponse('429 Too Many Requests', 'text/plain', CONNECTIONS_REFUSED);
     if (this.#tls === undefined) {
       socket.end(reply);
       socket.resume();
@@ -212,10 +212,10 @@ export class HttpListener implements Startable {
     server.maxHeadersCount = 0;
     server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
       this.#handshakes.get(rawSocket(socket as Socket))?.cancel();
-      if (this.#deps.onUpgrade?.(request, socket, head) !== true) answerPlainly(server, request, socket, head);
+      if (this.#deps.onUpgrade?.(request, socket, head) !== true) declineUpgrade(server, request, socket, head);
     });
-    server.on('clientError', (error, socket) => this.#refuseUnparsed(error, socket));
-    server.on('connect', (request, socket) => this.#refuseUnparsed(new UnsupportedMethod(request.url ?? ''), socket));
+    server.on('clientError', (error, socket) => this.#rejectMalformed(error, socket));
+    server.on('connect', (request, socket) => this.#rejectMalformed(new UnsupportedMethod(request.url ?? ''), socket));
     server.on('tlsClientError', (error: Error) => this.#deps.logger.debug('tls handshake failed', { error }));
     return server;
   }
@@ -223,21 +223,21 @@ export class HttpListener implements Startable {
   #serve(request: IncomingMessage, response: ServerResponse): void {
     const socket = rawSocket(request.socket);
     this.#handshakes.get(socket)?.cancel();
-    let answers = this.#answers.get(socket);
-    if (answers === undefined) {
-      answers = new Set();
-      this.#answers.set(socket, answers);
+    let responses = this.#responses.get(socket);
+    if (responses === undefined) {
+      responses = new Set();
+      this.#responses.set(socket, responses);
     }
-    const running = answers.add(response);
+    const running = responses.add(response);
     // Faster than `once`, and there is only one such event.
     response.on('close', () => running.delete(response));
     this.#deps.handler(request, response);
   }
 
   /** Closes the connection if a reply is being sent, because an error reply would end up in the middle of it. */
-  #refuseUnparsed(error: Error, socket: Duplex): void {
-    const answers = this.#answers.get(rawSocket(socket as Socket)) ?? [];
-    if ([...answers].some(({ headersSent, writableEnded }) => headersSent && !writableEnded)) socket.destroy();
+  #rejectMalformed(error: Error, socket: Duplex): void {
+    const responses = this.#responses.get(rawSocket(socket as Socket)) ?? [];
+    if ([...responses].some(({ headersSent, writableEnded }) => headersSent && !writableEnded)) socket.destroy();
     else this.#deps.onParseError(error, socket);
   }
 }
@@ -252,7 +252,7 @@ export class UnsupportedMethod extends Error {
   }
 }
 
-/** The TCP socket below a TLS one. */
+/** The underlying TCP socket of a TLS socket. */
 function rawSocket(socket: Socket): Socket {
   return (socket as Socket & { readonly _parent?: Socket })._parent ?? socket;
 }

@@ -2,7 +2,7 @@ import { STATUS_CODES } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { Reply } from '../reply/reply.js';
 import { UnsupportedMethod } from './http-listener.js';
-import { refusalBytes } from './raw-reply.js';
+import { rawResponse } from './raw-reply.js';
 
 interface ParserError extends Error {
   readonly code?: string;
@@ -10,24 +10,24 @@ interface ParserError extends Error {
 }
 
 /**
- * Answers requests that the HTTP parser rejects. An unknown method gets the same reply as any other unsupported method
- * of the path; everything else is a bad request.
+ * Responds to requests that the HTTP parser rejects. An unknown method gets the same reply as any other unsupported
+ * method of the path; everything else is a bad request.
  */
 export class ParseErrors {
-  readonly #refuseMethod: (path: string) => Reply | undefined;
+  readonly #rejectMethod: (path: string) => Reply | undefined;
   readonly #responseHeaders: string;
 
   constructor(
     options: { readonly responseHeaders: Readonly<Record<string, string>> },
-    { refuseMethod }: { readonly refuseMethod: (path: string) => Reply | undefined },
+    { rejectMethod }: { readonly rejectMethod: (path: string) => Reply | undefined },
   ) {
-    this.#refuseMethod = refuseMethod;
+    this.#rejectMethod = rejectMethod;
     this.#responseHeaders = Object.entries(options.responseHeaders)
       .map(([name, value]) => `${name}: ${value}\r\n`)
       .join('');
   }
 
-  readonly answer = (error: ParserError, socket: Duplex): void => {
+  readonly respond = (error: ParserError, socket: Duplex): void => {
     if (!socket.writable || error.code === 'ECONNRESET') {
       socket.destroy();
       return;
@@ -44,11 +44,11 @@ export class ParseErrors {
 
   #wrongMethod(target: string): string {
     const vary = 'Vary: Accept-Encoding\r\n';
-    const reply = this.#refuseMethod(target.replace(/\?.*$/s, ''));
-    if (reply?.kind !== 'bytes') return refusalBytes('404 Not Found', '', '', vary);
+    const reply = this.#rejectMethod(target.replace(/\?.*$/s, ''));
+    if (reply?.kind !== 'bytes') return rawResponse('404 Not Found', '', '', vary);
     const status = `${reply.status} ${STATUS_CODES[reply.status]}`;
     const body = Buffer.from(reply.body).toString('utf8');
-    return refusalBytes(status, 'text/plain; charset=utf-8', body, vary + this.#responseHeaders);
+    return rawResponse(status, 'text/plain; charset=utf-8', body, vary + this.#responseHeaders);
   }
 }
 
@@ -59,4 +59,4 @@ function requestLine(packet: Buffer | undefined): string | undefined {
 }
 
 const badRequest = (status: 400 | 431): string =>
-  refusalBytes(`${status} ${STATUS_CODES[status]}`, 'text/plain; charset=utf-8', `${status} ${STATUS_CODES[status]}`);
+  rawResponse(`${status} ${STATUS_CODES[status]}`, 'text/plain; charset=utf-8', `${status} ${STATUS_CODES[status]}`);

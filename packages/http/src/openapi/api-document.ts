@@ -38,8 +38,8 @@ const PAGE_HEADERS = {
 };
 
 /**
- * Describes routes for programs: generators of clients, test tools, documentation.
- * @throws an `Error` if two kinds of objects have the same name
+ * Builds the OpenAPI document of routes.
+ * @throws an `Error` if two different schemas have the same name
  */
 export function buildApiDocument(
   routes: readonly AnyHttpRoute[],
@@ -63,7 +63,7 @@ export function buildApiDocument(
       description: `HTTP API of Steppe agents. Clients of Nomad ${versions.apiVersion} can use it, too.`,
       license: { name: 'Apache-2.0', identifier: 'Apache-2.0' },
     },
-    // Relative to this document, so that it also holds for an API below a path of another server.
+    // Relative to this document, so that it stays valid when the API is mounted under a path prefix.
     servers: [{ url: '..', description: 'This agent' }],
     security: [{}, ...Object.keys(TOKEN_SCHEMES).map((name) => ({ [name]: [] }))],
     paths: Object.fromEntries(Object.entries(paths).toSorted(([a], [b]) => (a < b ? -1 : 1))),
@@ -80,21 +80,21 @@ const templateOf = (path: string): string => path.replace(/:(\w+)\+?/g, '{$1}').
 
 /** OpenAPI cannot tell a subtree from a variable segment at the same place, so only the segment is described. */
 function withoutShadowed(routes: readonly AnyHttpRoute[]): readonly AnyHttpRoute[] {
-  const placesOf = (path: string): string => templateOf(path).replace(/\{\w+\}/g, '{}');
-  const known = new Set(routes.filter(({ path }) => !path.endsWith('*')).map(({ path }) => placesOf(path)));
-  return routes.filter(({ path }) => !path.endsWith('*') || !known.has(placesOf(path)));
+  const patternOf = (path: string): string => templateOf(path).replace(/\{\w+\}/g, '{}');
+  const known = new Set(routes.filter(({ path }) => !path.endsWith('*')).map(({ path }) => patternOf(path)));
+  return routes.filter(({ path }) => !path.endsWith('*') || !known.has(patternOf(path)));
 }
 
 const methodsOf = ({ methods }: AnyHttpRoute, about: RouteDescription): readonly string[] =>
   methods === 'any' ? (about.methods ?? ['GET']) : methods;
 
-interface Place {
+interface OperationSite {
   readonly method: string;
   readonly path: string;
   readonly about: RouteDescription;
 }
 
-function operationOf(route: AnyHttpRoute, { method, path, about }: Place, components: Components): Operation {
+function operationOf(route: AnyHttpRoute, { method, path, about }: OperationSite, components: Components): Operation {
   const permissions = permissionsOf(route);
   const inPath = [...path.matchAll(/\{(\w+)\}/g)].map(([, name = '']) => ({
     name,
@@ -157,7 +157,7 @@ function contentOf(
     ? content
     : { media: 'application/json', schema: content as Shape, isStream: false };
   const described = schema === undefined ? {} : components.plain(schema);
-  // OpenAPI 3.1 has no word for content that consists of many values.
+  // OpenAPI 3.1 cannot describe a stream of values.
   return { [media]: isStream === true ? { 'x-stream-of': described } : { schema: described } };
 }
 
@@ -171,7 +171,7 @@ function operationId(method: string, path: string): string {
     .replace(/\{(\w+)\}/g, 'by-$1')
     .split(/[^A-Za-z0-9]+/)
     .filter((word) => word !== '');
-  // Some paths differ only in the slash at the end.
+  // Some paths differ only in a trailing slash.
   const end = path.endsWith('/') ? 'Unnamed' : '';
   return method.toLowerCase() + words.map((word) => `${word.slice(0, 1).toUpperCase()}${word.slice(1)}`).join('') + end;
 }

@@ -4,13 +4,13 @@ import { schemaOfWire } from './wire-to-schema.js';
 /** A schema as it appears in the document. */
 export type PlainSchema = Readonly<Record<string, unknown>>;
 
-/** Collects the named objects of a document, so that each is described once. */
+/** Collects the named schemas of a document, so that each is defined once. */
 export class Components {
   readonly schemas: Record<string, PlainSchema> = {};
-  /** What each name stands for. */
+  /** The source of each named schema, to detect name collisions. */
   readonly #sources = new Map<string, string | object>();
 
-  /** @returns the schema without the named objects in it, which become references. @throws an `Error` if two objects share a name */
+  /** @returns the schema, with named schemas replaced by `$ref`s. @throws an `Error` if two schemas share a name */
   plain(shape: Shape): PlainSchema {
     const schema = 'wire' in shape ? schemaOfWire(shape) : shape;
     const { title, ...unnamed } = schema;
@@ -19,7 +19,7 @@ export class Components {
     const known = this.#sources.get(title);
     if (known === undefined) {
       this.#sources.set(title, source);
-      // Set before its parts are visited, which may contain the object itself.
+      // A placeholder, because the schema may be recursive.
       this.schemas[title] = {};
       this.schemas[title] = this.#inside(unnamed);
     } else if (known !== source && !isSame(this.schemas[title], this.#inside(unnamed))) {

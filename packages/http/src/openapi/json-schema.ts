@@ -2,7 +2,7 @@ import type { AnyWireSchema } from '@steppe/domain';
 
 /** The parts of JSON Schema 2020-12 that describe the values of the API. */
 export interface JsonSchema {
-  /** Name of a kind of object, which the document describes once. */
+  /** Name under which the document lists the schema in `components`. */
   readonly title?: string;
   readonly description?: string;
   readonly type?: string | readonly string[];
@@ -22,12 +22,12 @@ export interface JsonSchema {
   readonly $ref?: string;
 }
 
-/** The JSON of a {@link AnyWireSchema | wire schema}. Converted when somebody asks for the document. */
+/** The JSON of a {@link AnyWireSchema | wire schema}. Converted lazily, when the document is built. */
 export interface WireShape {
   readonly wire: AnyWireSchema;
   /** `full`: every field is present. `sparse`: zero values are omitted. `input`: any field may be omitted. */
   readonly form: 'full' | 'sparse' | 'input';
-  /** Changes the object, such as a list that shows fewer fields. */
+  /** Transforms the schema, for example to omit fields from a list stub. */
   readonly change?: (schema: ObjectSchema) => JsonSchema;
 }
 
@@ -37,7 +37,7 @@ export interface ObjectSchema extends JsonSchema {
   readonly required: readonly string[];
 }
 
-/** Form of a value in a request or reply. */
+/** The schema of a value in a request or reply. */
 export type Shape = JsonSchema | WireShape;
 
 export const TEXT: JsonSchema = { type: 'string' };
@@ -71,7 +71,7 @@ export const objectOf = (
   required: Object.keys(fields),
 });
 
-/** Gives a kind of object a name, under which the document describes it once. */
+/** Names a schema, so that the document lists it once in `components`. */
 export const named = <S extends JsonSchema>(title: string, schema: S): S => ({ title, ...schema });
 
 /** What `encode` of a wire schema returns. */

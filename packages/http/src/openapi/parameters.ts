@@ -15,17 +15,17 @@ export const NAMESPACE: Parameters = {
   namespace: described(TEXT, 'Namespace; `*` for all in lists. Default: `default`.'),
 };
 
-/** Selects among the objects that belong to a job. */
+/** For lists of the objects of a job. */
 export const ALL: Parameters = {
   all: described(FLAG, 'Whether to include those of earlier jobs with the same id.'),
 };
 
-/** The start of the ids of a list that cannot be filtered or read in pages. */
+/** The id prefix, for lists without filtering and pagination. */
 export const PREFIX: Parameters = {
   prefix: described(TEXT, 'Returns only objects whose id starts with this text.'),
 };
 
-/** The agent that answers, instead of the one that receives the request. */
+/** Selects the target agent, to which the request is forwarded. */
 export const AGENT: Parameters = {
   node_id: described(TEXT, 'Node that answers.'),
   server_id: described(TEXT, 'Server that answers: its name, or `leader`.'),

@@ -4,13 +4,13 @@ import type { JsonSchema, Shape } from './json-schema.js';
 export interface OtherContent {
   /** Media type, such as `application/octet-stream`. */
   readonly media: string;
-  /** Form of the whole text, or of each value if the content is a stream of JSON values. */
+  /** Schema of the whole body, or of each value if the content is a stream of JSON values. */
   readonly schema?: Shape;
-  /** Whether it is sent bit by bit while it is being created. */
+  /** Whether the content is streamed. */
   readonly isStream?: boolean;
 }
 
-/** A query parameter or variable part of a path. */
+/** A query or path parameter. */
 export interface ParameterDescription extends JsonSchema {
   readonly isRequired?: boolean;
 }
@@ -19,11 +19,11 @@ export interface ParameterDescription extends JsonSchema {
 export interface RouteDescription {
   /** The route's own query parameters. */
   readonly query?: Readonly<Record<string, ParameterDescription>>;
-  /** Variable parts of the path that are not just text, by name; `*` for the rest of a subtree. */
+  /** Path parameters that are not plain strings, by name; `*` for the rest of a subtree. */
   readonly path?: Readonly<Record<string, JsonSchema>>;
-  /** Whether a read waits for changes if it gets an `index`. */
+  /** Whether the route supports blocking queries. */
   readonly blocks?: boolean;
-  /** Whether the reply is a list that can be filtered and read in pages. */
+  /** Whether the reply is a list that supports filtering and pagination. */
   readonly isPaged?: boolean;
   /** JSON body, or another kind of body. For a WebSocket, each message of the client. */
   readonly body?: Shape | OtherContent;
@@ -35,7 +35,7 @@ export interface RouteDescription {
   readonly isRefused?: true;
   /** Status of the reply. Default: 200. */
   readonly status?: 204;
-  /** Replies with another status that are not just a text, by status. */
+  /** Other replies that are not plain text, by status. */
   readonly otherReplies?: Readonly<Record<number, { readonly description: string; readonly reply: Shape }>>;
   /** The methods to describe, for a route that accepts `any`. Default: `GET`. */
   readonly methods?: readonly ('GET' | 'PUT' | 'POST' | 'DELETE')[];

@@ -14,7 +14,7 @@ import {
   UNIX_TIME,
 } from './json-schema.js';
 
-/** Other agents may have a value there. */
+/** Nomad may return a value in these fields. */
 const UNSUPPORTED: JsonSchema = { description: '`null` in Steppe.' };
 
 /** Converts the fields of a wire schema. Objects in them are left for the caller to convert. */
@@ -37,17 +37,17 @@ export function schemaOfWire({ wire, form, change }: WireShape): JsonSchema {
   return change === undefined ? schema : change(schema);
 }
 
-/** The form of a value that Steppe writes. */
+/** The schema of a field in responses. */
 function outputOf(field: AnyWireField, form: 'full' | 'sparse'): Shape {
   const shape = isText(field) ? textOf(field.type) : shapeOf(field.type, 'output');
   return form === 'full' && field.encode(field.absent) === null ? orNull(shape) : shape;
 }
 
-/** The form of a value that Steppe reads. */
+/** The schema of a field in requests. */
 const inputOf = (field: AnyWireField): Shape =>
   field.type.kind === 'time' && isText(field) ? TIME : shapeOf(field.type, 'input');
 
-/** Times and durations are texts in some fields, and numbers in others. */
+/** Times and durations are strings in some fields, and numbers in others. */
 const isText = ({ type: { kind }, encode }: AnyWireField): boolean =>
   (kind === 'time' || kind === 'duration') && typeof encode(1) === 'string';
 

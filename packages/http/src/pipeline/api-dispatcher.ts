@@ -57,7 +57,10 @@ export class ApiDispatcher {
     this.#signals.stop();
   }
 
-  /** Answers a request, or redirects its unclean path. @returns false if it is for no route; nothing has been written then */
+  /**
+   * Handles a request, or redirects it to its canonical path.
+   * @returns false, without writing anything, if no route matches
+   */
   handle(incoming: IncomingMessage, res: ServerResponse): boolean {
     if (this.handleRoute(incoming, res)) return true;
     const { path, search } = splitUrl(incoming);
@@ -79,8 +82,8 @@ export class ApiDispatcher {
     const call = new HttpCall(incoming, { signal: () => this.#signals.of(res) });
     const route = routeFor(match, call.method);
     const isCorsPreflight = match.entry.cors && isPreflight(incoming);
-    const refusal = route === undefined || isCorsPreflight ? undefined : this.#origins.refusal(incoming, route, call);
-    const cors = match.entry.cors && refusal === undefined;
+    const rejection = route === undefined || isCorsPreflight ? undefined : this.#origins.check(incoming, route, call);
+    const cors = match.entry.cors && rejection === undefined;
     const headers = this.#commonHeaders(incoming, res, cors);
     res.on('close', () => this.#complete(incoming, path, search, match, started));
     if (isCorsPreflight) {
@@ -89,15 +92,16 @@ export class ApiDispatcher {
     }
     const query = search === '' ? Query.EMPTY : new Query(search);
     const { pipeline } = this.#deps;
-    const reply = refusal === undefined ? pipeline.answer(call, match, query) : pipeline.refuse(call, match, refusal);
+    const reply =
+      rejection === undefined ? pipeline.handle(call, match, query) : pipeline.reject(call, match, rejection);
     this.#write(incoming, res, { query, headers }, reply);
     return true;
   }
 
   /** The reply to a request whose method the HTTP parser rejects. */
-  refuseMethod(path: string): Reply | undefined {
+  rejectMethod(path: string): Reply | undefined {
     const match = this.#deps.table.match(path);
-    return match === undefined ? undefined : this.#deps.pipeline.refuseMethod(match);
+    return match === undefined ? undefined : this.#deps.pipeline.rejectMethod(match);
   }
 
   /** The headers of every reply. Those that must be combined with others are set on the response, which is slower. */

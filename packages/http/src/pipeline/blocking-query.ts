@@ -2,7 +2,7 @@ import type { ApiCall } from '../request/api-call.js';
 import type { Query } from '../request/query.js';
 import type { AnyHttpRoute } from '../routing/route.js';
 
-/** Whether a request only reads, so that handling it twice does no harm. */
+/** Whether a request only reads, so that it is safe to retry. */
 export const isRead = ({ mutates }: Pick<AnyHttpRoute, 'mutates'>, method: string | undefined): boolean =>
   mutates !== true && (method === 'GET' || method === 'HEAD');
 

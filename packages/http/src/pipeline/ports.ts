@@ -17,5 +17,5 @@ export interface RequestAuditor {
 
 /** Forwards a request to another agent. */
 export interface RequestForwarder {
-  pass(call: ApiCall, to: Exclude<Destination, { readonly kind: 'here' }>): Promise<Reply>;
+  forward(call: ApiCall, to: Exclude<Destination, { readonly kind: 'here' }>): Promise<Reply>;
 }

@@ -41,7 +41,7 @@ export interface RequestPipelineDeps {
   readonly logger: Logger;
 }
 
-/** A request on its way to the agent that answers it. */
+/** An authorized request, before it is handled or forwarded. */
 interface Exchange {
   readonly route: AnyHttpRoute;
   readonly request: ApiRequest<never>;
@@ -49,13 +49,13 @@ interface Exchange {
   readonly access: RouteAccess;
 }
 
-/** Tells programs what went wrong, such as `JOB_NOT_FOUND`; the text is for people. */
+/** Carries the machine-readable error code, such as `JOB_NOT_FOUND`. */
 const ERROR_HEADER = 'X-Steppe-Error';
 const DEFAULT_COMMON: CommonParameters = Object.freeze(parseCommonParameters(Query.EMPTY));
 
 /**
- * Processes every API request, whether received by HTTP or RPC: checks permissions, finds the answering agent, and
- * handles or forwards the request. Returns synchronously if no step needs a promise.
+ * Processes every API request, whether received by HTTP or RPC: checks permissions, finds the target agent, and handles
+ * or forwards the request. Returns synchronously if no step needs a promise.
  */
 export class RequestPipeline {
   readonly #options: RequestPipelineOptions;
@@ -67,35 +67,38 @@ export class RequestPipeline {
   }
 
   /** Returns the reply of a route; errors become replies as well. Never rejects. */
-  answer(call: ApiCall, match: PathMatch, query: Query): Reply | Promise<Reply> {
+  handle(call: ApiCall, match: PathMatch, query: Query): Reply | Promise<Reply> {
     const audited = this.#deps.audit.begin(call, { mutates: routeFor(match, call.method)?.mutates === true });
     const reply = this.#replyOrError(() => this.#process(call, match, query, audited), call);
-    return audited === undefined ? reply : whenReady(reply, (settled) => ended(audited, settled));
+    return audited === undefined ? reply : whenReady(reply, (settled) => endAudit(audited, settled));
   }
 
-  #replyOrError(answer: () => Reply | Promise<Reply>, call: ApiCall): Reply | Promise<Reply> {
+  #replyOrError(run: () => Reply | Promise<Reply>, call: ApiCall): Reply | Promise<Reply> {
     try {
-      const reply = answer();
+      const reply = run();
       return 'then' in reply ? reply.catch((error: unknown) => this.fail(error, call)) : reply;
     } catch (error) {
       return this.fail(error, call);
     }
   }
 
-  /** The reply to a request that is refused before its caller is known. */
-  refuse(call: ApiCall, match: PathMatch, error: StatusError): Reply {
+  /** The reply to a request that is rejected before its caller is known. */
+  reject(call: ApiCall, match: PathMatch, error: StatusError): Reply {
     const audited = this.#deps.audit.begin(call, { mutates: routeFor(match, call.method)?.mutates === true });
     this.#deps.gate.logDenial(call, '', error.message);
     const reply = this.fail(error);
-    return audited === undefined ? reply : ended(audited, reply);
+    return audited === undefined ? reply : endAudit(audited, reply);
   }
 
   /** The reply to a request with a method that the path does not support. */
-  refuseMethod(match: PathMatch): Reply {
+  rejectMethod(match: PathMatch): Reply {
     return this.fail(this.#methodError(match));
   }
 
-  /** The reply for an error. @param call - an error after its caller left is expected */
+  /**
+   * The reply for an error.
+   * @param call - if its caller has disconnected, the error is expected and logged at debug level
+   */
   fail(error: unknown, call?: Pick<ApiCall, 'signal'>): Reply {
     const { status, text } = this.#deps.errors.map(error);
     if (status >= 500) {
@@ -105,11 +108,11 @@ export class RequestPipeline {
     return isSteppeError(error) ? { ...reply, headers: { ...reply.headers, [ERROR_HEADER]: error.code } } : reply;
   }
 
-  /** Finds the route, authorizes the caller, chooses the answering agent, and has the request handled there. */
+  /** Finds the route, authorizes the caller, chooses the target agent, and dispatches the request. */
   #process(call: ApiCall, match: PathMatch, query: Query, audited: AuditedRequest | undefined): Reply | Promise<Reply> {
     const route = this.#supportedRoute(match, call);
     return whenReady(this.#admit(route, call, { path: match.parameters, query }, audited), (exchange) =>
-      whenReady(this.#destination(route, exchange.request, call), (to) => this.#deliver(exchange, to)),
+      whenReady(this.#destination(route, exchange.request, call), (to) => this.#dispatch(exchange, to)),
     );
   }
 
@@ -149,51 +152,51 @@ export class RequestPipeline {
     target: RequestTarget,
     audited?: AuditedRequest,
   ): ResolvedCaller | undefined | Promise<ResolvedCaller | undefined> {
-    return acl && this.#deps.gate.check(askedAnywhere(acl), call, target, audited?.by);
+    return acl && this.#deps.gate.check(withoutTargetChecks(acl), call, target, audited?.by);
   }
 
-  /** Handles the request here, or forwards it; if a server cannot be reached, the next one gets it. */
-  #deliver(exchange: Exchange, to: Destination): Reply | Promise<Reply> {
+  /** Handles the request here, or forwards it; if a server is unreachable, tries the next one. */
+  #dispatch(exchange: Exchange, to: Destination): Reply | Promise<Reply> {
     const { route, call, request } = exchange;
     const blocks = isBlockingQuery(route, call, request.query);
     if (to.kind === 'here')
-      return blocks ? this.#handleBlocking(exchange, to.agentId) : this.#handle(exchange, to.agentId);
-    const passed = this.#deps.relay.pass(call, to);
-    // A server may know of a revoked token before the region that answers does. Client agents only have caches.
-    const reply = blocks && this.#options.roles.server ? this.#authorizedAgain(exchange, passed) : passed;
+      return blocks ? this.#runBlocking(exchange, to.agentId) : this.#runHandler(exchange, to.agentId);
+    const forwarded = this.#deps.relay.forward(call, to);
+    // A server may know of a revoked token before the target region does. Client agents only have caches.
+    const reply = blocks && this.#options.roles.server ? this.#reauthorize(exchange, forwarded) : forwarded;
     if (to.kind !== 'server' || to.instead === undefined) return reply;
     const { instead } = to;
-    return reply.catch(async (error: unknown) => this.#deliver(exchange, await instead(error, call.signal)));
+    return reply.catch(async (error: unknown) => this.#dispatch(exchange, await instead(error, call.signal)));
   }
 
-  async #authorizedAgain({ route, call, request }: Exchange, passed: Promise<Reply>): Promise<Reply> {
-    const reply = await passed;
+  async #reauthorize({ route, call, request }: Exchange, forwarded: Promise<Reply>): Promise<Reply> {
+    const reply = await forwarded;
     await this.#authorize(route, call, request);
     return reply;
   }
 
   /**
-   * Handles a blocking query. If the caller's rights have changed meanwhile, its reply or error is discarded and the
-   * request is handled again without waiting, so that every check and filter applies the rights of this moment.
+   * Handles a blocking query. If the caller's permissions have changed meanwhile, its reply or error is discarded and
+   * the request is handled again without waiting, so that every check and filter applies the current permissions.
    */
-  async #handleBlocking(exchange: Exchange, agentId: string): Promise<Reply> {
+  async #runBlocking(exchange: Exchange, agentId: string): Promise<Reply> {
     const { route, call, request, access } = exchange;
-    const handled = (async (): Promise<Reply> => this.#handle(exchange, agentId))();
+    const handled = (async (): Promise<Reply> => this.#runHandler(exchange, agentId))();
     const reply = await handled.catch(() => undefined);
-    // Streams have not waited yet, and stay under observation.
+    // Streams have not blocked yet, and their permissions are rechecked while they run.
     if (reply?.kind === 'stream' || !(await access.isOutdated())) return handled;
     const target = { path: request.path, query: request.query.without('index') };
-    return this.#handle(await this.#admit(route, call, target), agentId);
+    return this.#runHandler(await this.#admit(route, call, target), agentId);
   }
 
-  /** Runs the checks that only the answering agent can run, then the handler. */
-  #handle(exchange: Exchange, agentId: string): Reply | Promise<Reply> {
+  /** Runs the checks that only the target agent can run, then the handler. */
+  #runHandler(exchange: Exchange, agentId: string): Reply | Promise<Reply> {
     const { route, request, call } = exchange;
     const named = agentId === '' ? request : request.as(agentId);
     const { acl } = route;
     if (acl === undefined) return route.handle(named);
     const handle = (): Reply | Promise<Reply> =>
-      whenReady(route.handle(named), (reply) => whileAllowed(checked(reply, exchange), named, call));
+      whenReady(route.handle(named), (reply) => whileAllowed(assertChecked(reply, exchange), named, call));
     const requires = acl.askedWhereAnswered;
     return requires === undefined
       ? handle()
@@ -206,15 +209,15 @@ export class RequestPipeline {
     const { common, parameters } = request;
     if (rule.kind === 'chosen') {
       // Only servers have the state that the choice depends on.
-      if (!this.#options.roles.server) return this.#unnamed('leader', common);
-      return rule.choose(request).then((kind) => this.#unnamed(kind, common));
+      if (!this.#options.roles.server) return this.#resolveByRole('leader', common);
+      return rule.choose(request).then((kind) => this.#resolveByRole(kind, common));
     }
     if (rule.kind === 'allocation') {
       const allocationId = rule.id(parameters);
       const { region } = common;
       return this.#deps.targets.resolveAllocation({ allocationId, region, isPassedOn: call.hops > 0 });
     }
-    if (rule.kind !== 'agent') return this.#unnamed(rule.kind, common);
+    if (rule.kind !== 'agent') return this.#resolveByRole(rule.kind, common);
     const { unnamed, unknownServer } = rule;
     const query = { region: common.region, ...rule.name(parameters), unnamed };
     if (unknownServer === undefined) return this.#deps.targets.resolve(query);
@@ -227,7 +230,7 @@ export class RequestPipeline {
   }
 
   /** Nomad: `region` is ignored for members of the gossip pool, and for data that all regions share. */
-  #unnamed(
+  #resolveByRole(
     kind: Exclude<AnsweredByRole['kind'], 'this-agent'>,
     { region, stale }: CommonParameters,
   ): Destination | Promise<Destination> {
@@ -249,8 +252,8 @@ export class RequestPipeline {
   }
 }
 
-/** A rule without the checks that only the answering agent can run. */
-function askedAnywhere(rule: AclRule): AclRule {
+/** A rule without the checks that only the target agent can run. */
+function withoutTargetChecks(rule: AclRule): AclRule {
   const { requires, askedWhereAnswered } = rule;
   if (askedWhereAnswered === undefined) return rule;
   return { ...rule, requires: requires.filter((requirement) => !askedWhereAnswered.includes(requirement)) };
@@ -259,15 +262,15 @@ function askedAnywhere(rule: AclRule): AclRule {
 const HERE: Destination = Object.freeze({ kind: 'here', agentId: '' });
 const SERVER_ERRORS = ['SERVER_UNKNOWN', 'NO_LEADER', 'REGION_UNKNOWN'];
 
-function ended(audited: AuditedRequest, reply: Reply): Reply {
+function endAudit(audited: AuditedRequest, reply: Reply): Reply {
   audited.end('status' in reply ? reply.status : 200);
   return reply;
 }
 
-/** @throws PERMISSION_UNCHECKED for a successful reply of a handler that owes its check */
-function checked(reply: Reply, { route, access }: Exchange): Reply {
+/** @throws PERMISSION_UNCHECKED for a successful reply of a handler that skipped its ACL check */
+function assertChecked(reply: Reply, { route, access }: Exchange): Reply {
   const isError = 'status' in reply && reply.status >= 400;
-  if (access.owesCheck && !isError) throw apiError('PERMISSION_UNCHECKED', route.path);
+  if (access.isCheckPending && !isError) throw apiError('PERMISSION_UNCHECKED', route.path);
   return reply;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Passes a value to `use`: at once if it is there, else when its promise resolves. Requests that need not wait are thus
- * answered without a promise.
+ * Passes a value to `use`: synchronously, or when it resolves if it is a promise. Requests that never wait thus
+ * allocate no promise.
  */
 export function whenReady<Value, Result>(
   value: Value | Promise<Value>,

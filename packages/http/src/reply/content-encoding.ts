@@ -35,16 +35,16 @@ export function compress(encoding: ContentEncoding, body: Uint8Array): Uint8Arra
 
 type Compressed = Uint8Array | Promise<Uint8Array>;
 
-/** Compressed forms of shared bodies, as long as the bodies are in use. */
-const forms = new WeakMap<Uint8Array, Map<ContentEncoding, Compressed>>();
+/** Caches the compressed versions of shared bodies while these are in use. */
+const cache = new WeakMap<Uint8Array, Map<ContentEncoding, Compressed>>();
 
-/** Compresses a body that several replies have: once for each encoding. */
+/** Compresses a body that several replies share, once per encoding. */
 export function compressOnce(encoding: ContentEncoding, body: Uint8Array): Compressed {
-  const known = forms.get(body) ?? new Map<ContentEncoding, Compressed>();
-  forms.set(body, known);
-  const form = known.get(encoding) ?? compress(encoding, body);
-  known.set(encoding, form);
-  return form;
+  const known = cache.get(body) ?? new Map<ContentEncoding, Compressed>();
+  cache.set(body, known);
+  const compressed = known.get(encoding) ?? compress(encoding, body);
+  known.set(encoding, compressed);
+  return compressed;
 }
 
 /** Creates a compressor that flushes every write, for live streams. */

@@ -15,7 +15,10 @@ export interface WriteOptions {
   readonly signal: () => AbortSignal;
 }
 
-/** Sends a reply; resolves (or returns) when the last byte has been passed to the socket. @throws for an invalid head */
+/**
+ * Sends a reply; resolves (or returns) when the last byte has been passed to the socket.
+ * @throws if the status or a header is invalid
+ */
 export function writeReply(res: ServerResponse, reply: Reply, options: WriteOptions): Promise<void> | undefined {
   switch (reply.kind) {
     case 'json': {
@@ -57,25 +60,25 @@ function writeBody(res: ServerResponse, reply: WholeReply, options: WriteOptions
 
 const hasNoBody = (status: number): boolean => status === 204 || status === 304;
 
-/** Headers by name, to be passed on at once. Setting them one by one on the response takes longer. */
+/** Headers for a single `writeHead` call, which is faster than repeated `setHeader` calls. */
 type OwnHeaders = Record<string, string | number>;
 
 function headersOf({ type, headers }: WholeReply, options: WriteOptions): OwnHeaders {
   const all: OwnHeaders = {};
   for (const name in options.headers) all[name] = options.headers[name] as string;
   if (type !== undefined) all['Content-Type'] = type;
-  // A name in another case would otherwise be a second header.
-  for (const name in headers) all[USUAL_NAMES.get(name.toLowerCase()) ?? name] = headers[name] as string;
+  // Otherwise, a name that differs only in case would produce a duplicate header.
+  for (const name in headers) all[CANONICAL_NAMES.get(name.toLowerCase()) ?? name] = headers[name] as string;
   return all;
 }
 
 /** Names of the headers that this file sets, by their lower-case form. */
-const USUAL_NAMES = new Map(
+const CANONICAL_NAMES = new Map(
   ['Vary', 'Content-Type', 'Content-Encoding', 'Content-Length'].map((name) => [name.toLowerCase(), name]),
 );
 
 /** Up to this length, it is faster to send text as a string, which goes out in one packet with the headers. */
-const SHORT_TEXT = 2_048;
+const MAX_INLINE_LENGTH = 2_048;
 
 function end(
   res: ServerResponse,
@@ -85,7 +88,7 @@ function end(
     body,
   }: { readonly status: number; readonly headers: OwnHeaders; readonly body: string | Uint8Array },
 ): undefined {
-  const chunk = typeof body === 'string' && body.length > SHORT_TEXT ? Buffer.from(body) : body;
+  const chunk = typeof body === 'string' && body.length > MAX_INLINE_LENGTH ? Buffer.from(body) : body;
   if (!hasNoBody(status)) headers['Content-Length'] = Buffer.byteLength(chunk);
   res.writeHead(status, headers);
   res.end(chunk);
@@ -111,7 +114,7 @@ async function writeStream(
   else if (!res.destroyed) out.end();
 }
 
-/** Sends a body in chunks, at the speed at which the caller reads. */
+/** Sends a body in chunks, with backpressure. */
 async function writeChunks(
   res: ServerResponse,
   { status, headers, body }: ChunkedReply,

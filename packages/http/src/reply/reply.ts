@@ -15,15 +15,15 @@ export type Reply =
       readonly status: number;
       readonly body: Uint8Array | string;
       readonly headers: ReplyHeaders;
-      /** Whether other replies have the same `body` object, so that it is worth keeping its compressed form. */
+      /** Whether other replies share the `body` object, so that its compressed version is worth caching. */
       readonly isShared?: boolean;
     }
   | { readonly kind: 'stream'; readonly headers: ReplyHeaders; readonly run: StreamWriter }
   | ChunkedReply;
 
 /**
- * A body in chunks, from this agent or another one, read at the caller's speed. It ends when the caller stops reading;
- * if it is interrupted, the connection is closed.
+ * A body in chunks, from this agent or another one, with backpressure. It ends when the caller stops reading; if it is
+ * interrupted, the connection is closed.
  */
 export interface ChunkedReply {
   readonly kind: 'chunks';

@@ -1,10 +1,10 @@
 import { errorMessage } from '@steppe/domain';
 import type { ByteSink, StreamWriter } from './reply.js';
 
-/** A writer has to pause at this number of unread bytes. */
+/** Number of unread bytes at which backpressure starts. */
 const HIGH_WATER_BYTES = 64 * 1024;
 
-/** Converts the output of a writer to chunks that are read one by one; the writer waits for a slow reader. */
+/** Adapts a stream writer to an async iterator of chunks, with backpressure. */
 export class SinkQueue implements ByteSink {
   #chunks: Uint8Array[] = [];
   #bytes = 0;
@@ -29,17 +29,17 @@ export class SinkQueue implements ByteSink {
    * error follows the last chunk as text.
    */
   read(run: StreamWriter, signal: AbortSignal): AsyncGenerator<Uint8Array> {
-    const leave = new AbortController();
-    const ended = run(this, { signal: AbortSignal.any([signal, leave.signal]) })
+    const controller = new AbortController();
+    const ended = run(this, { signal: AbortSignal.any([signal, controller.signal]) })
       .catch((error: unknown) => void this.write(Buffer.from(errorMessage(error))))
       .finally(() => {
         this.#ended = true;
         this.#wake?.();
       });
-    return this.#chunksUntil(ended, leave);
+    return this.#chunksUntil(ended, controller);
   }
 
-  async *#chunksUntil(ended: Promise<void>, leave: AbortController): AsyncGenerator<Uint8Array> {
+  async *#chunksUntil(ended: Promise<void>, controller: AbortController): AsyncGenerator<Uint8Array> {
     try {
       for (;;) {
         const chunks = this.#take();
@@ -53,7 +53,7 @@ export class SinkQueue implements ByteSink {
         this.#wake = undefined;
       }
     } finally {
-      leave.abort(new Error('the caller disconnected'));
+      controller.abort(new Error('the caller disconnected'));
       this.#take();
       await ended;
     }

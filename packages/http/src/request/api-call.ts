@@ -7,12 +7,14 @@ import { CallBody } from './call-body.js';
 import { presentedToken } from './presented-token.js';
 
 /** Headers that are forwarded with a request to other agents. */
-const CARRIED_HEADERS = ['accept', 'last-event-id', 'upgrade'] as const;
-export type CarriedHeader = (typeof CARRIED_HEADERS)[number];
+const FORWARDED_HEADERS = ['accept', 'last-event-id', 'upgrade'] as const;
+export type ForwardedHeader = (typeof FORWARDED_HEADERS)[number];
 
 /** The forwarded headers that a request contains. */
-export function carriedHeaders(call: Pick<ApiCall, 'header'>): Readonly<Partial<Record<CarriedHeader, string>>> {
-  const present = CARRIED_HEADERS.map((name) => [name, call.header(name)] as const).filter(([, value]) => value !== '');
+export function carriedHeaders(call: Pick<ApiCall, 'header'>): Readonly<Partial<Record<ForwardedHeader, string>>> {
+  const present = FORWARDED_HEADERS.map((name) => [name, call.header(name)] as const).filter(
+    ([, value]) => value !== '',
+  );
   return Object.fromEntries(present);
 }
 
@@ -26,7 +28,7 @@ export interface ApiCall {
   /** The credential as presented; `undefined` for an anonymous caller. */
   readonly token: Secret | undefined;
   /** The header as sent; empty if it is missing. */
-  header(name: CarriedHeader): string;
+  header(name: ForwardedHeader): string;
   /** Number of agents that have forwarded the request; 0 if it came directly from the caller. */
   readonly hops: number;
   /** Aborts when the caller disconnects or the agent stops. */
@@ -69,7 +71,7 @@ export class HttpCall implements ApiCall {
     return this.#token;
   }
 
-  header(name: CarriedHeader): string {
+  header(name: ForwardedHeader): string {
     return this.#incoming.headers[name]?.toString() ?? '';
   }
 
@@ -82,14 +84,14 @@ export class HttpCall implements ApiCall {
   }
 
   bodyStream(limits: BodyLimits): AsyncIterable<Uint8Array> {
-    return this.#ownBody().pieces(limits);
+    return this.#ownBody().stream(limits);
   }
 
   #ownBody(): CallBody {
     const incoming = this.#incoming;
     this.#body ??= new CallBody({
       whole: () => readBody(incoming),
-      pieces: (limits) => streamBody(incoming, limits),
+      stream: (limits) => streamBody(incoming, limits),
     });
     return this.#body;
   }

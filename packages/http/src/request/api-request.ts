@@ -1,7 +1,7 @@
 import type { Acl, ResolvedCaller } from '@steppe/acl';
 import type { Secret } from '@steppe/domain';
 import type { Requirement } from '../access/acl-rule.js';
-import type { ApiCall, CarriedHeader } from './api-call.js';
+import type { ApiCall, ForwardedHeader } from './api-call.js';
 import type { BodyLimits } from './body.js';
 import type { CommonParameters } from './common-parameters.js';
 import type { PathParameters } from './path-parameters.js';
@@ -22,7 +22,7 @@ export interface CallerAccess {
   allows(requirement: Requirement): Promise<boolean>;
   demand(requirement: Requirement): Promise<void>;
   permissions?(): Promise<Acl>;
-  /** Records that the handler has looked at the credential. */
+  /** Records that the handler has read the credential. */
   noteInspection?(): void;
   /** See {@link ApiRequest.signal}. */
   signal(): AbortSignal;
@@ -71,13 +71,13 @@ export class ApiRequest<Parameters = unknown> {
     return this.#call.method;
   }
 
-  /** Path and query as the caller wrote them, with their percent-encoding. */
+  /** The raw path and query, still percent-encoded. */
   get url(): string {
     return this.#call.url;
   }
 
   /** A forwarded header; empty if it is missing. */
-  header(name: CarriedHeader): string {
+  header(name: ForwardedHeader): string {
     return this.#call.header(name);
   }
 
@@ -103,7 +103,7 @@ export class ApiRequest<Parameters = unknown> {
     return this.#access.permissions?.() ?? (await this.caller()).acl;
   }
 
-  /** Whether the caller passes a check; an invalid credential passes none. */
+  /** Whether the caller passes a check; an invalid credential fails every check. */
   allows(requirement: Requirement): Promise<boolean> {
     return this.#access.allows(requirement);
   }
@@ -119,8 +119,8 @@ export class ApiRequest<Parameters = unknown> {
   }
 
   /**
-   * Reads a large body in chunks, instead of {@link body}. The sender waits while it is not read, even if other agents
-   * forward it.
+   * Reads a large body in chunks, instead of {@link body}. Backpressure reaches the sender, even through forwarding
+   * agents.
    * @throws BODY_TOO_LARGE while it is read
    */
   bodyStream(limits: BodyLimits): AsyncIterable<Uint8Array> {

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { decodeText, errorMessage, jsonSyntaxProblem } from '@steppe/domain';
 import { apiError } from '../errors/api-error.js';
-import { bodyReadBefore } from './body-read-before.js';
+import { preParsedBody } from './pre-parsed-body.js';
 
 /** Maximum size of a request body that is read completely, bytes. Differs from Nomad, which has no limit. */
 const MAX_BODY_BYTES = 1024 * 1024;
@@ -12,12 +12,11 @@ export interface BodyLimits {
 }
 
 /**
- * Reads a body in chunks; the sender waits while it is not read. The handler may stop reading early and still reply:
- * the rest is discarded.
+ * Reads a body in chunks, with backpressure. The handler may stop reading early and still reply: the rest is discarded.
  * @throws BODY_TOO_LARGE while it is read, BODY_READ_BEFORE
  */
 export async function* streamBody(request: IncomingMessage, limits: BodyLimits): AsyncGenerator<Uint8Array> {
-  const whole = bodyReadBefore(request);
+  const whole = preParsedBody(request);
   if (whole !== undefined) {
     yield* limitBody([whole], limits);
     return;
@@ -52,7 +51,7 @@ export async function collectBody(chunks: AsyncIterable<Uint8Array> | Iterable<U
 
 /** Reads the complete body. @throws BODY_TOO_LARGE, BODY_READ_BEFORE */
 export async function readBody(request: IncomingMessage): Promise<Buffer> {
-  const whole = bodyReadBefore(request);
+  const whole = preParsedBody(request);
   if (whole !== undefined) return collectBody([whole]);
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
@@ -116,7 +115,7 @@ export function fieldsOf(value: unknown): ReadonlyMap<string, unknown> | undefin
 const MAX_DEPTH = 200;
 
 /**
- * Parses the first JSON value of a text; text after an object or list is ignored, as in Go.
+ * Parses the first JSON value in a string; anything after an object or array is ignored, as in Go.
  * @throws BODY_INVALID, also if the value is nested too deeply
  */
 export function parseFirstValue(text: string): unknown {
@@ -134,7 +133,7 @@ function isDeeper(value: unknown, levels: number): boolean {
   return false;
 }
 
-/** Longest text in which the line of a syntax error is looked up, which takes a slower parser. */
+/** Longest input for which a syntax error reports its line, which requires a slower parser. */
 const MAX_LOCATED = 256 * 1_024;
 
 function parseValue(text: string): unknown {

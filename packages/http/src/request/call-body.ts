@@ -4,7 +4,7 @@ import { limitBody } from './body.js';
 /** Reads a body; used once. */
 interface BodySource {
   readonly whole: () => Promise<Buffer>;
-  readonly pieces: (limits: BodyLimits) => AsyncIterable<Uint8Array>;
+  readonly stream: (limits: BodyLimits) => AsyncIterable<Uint8Array>;
 }
 
 /** The body of a request. It can be read completely any number of times, or once in chunks. */
@@ -21,11 +21,11 @@ export class CallBody {
     return this.#whole;
   }
 
-  pieces(limits: BodyLimits): AsyncIterable<Uint8Array> {
-    return this.#whole === undefined ? this.#source.pieces(limits) : limitBody(onePiece(this.#whole), limits);
+  stream(limits: BodyLimits): AsyncIterable<Uint8Array> {
+    return this.#whole === undefined ? this.#source.stream(limits) : limitBody(singleChunk(this.#whole), limits);
   }
 }
 
-async function* onePiece(whole: Promise<Buffer>): AsyncGenerator<Uint8Array> {
+async function* singleChunk(whole: Promise<Buffer>): AsyncGenerator<Uint8Array> {
   yield await whole;
 }

@@ -1,4 +1,4 @@
-/** Stops something; further calls have no effect. */
+/** Cancels a watch. Idempotent. */
 type Stop = () => void;
 
 /**

@@ -3,7 +3,7 @@ const ENCODED = 'b64.';
 /** Printable ASCII. Parsers trim spaces from the ends of a header. */
 const HEADER_SAFE = /^(?! )[ -~]*(?<! )$/;
 
-/** The value of `X-Nomad-NextToken` for a position in a list, which may contain any text. */
+/** The value of `X-Nomad-NextToken` for a position in a list, which may be any string. */
 export function encodePageToken(position: string): string {
   if (HEADER_SAFE.test(position) && !position.startsWith(ENCODED)) return position;
   // JSON preserves unpaired surrogates, which UTF-8 would replace.

@@ -1,2 +1,2 @@
-/** Values of the variable parts of a path: `:name` segments, and `*` for the rest of a subtree. */
+/** The path parameters: `:name` segments, and `*` for the rest of a subtree. */
 export type PathParameters = Readonly<Record<string, string>>;

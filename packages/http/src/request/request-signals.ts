@@ -8,7 +8,7 @@ const CALLER_GONE = new Error('the caller disconnected');
  * stops.
  */
 export class RequestSignals {
-  /** Kept after the end of a response, because its handler may ask later whether the caller has left. */
+  /** Kept after the end of a response, because its handler may check later whether the caller has disconnected. */
   readonly #controllers = new WeakMap<ServerResponse, AbortController>();
   readonly #open = new Set<AbortController>();
   #stopped = false;

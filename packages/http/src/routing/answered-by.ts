@@ -1,6 +1,6 @@
 import type { ApiRequest } from '../request/api-request.js';
 
-/** Identifies an agent, without its region. Empty texts are absent. */
+/** Identifies an agent, without its region. Empty strings count as absent. */
 export interface AgentName {
   /** `leader`, a member name, or a server UUID. */
   readonly serverId: string;
@@ -10,17 +10,17 @@ export interface AgentName {
   readonly region?: string;
 }
 
-/** Selects the answering agent by role if the request does not name one. */
+/** Selects the target agent by role if the request does not name one. */
 export interface AnsweredByRole {
   readonly kind: 'this-agent' | 'server' | 'region' | 'leader' | 'only-leader' | 'authoritative';
 }
 
 /**
- * Selects the agent that answers a request. Other agents forward the request, and the answering agent checks the token
+ * Selects the agent that handles a request. Other agents forward the request, and the target agent checks the token
  * again.
  *
  * - `this-agent`: the agent that receives the request (the default).
- * - `server`: any server; a client agent asks one of its own.
+ * - `server`: any server; a client agent forwards to one of its servers.
  * - `region`: any server of the region in the `region` parameter.
  * - `leader`: the leader of that region, or any of its servers with `stale`.
  * - `only-leader`: the leader of that region, also with `stale`.
@@ -49,7 +49,7 @@ export const THIS_AGENT: AnsweredByRole = { kind: 'this-agent' };
 export const ANY_SERVER: AnsweredByRole = { kind: 'server' };
 export const SERVER_OF_REGION: AnsweredByRole = { kind: 'region' };
 export const LEADER_OF_REGION: AnsweredByRole = { kind: 'leader' };
-/** For requests that other servers cannot answer, not even with older data. */
+/** For requests that followers cannot serve, not even with stale data. */
 export const ONLY_LEADER_OF_REGION: AnsweredByRole = { kind: 'only-leader' };
 /** For writes of data that all regions share. */
 export const AUTHORITATIVE: AnsweredByRole = { kind: 'authoritative' };

@@ -1,6 +1,6 @@
 /** The destination of a request. */
 export type Destination =
-  /** This agent answers, as the server or client node that was requested. */
+  /** This agent handles the request, as the server or client node that was requested. */
   | { readonly kind: 'here'; readonly agentId: string }
   /** A server, by its RPC address. */
   | {

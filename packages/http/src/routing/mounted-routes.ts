@@ -5,7 +5,7 @@ import type { PathMatch, RouteTable } from './route-table.js';
 /** The mounted API, for parts of the agent that are created before it. */
 export class MountedRoutes {
   #table: RouteTable | undefined;
-  /** Answers requests from any HTTP server; `undefined` before the API exists. */
+  /** Handles requests from any HTTP server; `undefined` before the API exists. */
   handler: RequestHandler | undefined;
 
   attach(table: RouteTable): void {

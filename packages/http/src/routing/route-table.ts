@@ -34,22 +34,24 @@ interface Prefix {
 }
 
 interface Segment extends Prefix {
-  /** The path after the last variable part; empty if there is none. */
+  /** The path after the last parameter; empty if there is none. */
   readonly suffix: string;
   readonly name: string;
-  /** Whether the variable part may contain slashes. */
-  readonly isWide: boolean;
-  /** A second variable part, without slashes, and what lies before it. */
+  /** Whether the parameter may contain slashes. */
+  readonly allowsSlashes: boolean;
+  /** A second parameter, without slashes, and the literal between the two. */
   readonly second: { readonly between: string; readonly name: string } | undefined;
 }
 
-/** Sorts more specific paths first: variable parts without slashes, then longer prefixes, then longer fixed rests. */
+/** Sorts more specific paths first: parameters without slashes, then longer prefixes, then longer literal suffixes. */
 const bySpecificity = (a: Segment, b: Segment): number =>
-  Number(a.isWide) - Number(b.isWide) || b.prefix.length - a.prefix.length || restLength(b) - restLength(a);
+  Number(a.allowsSlashes) - Number(b.allowsSlashes) ||
+  b.prefix.length - a.prefix.length ||
+  restLength(b) - restLength(a);
 
 const restLength = ({ second, suffix }: Segment): number => (second?.between.length ?? 0) + suffix.length;
 
-/** The compiled route table: finds exact paths with a map lookup, and the few variable ones by their prefix. */
+/** The compiled route table: finds exact paths with a map lookup, and the few parameterized ones by their prefix. */
 export class RouteTable {
   readonly routes: readonly AnyHttpRoute[];
   readonly #exact = new Map<string, PathMatch>();
@@ -96,7 +98,7 @@ export class RouteTable {
     else if (segment !== null) {
       const [, prefix = '', name = '', plus = '', between = '', other, suffix = ''] = segment;
       const second = other === undefined ? undefined : { between, name: other };
-      this.#segments.push({ prefix, name, suffix, isWide: plus !== '', second, entry });
+      this.#segments.push({ prefix, name, suffix, allowsSlashes: plus !== '', second, entry });
     } else this.#exact.set(entry.path, { entry, parameters: NO_PARAMETERS });
   }
 }
@@ -114,19 +116,19 @@ export const routeFor = ({ entry }: PathMatch, method: string): AnyHttpRoute | u
   entry.any ?? entry.byMethod.get(method);
 
 function addToEntry(entry: MutableEntry, route: AnyHttpRoute): void {
-  for (const [method, taken] of takenMethods(route)) {
+  for (const [method, handler] of acceptedMethods(route)) {
     if (entry.any !== undefined || entry.byMethod.has(method) || (method === 'any' && entry.byMethod.size > 0)) {
       throw new Error(`two contributions to HttpRouteContribution declare ${method} ${route.path}`);
     }
-    if (method === 'any') entry.any = taken;
-    else entry.byMethod.set(method, taken);
+    if (method === 'any') entry.any = handler;
+    else entry.byMethod.set(method, handler);
   }
   entry.routes.push(route);
   if (route.cors === true) entry.cors = true;
 }
 
 /** The methods that a route accepts, each with the route that handles it. */
-function takenMethods(route: AnyHttpRoute): readonly (readonly [method: string, taken: AnyHttpRoute])[] {
+function acceptedMethods(route: AnyHttpRoute): readonly (readonly [method: string, handler: AnyHttpRoute])[] {
   const { methods, cors, mutates } = route;
   if (methods === 'any') return [['any', route]];
   const named = methods.map((method) => [method, route] as const);
@@ -135,13 +137,13 @@ function takenMethods(route: AnyHttpRoute): readonly (readonly [method: string, 
   return [...named, ['HEAD', headRoute(route)]];
 }
 
-/** Reads the variable parts of a path; `undefined` if the path is another one. */
-function parametersIn(text: string, { name, isWide, second }: Segment): PathParameters | undefined {
+/** Extracts the path parameters; `undefined` if the path does not match. */
+function parametersIn(text: string, { name, allowsSlashes, second }: Segment): PathParameters | undefined {
   const end = second === undefined ? text.length : text.lastIndexOf(second.between);
   // Negative if the fixed part is missing.
   if (end <= 0) return undefined;
   const value = text.slice(0, end);
-  if (!isWide && value.includes('/')) return undefined;
+  if (!allowsSlashes && value.includes('/')) return undefined;
   if (second === undefined) return { [name]: decode(value) };
   const last = text.slice(end + second.between.length);
   return last === '' || last.includes('/') ? undefined : { [name]: decode(value), [second.name]: decode(last) };

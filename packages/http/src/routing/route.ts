@@ -17,9 +17,10 @@ export interface RoleRule {
 }
 
 /**
- * A route without its handler: all that an agent needs to authorize and forward a request. The same table mounts the API, drives the permission tests and documents the API.
- * The checks run in this order: method, role, common parameters, ACL, own parameters, answering agent. With
- * `validateFirst`, the own parameters are checked before the common ones and the ACL, as Nomad does on some routes.
+ * A route without its handler: all that an agent needs to authorize and forward a request. The same table mounts the
+ * API, drives the permission tests and documents the API. The checks run in this order: method, role, common
+ * parameters, ACL, own parameters, target agent. With `validateFirst`, the own parameters are checked before the common
+ * ones and the ACL, as Nomad does on some routes.
  */
 export interface RouteContract<Parameters = unknown> {
   /**
@@ -46,12 +47,12 @@ export interface RouteContract<Parameters = unknown> {
   readonly webSocket?: boolean;
   /** One line of documentation. */
   readonly summary: string;
-  /** Parameters, body and reply, for the description of the API. Without it, they can be anything. */
+  /** Parameters, body and reply, for the OpenAPI document. Without it, they can be anything. */
   readonly describes?: RouteDescription;
   readonly role?: RoleRule;
   /** Whether to parse the common query parameters. They are ignored by default. */
   readonly commonParameters?: boolean;
-  /** The agent that answers. Default: the one that receives the request. */
+  /** The agent that handles the request. Default: the one that receives the request. */
   readonly answeredBy?: AnsweredBy<Parameters>;
   /** `undefined` disables the check, even for invalid tokens. */
   readonly acl: AclRule | undefined;

@@ -1,10 +1,10 @@
 import type { AgentName } from './answered-by.js';
 import type { Destination } from './destination.js';
 
-/** The requested target; empty texts count as absent. */
+/** The requested target; empty strings count as absent. */
 export interface TargetQuery extends AgentName {
   readonly region: string;
-  /** The answering agent if no agent is named. */
+  /** The target agent if no agent is named. */
   readonly unnamed: 'this-agent' | 'server' | 'leader';
 }
 
@@ -12,14 +12,14 @@ export interface AllocationQuery {
   /** The complete id. */
   readonly allocationId: string;
   readonly region: string;
-  /** Whether another agent forwarded the request because this agent can answer it or find the target. */
+  /** Whether another agent forwarded the request because this agent can handle it or find the target. */
   readonly isPassedOn: boolean;
 }
 
-/** Finds the agent that answers a request. Replace it to route requests differently. */
+/** Finds the agent that handles a request. Replace it to route requests differently. */
 export interface TargetResolver {
   /**
-   * Returns synchronously if possible, because most requests are answered by this agent.
+   * Returns synchronously if possible, because most requests are handled locally.
    * @throws REGION_UNKNOWN, SERVER_UNKNOWN, NO_LEADER, NODE_ID_LENGTH, NODE_UNKNOWN, NODE_UNREACHABLE,
    *   NODE_VERSION_UNKNOWN, NODE_RPC_UNSUPPORTED
    */

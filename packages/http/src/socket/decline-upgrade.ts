@@ -3,10 +3,10 @@ import type { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 
 /**
- * Lets a server answer a request that asks for another protocol as if it did not. Clients such as curl offer HTTP/2 in
- * this way, also for requests with a body, which the server has not read yet.
+ * Declines a protocol upgrade by replaying the request to the server without its upgrade headers. Clients such as curl
+ * offer HTTP/2 this way, even for requests with a body, which the server has not read yet.
  */
-export function answerPlainly(
+export function declineUpgrade(
   server: Pick<Server, 'emit'>,
   request: IncomingMessage,
   socket: Duplex,

@@ -1,7 +1,7 @@
-/** Messages that wait for their reader. Each one ends with a line break. */
+/** A queue of received messages, each terminated by a newline. */
 export class MessageQueue implements AsyncIterableIterator<Uint8Array> {
   readonly #waiting: Uint8Array[] = [];
-  #isOver = false;
+  #isEnded = false;
   #wake: (() => void) | undefined;
 
   push(message: Uint8Array): void {
@@ -9,9 +9,9 @@ export class MessageQueue implements AsyncIterableIterator<Uint8Array> {
     this.#wake?.();
   }
 
-  /** The messages that have arrived can still be read. */
+  /** Queued messages can still be read. */
   end(): void {
-    this.#isOver = true;
+    this.#isEnded = true;
     this.#wake?.();
   }
 
@@ -19,13 +19,13 @@ export class MessageQueue implements AsyncIterableIterator<Uint8Array> {
     for (;;) {
       const message = this.#waiting.shift();
       if (message !== undefined) return { done: false, value: message };
-      if (this.#isOver) return { done: true, value: undefined };
+      if (this.#isEnded) return { done: true, value: undefined };
       await new Promise<void>((resolve) => (this.#wake = resolve));
     }
   }
 
   async return(): Promise<IteratorResult<Uint8Array, undefined>> {
-    this.#isOver = true;
+    this.#isEnded = true;
     return { done: true, value: undefined };
   }
 

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 
-/** Takes over requests for another protocol, from the event `upgrade` of a server. @returns whether it does */
+/** A listener for the `upgrade` event of a server. @returns whether it has taken over the socket */
 export type UpgradeHandler = (request: IncomingMessage, socket: Duplex, head: Buffer) => boolean;

@@ -23,20 +23,20 @@ export interface WebSocketCallsDeps {
   readonly clock: Clock;
 }
 
-type Asked = BrowserRequest & { readonly url: string };
+type UpgradeRequest = BrowserRequest & { readonly url: string };
 
-/** Bytes of a message from the client, and of a closing reason. */
+/** Maximum size of a client message and of a close reason, in bytes. */
 const MAX_MESSAGE = 1024 * 1024;
 const MAX_REASON = 123;
-/** How long the first message with the token may take, milliseconds. */
+/** Timeout for the first message, which carries the token. */
 const HANDSHAKE_MS = 10_000;
 
-const [NORMAL, REFUSED, FAILED] = [1_000, 1_008, 1_011];
+const [NORMAL_CLOSURE, POLICY_VIOLATION, INTERNAL_ERROR] = [1_000, 1_008, 1_011];
 
 /**
  * Serves routes that exchange messages over a WebSocket. To a route, the messages of the client are the body of its
- * request, and each line of its reply is a message. So these requests find their agent and their permissions in the same
- * way as all others.
+ * request, and each line of its reply is a message. These requests are therefore authorized and forwarded like all
+ * others.
  */
 export class WebSocketCalls {
   readonly #deps: WebSocketCallsDeps;
@@ -46,7 +46,7 @@ export class WebSocketCalls {
     perMessageDeflate: false,
     // Any page can open a WebSocket to any host, and an agent without ACLs would let it run commands.
     verifyClient: ({ origin, req }, decide) =>
-      decide(isOwnPage(origin, req.headers.host), 403, 'cross-origin WebSocket connections are not allowed'),
+      decide(isSameOrigin(origin, req.headers.host), 403, 'cross-origin WebSocket connections are not allowed'),
   });
   readonly #open = new Set<AbortController>();
 
@@ -61,11 +61,11 @@ export class WebSocketCalls {
       const whole = request.url ?? '/';
       const url = whole.startsWith(`${mountedAt}/`) ? whole.slice(mountedAt.length) : undefined;
       const match = url === undefined ? undefined : this.#deps.table.match(pathOf(url));
-      const isWanted = request.headers.upgrade?.toLowerCase() === 'websocket';
-      if (url === undefined || match === undefined || !isWanted) return false;
+      const isWebSocket = request.headers.upgrade?.toLowerCase() === 'websocket';
+      if (url === undefined || match === undefined || !isWebSocket) return false;
       if (match.entry.routes.every(({ webSocket = false }) => !webSocket)) return false;
-      const asked = { url, method: 'GET', headers: request.headers, socket: request.socket };
-      this.#server.handleUpgrade(request, socket, head, (client) => void this.#serve(asked, match, client));
+      const upgrade = { url, method: 'GET', headers: request.headers, socket: request.socket };
+      this.#server.handleUpgrade(request, socket, head, (client) => void this.#serve(upgrade, match, client));
       return true;
     };
   }
@@ -75,8 +75,8 @@ export class WebSocketCalls {
   }
 
   /** Never rejects. */
-  async #serve(asked: Asked, match: PathMatch, client: WebSocket): Promise<void> {
-    const { headers, url } = asked;
+  async #serve(upgrade: UpgradeRequest, match: PathMatch, client: WebSocket): Promise<void> {
+    const { headers, url } = upgrade;
     const { pipeline, origins } = this.#deps;
     const end = new AbortController();
     this.#open.add(end);
@@ -93,18 +93,18 @@ export class WebSocketCalls {
       const token = query.get('ws_handshake') === 'true' ? await this.#handshake(messages) : presentedToken(headers);
       const call = callOf(url, { token, messages, signal: end.signal });
       const route = routeFor(match, call.method);
-      const refusal = route && origins.refusal(asked, route, call);
+      const rejection = route && origins.check(upgrade, route, call);
       const reply =
-        refusal === undefined ? await pipeline.answer(call, match, query) : pipeline.refuse(call, match, refusal);
+        rejection === undefined ? await pipeline.handle(call, match, query) : pipeline.reject(call, match, rejection);
       const { status, body } = encodeReply(reply, { pretty: false, signal: end.signal });
       if (status === 200) await sendLines(client, body);
       close(
         client,
-        status === 200 ? NORMAL : status < 500 ? REFUSED : FAILED,
+        status === 200 ? NORMAL_CLOSURE : status < 500 ? POLICY_VIOLATION : INTERNAL_ERROR,
         status === 200 ? '' : await textOf(body),
       );
     } catch (error) {
-      close(client, error instanceof HandshakeError ? REFUSED : FAILED, errorMessage(error));
+      close(client, error instanceof HandshakeError ? POLICY_VIOLATION : INTERNAL_ERROR, errorMessage(error));
     } finally {
       this.#open.delete(end);
       end.abort(new Error('the request has ended'));
@@ -133,7 +133,7 @@ function parsed(message: Uint8Array): Readonly<Record<string, unknown>> {
 }
 
 /** Programs other than browsers send no origin. */
-const isOwnPage = (origin: string | undefined, host: string | undefined): boolean =>
+const isSameOrigin = (origin: string | undefined, host: string | undefined): boolean =>
   origin === undefined || (URL.canParse(origin) && new URL(origin).host === host?.toLowerCase());
 
 const pathOf = (url: string): string => url.split('?', 1)[0] ?? '/';
@@ -149,7 +149,7 @@ function callOf(
   const body = new CallBody({
     // These routes read their messages one by one.
     whole: () => Promise.resolve(Buffer.alloc(0)),
-    pieces: (limits) => limitBody(messages, limits),
+    stream: (limits) => limitBody(messages, limits),
   });
   return {
     id: randomUUID(),
@@ -160,11 +160,11 @@ function callOf(
     hops: 0,
     signal,
     body: () => body.whole(),
-    bodyStream: (limits) => body.pieces(limits),
+    bodyStream: (limits) => body.stream(limits),
   };
 }
 
-/** Sends each line as a message, at the speed of the client. */
+/** Sends each line as a message, with backpressure. */
 async function sendLines(client: WebSocket, body: AsyncIterable<Uint8Array>): Promise<void> {
   let rest = Buffer.alloc(0);
   for await (const chunk of body) {
@@ -185,7 +185,7 @@ async function textOf(body: AsyncIterable<Uint8Array>): Promise<string> {
   return Buffer.concat(chunks).toString('utf8').trim();
 }
 
-/** @param reason - cut to what a closing frame can hold */
+/** @param reason - truncated to fit in a close frame */
 function close(client: WebSocket, code: number, reason: string): void {
   let text = reason.slice(0, MAX_REASON);
   while (Buffer.byteLength(text) > MAX_REASON) text = text.slice(0, -1);

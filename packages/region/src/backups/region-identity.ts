@@ -7,7 +7,7 @@ import { regionError } from '../errors.js';
 export const regionIdentity = (reader: StateReader): RegionIdentity | undefined =>
   reader.get(REGION_IDENTITY, REGION_IDENTITY_KEY);
 
-/** Gives the region an identity, unless it has one. */
+/** Creates the region's identity if it has none. */
 export function ensureRegionIdentity(tx: StateTransaction, random: Random): void {
   if (regionIdentity(tx) !== undefined) return;
   tx.put(REGION_IDENTITY, { id: random.uuid(), epoch: random.uuid(), legacyIndex: 0 });

@@ -20,7 +20,7 @@ export function restoreRegion(input: AsyncIterable<Uint8Array>, { state, random 
     const { index } = image;
     const current = state.snapshot();
     const { id, legacyIndex } = identityIn(image) ?? {
-      // A snapshot without an identity is one of this region if they have a node in common.
+      // A snapshot without an identity belongs to this region if they have a node in common.
       id: (sharesNode(image, current) ? regionIdentity(current)?.id : undefined) ?? random.uuid(),
       legacyIndex: index,
     };

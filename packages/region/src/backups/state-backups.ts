@@ -23,10 +23,10 @@ export interface StateBackupsDeps {
   readonly logger: Logger;
 }
 
-const ENDING = '.snap';
+const EXTENSION = '.snap';
 const UNFINISHED = '.unfinished';
-/** Time after the start or a failure, in milliseconds. */
-const SOON_MS = 60_000;
+/** Minimum delay after startup, and maximum delay before a retry. */
+const MIN_DELAY_MS = 60_000;
 
 /** Saves a snapshot of the state at regular intervals, if the state has changed. Every server keeps its own. */
 export class StateBackups implements Startable {
@@ -48,7 +48,7 @@ export class StateBackups implements Startable {
 
   async start(): Promise<void> {
     const { intervalMs } = this.#options;
-    if (intervalMs > 0) this.#running = this.#run(Math.max(SOON_MS, intervalMs - (await this.#ageMs())));
+    if (intervalMs > 0) this.#running = this.#run(Math.max(MIN_DELAY_MS, intervalMs - (await this.#ageMs())));
   }
 
   async stop(): Promise<void> {
@@ -66,7 +66,7 @@ export class StateBackups implements Startable {
       try {
         await this.#save();
       } catch (error) {
-        waitMs = Math.min(intervalMs, SOON_MS);
+        waitMs = Math.min(intervalMs, MIN_DELAY_MS);
         if (!signal.aborted) {
           const fields = { folder: this.#options.folder, error: errorMessage(error) };
           this.#deps.logger.warn('failed to save a snapshot of the state', fields);
@@ -91,7 +91,7 @@ export class StateBackups implements Startable {
     if (snapshot.index === this.#index) return;
     await mkdir(folder, { recursive: true, mode: 0o700 });
     const createdMs = Math.floor(clock.now());
-    const file = join(folder, `${new Date(createdMs).toISOString().replaceAll(':', '')}${ENDING}`);
+    const file = join(folder, `${new Date(createdMs).toISOString().replaceAll(':', '')}${EXTENSION}`);
     const unfinished = `${file}${UNFINISHED}`;
     try {
       const out = createWriteStream(unfinished, { mode: 0o600, flush: true });
@@ -110,6 +110,6 @@ export class StateBackups implements Startable {
   /** Names of the snapshots, oldest first. */
   async #saved(): Promise<readonly string[]> {
     const names = await readdir(this.#options.folder).catch(() => []);
-    return names.filter((name) => name.endsWith(ENDING)).toSorted();
+    return names.filter((name) => name.endsWith(EXTENSION)).toSorted();
   }
 }

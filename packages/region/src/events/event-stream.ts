@@ -36,7 +36,7 @@ const HEARTBEAT = '{}\n';
 const MAX_STALL_MS = 60_000;
 
 /** Progress of a reader. */
-interface Told {
+interface Progress {
   readonly position: number;
   readonly isWritten: boolean;
   /** Resolves when a reader that is behind can accept more. */
@@ -78,12 +78,12 @@ export class EventStream {
       // Nomad: the first line tells the reader that the stream is open.
       await this.#write(sink, HEARTBEAT, signal);
       while (!signal.aborted && !log.isReset) {
-        const told = await this.#tell(position, sink, signal);
-        if (told === undefined) return;
-        position = told.position;
-        let { wait } = told;
-        if (told.isWritten || clock.monotonic() - lastWrittenMs >= HEARTBEAT_MS) {
-          if (!told.isWritten) wait = this.#write(sink, HEARTBEAT, signal);
+        const progress = await this.#sendCommits(position, sink, signal);
+        if (progress === undefined) return;
+        position = progress.position;
+        let { wait } = progress;
+        if (progress.isWritten || clock.monotonic() - lastWrittenMs >= HEARTBEAT_MS) {
+          if (!progress.isWritten) wait = this.#write(sink, HEARTBEAT, signal);
           lastWrittenMs = clock.monotonic();
         }
         await (wait ?? pause.wait());
@@ -106,23 +106,23 @@ export class EventStream {
   }
 
   /** Sends commits after a position until the reader is behind; `undefined` if the log no longer has them. */
-  async #tell(position: number, sink: ByteSink, signal: AbortSignal): Promise<Told | undefined> {
+  async #sendCommits(position: number, sink: ByteSink, signal: AbortSignal): Promise<Progress | undefined> {
     const commits = this.#deps.state.commitsAfter(position);
     if (commits === undefined) return undefined;
-    let told: Told = { position, isWritten: false, wait: undefined };
+    let progress: Progress = { position, isWritten: false, wait: undefined };
     const turns = new Turns(this.#deps.clock);
     for (const commit of commits) {
       if (turns.isOver) await turns.next();
       const events = await this.#visible(this.#deps.events.of(commit));
       if (signal.aborted) break;
-      told = { ...told, position: commit.index };
+      progress = { ...progress, position: commit.index };
       if (events.length === 0) continue;
       const wait = this.#write(sink, `${encodeJson({ Events: events, Index: commit.index })}\n`, signal);
-      told = { ...told, isWritten: true, wait };
+      progress = { ...progress, isWritten: true, wait };
       // Releases the remaining commits while waiting for the reader; they are read from the log again afterwards.
       if (wait !== undefined) break;
     }
-    return told;
+    return progress;
   }
 
   /** The selected events that the caller may still read. */

@@ -5,25 +5,25 @@ import type { EventSource } from './event-source.js';
 import type { StateEvent } from './state-event.js';
 import { writtenRows } from './written-rows.js';
 
-/** The events of services: one for each instance that comes, changes or goes. */
+/** The events of services: one for each instance that is registered, updated or deregistered. */
 export const SERVICE_EVENTS: EventSource = {
   table: SERVICE_INSTANCES.name,
   written: (commit) =>
     writtenRows(SERVICE_INSTANCES, commit).map(({ row }) =>
-      eventOf(row, { index: commit.index, isGone: row.isDeleted }),
+      eventOf(row, { index: commit.index, isDeregistered: row.isDeleted }),
     ),
   deleted: ({ key }, index, before) => {
     const row = before.get(SERVICE_INSTANCES, key);
-    return row === undefined || row.isDeleted ? undefined : eventOf(row, { index, isGone: true });
+    return row === undefined || row.isDeleted ? undefined : eventOf(row, { index, isDeregistered: true });
   },
 };
 
 const eventOf = (
   row: StoredService,
-  { index, isGone }: { readonly index: number; readonly isGone: boolean },
+  { index, isDeregistered }: { readonly index: number; readonly isDeregistered: boolean },
 ): StateEvent => ({
   Topic: 'Service',
-  Type: isGone ? 'ServiceDeregistration' : 'ServiceRegistration',
+  Type: isDeregistered ? 'ServiceDeregistration' : 'ServiceRegistration',
   Key: row.id,
   Namespace: row.namespace,
   FilterKeys: [row.jobId, row.serviceName],

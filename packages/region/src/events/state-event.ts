@@ -2,7 +2,7 @@
 export interface StateEvent {
   /** The kind of object, such as `Job`. */
   readonly Topic: string;
-  /** The write that made the change. */
+  /** The event type, such as `JobRegistered`. */
   readonly Type: string;
   readonly Key: string;
   /** Empty for objects without a namespace. */

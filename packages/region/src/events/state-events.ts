@@ -7,14 +7,14 @@ import { readJob } from '../scheduling/job-rows.js';
 import { EVENT_SOURCES } from './built-in-sources.js';
 import type { EventSource } from './event-source.js';
 import type { StateEvent } from './state-event.js';
-import { WriteNames } from './write-names.js';
+import { EventTypeResolver } from './event-type-resolver.js';
 import { isNew, writtenRows } from './written-rows.js';
 
-/** How many commits' events are kept. */
+/** Number of commits whose events are cached. */
 const MAX_RESULTS = 64;
 
 /**
- * Converts commits to events. Follows the state, because some events contain more than their commit: the whole job when
+ * Converts commits to events. Watches the state, because some events contain more than their commit: the whole job when
  * its status changes, and the last content of a deleted object. These are missing for commits from before the start.
  */
 export class StateEvents implements Startable {
@@ -24,7 +24,7 @@ export class StateEvents implements Startable {
   readonly #sources: readonly EventSource[];
   /** The latest results, because several streams read each commit. */
   readonly #events = new Map<Commit, readonly StateEvent[]>();
-  /** Jobs as commits leave them; deleted jobs as they were before. */
+  /** Each job after its commit, or before it if the commit deleted the job. */
   readonly #jobs = new WeakMap<Mutation, Job>();
   /** Nodes as they were before a commit. */
   readonly #nodes = new WeakMap<Mutation, Node>();
@@ -43,7 +43,7 @@ export class StateEvents implements Startable {
     let before = this.#state.snapshot();
     this.#unlisten = this.#state.onDidCommit((commit) => {
       const after = this.#state.snapshot();
-      for (const mutation of commit?.mutations ?? []) this.#note(mutation, before, after);
+      for (const mutation of commit?.mutations ?? []) this.#capture(mutation, before, after);
       before = after;
     });
   }
@@ -62,7 +62,7 @@ export class StateEvents implements Startable {
     return events;
   }
 
-  #note(mutation: Mutation, before: StateReader, after: StateReader): void {
+  #capture(mutation: Mutation, before: StateReader, after: StateReader): void {
     const { op, table, key } = mutation;
     if (table === JOBS.name) {
       const job = readJob(op === 'delete' ? before : after, keyOfJob(key));
@@ -80,7 +80,7 @@ export class StateEvents implements Startable {
     const evaluations = writtenRows(EVALUATIONS, commit).map(({ row }) => row);
     const allocations = writtenRows(ALLOCATIONS, commit).map(({ row }) => row);
     const deployments = writtenRows(DEPLOYMENTS, commit).map(({ row }) => row);
-    const names = new WriteNames(commit, { evaluations, allocations, deployments });
+    const types = new EventTypeResolver(commit, { evaluations, allocations, deployments });
     const Index = commit.index;
     const ofJob = ({ namespace, jobId, deploymentId }: Record<'namespace' | 'jobId' | 'deploymentId', string>) => ({
       Namespace: namespace,
@@ -88,11 +88,11 @@ export class StateEvents implements Startable {
       Index,
     });
     return [
-      ...this.#jobEvents(commit, names),
+      ...this.#jobEvents(commit, types),
       ...evaluations.map(
         (row): StateEvent => ({
           Topic: 'Evaluation',
-          Type: names.ofEvaluation(row),
+          Type: types.ofEvaluation(row),
           Key: row.id,
           ...ofJob(row),
           Payload: { Evaluation: EVALUATION_WIRE.encodeSparse(row) },
@@ -101,7 +101,7 @@ export class StateEvents implements Startable {
       ...allocations.map(
         (row): StateEvent => ({
           Topic: 'Allocation',
-          Type: names.ofAllocation(row),
+          Type: types.ofAllocation(row),
           Key: row.id,
           ...ofJob(row),
           Payload: { Allocation: encodeAllocation(row) },
@@ -110,7 +110,7 @@ export class StateEvents implements Startable {
       ...deployments.map(
         (row): StateEvent => ({
           Topic: 'Deployment',
-          Type: names.ofDeployment(row),
+          Type: types.ofDeployment(row),
           Key: row.id,
           Namespace: row.namespace,
           FilterKeys: [row.jobId],
@@ -124,7 +124,7 @@ export class StateEvents implements Startable {
     ];
   }
 
-  #jobEvents(commit: Commit, names: WriteNames): readonly StateEvent[] {
+  #jobEvents(commit: Commit, types: EventTypeResolver): readonly StateEvent[] {
     const common = { Topic: 'Job', FilterKeys: null, Index: commit.index } as const;
     const rows = new Map(writtenRows(JOBS, commit).map(({ mutation, row }) => [mutation, row]));
     return commit.mutations.flatMap((mutation): readonly StateEvent[] => {
@@ -132,7 +132,7 @@ export class StateEvents implements Startable {
       const row = rows.get(mutation);
       const job = this.#jobs.get(mutation) ?? (row === undefined ? undefined : this.#jobOf(row, commit));
       const { id: Key, namespace: Namespace } = keyOfJob(mutation.key);
-      const Type = names.ofJob(mutation.key);
+      const Type = types.ofJob(mutation.key);
       if (Type === undefined) return [];
       const event = { ...common, Type, Key, Namespace };
       if (row === undefined) {
@@ -158,7 +158,7 @@ export class StateEvents implements Startable {
   #nodeEvents(commit: Commit): readonly StateEvent[] {
     return writtenRows(NODES, commit).map(({ mutation, row }) => ({
       Topic: 'Node',
-      Type: nodeWrite(this.#nodes.get(mutation), row),
+      Type: nodeEventType(this.#nodes.get(mutation), row),
       Key: row.id,
       Namespace: '',
       FilterKeys: null,
@@ -174,8 +174,8 @@ function keyOfJob(key: string): JobKey {
   return { namespace: key.slice(0, slash), id: key.slice(slash + 1) };
 }
 
-/** Names the write that changed a node. */
-function nodeWrite(before: Node | undefined, node: Node): string {
+/** The event type of a node update. */
+function nodeEventType(before: Node | undefined, node: Node): string {
   if (before === undefined) return isNew(node) ? 'NodeRegistration' : 'NodeStreamEvent';
   if (before.lastDrain?.updatedAtMs !== node.lastDrain?.updatedAtMs) return 'NodeDrain';
   if (before.schedulingEligibility !== node.schedulingEligibility) return 'NodeEligibility';

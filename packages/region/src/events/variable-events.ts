@@ -11,7 +11,7 @@ export const VARIABLE_EVENTS: EventSource = {
   table: VARIABLES.name,
   written: (commit) =>
     writtenRows(VARIABLES, commit)
-      // New encryption changes nothing for readers.
+      // Re-encrypting a variable with a new key is not an update.
       .filter(({ row }) => row.valueIndex === row.modifyIndex)
       .map(({ row }) => eventOf(row, commit.index, false)),
   deleted: ({ key }, index, before) => {
@@ -21,7 +21,7 @@ export const VARIABLE_EVENTS: EventSource = {
 };
 
 function eventOf(row: VariableRow, index: number, isDeleted: boolean): StateEvent {
-  // Whoever knows the id of a lock holds it.
+  // The lock is omitted, because its id is the holder's credential.
   const metadata = encodeVariable({ ...variableMetadata(row), lock: undefined });
   return {
     Topic: 'Variable',

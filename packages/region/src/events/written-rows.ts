@@ -1,7 +1,7 @@
 import type { Commit, Mutation, RowIndexes, Table } from '@steppe/state';
 import { readRow } from '@steppe/state';
 
-/** A row that a commit writes, and the change that writes it. */
+/** A row that a commit writes, and its mutation. */
 export interface WrittenRow<Row> {
   readonly mutation: Mutation;
   readonly row: Row;

@@ -17,7 +17,7 @@ export interface FuzzyMatch {
   readonly scope: readonly string[];
 }
 
-/** Finds names that contain a text, ignoring case. For kinds without names, finds ids that begin with it. */
+/** Finds names that contain a substring, ignoring case. For kinds without names, finds ids that begin with it. */
 export function fuzzySearch(
   reader: StateReader,
   text: string,

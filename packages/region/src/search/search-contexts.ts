@@ -26,7 +26,7 @@ export interface SearchContext {
 }
 
 /** Kinds that clients request but Steppe does not have. */
-const ABSENT: readonly string[] = ['host_volumes', 'plugins', 'volumes'];
+const UNSUPPORTED: readonly string[] = ['host_volumes', 'plugins', 'volumes'];
 
 /**
  * The contexts of a request that the caller may search; none for kinds that Steppe does not have.
@@ -39,8 +39,8 @@ export function searchContexts(
 ): readonly SearchContext[] {
   if (name === 'all' || name === '') return known.filter(({ isOpen }) => isOpen(scope));
   const wanted = known.filter((each) => each.name === name);
-  if (wanted.length === 0 && !ABSENT.includes(name)) {
-    throw regionError('SEARCH_CONTEXT_UNKNOWN', [...known.map((each) => each.name), ...ABSENT].toSorted(), name);
+  if (wanted.length === 0 && !UNSUPPORTED.includes(name)) {
+    throw regionError('SEARCH_CONTEXT_UNKNOWN', [...known.map((each) => each.name), ...UNSUPPORTED].toSorted(), name);
   }
   if (wanted.some(({ isOpen }) => !isOpen(scope))) throw regionError('PERMISSION_DENIED');
   return wanted;

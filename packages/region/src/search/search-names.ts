@@ -3,8 +3,10 @@ import { ALLOCATIONS, JOBS, NODES } from '@steppe/state';
 import { jobOfRow } from '../scheduling/job-rows.js';
 import type { NamedMatch, SearchContext } from './search-contexts.js';
 
+type NamedContext = 'jobs' | 'allocs' | 'nodes' | 'vars' | 'namespaces' | 'node_pools';
+
 /** The `names` of the built-in search contexts. */
-export const NAMES = {
+export const NAMES: Readonly<Record<NamedContext, NonNullable<SearchContext['names']>>> = {
   *jobs(reader, scope) {
     const { namespace } = scope;
     for (const row of reader.range(JOBS, namespace === '*' ? {} : { prefix: `${namespace}/` })) {
@@ -33,7 +35,7 @@ export const NAMES = {
     scope.namespaces(reader).map(({ name }) => [{ kind: 'namespaces', id: name, scope: [] }]),
   node_pools: (reader, scope) =>
     scope.nodePools(reader).map(({ name }) => [{ kind: 'node_pools', id: name, scope: [] }]),
-} satisfies Readonly<Record<string, SearchContext['names']>>;
+};
 
 function namesIn({ namespace, id, name, taskGroups }: Job): readonly NamedMatch[] {
   return [

@@ -24,7 +24,7 @@ let listeners: Set<(leads: boolean) => void>;
 let clock: SimClock;
 let state: EngineStateStore;
 let servers: readonly RegionServer[];
-/** Answers by address; others do not answer. */
+/** Reports by address; others do not respond. */
 let answers: Map<string, ServerReport>;
 let watch: HealthWatch;
 beforeEach(async () => {

@@ -19,35 +19,35 @@ export interface HealthWatchDeps {
   readonly leadership: Leadership;
   /** Lists the servers of the region, those that are down included. */
   readonly servers: () => Promise<readonly RegionServer[]>;
-  /** Asks a server for its report. Rejects if it does not answer in time. */
+  /** Fetches the report of a server. Rejects on timeout. */
   readonly ask: (address: string, options: { readonly signal: AbortSignal }) => Promise<ServerReport>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-/** Memory of a server between two rounds. */
-interface Memory {
+/** What is retained about a server between polls. */
+interface ServerRecord {
   readonly report: ServerReport;
-  /** When the server gave the report, monotonic milliseconds. */
+  /** When the report was received, monotonic milliseconds. */
   readonly reportedAt: number;
   readonly isHealthy: boolean;
   readonly stableSinceMs: number;
 }
 
-/** Pause between two rounds. */
+/** Delay between polls. */
 const INTERVAL_MS = 2_000;
 
-/** Asks all servers of the region for their state again and again while this one leads. */
+/** Polls the health of all servers of the region while this one is the leader. */
 export class HealthWatch implements Startable, MetricSource {
   readonly name = 'server-health';
   readonly phase: Phase = 'work';
   readonly #options: HealthWatchOptions;
   readonly #deps: HealthWatchDeps;
   /** By server. */
-  #memories: ReadonlyMap<string, Memory> = new Map();
-  /** Ends the rounds; `undefined` while another server leads. */
+  #records: ReadonlyMap<string, ServerRecord> = new Map();
+  /** Stops the polling; `undefined` while this server is not the leader. */
   #term: AbortController | undefined;
-  /** Result of the last round that succeeded, or of the first one of a term. */
+  /** Result of the last successful poll, or of the first one of a term. */
   #latest: Promise<RegionHealth> | undefined;
   #last: RegionHealth | undefined;
   #unlisten: (() => void) | undefined;
@@ -59,35 +59,35 @@ export class HealthWatch implements Startable, MetricSource {
 
   async start(): Promise<void> {
     const { leadership } = this.#deps;
-    this.#unlisten = leadership.onDidChange((isLeader) => this.#follow(isLeader));
-    this.#follow(leadership.isLeader);
+    this.#unlisten = leadership.onDidChange((isLeader) => this.#onLeadership(isLeader));
+    this.#onLeadership(leadership.isLeader);
   }
 
   async stop(): Promise<void> {
     this.#unlisten?.();
-    this.#follow(false);
+    this.#onLeadership(false);
   }
 
-  /** The result of the last round, at most a few seconds old. @throws NO_LEADER unless this server leads */
+  /** The result of the last poll, at most a few seconds old. @throws NO_LEADER unless this server is the leader */
   async latest(): Promise<RegionHealth> {
     if (this.#latest === undefined) throw regionError('NO_LEADER');
     return this.#latest;
   }
 
-  /** Reports nothing before the end of the first round. */
+  /** Reports nothing until the first poll completes. */
   collect(metrics: Pick<Metrics, 'setGauge'>): void {
     if (this.#last === undefined) return;
     metrics.setGauge(REGION_METRICS.serversHealthy, this.#last.isHealthy ? 1 : 0);
     metrics.setGauge(REGION_METRICS.failureTolerance, this.#last.failureTolerance);
   }
 
-  #follow(isLeader: boolean): void {
+  #onLeadership(isLeader: boolean): void {
     if (isLeader === (this.#term !== undefined)) return;
     this.#term?.abort();
     this.#term = undefined;
     this.#latest = undefined;
     this.#last = undefined;
-    this.#memories = new Map();
+    this.#records = new Map();
     if (isLeader) void this.#watch((this.#term = new AbortController()).signal);
   }
 
@@ -95,7 +95,7 @@ export class HealthWatch implements Startable, MetricSource {
   async #watch(signal: AbortSignal): Promise<void> {
     const { clock, logger } = this.#deps;
     while (!signal.aborted) {
-      const round = this.#round(signal);
+      const round = this.#poll(signal);
       this.#latest ??= round;
       try {
         const health = await round;
@@ -109,12 +109,12 @@ export class HealthWatch implements Startable, MetricSource {
     }
   }
 
-  async #round(signal: AbortSignal): Promise<RegionHealth> {
+  async #poll(signal: AbortSignal): Promise<RegionHealth> {
     const { state, leadership, servers } = this.#deps;
     const leader: ServerReport = { index: state.index, term: leadership.term, ageMs: 0 };
     const assessed = await Promise.all((await servers()).map((server) => this.#assess(server, leader, signal)));
     if (!signal.aborted) {
-      this.#memories = new Map(assessed.map(({ memory, health }) => [health.id, memory]));
+      this.#records = new Map(assessed.map(({ record, health }) => [health.id, record]));
     }
     return regionHealth(
       assessed.map(({ health }) => health),
@@ -126,25 +126,25 @@ export class HealthWatch implements Startable, MetricSource {
     server: RegionServer,
     leader: ServerReport,
     signal: AbortSignal,
-  ): Promise<{ readonly health: ServerHealth; readonly memory: Memory }> {
+  ): Promise<{ readonly health: ServerHealth; readonly record: ServerRecord }> {
     const { state, clock } = this.#deps;
-    const answer = server.isLeader ? leader : await this.#ask(server, signal);
+    const response = server.isLeader ? leader : await this.#fetchReport(server, signal);
     const settings = autopilotSettings(state.snapshot());
-    const isHealthy = isHealthyServer({ server, answer, leader, settings });
-    const before = this.#memories.get(server.id);
+    const isHealthy = isHealthyServer({ server, response, leader, settings });
+    const before = this.#records.get(server.id);
     const now = clock.monotonic();
     const last = before ?? { report: { index: 0, term: 0, ageMs: 0 }, reportedAt: now };
-    const memory: Memory = {
-      ...(answer === undefined ? last : { report: answer, reportedAt: now }),
+    const record: ServerRecord = {
+      ...(response === undefined ? last : { report: response, reportedAt: now }),
       isHealthy,
       stableSinceMs: before?.isHealthy === isHealthy ? before.stableSinceMs : clock.now(),
     };
-    const report = { ...memory.report, ageMs: memory.report.ageMs + now - memory.reportedAt };
-    return { health: { ...server, isHealthy, report, stableSinceMs: memory.stableSinceMs }, memory };
+    const report = { ...record.report, ageMs: record.report.ageMs + now - record.reportedAt };
+    return { health: { ...server, isHealthy, report, stableSinceMs: record.stableSinceMs }, record };
   }
 
-  /** `undefined` if the server does not answer. */
-  async #ask({ status, address }: RegionServer, signal: AbortSignal): Promise<ServerReport | undefined> {
+  /** `undefined` if the server does not respond. */
+  async #fetchReport({ status, address }: RegionServer, signal: AbortSignal): Promise<ServerReport | undefined> {
     if (status !== 'alive') return undefined;
     return this.#deps.ask(address, { signal }).catch(() => undefined);
   }

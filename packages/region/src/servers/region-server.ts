@@ -11,16 +11,16 @@ export interface RegionServer {
   /** Program version; empty if it is not known. */
   readonly version: string;
   readonly isLeader: boolean;
-  /** Whether the server counts for the majority. */
+  /** Whether the server counts toward the quorum. */
   readonly isVoter: boolean;
 }
 
-/** What a server says about its copy of the state. */
+/** A server's report on its replica of the state. */
 export interface ServerReport {
-  /** Index of the newest change that it has. */
+  /** Its last applied index. */
   readonly index: number;
   /** Term of the leader that it follows. */
   readonly term: number;
-  /** How old its state may be, milliseconds. */
+  /** Upper bound on the staleness of its state. */
   readonly ageMs: number;
 }

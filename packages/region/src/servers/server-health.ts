@@ -3,7 +3,7 @@ import type { RegionServer, ServerReport } from './region-server.js';
 
 export interface ServerHealth extends RegionServer {
   readonly isHealthy: boolean;
-  /** The latest report. Its age increases while the server does not answer. */
+  /** The latest report. Its age increases while the server does not respond. */
   readonly report: ServerReport;
   /** When the server became healthy or unhealthy, Unix milliseconds. */
   readonly stableSinceMs: number;
@@ -12,31 +12,31 @@ export interface ServerHealth extends RegionServer {
 /** The health of all servers of a region, as its leader sees it. */
 export interface RegionHealth {
   readonly isHealthy: boolean;
-  /** How many more servers may fail before the region stops. */
+  /** How many more servers may fail before the region becomes unavailable. */
   readonly failureTolerance: number;
   readonly servers: readonly ServerHealth[];
 }
 
 /** The values that decide whether a server is healthy. */
-interface Assessed {
+interface HealthInputs {
   readonly server: RegionServer;
-  /** Absent if the server has not answered. */
-  readonly answer: ServerReport | undefined;
+  /** Absent if the server has not responded. */
+  readonly response: ServerReport | undefined;
   readonly leader: ServerReport;
   readonly settings: AutopilotConfiguration;
 }
 
-export function isHealthyServer({ server, answer, leader, settings }: Assessed): boolean {
+export function isHealthyServer({ server, response, leader, settings }: HealthInputs): boolean {
   if (server.isLeader) return true;
-  if (server.status !== 'alive' || answer === undefined) return false;
+  if (server.status !== 'alive' || response === undefined) return false;
   return (
-    answer.term === leader.term &&
-    answer.ageMs <= settings.lastContactThresholdMs &&
-    answer.index + settings.maxTrailingLogs >= leader.index
+    response.term === leader.term &&
+    response.ageMs <= settings.lastContactThresholdMs &&
+    response.index + settings.maxTrailingLogs >= leader.index
   );
 }
 
-/** @param options.needsMajority - whether the region stops without the majority of its voters, or only without any */
+/** @param options.needsMajority - whether the region requires a quorum of voters; otherwise one voter is enough */
 export function regionHealth(
   servers: readonly ServerHealth[],
   { needsMajority }: { readonly needsMajority: boolean },

@@ -15,7 +15,7 @@ import { allocationsOfJob, readJob } from '../scheduling/job-rows.js';
 import { requireReadable, rowUnreadable, unreadableIn } from './unreadable-rows.js';
 
 /**
- * Checks that a scheduler has seen all rows about a job. It takes an unreadable one for a deleted one, and would stop or
+ * Checks that a scheduler has seen all rows about a job. It treats an unreadable row as deleted, and would stop or
  * duplicate allocations.
  * @throws ROW_UNREADABLE
  */

@@ -16,10 +16,10 @@ export interface NodeTokensDeps {
 }
 
 const PING_TIMEOUT_MS = 1_000;
-/** How long the answers of the other servers are cached. */
+/** How long the responses of the other servers are cached. */
 const CACHE_MS = 10_000;
 
-/** Keeps the secrets of ACL tokens from nodes, which could otherwise act as every user who reads a log. */
+/** Withholds the secrets of ACL tokens from nodes, which could otherwise impersonate any user who reads a log. */
 export class NodeTokens {
   readonly #deps: NodeTokensDeps;
   #support: { readonly untilMs: number; readonly isComplete: Promise<boolean> } | undefined;
@@ -30,26 +30,29 @@ export class NodeTokens {
 
   /** The credential to send to a node in place of the caller's. @throws PERMISSION_DENIED */
   async substitute(credential: Secret): Promise<Secret> {
-    // Nodes trust references from servers, so one that a node has captured must not be passed on.
+    // Nodes trust references from servers, so one that a node has captured must not be forwarded.
     if (TokenReference.matches(credential.reveal())) throw apiError('PERMISSION_DENIED');
     const reference = TokenReference.of(credential);
     const [token] = this.#deps.state.snapshot().find(ACL_TOKENS, 'secret', reference.digest);
     return token !== undefined && (await this.#allServersResolveReferences()) ? reference : credential;
   }
 
-  /** The node may look the reference up on any server, and those of earlier releases would refuse it. */
+  /** The node may look the reference up on any server, and those of earlier releases would reject it. */
   #allServersResolveReferences(): Promise<boolean> {
     const { servers, rpc, clock } = this.#deps;
     const nowMs = clock.monotonic();
     if (this.#support === undefined || nowMs >= this.#support.untilMs) {
-      const answers = servers().map((address) =>
+      const responses = servers().map((address) =>
         rpc.call(address, StatusPing, null, { timeoutMs: PING_TIMEOUT_MS }).then(
           ({ resolvesTokenReferences }) => resolvesTokenReferences === true,
           // An unreachable server is no reason to reveal a secret.
           () => true,
         ),
       );
-      this.#support = { untilMs: nowMs + CACHE_MS, isComplete: Promise.all(answers).then((all) => all.every(Boolean)) };
+      this.#support = {
+        untilMs: nowMs + CACHE_MS,
+        isComplete: Promise.all(responses).then((all) => all.every(Boolean)),
+      };
     }
     return this.#support.isComplete;
   }

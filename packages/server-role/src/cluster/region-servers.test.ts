@@ -23,7 +23,7 @@ interface Scene {
   /** Servers that make up the storage. */
   readonly stored?: readonly StoragePeer[];
   readonly canTransfer?: boolean;
-  /** Servers that do not answer. */
+  /** Servers that do not respond. */
   readonly silent?: readonly string[];
 }
 

@@ -8,7 +8,7 @@ export interface RegionServersDeps {
   readonly identity: Pick<AgentIdentity, 'region'>;
   readonly membership: Pick<Membership, 'members'>;
   readonly leadership: Leadership;
-  /** Absent if the storage is not made up of the servers. */
+  /** Absent unless the servers run the etcd members themselves. */
   readonly storagePeers: StoragePeers | undefined;
 }
 
@@ -45,9 +45,9 @@ export class RegionServers {
   async listAll(): Promise<readonly RegionServer[]> {
     const servers = await this.list();
     const { leadership, storagePeers } = this.#deps;
-    // Where only one server can lead, another member is an earlier name of this server.
+    // With single-server storage, any other member is this server under an earlier name.
     if (leadership.transfer === undefined) return servers;
-    // A storage that is made up of the servers lists those that have failed until they are removed from it.
+    // An etcd cluster that the servers run lists failed servers until they are removed from it.
     const wanted = storagePeers === undefined ? ['alive', 'failed'] : ['alive'];
     const others = this.#members().filter(
       ({ id, member }) => wanted.includes(member.status) && !servers.some((server) => server.id === id),
@@ -67,12 +67,12 @@ export class RegionServers {
   }
 }
 
-/** @param otherwise - the values that the gossip pool may not know */
+/** @param defaults - the values that the gossip pool may not know */
 function described(
   known: ServerMember | undefined,
-  otherwise: Pick<RegionServer, 'id' | 'address' | 'isLeader' | 'isVoter'>,
+  defaults: Pick<RegionServer, 'id' | 'address' | 'isLeader' | 'isVoter'>,
 ): RegionServer {
-  if (known === undefined) return { ...otherwise, name: undefined, status: 'none', version: '' };
+  if (known === undefined) return { ...defaults, name: undefined, status: 'none', version: '' };
   const { id, member, peerAddress, build } = known;
-  return { ...otherwise, id, address: peerAddress, name: member.name, status: member.status, version: build };
+  return { ...defaults, id, address: peerAddress, name: member.name, status: member.status, version: build };
 }

@@ -32,7 +32,7 @@ const EAST = ['10.0.1.1', '10.0.1.2'].map((address, i) => {
 
 /**
  * Three servers of a region, with the time at which the node connected to each of them. Servers in `down` do not
- * answer.
+ * respond.
  */
 function region(connected: Partial<Record<Name, number>>, down: readonly Name[] = []) {
   const servers = new Map(NAMES.map((name) => [addressOf(name), server(name)]));
@@ -83,7 +83,7 @@ function region(connected: Partial<Record<Name, number>>, down: readonly Name[] 
       peers,
       leader: () => Promise.reject(new Error('not of this test')),
       leaderId: () => undefined,
-      searchLeader: () => ({ next: () => Promise.reject(new Error('not of this test')) }),
+      leaderRetry: () => ({ next: () => Promise.reject(new Error('not of this test')) }),
       node: (id) => (id === NODE ? ({ attributes: { 'nomad.version': '2.0.6' } } as unknown as Node) : undefined),
       nodeOfAllocation: () => undefined,
       connections,

@@ -7,8 +7,8 @@ import type { AllocationQuery } from '@steppe/http/internal';
 import type { Random } from '@steppe/runtime';
 import type { Leader } from '@steppe/state';
 import type { NodeConnections } from '../rpc/node-connections.js';
-import type { LeaderSearch } from './leader-search.js';
-import { isUnsent } from './leader-search.js';
+import type { LeaderRetry } from './leader-retry.js';
+import { isUnsent } from './leader-retry.js';
 import type { ServerPeers } from './server-peers.js';
 
 export interface ServerTargetsDeps {
@@ -19,7 +19,7 @@ export interface ServerTargetsDeps {
   /** Waits for a leader within the time limit of a request. @throws NO_LEADER */
   readonly leader: () => Promise<Leader>;
   /** Finds the next leader for a single request if the current one is unreachable. */
-  readonly searchLeader: () => Pick<LeaderSearch, 'next'>;
+  readonly leaderRetry: () => Pick<LeaderRetry, 'next'>;
   /** Server UUID of the current leader; `undefined` if none is known. */
   readonly leaderId: () => string | undefined;
   readonly node: (id: string) => Node | undefined;
@@ -66,11 +66,11 @@ export class ServerTargets implements TargetResolver {
    */
   #otherRegion(region: string, tried: readonly string[] = []): Destination {
     const { peers, random } = this.#deps;
-    const there = peers.alive(region).filter(({ peerAddress }) => !tried.includes(peerAddress));
-    const address = there[Math.floor(random.next() * there.length)]?.peerAddress;
+    const candidates = peers.alive(region).filter(({ peerAddress }) => !tried.includes(peerAddress));
+    const address = candidates[Math.floor(random.next() * candidates.length)]?.peerAddress;
     if (address === undefined) throw apiError('REGION_UNKNOWN');
     const instead = async (failure: unknown) => {
-      if (there.length === 1 || !isUnsent(failure)) throw failure;
+      if (candidates.length === 1 || !isUnsent(failure)) throw failure;
       return this.#otherRegion(region, [...tried, address]);
     };
     return { kind: 'server', address, region, instead };
@@ -88,12 +88,12 @@ export class ServerTargets implements TargetResolver {
 
   /** Returns synchronously if this server is the leader. */
   #leader(): Destination | Promise<Destination> {
-    const { identity, leader, leaderId, searchLeader } = this.#deps;
+    const { identity, leader, leaderId, leaderRetry } = this.#deps;
     if (leaderId() === identity.serverId) return this.#here;
-    return leader().then((found) => this.#leaderAt(found, searchLeader()));
+    return leader().then((found) => this.#leaderAt(found, leaderRetry()));
   }
 
-  #leaderAt({ id, rpcAddress }: Leader, search: Pick<LeaderSearch, 'next'>): Destination {
+  #leaderAt({ id, rpcAddress }: Leader, search: Pick<LeaderRetry, 'next'>): Destination {
     const { serverId, region } = this.#deps.identity;
     if (id === serverId) return this.#here;
     const instead = async (failure: unknown, signal: AbortSignal) =>

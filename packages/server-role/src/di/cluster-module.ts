@@ -11,9 +11,9 @@ import { Leadership, ServerState, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { RegionServers } from '../cluster/region-servers.js';
 import { ServerStats, StateStats } from '../cluster/server-stats.js';
-import { askForReport, ServerReports } from '../rpc/server-reports.js';
+import { fetchServerReport, ServerReports } from '../rpc/server-reports.js';
 
-/** How long a server that is to lead may take to answer, milliseconds. */
+/** Timeout for the ping to the target of a leadership transfer. */
 const PING_MS = 2_000;
 
 /** The servers of the region, and their health. */
@@ -52,7 +52,7 @@ export const clusterModule = new ContainerModule(({ bind }) => {
         servers,
         leadership,
         storagePeers: peers,
-        // Servers of version 0.1.0 answer it, too.
+        // Servers of version 0.1.0 support this method, too.
         ping: (address) => rpc.call(address, StatusPing, null, { timeoutMs: PING_MS }),
       }),
   );
@@ -74,7 +74,7 @@ export const clusterModule = new ContainerModule(({ bind }) => {
           state,
           leadership,
           servers: () => servers.listAll(),
-          ask: (address, options) => askForReport(rpc, address, options),
+          ask: (address, options) => fetchServerReport(rpc, address, options),
           clock,
           logger,
         },

@@ -7,13 +7,13 @@ import { Clock, namedLogger, optional, provide, Random } from '@steppe/runtime/d
 import { ALLOCATIONS, NODES } from '@steppe/state';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
-import { LeaderSearch } from '../cluster/leader-search.js';
+import { LeaderRetry } from '../cluster/leader-retry.js';
 import { NodeTokens } from '../cluster/node-tokens.js';
 import { ServerPeers } from '../cluster/server-peers.js';
 import { ServerTargets } from '../cluster/server-targets.js';
 import { NodeConnections } from '../rpc/node-connections.js';
 
-/** Finds the agent that answers a request. */
+/** Finds the agent that handles a request. */
 export const forwardingModule = new ContainerModule(({ bind }) => {
   provide(
     bind(NodeConnections),
@@ -53,7 +53,7 @@ export const forwardingModule = new ContainerModule(({ bind }) => {
         connections,
         leaderId: () => leadership.leader()?.id,
         leader: () => awaitLeader(leadership, { clock, timeoutMs: RPC_HOLD_MS }),
-        searchLeader: () => new LeaderSearch(leadership, clock),
+        leaderRetry: () => new LeaderRetry(leadership, clock),
         node: (id) => state.snapshot().get(NODES, id),
         nodeOfAllocation: (id) => state.snapshot().get(ALLOCATIONS, id)?.nodeId,
         random,

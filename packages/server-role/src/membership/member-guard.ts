@@ -19,12 +19,12 @@ export interface MemberGuardOptions {
  */
 export function memberGuard({ ownName, region, open, embedded }: MemberGuardOptions): MemberGuard {
   return (member: Member) => {
-    const stranger = open ? undefined : refuseNonServer(member);
-    if (stranger !== undefined || !embedded || member.name === ownName) return stranger;
+    const rejection = open ? undefined : refuseNonServer(member);
+    if (rejection !== undefined || !embedded || member.name === ownName) return rejection;
     const server = parseServerMember(member);
     // Servers that left or failed do not count.
-    const isThere = member.status === 'alive' || member.status === 'leaving';
-    if (server === undefined || server.region !== region || !isThere || !isSteppeServer(server)) return undefined;
+    const isActive = member.status === 'alive' || member.status === 'leaving';
+    if (server === undefined || server.region !== region || !isActive || !isSteppeServer(server)) return undefined;
     return (
       `member '${member.name}' is a second server of region '${region}', whose state is stored on this server alone: ` +
       'set server.bootstrap_expect to the number of servers and restart, or assign the member to another region'

@@ -16,7 +16,7 @@ function readsOf(status: number, text: string, headers: Readonly<Record<string, 
     {
       targets: { resolve: ({ region }) => ({ kind: 'server', address: '10.0.0.1:4647', region }) },
       relay: {
-        pass: async ({ url, token }, to): Promise<Reply> => {
+        forward: async ({ url, token }, to): Promise<Reply> => {
           asked.push({ url, token: token?.reveal(), region: to.kind === 'server' ? to.region : '' });
           return chunks(
             (async function* body() {

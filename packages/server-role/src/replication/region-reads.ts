@@ -14,7 +14,7 @@ export interface RegionReadsOptions {
 
 export interface RegionReadsDeps {
   readonly targets: Pick<TargetResolver, 'resolve'>;
-  readonly relay: Pick<ApiRelay, 'pass'>;
+  readonly relay: Pick<ApiRelay, 'forward'>;
   readonly random: Random;
 }
 
@@ -36,7 +36,7 @@ export class RegionReads implements RegionSource {
    * @throws REGION_UNKNOWN, what the relay throws, and an `Error` with the other region's text
    */
   async get(path: string, signal: AbortSignal): Promise<RegionRead> {
-    const { status, text, index } = await this.#ask(path, signal);
+    const { status, text, index } = await this.#request(path, signal);
     if (status !== 200) throw new Error(`${path}: ${status} ${text}`);
     return { value: parse(path, text), index };
   }
@@ -47,7 +47,7 @@ export class RegionReads implements RegionSource {
    */
   async demandManagement(signal: AbortSignal): Promise<void> {
     const path = '/v1/acl/token/self';
-    const { status, text } = await this.#ask(path, signal);
+    const { status, text } = await this.#request(path, signal);
     const { status: disabled, text: disabledText } = ACL_ERRORS.ACL_DISABLED;
     if (status === disabled && text === disabledText) return;
     if (status !== 200) throw new Error(`${path}: ${status} ${text}`);
@@ -59,14 +59,14 @@ export class RegionReads implements RegionSource {
     }
   }
 
-  async #ask(path: string, signal: AbortSignal): Promise<{ status: number; text: string; index: number }> {
+  async #request(path: string, signal: AbortSignal): Promise<{ status: number; text: string; index: number }> {
     const { region, token } = this.#options;
     const { targets, relay, random } = this.#deps;
     const destination = await targets.resolve({ serverId: '', nodeId: '', region, unnamed: 'leader' });
     // The request would go to this agent itself.
     if (destination.kind === 'here') throw apiError('REGION_UNKNOWN');
     const url = `${path}${path.includes('?') ? '&' : '?'}region=${encodeURIComponent(region)}`;
-    const reply = await relay.pass(
+    const reply = await relay.forward(
       {
         id: random.uuid(),
         method: 'GET',

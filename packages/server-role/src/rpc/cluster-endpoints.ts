@@ -18,7 +18,7 @@ import type { RpcCallContext, RpcClient, RpcContribution, RpcEndpoint, RpcMethod
 import { rpcEndpoint } from '@steppe/rpc';
 import type { Clock } from '@steppe/runtime';
 import type { Leadership } from '@steppe/state';
-import { LeaderSearch } from '../cluster/leader-search.js';
+import { LeaderRetry } from '../cluster/leader-retry.js';
 import { drainEndpoints } from './drain-endpoints.js';
 import type { NodeConnections } from './node-connections.js';
 
@@ -35,13 +35,13 @@ export interface ClusterEndpointsDeps {
   readonly clock: Clock;
 }
 
-/** Answers calls from other servers and client nodes, except forwarded API requests. */
+/** Handles RPCs from other servers and client nodes, except forwarded API requests. */
 export class ClusterEndpoints implements RpcContribution {
   readonly endpoints: readonly RpcEndpoint[];
 
   constructor(deps: ClusterEndpointsDeps) {
     const { serverId, nodes, allocations, reports, volumes, connections, leadership, rpc, clock } = deps;
-    const byLeader =
+    const onLeader =
       <Request, Reply>(
         method: RpcMethod<Request, Reply>,
         handle: (request: Request, context: RpcCallContext) => Promise<Reply>,
@@ -49,20 +49,20 @@ export class ClusterEndpoints implements RpcContribution {
       async (request: Request, context: RpcCallContext): Promise<Reply> => {
         const { peer, signal } = context;
         // Calls are forwarded only once, so that two servers that consider each other the leader do not create a loop.
-        const isPassedOn = peer.role === 'server' && peer.id !== serverId;
-        if (leadership.isLeader || isPassedOn) return handle(request, context);
-        const search = new LeaderSearch(leadership, clock);
+        const isForwarded = peer.role === 'server' && peer.id !== serverId;
+        if (leadership.isLeader || isForwarded) return handle(request, context);
+        const retry = new LeaderRetry(leadership, clock);
         let leader = await awaitLeader(leadership, { clock, timeoutMs: RPC_HOLD_MS, signal });
         while (leader.id !== serverId) {
           try {
             return await rpc.call(leader.rpcAddress, method, request, { signal });
           } catch (error) {
-            leader = await search.next(error, signal);
+            leader = await retry.next(error, signal);
           }
         }
         return handle(request, context);
       };
-    const ofLeader = byLeader(NodeGetClientAllocs, (request, { signal }) =>
+    const leaderAllocs = onLeader(NodeGetClientAllocs, (request, { signal }) =>
       allocations.indexes(credentials(request), { ...request, signal }),
     );
     this.endpoints = [
@@ -72,18 +72,18 @@ export class ClusterEndpoints implements RpcContribution {
       })),
       rpcEndpoint(
         NodeRegister,
-        byLeader(NodeRegister, ({ node, secretId }) => nodes.register(node, new Secret(secretId))),
+        onLeader(NodeRegister, ({ node, secretId }) => nodes.register(node, new Secret(secretId))),
       ),
       rpcEndpoint(
         NodeUpdateStatus,
-        byLeader(NodeUpdateStatus, ({ nodeId, secretId, status, description }) =>
+        onLeader(NodeUpdateStatus, ({ nodeId, secretId, status, description }) =>
           nodes.updateStatus(nodeId, new Secret(secretId), status, description),
         ),
       ),
       rpcEndpoint(NodeGetClientAllocs, (request, context) => {
         // The first list determines which allocations a node keeps, so it must come from the leader and not from a
         // server that may lag behind.
-        if (request.minIndex === 0) return ofLeader(request, context);
+        if (request.minIndex === 0) return leaderAllocs(request, context);
         return allocations.indexes(credentials(request), { ...request, signal: context.signal });
       }),
       rpcEndpoint(AllocGetAllocs, async ({ ids, minIndex, ...proof }, { signal }) => ({
@@ -94,23 +94,23 @@ export class ClusterEndpoints implements RpcContribution {
       })),
       rpcEndpoint(
         NodeUpdateAlloc,
-        byLeader(NodeUpdateAlloc, async ({ reports: told, epoch, ...proof }) => {
-          await reports.report(credentials(proof), told, epoch);
+        onLeader(NodeUpdateAlloc, async ({ reports: received, epoch, ...proof }) => {
+          await reports.report(credentials(proof), received, epoch);
           return null;
         }),
       ),
       rpcEndpoint(
         NodeGetVolumes,
-        byLeader(NodeGetVolumes, (request, { signal }) => volumes.list(credentials(request), { ...request, signal })),
+        onLeader(NodeGetVolumes, (request, { signal }) => volumes.list(credentials(request), { ...request, signal })),
       ),
       rpcEndpoint(
         NodeUpdateVolumes,
-        byLeader(NodeUpdateVolumes, async ({ reports: told, ...proof }) => {
-          await volumes.report(credentials(proof), told);
+        onLeader(NodeUpdateVolumes, async ({ reports: received, ...proof }) => {
+          await volumes.report(credentials(proof), received);
           return null;
         }),
       ),
-      ...(deps.drains === undefined ? [] : drainEndpoints(deps.drains, byLeader)),
+      ...(deps.drains === undefined ? [] : drainEndpoints(deps.drains, onLeader)),
     ];
   }
 }

@@ -15,7 +15,7 @@ export interface DiskEndpointsDeps {
 
 type Order = DiskExport & { readonly nodeId: string };
 
-/** Answers the calls with which nodes hand over ephemeral disks, and relays the data between them. */
+/** Handles the RPCs with which nodes migrate ephemeral disks, and relays the data between them. */
 export class DiskEndpoints implements RpcContribution {
   readonly endpoints: readonly RpcEndpoint[];
 

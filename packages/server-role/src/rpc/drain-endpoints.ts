@@ -9,16 +9,16 @@ import { rpcEndpoint } from '@steppe/rpc';
 type Handler<Request, Reply> = (request: Request, context: RpcCallContext) => Promise<Reply>;
 
 /** Wraps a handler so that it runs on the leader. */
-type ByLeader = <Request, Reply>(
+type OnLeader = <Request, Reply>(
   method: RpcMethod<Request, Reply>,
   handle: Handler<Request, Reply>,
 ) => Handler<Request, Reply>;
 
 /** Endpoints for nodes that drain themselves. */
-export const drainEndpoints = (drains: SelfDrains, byLeader: ByLeader): readonly RpcEndpoint[] => [
+export const drainEndpoints = (drains: SelfDrains, onLeader: OnLeader): readonly RpcEndpoint[] => [
   rpcEndpoint(
     NodeDrainSelf,
-    byLeader(NodeDrainSelf, async ({ deadlineMs, ignoreSystemJobs, ...proof }) => {
+    onLeader(NodeDrainSelf, async ({ deadlineMs, ignoreSystemJobs, ...proof }) => {
       await drains.start(credentials(proof), { deadlineMs, ignoreSystemJobs });
       return null;
     }),
@@ -26,7 +26,7 @@ export const drainEndpoints = (drains: SelfDrains, byLeader: ByLeader): readonly
   // A server that lags behind would report the end of the previous drain.
   rpcEndpoint(
     NodeGetDrain,
-    byLeader(NodeGetDrain, async (proof) => ({ status: drains.status(credentials(proof)) })),
+    onLeader(NodeGetDrain, async (proof) => ({ status: drains.status(credentials(proof)) })),
   ),
 ];
 

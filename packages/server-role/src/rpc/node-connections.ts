@@ -14,7 +14,7 @@ export interface NodeConnectionsDeps {
 }
 
 /** Keeps an unresponsive server from delaying the request. */
-const ASK_TIMEOUT_MS = 2_000;
+const QUERY_TIMEOUT_MS = 2_000;
 
 /** Finds the server of the region that a client node is connected to. */
 export class NodeConnections {
@@ -34,17 +34,17 @@ export class NodeConnections {
     return this.#deps.sessions.get(nodeId)?.establishedMs;
   }
 
-  /** Asks all other servers. @returns RPC address of the server with the newest connection */
+  /** Queries all other servers. @returns RPC address of the server with the newest connection */
   async find(nodeId: string): Promise<string | undefined> {
     const { region, peers, rpc, logger } = this.#deps;
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       peers.alive(region).map(async ({ peerAddress }) => {
         try {
           const { establishedMs } = await rpc.call(
             peerAddress,
             StatusHasNodeConnection,
             { nodeId },
-            { timeoutMs: ASK_TIMEOUT_MS },
+            { timeoutMs: QUERY_TIMEOUT_MS },
           );
           return establishedMs === null ? undefined : { peerAddress, establishedMs };
         } catch (error) {
@@ -56,7 +56,7 @@ export class NodeConnections {
         }
       }),
     );
-    const connected = answers.filter((answer) => answer !== undefined);
+    const connected = responses.filter((response) => response !== undefined);
     return connected.toSorted((a, b) => b.establishedMs - a.establishedMs)[0]?.peerAddress;
   }
 }

@@ -2,7 +2,7 @@ import type { NodeKeys } from '@steppe/rpc';
 import type { StateStore } from '@steppe/state';
 import { NODE_SECRETS } from '@steppe/state';
 
-/** Well below the time limit of a handshake; a refused node can retry. */
+/** Well below the time limit of a handshake; a rejected node can retry. */
 const REGISTRATION_WAIT_MS = 3_000;
 
 /**

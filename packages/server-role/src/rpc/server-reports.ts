@@ -7,8 +7,8 @@ import type { Leadership, StateStore } from '@steppe/state';
 /** How up to date the state of a server is. */
 const StatusServerReport = defineRpcMethod<null, ServerReport>('Status.ServerReport', { callers: ['server'] });
 
-/** How long a server may take to answer, milliseconds. */
-const ANSWER_MS = 2_000;
+/** Timeout for fetching a report. */
+const RESPONSE_TIMEOUT_MS = 2_000;
 
 export interface ServerReportsDeps {
   readonly state: StateStore;
@@ -16,14 +16,14 @@ export interface ServerReportsDeps {
   readonly clock: Clock;
 }
 
-/** Tells other servers how up to date the state of this one is. */
+/** Reports to other servers how up to date the local state is. */
 export class ServerReports implements RpcContribution {
   readonly endpoints: readonly RpcEndpoint[];
 
   constructor({ state, leadership, clock }: ServerReportsDeps) {
     const report = async (): Promise<ServerReport> => {
       const begunAt = clock.monotonic();
-      // The state is only checked from time to time, so its age says little until it has been checked again.
+      // The state's freshness is only confirmed periodically, so its age is meaningful only after catching up.
       const ageMs = await state.catchUp().then(
         () => clock.monotonic() - begunAt,
         () => state.ageMs,
@@ -34,9 +34,9 @@ export class ServerReports implements RpcContribution {
   }
 }
 
-/** Asks another server for its report. @throws as {@link RpcClient.call} */
-export const askForReport = (
+/** Fetches the report of another server. @throws as {@link RpcClient.call} */
+export const fetchServerReport = (
   rpc: RpcClient,
   address: string,
   options: { readonly signal?: AbortSignal } = {},
-): Promise<ServerReport> => rpc.call(address, StatusServerReport, null, { ...options, timeoutMs: ANSWER_MS });
+): Promise<ServerReport> => rpc.call(address, StatusServerReport, null, { ...options, timeoutMs: RESPONSE_TIMEOUT_MS });

@@ -19,16 +19,16 @@ export interface MemberSources {
   readonly membership: Membership;
   readonly certificates: RpcCertificates;
   readonly rules: StoredMembershipRules;
-  /** Folders in which programs are searched. */
+  /** The `PATH` in which to look for etcd. */
   readonly searchPath: string;
 }
 
-/** How long etcd goes on without its agent: long enough for an upgrade. */
+/** How long etcd keeps running without its agent: long enough for an upgrade. */
 const LINGER_MS = 300_000;
-/** Authenticates nobody, for servers with `insecure = true`. */
+/** A publicly known key, for servers with `insecure = true`. */
 const NO_KEY = new Secret('insecure');
 
-/** Whether a server runs an etcd member itself, or did so the last time and may have to move its state back. */
+/** Whether a server runs an etcd member itself, or did in its previous run and may have to migrate its state back. */
 export function runsMember(config: AgentConfig): boolean {
   const { state, bootstrapExpect } = config.server;
   const folder = serverFolder(config);

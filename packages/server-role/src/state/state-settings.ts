@@ -13,7 +13,7 @@ const MIN_HISTORY_MS = 10_000;
 /**
  * Selects the storage of a server's region state: the one in `server.state`, or else its data directory, or else
  * memory.
- * @param storage - selected already
+ * @param storage - overrides this selection
  * @throws STATE_SETTINGS_INVALID naming the setting
  */
 export function stateSettings(config: AgentConfig, storage: StateOptions = storageOf(config)): StateOptions {
@@ -41,7 +41,8 @@ function storageOf(config: AgentConfig): StateOptions {
     case 'memory':
       return { engine: 'memory' };
     case 'lmdb':
-      if (folder === undefined) throw invalid('server.state.engine', 'lmdb requires a data_dir, which -dev does not use');
+      if (folder === undefined)
+        throw invalid('server.state.engine', 'lmdb requires a data_dir, which -dev does not use');
       return { engine: 'lmdb', folder: join(folder, 'state') };
     default:
       return folder === undefined ? { engine: 'memory' } : { engine: 'lmdb', folder: join(folder, 'state') };

@@ -8,21 +8,19 @@ import { ALLOCATION_USAGE } from '../schemas/allocation-usage.js';
 import { decodeRestart, decodeSignal } from './allocation-requests.js';
 import { demandAllocation } from './demand-allocation.js';
 
-interface OfAllocation {
+interface AllocationTarget {
   readonly id: string;
 }
 
-const ofAllocation = (path: PathParameters): OfAllocation => ({ id: (path['id'] ?? '').toLowerCase() });
+const allocationTarget = (path: PathParameters): AllocationTarget => ({ id: (path['id'] ?? '').toLowerCase() });
 
-const ON_ITS_NODE = { kind: 'allocation', id: ({ id }: OfAllocation): string => id } as const;
+const ALLOCATION_NODE = { kind: 'allocation', id: ({ id }: AllocationTarget): string => id } as const;
 const LIFECYCLE = decidedLater('NsOpAnyOf(namespace of the allocation, alloc-lifecycle)');
 const COLLECTING = ['submit-job', 'gc-allocation'];
 const COLLECT = decidedLater(`NsOpAnyOf(namespace of the allocation, ${COLLECTING.join(', ')})`);
 const READ_JOB = decidedLater('NsOpAnyOf(namespace of the allocation, read-job)');
 
-/**
- * `/v1/client/allocation/:id/*`: usage and control of an allocation's tasks. The client node of the allocation answers.
- */
+/** `/v1/client/allocation/:id/*`: usage and control of an allocation's tasks. Handled by the node of the allocation. */
 export class ClientAllocationRoutes implements HttpRouteContribution {
   readonly routes;
 
@@ -30,8 +28,8 @@ export class ClientAllocationRoutes implements HttpRouteContribution {
     const common = {
       cors: true,
       commonParameters: true,
-      parameters: (_: Query, path: PathParameters) => ofAllocation(path),
-      answeredBy: ON_ITS_NODE,
+      parameters: (_: Query, path: PathParameters) => allocationTarget(path),
+      answeredBy: ALLOCATION_NODE,
     } as const;
     this.routes = [
       defineRoute({
@@ -44,7 +42,7 @@ export class ClientAllocationRoutes implements HttpRouteContribution {
           reply: ALLOCATION_USAGE,
         },
         acl: READ_JOB,
-        parameters: (query, path) => ({ ...ofAllocation(path), task: query.get('task') }),
+        parameters: (query, path) => ({ ...allocationTarget(path), task: query.get('task') }),
         handle: async (request) => {
           const { task } = request.parameters;
           const { id } = await demandAllocation(client(), request, ['read-job']);

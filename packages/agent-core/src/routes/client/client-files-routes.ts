@@ -15,11 +15,11 @@ export interface ClientFilesRoutesDeps {
   readonly clock: Clock;
 }
 
-interface OfAllocation {
+interface AllocationTarget {
   readonly id: string;
 }
 
-const ON_ITS_NODE = { kind: 'allocation', id: ({ id }: OfAllocation): string => id } as const;
+const ALLOCATION_NODE = { kind: 'allocation', id: ({ id }: AllocationTarget): string => id } as const;
 const READ_FS = decidedLater('NsOpAnyOf(namespace of the allocation, read-fs)');
 const READ_LOGS = decidedLater('NsOpAnyOf(namespace of the allocation, read-fs, read-logs)');
 
@@ -32,7 +32,7 @@ const RANGE = {
 };
 const CONTENT = { media: 'text/plain' };
 
-/** `/v1/client/fs/*`: files and logs of an allocation. The client node of the allocation answers. */
+/** `/v1/client/fs/*`: files and logs of an allocation. Handled by the node of the allocation. */
 export class ClientFilesRoutes implements HttpRouteContribution {
   readonly routes;
   readonly #deps: ClientFilesRoutesDeps;
@@ -45,7 +45,7 @@ export class ClientFilesRoutes implements HttpRouteContribution {
       cors: true,
       confidential: true,
       commonParameters: true,
-      answeredBy: ON_ITS_NODE,
+      answeredBy: ALLOCATION_NODE,
       validateFirst: true,
     } as const;
     this.routes = [
@@ -64,7 +64,7 @@ export class ClientFilesRoutes implements HttpRouteContribution {
           reply: FRAMES_OR_TEXT,
         },
         acl: READ_LOGS,
-        parameters: (query, path) => ({ ...ofAllocation(path), ...logParameters(query) }),
+        parameters: (query, path) => ({ ...allocationTarget(path), ...logParameters(query) }),
         handle: async (request) => {
           const { id: _, plain, ...wanted } = request.parameters;
           const files = await this.#demand(request, ['read-fs', 'read-logs']);
@@ -83,7 +83,7 @@ export class ClientFilesRoutes implements HttpRouteContribution {
         },
         acl: READ_FS,
         parameters: (query, path) => ({
-          ...ofAllocation(path),
+          ...allocationTarget(path),
           path: pathParameter(query),
           follow: flagParameter(query, 'follow', true),
           plain: flagParameter(query, 'plain'),
@@ -93,7 +93,7 @@ export class ClientFilesRoutes implements HttpRouteContribution {
           const { id: _, plain, ...wanted } = request.parameters;
           const files = await this.#demand(request, ['read-fs']);
           await demandFile(files, wanted.path).catch((error: unknown) => {
-            // Only this route answers 400, as in Nomad.
+            // Only this route responds with 400, as in Nomad.
             throw isSteppeError(error, 'CLIENT_FILE_NOT_FOUND')
               ? agentError('ALLOC_FILE_MISSING', error.message)
               : error;
@@ -107,7 +107,7 @@ export class ClientFilesRoutes implements HttpRouteContribution {
         summary: 'Read a file of an allocation.',
         describes: { query: PATH, reply: CONTENT },
         acl: READ_FS,
-        parameters: (query, path) => ({ ...ofAllocation(path), path: pathParameter(query) }),
+        parameters: (query, path) => ({ ...allocationTarget(path), path: pathParameter(query) }),
         handle: async (request) => {
           const files = await this.#demand(request, ['read-fs']);
           const { path } = request.parameters;
@@ -129,7 +129,7 @@ export class ClientFilesRoutes implements HttpRouteContribution {
         },
         acl: READ_FS,
         parameters: (query, path) => ({
-          ...ofAllocation(path),
+          ...allocationTarget(path),
           path: pathParameter(query),
           offset: countParameter(query, 'offset'),
           ...limitParameter(query),
@@ -147,7 +147,7 @@ export class ClientFilesRoutes implements HttpRouteContribution {
         summary: 'Read the metadata of a file of an allocation.',
         describes: { query: PATH, reply: FILE_INFO },
         acl: READ_FS,
-        parameters: (query, path) => ({ ...ofAllocation(path), path: pathParameter(query) }),
+        parameters: (query, path) => ({ ...allocationTarget(path), path: pathParameter(query) }),
         handle: async (request) => {
           const files = await this.#demand(request, ['read-fs']);
           return json(encodeInfo(await files.stat(request.parameters.path)));
@@ -159,7 +159,7 @@ export class ClientFilesRoutes implements HttpRouteContribution {
         summary: 'List the files in a folder of an allocation.',
         describes: { query: { path: { ...TEXT, description: 'Default: `/`.' } }, reply: listOf(FILE_INFO) },
         acl: READ_FS,
-        parameters: (query, path) => ({ ...ofAllocation(path), path: query.get('path') || '/' }),
+        parameters: (query, path) => ({ ...allocationTarget(path), path: query.get('path') || '/' }),
         handle: async (request) => {
           const files = await this.#demand(request, ['read-fs']);
           return json((await files.list(request.parameters.path)).map(encodeInfo));
@@ -168,8 +168,8 @@ export class ClientFilesRoutes implements HttpRouteContribution {
     ];
   }
 
-  async #demand(request: ApiRequest<OfAllocation>, rights: readonly string[]): Promise<AllocFiles> {
-    const { id } = await demandAllocation(this.#deps.client(), request, rights);
+  async #demand(request: ApiRequest<AllocationTarget>, capabilities: readonly string[]): Promise<AllocFiles> {
+    const { id } = await demandAllocation(this.#deps.client(), request, capabilities);
     return this.#deps.client().files(id);
   }
 }
@@ -179,7 +179,7 @@ async function demandFile(files: AllocFiles, path: string): Promise<void> {
   if ((await files.stat(path)).isFolder) throw agentError('ALLOC_FILE_IS_FOLDER', path);
 }
 
-function ofAllocation(path: PathParameters): OfAllocation {
+function allocationTarget(path: PathParameters): AllocationTarget {
   const id = (path['id'] ?? '').toLowerCase();
   if (id === '') throw agentError('ALLOC_ID_MISSING');
   return { id };

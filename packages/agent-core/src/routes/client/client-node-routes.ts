@@ -5,19 +5,19 @@ import { TEXT } from '@steppe/http/schema';
 import { redactEnvironment } from '../../host/environment-redaction.js';
 import { NODE_METADATA, NODE_USAGE, REGION_ACCEPTED } from '../schemas/node-usage.js';
 
-interface OfNode {
+interface NodeTarget {
   readonly nodeId: string;
 }
 
-const parameters = (query: Query): OfNode => ({ nodeId: query.get('node_id') });
+const parameters = (query: Query): NodeTarget => ({ nodeId: query.get('node_id') });
 const NODE_ID = { node_id: { ...TEXT, description: 'Default: the node that receives the request.' } };
-const THE_NODE = {
+const TARGET_NODE = {
   kind: 'agent',
-  name: ({ nodeId }: OfNode) => ({ nodeId, serverId: '' }),
+  name: ({ nodeId }: NodeTarget) => ({ nodeId, serverId: '' }),
   unnamed: 'this-agent',
 } as const;
 
-/** Routes below `/v1/client` about a whole node: its usage, metadata, garbage and region. */
+/** Routes below `/v1/client` about a whole node: its resource usage, metadata, garbage collection and region. */
 export class ClientNodeRoutes implements HttpRouteContribution {
   readonly routes;
 
@@ -37,7 +37,7 @@ export class ClientNodeRoutes implements HttpRouteContribution {
         commonParameters: true,
         acl: NODE_READ,
         parameters,
-        answeredBy: THE_NODE,
+        answeredBy: TARGET_NODE,
         handle: async () => json(encodeHost(await demandClient().hostUsage())),
       }),
       defineRoute({
@@ -50,7 +50,7 @@ export class ClientNodeRoutes implements HttpRouteContribution {
         commonParameters: true,
         acl: NODE_READ,
         parameters,
-        answeredBy: THE_NODE,
+        answeredBy: TARGET_NODE,
         handle: async () => {
           const configured = redactEnvironment(demandClient().metadata());
           // Steppe cannot change the metadata of a running node.
@@ -67,7 +67,7 @@ export class ClientNodeRoutes implements HttpRouteContribution {
         commonParameters: true,
         acl: NODE_WRITE,
         parameters,
-        answeredBy: THE_NODE,
+        answeredBy: TARGET_NODE,
         handle: async () => {
           await demandClient().collectAll();
           return empty();
@@ -81,7 +81,7 @@ export class ClientNodeRoutes implements HttpRouteContribution {
         commonParameters: true,
         acl: NODE_WRITE,
         parameters,
-        answeredBy: THE_NODE,
+        answeredBy: TARGET_NODE,
         handle: async () => json({ Changed: (await demandClient().region?.accept()) ?? false }),
       }),
     ];

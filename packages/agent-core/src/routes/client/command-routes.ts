@@ -14,11 +14,11 @@ import { demandAllocation } from './demand-allocation.js';
 export interface CommandRoutesDeps {
   readonly client: () => ClientRuntime;
   readonly logger: Logger;
-  /** Whether the node refuses all commands, like `client.disable_remote_exec`. */
+  /** `client.disable_remote_exec`. */
   readonly isDisabled?: boolean;
 }
 
-interface Wanted {
+interface ExecTarget {
   /** Id of the allocation. */
   readonly id: string;
   /** The job that the allocation must belong to; default: any. */
@@ -27,7 +27,7 @@ interface Wanted {
   readonly hasTerminal: boolean;
 }
 
-const RIGHTS = decidedLater(
+const EXEC_RULE = decidedLater(
   'NsOpAnyOf(namespace of the allocation, alloc-exec), and alloc-node-exec for tasks that see the files of the node',
 );
 
@@ -36,7 +36,7 @@ const TASK = {
   tty: { ...FLAG, description: 'Whether to allocate a pseudo-terminal.' },
 };
 
-/** `/v1/client/allocation/:id/exec` and `/v1/job/:id/action`: commands beside running tasks, over a WebSocket. */
+/** `/v1/client/allocation/:id/exec` and `/v1/job/:id/action`: executes commands in running tasks, over a WebSocket. */
 export class CommandRoutes implements HttpRouteContribution {
   readonly routes;
   readonly #deps: CommandRoutesDeps;
@@ -48,8 +48,8 @@ export class CommandRoutes implements HttpRouteContribution {
       commonParameters: true,
       mutates: true,
       webSocket: true,
-      acl: RIGHTS,
-      answeredBy: { kind: 'allocation', id: ({ id }: Wanted): string => id },
+      acl: EXEC_RULE,
+      answeredBy: { kind: 'allocation', id: ({ id }: ExecTarget): string => id },
     } as const;
     this.routes = [
       defineRoute({
@@ -65,7 +65,7 @@ export class CommandRoutes implements HttpRouteContribution {
           body: COMMAND_INPUT,
           reply: COMMAND_OUTPUT,
         },
-        parameters: (query, path) => ({ ...wantedBy(query, path['id'] ?? ''), command: commandOf(query) }),
+        parameters: (query, path) => ({ ...execTarget(query, path['id'] ?? ''), command: commandOf(query) }),
         handle: (request) => this.#run(request, () => request.parameters.command),
       }),
       defineRoute({
@@ -78,7 +78,7 @@ export class CommandRoutes implements HttpRouteContribution {
           reply: COMMAND_OUTPUT,
         },
         parameters: (query: Query, path: PathParameters) => ({
-          ...wantedBy(query, query.get('allocID')),
+          ...execTarget(query, query.get('allocID')),
           action: query.get('action'),
           jobId: path['id'] ?? '',
         }),
@@ -87,7 +87,7 @@ export class CommandRoutes implements HttpRouteContribution {
     ];
   }
 
-  async #run(request: ApiRequest<Wanted>, commandFor: (task: Task) => readonly string[]): Promise<Reply> {
+  async #run(request: ApiRequest<ExecTarget>, commandFor: (task: Task) => readonly string[]): Promise<Reply> {
     const client = this.#deps.client();
     const { hasTerminal, jobId, task: name } = request.parameters;
     const { id, namespace, jobId: ownJobId } = await demandAllocation(client, request, ['alloc-exec']);
@@ -97,7 +97,7 @@ export class CommandRoutes implements HttpRouteContribution {
     }
     const task = client.task(id, name);
     if (!task.hasOwnFiles) await request.demand(anyOf(namespace, ['alloc-node-exec']));
-    // Browsers and scripts that forget the upgrade would wait for ever.
+    // Browsers and scripts that forget the upgrade would wait forever.
     if (request.header('upgrade') !== 'websocket') throw apiError('WEB_SOCKET_MISSING');
     const command = commandFor(task.definition);
     this.#deps.logger.info('command session started', {
@@ -107,7 +107,7 @@ export class CommandRoutes implements HttpRouteContribution {
       command: command.join(' '),
     });
     const running = await task.execute({ command, hasTerminal }).catch((error: unknown) => {
-      throw refusal(error, task);
+      throw execError(error, task);
     });
     return stream('application/json', (sink, options) =>
       new CommandSession(running, sink).run(request.bodyStream({ maxBytes: Number.POSITIVE_INFINITY }), options),
@@ -115,13 +115,13 @@ export class CommandRoutes implements HttpRouteContribution {
   }
 }
 
-function refusal(error: unknown, { definition, state }: HostedTask): Error {
+function execError(error: unknown, { definition, state }: HostedTask): Error {
   if (!isSteppeError(error, 'CLIENT_TASK_NOT_RUNNING')) return agentError('COMMAND_INVALID', errorMessage(error));
   const problem = state.state === 'pending' ? 'not started yet' : 'is not running';
   return agentError('COMMAND_INVALID', `task ${goQuote(definition.name)} ${problem}.`);
 }
 
-const wantedBy = (query: Query, id: string): Wanted => ({
+const execTarget = (query: Query, id: string): ExecTarget => ({
   id: id.toLowerCase(),
   task: query.get('task'),
   hasTerminal: query.get('tty') === 'true',

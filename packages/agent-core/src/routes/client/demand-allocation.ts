@@ -10,12 +10,12 @@ import { anyOf, apiError } from '@steppe/http';
 export async function demandAllocation(
   client: ClientRuntime,
   request: ApiRequest<{ readonly id: string }>,
-  rights: readonly string[],
+  capabilities: readonly string[],
 ): Promise<Allocation> {
   const { id } = request.parameters;
   const found = client.allocations().find(({ allocation }) => allocation.id === id)?.allocation;
   // Hides existence from unauthorized callers.
-  await request.demand(anyOf(found?.namespace ?? '*', rights));
+  await request.demand(anyOf(found?.namespace ?? '*', capabilities));
   if (found === undefined) throw apiError('ALLOC_UNKNOWN', id);
   return found;
 }

@@ -8,7 +8,7 @@ import type { Clock } from '@steppe/runtime';
 const HEARTBEAT_MS = 10_000;
 const HEARTBEAT = Buffer.from('{}');
 
-/** Streams bytes at the speed at which the reader accepts them. */
+/** Streams bytes with backpressure. */
 export function byteStream(open: (signal: AbortSignal) => AsyncIterable<Uint8Array>): Reply {
   return stream('text/plain', (sink, { signal }) => pump(open(signal), sink, signal));
 }
@@ -43,10 +43,10 @@ async function* encoded(frames: AsyncIterable<FileFrame>): AsyncGenerator<Uint8A
   }
 }
 
-async function pump(pieces: AsyncIterable<Uint8Array>, sink: ByteSink, signal: AbortSignal): Promise<void> {
-  for await (const piece of pieces) {
+async function pump(chunks: AsyncIterable<Uint8Array>, sink: ByteSink, signal: AbortSignal): Promise<void> {
+  for await (const chunk of chunks) {
     if (signal.aborted) return;
-    if (!sink.write(piece)) await drained(sink, signal);
+    if (!sink.write(chunk)) await drained(sink, signal);
   }
 }
 

@@ -12,14 +12,14 @@ export interface FollowParameters extends LogFilterOptions {
   readonly tail: number | undefined;
   readonly follow: boolean;
   /** Whether any of these parameters was given. If not, the stream is identical to Nomad's. */
-  readonly isAsked: boolean;
+  readonly isExtended: boolean;
 }
 
 const MAX_TAIL = 100_000;
 const MAX_CONDITIONS = 16;
 const FIELD = 'field.';
-/** Characters that make a text a regular expression. */
-const PATTERN_SIGN = /[\\^$.|?*+()[\]{}]/;
+/** A string with one of these characters is treated as a regular expression. */
+const METACHARACTER = /[\\^$.|?*+()[\]{}]/;
 
 /** What {@link parseFollow} reads. */
 export const FOLLOW_QUERY = {
@@ -51,14 +51,14 @@ export function parseFollow(query: Query): FollowParameters {
   }
   const grep = parseGrep(query.get('grep'));
   // `follow=true` does not count, because existing user interfaces always send it.
-  const isAsked =
+  const isExtended =
     since !== undefined ||
     tail !== undefined ||
     !follow ||
     loggers.length > 0 ||
     fields.length > 0 ||
     Object.keys(grep).length > 0;
-  return { since, tail, follow, loggers, fields, ...grep, isAsked };
+  return { since, tail, follow, loggers, fields, ...grep, isExtended };
 }
 
 const invalid = (label: string, reason: string) => agentError('LOG_OPTION_INVALID', label, reason);
@@ -80,7 +80,7 @@ function orUndefined(parse: () => number): number | undefined {
   try {
     return parse();
   } catch {
-    // The text may have another format.
+    // The value may be in another format.
     return undefined;
   }
 }
@@ -95,7 +95,7 @@ function parseTail(text: string): number | undefined {
 
 function parseGrep(text: string): Pick<LogFilterOptions, 'text' | 'pattern'> {
   if (text === '') return {};
-  if (!PATTERN_SIGN.test(text)) return { text };
+  if (!METACHARACTER.test(text)) return { text };
   const pattern = patternOrProblem(text);
   if (typeof pattern === 'string') throw invalid('grep', pattern);
   return { pattern };

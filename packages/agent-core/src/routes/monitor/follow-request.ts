@@ -28,7 +28,7 @@ export function followReply(request: ApiRequest<Parameters>, deps: FeedDeps): Re
   const { parameters } = request;
   const accepted = acceptedEncoding(request.header('accept'));
   const resumed = resumedAt(request.header('last-event-id'));
-  if (!parameters.isAsked && accepted === undefined && resumed === undefined) return undefined;
+  if (!parameters.isExtended && accepted === undefined && resumed === undefined) return undefined;
   const start = startOf(parameters, resumed, deps);
   const { level, json, location, tail, follow, loggers, fields, text, pattern } = parameters;
   const encoding = accepted ?? (parameters.plain ? 'plain' : 'frames');
@@ -61,7 +61,7 @@ function acceptedEncoding(accept: string): 'events' | 'ndjson' | undefined {
   return undefined;
 }
 
-/** Number of the last record that the reader of an event stream received. */
+/** Sequence number of the last record that the reader of an event stream received. */
 function resumedAt(id: string): number | undefined {
   if (id === '') return undefined;
   if (!/^\d{1,16}$/.test(id) || !Number.isSafeInteger(Number(id))) {
@@ -83,7 +83,7 @@ function startOf(
   const start = resumed === undefined ? since : ({ kind: 'sequence', sequence: resumed + 1 } as const);
   const wantsPast =
     !follow || (start !== undefined && !('kind' in start && start.kind === 'sequence')) || (tail ?? 0) > 0;
-  // A start by number also works without stored records, because the reader can detect missing ones.
+  // Starting at a sequence number also works without stored records, because the reader can detect missing ones.
   if (wantsPast && history === undefined) throw agentError('LOG_RING_DISABLED');
   if (start === undefined) return { kind: follow || tail !== undefined ? 'now' : 'oldest' };
   return 'ago' in start ? { kind: 'time', unixMs: clock.now() - start.ago } : start;

@@ -22,7 +22,7 @@ export const FRAMES_OR_TEXT: readonly OtherContent[] = [
 
 const BYTES = objectOf({}, { close: FLAG, data: { type: 'string', contentEncoding: 'base64' } });
 
-/** What the caller of a command sends. */
+/** A message from the caller of an exec session. */
 export const COMMAND_INPUT = named(
   'ExecStreamingInput',
   objectOf(
@@ -39,7 +39,7 @@ export const COMMAND_INPUT = named(
   ),
 );
 
-/** What a command sends to its caller. */
+/** A message to the caller of an exec session. */
 export const COMMAND_OUTPUT: OtherContent = {
   media: 'application/json',
   isStream: true,

@@ -3,7 +3,7 @@ import type { Commit } from '@steppe/state';
 import { JOB_VERSIONS, jobKey, JOBS } from '@steppe/state';
 import { isNew, writtenRows } from './written-rows.js';
 
-/** Names of writes that create an evaluation together with the change that requires it, by the evaluation's trigger. */
+/** Event types by trigger, for evaluations that are created in the same commit as the change that triggers them. */
 const BY_TRIGGER: Readonly<Record<string, string>> = {
   'alloc-failure': 'AllocationUpdated',
   reconnect: 'AllocationUpdated',
@@ -14,27 +14,27 @@ const BY_TRIGGER: Readonly<Record<string, string>> = {
   preemption: 'PlanResult',
 };
 
-/** The rows that a commit writes about the work of jobs. */
-export interface WrittenWork {
+/** The evaluations, allocations and deployments that a commit writes. */
+export interface SchedulingRows {
   readonly evaluations: readonly Evaluation[];
   readonly allocations: readonly Allocation[];
   readonly deployments: readonly Deployment[];
 }
 
 /**
- * Names the writes that a commit consists of, which are the types of its events. Only deployments record these names;
- * all other writes differ by the rows that they change together.
+ * Determines the event types of a commit. Only deployments record the type; for all other writes, it is inferred from
+ * the rows that change together.
  */
-export class WriteNames {
+export class EventTypeResolver {
   readonly #index: number;
-  /** Names that deployments record, by job. */
+  /** Event types that deployments record, by job. */
   readonly #ofDeployments = new Map<string, string>();
   /** Writes that registered, stopped or deleted jobs, by job. */
   readonly #ofJobs = new Map<string, string>();
   /** Other writes that changed a job's evaluations or allocations, by job. */
-  readonly #ofWork = new Map<string, string>();
+  readonly #ofScheduling = new Map<string, string>();
 
-  constructor(commit: Commit, { evaluations, allocations, deployments }: WrittenWork) {
+  constructor(commit: Commit, { evaluations, allocations, deployments }: SchedulingRows) {
     this.#index = commit.index;
     for (const deployment of deployments) {
       const { namedChange } = deployment;
@@ -46,22 +46,23 @@ export class WriteNames {
     const evaluated = new Set(evaluations.map(jobOf));
     for (const { op, table, key } of commit.mutations) {
       if (op !== 'delete' || table !== JOBS.name) continue;
-      // Only the collection of dead jobs deletes them without evaluating them.
+      // Only garbage collection deletes a job without creating an evaluation.
       this.#ofJobs.set(key, evaluated.has(key) ? 'JobDeregistered' : 'JobBatchDeregistered');
     }
-    for (const evaluation of evaluations) this.#ofWork.set(jobOf(evaluation), 'EvaluationUpdated');
-    for (const evaluation of evaluations) if (isOfPlan(evaluation)) this.#ofWork.set(jobOf(evaluation), 'PlanResult');
-    for (const each of allocations) this.#ofWork.set(jobOf(each), this.ofAllocation(each));
+    for (const evaluation of evaluations) this.#ofScheduling.set(jobOf(evaluation), 'EvaluationUpdated');
+    for (const evaluation of evaluations)
+      if (isOfPlan(evaluation)) this.#ofScheduling.set(jobOf(evaluation), 'PlanResult');
+    for (const each of allocations) this.#ofScheduling.set(jobOf(each), this.ofAllocation(each));
   }
 
-  /** `undefined` if only a mark of one of its versions has changed, which causes no event. */
+  /** `undefined` if only the metadata of one of its versions has changed, which causes no event. */
   ofJob(key: string): string | undefined {
-    return this.#ofDeployments.get(key) ?? this.#ofJobs.get(key) ?? this.#ofWork.get(key);
+    return this.#ofDeployments.get(key) ?? this.#ofJobs.get(key) ?? this.#ofScheduling.get(key);
   }
 
   ofDeployment(deployment: Deployment): string {
     const key = jobOf(deployment);
-    return this.#ofDeployments.get(key) ?? this.#ofWork.get(key) ?? 'PlanResult';
+    return this.#ofDeployments.get(key) ?? this.#ofScheduling.get(key) ?? 'PlanResult';
   }
 
   ofEvaluation(evaluation: Evaluation): string {
@@ -79,7 +80,9 @@ export class WriteNames {
     const named = this.#ofDeployments.get(jobOf(allocation));
     if (named !== undefined) return named;
     const isPlanned =
-      isNew(allocation) || allocation.desiredStatus === 'evict' || this.#ofWork.get(jobOf(allocation)) === 'PlanResult';
+      isNew(allocation) ||
+      allocation.desiredStatus === 'evict' ||
+      this.#ofScheduling.get(jobOf(allocation)) === 'PlanResult';
     return isPlanned ? 'PlanResult' : 'AllocationUpdateDesiredStatus';
   }
 }

@@ -5,16 +5,16 @@ import type { Clock } from '@steppe/runtime';
 import type { Leader, Leadership } from '@steppe/state';
 
 /** Delay before an unreachable leader is tried again, unless leadership changes earlier. */
-const ASK_AGAIN_MS = 500;
+const RETRY_DELAY_MS = 500;
 
 /**
- * Finds the leader again for a single request that did not reach it. A dead leader is only detected when its lease
- * expires, so requests wait here until then, up to a total time limit.
+ * Retries a single request that did not reach the leader. A dead leader is only detected when its lease expires, so
+ * requests wait here until then, up to a total time limit.
  */
-export class LeaderSearch {
+export class LeaderRetry {
   readonly #leadership: Leadership;
   readonly #clock: Clock;
-  #giveUpAt: number | undefined;
+  #deadline: number | undefined;
 
   constructor(leadership: Leadership, clock: Clock) {
     this.#leadership = leadership;
@@ -30,16 +30,16 @@ export class LeaderSearch {
   async next(failure: unknown, signal: AbortSignal): Promise<Leader> {
     if (!isUnsent(failure)) throw failure;
     const now = this.#clock.monotonic();
-    this.#giveUpAt ??= now + RPC_HOLD_MS;
-    const leftMs = this.#giveUpAt - now;
+    this.#deadline ??= now + RPC_HOLD_MS;
+    const leftMs = this.#deadline - now;
     if (leftMs <= 0) throw apiError('LEADER_UNREACHABLE', errorMessage(failure));
-    await this.#change(Math.min(ASK_AGAIN_MS, leftMs), signal);
-    const timeoutMs = Math.max(0, this.#giveUpAt - this.#clock.monotonic());
+    await this.#waitForChange(Math.min(RETRY_DELAY_MS, leftMs), signal);
+    const timeoutMs = Math.max(0, this.#deadline - this.#clock.monotonic());
     return awaitLeader(this.#leadership, { clock: this.#clock, timeoutMs, signal });
   }
 
   /** Resolves when leadership changes, when the caller disconnects, or after `ms`. */
-  #change(ms: number, signal: AbortSignal): Promise<void> {
+  #waitForChange(ms: number, signal: AbortSignal): Promise<void> {
     return new Promise((resolve) => {
       const finish = (): void => {
         timer.cancel();
