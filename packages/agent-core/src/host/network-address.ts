@@ -1,3 +1,4 @@
+import type { IPv4, IPv6 } from 'ipaddr.js';
 import loadIpaddr from './load-ipaddr.cjs';
 
 /**
@@ -7,7 +8,7 @@ import loadIpaddr from './load-ipaddr.cjs';
  */
 export function describeAddress(address: string, family: 4 | 6, maskBits: number): Readonly<Record<string, string>> {
   const width = family === 4 ? 32 : 128;
-  const bytes = parseAddress(address);
+  const bytes = parseAddress(address).toByteArray();
   const hex = Buffer.from(bytes).toString('hex');
   const host = BigInt(`0x${hex}`);
   const hostBits = BigInt(width - maskBits);
@@ -45,13 +46,11 @@ export function describeAddress(address: string, family: 4 | 6, maskBits: number
 const listenArguments = (protocol: 'udp' | 'tcp', family: 4 | 6, host: string, single: boolean): string =>
   `"${protocol}${family}" "${single ? (family === 4 ? `${host}:0` : `[${host}]:0`) : ''}"`;
 
-function parseAddress(address: string): readonly number[] {
+function parseAddress(address: string): IPv4 | IPv6 {
   // ipaddr.js rejects zones that are valid interface names, such as `br-lan` and `eth0.10`.
   const [withoutZone = ''] = address.split('%');
   // It would also read `::1.2.3.4` as `::ffff:1.2.3.4`.
-  return loadIpaddr()
-    .parse(withoutZone.replace(/^::(?=\d+\.)/, '0::'))
-    .toByteArray();
+  return loadIpaddr().parse(withoutZone.replace(/^::(?=\d+\.)/, '0::'));
 }
 
 /** Formats IPv6 addresses as in RFC 5952. */
