@@ -293,7 +293,7 @@ async function startFrame(options: FrameOptions = {}) {
     { responseHeaders, aclEnabled: true },
     { table, pipeline, clock, logger, metrics: noMetrics },
   );
-  const parseErrors = new ParseErrors({ responseHeaders }, { refuseMethod: (path) => dispatcher.refuseMethod(path) });
+  const parseErrors = new ParseErrors({ responseHeaders }, { rejectMethod: (path) => dispatcher.rejectMethod(path) });
   const listener = new HttpListener(
     {
       hosts: options.hosts ?? ['127.0.0.1'],
@@ -309,7 +309,7 @@ async function startFrame(options: FrameOptions = {}) {
         routes: (request, response, next) => void (dispatcher.handle(request, response) || next?.()),
         shortcut: (request, response) => dispatcher.handleRoute(request, response),
       }).handler,
-      onParseError: parseErrors.answer,
+      onParseError: parseErrors.respond,
       onStop: () => dispatcher.stop(),
       clock,
       logger,
@@ -828,7 +828,7 @@ describe('request bodies', () => {
   test('a body over the limit is a 413', async () => {
     const { port } = await startFrame();
     const answer = await send(port, '/v1/body', { method: 'PUT', payload: `"${'x'.repeat(1024 * 1024)}"` });
-    expect(answer).toMatchObject({ status: 413, text: 'the request is too large: its body may have up to 1 MiB' });
+    expect(answer).toMatchObject({ status: 413, text: 'request body too large: the limit is 1 MiB' });
   });
 
   test('a streamed body has its own limit', async () => {
@@ -837,7 +837,7 @@ describe('request bodies', () => {
     expect(await put(4 * 1024 * 1024)).toMatchObject({ status: 200, text: '{"bytes":4194304}' });
     expect(await put(4 * 1024 * 1024 + 1)).toMatchObject({
       status: 413,
-      text: 'the request is too large: its body may have up to 4 MiB',
+      text: 'request body too large: the limit is 4 MiB',
     });
     expect(await put(0)).toMatchObject({ status: 200, text: '{"bytes":0}' });
   });

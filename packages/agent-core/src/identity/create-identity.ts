@@ -50,12 +50,12 @@ export function stateFolders(config: AgentConfig): readonly string[] {
 function serverId(folder: string | undefined, random: Random): string {
   if (folder === undefined) return random.uuid();
   const file = join(folder, FILE);
-  const known = readIfThere(file);
+  const known = readIfExists(file);
   if (known !== undefined) {
     if (UUID.test(known)) return known;
     throw new SteppeError(
       { code: 'SERVER_ID_INVALID', file },
-      `${file} does not hold a UUID; remove it to get a new one`,
+      `${file} does not contain a UUID; remove it to generate a new one`,
     );
   }
   const id = random.uuid();
@@ -66,7 +66,7 @@ function serverId(folder: string | undefined, random: Random): string {
   return id;
 }
 
-function readIfThere(file: string): string | undefined {
+function readIfExists(file: string): string | undefined {
   try {
     return decodeAsciiText(readFileSync(file)).trim();
   } catch (error) {

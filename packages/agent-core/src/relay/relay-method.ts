@@ -9,9 +9,9 @@ export interface RelayRequest {
   readonly method: string;
   /** Path and query as the first agent received them. */
   readonly url: string;
-  /** `null` for an anonymous caller. The answering agent checks it again. */
+  /** `null` for an anonymous caller. The target agent checks it again. */
   readonly authToken: string | null;
-  /** See `CarriedHeader`; absent if there are none. */
+  /** See `ForwardedHeader`; absent if there are none. */
   readonly headers?: Readonly<Record<string, string>>;
   /** Number of agents that have forwarded the request, including the sender. */
   readonly hops: number;
@@ -35,11 +35,11 @@ const RELAY_REQUEST = fields<RelayRequest>({
   url: text(MAX_TEXT_LENGTH),
   authToken: v.nullable(text(MAX_TEXT_LENGTH)),
   headers: v.exactOptional(record(text(MAX_TEXT_LENGTH), HTTP_TOKEN)),
-  // A forwarded request cannot claim to be direct, nor avoid the limit on forwards.
+  // A forwarded request cannot claim to be direct, nor evade the hop limit.
   hops: integer(1, 255),
 });
 
-/** Node.js throws when it is told to send any other status or header. */
+/** Node.js throws on any other status or header. */
 const RELAY_HEAD = fields<RelayHead>({
   status: integer(200, 599),
   headers: record(v.pipe(v.string(), v.regex(/^[\t\u0020-\u007e\u0080-\u00ff]*$/)), HTTP_TOKEN),
@@ -78,19 +78,19 @@ export async function readRelayReply(
   const wanted = (): number => {
     if (bytes.length < LENGTH_BYTES) return LENGTH_BYTES;
     const length = bytes.readUInt32BE();
-    if (length > MAX_HEAD_BYTES) throw new Error(`the head of a relayed reply is ${length} bytes long`);
+    if (length > MAX_HEAD_BYTES) throw new Error(`the header of a forwarded response is too large: ${length} bytes`);
     return LENGTH_BYTES + length;
   };
   while (bytes.length < LENGTH_BYTES || bytes.length < wanted()) {
     const { done, value } = await iterator.next();
-    if (done === true) throw new Error('a relayed reply ended before its head');
+    if (done === true) throw new Error('a forwarded response ended before its header was complete');
     bytes = Buffer.concat([bytes, value]);
   }
   const end = wanted();
   const head = decodeHead(bytes.subarray(LENGTH_BYTES, end));
   if (head === undefined) {
     await iterator.return?.();
-    throw new Error('the head of a relayed reply is invalid');
+    throw new Error('the header of a forwarded response is invalid');
   }
   const rest = bytes.subarray(end);
   async function* body(): AsyncGenerator<Uint8Array> {

@@ -37,7 +37,7 @@ export class RpcCertificates implements Reloadable {
   }
 }
 
-/** The reason why other agents would refuse a certificate for a role; `undefined` if they accept it. */
+/** The reason why other agents would reject a certificate for a role; `undefined` if they accept it. */
 export function certificateProblem(
   pem: string | Buffer,
   role: 'server' | 'client',
@@ -70,7 +70,7 @@ function file(setting: string, path: string): string {
   try {
     return decodeAsciiText(readFileSync(path));
   } catch (error) {
-    const problem = path === '' ? 'is needed when tls.rpc is on' : `cannot read ${path}`;
+    const problem = path === '' ? 'is required when tls.rpc is on' : `cannot read ${path}`;
     throw new SteppeError({ code: 'TLS_FILE_UNREADABLE' }, `${setting}: ${problem}`, { cause: error });
   }
 }

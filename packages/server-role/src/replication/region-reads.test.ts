@@ -16,7 +16,7 @@ function readsOf(status: number, text: string, headers: Readonly<Record<string, 
     {
       targets: { resolve: ({ region }) => ({ kind: 'server', address: '10.0.0.1:4647', region }) },
       relay: {
-        pass: async ({ url, token }, to): Promise<Reply> => {
+        forward: async ({ url, token }, to): Promise<Reply> => {
           asked.push({ url, token: token?.reveal(), region: to.kind === 'server' ? to.region : '' });
           return chunks(
             (async function* body() {
@@ -48,7 +48,7 @@ describe('reads from another region', () => {
   test('fail for invalid JSON without quoting it', async () => {
     const { reads } = readsOf(200, `[{"SecretID":"${SECRET}"`);
     await expect(reads.get('/v1/acl/tokens', signal)).rejects.toThrow(
-      new Error('/v1/acl/tokens: the reply is not JSON'),
+      new Error('/v1/acl/tokens: the response is not JSON'),
     );
   });
 
@@ -61,7 +61,7 @@ describe('reads from another region', () => {
       'acl.replication_token: not a management token of region "north"',
     ],
     [403, 'Permission denied', '/v1/acl/token/self: 403 Permission denied'],
-    [200, `{"SecretID":"${SECRET}`, '/v1/acl/token/self: the reply is not JSON'],
+    [200, `{"SecretID":"${SECRET}`, '/v1/acl/token/self: the response is not JSON'],
     [200, 'null', 'acl.replication_token: not a management token of region "north"'],
   ])('require a management token if ACLs are enabled: %i %s', async (status, text, problem) => {
     const demand = readsOf(status, text).reads.demandManagement(signal);

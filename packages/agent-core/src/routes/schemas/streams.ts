@@ -22,7 +22,7 @@ export const FRAMES_OR_TEXT: readonly OtherContent[] = [
 
 const BYTES = objectOf({}, { close: FLAG, data: { type: 'string', contentEncoding: 'base64' } });
 
-/** What the caller of a command sends. */
+/** A message from the caller of an exec session. */
 export const COMMAND_INPUT = named(
   'ExecStreamingInput',
   objectOf(
@@ -31,7 +31,7 @@ export const COMMAND_INPUT = named(
       shown: {
         ...INTEGER,
         description:
-          'Bytes of output that the caller has shown since the start. If it tells them, output that is far ahead waits.',
+          'Total bytes of output that the caller has displayed. If sent, the agent uses it for flow control.',
       },
       stdin: orNull(BYTES),
       tty_size: orNull(objectOf({}, { height: INTEGER, width: INTEGER })),
@@ -39,7 +39,7 @@ export const COMMAND_INPUT = named(
   ),
 );
 
-/** What a command sends to its caller. */
+/** A message to the caller of an exec session. */
 export const COMMAND_OUTPUT: OtherContent = {
   media: 'application/json',
   isStream: true,
