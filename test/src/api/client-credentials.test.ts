@@ -104,7 +104,7 @@ test('a node cannot send scripts, cookies or redirects from the origin of a serv
     { status: 200, headers: { 'Content-Type': 'a\nb' } },
     { status: 200 },
   ]) {
-    expect(await hostOf(node.id)).toMatchObject({ status: 500, text: 'the head of a relayed reply is invalid' });
+    expect(await hostOf(node.id)).toMatchObject({ status: 500, text: 'the header of a forwarded response is invalid' });
   }
 });
 

@@ -179,7 +179,7 @@ describe('a command is refused', () => {
 
   test('to requests without a WebSocket', async () => {
     const reply = await agent.request(shell('true'), { token: 'root' });
-    expect([reply.status, reply.text]).toEqual([400, 'this needs a WebSocket: the request must ask for an upgrade']);
+    expect([reply.status, reply.text]).toEqual([400, 'this endpoint requires a WebSocket upgrade']);
   });
 });
 

@@ -149,13 +149,13 @@ test('limits the streams per token and agent, and frees a place when a reader di
     if (streams.length === 3) {
       expect(await agent.request(`${PATH}?topic=Job`, { token })).toMatchObject({
         status: 429,
-        text: 'this token has 3 event streams open, and may have no more',
+        text: 'this token has reached its limit of 3 open event streams',
       });
     }
   }
   expect(await agent.request(PATH, { token: 'root' })).toMatchObject({
     status: 429,
-    text: 'the agent has 5 event streams open, and may have no more',
+    text: 'the agent has reached its limit of 5 open event streams',
   });
   streams.pop()?.leave();
   await eventually(5_000, async () => {

@@ -39,7 +39,7 @@ test.each(['/v1/jobs', '/v1/jobs/statuses'])('the pages of %s lead through jobs 
 
 test.each(Object.keys(UNWRITABLE))('a reply that cannot be written becomes an error: %s', async (name) => {
   const reply = await agent.request(`/v1/acme/${name}`, { headers: { 'Accept-Encoding': 'gzip' } });
-  expect([reply.status, reply.text]).toEqual([500, expect.stringContaining('the reply cannot be sent: Invalid')]);
+  expect([reply.status, reply.text]).toEqual([500, expect.stringContaining('failed to send the response: Invalid')]);
 });
 
 test('an invalid configured header fails the start', async () => {

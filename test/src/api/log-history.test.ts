@@ -159,8 +159,8 @@ describe('an agent with a log ring', () => {
     ['follow=no', 'follow: strconv.ParseBool: parsing "no": invalid syntax'],
     ['grep=(', 'grep: error parsing regexp: missing closing ): `(`'],
     [`grep=${'[a-z]'.repeat(1000)}`, 'grep: error parsing regexp: more than 4096 characters'],
-    ['logger=a&'.repeat(17), 'logger: it may be given 16 times at most'],
-    ['field.a=1&'.repeat(17), 'field.<key>: it may be given 16 times at most'],
+    ['logger=a&'.repeat(17), 'logger: at most 16 values are allowed'],
+    ['field.a=1&'.repeat(17), 'field.<key>: at most 16 values are allowed'],
   ])('monitor?%s gives 400 with the reason', async (search, text) => {
     expect(await agent.request(`/v1/agent/monitor?${search}`)).toMatchObject({
       status: 400,
@@ -209,7 +209,7 @@ describe('an agent without stored logs', () => {
     async (search) => {
       expect(await agent.request(`/v1/agent/monitor?${search}`)).toMatchObject({
         status: 400,
-        text: 'log_ring is not enabled on the agent: it has no past log to stream',
+        text: 'log history is not available: log_ring is not enabled on the agent',
       });
     },
   );
@@ -286,7 +286,7 @@ describe('the level of a logger', () => {
 
   test.each([
     [{ Level: 'loud' }, 'Unknown log level: loud'],
-    [{ Level: 7 }, 'Level must be a text, got 7'],
+    [{ Level: 7 }, 'Level must be a string, got 7'],
     [{ Level: 'debug', TTL: '48h' }, 'TTL must be a duration from 1ms to 24h, got "48h"'],
     [{ Level: 'debug', TTL: '0s' }, 'TTL must be a duration from 1ms to 24h, got "0s"'],
     [{ Level: 'debug', TTL: 'soon' }, 'TTL must be a duration from 1ms to 24h, got "soon"'],

@@ -111,13 +111,13 @@ describe('limits on the number of streams', () => {
     for (let i = 0; i < 3; i += 1) expect(await open('agent-read', i === 1 ? 'logger=x' : '')).toBe(200);
     expect(await agent.request('/v1/agent/monitor', { token: 'agent-read' })).toMatchObject({
       status: 429,
-      text: 'this token has 3 log streams open, and may have no more',
+      text: 'this token has reached its limit of 3 open log streams',
     });
     expect((await agent.request('/v1/agent/monitor/export?on_disk=true', { token: 'agent-read' })).status).toBe(429);
     for (let i = 0; i < 2; i += 1) expect(await open('agent-write')).toBe(200);
     expect(await agent.request('/v1/agent/monitor', { token: 'root' })).toMatchObject({
       status: 429,
-      text: 'the agent has 5 log streams open, and may have no more',
+      text: 'the agent has reached its limit of 5 open log streams',
     });
     expect(hub.subscribers).toBe(5);
     for (const stream of streams.splice(0)) stream.leave();

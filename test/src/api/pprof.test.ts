@@ -145,8 +145,8 @@ describe('profile formats', () => {
     ['heap?format=svg', 'invalid format "svg": it must be one of pprof, collapsed, cpuprofile, html, speedscope'],
     ['heap?format=cpuprofile', 'invalid format "cpuprofile": available only for new CPU profiles, not for heap'],
     ['heap?format=html&debug=1', 'format and debug cannot be combined'],
-    ['trace?format=html', 'format is not for trace'],
-    ['heap?since=5m', 'since is not for heap'],
+    ['trace?format=html', 'format is not supported for trace'],
+    ['heap?since=5m', 'since is not supported for heap'],
     ['profile?since=soon', 'invalid since: time: invalid duration "soon"'],
   ])('rejects %s', async (path, text) => {
     expect(await agent.request(`/v1/agent/pprof/${path}`)).toMatchObject({ status: 400, text });
