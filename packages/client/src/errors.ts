@@ -1,5 +1,5 @@
 import { SteppeError } from '@steppe/domain';
-import type { UntimedEvent } from './allocs/task-events.js';
+import type { UntimedEvent } from './task-events.js';
 
 /** Error codes of this package. */
 export type ClientErrorDetail =

@@ -21,9 +21,9 @@ export type { ClientError, ClientErrorDetail } from './errors.js';
 export { CLIENT_METRICS } from './metrics.js';
 
 export type { BridgeSettings, GroupNetworkRequest, GroupNetworks } from './drivers/group-networks.js';
-export { resolverText } from './networks/resolver-settings.js';
+export { resolverText } from './drivers/resolver-settings.js';
 export { DEFAULT_CAPABILITIES } from './drivers/exec/capabilities.js';
-export { PLAIN_DRIVER } from './drivers/task-surroundings.js';
+export { PLAIN_DRIVER } from './drivers/alloc-context.js';
 export type {
   DnsSettings,
   DriverAbilities,
@@ -31,8 +31,10 @@ export type {
   GroupNetwork,
   TaskMount,
   TaskOrigin,
-  TaskSurroundings,
-} from './drivers/task-surroundings.js';
+  AllocContext,
+  /** @deprecated Use `AllocContext`. */
+  AllocContext as TaskSurroundings,
+} from './drivers/alloc-context.js';
 export type {
   ContainerReadings,
   RunningCommand,
@@ -60,31 +62,37 @@ export type { FilePosition, RotatingFileOptions } from './drivers/supervisor/rot
 export { NodeDriver } from './drivers/node-driver.js';
 export type { NodeDriverDeps, NodePrograms } from './drivers/node-driver.js';
 export type { TaskContext } from './drivers/node/module-task.js';
-export type { HostedTask } from './allocs/hosted-task.js';
+export type { HostedTask } from './task/hosted-task.js';
 export { HOOK_ORDER } from './hooks/allocation-hook.js';
 export type {
   AllocationHook,
   AttachedHook,
   CurrentAllocation,
-  HookedAllocation,
-  HookedStart,
-  HookedTask,
+  TaskHookContext,
+  /** @deprecated Use `TaskHookContext`. */
+  TaskHookContext as HookedTask,
+  AllocHookContext,
+  /** @deprecated Use `AllocHookContext`. */
+  AllocHookContext as HookedAllocation,
+  TaskStartContext,
+  /** @deprecated Use `TaskStartContext`. */
+  TaskStartContext as HookedStart,
   TaskHook,
   Variables,
 } from './hooks/allocation-hook.js';
 export { hookFailure } from './hooks/hook-failure.js';
 export type { HookFailure } from './hooks/hook-failure.js';
-export { TASK_EVENTS } from './allocs/task-events.js';
-export type { UntimedEvent } from './allocs/task-events.js';
-export type { TaskFolders } from './allocs/alloc-folders.js';
+export { TASK_EVENTS } from './task-events.js';
+export type { UntimedEvent } from './task-events.js';
+export type { TaskFolders } from './alloc-fs/alloc-folders.js';
 export { wrapDriver } from './drivers/wrap-driver.js';
 export { AllocFiles } from './files/alloc-files.js';
 export type { AllocFile, ReadRange, StreamQuery } from './files/alloc-files.js';
 export type { FileFrame } from './files/file-frames.js';
 export type { LogQuery } from './files/log-reader.js';
-export type { TaskRestart, TaskSignal } from './allocs/alloc-runner.js';
-export type { AllocationState } from './allocs/allocations.js';
-export type { AllocationUsage, TaskLoad } from './allocs/allocation-usage.js';
+export type { TaskRestart, TaskSignal } from './alloc/alloc-runner.js';
+export type { AllocationState } from './alloc/allocations.js';
+export type { AllocationUsage, TaskLoad } from './alloc/allocation-usage.js';
 export type { AllocLink } from './servers/alloc-link.js';
 export type { ConsulApi, TaskApi, TaskApiReply } from './servers/task-api.js';
 export type { VolumeLink } from './servers/volume-link.js';
@@ -95,7 +103,7 @@ export type {
   AssignedAllocation as ClientAllocation,
   HeartbeatReply,
 } from '@steppe/domain';
-export type { GarbageCollectorOptions } from './allocs/garbage-collector.js';
+export type { GarbageCollectorOptions } from './gc/garbage-collector.js';
 export type { CpuLoad } from './host/cpu-load.js';
 export type { FileSystemUsage } from './host/file-systems.js';
 export { mountedFileSystems } from './host/file-systems.js';

@@ -27,8 +27,8 @@ import { containerNetwork } from './request/network.js';
 import type { PluginSettings } from './settings/plugin-settings.js';
 import type { TaskSettings } from './settings/task-settings.js';
 import { ContainerCores } from './tasks/container-cores.js';
-import type { ContainerNote } from './tasks/container-notes.js';
-import { ContainerNotes } from './tasks/container-notes.js';
+import type { ContainerRecord } from './tasks/container-state-file.js';
+import { ContainerStateFile } from './tasks/container-state-file.js';
 import { ContainerStarter } from './tasks/container-starter.js';
 import { ContainerTask } from './tasks/container-task.js';
 import { DanglingContainers } from './tasks/dangling-containers.js';
@@ -55,7 +55,7 @@ export interface ContainerDriverDeps {
 }
 
 /** A task whose container exists. */
-interface StartedTask extends ContainerNote {
+interface StartedTask extends ContainerRecord {
   readonly task: TaskStart;
   readonly network: DriverNetwork | undefined;
   readonly hasEnded?: boolean;
@@ -111,8 +111,8 @@ export class ContainerDriver implements TaskDriver {
 
   async start(task: TaskStart): Promise<RunningTask> {
     const asked = this.#options.readSettings(task.config, task);
-    const notes = this.#notes(task).importLegacy([task.before?.['containerId']]);
-    const found = task.before === undefined ? undefined : await this.#find(task, notes);
+    const stateFile = this.#stateFile(task).importLegacy([task.before?.['containerId']]);
+    const found = task.before === undefined ? undefined : await this.#find(task, stateFile);
     if (found !== undefined) return found;
     const report = task.report ?? (() => undefined);
     const imageId = await this.#images.demand({
@@ -129,12 +129,12 @@ export class ContainerDriver implements TaskDriver {
     try {
       const sharedCores = this.#cores.shared;
       const request = this.#request(task, settings, { imageId, sharedCores, sources });
-      notes.writeFiles(request.files);
+      stateFile.writeFiles(request.files);
       await sources.pin();
-      notes.write({ containerId: '', name, imageId });
+      stateFile.write({ containerId: '', name, imageId });
       const attempts = settings.containerExistsAttempts || this.#options.plugin.containerExistsAttempts;
       const containerId = await this.#starter.create({ name, body: request.body, attempts });
-      notes.write({ containerId, name, imageId });
+      stateFile.write({ containerId, name, imageId });
       this.#known.add(containerId);
       const logs = this.#logs(task, containerId, settings.tty);
       try {
@@ -162,7 +162,7 @@ export class ContainerDriver implements TaskDriver {
       return undefined;
     }
     const network = valueAt(handle, 'network');
-    this.#notes(task).importLegacy([containerId, task.before?.['containerId']]);
+    this.#stateFile(task).importLegacy([containerId, task.before?.['containerId']]);
     return this.#resume(task, {
       containerId,
       name: containerName(task),
@@ -173,12 +173,13 @@ export class ContainerDriver implements TaskDriver {
 
   async find(task: TaskStart): Promise<RunningTask | undefined> {
     if (!(await waitForEngine(task, this.#deps))) return undefined;
-    return this.#find(task, this.#notes(task).importLegacy([task.before?.['containerId']]));
+    return this.#find(task, this.#stateFile(task).importLegacy([task.before?.['containerId']]));
   }
 
   async clear(taskFolder: string): Promise<void> {
-    const note = new ContainerNotes(taskFolder, this.name).importLegacy([]).read();
-    if (note !== undefined && note.exit === undefined) await this.#deps.engine.remove(note.containerId || note.name);
+    const record = new ContainerStateFile(taskFolder, this.name).importLegacy([]).read();
+    if (record !== undefined && record.exit === undefined)
+      await this.#deps.engine.remove(record.containerId || record.name);
   }
 
   shareCores(cores: readonly number[]): void {
@@ -190,32 +191,32 @@ export class ContainerDriver implements TaskDriver {
     this.#collector.close();
   }
 
-  #notes({ taskFolder, onUnreadableRecord }: TaskStart): ContainerNotes {
-    return new ContainerNotes(taskFolder, this.name, onUnreadableRecord);
+  #stateFile({ taskFolder, onUnreadableRecord }: TaskStart): ContainerStateFile {
+    return new ContainerStateFile(taskFolder, this.name, onUnreadableRecord);
   }
 
   /** Finds a container that an earlier agent started without being able to record it. */
-  async #find(task: TaskStart, notes: ContainerNotes): Promise<RunningTask | undefined> {
-    const note = notes.read();
-    if (note === undefined || (note.containerId !== '' && note.containerId === task.before?.['containerId'])) {
+  async #find(task: TaskStart, stateFile: ContainerStateFile): Promise<RunningTask | undefined> {
+    const record = stateFile.read();
+    if (record === undefined || (record.containerId !== '' && record.containerId === task.before?.['containerId'])) {
       return undefined;
     }
-    if (note.containerId !== '') return this.#resume(task, { ...note, network: undefined });
-    const container = await this.#deps.engine.inspect(note.name);
+    if (record.containerId !== '') return this.#resume(task, { ...record, network: undefined });
+    const container = await this.#deps.engine.inspect(record.name);
     return container === undefined
       ? undefined
-      : this.#resume(task, { ...note, containerId: container.id, network: undefined });
+      : this.#resume(task, { ...record, containerId: container.id, network: undefined });
   }
 
   /** @returns `undefined` if the container has gone or was never started */
   async #resume(task: TaskStart, found: Omit<StartedTask, 'task' | 'exit'>): Promise<RunningTask | undefined> {
     const { engine } = this.#deps;
     const { containerId, imageId, name } = found;
-    const note = this.#notes(task).read();
-    if (note?.exit !== undefined && note.containerId === containerId) {
+    const record = this.#stateFile(task).read();
+    if (record?.exit !== undefined && record.containerId === containerId) {
       // The agent may have been killed before it removed the container.
       if (this.#options.plugin.gc.container) await this.#remove(containerId);
-      return endedTask(containerId, note.exit);
+      return endedTask(containerId, record.exit);
     }
     // While the engine does not answer, the container may still run.
     const container = await engine.inspect(containerId).catch(() => 'unknown' as const);
@@ -247,7 +248,7 @@ export class ContainerDriver implements TaskDriver {
     this.#cores.remove(containerId);
     const { gc } = this.#options.plugin;
     try {
-      this.#notes(task).write({ containerId, name, imageId, exit });
+      this.#stateFile(task).write({ containerId, name, imageId, exit });
       if (gc.container) await this.#remove(containerId);
     } catch (error) {
       // Without a note, the container itself is the record of its end, so it goes a little later.
@@ -277,17 +278,17 @@ export class ContainerDriver implements TaskDriver {
 
   #logs(task: TaskStart, containerId: string, hasTerminal: boolean): ContainerLogs | undefined {
     if (task.logs.disabled || this.#options.plugin.disableLogCollection) return undefined;
-    const notes = this.#notes(task);
+    const stateFile = this.#stateFile(task);
     const { allocId, taskName } = task;
     const logs = new ContainerLogs(
-      { containerId, task, hasTerminal, positions: notes.readLogs(containerId) },
+      { containerId, task, hasTerminal, positions: stateFile.readLogs(containerId) },
       {
         ...this.#deps,
         logger: this.#deps.logger.with({ alloc_id: allocId, task: taskName }),
-        save: (positions) => notes.writeLogs(containerId, positions),
+        save: (positions) => stateFile.writeLogs(containerId, positions),
       },
     );
-    notes.writeLogs(containerId, logs.positions);
+    stateFile.writeLogs(containerId, logs.positions);
     return logs;
   }
 

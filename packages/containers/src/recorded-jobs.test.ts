@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import type { RunningTask, TaskExit, TaskStart, TaskSurroundings } from '@steppe/client';
+import type { RunningTask, TaskExit, TaskStart, AllocContext } from '@steppe/client';
 import type { AllocatedPort } from '@steppe/domain';
 import { isSteppeError, TASK_RESOURCES_WIRE } from '@steppe/domain';
 import { SystemClock } from '@steppe/runtime';
@@ -194,7 +194,7 @@ function surroundingsOf(
     readonly allocation: string;
     readonly taskFolder: string;
   },
-): TaskSurroundings {
+): AllocContext {
   const { ports, isOld, allocation, taskFolder } = place;
   const [network] = job.job?.Networks ?? [];
   const dns = network?.DNS;

@@ -11,7 +11,7 @@ const LINK = 0o120000;
 const FOLDER = 0o040000;
 const REGULAR = 0o100000;
 /** Paths of links are short. */
-const LONGEST_LINK = 4_096;
+const MAX_LINK_BYTES = 4_096;
 
 /** Reads a zip archive as a tar archive, so that both are unpacked with the same precautions. */
 export async function zipAsTar(path: string): Promise<Readable> {
@@ -42,7 +42,7 @@ async function headerOf(zip: ZipFile, entry: Entry): Promise<TarHeader> {
   const mode = attributes & 0o777;
   const type = attributes & FILE_TYPE;
   if (fileName.endsWith('/') || type === FOLDER) return { ...common, type: 'directory', mode: mode || 0o755 };
-  if (type === LINK && uncompressedSize <= LONGEST_LINK) {
+  if (type === LINK && uncompressedSize <= MAX_LINK_BYTES) {
     const target = await buffer(await zip.openReadStreamPromise(entry));
     return { ...common, type: 'symlink', linkname: target.toString() };
   }

@@ -19,7 +19,7 @@ export interface DownloadProgramDeps {
   readonly program?: string;
 }
 
-interface Surroundings {
+interface DownloadContext {
   /** The only folder that the program can write to. It contains the request's temporary folder. */
   readonly folder: string;
   /** The folder that contains all allocations, whose secrets the program does not need to see. */
@@ -41,7 +41,7 @@ export class DownloadProgram {
   }
 
   /** Rejects with the reason if the download fails, takes too long or is aborted. */
-  async run(request: DownloadRequest, { folder, allocations, signal }: Surroundings): Promise<void> {
+  async run(request: DownloadRequest, { folder, allocations, signal }: DownloadContext): Promise<void> {
     const location = { packageName: '@steppe/artifacts', name: 'artifact-download', from: import.meta.url };
     const { clock, program = programFile(location) } = this.#deps;
     const plain = [process.execPath, program] as const;

@@ -1,4 +1,4 @@
-import type { HookedTask } from '@steppe/client';
+import type { TaskHookContext } from '@steppe/client';
 import { findUser } from '@steppe/client';
 import { Directory, recordsDirectory, taskOwner } from '@steppe/client/files';
 import { dirname, join } from 'node:path';
@@ -33,12 +33,12 @@ export class Downloads {
    * Rejects with the reason if the download fails, or when the signal is aborted.
    * @param job - the job whose share of the node's downloads is used; by default, each allocation counts as a job
    */
-  async run(artifact: Artifact, task: HookedTask, signal: AbortSignal, job?: DownloadOwner['job']): Promise<void> {
+  async run(artifact: Artifact, task: TaskHookContext, signal: AbortSignal, job?: DownloadOwner['job']): Promise<void> {
     const owner = { job, allocation: task.folders().shared, task: task.name };
     await this.#slots.run(owner, () => this.#download(artifact, task, signal), signal);
   }
 
-  async #download(artifact: Artifact, task: HookedTask, signal: AbortSignal): Promise<void> {
+  async #download(artifact: Artifact, task: TaskHookContext, signal: AbortSignal): Promise<void> {
     const { root } = task.folders();
     const temporaryFolder = join(recordsDirectory(root), 'downloads');
     Directory.open(temporaryFolder, { createWithMode: 0o700 }).close();

@@ -1,4 +1,4 @@
-import type { HookedTask } from '@steppe/client';
+import type { TaskHookContext } from '@steppe/client';
 import { OWN_FOLDER } from '@steppe/client';
 import { isAbsolute, join, normalize, relative, resolve, sep } from 'node:path';
 import { reservedName } from '../files/place-files.js';
@@ -9,7 +9,7 @@ import type { Destination } from './download-request.js';
  * those that the task sees. Any other absolute path is a place below the folder of the task.
  * @throws an `Error` if the path leads out of the allocation
  */
-export function findDestination(path: string, task: Pick<HookedTask, 'folders' | 'folderNames'>): Destination {
+export function findDestination(path: string, task: Pick<TaskHookContext, 'folders' | 'folderNames'>): Destination {
   const { root, shared, local, secrets } = task.folders();
   const seen = task.folderNames();
   const places: readonly (readonly [name: string, folder: string])[] = [

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { HookedAllocation, HookedStart, HookedTask } from '@steppe/client';
+import type { AllocHookContext, TaskStartContext, TaskHookContext } from '@steppe/client';
 import type { Artifact } from '../download/artifact.js';
 import { ArtifactsHook } from './artifacts-hook.js';
 
@@ -14,7 +14,7 @@ const task = {
   interpolate: (text: string) => text,
   folders: () => ({ root: '/a/main', shared: '/a/alloc', local: '/a/main/local', secrets: '/a/main/secrets' }),
   folderNames: () => ({ shared: '/alloc', local: '/local', secrets: '/secrets' }),
-} as unknown as HookedTask;
+} as unknown as TaskHookContext;
 
 /** Attaches a new hook to the same record, as a restarted agent does. The result starts the task and lists its downloads. */
 function attach(record: { value?: unknown }): () => Promise<string[]> {
@@ -24,9 +24,9 @@ function attach(record: { value?: unknown }): () => Promise<string[]> {
     current: () => ({ group: { tasks: [{ artifacts }] } }),
     recall: () => record.value,
     remember: async (value: unknown) => void (record.value = value),
-  } as unknown as HookedAllocation);
+  } as unknown as AllocHookContext);
   return async () => {
-    await attached?.forTask?.(task)?.prepare?.({ signal: new AbortController().signal } as HookedStart);
+    await attached?.forTask?.(task)?.prepare?.({ signal: new AbortController().signal } as TaskStartContext);
     return downloaded.splice(0);
   };
 }

@@ -1,4 +1,4 @@
-import type { AllocationHook, AttachedHook, HookedAllocation, HookedStart, HookedTask } from '@steppe/client';
+import type { AllocationHook, AttachedHook, AllocHookContext, TaskStartContext, TaskHookContext } from '@steppe/client';
 import { HOOK_ORDER, hookFailure } from '@steppe/client';
 import { errorMessage } from '@steppe/domain';
 import { createHash } from 'node:crypto';
@@ -20,7 +20,7 @@ export class ArtifactsHook implements AllocationHook {
     this.#downloads = downloads;
   }
 
-  attach(allocation: HookedAllocation): AttachedHook | undefined {
+  attach(allocation: AllocHookContext): AttachedHook | undefined {
     const { tasks } = allocation.current().group;
     const hasArtifacts = tasks.some(({ artifacts }) => artifacts.length > 0);
     return hasArtifacts ? new AllocationArtifacts(allocation, this.#downloads) : undefined;
@@ -29,22 +29,22 @@ export class ArtifactsHook implements AllocationHook {
 
 /** Remembers which artifacts the tasks of an allocation have. */
 class AllocationArtifacts implements AttachedHook {
-  readonly #allocation: HookedAllocation;
+  readonly #allocation: AllocHookContext;
   readonly #downloads: Pick<Downloads, 'run'>;
   readonly #present: Set<string>;
   /** Those in `secrets`, which are not stored because a reboot empties that directory. */
   readonly #volatile = new Set<string>();
 
-  constructor(allocation: HookedAllocation, downloads: Pick<Downloads, 'run'>) {
+  constructor(allocation: AllocHookContext, downloads: Pick<Downloads, 'run'>) {
     this.#allocation = allocation;
     this.#downloads = downloads;
     const before = allocation.recall();
     this.#present = new Set(Array.isArray(before) ? before.map(String) : []);
   }
 
-  forTask(task: HookedTask) {
+  forTask(task: TaskHookContext) {
     return {
-      prepare: async (start: HookedStart): Promise<undefined> => {
+      prepare: async (start: TaskStartContext): Promise<undefined> => {
         const missing = task.task().artifacts.filter((artifact) => !this.#present.has(keyOf(task, artifact)));
         if (missing.length === 0) return;
         task.note(ARTIFACT_EVENTS.downloading());
@@ -58,7 +58,7 @@ class AllocationArtifacts implements AttachedHook {
     };
   }
 
-  async #download(artifact: Artifact, task: HookedTask, { signal }: HookedStart): Promise<void> {
+  async #download(artifact: Artifact, task: TaskHookContext, { signal }: TaskStartContext): Promise<void> {
     try {
       await this.#downloads.run(artifact, task, signal, this.#allocation.current().job);
     } catch (error) {
@@ -72,13 +72,13 @@ class AllocationArtifacts implements AttachedHook {
   }
 }
 
-function isInSecrets({ destination }: Artifact, task: HookedTask): boolean {
+function isInSecrets({ destination }: Artifact, task: TaskHookContext): boolean {
   const { root, path } = findDestination(task.interpolate(destination), task);
   return join(root, path[0] ?? '') === task.folders().secrets;
 }
 
 /** A hash, because sources may contain secrets. */
-const keyOf = ({ name }: HookedTask, artifact: Artifact): string =>
+const keyOf = ({ name }: TaskHookContext, artifact: Artifact): string =>
   createHash('sha256')
     .update(JSON.stringify([name, artifact]))
     .digest('base64url');

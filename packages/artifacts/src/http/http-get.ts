@@ -17,12 +17,12 @@ export interface HttpRequest {
   readonly signal?: AbortSignal;
 }
 
-const MOST_REDIRECTS = 10;
+const MAX_REDIRECTS = 10;
 /** Headers for one host that others must not see. */
 const PRIVATE = /^(?:authorization|www-authenticate|cookie2?)$/i;
 
 /** An answer without the requested file. */
-export class BadAnswer extends Error {
+export class BadResponse extends Error {
   readonly status: number;
 
   constructor(status: number) {
@@ -31,20 +31,20 @@ export class BadAnswer extends Error {
   }
 }
 
-/** Sends a GET request and follows redirects. @throws {@link BadAnswer} for every status but 200 */
+/** Sends a GET request and follows redirects. @throws {@link BadResponse} for every status but 200 */
 export async function httpGet(request: HttpRequest): Promise<IncomingMessage> {
   let { url } = request;
-  for (let redirects = 0; redirects <= MOST_REDIRECTS; redirects += 1) {
+  for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects += 1) {
     const answer = await getOnce(url, request);
     const { statusCode = 0, headers } = answer;
     if (statusCode === 200) return answer;
     answer.destroy();
     if (![301, 302, 303, 307, 308].includes(statusCode) || headers.location === undefined) {
-      throw new BadAnswer(statusCode);
+      throw new BadResponse(statusCode);
     }
     url = redirected(headers.location, url);
   }
-  throw new Error(`stopped after ${MOST_REDIRECTS} redirects`);
+  throw new Error(`stopped after ${MAX_REDIRECTS} redirects`);
 }
 
 function redirected(location: string, from: URL): URL {

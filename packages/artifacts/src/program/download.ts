@@ -38,7 +38,7 @@ async function stage(
   else if (!(await (source.kind === 's3' ? fetchObjects : fetchFile)(source, request, folders))) return undefined;
   if (source.kind !== 'git' || !request.allowsOutsideLinks) refuseOutsideLinks(files);
   const wanted = selectPart(files, folder);
-  if (request.owner !== undefined) giveAway(wanted, request.owner);
+  if (request.owner !== undefined) changeOwner(wanted, request.owner);
   return wanted;
 }
 
@@ -63,10 +63,10 @@ async function fetchRepository(
 }
 
 /** Gives the contents of a folder to a user. */
-function giveAway(folder: string, owner: FileOwner): void {
+function changeOwner(folder: string, owner: FileOwner): void {
   for (const entry of readdirSync(folder, { withFileTypes: true })) {
     const path = join(folder, entry.name);
-    if (entry.isDirectory()) giveAway(path, owner);
+    if (entry.isDirectory()) changeOwner(path, owner);
     lchownSync(path, owner.uid, owner.gid);
   }
 }

@@ -15,7 +15,7 @@ import { signRequest } from '../s3/sign-request.js';
 import type { ArtifactSource } from '../source/artifact-source.js';
 import { fileNameOf } from '../source/artifact-source.js';
 
-const LARGEST_LIST = 10 * 1024 * 1024;
+const MAX_LIST_BYTES = 10 * 1024 * 1024;
 
 /** Folders for one download. */
 export interface WorkFolders {
@@ -63,7 +63,7 @@ async function wantedChecksum(option: string | undefined, name: string, http: Ht
   const url = new URL(address);
   // The headers are meant for the server of the artifact.
   const headers = url.host === http.url.host ? http.headers : {};
-  return findChecksum(await downloadText({ ...http, url, headers }, LARGEST_LIST), name);
+  return findChecksum(await downloadText({ ...http, url, headers }, MAX_LIST_BYTES), name);
 }
 
 /** Whether the destination already has the file. */

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { UnpackLimits } from '../archive/unpack-limits.js';
 import type { DownloadRequest } from '../download/download-request.js';
 import { downloadFile } from '../http/http-download.js';
-import { BadAnswer } from '../http/http-get.js';
+import { BadResponse } from '../http/http-get.js';
 import { listObjects } from '../s3/list-objects.js';
 import { signRequest } from '../s3/sign-request.js';
 import type { ArtifactSource } from '../source/artifact-source.js';
@@ -19,12 +19,12 @@ export async function fetchObjects(
   request: DownloadRequest,
   folders: WorkFolders,
 ): Promise<boolean> {
-  let missing = new BadAnswer(404);
+  let missing = new BadResponse(404);
   if (!source.url.pathname.endsWith('/')) {
     try {
       return await fetchFile(source, request, folders);
     } catch (error) {
-      if (!(error instanceof BadAnswer) || error.status !== 404 || request.isFile) throw error;
+      if (!(error instanceof BadResponse) || error.status !== 404 || request.isFile) throw error;
       missing = error;
     }
   }

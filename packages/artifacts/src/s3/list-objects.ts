@@ -3,7 +3,7 @@ import type { HttpRequest } from '../http/http-get.js';
 import type { ArtifactSource } from '../source/artifact-source.js';
 import { signRequest } from './sign-request.js';
 
-const LARGEST_PAGE = 10 * 1024 * 1024;
+const MAX_PAGE_BYTES = 10 * 1024 * 1024;
 
 /** An object in S3 and its path below the folder. */
 export interface FoundObject {
@@ -28,7 +28,7 @@ export async function* listObjects(
     };
     for (const [name, value] of Object.entries(query)) url.searchParams.set(name, value);
     const headers = await signRequest({ ...source, url }, process.env);
-    const page = await downloadText({ ...http, url, headers }, LARGEST_PAGE);
+    const page = await downloadText({ ...http, url, headers }, MAX_PAGE_BYTES);
     for (const [, encoded = ''] of page.matchAll(/<Key>([^<]*)<\/Key>/g)) {
       const name = decodeURIComponent(encoded.replaceAll('+', ' '));
       // Some tools create empty objects for folders.

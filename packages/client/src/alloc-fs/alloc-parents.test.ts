@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { DiskAllocFolders } from '../allocs/alloc-folders.js';
+import { DiskAllocFolders } from './alloc-folders.js';
 import { AllocParents } from './alloc-parents.js';
 
 const [OLD = '', NEW = '', FOREIGN = ''] = [1, 2, 3].map((n) => `5e8a1f2c-0000-4000-8000-00000000000${n}`);

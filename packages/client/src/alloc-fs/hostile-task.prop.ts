@@ -17,7 +17,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { Worker } from 'node:worker_threads';
-import { DiskAllocFolders } from '../allocs/alloc-folders.js';
+import { DiskAllocFolders } from './alloc-folders.js';
 import { handOver } from '../drivers/hand-over.js';
 import { RotatingFile } from '../drivers/supervisor/rotating-file.js';
 import { AllocFiles } from '../files/alloc-files.js';

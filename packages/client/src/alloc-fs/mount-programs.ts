@@ -1,6 +1,6 @@
 import { readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { parseMountInfo, mountOf } from '../host/mount-table.js';
-import { runProgram } from '../networks/run-program.js';
+import { runProgram } from '../host/run-program.js';
 
 const CAP_SYS_ADMIN = 1n << 21n;
 /** Keeps the programs from resolving a pinned path themselves, which a task could redirect, and from running helpers. */

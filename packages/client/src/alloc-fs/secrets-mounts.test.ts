@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, statfsSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { DiskAllocFolders } from '../allocs/alloc-folders.js';
+import { DiskAllocFolders } from './alloc-folders.js';
 import { allocId } from '../testing/example-alloc.js';
 import { mountProblem } from './mount-programs.js';
 import { SecretsMounts } from './secrets-mounts.js';

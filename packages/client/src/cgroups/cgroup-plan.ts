@@ -30,7 +30,7 @@ export interface CgroupPlan {
 }
 
 /** Where the cgroups of tasks are. */
-export interface CgroupPlace {
+export interface CgroupHierarchy {
   readonly version: 1 | 2;
   /** Such as `/sys/fs/cgroup`. */
   readonly root: string;
@@ -46,15 +46,15 @@ const MAX_SHARES = 262_144;
 const MAX_WEIGHT = 10_000;
 
 /** Group whose cores all tasks may use that have not reserved any. */
-export const sharedCoresFolder = ({ version, root, parent }: CgroupPlace): string =>
+export const sharedCoresFolder = ({ version, root, parent }: CgroupHierarchy): string =>
   version === 1 ? join(root, 'cpuset', parent, 'share') : join(root, `${parent}.slice`, 'share.slice');
 
 /** @param name - name of the task's cgroup, `<allocation>.<task>` */
-export const cgroupPlan = (place: CgroupPlace, name: string, limits: TaskLimits): CgroupPlan =>
+export const cgroupPlan = (place: CgroupHierarchy, name: string, limits: TaskLimits): CgroupPlan =>
   place.version === 2 ? unifiedPlan(place, name, limits) : controllerPlan(place, name, limits);
 
 /** Version 1 has a tree for each controller. */
-function controllerPlan(place: CgroupPlace, name: string, limits: TaskLimits): CgroupPlan {
+function controllerPlan(place: CgroupHierarchy, name: string, limits: TaskLimits): CgroupPlan {
   const { root, parent } = place;
   const [freezer, cpu, memory] = ['freezer', 'cpu', 'memory'].map((controller) => join(root, controller, parent, name));
   const cpuset = join(root, 'cpuset', parent, 'reserve', name);
@@ -79,7 +79,7 @@ function controllerPlan(place: CgroupPlace, name: string, limits: TaskLimits): C
   };
 }
 
-function unifiedPlan({ root, parent }: CgroupPlace, name: string, limits: TaskLimits): CgroupPlan {
+function unifiedPlan({ root, parent }: CgroupHierarchy, name: string, limits: TaskLimits): CgroupPlan {
   const hasCores = limits.cores.length > 0;
   const folder = join(root, `${parent}.slice`, hasCores ? 'reserve.slice' : 'share.slice', `${name}.scope`);
   const { limit, low } = memoryOf(limits);

@@ -7,7 +7,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { rmdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { cgroupVersion, prepareCgroups } from './cgroup-place.js';
+import { cgroupVersion, prepareCgroups } from './cgroup-hierarchy.js';
 import type { TaskStart } from '../drivers/task-driver.js';
 import type { CgroupPlan, TaskLimits } from './cgroup-plan.js';
 import { cgroupPlan } from './cgroup-plan.js';

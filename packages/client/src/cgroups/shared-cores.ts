@@ -1,12 +1,12 @@
 import { coresText } from '@steppe/domain';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { CgroupPlace } from './cgroup-plan.js';
+import type { CgroupHierarchy } from './cgroup-plan.js';
 import { sharedCoresFolder } from './cgroup-plan.js';
 import { processesIn } from './task-cgroup.js';
 
 /** Sets the cores for the tasks that have not reserved any, running ones included. @throws file system errors */
-export function shareCores(place: CgroupPlace, cores: readonly number[]): void {
+export function shareCores(place: CgroupHierarchy, cores: readonly number[]): void {
   const folder = sharedCoresFolder(place);
   const file = join(folder, 'cpuset.cpus');
   const text = coresText(cores);
@@ -15,7 +15,7 @@ export function shareCores(place: CgroupPlace, cores: readonly number[]): void {
 }
 
 /** Moves processes of tasks to the shared group that were started by an earlier version, which had no such group. */
-function gather({ root, parent }: CgroupPlace, folder: string): void {
+function gather({ root, parent }: CgroupHierarchy, folder: string): void {
   const tasks = join(root, 'freezer', parent);
   const known = new Set(processesIn(folder));
   for (const { name } of readdirSync(tasks, { withFileTypes: true }).filter((entry) => entry.isDirectory())) {

@@ -1,8 +1,8 @@
 import { coresText, errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import type { TaskStart } from '../drivers/task-driver.js';
-import { prepareCgroups } from './cgroup-place.js';
-import type { CgroupPlace, CgroupPlan, TaskLimits } from './cgroup-plan.js';
+import { prepareCgroups } from './cgroup-hierarchy.js';
+import type { CgroupHierarchy, CgroupPlan, TaskLimits } from './cgroup-plan.js';
 import { cgroupPlan } from './cgroup-plan.js';
 import { clientError } from '../errors.js';
 import { shareCores } from './shared-cores.js';
@@ -26,7 +26,7 @@ export function parentCgroup(parent: string | undefined): string | undefined {
 export class TaskCgroups {
   readonly #options: TaskCgroupsOptions;
   readonly #logger: Logger;
-  #place: { readonly place: CgroupPlace } | { readonly problem: string } | undefined;
+  #place: { readonly place: CgroupHierarchy } | { readonly problem: string } | undefined;
   #hasWarned = false;
 
   constructor(options: TaskCgroupsOptions, { logger }: { readonly logger: Logger }) {

@@ -3,7 +3,7 @@ import { errorMessage } from '@steppe/domain';
 import { sleep } from '@steppe/runtime';
 import { isDeepStrictEqual } from 'node:util';
 import type { FingerprintNodeDeps } from '../fingerprint/fingerprint-node.js';
-import { inTime } from '../fingerprint/fingerprint-node.js';
+import { withTimeout } from '../fingerprint/fingerprint-node.js';
 import { CLIENT_METRICS } from '../metrics.js';
 import type { TaskDriver } from './task-driver.js';
 
@@ -22,7 +22,7 @@ export interface DriverWatchOptions {
 /** How often drivers are fingerprinted, because the programs that they need may come and go. */
 const INTERVAL_MS = 30_000;
 /** How long the start of the agent waits for drivers. Later results change the registration. */
-const PATIENCE_MS = 1_000;
+const STARTUP_WAIT_MS = 1_000;
 const UNKNOWN = { attributes: {}, detected: false, healthy: false, healthDescription: 'not fingerprinted yet' };
 
 /**
@@ -35,9 +35,9 @@ export class DriverWatch {
   readonly #deps: FingerprintNodeDeps;
   readonly #infos = new Map<string, DriverInfo>();
   /** Whether something changed between {@link DriverWatch.start} and {@link DriverWatch.run}. */
-  #hasNews = false;
+  #hasChanged = false;
   #onChange: () => void = () => {
-    this.#hasNews = true;
+    this.#hasChanged = true;
   };
 
   constructor(drivers: Iterable<TaskDriver>, options: DriverWatchOptions, deps: FingerprintNodeDeps) {
@@ -64,10 +64,10 @@ export class DriverWatch {
   /** Resolves when all drivers have been fingerprinted, or after a second. Never rejects. */
   async start(): Promise<void> {
     const waiting = new AbortController();
-    const patience = sleep(this.#deps.clock, PATIENCE_MS, waiting).catch(() => undefined);
+    const patience = sleep(this.#deps.clock, STARTUP_WAIT_MS, waiting).catch(() => undefined);
     await Promise.race([this.#fingerprint(), patience]);
     waiting.abort();
-    this.#hasNews = false;
+    this.#hasChanged = false;
   }
 
   /** Calls `onChange` whenever {@link DriverWatch.found} changes. Resolves once the signal aborted; never rejects. */
@@ -75,7 +75,7 @@ export class DriverWatch {
     this.#onChange = () => {
       if (!signal.aborted) onChange();
     };
-    if (this.#hasNews) onChange();
+    if (this.#hasChanged) onChange();
     while (!signal.aborted) {
       await sleep(this.#deps.clock, INTERVAL_MS, { signal }).catch(() => undefined);
       if (!signal.aborted) void this.#fingerprint();
@@ -100,7 +100,7 @@ export class DriverWatch {
     };
     try {
       const { nodeId, timeoutMs } = this.#options;
-      const info = await inTime({ name, timeoutMs }, () => driver.fingerprint({ id: nodeId }), clock);
+      const info = await withTimeout({ name, timeoutMs }, () => driver.fingerprint({ id: nodeId }), clock);
       const { healthy, healthDescription: reason } = info;
       if (update(info) && before !== undefined && before.healthy !== healthy) {
         if (healthy) logger.info('driver is healthy', { driver: name });

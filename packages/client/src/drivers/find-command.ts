@@ -1,5 +1,5 @@
-import { accessSync, constants, statSync } from 'node:fs';
 import { delimiter, isAbsolute, join } from 'node:path';
+import { isExecutable, isFile } from '../host/file-checks.js';
 import type { TaskStart } from './task-driver.js';
 
 /**
@@ -18,22 +18,4 @@ export function findCommand(
   const files = ofMachine.map((folder) => join(folder, command)).filter(isFile);
   // A file without the execute bit does not hide a program, but it may be one of the task that gets the bit.
   return files.find(isExecutable) ?? files[0] ?? command;
-}
-
-function isExecutable(path: string): boolean {
-  try {
-    accessSync(path, constants.X_OK);
-    return true;
-  } catch {
-    return false;
-  }
-}
-
-/** Follows symlinks, so it only suits programs that run without isolation. */
-export function isFile(path: string): boolean {
-  try {
-    return statSync(path).isFile();
-  } catch {
-    return false;
-  }
 }

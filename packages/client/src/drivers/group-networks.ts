@@ -1,5 +1,5 @@
 import type { AllocatedPort } from '@steppe/domain';
-import type { GroupNetwork } from './task-surroundings.js';
+import type { GroupNetwork } from './alloc-context.js';
 
 /** Requirements of a group that has a network of its own. */
 export interface GroupNetworkRequest {

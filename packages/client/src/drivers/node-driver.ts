@@ -5,12 +5,12 @@ import { isAbsolute, join } from 'node:path';
 import type { TaskCgroups } from '../cgroups/task-cgroups.js';
 import { limitsOf } from '../cgroups/task-cgroups.js';
 import { DriverConfig } from './driver-config.js';
-import { isFile } from './find-command.js';
+import { isFile } from '../host/file-checks.js';
 import type { ModuleTask } from './node/module-task.js';
 import { startThread } from './node/thread-runner.js';
 import { demandOwnUser } from './process-user.js';
 import { driverProgram } from './program.js';
-import type { CommandPlace } from './commands/command-place.js';
+import type { ExecContext } from './commands/exec-context.js';
 import { ProcessDriver } from './process-driver.js';
 import { processAbilities } from './raw-exec-driver.js';
 import { SupervisedTasks } from './supervisor/supervised-task.js';
@@ -111,7 +111,7 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
     return Object.keys(handle).length === 0 ? undefined : super.recover(handle, start);
   }
 
-  protected async commandPlace({ env, surroundings, taskFolder }: TaskStart): Promise<CommandPlace> {
+  protected async commandPlace({ env, surroundings, taskFolder }: TaskStart): Promise<ExecContext> {
     const network = surroundings?.network;
     const launcher = network === undefined ? [] : ['nsenter', `--net=${network.namespace}`, '--'];
     return { launcher, env, folder: taskFolder };

@@ -1,5 +1,5 @@
-import type { CommandPlace } from './commands/command-place.js';
-import { runBeside } from './commands/beside-task.js';
+import type { ExecContext } from './commands/exec-context.js';
+import { execInTask } from './commands/exec-in-task.js';
 import type { SupervisedTasks } from './supervisor/supervised-task.js';
 import type { RunningTask, TaskCommand, TaskDriver, TaskStart } from './task-driver.js';
 
@@ -24,14 +24,14 @@ export abstract class ProcessDriver implements Pick<TaskDriver, 'recover' | 'fin
   }
 
   /** Where a command beside a task runs. @param pid - of the process that keeps the task */
-  protected abstract commandPlace(task: TaskStart, pid: number, command: TaskCommand): Promise<CommandPlace>;
+  protected abstract commandPlace(task: TaskStart, pid: number, command: TaskCommand): Promise<ExecContext>;
 
   /** Lets a task run commands. */
   protected withCommands<T extends RunningTask | undefined>(running: T, task: TaskStart): T {
     if (running === undefined) return running;
     const pid = Number(running.handle['pid']);
     const execute: RunningTask['execute'] = async (command) =>
-      runBeside(task.taskName, command, await this.commandPlace(task, pid, command));
+      execInTask(task.taskName, command, await this.commandPlace(task, pid, command));
     return Object.assign(running, { execute });
   }
 }

@@ -6,16 +6,16 @@ import { limitsOf } from '../cgroups/task-cgroups.js';
 import { clientError } from '../errors.js';
 import type { DeniedIds } from './denied-ids.js';
 import { DENIED_ID_SETTINGS, deniedIds } from './denied-ids.js';
-import type { CommandPlace } from './commands/command-place.js';
+import type { ExecContext } from './commands/exec-context.js';
 import { withoutVariables } from './denied-variables.js';
 import { DriverConfig } from './driver-config.js';
 import { findCommand } from './find-command.js';
 import { ProcessDriver } from './process-driver.js';
 import { processUser } from './process-user.js';
 import { driverProgram } from './program.js';
-import type { DriverAbilities } from './task-surroundings.js';
-import { PLAIN_DRIVER } from './task-surroundings.js';
-import { userSwitch } from './supervisor/system-tools.js';
+import type { DriverAbilities } from './alloc-context.js';
+import { PLAIN_DRIVER } from './alloc-context.js';
+import { userSwitch } from '../host/system-tools.js';
 import { SupervisedTasks } from './supervisor/supervised-task.js';
 import type { SupervisorDeps } from './supervisor/supervisor-client.js';
 import type { RunningTask, TaskDriver, TaskStart } from './task-driver.js';
@@ -100,7 +100,7 @@ export class RawExecDriver extends ProcessDriver implements TaskDriver {
     return this.withCommands(await this.tasks.start(task, command), task);
   }
 
-  protected async commandPlace(task: TaskStart): Promise<CommandPlace> {
+  protected async commandPlace(task: TaskStart): Promise<ExecContext> {
     const config = new DriverConfig(this.name, task.config, SETTINGS);
     const user = await processUser(task, config, this.#options.deniedIds);
     const network = task.surroundings?.network;

@@ -11,7 +11,7 @@ import { recordsDirectory } from '../alloc-fs/records.js';
 import { RawExecDriver, rawExecOptions } from './raw-exec-driver.js';
 import { SupervisedTasks } from './supervisor/supervised-task.js';
 import type { TaskStart } from './task-driver.js';
-import type { TaskSurroundings } from './task-surroundings.js';
+import type { AllocContext } from './alloc-context.js';
 
 const isRoot = process.getuid?.() === 0;
 const testAsRoot = isRoot ? test : test.skip;
@@ -97,13 +97,13 @@ testInNamespace(
     const start = startOf('nobody', 'id -u; grep -c : /proc/net/dev; echo reopened >/dev/stdout');
     const task = await driver.start({
       ...start,
-      surroundings: { network, cores: [] as readonly number[] } as TaskSurroundings,
+      surroundings: { network, cores: [] as readonly number[] } as AllocContext,
     });
     await task.exit;
     expect(output()).toBe(`${NOBODY}\n1\nreopened\n`);
     // The dynamic loader names each program that gets this variable.
     const traced = { ...start, env: { ...start.env, LD_DEBUG: 'libs' }, config: { command: '/bin/true' } };
-    const surroundings = { network, cores: [] as readonly number[] } as TaskSurroundings;
+    const surroundings = { network, cores: [] as readonly number[] } as AllocContext;
     const second = await driver.start({ ...traced, surroundings });
     await second.exit;
     const loaded = readFileSync(join(folder, 'logs/main.stderr.0'), 'utf8').match(/(?<=initialize program: ).*/g);
@@ -111,7 +111,7 @@ testInNamespace(
     const missing = {
       ...start,
       config: { command: '/no/such' },
-      surroundings: { network, cores: [] as readonly number[] } as TaskSurroundings,
+      surroundings: { network, cores: [] as readonly number[] } as AllocContext,
     };
     await expect(driver.start({ ...missing, before: second.handle })).rejects.toThrow(
       'failed to start /no/such: spawn /no/such ENOENT',

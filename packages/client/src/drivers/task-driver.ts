@@ -2,7 +2,7 @@ import type { DriverInfo, TaskLogConfig, TaskResources } from '@steppe/domain';
 import type { Contribution } from '@steppe/runtime';
 import type { Readable, Writable } from 'node:stream';
 import type { GroupNetworks } from './group-networks.js';
-import type { DriverAbilities, DriverNetwork, TaskSurroundings } from './task-surroundings.js';
+import type { DriverAbilities, DriverNetwork, AllocContext } from './alloc-context.js';
 
 /** Start parameters of a task. All values are interpolated, and all folders exist. */
 export interface TaskStart {
@@ -20,7 +20,7 @@ export interface TaskStart {
   readonly logFolder: string;
   readonly logs: TaskLogConfig;
   /** Always present when the agent starts a task. */
-  readonly surroundings?: TaskSurroundings;
+  readonly surroundings?: AllocContext;
   /** Shows the progress of a long start, such as a download, as an event of the task. */
   readonly report?: (progress: string) => void;
   /**

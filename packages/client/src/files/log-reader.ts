@@ -50,7 +50,7 @@ export class LogReader {
         if (!follow || !(await waitForMore(this.#clock, signal))) return;
         continue;
       }
-      const file = await this.#openIfThere(prefix + next);
+      const file = await this.#openIfExists(prefix + next);
       if (file !== undefined) {
         const from = next === number ? position : 0;
         if (yield* this.#file(file, { prefix, number: next, position: from, follow, signal })) return;
@@ -116,7 +116,7 @@ export class LogReader {
   }
 
   async #size(name: string): Promise<number> {
-    const file = await this.#openIfThere(name);
+    const file = await this.#openIfExists(name);
     if (file === undefined) return 0;
     try {
       return (await file.stat()).size;
@@ -125,7 +125,7 @@ export class LogReader {
     }
   }
 
-  async #openIfThere(name: string): Promise<FileHandle | undefined> {
+  async #openIfExists(name: string): Promise<FileHandle | undefined> {
     try {
       return await this.#folder.open(name);
     } catch (error) {

@@ -39,7 +39,7 @@ export async function fingerprintNode(
     fingerprinters.map(async (fingerprinter): Promise<Fingerprint> => {
       const { name } = fingerprinter;
       try {
-        return await inTime({ name, timeoutMs }, () => fingerprinter.fingerprint(), clock);
+        return await withTimeout({ name, timeoutMs }, () => fingerprinter.fingerprint(), clock);
       } catch (error) {
         logger.warn('fingerprint failed', { fingerprinter: name, error: errorMessage(error) });
         metrics.incrCounter(CLIENT_METRICS.fingerprintFailed, 1, { fingerprinter: name });
@@ -60,7 +60,7 @@ export async function fingerprintNode(
 }
 
 /** Resolves like `find`. Rejects with CLIENT_FINGERPRINT_FAILED after the timeout. */
-export function inTime<T>(
+export function withTimeout<T>(
   { name, timeoutMs }: { readonly name: string; readonly timeoutMs: number },
   find: () => Promise<T>,
   clock: Clock,

@@ -1,9 +1,9 @@
 import type { DiskDemand } from '@steppe/domain';
 import { errorMessage, hasStickyDisk } from '@steppe/domain';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
-import { LatestOnly } from '../allocs/latest-only.js';
-import type { DiskServers } from './disk-link.js';
-import { isUnsupported } from './disk-link.js';
+import { CoalescingRunner } from '../concurrency/coalescing-runner.js';
+import type { DiskServers } from '../servers/disk-link.js';
+import { isUnsupported } from '../servers/disk-link.js';
 import type { LocalAllocation } from './local-allocation.js';
 
 export interface DiskRetentionDeps {
@@ -32,7 +32,7 @@ export class DiskRetention {
   readonly #deps: DiskRetentionDeps;
   readonly #retained = new Map<string, Retained>();
   readonly #seen = new WeakSet<LocalAllocation>();
-  readonly #checks = new LatestOnly(() => this.#check());
+  readonly #checks = new CoalescingRunner(() => this.#check());
   #call = new AbortController();
   #timer: Timer | undefined;
   #isStopped = false;

@@ -1,6 +1,6 @@
 import type { Predecessor } from '@steppe/domain';
 import type { TransferSummary } from '../alloc-fs/disk/unpack.js';
-import type { UntimedEvent } from '../allocs/task-events.js';
+import type { UntimedEvent } from '../task-events.js';
 
 /** Reasons can come from another node. */
 const MAX_REASON_LENGTH = 512;

@@ -8,8 +8,8 @@ import { buffer } from 'node:stream/consumers';
 import { setImmediate } from 'node:timers/promises';
 import type { ModelAllocation } from '../testing/handover-cluster.js';
 import { HandoverCluster } from '../testing/handover-cluster.js';
-import type { DiskLink } from './disk-link.js';
-import { diskServers } from './disk-link.js';
+import type { DiskLink } from '../servers/disk-link.js';
+import { diskServers } from '../servers/disk-link.js';
 import { unlessAborted } from './local-allocation.js';
 
 let base: string;
@@ -82,7 +82,7 @@ describe('a replacement', () => {
   test('takes nothing before the servers have confirmed it', async () => {
     first.end();
     const stop = new AbortController();
-    const options = { confirmed: new Promise<void>(() => undefined), room: undefined, note: () => undefined };
+    const options = { confirmed: new Promise<void>(() => undefined), capacity: undefined, note: () => undefined };
     const received = cluster.agent('a').receive(cluster.place('a'), { ...options, signal: stop.signal });
     await setImmediate();
     stop.abort(new Error('stopped'));

@@ -4,10 +4,10 @@ import type { Clock, Logger, Random } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
 import { hasCode } from '../alloc-fs/directory.js';
 import type { EphemeralDisks } from '../alloc-fs/disk/ephemeral-disks.js';
-import type { UntimedEvent } from '../allocs/task-events.js';
+import type { UntimedEvent } from '../task-events.js';
 import { clientError } from '../errors.js';
-import type { DiskServers } from './disk-link.js';
-import { suspended, unlessSuspended } from './disk-link.js';
+import type { DiskServers } from '../servers/disk-link.js';
+import { suspended, unlessSuspended } from '../servers/disk-link.js';
 import type { MigrationResult } from './disk-migration.js';
 import { DiskMigration } from './disk-migration.js';
 import { DiskRetention } from './disk-retention.js';
@@ -36,7 +36,7 @@ export interface ReceiveOptions extends Progress {
   /** Resolves when the servers have confirmed the allocation. */
   readonly confirmed: Promise<void>;
   /** Resolves when the node has room for it. */
-  readonly room: Promise<void> | undefined;
+  readonly capacity: Promise<void> | undefined;
 }
 
 /** How long an agent that stops waits for another node to begin a transfer. */
@@ -70,14 +70,14 @@ export class Handovers {
    * @throws the reason of the signal, and errors of this node's file system
    */
   async receive(successor: LocalAllocation, options: ReceiveOptions): Promise<void> {
-    const { confirmed, room, note, signal } = options;
+    const { confirmed, capacity, note, signal } = options;
     const { disks } = this.#deps;
     const { allocation } = successor.assigned;
     const isSticky = hasStickyDisk(successor.group);
     const hasDisk = disks?.has(successor.id, true) === true;
     const isBegun = wasSetUp(successor.report) || wasSetUp(allocation);
     if (hasDisk || isBegun || allocation.previousAllocation === '') {
-      await unlessAborted(room, signal);
+      await unlessAborted(capacity, signal);
       if (hasDisk) return this.#reclaim(successor, disks, options);
       if (!isSticky || disks === undefined || wasSetUp(successor.report)) return;
       if (isBegun) note(HANDOVER_EVENTS.unavailable(undefined, 'the directory of this allocation has been removed'));
@@ -91,7 +91,7 @@ export class Handovers {
       // A restored allocation may have been replaced, and must not take the disk from its own successor.
       await unlessAborted(confirmed, signal);
       const predecessors = await this.#wait.until(successor, options);
-      await unlessAborted(room, signal);
+      await unlessAborted(capacity, signal);
       if (isSticky && disks !== undefined) note(await this.#takeDisk(successor, predecessors, disks, options));
     } finally {
       if (this.#receivers.delete(successor)) this.#deps.onRelease();

@@ -12,7 +12,7 @@ const MAX_RETRY_MS = 30_000;
 const MANY = 10;
 
 /** Circumstances of a failed call. */
-export interface FailureSituation {
+export interface FailureContext {
   /** Whether a heartbeat ever succeeded. */
   readonly hasContactedServers: boolean;
   /** Whether the region had no leader. */
@@ -55,7 +55,7 @@ export class HeartbeatDelays {
   }
 
   /** Milliseconds from a failed registration or heartbeat to the next attempt. */
-  afterFailure({ hasContactedServers, noLeader, leftMs, failures = MANY }: FailureSituation): number {
+  afterFailure({ hasContactedServers, noLeader, leftMs, failures = MANY }: FailureContext): number {
     if (this.#devMode) return DEV_RETRY_MS;
     if (!hasContactedServers || noLeader) {
       // Differs from Nomad: servers that start a little later than their clients are found soon.

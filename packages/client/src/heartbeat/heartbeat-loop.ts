@@ -6,7 +6,7 @@ import type { NodeIdentity } from '../identity/node-identity.js';
 import { CLIENT_METRICS } from '../metrics.js';
 import { checkHeartbeatReply } from '../servers/heartbeat-reply.js';
 import type { ServerCaller } from '../servers/server-caller.js';
-import { isNodeNotFound, isNoLeader, isRefusedForGood } from '../servers/server-failure.js';
+import { isNodeNotFound, isNoLeader, isPermanentlyRejected } from '../servers/server-failure.js';
 import type { ServerLink } from '../servers/server-link.js';
 import type { HeartbeatDelays } from './heartbeat-delays.js';
 
@@ -45,12 +45,12 @@ const PUNCTUAL_MS = 1_000;
 /** The kind of request that a reply belongs to. */
 export interface ContactKind {
   /** Whether the request was a heartbeat and not a registration. */
-  readonly isBeat: boolean;
+  readonly isHeartbeat: boolean;
   /**
    * Whether this is the first such request after the node missed its heartbeat deadline or was forgotten. The servers
    * consider the allocations of such a node lost until it reports them.
    */
-  readonly isAnew: boolean;
+  readonly isReconnect: boolean;
 }
 
 /** Registers the node, then keeps it alive: one call at a time, until stopped. */
@@ -58,7 +58,7 @@ export class HeartbeatLoop {
   readonly #deps: HeartbeatLoopDeps;
   readonly #pause: Pause;
   /** The node's registration status according to the servers' replies. */
-  #standing: 'unknown' | 'registered' | 'forgotten' = 'unknown';
+  #registrationState: 'unknown' | 'registered' | 'forgotten' = 'unknown';
   #hasContactedServers = false;
   #registration: NodeRegistration | undefined;
   /** The registration that the servers have accepted, unless they have forgotten the node. */
@@ -66,7 +66,7 @@ export class HeartbeatLoop {
   /** A changed registration that the servers will never accept. */
   #refused: NodeRegistration | undefined;
   #contact: Contact | undefined;
-  #isOutOfTouch = false;
+  #isDisconnected = false;
   /** The node's state as the servers saw it last. */
   #status: HeartbeatReply['status'];
   /** Failed calls in a row. */
@@ -104,14 +104,14 @@ export class HeartbeatLoop {
     const end = (): void => this.#pause.wake();
     signal.addEventListener('abort', end, { once: true });
     while (!signal.aborted) {
-      const delayMs = await this.#turn(signal);
+      const delayMs = await this.#attempt(signal);
       if (!signal.aborted) await this.#pause.wait(delayMs);
     }
     signal.removeEventListener('abort', end);
   }
 
   /** @returns milliseconds to the next turn */
-  async #turn(signal: AbortSignal): Promise<number> {
+  async #attempt(signal: AbortSignal): Promise<number> {
     try {
       await this.#deps.prepare();
       const registration = this.#registration;
@@ -129,18 +129,18 @@ export class HeartbeatLoop {
   async #register(registration: NodeRegistration, signal: AbortSignal): Promise<number> {
     const { delays, identity, link, logger, metrics } = this.#deps;
     const register = (server: string) => link.register(server, registration, identity.secret, { signal });
-    const { firstHeartbeatWithinMs: withinMs } = await this.#call(register, { isBeat: false, signal });
+    const { firstHeartbeatWithinMs: withinMs } = await this.#call(register, { isHeartbeat: false, signal });
     this.#accepted = registration;
     metrics.incrCounter(CLIENT_METRICS.registered);
     logger.info('node registration complete', { node_id: identity.id });
-    const again = this.#standing === 'forgotten';
-    this.#standing = 'registered';
+    const again = this.#registrationState === 'forgotten';
+    this.#registrationState = 'registered';
     return delays.afterRegistering({ again, withinMs });
   }
 
   /** Continues with the previous registration, because retrying instead of sending heartbeats would lose all allocations. */
   #keepAccepted(refused: NodeRegistration, error: unknown): number {
-    if (this.#accepted === undefined || !isRefusedForGood(error)) throw error;
+    if (this.#accepted === undefined || !isPermanentlyRejected(error)) throw error;
     this.#refused = refused;
     this.#deps.logger.error('servers refused the changed registration of this node', { error: errorMessage(error) });
     return 0;
@@ -154,7 +154,7 @@ export class HeartbeatLoop {
       description === undefined
         ? link.updateStatus(server, identity, 'ready', options)
         : link.updateStatus(server, identity, 'initializing', { ...options, description });
-    const reply = await this.#call(beat, { isBeat: true, signal });
+    const reply = await this.#call(beat, { isHeartbeat: true, signal });
     metrics.incrCounter(CLIENT_METRICS.heartbeat);
     logger.trace('heartbeat accepted', { index: reply.index, ttl_ms: reply.heartbeatTtlMs });
     this.#hasContactedServers = true;
@@ -163,7 +163,7 @@ export class HeartbeatLoop {
 
   async #call(
     perform: (server: string) => Promise<HeartbeatReply>,
-    { isBeat, signal }: { readonly isBeat: boolean; readonly signal: AbortSignal },
+    { isHeartbeat, signal }: { readonly isHeartbeat: boolean; readonly signal: AbortSignal },
   ): Promise<HeartbeatReply> {
     const { caller, clock, onReply } = this.#deps;
     const reply = await caller.call(async (server) => checkHeartbeatReply(server, await perform(server)), { signal });
@@ -171,24 +171,24 @@ export class HeartbeatLoop {
     // Servers that have missed a heartbeat by less than that tell it by the status of the node.
     const isMissed = this.#status === 'ready' && reply.status === 'initializing';
     this.#status = reply.status;
-    const isAnew = this.#isOutOfTouch || isMissed || this.#leftMs() < -PUNCTUAL_MS;
-    this.#isOutOfTouch = isAnew && !isBeat;
+    const isReconnect = this.#isDisconnected || isMissed || this.#leftMs() < -PUNCTUAL_MS;
+    this.#isDisconnected = isReconnect && !isHeartbeat;
     this.#contact = { atMs: clock.monotonic(), heartbeatTtlMs: reply.heartbeatTtlMs };
-    onReply(reply, { isBeat, isAnew });
+    onReply(reply, { isHeartbeat, isReconnect });
     return reply;
   }
 
   #failed(error: unknown): number {
     const { delays, logger, metrics } = this.#deps;
     this.#failures += 1;
-    const wasRegistered = this.#standing === 'registered';
+    const wasRegistered = this.#registrationState === 'registered';
     metrics.incrCounter(wasRegistered ? CLIENT_METRICS.heartbeatFailed : CLIENT_METRICS.registrationFailed);
     if (wasRegistered && isNodeNotFound(error)) {
       logger.warn('node is unknown to the servers; registering again');
-      this.#standing = 'forgotten';
+      this.#registrationState = 'forgotten';
       this.#accepted = undefined;
       this.#refused = undefined;
-      this.#isOutOfTouch = true;
+      this.#isDisconnected = true;
       return 0;
     }
     const delayMs = delays.afterFailure({

@@ -2,13 +2,13 @@ import { describe, expect, test } from '@jest/globals';
 import { SimClock } from '@steppe/testing';
 import { exampleAlloc, exampleTask } from '../testing/example-alloc.js';
 import { createRunner, hook as lifecycle } from '../testing/example-runner.js';
-import { TASK_EVENTS } from '../allocs/task-events.js';
+import { TASK_EVENTS } from '../task-events.js';
 import type {
   AllocationHook,
   AttachedHook,
-  HookedAllocation,
-  HookedStart,
-  HookedTask,
+  AllocHookContext,
+  TaskStartContext,
+  TaskHookContext,
   TaskHook,
 } from './allocation-hook.js';
 import { hookFailure } from './hook-failure.js';
@@ -24,14 +24,14 @@ class RecordingHook implements AllocationHook {
   readonly name = 'example';
   readonly calls: string[] = [];
   readonly #moments: Moments;
-  allocation!: HookedAllocation;
-  task!: HookedTask;
+  allocation!: AllocHookContext;
+  task!: TaskHookContext;
 
   constructor(moments: Moments = {}) {
     this.#moments = moments;
   }
 
-  attach(allocation: HookedAllocation): AttachedHook {
+  attach(allocation: AllocHookContext): AttachedHook {
     const { calls } = this;
     const { allocation: ofAllocation = {}, task: ofTask = {} } = this.#moments;
     const note = (call: string) => async (): Promise<void> => void calls.push(call);
@@ -171,7 +171,7 @@ describe('the hooks of a task', () => {
 
   test('are interrupted when the task is killed while they wait', async () => {
     let aborted = false;
-    const prepare = ({ signal }: HookedStart): Promise<undefined> =>
+    const prepare = ({ signal }: TaskStartContext): Promise<undefined> =>
       new Promise((_resolve, reject) =>
         signal.addEventListener('abort', () => {
           aborted = true;
@@ -259,7 +259,7 @@ describe('an update in place', () => {
   function choosyHook(level: 'allocation' | 'task') {
     const calls: string[] = [];
     const note = (call: string) => async (): Promise<undefined> => void calls.push(call);
-    const isWatched = (task: HookedTask) => 'watched' in task.task().meta;
+    const isWatched = (task: TaskHookContext) => 'watched' in task.task().meta;
     const ofTask = {
       resume: note('resume'),
       started: note('started'),

@@ -9,10 +9,10 @@ import type {
   TaskState,
 } from '@steppe/domain';
 import type { Contribution } from '@steppe/runtime';
-import type { TaskFolders } from '../allocs/alloc-folders.js';
-import type { UntimedEvent } from '../allocs/task-events.js';
+import type { TaskFolders } from '../alloc-fs/alloc-folders.js';
+import type { UntimedEvent } from '../task-events.js';
 import type { RunningCommand, RunningTask, TaskCommand } from '../drivers/task-driver.js';
-import type { GroupNetwork } from '../drivers/task-surroundings.js';
+import type { GroupNetwork } from '../drivers/alloc-context.js';
 
 /** Environment variables by name. */
 export type Variables = Readonly<Record<string, string>>;
@@ -29,7 +29,7 @@ export interface AllocationHook extends Contribution {
    * @returns `undefined` if there is nothing to do for this allocation; it is then asked again when the job changes in
    * place
    */
-  attach(allocation: HookedAllocation): AttachedHook | undefined;
+  attach(allocation: AllocHookContext): AttachedHook | undefined;
 }
 
 /** The order of the built-in hooks. Those for validation, tokens, directories and the network always come first. */
@@ -49,7 +49,7 @@ export interface AttachedHook {
    * Creates what tasks cannot run without, once for each run of the agent. A failure counts as for `prepare`. The signal
    * aborts when the allocation has to end; `prepare` is then skipped, but poststop tasks may still run.
    */
-  setUp?(options: Pick<HookedStart, 'signal'>): Promise<void>;
+  setUp?(options: Pick<TaskStartContext, 'signal'>): Promise<void>;
   /**
    * Called before the first task starts, again before all tasks of the allocation restart, and also when the agent has
    * restarted, while tasks may be running. A failure fails the allocation, unless tasks are running.
@@ -67,26 +67,26 @@ export interface AttachedHook {
   tearDown?(): Promise<void>;
   /** The agent stops and leaves the tasks running: ends all background work. */
   release?(): void;
-  /** Part of what the node reports about the allocation. Call {@link HookedAllocation.changed} when it changes. */
+  /** Part of what the node reports about the allocation. Call {@link AllocHookContext.changed} when it changes. */
   report?(): Partial<AllocReport>;
   /** The latest results of the health checks that the hook runs. */
   checks?(): readonly CheckResult[];
   /** @returns `undefined` if there is nothing to do for this task; it is then asked again when the job changes in place */
-  forTask?(task: HookedTask): TaskHook | undefined;
+  forTask?(task: TaskHookContext): TaskHook | undefined;
 }
 
 /** A hook of one task. All methods are optional, and are called one at a time. */
 export interface TaskHook {
   /** Like `prepare`, but before the environment is built: for checks, and for what the environment describes. */
-  setUp?(options: Pick<HookedStart, 'signal'>): Promise<void>;
+  setUp?(options: Pick<TaskStartContext, 'signal'>): Promise<void>;
   /**
    * Called before each start. Rejects with {@link hookFailure}, or with any error to end the task without another
    * attempt. Must settle soon after `start.signal` is aborted.
    * @returns variables for the task, which replace those of the job
    */
-  prepare?(start: HookedStart): Promise<Variables | undefined>;
+  prepare?(start: TaskStartContext): Promise<Variables | undefined>;
   /** Called instead of `prepare` for a task that was started by an earlier agent, or without this hook. Must be quick. */
-  resume?(start: HookedStart): Promise<Variables | undefined>;
+  resume?(start: TaskStartContext): Promise<Variables | undefined>;
   /** The task runs. A failure is an event of the task, which keeps running. */
   started?(): Promise<void>;
   /** As {@link AttachedHook.updated}, whether the task runs or not. */
@@ -97,7 +97,7 @@ export interface TaskHook {
   release?(): void;
 }
 
-export interface HookedStart {
+export interface TaskStartContext {
   /** The environment of the task, with the variables of the hooks before this one. */
   readonly env: Variables;
   /** Aborted when the task is killed, or when the agent stops. */
@@ -113,7 +113,7 @@ export interface CurrentAllocation {
 }
 
 /** What a hook can learn about its allocation, and do with it. */
-export interface HookedAllocation {
+export interface AllocHookContext {
   readonly id: string;
   /** Whether the agent has restarted since the allocation began. */
   readonly isRestored: boolean;
@@ -121,7 +121,7 @@ export interface HookedAllocation {
   /** The network of the group; `undefined` if it uses the node's. */
   network(): GroupNetwork | undefined;
   /** The tasks of the group, in the order of the job. */
-  tasks(): readonly HookedTask[];
+  tasks(): readonly TaskHookContext[];
   /** Replaces `${…}` with values of the node and of the allocation. Unknown references stay unchanged. */
   interpolate(text: string): string;
   /** Facts about the node by the names that job files use: `attr.…`, `meta.…` and `node.…`. */
@@ -143,7 +143,7 @@ export interface HookedAllocation {
 }
 
 /** What a hook can learn about a task, and do with it. */
-export interface HookedTask {
+export interface TaskHookContext {
   readonly name: string;
   /** The task as the current job has it. */
   task(): Task;

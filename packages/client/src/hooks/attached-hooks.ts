@@ -1,18 +1,18 @@
 import type { AllocReport, CheckResult } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
-import { TASK_EVENTS } from '../allocs/task-events.js';
-import type { AllocationHook, AttachedHook, HookedAllocation, HookedTask } from './allocation-hook.js';
+import { TASK_EVENTS } from '../task-events.js';
+import type { AllocationHook, AttachedHook, AllocHookContext, TaskHookContext } from './allocation-hook.js';
 import { hookFailure, isHookFailure } from './hook-failure.js';
-import { SerialQueue } from './serial-queue.js';
+import { SerialQueue } from '../concurrency/serial-queue.js';
 import { TaskHooks } from './task-hooks.js';
 
 export interface AttachedHooksDeps {
   /** All hooks of the node, in their order. */
   readonly hooks: readonly AllocationHook[];
   /** The allocation as the named hook sees it. */
-  readonly allocation: (hook: string) => HookedAllocation;
-  readonly tasks: readonly HookedTask[];
+  readonly allocation: (hook: string) => AllocHookContext;
+  readonly tasks: readonly TaskHookContext[];
   readonly logger: Logger;
 }
 
@@ -39,7 +39,7 @@ export class AttachedHooks {
     for (const slot of this.#slots) this.#attach(slot);
     const sources = this.#slots.map((slot) => ({
       name: slot.contribution.name,
-      forTask: (task: HookedTask) => slot.hook?.forTask?.(task),
+      forTask: (task: TaskHookContext) => slot.hook?.forTask?.(task),
     }));
     this.#tasks = new Map(deps.tasks.map((task) => [task.name, new TaskHooks(task, sources)]));
   }
@@ -61,7 +61,7 @@ export class AttachedHooks {
   /** @param options - `isNewJob`: whether hooks that had nothing to do are asked again */
   updated({ isNewJob }: { readonly isNewJob: boolean }): void {
     if (this.#isReleased) return;
-    this.#tell((hook) => hook.updated?.());
+    this.#notify((hook) => hook.updated?.());
     for (const hooks of this.#tasks.values()) hooks.updated();
     if (isNewJob) void this.#queue.run(() => this.#attachLate());
   }
@@ -75,7 +75,7 @@ export class AttachedHooks {
   }
 
   killing(): void {
-    this.#tell((hook) => hook.killing?.());
+    this.#notify((hook) => hook.killing?.());
   }
 
   /** Never rejects. */
@@ -88,7 +88,7 @@ export class AttachedHooks {
   }
 
   release(): void {
-    const release = (): void => this.#tell((hook) => hook.release?.());
+    const release = (): void => this.#notify((hook) => hook.release?.());
     this.#isReleased = true;
     release();
     // A call in progress may still start background work.
@@ -129,10 +129,10 @@ export class AttachedHooks {
   async #prepare(slots: readonly Slot[], signal: AbortSignal): Promise<void> {
     for (const slot of slots) {
       if (slot.hook === undefined || slot.isSetUp) continue;
-      await blaming(slot, (hook) => hook.setUp?.({ signal }));
+      await attributeFailure(slot, (hook) => hook.setUp?.({ signal }));
       slot.isSetUp = true;
     }
-    for (const slot of slots) if (!signal.aborted) await blaming(slot, (hook) => hook.prepare?.());
+    for (const slot of slots) if (!signal.aborted) await attributeFailure(slot, (hook) => hook.prepare?.());
   }
 
   async #each(slots: readonly Slot[], call: (hook: AttachedHook) => Promise<void> | undefined): Promise<void> {
@@ -145,7 +145,7 @@ export class AttachedHooks {
     }
   }
 
-  #tell(call: (hook: AttachedHook) => void): void {
+  #notify(call: (hook: AttachedHook) => void): void {
     for (const slot of this.#slots) {
       try {
         if (slot.hook !== undefined) call(slot.hook);
@@ -160,7 +160,7 @@ export class AttachedHooks {
   }
 }
 
-async function blaming(slot: Slot, call: (hook: AttachedHook) => Promise<void> | undefined): Promise<void> {
+async function attributeFailure(slot: Slot, call: (hook: AttachedHook) => Promise<void> | undefined): Promise<void> {
   try {
     if (slot.hook !== undefined) await call(slot.hook);
   } catch (error) {

@@ -1,10 +1,10 @@
 import type { Task } from '@steppe/domain';
 import { errorMessage, wasSetUp } from '@steppe/domain';
-import type { AllocFolders } from '../allocs/alloc-folders.js';
-import { TASK_EVENTS } from '../allocs/task-events.js';
+import type { AllocFolders } from '../alloc-fs/alloc-folders.js';
+import { TASK_EVENTS } from '../task-events.js';
 import { findUser } from '../drivers/process-user.js';
-import type { DriverAbilities } from '../drivers/task-surroundings.js';
-import type { AttachedHook, HookedAllocation, HookedStart } from './allocation-hook.js';
+import type { DriverAbilities } from '../drivers/alloc-context.js';
+import type { AttachedHook, AllocHookContext, TaskStartContext } from './allocation-hook.js';
 import { hookFailure } from './hook-failure.js';
 
 export interface DirectoriesHookDeps {
@@ -14,15 +14,15 @@ export interface DirectoriesHookDeps {
 
 /** Creates the directories of an allocation, with the disk of its predecessor, and discards its secrets at the end. */
 export class DirectoriesHook implements AttachedHook {
-  readonly #allocation: HookedAllocation;
+  readonly #allocation: AllocHookContext;
   readonly #deps: DirectoriesHookDeps;
 
-  constructor(allocation: HookedAllocation, deps: DirectoriesHookDeps) {
+  constructor(allocation: AllocHookContext, deps: DirectoriesHookDeps) {
     this.#allocation = allocation;
     this.#deps = deps;
   }
 
-  async setUp({ signal }: Pick<HookedStart, 'signal'>): Promise<void> {
+  async setUp({ signal }: Pick<TaskStartContext, 'signal'>): Promise<void> {
     const { folders } = this.#deps;
     const { id } = this.#allocation;
     const hooked = this.#allocation.tasks();

@@ -1,7 +1,7 @@
 import type { SteppeError } from '@steppe/domain';
 import { errorMessage, isSteppeError } from '@steppe/domain';
-import type { UntimedEvent } from '../allocs/task-events.js';
-import { TASK_EVENTS } from '../allocs/task-events.js';
+import type { UntimedEvent } from '../task-events.js';
+import { TASK_EVENTS } from '../task-events.js';
 import type { ClientErrorDetail } from '../errors.js';
 import { clientError } from '../errors.js';
 

@@ -1,13 +1,13 @@
 import type { Allocation, AssignedAllocation, SignedIdentity, Task, TaskIdentity } from '@steppe/domain';
 import { errorMessage, identitiesOf, isServerTerminal } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
-import type { AllocFolders } from '../allocs/alloc-folders.js';
-import { TASK_EVENTS } from '../allocs/task-events.js';
-import type { IdentityName, TaskTokensOptions } from '../allocs/task-tokens.js';
-import { TaskTokens } from '../allocs/task-tokens.js';
-import { tokenFile, tokenVariable } from '../allocs/token-places.js';
-import type { AttachedHook, HookedTask, TaskHook, Variables } from './allocation-hook.js';
-import { SerialQueue } from './serial-queue.js';
+import type { AllocFolders } from '../alloc-fs/alloc-folders.js';
+import { TASK_EVENTS } from '../task-events.js';
+import type { IdentityName, TaskTokensOptions } from '../identity/task-tokens.js';
+import { TaskTokens } from '../identity/task-tokens.js';
+import { tokenFile, tokenVariable } from '../identity/token-destinations.js';
+import type { AttachedHook, TaskHookContext, TaskHook, Variables } from './allocation-hook.js';
+import { SerialQueue } from '../concurrency/serial-queue.js';
 
 /** Requests new identity tokens for an allocation's tasks. */
 export type SignIdentities = (
@@ -32,7 +32,7 @@ export class IdentityHook implements AttachedHook {
   readonly tokens: TaskTokens;
   readonly #allocId: string;
   readonly #deps: IdentityHookDeps;
-  readonly #tasks = new Map<string, HookedTask>();
+  readonly #tasks = new Map<string, TaskHookContext>();
   /** Identities renewed while their task was starting or being recovered, perhaps with the earlier tokens; by task. */
   readonly #late = new Map<string, readonly TaskIdentity[]>();
   /** Concurrent writes to the same file would conflict. */
@@ -87,7 +87,7 @@ export class IdentityHook implements AttachedHook {
     this.tokens.stop();
   }
 
-  forTask(hooked: HookedTask): TaskHook {
+  forTask(hooked: TaskHookContext): TaskHook {
     this.#tasks.set(hooked.name, hooked);
     return {
       // The tokens of a dead task have not been renewed.

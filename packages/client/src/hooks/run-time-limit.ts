@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '@steppe/runtime';
-import { TASK_EVENTS } from '../allocs/task-events.js';
-import type { AllocationHook, AttachedHook, HookedAllocation } from './allocation-hook.js';
+import { TASK_EVENTS } from '../task-events.js';
+import type { AllocationHook, AttachedHook, AllocHookContext } from './allocation-hook.js';
 import { HOOK_ORDER } from './allocation-hook.js';
 
 const EXCEEDED = 'allocation exceeded max_run_duration';
@@ -15,19 +15,19 @@ export class RunTimeLimit implements AllocationHook {
     this.#clock = clock;
   }
 
-  attach(allocation: HookedAllocation): AttachedHook | undefined {
+  attach(allocation: AllocHookContext): AttachedHook | undefined {
     const { maxRunDurationMs } = allocation.current().group;
     return maxRunDurationMs === undefined ? undefined : new LimitedAllocation(allocation, this.#clock);
   }
 }
 
 class LimitedAllocation implements AttachedHook {
-  readonly #allocation: HookedAllocation;
+  readonly #allocation: AllocHookContext;
   readonly #clock: Clock;
   #timer: Timer | undefined;
   #isOver = false;
 
-  constructor(allocation: HookedAllocation, clock: Clock) {
+  constructor(allocation: AllocHookContext, clock: Clock) {
     this.#allocation = allocation;
     this.#clock = clock;
   }

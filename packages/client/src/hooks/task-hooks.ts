@@ -1,12 +1,12 @@
 import { errorMessage } from '@steppe/domain';
-import { TASK_EVENTS } from '../allocs/task-events.js';
-import type { HookedStart, HookedTask, TaskHook, Variables } from './allocation-hook.js';
+import { TASK_EVENTS } from '../task-events.js';
+import type { TaskStartContext, TaskHookContext, TaskHook, Variables } from './allocation-hook.js';
 import { asHookFailure } from './hook-failure.js';
-import { SerialQueue } from './serial-queue.js';
+import { SerialQueue } from '../concurrency/serial-queue.js';
 
 export interface TaskHookSource {
   readonly name: string;
-  readonly forTask: (task: HookedTask) => TaskHook | undefined;
+  readonly forTask: (task: TaskHookContext) => TaskHook | undefined;
 }
 
 interface Slot extends TaskHookSource {
@@ -18,13 +18,13 @@ interface Slot extends TaskHookSource {
 
 /** Calls the hooks of one task, in their order and one call at a time. */
 export class TaskHooks {
-  readonly #task: HookedTask;
+  readonly #task: TaskHookContext;
   readonly #slots: readonly Slot[];
   readonly #queue = new SerialQueue();
   /** Whether the task runs, as far as the hooks are concerned. */
   #isStarted = false;
 
-  constructor(task: HookedTask, sources: readonly TaskHookSource[]) {
+  constructor(task: TaskHookContext, sources: readonly TaskHookSource[]) {
     this.#task = task;
     this.#slots = sources.map((source) => ({ ...source, hook: undefined, stage: 'idle' }));
     this.attach();
@@ -48,12 +48,12 @@ export class TaskHooks {
   }
 
   /** Rejects with CLIENT_HOOK_FAILED. */
-  setUp({ signal }: Pick<HookedStart, 'signal'>): Promise<void> {
+  setUp({ signal }: Pick<TaskStartContext, 'signal'>): Promise<void> {
     return this.#queue.run(() => this.#untilFailure(signal, async (hook) => hook.setUp?.({ signal })));
   }
 
   /** Prepares a start. Rejects with CLIENT_HOOK_FAILED. @returns variables for the task */
-  prepare(start: HookedStart): Promise<Variables> {
+  prepare(start: TaskStartContext): Promise<Variables> {
     return this.#queue.run(async () => {
       let added: Variables = {};
       await this.#untilFailure(start.signal, async (hook, slot) => {
@@ -65,7 +65,7 @@ export class TaskHooks {
   }
 
   /** Prepares for a task that already runs. Never rejects. @returns variables that the task was started with */
-  resume(start: HookedStart): Promise<Variables> {
+  resume(start: TaskStartContext): Promise<Variables> {
     return this.#queue.run(async () => {
       let added: Variables = {};
       await this.#each(async (hook, slot) => {
@@ -92,7 +92,7 @@ export class TaskHooks {
   }
 
   updated(): void {
-    this.#tell((hook) => hook.updated?.());
+    this.#notify((hook) => hook.updated?.());
   }
 
   /** Tells the hooks that know of the run, once. Never rejects. */
@@ -109,7 +109,7 @@ export class TaskHooks {
   }
 
   release(): void {
-    const release = (): void => this.#tell((hook) => hook.release?.());
+    const release = (): void => this.#notify((hook) => hook.release?.());
     this.#isStarted = false;
     release();
     // A call in progress may still start background work.
@@ -137,7 +137,7 @@ export class TaskHooks {
     }
   }
 
-  #tell(call: (hook: TaskHook) => void): void {
+  #notify(call: (hook: TaskHook) => void): void {
     for (const { name, hook } of this.#slots) {
       try {
         if (hook !== undefined) call(hook);

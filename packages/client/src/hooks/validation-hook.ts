@@ -1,8 +1,8 @@
-import type { DeniedUsers } from '../allocs/denied-users.js';
-import { TASK_EVENTS } from '../allocs/task-events.js';
-import { volumeProblem } from '../allocs/volume-mounts.js';
+import type { DeniedUsers } from './denied-users.js';
+import { TASK_EVENTS } from '../task-events.js';
+import { volumeProblem } from '../volumes/volume-mounts.js';
 import type { TaskDriver } from '../drivers/task-driver.js';
-import type { AttachedHook, HookedAllocation } from './allocation-hook.js';
+import type { AttachedHook, AllocHookContext } from './allocation-hook.js';
 import { hookFailure } from './hook-failure.js';
 
 export interface ValidationHookDeps {
@@ -12,7 +12,7 @@ export interface ValidationHookDeps {
 }
 
 /** Refuses to start a task whose user or volumes this node does not allow. */
-export const validationHook = (allocation: HookedAllocation, deps: ValidationHookDeps): AttachedHook => ({
+export const validationHook = (allocation: AllocHookContext, deps: ValidationHookDeps): AttachedHook => ({
   forTask: (hooked) => ({
     setUp: async () => {
       const task = hooked.task();

@@ -39,7 +39,7 @@ export function loadNodeIdentity(
 }
 
 function uuidIn(file: string, create: () => string): string {
-  const known = readIfThere(file);
+  const known = readIfExists(file);
   if (known === undefined) return writeNew(file, create());
   if (UUID.test(known)) return known;
   // The message must not show the content, which may be a damaged secret.
@@ -49,7 +49,7 @@ function uuidIn(file: string, create: () => string): string {
   );
 }
 
-function readIfThere(file: string): string | undefined {
+function readIfExists(file: string): string | undefined {
   try {
     return decodeAsciiText(readFileSync(file)).trim();
   } catch (error) {

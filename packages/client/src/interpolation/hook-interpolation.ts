@@ -1,4 +1,4 @@
-import type { DriverNetwork } from '../drivers/task-surroundings.js';
+import type { DriverNetwork } from '../drivers/alloc-context.js';
 import type { CurrentAllocation, Variables } from '../hooks/allocation-hook.js';
 import type { GroupInput } from './alloc-variables.js';
 import { groupScope } from './group-scope.js';

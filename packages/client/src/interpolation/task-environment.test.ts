@@ -4,8 +4,8 @@ import { TASK_RESOURCES_WIRE } from '@steppe/domain';
 import { exampleAlloc, exampleTask } from '../testing/example-alloc.js';
 import type { ExampleOptions } from '../testing/example-alloc.js';
 import { EXAMPLE_NODE } from '../testing/example-node.js';
-import { DiskAllocFolders } from '../allocs/alloc-folders.js';
-import { visibleHostEnvironment } from '../allocs/task-environment.js';
+import { DiskAllocFolders } from '../alloc-fs/alloc-folders.js';
+import { visibleHostEnvironment } from './host-environment.js';
 import { taskEnvironment } from './task-environment.js';
 
 const environment = (

@@ -1,5 +1,5 @@
 import type { AllocatedPort } from '@steppe/domain';
-import type { RunProgram } from './run-program.js';
+import type { RunProgram } from '../host/run-program.js';
 
 /** States of sockets that accept connections or packets from anywhere. */
 const OPEN_STATES: Readonly<Record<string, string>> = { tcp: '0A', udp: '07' };

@@ -3,8 +3,8 @@ import { spawn, spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { NamespaceNetworks } from './namespace-networks.js';
-import type { RunProgram } from './run-program.js';
-import { runProgram } from './run-program.js';
+import type { RunProgram } from '../host/run-program.js';
+import { runProgram } from '../host/run-program.js';
 
 /**
  * The tests take place in a namespace of their own that stands for the machine, so that the real one keeps its

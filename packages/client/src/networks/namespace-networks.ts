@@ -1,10 +1,10 @@
 import { errorMessage, isUuid } from '@steppe/domain';
 import type { BridgeSettings, GroupNetworkRequest, GroupNetworks } from '../drivers/group-networks.js';
-import type { GroupNetwork } from '../drivers/task-surroundings.js';
+import type { GroupNetwork } from '../drivers/alloc-context.js';
 import { freeAddress } from './bridge-options.js';
 import { portInUse } from './listening-ports.js';
 import { PortForwarding } from './port-forwarding.js';
-import type { RunProgram } from './run-program.js';
+import type { RunProgram } from '../host/run-program.js';
 
 /** Folder in which `ip netns` keeps namespaces. */
 const NAMESPACES = '/run/netns';
@@ -40,7 +40,7 @@ export class NamespaceNetworks implements GroupNetworks {
   }
 
   create(request: GroupNetworkRequest): Promise<GroupNetwork> {
-    return this.#inTurn(async () => {
+    return this.#serialized(async () => {
       const isThere = await this.#isUsable(request.allocId);
       try {
         return await this.#create(request, isThere);
@@ -53,12 +53,12 @@ export class NamespaceNetworks implements GroupNetworks {
   }
 
   remove(allocId: string): Promise<void> {
-    return this.#inTurn(() => this.#remove(allocId));
+    return this.#serialized(() => this.#remove(allocId));
   }
 
   /** Removes what earlier runs of this agent have left behind. @param known - allocations that keep their networks */
   removeOthers(nodeId: string, known: ReadonlySet<string>): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#serialized(async () => {
       // Without the program `ip`, there cannot be any.
       for (const allocId of await this.#namespaces().catch(() => [])) {
         if (known.has(allocId) || !isUuid(allocId)) continue;
@@ -179,7 +179,7 @@ export class NamespaceNetworks implements GroupNetworks {
     return this.#run('ip', args);
   }
 
-  #inTurn<T>(change: () => Promise<T>): Promise<T> {
+  #serialized<T>(change: () => Promise<T>): Promise<T> {
     const next = this.#latest.then(change);
     this.#latest = next.catch(() => undefined);
     return next;

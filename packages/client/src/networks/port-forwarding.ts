@@ -2,7 +2,7 @@ import type { AllocatedPort } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import { isIPv6 } from 'node:net';
 import type { BridgeSettings } from '../drivers/group-networks.js';
-import type { RunProgram } from './run-program.js';
+import type { RunProgram } from '../host/run-program.js';
 
 /** Maps of forwarded ports: `any_…` for those on every address, which are used if the others have no entry. */
 const MAPS = ['tcp_ports', 'udp_ports', 'any_tcp_ports', 'any_udp_ports'] as const;

@@ -2,7 +2,7 @@ import type { Allocation, AllocationIndexes, HeartbeatReply, RegionStamp } from 
 import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import { once } from 'node:events';
-import { LatestOnly } from '../allocs/latest-only.js';
+import { CoalescingRunner } from '../concurrency/coalescing-runner.js';
 import { compareRegion } from './compare-region.js';
 import type { NodeRegion } from './node-region.js';
 import type { RegionRecord, RegionRecordStore } from './region-record.js';
@@ -34,7 +34,7 @@ const ADVICE = 'restore a snapshot, or run "steppe node accept-region"';
  */
 export class RegionGuard implements NodeRegion {
   readonly #deps: RegionGuardDeps;
-  readonly #saves = new LatestOnly(() => this.#save());
+  readonly #saves = new CoalescingRunner(() => this.#save());
   readonly #listeners = new Set<() => void>();
   /** Aborts when the node stops following the servers, or starts anew. */
   #phase = new AbortController();

@@ -1,6 +1,6 @@
 import { totalsOf } from '@steppe/domain';
 import type { MetricLabels, Metrics, MetricSource } from '@steppe/runtime';
-import type { AllocationState } from '../allocs/allocations.js';
+import type { AllocationState } from '../alloc/allocations.js';
 import { CLIENT_METRICS } from '../metrics.js';
 import type { ClientRuntime, OwnNode } from './client-runtime.js';
 import type { TaskLabelOptions } from './task-labels.js';

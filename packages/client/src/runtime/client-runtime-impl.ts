@@ -17,19 +17,19 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { AllocParents } from '../alloc-fs/alloc-parents.js';
 import { SecretsMounts } from '../alloc-fs/secrets-mounts.js';
-import { DiskAllocFolders } from '../allocs/alloc-folders.js';
-import type { TaskRestart, TaskSignal } from '../allocs/alloc-runner.js';
-import { AllocWatch } from '../allocs/alloc-watch.js';
-import type { AllocationState } from '../allocs/allocations.js';
-import { Allocations } from '../allocs/allocations.js';
-import type { AllocationUsage } from '../allocs/allocation-usage.js';
-import { DeniedUsers } from '../allocs/denied-users.js';
-import { FileAllocStore, noAllocStore } from '../allocs/file-alloc-store.js';
-import type { GarbageCollectorOptions } from '../allocs/garbage-collector.js';
-import type { HostedTask } from '../allocs/hosted-task.js';
-import { GarbageCollector } from '../allocs/garbage-collector.js';
-import type { IdentityName } from '../allocs/task-tokens.js';
-import { visibleHostEnvironment } from '../allocs/task-environment.js';
+import { DiskAllocFolders } from '../alloc-fs/alloc-folders.js';
+import type { TaskRestart, TaskSignal } from '../alloc/alloc-runner.js';
+import { AllocWatch } from '../alloc/alloc-watch.js';
+import type { AllocationState } from '../alloc/allocations.js';
+import { Allocations } from '../alloc/allocations.js';
+import type { AllocationUsage } from '../alloc/allocation-usage.js';
+import { DeniedUsers } from '../hooks/denied-users.js';
+import { FileAllocStore, noAllocStore } from '../alloc/file-alloc-store.js';
+import type { GarbageCollectorOptions } from '../gc/garbage-collector.js';
+import type { HostedTask } from '../task/hosted-task.js';
+import { GarbageCollector } from '../gc/garbage-collector.js';
+import type { IdentityName } from '../identity/task-tokens.js';
+import { visibleHostEnvironment } from '../interpolation/host-environment.js';
 import { parentCgroup } from '../cgroups/task-cgroups.js';
 import { DriverWatch } from '../drivers/driver-watch.js';
 import type { TaskDriver } from '../drivers/task-driver.js';
@@ -40,20 +40,20 @@ import type { NodeFingerprint } from '../fingerprint/fingerprint-node.js';
 import { fingerprintNode, withFingerprint } from '../fingerprint/fingerprint-node.js';
 import type { Fingerprint, Fingerprinter } from '../fingerprint/fingerprinter.js';
 import { nodeRegistration } from '../fingerprint/node-registration.js';
-import { diskServers } from '../handover/disk-link.js';
+import { diskServers } from '../servers/disk-link.js';
 import { HeartbeatDelays } from '../heartbeat/heartbeat-delays.js';
 import type { ContactKind } from '../heartbeat/heartbeat-loop.js';
 import { HeartbeatLoop } from '../heartbeat/heartbeat-loop.js';
 import type { AllocationHook } from '../hooks/allocation-hook.js';
 import type { HostUsage } from '../host/host-meter.js';
-import { currentBoot } from '../host/boot.js';
+import { currentBoot } from '../alloc/boot.js';
 import { HostMeter } from '../host/host-meter.js';
 import { readText } from '../host/text-reader.js';
 import type { NodeIdentity } from '../identity/node-identity.js';
 import { loadNodeIdentity } from '../identity/node-identity.js';
 import { CLIENT_METRICS } from '../metrics.js';
 import { NamespaceNetworks } from '../networks/namespace-networks.js';
-import { runProgram } from '../networks/run-program.js';
+import { runProgram } from '../host/run-program.js';
 import type { ClientRuntimeOptions } from '../options.js';
 import type { NodeRegion } from '../region/node-region.js';
 import { RegionGuard } from '../region/region-guard.js';
@@ -68,7 +68,7 @@ import { ServerList } from '../servers/server-list.js';
 import { ServerRebalancer } from '../servers/server-rebalancer.js';
 import type { VolumeLink } from '../servers/volume-link.js';
 import { MkdirPlugin } from '../volumes/mkdir-plugin.js';
-import { VolumeKeeper } from '../volumes/volume-keeper.js';
+import { HostVolumeManager } from '../volumes/host-volume-manager.js';
 import type { ClientRuntime, OwnNode } from './client-runtime.js';
 import { FingerprintLists } from './fingerprint-lists.js';
 import { allowlist, denylist, listOption, permittedNames, warnAboutUnknownNames } from './permitted-names.js';
@@ -125,7 +125,7 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
   readonly #host: HostMeter;
   readonly #collector: GarbageCollector;
   readonly #watch: AllocWatch | undefined;
-  readonly #volumes: VolumeKeeper | undefined;
+  readonly #volumes: HostVolumeManager | undefined;
   readonly #registered = new Deferred<void>();
   readonly #driverWatch: DriverWatch;
   #registration: NodeRegistration | undefined;
@@ -184,7 +184,7 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     if (volumeLink !== undefined) {
       const plugins = [new MkdirPlugin(this.#volumesFolder)];
       const file = this.#isTransient || stateFolder === undefined ? undefined : join(stateFolder, 'volumes.json');
-      this.#volumes = new VolumeKeeper({ ...deps, link: volumeLink, identity, caller, plugins, file });
+      this.#volumes = new HostVolumeManager({ ...deps, link: volumeLink, identity, caller, plugins, file });
     }
     if (allocLink !== undefined) {
       const followers = { allocations: this.#allocations, region: this.#region };
@@ -525,12 +525,12 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
   #learn(reply: HeartbeatReply, contact: ContactKind): void {
     const { servers, nodeCount, status = 'ready', schedulingEligibility = 'eligible' } = reply;
     this.#standing = { status, schedulingEligibility };
-    if (contact.isBeat) this.#region.heard(reply);
+    if (contact.isHeartbeat) this.#region.heard(reply);
     else this.#region.registered(reply);
     this.#registered.resolve();
     // Foreign servers cannot tell whether the allocations have been replaced elsewhere, so they count as no contact.
     if (this.#region.mismatch === undefined) this.#allocations.contact(contact, reply.heartbeatTtlMs);
-    if (contact.isAnew) this.#watch?.reset();
+    if (contact.isReconnect) this.#watch?.reset();
     this.#rebalancer.observe({ nodeCount });
     if (servers.length > 0) this.#use(servers);
   }

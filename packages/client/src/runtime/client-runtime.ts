@@ -6,10 +6,10 @@ import type {
   SchedulingEligibility,
   Secret,
 } from '@steppe/domain';
-import type { TaskRestart, TaskSignal } from '../allocs/alloc-runner.js';
-import type { AllocationState } from '../allocs/allocations.js';
-import type { AllocationUsage } from '../allocs/allocation-usage.js';
-import type { HostedTask } from '../allocs/hosted-task.js';
+import type { TaskRestart, TaskSignal } from '../alloc/alloc-runner.js';
+import type { AllocationState } from '../alloc/allocations.js';
+import type { AllocationUsage } from '../alloc/allocation-usage.js';
+import type { HostedTask } from '../task/hosted-task.js';
 import type { AllocFiles } from '../files/alloc-files.js';
 import type { HostUsage } from '../host/host-meter.js';
 import type { NodeRegion } from '../region/node-region.js';

@@ -19,7 +19,7 @@ const PARTS: readonly { readonly name: string; readonly prefix: string; readonly
 ];
 
 /** Nomad's fingerprinters that an agent may lack. Denying one is no mistake. */
-const OF_NOMAD: ReadonlySet<string> = new Set([
+const NOMAD_ONLY: ReadonlySet<string> = new Set([
   'cni',
   'consul',
   'env_aws',
@@ -87,7 +87,7 @@ export class FingerprintLists {
     const own = fingerprinters.flatMap(({ name }) => namesOf(name));
     const parts = PARTS.filter(({ owner }) => owner === undefined || own.includes(owner));
     const known = [...new Set([...own, ...parts.map(({ name }) => name)])];
-    const denied = [...this.#denied].filter((name) => !OF_NOMAD.has(name));
+    const denied = [...this.#denied].filter((name) => !NOMAD_ONLY.has(name));
     warnAboutUnknownNames('fingerprint.allowlist', { names: this.#allowed, known }, logger);
     warnAboutUnknownNames('fingerprint.denylist', { names: denied, known }, logger);
   }

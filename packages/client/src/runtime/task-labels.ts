@@ -1,5 +1,5 @@
 import type { MetricLabels } from '@steppe/runtime';
-import type { AllocationState } from '../allocs/allocations.js';
+import type { AllocationState } from '../alloc/allocations.js';
 
 export interface TaskLabelOptions {
   /** `telemetry.include_alloc_metadata_in_metrics`: the `meta` of a task, its group and its job becomes labels. */

@@ -7,7 +7,7 @@ import type {
   NodeCredentials,
   SignedIdentity,
 } from '@steppe/domain';
-import type { DiskLink } from '../handover/disk-link.js';
+import type { DiskLink } from './disk-link.js';
 import type { ServerCallOptions } from './server-link.js';
 
 /**

@@ -12,5 +12,5 @@ export const isUnsent = (error: unknown): boolean =>
   (isSteppeError(error, 'RPC_UNREACHABLE') && 'wasSent' in error.detail && error.detail.wasSent === false);
 
 /** Whether every server will refuse the same request, however often it is sent. */
-export const isRefusedForGood = (error: unknown): boolean =>
+export const isPermanentlyRejected = (error: unknown): boolean =>
   ['RPC_MESSAGE_INVALID', 'RPC_MESSAGE_TOO_LARGE'].some((code) => isSteppeError(error, code));

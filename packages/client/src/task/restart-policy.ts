@@ -1,6 +1,6 @@
 import { formatGoDuration, msToNanoseconds } from '@steppe/domain';
 import type { RestartPolicy } from '@steppe/domain';
-import { WITHIN_POLICY } from '../allocs/task-events.js';
+import { WITHIN_POLICY } from '../task-events.js';
 
 /** The restarts of a task in the current interval of its policy. */
 export interface RestartCount {
@@ -13,7 +13,7 @@ export type RestartDecision =
   | { readonly action: 'restart'; readonly delayMs: number; readonly reason: string; readonly restarts: RestartCount }
   | { readonly action: 'fail'; readonly reason: string };
 
-export interface RestartQuestion {
+export interface RestartInput {
   readonly policy: RestartPolicy;
   /** Whether another attempt could succeed. */
   readonly isRecoverable: boolean;
@@ -26,7 +26,7 @@ export interface RestartQuestion {
 const JITTER = 0.25;
 
 /** Applies the restart policy to a task that has ended or could not be started. */
-export function decideRestart(before: RestartCount, question: RestartQuestion): RestartDecision {
+export function decideRestart(before: RestartCount, question: RestartInput): RestartDecision {
   const { policy, isRecoverable, monotonicMs, random } = question;
   const { attempts, delayMs, intervalMs, mode } = policy;
   // A policy without restarts is the reason for every kind of failure.

@@ -1,7 +1,7 @@
 import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
-import type { TaskRecord } from '../allocs/alloc-record.js';
-import { TASK_EVENTS } from '../allocs/task-events.js';
+import type { TaskRecord } from './task-record.js';
+import { TASK_EVENTS } from '../task-events.js';
 import type { RunningTask, TaskDriver, TaskStart } from '../drivers/task-driver.js';
 import type { Variables } from '../hooks/allocation-hook.js';
 import { hookFailure, isHookFailure } from '../hooks/hook-failure.js';

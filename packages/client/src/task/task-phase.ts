@@ -1,7 +1,7 @@
 import type { RestartPolicy, TaskState } from '@steppe/domain';
 import { TASK_STATE_WIRE } from '@steppe/domain';
-import type { TaskRecord } from '../allocs/alloc-record.js';
-import type { UntimedEvent } from '../allocs/task-events.js';
+import type { TaskRecord } from './task-record.js';
+import type { UntimedEvent } from '../task-events.js';
 import type { RunningTask, TaskExit } from '../drivers/task-driver.js';
 import type { RestartCount } from './restart-policy.js';
 
@@ -112,7 +112,7 @@ interface TaskSettings {
 }
 
 /** Everything that a transition reads from outside. */
-export interface TaskContext extends TaskSettings {
+export interface TaskTransitionContext extends TaskSettings {
   /** Unix milliseconds. */
   readonly nowMs: number;
   readonly monotonicMs: number;
@@ -131,7 +131,7 @@ export interface TaskHistory {
 
 export function newTaskMachine(
   { record, isRebooted }: TaskHistory,
-  { nowMs, monotonicMs }: Pick<TaskContext, 'nowMs' | 'monotonicMs'>,
+  { nowMs, monotonicMs }: Pick<TaskTransitionContext, 'nowMs' | 'monotonicMs'>,
 ): TaskMachine {
   const { count = 0, sinceMs = nowMs } = record?.restarts ?? {};
   const restarts = { count, intervalStartMs: monotonicMs - Math.max(0, nowMs - sinceMs) };

@@ -1,14 +1,14 @@
 import type { RestartPolicy, Task, TaskState } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Random, Timer } from '@steppe/runtime';
-import type { UntimedEvent } from '../allocs/task-events.js';
-import { TASK_EVENTS } from '../allocs/task-events.js';
+import type { UntimedEvent } from '../task-events.js';
+import { TASK_EVENTS } from '../task-events.js';
 import type { RunningTask, TaskExit, TaskStart, TaskUsage } from '../drivers/task-driver.js';
 import { clientError } from '../errors.js';
-import { StateMachine } from './state-machine.js';
+import { StateMachine } from '../concurrency/state-machine.js';
 import type { TaskLauncherDeps } from './task-launcher.js';
 import { notStarted, TaskLauncher } from './task-launcher.js';
-import type { TaskContext, TaskEffect, TaskHistory, TaskInput, TaskMachine } from './task-phase.js';
+import type { TaskTransitionContext, TaskEffect, TaskHistory, TaskInput, TaskMachine } from './task-phase.js';
 import { isStopping, newTaskMachine } from './task-phase.js';
 import { taskTransition } from './task-transition.js';
 
@@ -131,7 +131,7 @@ export class TaskRunner {
     return this.#process?.usage();
   }
 
-  #context(): TaskContext {
+  #context(): TaskTransitionContext {
     const { clock, definition, random } = this.#deps;
     const { task, restartPolicy, restartsOnSuccess } = definition();
     return {

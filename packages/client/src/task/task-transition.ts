@@ -1,10 +1,18 @@
 import type { TaskState } from '@steppe/domain';
-import type { UntimedEvent } from '../allocs/task-events.js';
-import { TASK_EVENTS } from '../allocs/task-events.js';
+import type { UntimedEvent } from '../task-events.js';
+import { TASK_EVENTS } from '../task-events.js';
 import type { TaskExit } from '../drivers/task-driver.js';
 import { decideRestart } from './restart-policy.js';
-import type { Transition } from './state-machine.js';
-import type { Run, TaskContext, TaskEffect, TaskInput, TaskMachine, TaskPhase, TaskStop } from './task-phase.js';
+import type { Transition } from '../concurrency/state-machine.js';
+import type {
+  Run,
+  TaskTransitionContext,
+  TaskEffect,
+  TaskInput,
+  TaskMachine,
+  TaskPhase,
+  TaskStop,
+} from './task-phase.js';
 import { hasProcess, isIdle, stopOf } from './task-phase.js';
 
 /** Number of latest events to keep. */
@@ -16,7 +24,7 @@ const SHUTDOWN_CODES = new Set([-1, 255, 137, 143]);
 export function taskTransition(
   machine: TaskMachine,
   input: TaskInput,
-  context: TaskContext,
+  context: TaskTransitionContext,
 ): Transition<TaskMachine, TaskEffect> {
   const step = new Step(machine, context);
   handle(step, input);
@@ -27,10 +35,10 @@ export function taskTransition(
 /** Collects the result of one transition. */
 class Step {
   machine: TaskMachine;
-  readonly context: TaskContext;
+  readonly context: TaskTransitionContext;
   readonly effects: TaskEffect[] = [];
 
-  constructor(machine: TaskMachine, context: TaskContext) {
+  constructor(machine: TaskMachine, context: TaskTransitionContext) {
     this.machine = machine;
     this.context = context;
   }
@@ -196,7 +204,7 @@ function exited(step: Step, exit: TaskExit): void {
   if (stop?.goal === 'kill' && hasProcess(phase)) step.note(TASK_EVENTS.killed());
   const afterReboot = phase.kind === 'reaping' && phase.afterReboot;
   if (stop !== undefined && (stop.goal === 'kill' || !afterReboot)) stopped(step, stop);
-  else if (afterReboot && (stop !== undefined || endedWithMachine(exit, step.context))) {
+  else if (afterReboot && (stop !== undefined || endedByReboot(exit, step.context))) {
     step.note(TASK_EVENTS.restoreFailed());
     awaitConfirmation(step);
   } else if (succeeded(exit) && !step.context.restartsOnSuccess) die(step, { failed: false });
@@ -206,7 +214,7 @@ function exited(step: Step, exit: TaskExit): void {
 const succeeded = ({ exitCode, signal, reason }: TaskExit): boolean => exitCode === 0 && signal === 0 && reason === '';
 
 /** A task that is meant to end may have done so, well or badly, before the machine went down. */
-const endedWithMachine = ({ exitCode, signal }: TaskExit, { restartsOnSuccess }: TaskContext): boolean =>
+const endedByReboot = ({ exitCode, signal }: TaskExit, { restartsOnSuccess }: TaskTransitionContext): boolean =>
   restartsOnSuccess || signal !== 0 || SHUTDOWN_CODES.has(exitCode);
 
 /** The driver knows neither a process nor an exit status. */

@@ -1,7 +1,7 @@
 import { RecordingLogger, SimClock } from '@steppe/testing';
-import type { NodeNetworks } from '../allocs/alloc-network.js';
-import type { AllocRecord } from '../allocs/alloc-record.js';
-import { AllocRunner } from '../allocs/alloc-runner.js';
+import type { NodeNetworks } from '../alloc/alloc-network.js';
+import type { AllocRecord } from '../alloc/alloc-record.js';
+import { AllocRunner } from '../alloc/alloc-runner.js';
 import { Handovers } from '../handover/handovers.js';
 import type { AllocationHook } from '../hooks/allocation-hook.js';
 import type { ExampleOptions } from './example-alloc.js';

@@ -1,5 +1,5 @@
 import type { GroupNetworkRequest, GroupNetworks } from '../drivers/group-networks.js';
-import type { GroupNetwork } from '../drivers/task-surroundings.js';
+import type { GroupNetwork } from '../drivers/alloc-context.js';
 
 /** Records which networks exist. */
 export class FakeGroupNetworks implements GroupNetworks {

@@ -5,10 +5,10 @@ import { Deferred, silentLogger } from '@steppe/runtime';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EphemeralDisks } from '../alloc-fs/disk/ephemeral-disks.js';
-import { DiskAllocFolders } from '../allocs/alloc-folders.js';
-import type { UntimedEvent } from '../allocs/task-events.js';
-import { TASK_EVENTS } from '../allocs/task-events.js';
-import type { DiskServers } from '../handover/disk-link.js';
+import { DiskAllocFolders } from '../alloc-fs/alloc-folders.js';
+import type { UntimedEvent } from '../task-events.js';
+import { TASK_EVENTS } from '../task-events.js';
+import type { DiskServers } from '../servers/disk-link.js';
 import { Handovers } from '../handover/handovers.js';
 import type { LocalAllocation } from '../handover/local-allocation.js';
 import { unlessAborted } from '../handover/local-allocation.js';
@@ -143,7 +143,7 @@ export class HandoverCluster {
   /** Takes the steps of a runner up to the start of its tasks. */
   async setUp(allocation: ModelAllocation, signal: AbortSignal = new AbortController().signal): Promise<void> {
     const note = (event: UntimedEvent): void => void allocation.events.push(event);
-    const options = { confirmed: Promise.resolve(), room: undefined, note, signal };
+    const options = { confirmed: Promise.resolve(), capacity: undefined, note, signal };
     await this.agent(allocation.node).receive(allocation, options);
     if (!wasSetUp(allocation.report)) note(TASK_EVENTS.setup());
     await this.make(allocation);

@@ -1,8 +1,14 @@
 import type { TaskGroup } from '@steppe/domain';
-import type { TaskKind } from '../allocs/task-lifecycle.js';
-import { taskKind } from '../allocs/task-lifecycle.js';
+import type { TaskKind } from '../task/task-lifecycle.js';
+import { taskKind } from '../task/task-lifecycle.js';
 import type { TaskStart } from '../drivers/task-driver.js';
-import type { AllocationHook, AttachedHook, HookedAllocation, HookedTask, TaskHook } from '../hooks/allocation-hook.js';
+import type {
+  AllocationHook,
+  AttachedHook,
+  AllocHookContext,
+  TaskHookContext,
+  TaskHook,
+} from '../hooks/allocation-hook.js';
 import type { HostObserver, SimulatedAgent, SimulatedHost, SimulatedProcess } from './simulated-host.js';
 
 export interface InvariantsDeps {
@@ -26,7 +32,7 @@ export class LifecycleInvariants implements AllocationHook, HostObserver {
   /** When the hooks were told that a process stops; infinite while they think that it runs. */
   readonly #withdrawnMs = new Map<SimulatedProcess | undefined, number>();
   #groupWithdrawnMs = Number.POSITIVE_INFINITY;
-  allocation: HookedAllocation | undefined;
+  allocation: AllocHookContext | undefined;
   isConfirmed = false;
   skipsDelays = false;
 
@@ -34,7 +40,7 @@ export class LifecycleInvariants implements AllocationHook, HostObserver {
     this.#deps = deps;
   }
 
-  attach(allocation: HookedAllocation): AttachedHook {
+  attach(allocation: AllocHookContext): AttachedHook {
     const { agent } = this.#deps;
     this.allocation = allocation;
     const close = (): void => void this.open.delete('');
@@ -71,7 +77,7 @@ export class LifecycleInvariants implements AllocationHook, HostObserver {
     this.#require(agent.clock.now() >= dueMs, `${process.task} is signalled before its shutdown_delay is over`);
   }
 
-  #forTask(task: HookedTask): TaskHook {
+  #forTask(task: TaskHookContext): TaskHook {
     const { agent, host } = this.#deps;
     const { name } = task;
     const open = async (): Promise<undefined> => {
@@ -101,21 +107,21 @@ export class LifecycleInvariants implements AllocationHook, HostObserver {
     };
   }
 
-  #checkGroupDelay({ name }: HookedTask, process: SimulatedProcess | undefined): void {
+  #checkGroupDelay({ name }: TaskHookContext, process: SimulatedProcess | undefined): void {
     const { agent, group } = this.#deps;
     const dueMs = this.#groupWithdrawnMs + (this.skipsDelays ? 0 : (group.shutdownDelayMs ?? 0));
     this.#require(agent.clock.now() >= dueMs, `${name} stops before the shutdown_delay of its group is over`);
     this.#stoppedTogether.add(process);
   }
 
-  #checkOrder(task: HookedTask): void {
+  #checkOrder(task: TaskHookContext): void {
     const { host } = this.#deps;
     const kind = taskKind(task.task());
-    const latest = ({ name }: HookedTask): SimulatedProcess | undefined => host.processes.get(name);
-    const isCurrent = (other: HookedTask): boolean => latest(other)?.boot === host.boot;
-    const hasStarted = (other: HookedTask): boolean =>
+    const latest = ({ name }: TaskHookContext): SimulatedProcess | undefined => host.processes.get(name);
+    const isCurrent = (other: TaskHookContext): boolean => latest(other)?.boot === host.boot;
+    const hasStarted = (other: TaskHookContext): boolean =>
       other.state().state === 'dead' || (isCurrent(other) && !this.#stoppedTogether.has(latest(other)));
-    const before = (holds: (other: HookedTask) => boolean, ...kinds: readonly TaskKind[]): void => {
+    const before = (holds: (other: TaskHookContext) => boolean, ...kinds: readonly TaskKind[]): void => {
       for (const other of this.allocation?.tasks() ?? []) {
         if (kinds.includes(taskKind(other.task()))) this.#require(holds(other), `${task.name} precedes ${other.name}`);
       }

@@ -1,5 +1,5 @@
-import type { AllocFolders, LeftFolder, TaskFolders } from '../allocs/alloc-folders.js';
-import { DiskAllocFolders } from '../allocs/alloc-folders.js';
+import type { AllocFolders, AllocDirectoryEntry, TaskFolders } from '../alloc-fs/alloc-folders.js';
+import { DiskAllocFolders } from '../alloc-fs/alloc-folders.js';
 
 /** Records which folders would be created. */
 export class MemoryAllocFolders implements AllocFolders {
@@ -37,7 +37,7 @@ export class MemoryAllocFolders implements AllocFolders {
     this.tokens.set(`${allocId}/${task}/${path}`, token);
   }
 
-  async list(): Promise<readonly LeftFolder[]> {
+  async list(): Promise<readonly AllocDirectoryEntry[]> {
     return [...this.folders].map((allocId) => ({ allocId, tasks: [this.task(allocId, 'main').root] }));
   }
 

@@ -1,4 +1,4 @@
-import type { AllocRecord, AllocStore } from '../allocs/alloc-record.js';
+import type { AllocRecord, AllocStore } from '../alloc/alloc-record.js';
 
 /** Stores copies of records in memory, as a disk would. */
 export class MemoryAllocStore implements AllocStore {

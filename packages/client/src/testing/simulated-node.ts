@@ -1,7 +1,7 @@
 import type { NodeRegistration, Secret } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
-import { AllocWatch } from '../allocs/alloc-watch.js';
-import { Allocations } from '../allocs/allocations.js';
+import { AllocWatch } from '../alloc/alloc-watch.js';
+import { Allocations } from '../alloc/allocations.js';
 import type { TaskDriver } from '../drivers/task-driver.js';
 import type { AllocationHook } from '../hooks/allocation-hook.js';
 import type { AllocLink } from '../servers/alloc-link.js';
@@ -59,7 +59,7 @@ export class SimulatedNode {
 
   async start(): Promise<void> {
     await this.#allocations.restore();
-    this.#allocations.contact({ isBeat: true, isAnew: false });
+    this.#allocations.contact({ isHeartbeat: true, isReconnect: false });
     this.#running = this.#watch.run({ signal: this.#end.signal });
   }
 

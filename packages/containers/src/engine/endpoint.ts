@@ -20,7 +20,7 @@ export interface EndpointSettings {
   readonly tls: { readonly ca: string; readonly cert: string; readonly key: string };
 }
 
-export interface EndpointSurroundings {
+export interface EndpointContext {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Endpoint without any setting. */
   readonly fallback: string;
@@ -36,7 +36,7 @@ const TLS_PORT = 2_376;
  */
 export function engineEndpoint(
   { endpoint, tls }: EndpointSettings,
-  { environment, fallback, readFile }: EndpointSurroundings,
+  { environment, fallback, readFile }: EndpointContext,
 ): EngineEndpoint {
   const folder = environment['DOCKER_CERT_PATH'] ?? '';
   const isSet = endpoint !== '';

@@ -111,7 +111,7 @@ export class EngineClient {
   }
 
   async #send(call: EngineCall, version: string): Promise<IncomingMessage> {
-    const answer = await this.#answerTo(call, version);
+    const answer = await this.#responseTo(call, version);
     const { statusCode: status = 0 } = answer;
     if (status < 400) return answer;
     const text = await this.#textOf(answer, MAX_ERROR_BYTES);
@@ -119,7 +119,7 @@ export class EngineClient {
     throw containersError({ code: 'ENGINE_REFUSED', status }, `Error response from daemon: ${message}`);
   }
 
-  #answerTo(call: EngineCall, version: string): Promise<IncomingMessage> {
+  #responseTo(call: EngineCall, version: string): Promise<IncomingMessage> {
     const { method = 'GET', path, query = {}, body, archive, signal, timeoutMs = this.#timeoutMs } = call;
     const { target, tls } = this.#endpoint;
     const parameters = new URLSearchParams();

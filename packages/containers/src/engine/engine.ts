@@ -102,7 +102,7 @@ export class Engine {
 
   /** @returns the new container's id */
   async create(name: string, body: object): Promise<string> {
-    const answer = await this.#insist(() =>
+    const answer = await this.#retry(() =>
       this.#client.json({ method: 'POST', path: '/containers/create', query: { name }, body }),
     );
     return textAt(answer, 'Id');
@@ -111,7 +111,7 @@ export class Engine {
   /** Does nothing if the container runs already. */
   async start(id: string): Promise<void> {
     try {
-      await this.#insist(() => this.#client.json({ method: 'POST', path: `/containers/${id}/start` }));
+      await this.#retry(() => this.#client.json({ method: 'POST', path: `/containers/${id}/start` }));
     } catch (error) {
       if (engineStatus(error) !== 409) throw error;
     }
@@ -292,7 +292,7 @@ export class Engine {
   }
 
   /** Repeats a call that got no answer, because an engine that restarts is soon available again. */
-  async #insist<T>(call: () => Promise<T>): Promise<T> {
+  async #retry<T>(call: () => Promise<T>): Promise<T> {
     for (let repeats = 0; ; repeats += 1) {
       try {
         return await call();

@@ -177,11 +177,11 @@ export class ContainerLogs {
         ? [{ stream: 'stdout', time: '', data: bytes } as const]
         : decoder.add(bytes).map(logEntry);
       for (const entry of entries) (entry.stream === 'stderr' ? this.#stderr : this.#stdout).add(entry);
-      this.#saveSometimes();
+      this.#saveThrottled();
     }
   }
 
-  #saveSometimes(): void {
+  #saveThrottled(): void {
     const nowMs = this.#deps.clock.monotonic();
     if (nowMs - this.#savedAtMs < SAVE_INTERVAL_MS) return;
     this.#savedAtMs = nowMs;

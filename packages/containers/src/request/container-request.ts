@@ -1,4 +1,4 @@
-import type { TaskStart, TaskSurroundings } from '@steppe/client';
+import type { TaskStart, AllocContext } from '@steppe/client';
 import { resolverText } from '@steppe/client';
 import { recordsDirectory } from '@steppe/client/files';
 import { compareBytes } from '@steppe/domain';
@@ -30,7 +30,7 @@ import { namespaceModes, securityOptions } from './security.js';
 
 export interface ContainerRequestInput {
   readonly task: TaskStart;
-  readonly surroundings: TaskSurroundings;
+  readonly surroundings: AllocContext;
   readonly settings: TaskSettings;
   readonly plugin: PluginSettings;
   readonly machine: Machine;

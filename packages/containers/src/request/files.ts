@@ -1,4 +1,4 @@
-import type { TaskMount, TaskSurroundings } from '@steppe/client';
+import type { TaskMount, AllocContext } from '@steppe/client';
 import { namesBelow, recordMountedFile } from '@steppe/client/files';
 import { dirname, join, resolve } from 'node:path';
 import { startRefused } from '../errors.js';
@@ -8,7 +8,7 @@ import type { MountSource, MountSources } from './mount-sources.js';
 /** Where a task's folders are, and what it may mount from the node. */
 export interface FileContext {
   readonly taskFolder: string;
-  readonly folders: TaskSurroundings['folders'];
+  readonly folders: AllocContext['folders'];
   readonly volumes: { readonly enabled: boolean; readonly selinuxLabel: string };
   readonly sources: Pick<MountSources, 'resolve' | 'canMountShared'>;
 }

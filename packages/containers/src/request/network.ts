@@ -1,4 +1,4 @@
-import type { TaskSurroundings } from '@steppe/client';
+import type { AllocContext } from '@steppe/client';
 import { isIP, isIPv4, isIPv6 } from 'node:net';
 import { startRefused } from '../errors.js';
 import type { TaskSettings } from '../settings/task-settings.js';
@@ -16,7 +16,7 @@ export interface ContainerNetwork {
 const MAC = /^[0-9a-f]{2}(?:([:-])[0-9a-f]{2}(?:\1[0-9a-f]{2}){4})$/i;
 
 /** Selects a container's network and its ports. @throws DRIVER_START_REFUSED */
-export function containerNetwork(settings: TaskSettings, surroundings: TaskSurroundings): ContainerNetwork {
+export function containerNetwork(settings: TaskSettings, surroundings: AllocContext): ContainerNetwork {
   const { network } = surroundings;
   const isOfGroup = settings.networkMode === '' && network !== undefined;
   if (isOfGroup && network.containerId === undefined) {

@@ -1,4 +1,4 @@
-import type { TaskSurroundings } from '@steppe/client';
+import type { AllocContext } from '@steppe/client';
 import type { AllocatedPort } from '@steppe/domain';
 import { startRefused } from '../errors.js';
 
@@ -39,7 +39,7 @@ export function publish(ports: readonly AllocatedPort[]): PublishedPorts {
  */
 export function portsToPublish(
   { ports, portMap }: { readonly ports: readonly string[]; readonly portMap: Readonly<Record<string, string>> },
-  { ports: ofGroup, taskPorts = [] }: Pick<TaskSurroundings, 'ports' | 'taskPorts'>,
+  { ports: ofGroup, taskPorts = [] }: Pick<AllocContext, 'ports' | 'taskPorts'>,
 ): readonly AllocatedPort[] {
   if (Object.keys(portMap).length > 0 && taskPorts.length === 0) {
     throw startRefused("'port_map' cannot map group network ports, use 'ports' instead");

@@ -76,7 +76,7 @@ export class ContainerTask implements RunningTask {
     const { engine } = this.#deps;
     const { containerId } = this.#options;
     if (signal === '') {
-      await this.#insist(() => engine.stop(containerId, timeoutMs));
+      await this.#retry(() => engine.stop(containerId, timeoutMs));
     } else {
       const name = killSignal(signal);
       // A container that has ended or gone cannot be signaled.
@@ -84,7 +84,7 @@ export class ContainerTask implements RunningTask {
         if (!GONE.has(engineStatus(error))) throw error;
       });
       await this.#within(timeoutMs, this.exit);
-      await this.#insist(() => engine.stop(containerId, 0));
+      await this.#retry(() => engine.stop(containerId, 0));
     }
     await this.exit;
   }
@@ -170,7 +170,7 @@ export class ContainerTask implements RunningTask {
   }
 
   /** Repeats a call until it succeeds, the container has ended, or the agent lets go of it. */
-  async #insist(call: () => Promise<void>): Promise<void> {
+  async #retry(call: () => Promise<void>): Promise<void> {
     const { clock, logger } = this.#deps;
     const delays = new Backoff({ baseMs: 500, maxMs: 10_000 });
     while (!this.#isOver && !this.#detached.signal.aborted) {

@@ -1,4 +1,4 @@
-import type { HookedAllocation } from '@steppe/client';
+import type { AllocHookContext } from '@steppe/client';
 import type { ServiceCheck } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { FairSemaphore, sleep } from '@steppe/runtime';
@@ -10,7 +10,7 @@ const SCRIPT_SLOTS = 32;
 const SLOT_MS = 1_000;
 
 interface CheckRun {
-  readonly allocation: Pick<HookedAllocation, 'id' | 'current'>;
+  readonly allocation: Pick<AllocHookContext, 'id' | 'current'>;
   readonly check: Pick<ServiceCheck, 'type'>;
   readonly signal: AbortSignal;
 }

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { HookedAllocation } from '@steppe/client';
+import type { AllocHookContext } from '@steppe/client';
 import { SimClock } from '@steppe/testing';
 import { CheckRestarts } from './check-restarts.js';
 import type { ScheduledCheck } from './scheduled-check.js';
@@ -25,7 +25,7 @@ function create({ task, startedAtMs = 1 }: { readonly task?: string; readonly st
         task: () => ({ lifecycle: { hook: 'poststop' } }),
       },
     ],
-  } as unknown as HookedAllocation;
+  } as unknown as AllocHookContext;
   const checkRestart = { limit: 3, graceMs: 5_000, ignoreWarnings: false };
   const check = { state: 'critical', task, check: { name: 'bad', intervalMs: 2_000, checkRestart } };
   const watch = new CheckRestarts(allocation, { clock });

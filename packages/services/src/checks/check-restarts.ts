@@ -1,4 +1,4 @@
-import type { HookedAllocation } from '@steppe/client';
+import type { AllocHookContext } from '@steppe/client';
 import { TASK_EVENTS } from '@steppe/client';
 import type { Clock, Timer } from '@steppe/runtime';
 import { runsOf } from './check-runs.js';
@@ -22,12 +22,12 @@ interface Watched {
  * start of these tasks, or when the check is added to running ones.
  */
 export class CheckRestarts {
-  readonly #allocation: HookedAllocation;
+  readonly #allocation: AllocHookContext;
   readonly #clock: Clock;
   #watched: readonly Watched[] = [];
   #timer: Timer | undefined;
 
-  constructor(allocation: HookedAllocation, { clock }: { readonly clock: Clock }) {
+  constructor(allocation: AllocHookContext, { clock }: { readonly clock: Clock }) {
     this.#allocation = allocation;
     this.#clock = clock;
   }
@@ -52,10 +52,10 @@ export class CheckRestarts {
 
   #arm(): void {
     this.#timer?.cancel();
-    if (this.#watched.length > 0) this.#timer = this.#clock.setTimer(LOOK_MS, () => this.#look());
+    if (this.#watched.length > 0) this.#timer = this.#clock.setTimer(LOOK_MS, () => this.#evaluate());
   }
 
-  #look(): void {
+  #evaluate(): void {
     // Repeated until the tasks have started anew, because an allocation that is being recovered ignores the request.
     for (const each of this.#watched) if (this.#isDue(each)) this.#restart(each.check);
     this.#arm();

@@ -1,4 +1,4 @@
-import type { HookedAllocation } from '@steppe/client';
+import type { AllocHookContext } from '@steppe/client';
 import type { CheckResult, ServiceCheck } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Timer } from '@steppe/runtime';
@@ -7,8 +7,8 @@ import { checkId } from './check-id.js';
 import type { CheckLimiter } from './check-limiter.js';
 import type { CheckOutcome, CheckTarget } from './check-outcome.js';
 import { failed } from './check-outcome.js';
-import type { PlacedCheck } from './check-place.js';
-import { checkAddress, namedTask, scriptTask } from './check-place.js';
+import type { PlacedCheck } from './check-target.js';
+import { checkAddress, namedTask, scriptTask } from './check-target.js';
 import type { CheckState } from './check-state.js';
 import { CheckStates } from './check-state.js';
 import { runGrpcCheck } from './grpc-check.js';
@@ -17,7 +17,7 @@ import { runScriptCheck } from './script-check.js';
 import { runTcpCheck } from './tcp-check.js';
 
 interface ScheduledCheckDeps {
-  readonly allocation: HookedAllocation;
+  readonly allocation: AllocHookContext;
   readonly clock: Clock;
   readonly limiter: CheckLimiter;
   /** Called after each run. */
@@ -97,7 +97,7 @@ export class ScheduledCheck {
     const { allocation, limiter, onResult } = this.#deps;
     const { signal } = this.#end;
     const outcome = await limiter
-      .run({ allocation, check: this.check, signal }, () => this.#askInTime())
+      .run({ allocation, check: this.check, signal }, () => this.#probeWithTimeout())
       .catch((error: unknown) => failed(errorMessage(error)));
     if (this.#end.signal.aborted) return;
     if (outcome !== undefined) {
@@ -109,7 +109,7 @@ export class ScheduledCheck {
     this.#arm(outcome === undefined ? Math.min(TASK_PAUSE_MS, this.check.intervalMs) : this.check.intervalMs);
   }
 
-  async #askInTime(): Promise<CheckOutcome | undefined> {
+  async #probeWithTimeout(): Promise<CheckOutcome | undefined> {
     const late = new AbortController();
     const timer = this.#deps.clock.setTimer(this.check.timeoutMs, () =>
       late.abort(new Error('the check took too long')),

@@ -1,4 +1,4 @@
-import type { HookedTask } from '@steppe/client';
+import type { TaskHookContext } from '@steppe/client';
 import type { ServiceCheck } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import type { Readable } from 'node:stream';
@@ -17,7 +17,7 @@ const MAX_READ = 4 * 1_024 * 1_024;
  */
 export async function runScriptCheck(
   check: ServiceCheck,
-  task: HookedTask,
+  task: TaskHookContext,
   { signal }: { readonly signal: AbortSignal },
 ): Promise<CheckOutcome> {
   try {

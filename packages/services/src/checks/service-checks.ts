@@ -1,10 +1,10 @@
-import type { HookedAllocation } from '@steppe/client';
+import type { AllocHookContext } from '@steppe/client';
 import type { CheckResult } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import type { OfferedService } from '../registration/offered-service.js';
 import type { FollowedServices, ServiceFollower } from '../registration/service-follower.js';
 import { CheckLimiter } from './check-limiter.js';
-import { checksOf } from './check-place.js';
+import { checksOf } from './check-target.js';
 import { CheckRestarts } from './check-restarts.js';
 import type { CheckState } from './check-state.js';
 import { ScheduledCheck } from './scheduled-check.js';
@@ -26,7 +26,7 @@ export class ServiceChecks implements ServiceFollower {
     this.#deps = { ...deps, limiter: new CheckLimiter(deps.clock) };
   }
 
-  follow(allocation: HookedAllocation): FollowedServices {
+  follow(allocation: AllocHookContext): FollowedServices {
     const checks = new AllocationChecks(allocation, this.#deps, () => this.#allocations.delete(allocation.id));
     this.#allocations.set(allocation.id, checks);
     return checks;
@@ -39,14 +39,14 @@ export class ServiceChecks implements ServiceFollower {
 }
 
 class AllocationChecks implements FollowedServices {
-  readonly #allocation: HookedAllocation;
+  readonly #allocation: AllocHookContext;
   readonly #deps: SharedDeps;
   readonly #forget: () => void;
   readonly #restarts: CheckRestarts;
   readonly #checks = new Map<string, ScheduledCheck>();
   readonly #states = new Map<string, CheckState>();
 
-  constructor(allocation: HookedAllocation, deps: SharedDeps, forget: () => void) {
+  constructor(allocation: AllocHookContext, deps: SharedDeps, forget: () => void) {
     this.#allocation = allocation;
     this.#deps = deps;
     this.#forget = forget;
@@ -76,7 +76,7 @@ class AllocationChecks implements FollowedServices {
       const scheduled = new ScheduledCheck(placed, {
         ...this.#deps,
         allocation: this.#allocation,
-        onResult: () => this.#noteResult(key),
+        onResult: () => this.#recordResult(key),
       });
       this.#checks.set(key, scheduled);
       scheduled.start();
@@ -100,7 +100,7 @@ class AllocationChecks implements FollowedServices {
   }
 
   /** Reports to the servers when a check changes its mind. */
-  #noteResult(key: string): void {
+  #recordResult(key: string): void {
     const state = this.#checks.get(key)?.state;
     if (state === undefined || this.#states.get(key) === state) return;
     this.#states.set(key, state);

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { goDurationOf } from './go-duration.js';
 
 /** Beginning of the ids of checks that nodes register. */
-export const CHECK_MARK = '_nomad-check-';
+export const CHECK_ID_PREFIX = '_nomad-check-';
 
 /** Identifies a check in Consul as Nomad does, so that a changed check is another one. */
 export function consulCheckId(serviceId: string, check: ServiceCheck): string {
@@ -39,5 +39,5 @@ export function consulCheckId(serviceId: string, check: ServiceCheck): string {
   ]) {
     hash.update(text);
   }
-  return `${CHECK_MARK}${hash.digest('hex')}`;
+  return `${CHECK_ID_PREFIX}${hash.digest('hex')}`;
 }

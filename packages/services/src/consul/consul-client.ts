@@ -84,7 +84,7 @@ export class ConsulClient implements ConsulApi {
       ...(!this.#settings.auth.isEmpty && { auth: this.#settings.auth.reveal() }),
     };
     try {
-      const answer = await this.#answerTo(options, content);
+      const answer = await this.#responseTo(options, content);
       const chunks: Buffer[] = [];
       for await (const chunk of answer as AsyncIterable<Buffer>) chunks.push(chunk);
       return {
@@ -101,7 +101,7 @@ export class ConsulClient implements ConsulApi {
     }
   }
 
-  async #answerTo(options: RequestOptions, content: string | undefined): Promise<IncomingMessage> {
+  async #responseTo(options: RequestOptions, content: string | undefined): Promise<IncomingMessage> {
     const { hostname, pathname, port, protocol } = this.#url;
     const target =
       protocol === 'unix:' ? { socketPath: pathname } : { host: hostname.replace(/^\[(.*)\]$/, '$1'), port };

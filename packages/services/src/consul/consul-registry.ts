@@ -1,10 +1,10 @@
-import type { HookedAllocation } from '@steppe/client';
+import type { AllocHookContext } from '@steppe/client';
 import type { ServiceCheck } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
 import { CheckLimiter } from '../checks/check-limiter.js';
-import type { PlacedCheck } from '../checks/check-place.js';
-import { checksOf, namedTask } from '../checks/check-place.js';
+import type { PlacedCheck } from '../checks/check-target.js';
+import { checksOf, namedTask } from '../checks/check-target.js';
 import { CheckRestarts } from '../checks/check-restarts.js';
 import type { WatchedCheck } from '../checks/watched-check.js';
 import type { OfferedService } from '../registration/offered-service.js';
@@ -37,7 +37,7 @@ export class ConsulRegistry implements ServiceFollower {
     this.#deps = { ...deps, limiter: new CheckLimiter(deps.clock) };
   }
 
-  follow(allocation: HookedAllocation): FollowedServices {
+  follow(allocation: AllocHookContext): FollowedServices {
     const services = new ServicesInConsul(allocation, this.#deps, (hasAny) => {
       if (hasAny) this.#allocations.set(allocation.id, services);
       else this.#allocations.delete(allocation.id);
@@ -52,7 +52,7 @@ export class ConsulRegistry implements ServiceFollower {
 }
 
 class ServicesInConsul implements FollowedServices {
-  readonly #allocation: HookedAllocation;
+  readonly #allocation: AllocHookContext;
   readonly #deps: SharedDeps;
   readonly #onOffer: (hasAny: boolean) => void;
   readonly #restarts: CheckRestarts;
@@ -60,7 +60,7 @@ class ServicesInConsul implements FollowedServices {
   #checks: ReadonlyMap<string, CheckInConsul> = new Map();
   #ids: readonly string[] = [];
 
-  constructor(allocation: HookedAllocation, deps: SharedDeps, onOffer: (hasAny: boolean) => void) {
+  constructor(allocation: AllocHookContext, deps: SharedDeps, onOffer: (hasAny: boolean) => void) {
     this.#allocation = allocation;
     this.#deps = deps;
     this.#onOffer = onOffer;

@@ -1,12 +1,12 @@
 import type { NodeRegistration, ServiceCheck } from '@steppe/domain';
 import { isIPv6 } from 'node:net';
-import { checkAddress } from '../checks/check-place.js';
+import { checkAddress } from '../checks/check-target.js';
 import type { OfferedService } from '../registration/offered-service.js';
 import { consulCheckId } from './consul-check-id.js';
 import { goDurationOf } from './go-duration.js';
 
 /** Beginning of the ids of services that nodes register. */
-export const SERVICE_MARK = '_nomad-task-';
+export const SERVICE_ID_PREFIX = '_nomad-task-';
 
 interface TaggedAddress {
   readonly Address: string;

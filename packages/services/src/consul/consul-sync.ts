@@ -2,10 +2,10 @@ import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
 import { Backoff, Deferred, Pause } from '@steppe/runtime';
 import type { CheckState } from '../checks/check-state.js';
-import { CHECK_MARK } from './consul-check-id.js';
+import { CHECK_ID_PREFIX } from './consul-check-id.js';
 import type { ConsulClient } from './consul-client.js';
 import type { ConsulService } from './consul-service.js';
-import { SERVICE_MARK } from './consul-service.js';
+import { SERVICE_ID_PREFIX } from './consul-service.js';
 import type { KnownService } from './service-difference.js';
 import { isDifferent } from './service-difference.js';
 
@@ -49,7 +49,7 @@ export class ConsulSync {
   #statesMs = Number.NEGATIVE_INFINITY;
   #waiting: Deferred<void>[] = [];
   #hasChanged = false;
-  #isAnswering = false;
+  #isReachable = false;
   #isEnding = false;
   #keepMs = Number.POSITIVE_INFINITY;
   #running: Promise<void> | undefined;
@@ -91,7 +91,7 @@ export class ConsulSync {
     }
     this.#hasChanged = true;
     const done = new Deferred<void>();
-    if (this.#isAnswering) this.#waiting.push(done);
+    if (this.#isReachable) this.#waiting.push(done);
     else done.resolve();
     this.#pause.wake();
     await done.promise;
@@ -100,7 +100,7 @@ export class ConsulSync {
   /** The latest state of a check; `pending` if Consul does not know it. Asking keeps the states up to date. */
   stateOf(checkId: string): CheckState {
     const { clock } = this.#deps;
-    if (this.#isAnswering && !this.#isEnding && clock.monotonic() >= this.#statesMs + STATES_MS) {
+    if (this.#isReachable && !this.#isEnding && clock.monotonic() >= this.#statesMs + STATES_MS) {
       this.#statesMs = clock.monotonic();
       // The next sync notices that Consul does not answer.
       void this.#readChecks().catch(() => undefined);
@@ -118,7 +118,7 @@ export class ConsulSync {
         await this.#pause.wait(failures === 0 ? PERIOD_MS : Math.min(failures * RETRY_MS, PERIOD_MS));
       }
     }
-    this.#isAnswering = false;
+    this.#isReachable = false;
     this.#release();
   }
 
@@ -129,7 +129,7 @@ export class ConsulSync {
     while (!this.#isEnding) {
       try {
         await client.read('/v1/agent/self');
-        this.#isAnswering = true;
+        this.#isReachable = true;
         this.#found.resolve();
         return true;
       } catch (error) {
@@ -149,7 +149,7 @@ export class ConsulSync {
     this.#hasChanged = false;
     try {
       const services = (await client.read('/v1/agent/services')) as Readonly<Record<string, KnownService>>;
-      this.#isAnswering = true;
+      this.#isReachable = true;
       // Services that change during this sync belong to the next one.
       const wanted = new Map(this.#wanted);
       const tags = hasChanged ? 'compare' : 'keep';
@@ -165,8 +165,8 @@ export class ConsulSync {
       for (const error of failures) logger.warn('failed to change a service in Consul', { error: errorMessage(error) });
       if (failures.length === 0) return true;
     } catch (error) {
-      if (this.#isAnswering) logger.warn('failed to compare the services in Consul', { error: errorMessage(error) });
-      this.#isAnswering = false;
+      if (this.#isReachable) logger.warn('failed to compare the services in Consul', { error: errorMessage(error) });
+      this.#isReachable = false;
       this.#release();
     } finally {
       for (const each of waiting) each.resolve();
@@ -185,7 +185,7 @@ export class ConsulSync {
       writes.push(() => client.write(`/v1/agent/service/register${query}`, service));
     }
     for (const id of Object.keys(known)) {
-      if (!id.startsWith(SERVICE_MARK) || wanted.has(id)) continue;
+      if (!id.startsWith(SERVICE_ID_PREFIX) || wanted.has(id)) continue;
       if (!this.#removed.has(id) && this.#mayBeFound()) continue;
       writes.push(() => client.write(`/v1/agent/service/deregister/${encodeURIComponent(id)}`));
     }
@@ -206,7 +206,7 @@ export class ConsulSync {
     for (const { CheckID, ServiceID } of Object.values(known)) {
       const service = wanted.get(ServiceID);
       const isWanted = service?.Checks?.some((check) => check.CheckID === CheckID) === true;
-      if (!CheckID.startsWith(CHECK_MARK) || isWanted || (service === undefined && this.#mayBeFound())) continue;
+      if (!CheckID.startsWith(CHECK_ID_PREFIX) || isWanted || (service === undefined && this.#mayBeFound())) continue;
       writes.push(() => client.write(`/v1/agent/check/deregister/${encodeURIComponent(CheckID)}`));
     }
     return failuresOf(writes);

@@ -1,17 +1,17 @@
-import type { HookedAllocation, HookedTask } from '@steppe/client';
+import type { AllocHookContext, TaskHookContext } from '@steppe/client';
 import type { ServiceCheck } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
 import type { CheckLimiter } from '../checks/check-limiter.js';
 import type { CheckOutcome } from '../checks/check-outcome.js';
-import type { PlacedCheck } from '../checks/check-place.js';
-import { scriptTask } from '../checks/check-place.js';
+import type { PlacedCheck } from '../checks/check-target.js';
+import { scriptTask } from '../checks/check-target.js';
 import { runScriptCheck } from '../checks/script-check.js';
 import type { OfferedService } from '../registration/offered-service.js';
 import type { ConsulClient } from './consul-client.js';
 
 interface ScriptReportDeps {
-  readonly allocation: HookedAllocation;
+  readonly allocation: AllocHookContext;
   readonly client: Pick<ConsulClient, 'write'>;
   readonly limiter: CheckLimiter;
   readonly clock: Clock;
@@ -52,7 +52,7 @@ export class ScriptReport {
     for (;;) {
       const task = scriptTask(this.#offered, this.#check, allocation);
       if (task !== undefined) {
-        const outcome = await limiter.run({ allocation, check: this.#check, signal }, () => this.#runInTime(task));
+        const outcome = await limiter.run({ allocation, check: this.#check, signal }, () => this.#runWithTimeout(task));
         signal.throwIfAborted();
         await this.#report(outcome);
       }
@@ -60,7 +60,7 @@ export class ScriptReport {
     }
   }
 
-  async #runInTime(task: HookedTask): Promise<CheckOutcome> {
+  async #runWithTimeout(task: TaskHookContext): Promise<CheckOutcome> {
     const late = new AbortController();
     const timer = this.#deps.clock.setTimer(this.#check.timeoutMs, () =>
       late.abort(new Error('the check took too long')),

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { AttachedHook, HookedAllocation, HookedTask } from '@steppe/client';
+import type { AttachedHook, AllocHookContext, TaskHookContext } from '@steppe/client';
 import type { TaskState } from '@steppe/domain';
 import { SimClock } from '@steppe/testing';
 import { exampleAllocation } from '../testing/example-allocation.js';
@@ -19,13 +19,13 @@ function watched(state = RUNNING) {
   const example = exampleAllocation('a', JOB, {});
   let deploymentId = 'd1';
   let stored: unknown;
-  const allocation: HookedAllocation = {
+  const allocation: AllocHookContext = {
     ...example,
     current: () => {
       const current = example.current();
       return { ...current, allocation: { ...current.allocation, desiredStatus: 'run', deploymentId } };
     },
-    tasks: () => example.tasks().map((task): HookedTask => ({ ...task, state: () => state })),
+    tasks: () => example.tasks().map((task): TaskHookContext => ({ ...task, state: () => state })),
     recall: () => stored,
     remember: async (value) => void (stored = value),
   };

@@ -1,4 +1,4 @@
-import type { AllocationHook, AttachedHook, HookedAllocation, HookedTask } from '@steppe/client';
+import type { AllocationHook, AttachedHook, AllocHookContext, TaskHookContext } from '@steppe/client';
 import { HOOK_ORDER, TASK_EVENTS } from '@steppe/client';
 import type { AllocReport, TaskState } from '@steppe/domain';
 import { formatGoDuration, msToNanoseconds } from '@steppe/domain';
@@ -35,14 +35,14 @@ export class AllocHealth implements AllocationHook {
     this.#deps = deps;
   }
 
-  attach(allocation: HookedAllocation): AttachedHook | undefined {
+  attach(allocation: AllocHookContext): AttachedHook | undefined {
     const { job } = allocation.current();
     return job.type === 'service' || job.type === 'system' ? new WatchedHealth(allocation, this.#deps) : undefined;
   }
 }
 
 /** How a group wants its health to be judged; `undefined` if somebody else does. */
-function rulesOf(allocation: HookedAllocation): HealthRules | undefined {
+function rulesOf(allocation: AllocHookContext): HealthRules | undefined {
   const { allocation: current, group } = allocation.current();
   const strategy = current.deploymentId === '' ? group.migrate : group.update;
   const { healthCheck = 'checks', minHealthyTimeMs = 10_000, healthyDeadlineMs = 300_000 } = strategy ?? {};
@@ -51,7 +51,7 @@ function rulesOf(allocation: HookedAllocation): HealthRules | undefined {
 }
 
 class WatchedHealth implements AttachedHook {
-  readonly #allocation: HookedAllocation;
+  readonly #allocation: AllocHookContext;
   readonly #clock: Clock;
   readonly #checks: AllocHealthDeps['checks'];
   readonly #unregistered: AllocHealthDeps['unregistered'];
@@ -64,7 +64,7 @@ class WatchedHealth implements AttachedHook {
   #goodMs: number | undefined;
   #starts = '';
 
-  constructor(allocation: HookedAllocation, { checks, clock, unregistered }: AllocHealthDeps) {
+  constructor(allocation: AllocHookContext, { checks, clock, unregistered }: AllocHealthDeps) {
     this.#allocation = allocation;
     this.#clock = clock;
     this.#checks = checks;
@@ -115,10 +115,10 @@ class WatchedHealth implements AttachedHook {
   }
 
   #arm(): void {
-    this.#timer = this.#clock.setTimer(LOOK_MS, () => void this.#look());
+    this.#timer = this.#clock.setTimer(LOOK_MS, () => void this.#evaluate());
   }
 
-  async #look(): Promise<void> {
+  async #evaluate(): Promise<void> {
     const rules = this.#rules;
     if (rules === undefined) return;
     const tasks = this.#allocation.tasks().filter((task) => isWatched(task));
@@ -161,12 +161,12 @@ class WatchedHealth implements AttachedHook {
 }
 
 interface Fault {
-  readonly task: HookedTask;
+  readonly task: TaskHookContext;
   readonly fault: string;
 }
 
 /** `poststop` tasks never count, and `poststart` tasks that have done their work no longer do. */
-function isWatched(task: HookedTask): boolean {
+function isWatched(task: TaskHookContext): boolean {
   const { lifecycle } = task.task();
   if (lifecycle?.hook === 'poststop') return false;
   return !(lifecycle?.hook === 'poststart' && hasSucceeded(task.state()));
@@ -175,7 +175,7 @@ function isWatched(task: HookedTask): boolean {
 const hasSucceeded = ({ state, failed }: TaskState): boolean => state === 'dead' && !failed;
 
 /** Why a task makes its allocation unhealthy at once; `undefined` if it does not. */
-function faultOf(task: HookedTask): string | undefined {
+function faultOf(task: TaskHookContext): string | undefined {
   const { state, failed } = task.state();
   if (failed) return 'Unhealthy because of failed task';
   if (state !== 'dead') return undefined;
@@ -192,7 +192,7 @@ function isAcceptable({ check, state }: WatchedCheck): boolean {
 
 /** The reasons why an allocation was not healthy in time. @param bad - names of unhealthy services */
 function lateTasks(
-  tasks: readonly HookedTask[],
+  tasks: readonly TaskHookContext[],
   bad: readonly string[],
   { healthyDeadlineMs, minHealthyTimeMs }: HealthRules,
 ): readonly Fault[] {

@@ -1,4 +1,4 @@
-import type { HookedAllocation, HookedTask } from '@steppe/client';
+import type { AllocHookContext, TaskHookContext } from '@steppe/client';
 import type { Service, ServiceCheck } from '@steppe/domain';
 import { portsOfNetworks } from '@steppe/domain';
 import type { ServiceAddress, ServicePlaces } from './service-address.js';
@@ -19,7 +19,7 @@ export interface OfferedService extends ServiceAddress {
 }
 
 /** Prepares the services of a group. @throws an `Error` for a service without a usable address */
-export function servicesOfGroup(allocation: HookedAllocation): readonly OfferedService[] {
+export function servicesOfGroup(allocation: AllocHookContext): readonly OfferedService[] {
   const { group } = allocation.current();
   const places = placesOf(allocation, undefined);
   const interpolate = boundedInterpolation(allocation);
@@ -27,7 +27,7 @@ export function servicesOfGroup(allocation: HookedAllocation): readonly OfferedS
 }
 
 /** Prepares the services of a task. @throws an `Error` for a service without a usable address */
-export function servicesOfTask(allocation: HookedAllocation, task: HookedTask): readonly OfferedService[] {
+export function servicesOfTask(allocation: AllocHookContext, task: TaskHookContext): readonly OfferedService[] {
   const places = placesOf(allocation, task);
   const interpolate = boundedInterpolation(task);
   return task.task().services.map((source) => offer(source, { allocation, task, places, interpolate }));
@@ -37,7 +37,7 @@ export function servicesOfTask(allocation: HookedAllocation, task: HookedTask): 
 const MAX_GROWTH = 256 * 1_024;
 
 /** Interpolates related settings, which share one limit. */
-export function boundedInterpolation(owner: Pick<HookedTask, 'interpolate'>): (text: string) => string {
+export function boundedInterpolation(owner: Pick<TaskHookContext, 'interpolate'>): (text: string) => string {
   let growth = 0;
   return (text) => {
     if (!text.includes('${')) return text;
@@ -48,14 +48,14 @@ export function boundedInterpolation(owner: Pick<HookedTask, 'interpolate'>): (t
   };
 }
 
-interface Surroundings {
-  readonly allocation: HookedAllocation;
-  readonly task?: HookedTask;
+interface ServiceContext {
+  readonly allocation: AllocHookContext;
+  readonly task?: TaskHookContext;
   readonly places: ServicePlaces;
   readonly interpolate: (text: string) => string;
 }
 
-function offer(source: Service, { allocation, task, places, interpolate }: Surroundings): OfferedService {
+function offer(source: Service, { allocation, task, places, interpolate }: ServiceContext): OfferedService {
   const { allocation: current, group } = allocation.current();
   const service = interpolated(current.deploymentStatus?.canary === true ? ofCanary(source) : source, interpolate);
   const owner = task === undefined ? `group-${group.name}` : task.name;
@@ -115,7 +115,7 @@ const replacedMap = (
 ): Readonly<Record<string, string>> =>
   Object.fromEntries(Object.entries(map).map(([key, value]) => [replace(key), replace(value)]));
 
-function placesOf(allocation: HookedAllocation, task: HookedTask | undefined): ServicePlaces {
+function placesOf(allocation: AllocHookContext, task: TaskHookContext | undefined): ServicePlaces {
   const { allocation: current } = allocation.current();
   const { shared, tasks = {} } = current.allocatedResources ?? {};
   const ownNetworks = task === undefined ? [] : (tasks[task.name]?.networks ?? []);

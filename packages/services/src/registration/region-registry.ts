@@ -1,4 +1,4 @@
-import type { HookedAllocation } from '@steppe/client';
+import type { AllocHookContext } from '@steppe/client';
 import type { AllocReport, ReportedService } from '@steppe/domain';
 import type { CheckState } from '../checks/check-state.js';
 import type { ServiceChecks } from '../checks/service-checks.js';
@@ -28,7 +28,7 @@ export class RegionRegistry implements ServiceFollower {
     this.#deps = deps;
   }
 
-  follow(allocation: HookedAllocation): FollowedServices {
+  follow(allocation: AllocHookContext): FollowedServices {
     let services: readonly ReportedService[] | undefined;
     return {
       offer: async (offered) => {
@@ -62,7 +62,7 @@ export class RegionRegistry implements ServiceFollower {
   }
 }
 
-function reported({ id, address, port, service }: OfferedService, allocation: HookedAllocation): ReportedService {
+function reported({ id, address, port, service }: OfferedService, allocation: AllocHookContext): ReportedService {
   const { node } = allocation.current();
   const { meta, name: serviceName, provider, tags } = service;
   return {

@@ -1,4 +1,4 @@
-import type { HookedAllocation } from '@steppe/client';
+import type { AllocHookContext } from '@steppe/client';
 import type { AllocReport, CheckResult } from '@steppe/domain';
 import type { OfferedService } from './offered-service.js';
 
@@ -7,7 +7,7 @@ import type { OfferedService } from './offered-service.js';
  */
 export interface ServiceFollower {
   /** Called for each allocation, also for those from before the agent restarted. */
-  follow(allocation: HookedAllocation): FollowedServices;
+  follow(allocation: AllocHookContext): FollowedServices;
 }
 
 /** The services of one allocation. */

@@ -1,4 +1,4 @@
-import type { AllocationHook, AttachedHook, HookedAllocation, HookedTask, TaskHook } from '@steppe/client';
+import type { AllocationHook, AttachedHook, AllocHookContext, TaskHookContext, TaskHook } from '@steppe/client';
 import { HOOK_ORDER, TASK_EVENTS } from '@steppe/client';
 import type { AllocReport, CheckResult, Service } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
@@ -17,7 +17,7 @@ export class ServicesHook implements AllocationHook {
     this.#followers = followers;
   }
 
-  attach(allocation: HookedAllocation): AttachedHook {
+  attach(allocation: AllocHookContext): AttachedHook {
     const { id } = allocation;
     const followers = this.#followers.map((follower) => follower.follow(allocation));
     const services = new AllocationServices(allocation, followers, () => {
@@ -38,7 +38,7 @@ const GROUP = Symbol('group');
 type Owner = string | typeof GROUP;
 
 class AllocationServices implements AttachedHook {
-  readonly #allocation: HookedAllocation;
+  readonly #allocation: AllocHookContext;
   readonly #followers: readonly FollowedServices[];
   readonly #forget: () => void;
   /** The group once it is prepared, and the tasks that run, with or without services. */
@@ -48,7 +48,7 @@ class AllocationServices implements AttachedHook {
   /** Whether a follower has refused the latest services. */
   #isRefused = false;
 
-  constructor(allocation: HookedAllocation, followers: readonly FollowedServices[], forget: () => void) {
+  constructor(allocation: AllocHookContext, followers: readonly FollowedServices[], forget: () => void) {
     this.#allocation = allocation;
     this.#followers = followers;
     this.#forget = forget;
@@ -67,7 +67,7 @@ class AllocationServices implements AttachedHook {
 
   async prepare(): Promise<void> {
     this.#read();
-    await this.#tell();
+    await this.#notify();
   }
 
   updated(): void {
@@ -81,12 +81,12 @@ class AllocationServices implements AttachedHook {
         this.#note(error, task);
       }
     }
-    this.#tell().catch((error: unknown) => this.#note(error));
+    this.#notify().catch((error: unknown) => this.#note(error));
   }
 
   async stopping(): Promise<void> {
     this.#offered.delete(GROUP);
-    await this.#tell({ isStopping: true });
+    await this.#notify({ isStopping: true });
   }
 
   killing(): void {
@@ -114,7 +114,7 @@ class AllocationServices implements AttachedHook {
   }
 
   /** Also for a task without services, because an update in place can add the first. */
-  forTask(task: HookedTask): TaskHook {
+  forTask(task: TaskHookContext): TaskHook {
     return {
       started: async () => {
         try {
@@ -123,18 +123,18 @@ class AllocationServices implements AttachedHook {
           this.#note(error, task);
           return;
         }
-        await this.#tell();
+        await this.#notify();
       },
       stopping: async () => {
         const services = this.#offered.get(task.name) ?? [];
         this.#offered.delete(task.name);
-        if (services.length > 0) await this.#tell();
+        if (services.length > 0) await this.#notify();
       },
     };
   }
 
   /** Reads the services of a task, or of the group, from the current job. If that throws, the earlier ones stay. */
-  #read(task?: HookedTask): readonly OfferedService[] {
+  #read(task?: TaskHookContext): readonly OfferedService[] {
     const owner = task?.name ?? GROUP;
     this.#offered.set(owner, this.#offered.get(owner) ?? []);
     this.#outdated.add(owner);
@@ -145,12 +145,12 @@ class AllocationServices implements AttachedHook {
   }
 
   /** @param task - default: all */
-  #note(error: unknown, task?: HookedTask): void {
+  #note(error: unknown, task?: TaskHookContext): void {
     const event = TASK_EVENTS.hookFailed(SERVICES, errorMessage(error));
     for (const each of task === undefined ? this.#allocation.tasks() : [task]) each.note(event);
   }
 
-  async #tell({ isStopping = false } = {}): Promise<void> {
+  async #notify({ isStopping = false } = {}): Promise<void> {
     const services = [...this.#offered.values()].flat();
     this.#isRefused = false;
     try {

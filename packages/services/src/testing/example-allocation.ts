@@ -1,4 +1,4 @@
-import type { HookedAllocation, HookedTask, RunningCommand, RunningTask } from '@steppe/client';
+import type { AllocHookContext, TaskHookContext, RunningCommand, RunningTask } from '@steppe/client';
 import type { Allocation, Job, NodeRegistration, TaskState } from '@steppe/domain';
 import { ALLOCATION_WIRE, canonicalJob, parseJobHcl } from '@steppe/domain';
 import { spawn } from 'node:child_process';
@@ -6,7 +6,7 @@ import { once } from 'node:events';
 
 const HOST = '10.0.0.5';
 
-export interface ExampleAllocation extends HookedAllocation {
+export interface ExampleAllocation extends AllocHookContext {
   /** Uses another job file. */
   update(file: string): void;
   /** The events of its tasks and restarts. */
@@ -35,9 +35,9 @@ export function exampleAllocation(
   };
   const replace = (text: string, more: Readonly<Record<string, string>> = {}): string =>
     text.replace(/\$\{([^}]+)\}/g, (reference, name: string) => more[name] ?? variables[name] ?? reference);
-  const tasks = (): readonly HookedTask[] =>
+  const tasks = (): readonly TaskHookContext[] =>
     groupOf().tasks.map((task) => {
-      const example: Partial<HookedTask> = {
+      const example: Partial<TaskHookContext> = {
         name: task.name,
         task: () => groupOf().tasks.find(({ name }) => name === task.name) ?? task,
         state: () => ({ state: 'running', failed: false, startedAtMs: 1 }) as TaskState,
@@ -47,7 +47,7 @@ export function exampleAllocation(
         note: ({ displayMessage }) => void events.push(displayMessage),
         restartUnhealthy: ({ displayMessage }) => void events.push(displayMessage),
       };
-      return example as HookedTask;
+      return example as TaskHookContext;
     });
   const allocation: Allocation = {
     ...ALLOCATION_WIRE.empty,
@@ -82,7 +82,7 @@ export function exampleAllocation(
 }
 
 /** Runs a command on the machine. */
-async function execute({ command }: Parameters<HookedTask['execute']>[0]): Promise<RunningCommand> {
+async function execute({ command }: Parameters<TaskHookContext['execute']>[0]): Promise<RunningCommand> {
   const [program = '', ...args] = command;
   const child = spawn(program, args);
   const exit = once(child, 'close') as Promise<[code: number]>;

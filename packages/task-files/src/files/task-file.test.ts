@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readTaskFile, writeTaskFile } from './task-file.js';
-import { taskPlace } from './task-place.js';
+import { taskPath } from './task-path.js';
 
 const folders = {
   root: '/allocs/a/web',
@@ -37,21 +37,21 @@ describe('a path in a job', () => {
     ['/etc/app.conf', 'web', 'etc/app.conf'],
     ['/../../x', 'web', 'x'],
   ])('%s is in %s at %s', (path, root, expected) => {
-    expect(taskPlace(path, isolated, 'below')).toEqual({ root: `/allocs/a/${root}`, path: expected });
+    expect(taskPath(path, isolated, 'below')).toEqual({ root: `/allocs/a/${root}`, path: expected });
   });
 
   test('may use the folders of the node for tasks that see them', () => {
-    expect(taskPlace(`${folders.local}/a`, plain, 'refused')).toEqual({ root: folders.root, path: 'local/a' });
-    expect(taskPlace(`${folders.shared}/a`, plain, 'refused')).toEqual({ root: folders.shared, path: 'a' });
+    expect(taskPath(`${folders.local}/a`, plain, 'refused')).toEqual({ root: folders.root, path: 'local/a' });
+    expect(taskPath(`${folders.shared}/a`, plain, 'refused')).toEqual({ root: folders.shared, path: 'a' });
   });
 
   test.each(['../../x', '../other/local/a', 'local/../../../x', '..', '.steppe/run.json'])('%s leads out', (path) => {
-    expect(taskPlace(path, isolated, 'below')).toBeUndefined();
+    expect(taskPath(path, isolated, 'below')).toBeUndefined();
   });
 
   test('of a source may not be absolute elsewhere', () => {
-    expect(taskPlace('/etc/passwd', isolated, 'refused')).toBeUndefined();
-    expect(taskPlace('/local/../../etc/passwd', isolated, 'refused')).toBeUndefined();
+    expect(taskPath('/etc/passwd', isolated, 'refused')).toBeUndefined();
+    expect(taskPath('/local/../../etc/passwd', isolated, 'refused')).toBeUndefined();
   });
 });
 

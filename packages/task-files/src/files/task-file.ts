@@ -1,8 +1,8 @@
 import type { Directory, FileAttributes, FileOwner } from '@steppe/client/files';
 import { openBelow, readRegular, updateFile, using } from '@steppe/client/files';
 import { basename, dirname } from 'node:path';
-import type { TaskPlace } from './task-place.js';
-import { splitPlace } from './task-place.js';
+import type { TaskPath } from './task-path.js';
+import { splitTaskPath } from './task-path.js';
 
 /** The largest file that a template can read, or have as its source. */
 const MAX_FILE_MIB = 32;
@@ -17,21 +17,21 @@ export class FileTooLarge extends Error {}
  * @returns whether the content is new
  */
 export async function writeTaskFile(
-  place: TaskPlace,
+  place: TaskPath,
   content: Uint8Array,
   { uid, gid, ...rest }: FileAttributes & { readonly keepInode?: boolean },
   owner?: FileOwner,
 ): Promise<boolean> {
-  const { name } = splitPlace(place);
+  const { name } = splitTaskPath(place);
   if (name === '') throw new Error('the destination is a folder');
   const attributes = { ...rest, uid: uid ?? owner?.uid, gid: gid ?? owner?.gid };
   return using(openParent(place, { create: true, owner }), (parent) => updateFile(parent, name, content, attributes));
 }
 
 /** Reads a file of a task; `undefined` if there is no regular file. Rejects with {@link FileTooLarge}. */
-export async function readTaskFile(place: TaskPlace): Promise<Buffer | undefined> {
+export async function readTaskFile(place: TaskPath): Promise<Buffer | undefined> {
   try {
-    const file = using(openParent(place), (parent) => parent.entry(splitPlace(place).name));
+    const file = using(openParent(place), (parent) => parent.entry(splitTaskPath(place).name));
     return await using(file, () => readRegular(file, MAX_FILE_MIB * 1_024 * 1_024));
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EFBIG') return undefined;
@@ -39,7 +39,11 @@ export async function readTaskFile(place: TaskPlace): Promise<Buffer | undefined
   }
 }
 
-function openParent(place: TaskPlace, options?: Parameters<typeof openBelow>[2]): Directory {
+function openParent(place: TaskPath, options?: Parameters<typeof openBelow>[2]): Directory {
   const { root } = place;
-  return openBelow(dirname(root), [...(root === '/' ? [] : [basename(root)]), ...splitPlace(place).folders], options);
+  return openBelow(
+    dirname(root),
+    [...(root === '/' ? [] : [basename(root)]), ...splitTaskPath(place).folders],
+    options,
+  );
 }

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import type { HookedAllocation, HookedTask } from '@steppe/client';
+import type { AllocHookContext, TaskHookContext } from '@steppe/client';
 import { JOB_WIRE } from '@steppe/domain';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -25,8 +25,8 @@ async function prepare(File: string | undefined, Payload: string | undefined): P
     secrets: join(root, 'main/secrets'),
     shared: join(root, 'alloc'),
   };
-  const allocation = { current: () => ({ job, group }) } as unknown as HookedAllocation;
-  const hooked = { task: () => task, folders: () => folders, folderNames: () => folders } as unknown as HookedTask;
+  const allocation = { current: () => ({ job, group }) } as unknown as AllocHookContext;
+  const hooked = { task: () => task, folders: () => folders, folderNames: () => folders } as unknown as TaskHookContext;
   const hook = new DispatchPayloadHook().attach(allocation)?.forTask?.(hooked);
   await hook?.prepare?.({ env: {}, signal: new AbortController().signal });
   return hook !== undefined;

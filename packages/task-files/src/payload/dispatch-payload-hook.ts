@@ -1,16 +1,16 @@
-import type { AllocationHook, AttachedHook, HookedAllocation, HookedTask } from '@steppe/client';
+import type { AllocationHook, AttachedHook, AllocHookContext, TaskHookContext } from '@steppe/client';
 import { HOOK_ORDER } from '@steppe/client';
 import { taskOwner } from '@steppe/client/files';
 import { errorMessage } from '@steppe/domain';
 import { writeTaskFile } from '../files/task-file.js';
-import { taskPlace } from '../files/task-place.js';
+import { taskPath } from '../files/task-path.js';
 
 /** Writes the payload of a dispatched job to the files that its tasks name. */
 export class DispatchPayloadHook implements AllocationHook {
   readonly name = 'dispatch_payload';
   readonly order = HOOK_ORDER.dispatchPayload;
 
-  attach(allocation: HookedAllocation): AttachedHook | undefined {
+  attach(allocation: AllocHookContext): AttachedHook | undefined {
     const { payload = '' } = allocation.current().job;
     if (payload === '') return undefined;
     return {
@@ -23,8 +23,8 @@ export class DispatchPayloadHook implements AllocationHook {
 }
 
 /** @param payload - in base64 */
-async function writePayload(task: HookedTask, file: string, payload: string): Promise<undefined> {
-  const place = taskPlace(`local/${file}`, task, 'below');
+async function writePayload(task: TaskHookContext, file: string, payload: string): Promise<undefined> {
+  const place = taskPath(`local/${file}`, task, 'below');
   if (place === undefined) throw new Error('destination escapes allocation directory');
   try {
     const owner = taskOwner(task.folders().root);

@@ -1,8 +1,8 @@
 import type {
   AllocationHook,
   AttachedHook,
-  HookedAllocation,
-  HookedTask,
+  AllocHookContext,
+  TaskHookContext,
   TaskApi,
   TaskHook,
   Variables,
@@ -25,7 +25,7 @@ export class ApiSocketHook implements AllocationHook {
     this.#api = api;
   }
 
-  attach(allocation: HookedAllocation): AttachedHook {
+  attach(allocation: AllocHookContext): AttachedHook {
     const { namespace, id, parentId } = allocation.current().job;
     // Dispatching or launching a job many times must not multiply its share.
     const job = `${namespace}/${parentId || id}`;
@@ -39,11 +39,11 @@ export class ApiSocketHook implements AllocationHook {
 }
 
 class TaskSocket implements TaskHook {
-  readonly #task: HookedTask;
+  readonly #task: TaskHookContext;
   readonly #deps: ApiSocketDeps;
   #socket: ApiSocket | undefined;
 
-  constructor(task: HookedTask, deps: ApiSocketDeps) {
+  constructor(task: TaskHookContext, deps: ApiSocketDeps) {
     this.#task = task;
     this.#deps = deps;
   }

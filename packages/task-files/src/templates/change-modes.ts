@@ -1,11 +1,11 @@
-import type { HookedTask } from '@steppe/client';
+import type { TaskHookContext } from '@steppe/client';
 import { TASK_EVENTS } from '@steppe/client';
 import { errorMessage } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import type { TemplateFile } from './template-file.js';
 
 interface ChangeDeps {
-  readonly task: HookedTask;
+  readonly task: TaskHookContext;
   readonly clock: Clock;
 }
 
@@ -24,7 +24,7 @@ export async function applyChanges(changed: readonly TemplateFile[], deps: Chang
   for (const file of changed) if (file.block.changeMode === 'script') await runChangeScript(file, deps);
 }
 
-async function sendSignal(signal: string, task: HookedTask): Promise<void> {
+async function sendSignal(signal: string, task: TaskHookContext): Promise<void> {
   const running = task.running();
   if (running === undefined) {
     task.note(TASK_EVENTS.hookMessage(`Template skipped signal ${signal}: task is not running`));

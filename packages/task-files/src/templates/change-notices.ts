@@ -1,13 +1,13 @@
-import type { HookedAllocation, HookedTask } from '@steppe/client';
+import type { AllocHookContext, TaskHookContext } from '@steppe/client';
 import type { Clock, Random } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
 import { applyChanges } from './change-modes.js';
 import type { TemplateFile } from './template-file.js';
 
 export interface ChangeNoticesDeps {
-  readonly task: HookedTask;
+  readonly task: TaskHookContext;
   /** Keeps the notices that are due while the agent restarts. */
-  readonly memory: Pick<HookedAllocation, 'recall' | 'remember'>;
+  readonly memory: Pick<AllocHookContext, 'recall' | 'remember'>;
   readonly clock: Clock;
   readonly random: Random;
 }
@@ -40,7 +40,7 @@ export class ChangeNotices {
 
   /** Returns the files that had changed when the agent stopped, and of which the task does not know yet. */
   recall(files: readonly TemplateFile[]): readonly TemplateFile[] {
-    const destinations = this.#memories()[this.#deps.task.name];
+    const destinations = this.#stored()[this.#deps.task.name];
     return files.filter(({ block }) => Array.isArray(destinations) && destinations.includes(block.destination));
   }
 
@@ -50,13 +50,13 @@ export class ChangeNotices {
     await this.#remember();
   }
 
-  #memories(): Readonly<Record<string, unknown>> {
+  #stored(): Readonly<Record<string, unknown>> {
     return { ...Object(this.#deps.memory.recall()) };
   }
 
   async #remember(): Promise<void> {
     const { memory, task } = this.#deps;
-    const { [task.name]: before, ...others } = this.#memories();
+    const { [task.name]: before, ...others } = this.#stored();
     const due = [...this.#due].map(({ block }) => block.destination);
     if (due.length > 0) await memory.remember({ ...others, [task.name]: due });
     else if (before !== undefined) await memory.remember(others);

@@ -1,11 +1,11 @@
-import type { HookedTask } from '@steppe/client';
+import type { TaskHookContext } from '@steppe/client';
 import { errorMessage } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { Deferred, sleep } from '@steppe/runtime';
 import type { DataAnswer, DataReplies, DataRequest, VariablePlace } from '@steppe/template';
 import { requestName } from '@steppe/template';
 import { readTaskFile } from '../files/task-file.js';
-import { taskPlace } from '../files/task-place.js';
+import { taskPath } from '../files/task-path.js';
 import type { ApiSource } from './api-source.js';
 import { apiSource } from './api-source.js';
 import { consulSource } from './consul-source.js';
@@ -16,7 +16,7 @@ import type { WatchedSourceDeps } from './watched-source.js';
 import { watchSource } from './watched-source.js';
 
 export interface TaskDataDeps<Reader> extends WatchedSourceDeps {
-  readonly task: HookedTask;
+  readonly task: TaskHookContext;
   readonly share: AllocationShare;
   readonly namespace: string;
   /** The API of Consul with the token for the task; `undefined` if the node has no Consul. */
@@ -62,7 +62,7 @@ export class TaskData<Reader> {
   /** What each reader uses. */
   readonly #used = new Map<Reader, Set<Followed<Reader>>>();
   readonly #failures = new Map<Followed<Reader>, DataFailure>();
-  #news = new Deferred<void>();
+  #changed = new Deferred<void>();
 
   constructor(deps: TaskDataDeps<Reader>) {
     this.#deps = deps;
@@ -113,10 +113,10 @@ export class TaskData<Reader> {
 
   /** Resolves when something has been answered or has failed since the last call. */
   async news(): Promise<void> {
-    const news = this.#news;
+    const news = this.#changed;
     await news.promise;
     // Another caller may have taken the same news.
-    if (this.#news === news) this.#news = new Deferred();
+    if (this.#changed === news) this.#changed = new Deferred();
   }
 
   /** The worst failure of the data that is followed; `undefined` if everything can be read. */
@@ -185,7 +185,7 @@ export class TaskData<Reader> {
     while (!signal.aborted) {
       try {
         const read = async (): Promise<Buffer | undefined> => {
-          const place = taskPlace(path, task, sandbox === 'off' ? 'allowed' : 'refused');
+          const place = taskPath(path, task, sandbox === 'off' ? 'allowed' : 'refused');
           if (place === undefined) throw new Error(`'${path}' is outside of sandbox`);
           return readTaskFile(place);
         };
@@ -208,14 +208,14 @@ export class TaskData<Reader> {
     followed.data = data;
     followed.isLoading = false;
     this.#failures.delete(followed);
-    this.#news.resolve();
+    this.#changed.resolve();
     if (isChanged) this.#deps.onChange(followed.readers);
   }
 
   #fail(followed: Followed<Reader>, failure: DataFailure): void {
     followed.isLoading = false;
     this.#failures.set(followed, failure);
-    this.#news.resolve();
+    this.#changed.resolve();
   }
 }
 
@@ -238,7 +238,7 @@ const TOKEN_POLL_MS = 250;
  * allocation. Without a token, lists of variables and services would seem empty. Rejects when the signal is aborted.
  */
 export async function tokenOf(
-  task: Pick<HookedTask, 'token'>,
+  task: Pick<TaskHookContext, 'token'>,
   { clock, signal }: { readonly clock: Clock; readonly signal: AbortSignal },
 ): Promise<string> {
   for (;;) {

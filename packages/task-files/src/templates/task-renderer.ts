@@ -1,4 +1,4 @@
-import type { HookedTask, Variables } from '@steppe/client';
+import type { TaskHookContext, Variables } from '@steppe/client';
 import type { Interfaces, TemplateSettings } from '@steppe/config';
 import type { Clock } from '@steppe/runtime';
 import type { DataRequest } from '@steppe/template';
@@ -9,7 +9,7 @@ import type { TaskData } from './task-data.js';
 import type { TemplateFile } from './template-file.js';
 
 export interface TaskRendererDeps {
-  readonly task: HookedTask;
+  readonly task: TaskHookContext;
   readonly data: TaskData<TemplateFile>;
   readonly share: AllocationShare;
   readonly settings: TemplateSettings;

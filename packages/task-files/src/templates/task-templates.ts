@@ -1,9 +1,9 @@
 import type {
   ConsulApi,
   CurrentAllocation,
-  HookedAllocation,
-  HookedStart,
-  HookedTask,
+  AllocHookContext,
+  TaskStartContext,
+  TaskHookContext,
   TaskHook,
   Variables,
 } from '@steppe/client';
@@ -22,7 +22,7 @@ import type { AllocationShare } from './shares/template-shares.js';
 import type { DataFailure } from './task-data.js';
 import { missingText, TaskData, tokenOf } from './task-data.js';
 import { TaskRenderer } from './task-renderer.js';
-import { TemplateFile, TemplatePlaceError } from './template-file.js';
+import { TemplateFile, TemplatePathError } from './template-file.js';
 import type { WatchedSourceDeps } from './watched-source.js';
 
 export interface TaskTemplatesDeps extends Pick<WatchedSourceDeps, 'api'> {
@@ -38,7 +38,7 @@ export interface TaskTemplatesDeps extends Pick<WatchedSourceDeps, 'api'> {
 }
 
 /** What templates need to know about the allocation. */
-interface TemplatedAllocation extends Pick<HookedAllocation, 'isRestored' | 'recall' | 'references' | 'remember'> {
+interface TemplatedAllocation extends Pick<AllocHookContext, 'isRestored' | 'recall' | 'references' | 'remember'> {
   current(): Pick<CurrentAllocation, 'job'>;
 }
 
@@ -48,7 +48,7 @@ const MISSING_AFTER_MS = 3_000;
 /** Renders the templates of one task before it starts, and again when their data changes. */
 export class TaskTemplates implements TaskHook {
   readonly #allocation: TemplatedAllocation;
-  readonly #task: HookedTask;
+  readonly #task: TaskHookContext;
   readonly #deps: TaskTemplatesDeps;
   readonly #data: TaskData<TemplateFile>;
   readonly #sandbox: 'on' | 'off';
@@ -61,12 +61,12 @@ export class TaskTemplates implements TaskHook {
   /** Values of the `env` function, as of the latest start. */
   #env: Variables = {};
   /** Files whose data has arrived since they were rendered for the start. */
-  readonly #fresh = new Set<TemplateFile>();
+  readonly #dirty = new Set<TemplateFile>();
   /** Whether the files have been written, and changes of their data matter. */
   #isRendered = false;
   #hasStarted = false;
   /** Whether the agent has restarted and does not know yet if the task still runs. If not, it starts from scratch. */
-  #isUnseen = false;
+  #needsRecovery = false;
   /** Whether an earlier agent has prepared the current run of the task. */
   #isResumed = false;
   /** Files that wait for the next update. */
@@ -74,12 +74,12 @@ export class TaskTemplates implements TaskHook {
   #lastUpdate: Promise<unknown> = Promise.resolve();
   /** Aborted when the files are replaced or released, which ends their updates. */
   #generation = new AbortController();
-  #isOutageTold = false;
+  #isOutageReported = false;
   #end = new AbortController();
 
   constructor(
     allocation: TemplatedAllocation,
-    task: HookedTask,
+    task: TaskHookContext,
     deps: TaskTemplatesDeps & { readonly share: AllocationShare },
   ) {
     this.#task = task;
@@ -104,8 +104,8 @@ export class TaskTemplates implements TaskHook {
       retry: deps.settings.nomadRetry,
       waitMs: deps.settings.blockQueryWaitTimeMs,
       token: () => task.token(),
-      onChange: (readers) => this.#noteChange(readers),
-      onFailure: (failure) => this.#noteFailure(failure),
+      onChange: (readers) => this.#recordChange(readers),
+      onFailure: (failure) => this.#recordFailure(failure),
     });
     this.#renderer = new TaskRenderer({
       ...deps,
@@ -118,9 +118,9 @@ export class TaskTemplates implements TaskHook {
     this.#changes = new CollectedChanges({ clock: deps.clock, onQuiet: (files) => void this.#update(files) });
   }
 
-  async prepare({ env, signal }: HookedStart): Promise<Variables> {
+  async prepare({ env, signal }: TaskStartContext): Promise<Variables> {
     this.#env = { ...this.#allocation.references(), ...env };
-    if (this.#isUnseen || (this.#isResumed && (await this.#hasLostFiles()))) this.release();
+    if (this.#needsRecovery || (this.#isResumed && (await this.#hasLostFiles()))) this.release();
     this.#isResumed = false;
     if (this.#end.signal.aborted) this.#end = new AbortController();
     const { restartPolicy } = this.#task.task();
@@ -137,22 +137,22 @@ export class TaskTemplates implements TaskHook {
       this.#data.retain(this.#watched());
       this.#isRendered = true;
       // Data may have changed since the files were rendered.
-      this.#noteChange(this.#files.filter((file) => this.#fresh.has(file)));
-      this.#fresh.clear();
+      this.#recordChange(this.#files.filter((file) => this.#dirty.has(file)));
+      this.#dirty.clear();
     }
     await this.#notices.drop();
     return this.#variables();
   }
 
-  async resume({ env }: HookedStart): Promise<Variables> {
+  async resume({ env }: TaskStartContext): Promise<Variables> {
     this.#env = { ...this.#allocation.references(), ...env };
     await this.#open();
     for (const file of this.#files.filter(({ block }) => block.env)) {
-      await this.#blaming(file, async () => this.#renderer.hold(file, await file.written()));
+      await this.#attributeFailure(file, async () => this.#renderer.hold(file, await file.written()));
     }
     this.#isRendered = true;
     this.#hasStarted = true;
-    this.#isUnseen = true;
+    this.#needsRecovery = true;
     this.#isResumed = true;
     const variables = this.#variables();
     // Data may have changed while the agent was away. What is not known yet is news when it arrives.
@@ -164,7 +164,7 @@ export class TaskTemplates implements TaskHook {
   }
 
   async started(): Promise<void> {
-    this.#isUnseen = false;
+    this.#needsRecovery = false;
     if (this.#hasStarted) return;
     this.#hasStarted = true;
     const first = this.#files.filter(({ block }) => block.changeScript?.runOnFirstRender === true);
@@ -177,7 +177,7 @@ export class TaskTemplates implements TaskHook {
     this.#dropFiles();
     this.#data.retain([]);
     this.#hasStarted = false;
-    this.#isUnseen = false;
+    this.#needsRecovery = false;
   }
 
   /** A reboot empties `secrets`. */
@@ -191,7 +191,7 @@ export class TaskTemplates implements TaskHook {
     this.#generation.abort(new Error('the templates are no longer used'));
     this.#generation = new AbortController();
     this.#changes.clear();
-    this.#fresh.clear();
+    this.#dirty.clear();
     this.#outdated.clear();
     this.#renderer.clear();
     this.#files = [];
@@ -210,7 +210,7 @@ export class TaskTemplates implements TaskHook {
         files.push(file);
       } catch (error) {
         signal.throwIfAborted();
-        if (error instanceof TemplatePlaceError) {
+        if (error instanceof TemplatePathError) {
           throw hookFailure(TASK_EVENTS.hookFailed('template', error.message), 'stop', error);
         }
         throw this.#failure(block.source || '(dynamic)', errorMessage(error));
@@ -247,9 +247,9 @@ export class TaskTemplates implements TaskHook {
         told = text;
         tellMs = clock.monotonic() + MISSING_AFTER_MS;
       }
-      await this.#nextNews(tellMs - clock.monotonic(), signal);
+      await this.#nextChange(tellMs - clock.monotonic(), signal);
       // Templates from before a restart may still have data of their own.
-      files = this.#files.filter((file) => this.#fresh.has(file) && !this.#data.isLoading(file));
+      files = this.#files.filter((file) => this.#dirty.has(file) && !this.#data.isLoading(file));
     }
   }
 
@@ -260,7 +260,7 @@ export class TaskTemplates implements TaskHook {
   }
 
   /** Waits for new data, or until the user should learn what is missing. */
-  async #nextNews(ms: number, signal: AbortSignal): Promise<void> {
+  async #nextChange(ms: number, signal: AbortSignal): Promise<void> {
     const over = new AbortController();
     const either = AbortSignal.any([signal, over.signal]);
     const late = sleep(this.#deps.clock, ms, { signal: either }).catch(() => undefined);
@@ -270,11 +270,15 @@ export class TaskTemplates implements TaskHook {
 
   /** Renders a template with the data that is there. @returns the data that is missing */
   #render(file: TemplateFile, signal: AbortSignal): Promise<readonly DataRequest[]> {
-    return this.#blaming(file, () => this.#renderer.render(file, signal, () => this.#fresh.delete(file)), signal);
+    return this.#attributeFailure(
+      file,
+      () => this.#renderer.render(file, signal, () => this.#dirty.delete(file)),
+      signal,
+    );
   }
 
   /** Turns an error into a failure of the task that names the template, unless the signal has been aborted. */
-  async #blaming<T>(file: TemplateFile, work: () => Promise<T>, signal?: AbortSignal): Promise<T> {
+  async #attributeFailure<T>(file: TemplateFile, work: () => Promise<T>, signal?: AbortSignal): Promise<T> {
     try {
       return await work();
     } catch (error) {
@@ -291,7 +295,7 @@ export class TaskTemplates implements TaskHook {
   async #writeAll(files: readonly TemplateFile[], signal: AbortSignal): Promise<readonly TemplateFile[]> {
     const changed: TemplateFile[] = [];
     for (const file of files) {
-      if (await this.#blaming(file, () => file.write())) changed.push(file);
+      if (await this.#attributeFailure(file, () => file.write())) changed.push(file);
       await nextTurn();
       signal.throwIfAborted();
       if (!file.block.env) this.#renderer.hold(file, undefined);
@@ -299,19 +303,19 @@ export class TaskTemplates implements TaskHook {
     return changed;
   }
 
-  #noteChange(readers: Iterable<TemplateFile>): void {
+  #recordChange(readers: Iterable<TemplateFile>): void {
     if (this.#end.signal.aborted) return;
     for (const file of readers) {
-      if (!this.#isRendered) this.#fresh.add(file);
+      if (!this.#isRendered) this.#dirty.add(file);
       else if (!file.block.once) this.#changes.note(file, waitOf(file.block.wait, this.#deps.settings));
     }
   }
 
   /** Tells the user once about each outage that lasts. */
-  #noteFailure({ attempts, reason }: DataFailure): void {
-    if (this.#isOutageTold && attempts === 1 && this.#data.failure?.attempts === 1) this.#isOutageTold = false;
-    if (!this.#hasStarted || this.#isOutageTold || !this.#isLast(attempts)) return;
-    this.#isOutageTold = true;
+  #recordFailure({ attempts, reason }: DataFailure): void {
+    if (this.#isOutageReported && attempts === 1 && this.#data.failure?.attempts === 1) this.#isOutageReported = false;
+    if (!this.#hasStarted || this.#isOutageReported || !this.#isLast(attempts)) return;
+    this.#isOutageReported = true;
     this.#task.note(TASK_EVENTS.template(`Template data cannot be read, files stay as they are: ${reason}`));
   }
 

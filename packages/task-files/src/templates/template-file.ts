@@ -1,26 +1,26 @@
-import type { HookedTask } from '@steppe/client';
+import type { TaskHookContext } from '@steppe/client';
 import { OWN_FOLDER } from '@steppe/client';
 import type { FileOwner } from '@steppe/client/files';
 import { isMountedFile, taskOwner } from '@steppe/client/files';
 import type { Template as TemplateBlock } from '@steppe/domain';
 import { join } from 'node:path';
 import { FileTooLarge, readTaskFile, writeTaskFile } from '../files/task-file.js';
-import type { TaskPlace } from '../files/task-place.js';
-import { taskPlace } from '../files/task-place.js';
+import type { TaskPath } from '../files/task-path.js';
+import { taskPath } from '../files/task-path.js';
 
 export interface TemplateFileDeps {
-  readonly task: HookedTask;
+  readonly task: TaskHookContext;
   /** Whether `source` and `destination` must belong to the task. */
   readonly sandbox: 'on' | 'off';
 }
 
 /** A mistake in the `source` or the `destination` of a template. */
-export class TemplatePlaceError extends Error {}
+export class TemplatePathError extends Error {}
 
 /** One template of a task, with the file that it writes. */
 export class TemplateFile {
   readonly block: TemplateBlock;
-  readonly destination: TaskPlace;
+  readonly destination: TaskPath;
   /** The embedded template, or the content of its source file. */
   readonly source: string | Buffer;
   /** The newest complete output, while it is needed. */
@@ -30,7 +30,7 @@ export class TemplateFile {
 
   private constructor(
     block: TemplateBlock,
-    destination: TaskPlace,
+    destination: TaskPath,
     source: string | Buffer,
     { owner, taskDirectory }: { readonly owner: FileOwner | undefined; readonly taskDirectory: string },
   ) {
@@ -41,13 +41,13 @@ export class TemplateFile {
     this.#taskDirectory = taskDirectory;
   }
 
-  /** Reads the template. @throws TemplatePlaceError */
+  /** Reads the template. @throws TemplatePathError */
   static async open(block: TemplateBlock, deps: TemplateFileDeps): Promise<TemplateFile> {
     const { sandbox, task } = deps;
-    const destination = taskPlace(task.interpolate(block.destination), task, sandbox === 'off' ? 'allowed' : 'below');
+    const destination = taskPath(task.interpolate(block.destination), task, sandbox === 'off' ? 'allowed' : 'below');
     if (destination === undefined) {
       const reserved = block.destination.includes(OWN_FOLDER) ? `, or is in the reserved ${OWN_FOLDER}` : '';
-      throw new TemplatePlaceError(`template destination path escapes alloc directory${reserved}`);
+      throw new TemplatePathError(`template destination path escapes alloc directory${reserved}`);
     }
     const taskDirectory = task.folders().root;
     // Files outside of the allocation stay the agent's.
@@ -82,14 +82,14 @@ async function sourceOf(
   { sandbox, task }: TemplateFileDeps,
 ): Promise<string | Buffer> {
   if (source === '') return data;
-  if (data !== '') throw new TemplatePlaceError("template: cannot specify both 'source' and 'contents'");
-  const place = taskPlace(task.interpolate(source), task, sandbox === 'off' ? 'allowed' : 'refused');
-  if (place === undefined) throw new TemplatePlaceError('template: template source path escapes alloc directory');
+  if (data !== '') throw new TemplatePathError("template: cannot specify both 'source' and 'contents'");
+  const place = taskPath(task.interpolate(source), task, sandbox === 'off' ? 'allowed' : 'refused');
+  if (place === undefined) throw new TemplatePathError('template: template source path escapes alloc directory');
   const bytes = await readTaskFile(place).catch((error: unknown) => {
-    throw error instanceof FileTooLarge ? new TemplatePlaceError(`template: ${error.message}`) : error;
+    throw error instanceof FileTooLarge ? new TemplatePathError(`template: ${error.message}`) : error;
   });
   if (bytes === undefined)
-    throw new TemplatePlaceError(
+    throw new TemplatePathError(
       `template: failed to read template: open ${source}: no such file, or not a regular one`,
     );
   return bytes;

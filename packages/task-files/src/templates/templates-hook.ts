@@ -1,4 +1,4 @@
-import type { AllocationHook, AttachedHook, HookedAllocation } from '@steppe/client';
+import type { AllocationHook, AttachedHook, AllocHookContext } from '@steppe/client';
 import { HOOK_ORDER } from '@steppe/client';
 import { silentLogger } from '@steppe/runtime';
 import { RenderPool } from './render/render-pool.js';
@@ -22,7 +22,7 @@ export class TemplatesHook implements AllocationHook {
     this.#shares = new TemplateShares({ renderer: this.#pool, renderSimple, clock });
   }
 
-  attach(allocation: HookedAllocation): AttachedHook | undefined {
+  attach(allocation: AllocHookContext): AttachedHook | undefined {
     const { group, job } = allocation.current();
     if (group.tasks.every(({ templates }) => templates.length === 0)) return undefined;
     const share = this.#shares.forAllocation(allocation.id, job);

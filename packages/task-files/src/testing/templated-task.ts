@@ -1,4 +1,4 @@
-import type { HookedTask, UntimedEvent } from '@steppe/client';
+import type { TaskHookContext, UntimedEvent } from '@steppe/client';
 import { templateSettings } from '@steppe/config';
 import type { Job } from '@steppe/domain';
 import { JOB_WIRE, TASK_STATE_WIRE } from '@steppe/domain';
@@ -140,7 +140,7 @@ export class TemplatedTask {
   }
 
   /** The task as hooks see it, which always runs. */
-  #hooked(): HookedTask {
+  #hooked(): TaskHookContext {
     const { events } = this;
     const [task] = this.#job.taskGroups[0]?.tasks ?? [];
     if (task === undefined) throw new Error('there is no task');

@@ -5,7 +5,7 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { DiskAllocFolders } from '../../allocs/alloc-folders.js';
+import { DiskAllocFolders } from '../alloc-folders.js';
 import { allocId } from '../../testing/example-alloc.js';
 import type { ArchiveEntry } from './archive-format.js';
 import { encodeEntry, encodeNumber, encodeRecord, MAX_DEPTH, RecordType } from './archive-format.js';

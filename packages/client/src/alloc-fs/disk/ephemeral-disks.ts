@@ -1,6 +1,6 @@
 import { isUuid } from '@steppe/domain';
 import { join } from 'node:path';
-import { runProgram } from '../../networks/run-program.js';
+import { runProgram } from '../../host/run-program.js';
 import { Directory, ifPresent, openBelow, using } from '../directory.js';
 import { recordsRoot, SHARED_FOLDER } from '../records.js';
 import { removeTree } from '../remove-tree.js';

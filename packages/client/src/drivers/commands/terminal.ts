@@ -3,7 +3,7 @@ import { readlinkSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { childOf } from '../supervisor/process-group.js';
-import { TOOL_PATH } from '../supervisor/system-tools.js';
+import { TOOL_PATH } from '../../host/system-tools.js';
 
 /** How often a terminal is looked for, and how long in between, milliseconds. */
 const ATTEMPTS = 50;

@@ -20,7 +20,7 @@ import { fileURLToPath } from 'node:url';
 import { TaskCgroups } from '../../cgroups/task-cgroups.js';
 import { DRIVER_CONFORMANCE } from '../../testing/driver-conformance.js';
 import type { RunningTask, TaskStart } from '../task-driver.js';
-import type { TaskSurroundings } from '../task-surroundings.js';
+import type { AllocContext } from '../alloc-context.js';
 import { ExecDriver } from './exec-driver.js';
 import type { ExecOptions } from './exec-options.js';
 import { execOptions } from './exec-options.js';
@@ -63,7 +63,7 @@ function startOf(script: string, { surroundings = {}, config = {}, ...rest }: St
     logs: { maxFiles: 1, maxFileSizeMb: 1, disabled: false },
     surroundings: {
       folders: { allocation, shared, local: join(taskFolder, 'local'), secrets: join(taskFolder, 'secrets') },
-      origin: {} as TaskSurroundings['origin'],
+      origin: {} as AllocContext['origin'],
       ports: [],
       mounts: [],
       cores: [],
@@ -73,7 +73,7 @@ function startOf(script: string, { surroundings = {}, config = {}, ...rest }: St
   };
 }
 interface StartChanges extends Partial<Omit<TaskStart, 'surroundings' | 'config'>> {
-  readonly surroundings?: Partial<TaskSurroundings>;
+  readonly surroundings?: Partial<AllocContext>;
   readonly config?: object;
 }
 

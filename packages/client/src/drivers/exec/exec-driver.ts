@@ -11,16 +11,16 @@ import { replaceFile } from '../../alloc-fs/regular-file.js';
 import { namesBelow } from '../../alloc-fs/resolve-path.js';
 import type { TaskCgroups } from '../../cgroups/task-cgroups.js';
 import { clientError } from '../../errors.js';
-import { resolverText } from '../../networks/resolver-settings.js';
-import type { CommandPlace } from '../commands/command-place.js';
+import { resolverText } from '../resolver-settings.js';
+import type { ExecContext } from '../commands/exec-context.js';
 import { DriverConfig } from '../driver-config.js';
 import { ProcessDriver } from '../process-driver.js';
 import { processUser } from '../process-user.js';
 import { driverProgram } from '../program.js';
 import { SupervisedTasks } from '../supervisor/supervised-task.js';
-import { TOOL_PATH } from '../supervisor/system-tools.js';
+import { TOOL_PATH } from '../../host/system-tools.js';
 import type { RunningTask, TaskCommand, TaskDriver, TaskStart } from '../task-driver.js';
-import type { TaskSurroundings } from '../task-surroundings.js';
+import type { AllocContext } from '../alloc-context.js';
 import { capabilitiesOf, DEFAULT_CAPABILITIES, hasCapability, UNPRIVILEGED_CAPABILITIES } from './capabilities.js';
 import type { ExecOptions } from './exec-options.js';
 import { taskNamespaceMode } from './exec-options.js';
@@ -37,7 +37,7 @@ import {
 import type { TaskBind } from './root-folder.js';
 import { ownBinds, rootFolderScript, unsafeTarget, volumeBinds } from './root-folder.js';
 import { SystemView } from './system-view.js';
-import { firstInside, isolatedShell } from './waiting-shell.js';
+import { firstIsolatedPid, isolatedShell } from './waiting-shell.js';
 
 export interface ExecDriverDeps {
   readonly clock: Clock;
@@ -74,7 +74,7 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
       new SupervisedTasks({
         clock,
         program: () => program ?? driverProgram('task-supervisor'),
-        mainProcess: firstInside,
+        mainProcess: firstIsolatedPid,
       }),
     );
     this.#options = options;
@@ -126,7 +126,7 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
     return this.withCommands(running, task);
   }
 
-  protected async commandPlace(task: TaskStart, pid: number, { hasTerminal }: TaskCommand): Promise<CommandPlace> {
+  protected async commandPlace(task: TaskStart, pid: number, { hasTerminal }: TaskCommand): Promise<ExecContext> {
     const config = new DriverConfig(this.name, task.config, SETTINGS);
     const confinement = await this.#confinement(task, config, SystemView.ofTask(this.#options.chrootEnv));
     const shell = await isolatedShell(pid, this.#clock);
@@ -201,7 +201,7 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
 const refused = (message: string): Error => clientError({ code: 'DRIVER_START_REFUSED' }, message);
 
 /** The task's directories and volumes. @throws DRIVER_START_REFUSED for one that cannot be mounted safely */
-function bindsOf(taskFolder: string, surroundings: TaskSurroundings, system: SystemView): readonly TaskBind[] {
+function bindsOf(taskFolder: string, surroundings: AllocContext, system: SystemView): readonly TaskBind[] {
   const { folders, mounts } = surroundings;
   if (mounts.some(({ propagation }) => propagation === 'bidirectional')) {
     throw refused('the propagation mode "bidirectional" needs a container');
@@ -221,7 +221,7 @@ function bindsOf(taskFolder: string, surroundings: TaskSurroundings, system: Sys
 }
 
 /** Writes the name servers of the group to a file. @returns its path; empty if the group uses those of the node */
-async function resolverFile(taskFolder: string, { dns }: TaskSurroundings): Promise<string> {
+async function resolverFile(taskFolder: string, { dns }: AllocContext): Promise<string> {
   if (dns === undefined) return '';
   const path = recordsDirectory(taskFolder);
   await using(Directory.open(path, { createWithMode: 0o700 }), (records) =>

@@ -1,7 +1,7 @@
 import { constants } from 'node:os';
 import type { ProcessUser } from '../process-user.js';
 import { shellWord } from '../supervisor/shell-word.js';
-import { SYSTEM_PATH, toolPath } from '../supervisor/system-tools.js';
+import { SYSTEM_PATH, toolPath } from '../../host/system-tools.js';
 import { hasCapability } from './capabilities.js';
 import type { NamespaceMode } from './exec-options.js';
 

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { shellWord } from '../supervisor/shell-word.js';
-import type { TaskMount, TaskSurroundings } from '../task-surroundings.js';
+import type { TaskMount, AllocContext } from '../alloc-context.js';
 import type { Bind } from './system-view.js';
 import { isLeaf, SystemView } from './system-view.js';
 
@@ -28,7 +28,7 @@ export interface RootFolderOptions {
 }
 
 /** The task's own directories. */
-export const ownBinds = (taskFolder: string, { folders }: TaskSurroundings): readonly TaskBind[] => [
+export const ownBinds = (taskFolder: string, { folders }: AllocContext): readonly TaskBind[] => [
   { source: folders.shared, target: '/alloc' },
   { source: folders.local, target: '/local' },
   { source: folders.secrets, target: '/secrets' },

@@ -8,9 +8,9 @@ import { SCAFFOLDING } from './root-folder.js';
 const POLL_MS = 20;
 const ATTEMPTS = 1_500;
 
-/** The first process that a task sees. A shell waits in front of it. @param keeper - its pid */
-export function firstInside(keeper: number): number | undefined {
-  const waiting = childOf(keeper);
+/** The first process that a task sees. A shell waits in front of it. @param shim - its pid */
+export function firstIsolatedPid(shim: number): number | undefined {
+  const waiting = childOf(shim);
   return waiting === undefined ? undefined : childOf(waiting);
 }
 
@@ -18,9 +18,9 @@ export function firstInside(keeper: number): number | undefined {
  * Finds the shell that waits in front of a task, once the task's root is complete. Until then, a command that entered its
  * namespaces would see the node's files. @returns `undefined` if the task has ended
  */
-export async function isolatedShell(keeper: number, clock: Clock): Promise<number | undefined> {
+export async function isolatedShell(shim: number, clock: Clock): Promise<number | undefined> {
   for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
-    const waiting = childOf(keeper);
+    const waiting = childOf(shim);
     if (waiting === undefined) return undefined;
     if (isIsolated(waiting)) return waiting;
     await sleep(clock, POLL_MS);

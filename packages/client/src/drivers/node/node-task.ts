@@ -15,9 +15,9 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
 }
 const beat = (): void => write(LIFE, '.', () => undefined);
 beat();
-const heart = setInterval(beat, beatMs(task));
+const heartbeatTimer = setInterval(beat, beatMs(task));
 // Lets a script without a default function exit when it has nothing left to do.
-heart.unref();
+heartbeatTimer.unref();
 
 try {
   await runModule(task, { env: process.env, signal: ending.signal });

@@ -1,7 +1,7 @@
 import type { Clock } from '@steppe/runtime';
 import { Worker } from 'node:worker_threads';
 import { clientError } from '../../errors.js';
-import { Heart } from '../supervisor/heart.js';
+import { Watchdog } from '../supervisor/watchdog.js';
 import { RotatingFile } from '../supervisor/rotating-file.js';
 import type { RunningTask, TaskExit, TaskStart, TaskUsage } from '../task-driver.js';
 import type { ModuleTask } from './module-task.js';
@@ -62,14 +62,14 @@ class ThreadTask implements RunningTask {
       this.#reason ||= error.code === 'ERR_WORKER_OUT_OF_MEMORY' ? 'out of memory' : '';
       stderr?.write(Buffer.from(`${error.stack ?? error.message}\n`));
     });
-    const heart = new Heart(heartbeatMs, clock, () => {
+    const watchdog = new Watchdog(heartbeatMs, clock, () => {
       this.#reason = `no sign of life for ${heartbeatMs} ms`;
       void worker.terminate();
     });
-    worker.on('message', () => heart.beat());
+    worker.on('message', () => watchdog.beat());
     this.exit = new Promise((resolve) => {
       worker.once('exit', (code) => {
-        heart.stop();
+        watchdog.stop();
         this.#isOver = true;
         stderr?.close();
         const reason = this.#reason;

@@ -7,8 +7,8 @@ const task = workerData as ModuleTask;
 const ending = new AbortController();
 parentPort?.on('message', () => ending.abort(new Error('the task is to end')));
 // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a thread, no window
-const heart = setInterval(() => parentPort?.postMessage('alive'), beatMs(task));
-heart.unref();
+const heartbeatTimer = setInterval(() => parentPort?.postMessage('alive'), beatMs(task));
+heartbeatTimer.unref();
 
 try {
   await runModule(task, { env: process.env, signal: ending.signal });

@@ -1,8 +1,8 @@
 import { resolve } from 'node:path';
-import { isFile } from '../find-command.js';
+import { isFile } from '../../host/file-checks.js';
 import type { ProcessUser } from '../process-user.js';
-import type { GroupNetwork } from '../task-surroundings.js';
-import { toolPath, userSwitch } from './system-tools.js';
+import type { GroupNetwork } from '../alloc-context.js';
+import { toolPath, userSwitch } from '../../host/system-tools.js';
 
 interface EnteringCommand {
   readonly command: string;

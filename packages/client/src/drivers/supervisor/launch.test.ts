@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { spawnSync } from 'node:child_process';
 import { launchOf } from './launch.js';
-import { findSystemTools } from './system-tools.js';
+import { findSystemTools } from '../../host/system-tools.js';
 
 /** Stands for a privileged program, and reports what it was given. */
 const SPY = ['/bin/sh', '-c', 'echo "$PWD $PATH [$LD_PRELOAD]" >&2; exec "$@"', 'spy'];

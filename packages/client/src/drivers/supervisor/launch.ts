@@ -1,6 +1,6 @@
 import { shellWord } from './shell-word.js';
-import type { SystemTools } from './system-tools.js';
-import { TOOL_PATH } from './system-tools.js';
+import type { SystemTools } from '../../host/system-tools.js';
+import { TOOL_PATH } from '../../host/system-tools.js';
 
 type Variables = Readonly<Record<string, string>>;
 

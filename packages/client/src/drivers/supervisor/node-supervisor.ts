@@ -6,13 +6,13 @@ import { isDeepStrictEqual } from 'node:util';
 import type { CgroupPlan } from '../../cgroups/cgroup-plan.js';
 import { createCgroup, endCgroup } from '../../cgroups/task-cgroup.js';
 import type { TaskExit } from '../task-driver.js';
-import { demandStartable, KEEPER_HEART, KEEPER_STDERR, KEEPER_STDOUT, runKeeper, startKeeper } from './keeper.js';
+import { demandStartable, SHIM_HEARTBEAT, SHIM_STDERR, SHIM_STDOUT, runShim, startShim } from './shim.js';
 import type { Pipe, PipeStore } from './pipe-store.js';
 import { pipeOf } from './pipe-store.js';
 import { killGroup } from './process-group.js';
-import { exitOfSignal, RunNotes } from './run-notes.js';
+import { exitOfSignal, RunStateFile } from './run-state-file.js';
 import type { RunRecord, SupervisedCommand } from './supervised-command.js';
-import type { SystemTools } from './system-tools.js';
+import type { SystemTools } from '../../host/system-tools.js';
 import type { RunOutput } from './watch-run.js';
 import { endLimits, watchRun } from './watch-run.js';
 
@@ -57,35 +57,35 @@ export class NodeSupervisor {
    * be started
    */
   async start(command: SupervisedCommand): Promise<RunRecord> {
-    const notes = new RunNotes(command.notes);
-    const known = this.#runs.get(command.notes)?.record ?? notes.read();
+    const stateFile = new RunStateFile(command.notes);
+    const known = this.#runs.get(command.notes)?.record ?? stateFile.read();
     if (known !== undefined) {
-      const isThere = this.#runs.get(command.notes)?.record === known || isSameProcess(known);
-      const isNews = command.after !== undefined && known.run !== command.after;
+      const exists = this.#runs.get(command.notes)?.record === known || isSameProcess(known);
+      const isNewer = command.after !== undefined && known.run !== command.after;
       // The request was repeated because the previous supervisor was killed in between.
       const isSame = known.run === command.run;
-      if ((isNews || isSame) && (isThere || notes.exit() !== undefined)) return known;
+      if ((isNewer || isSame) && (exists || stateFile.exit() !== undefined)) return known;
       // The caller considers the earlier run ended. Makes sure of that, because two runs must not overlap.
       if (isSameProcess(known)) killGroup(known.pid, 'SIGKILL');
       if (hasCgroup(known)) await endLimits(known, KILLED, this.#deps.clock);
     }
     demandStartable(command, this.#deps.tools);
-    return this.#launch(command, notes);
+    return this.#launch(command, stateFile);
   }
 
   /** Resolves with the exit status of a run when it has ended. */
   async exit(folder: string, run: string): Promise<TaskExit> {
-    const notes = new RunNotes(folder);
+    const stateFile = new RunStateFile(folder);
     const known = this.#runs.get(folder);
     if (known?.record.run === run) return known.exit;
-    const record = notes.read();
+    const record = stateFile.read();
     if (record?.run !== run) return UNKNOWN;
-    if (isSameProcess(record)) return this.#watch(record, notes, this.#takeOver(record, notes));
-    // The keeper records the exit status unless it is killed together with the task.
-    return endLimits(record, notes.exit() ?? KILLED, this.#deps.clock);
+    if (isSameProcess(record)) return this.#watch(record, stateFile, this.#takeOver(record, stateFile));
+    // The shim records the exit status unless it is killed together with the task.
+    return endLimits(record, stateFile.exit() ?? KILLED, this.#deps.clock);
   }
 
-  #launch(command: SupervisedCommand, notes: RunNotes): Promise<RunRecord> {
+  #launch(command: SupervisedCommand, stateFile: RunStateFile): Promise<RunRecord> {
     const { run, logs, user = command.owner, cgroup, heartbeatMs } = command;
     const { pipes, tools, clock } = this.#deps;
     const open: number[] = [];
@@ -97,25 +97,25 @@ export class NodeSupervisor {
       return next;
     };
     try {
-      const [stdout, stderr, heart] = [pipe(), pipe(), heartbeatMs > 0 ? pipe() : undefined];
-      const exit = notes.reserveExit();
+      const [stdout, stderr, heartbeat] = [pipe(), pipe(), heartbeatMs > 0 ? pipe() : undefined];
+      const exit = stateFile.reserveExit();
       open.push(exit);
       if (cgroup !== undefined) limit(cgroup);
-      const files = { stdout: stdout.write, stderr: stderr.write, heart: heart?.write, exit };
-      const keeper = startKeeper(command, files, tools);
-      keeper.once('error', () => undefined);
-      if (keeper.pid === undefined) throw new Error('the system cannot start another process');
-      const record = { run, ...processId(keeper.pid), supervisor: this.#self, logs, user, cgroup, heartbeatMs };
+      const files = { stdout: stdout.write, stderr: stderr.write, heartbeat: heartbeat?.write, exit };
+      const shim = startShim(command, files, tools);
+      shim.once('error', () => undefined);
+      if (shim.pid === undefined) throw new Error('the system cannot start another process');
+      const record = { run, ...processId(shim.pid), supervisor: this.#self, logs, user, cgroup, heartbeatMs };
       try {
-        notes.write(record);
+        stateFile.write(record);
       } catch (error) {
-        // The keeper has not been told to start the command, so nothing is running yet.
-        keeper.kill('SIGKILL');
+        // The shim has not been told to start the command, so nothing is running yet.
+        shim.kill('SIGKILL');
         throw error;
       }
-      const { started, ended } = runKeeper(keeper);
-      const output = { stdout: stdout.read, stderr: stderr.read, heart: heart?.read };
-      void this.#watch(record, notes, watchRun(record, output, { clock, ended }));
+      const { started, ended } = runShim(shim);
+      const output = { stdout: stdout.read, stderr: stderr.read, heartbeat: heartbeat?.read };
+      void this.#watch(record, stateFile, watchRun(record, output, { clock, ended }));
       return started.then(() => record);
     } catch (error) {
       for (const { read } of taken) closeSync(read);
@@ -127,7 +127,7 @@ export class NodeSupervisor {
   }
 
   /** Takes over a run from another supervisor. */
-  async #takeOver(record: RunRecord, notes: RunNotes): Promise<TaskExit> {
+  async #takeOver(record: RunRecord, stateFile: RunStateFile): Promise<TaskExit> {
     const { clock } = this.#deps;
     // Other systems cannot open the pipes again, so the supervisor of an earlier release has to go on reading them.
     while (process.platform !== 'linux' && isSameProcess(record) && isSameProcess(record.supervisor)) {
@@ -139,14 +139,14 @@ export class NodeSupervisor {
       await sleep(clock, SHORT_MS);
     }
     const ended = async (): Promise<TaskExit> => {
-      // The keeper waits until the remaining output has been read.
-      while (notes.exit() === undefined && isSameProcess(record)) await sleep(clock, POLL_MS);
-      return notes.exit() ?? KILLED;
+      // The shim waits until the remaining output has been read.
+      while (stateFile.exit() === undefined && isSameProcess(record)) await sleep(clock, POLL_MS);
+      return stateFile.exit() ?? KILLED;
     };
     while (isSameProcess(record)) {
       const output = outputOf(record);
       if (output !== undefined) {
-        quietly(() => notes.write({ ...record, supervisor: this.#self }));
+        quietly(() => stateFile.write({ ...record, supervisor: this.#self }));
         return watchRun(record, output, { clock, ended: ended() });
       }
       // Without a reader, the task would block on its output.
@@ -156,21 +156,21 @@ export class NodeSupervisor {
     return endLimits(record, await ended(), clock);
   }
 
-  #watch(record: RunRecord, notes: RunNotes, exit: Promise<TaskExit>): Promise<TaskExit> {
+  #watch(record: RunRecord, stateFile: RunStateFile, exit: Promise<TaskExit>): Promise<TaskExit> {
     const run = { record, exit };
-    this.#runs.set(notes.folder, run);
-    void this.#holdUntilNoted(run, notes);
+    this.#runs.set(stateFile.folder, run);
+    void this.#holdUntilRecorded(run, stateFile);
     return exit;
   }
 
-  /** Usually the keeper has recorded the exit status already, but the disk may be full or the reason may differ. */
-  async #holdUntilNoted(run: Run, notes: RunNotes): Promise<void> {
+  /** Usually the shim has recorded the exit status already, but the disk may be full or the reason may differ. */
+  async #holdUntilRecorded(run: Run, stateFile: RunStateFile): Promise<void> {
     const exit = await run.exit;
-    const isNewest = (): boolean => this.#runs.get(notes.folder) === run;
-    while (isNewest() && notes.isThere && !isDeepStrictEqual(notes.exit(), exit)) {
-      if (!quietly(() => notes.writeExit(exit))) await sleep(this.#deps.clock, RETRY_MS);
+    const isNewest = (): boolean => this.#runs.get(stateFile.folder) === run;
+    while (isNewest() && stateFile.exists && !isDeepStrictEqual(stateFile.exit(), exit)) {
+      if (!quietly(() => stateFile.writeExit(exit))) await sleep(this.#deps.clock, RETRY_MS);
     }
-    if (isNewest()) this.#runs.delete(notes.folder);
+    if (isNewest()) this.#runs.delete(stateFile.folder);
     if (this.isIdle) this.#deps.onIdle();
   }
 }
@@ -192,10 +192,10 @@ function limit(cgroup: CgroupPlan): void {
 function outputOf({ pid, heartbeatMs }: RunRecord): RunOutput | undefined {
   const open: number[] = [];
   try {
-    const descriptors = [KEEPER_STDOUT, KEEPER_STDERR, ...(heartbeatMs > 0 ? [KEEPER_HEART] : [])];
+    const descriptors = [SHIM_STDOUT, SHIM_STDERR, ...(heartbeatMs > 0 ? [SHIM_HEARTBEAT] : [])];
     for (const descriptor of descriptors) open.push(pipeOf(pid, descriptor));
-    const [stdout = -1, stderr = -1, heart] = open;
-    return { stdout, stderr, heart };
+    const [stdout = -1, stderr = -1, heartbeat] = open;
+    return { stdout, stderr, heartbeat };
   } catch {
     for (const descriptor of open) closeSync(descriptor);
     return undefined;

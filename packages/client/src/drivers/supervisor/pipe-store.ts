@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { closeSync, constants, fchownSync, fstatSync, openSync, readdirSync, rmSync, unlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { TOOL_PATH } from './system-tools.js';
+import { TOOL_PATH } from '../../host/system-tools.js';
 
 /** Both ends of a pipe. */
 export interface Pipe {

@@ -42,7 +42,7 @@ export interface SupervisedCommand {
   /** Working directory. */
   readonly folder: string;
   readonly env: Readonly<Record<string, string>>;
-  /** Folder for the supervisor's notes about the run, see {@link RunNotes}. */
+  /** Folder for the supervisor's notes about the run, see {@link RunStateFile}. */
   readonly notes: string;
   readonly logs: SupervisedLogs;
   /** User to run the command as; default: the agent's user. */
@@ -76,9 +76,9 @@ export type SupervisorRequest =
   /** Answered when the run has ended. */
   | { readonly id: number; readonly kind: 'exit'; readonly notes: string; readonly run: string };
 
-export type SupervisorAnswer =
+export type SupervisorResponse =
   | { readonly kind: 'started'; readonly record: RunRecord }
   | { readonly kind: 'ended'; readonly exit: TaskExit }
   | { readonly kind: 'failed'; readonly message: string };
 
-export type SupervisorReply = SupervisorAnswer & { readonly id: number };
+export type SupervisorReply = SupervisorResponse & { readonly id: number };

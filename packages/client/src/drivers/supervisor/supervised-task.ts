@@ -8,13 +8,13 @@ import { clientError } from '../../errors.js';
 import { handOver } from '../hand-over.js';
 import { usageOfGroup } from '../process-usage.js';
 import type { RunningTask, TaskExit, TaskStart, TaskUsage } from '../task-driver.js';
-import type { GroupNetwork } from '../task-surroundings.js';
-import type { EarlierTask } from './earlier-task.js';
-import { exitOfEarlierTask, findEarlierTasks, isEarlierTask } from './earlier-task.js';
+import type { GroupNetwork } from '../alloc-context.js';
+import type { LegacyRun } from './legacy-task.js';
+import { exitOfLegacyRun, findLegacyRuns, isLegacyRun } from './legacy-task.js';
 import { enterNetwork } from './enter-network.js';
-import { importLegacyNotes, legacyExit } from './legacy-notes.js';
+import { importLegacyRunState, legacyExit } from './legacy-run-state.js';
 import { childOf, killGroup, signalProcess } from './process-group.js';
-import { RunNotes } from './run-notes.js';
+import { RunStateFile } from './run-state-file.js';
 import type { RunRecord, SupervisedCommand } from './supervised-command.js';
 import type { SupervisorClient, SupervisorDeps } from './supervisor-client.js';
 import { Supervisors } from './supervisor-client.js';
@@ -44,7 +44,8 @@ export interface TaskCommand {
 type Handle = Pick<RunRecord, 'run' | 'pid' | 'start' | 'boot'>;
 
 /** Values that identify a task on disk. */
-type Place = Pick<TaskStart, 'taskFolder' | 'before'> & Partial<Pick<TaskStart, 'logFolder' | 'onUnreadableRecord'>>;
+type TaskLocation = Pick<TaskStart, 'taskFolder' | 'before'> &
+  Partial<Pick<TaskStart, 'logFolder' | 'onUnreadableRecord'>>;
 
 const MIB = 1_024 * 1_024;
 /** Kill timeout for tasks without a configured one. */
@@ -53,17 +54,17 @@ const KILL_TIMEOUT_MS = 5_000;
 export interface SupervisedTasksDeps extends SupervisorDeps {
   /**
    * Finds the process that gets the signals of users. `undefined` if it is not there. Default: the first child.
-   * @param keeper - pid of the process that keeps the task
+   * @param shim - pid of the process that keeps the task
    */
-  readonly mainProcess?: (keeper: number) => number | undefined;
+  readonly mainProcess?: (shim: number) => number | undefined;
 }
 
 /** Starts task commands under the node's supervisor, and finds them again. */
 export class SupervisedTasks {
   readonly #supervisors: Supervisors;
-  readonly #mainProcess: (keeper: number) => number | undefined;
+  readonly #mainProcess: (shim: number) => number | undefined;
   readonly #clock: Clock;
-  #earlier: ReadonlyMap<string, EarlierTask> | undefined;
+  #legacy: ReadonlyMap<string, LegacyRun> | undefined;
 
   constructor({ mainProcess = childOf, ...deps }: SupervisedTasksDeps) {
     this.#supervisors = new Supervisors(deps);
@@ -76,12 +77,12 @@ export class SupervisedTasks {
    * DRIVER_START_FAILED
    */
   async start(task: TaskStart, command: TaskCommand): Promise<RunningTask> {
-    const earlier = this.#findEarlier(task);
-    if (earlier !== undefined) return earlier;
-    const notes = notesOf(task);
+    const legacy = this.#findLegacy(task);
+    if (legacy !== undefined) return legacy;
+    const stateFile = stateFileOf(task);
     if (command.user !== undefined) await handOver(task.taskFolder, command.user);
     try {
-      const record = await this.#supervisorOf(task).start(supervised(task, command, notes));
+      const record = await this.#supervisorOf(task).start(supervised(task, command, stateFile));
       return this.#taskOf(task, record, command.notes);
     } catch (error) {
       throw clientError(
@@ -93,17 +94,17 @@ export class SupervisedTasks {
 
   /** Finds a task again; `undefined` if no trace of it is left. */
   recover(handle: Readonly<Record<string, unknown>>, task: TaskStart): RunningTask | undefined {
-    if (!isEarlierTask(handle)) {
+    if (!isLegacyRun(handle)) {
       const known = handle as unknown as Handle;
       // Without its notes the task cannot be taken over, and it must not run alongside its next run.
-      if (notesOf(task).read()?.pid !== known.pid && isSameProcess(known)) killGroup(known.pid, 'SIGKILL');
+      if (stateFileOf(task).read()?.pid !== known.pid && isSameProcess(known)) killGroup(known.pid, 'SIGKILL');
       return this.find(task, known);
     }
-    const isThere = isSameProcess(handle.supervisor) || isSameProcess(handle);
-    if (!isThere && (notesOf(task).read() !== undefined || legacyExit(task.taskFolder) === undefined)) {
+    const exists = isSameProcess(handle.supervisor) || isSameProcess(handle);
+    if (!exists && (stateFileOf(task).read() !== undefined || legacyExit(task.taskFolder) === undefined)) {
       return undefined;
     }
-    return this.#earlierTask(handle, task);
+    return this.#legacyTask(handle, task);
   }
 
   /**
@@ -111,19 +112,19 @@ export class SupervisedTasks {
    * `task.before` names.
    * @param handle - limits the search to this run
    */
-  find(task: Place, handle?: Handle): RunningTask | undefined {
-    const notes = notesOf(task);
-    const record = notes.read();
-    if (record === undefined) return handle === undefined ? this.#findEarlier(task) : undefined;
+  find(task: TaskLocation, handle?: Handle): RunningTask | undefined {
+    const stateFile = stateFileOf(task);
+    const record = stateFile.read();
+    if (record === undefined) return handle === undefined ? this.#findLegacy(task) : undefined;
     if (record.run !== (handle?.run ?? record.run) || record.run === runBefore(task)) return undefined;
     // A supervisor that is still running knows the exit status.
-    const isKnown = isSameProcess(record) || notes.exit() !== undefined || isSameProcess(record.supervisor);
+    const isKnown = isSameProcess(record) || stateFile.exit() !== undefined || isSameProcess(record.supervisor);
     return isKnown ? this.#taskOf(task, record) : undefined;
   }
 
   /** Whether an earlier release has started the latest run of a task. */
-  isImported(task: Place): boolean {
-    return notesOf(task).read()?.isImported === true;
+  isImported(task: TaskLocation): boolean {
+    return stateFileOf(task).read()?.isImported === true;
   }
 
   /** Ends the task in a folder whose allocation no longer exists. */
@@ -131,7 +132,7 @@ export class SupervisedTasks {
     await this.find({ taskFolder })?.stop({ signal: '', timeoutMs: KILL_TIMEOUT_MS });
   }
 
-  #taskOf(task: Place, { run, pid, start, boot }: RunRecord, notes?: readonly string[]): RunningTask {
+  #taskOf(task: TaskLocation, { run, pid, start, boot }: RunRecord, notes?: readonly string[]): RunningTask {
     const exit = this.#supervisorOf(task).exit(recordsDirectory(task.taskFolder), run);
     return new SupervisedTask(
       { run, pid, start, ...(boot === undefined ? {} : { boot }) },
@@ -139,43 +140,43 @@ export class SupervisedTasks {
         clock: this.#clock,
         exit,
         notes,
-        keeper: pid,
+        shim: pid,
         mainProcess: () => this.#mainProcess(pid),
       },
     );
   }
 
-  #findEarlier(task: Place): RunningTask | undefined {
+  #findLegacy(task: TaskLocation): RunningTask | undefined {
     // One search is enough, because no new tasks of this kind are started.
-    this.#earlier ??= findEarlierTasks();
-    const found = this.#earlier.get(task.taskFolder);
-    return found !== undefined && isSameProcess(found) ? this.#earlierTask(found, task) : undefined;
+    this.#legacy ??= findLegacyRuns();
+    const found = this.#legacy.get(task.taskFolder);
+    return found !== undefined && isSameProcess(found) ? this.#legacyTask(found, task) : undefined;
   }
 
-  #earlierTask(handle: EarlierTask, task: Place): RunningTask {
+  #legacyTask(handle: LegacyRun, task: TaskLocation): RunningTask {
     const clock = this.#clock;
-    return new SupervisedTask(handle, { clock, exit: exitOfEarlierTask(handle, task, { clock }) });
+    return new SupervisedTask(handle, { clock, exit: exitOfLegacyRun(handle, task, { clock }) });
   }
 
   /** All allocations in the same allocation folder share one supervisor. */
-  #supervisorOf({ taskFolder }: Place): SupervisorClient {
+  #supervisorOf({ taskFolder }: TaskLocation): SupervisorClient {
     return this.#supervisors.at(privateDirectory(dirname(dirname(taskFolder))));
   }
 }
 
-function notesOf(task: Place): RunNotes {
-  const notes = new RunNotes(recordsDirectory(task.taskFolder), task.onUnreadableRecord);
-  importLegacyNotes(task, notes);
-  return notes;
+function stateFileOf(task: TaskLocation): RunStateFile {
+  const stateFile = new RunStateFile(recordsDirectory(task.taskFolder), task.onUnreadableRecord);
+  importLegacyRunState(task, stateFile);
+  return stateFile;
 }
 
-function runBefore({ before }: Place): string | undefined {
+function runBefore({ before }: TaskLocation): string | undefined {
   if (before === undefined) return undefined;
   const { run } = before;
   return typeof run === 'string' ? run : '';
 }
 
-function supervised(task: TaskStart, command: TaskCommand, notes: RunNotes): SupervisedCommand {
+function supervised(task: TaskStart, command: TaskCommand, stateFile: RunStateFile): SupervisedCommand {
   const { maxFiles, maxFileSizeMb, disabled } = task.logs;
   const { network, user, folder = task.taskFolder } = command;
   return {
@@ -188,7 +189,7 @@ function supervised(task: TaskStart, command: TaskCommand, notes: RunNotes): Sup
     oomScoreAdj: command.oomScoreAdj,
     cgroup: command.cgroup,
     folder,
-    notes: notes.folder,
+    notes: stateFile.folder,
     logs: { folder: task.logFolder, task: task.taskName, maxFiles, maxBytes: maxFileSizeMb * MIB, disabled },
   };
 }
@@ -208,8 +209,8 @@ interface SupervisedTaskDeps {
   readonly clock: Clock;
   readonly exit: Promise<TaskExit>;
   readonly notes?: readonly string[] | undefined;
-  /** Pid of the keeper, which does not count towards the task's usage. */
-  readonly keeper?: number;
+  /** Pid of the shim, which does not count towards the task's usage. */
+  readonly shim?: number;
   readonly mainProcess?: () => number | undefined;
 }
 
@@ -219,18 +220,18 @@ class SupervisedTask implements RunningTask {
   readonly notes: readonly string[];
   readonly #clock: Clock;
   readonly #process: ProcessId;
-  readonly #keeper: number | undefined;
+  readonly #shim: number | undefined;
   readonly #mainProcess: () => number | undefined;
 
   constructor(
-    handle: Handle | EarlierTask,
-    { clock, exit, notes = [], keeper, mainProcess = () => undefined }: SupervisedTaskDeps,
+    handle: Handle | LegacyRun,
+    { clock, exit, notes = [], shim, mainProcess = () => undefined }: SupervisedTaskDeps,
   ) {
     this.handle = { ...handle };
     this.notes = notes;
     this.#process = handle;
     this.#clock = clock;
-    this.#keeper = keeper;
+    this.#shim = shim;
     this.#mainProcess = mainProcess;
     this.exit = exit;
   }
@@ -263,7 +264,7 @@ class SupervisedTask implements RunningTask {
   }
 
   async usage(): Promise<TaskUsage> {
-    return usageOfGroup(this.#process.pid, this.#keeper === undefined ? {} : { but: this.#keeper });
+    return usageOfGroup(this.#process.pid, this.#shim === undefined ? {} : { but: this.#shim });
   }
 
   async detach(): Promise<void> {

@@ -7,12 +7,12 @@ import type { TaskExit } from '../task-driver.js';
 import type {
   RunRecord,
   SupervisedCommand,
-  SupervisorAnswer,
+  SupervisorResponse,
   SupervisorReply,
   SupervisorRequest,
 } from './supervised-command.js';
 import { SOCKET_NAME } from './supervisor-socket.js';
-import { TOOL_PATH } from './system-tools.js';
+import { TOOL_PATH } from '../../host/system-tools.js';
 
 export interface SupervisorDeps {
   readonly clock: Clock;
@@ -20,13 +20,13 @@ export interface SupervisorDeps {
   readonly program: () => string;
 }
 
-type Question =
+type Request =
   | { readonly kind: 'start'; readonly command: SupervisedCommand }
   | { readonly kind: 'exit'; readonly notes: string; readonly run: string };
 
 interface Pending {
   readonly request: SupervisorRequest;
-  readonly resolve: (answer: SupervisorAnswer) => void;
+  readonly resolve: (answer: SupervisorResponse) => void;
 }
 
 const MAX_LAUNCHES = 3;
@@ -77,20 +77,20 @@ export class SupervisorClient {
 
   /** @throws an `Error` with the reason why the command cannot be started */
   async start(command: SupervisedCommand): Promise<RunRecord> {
-    const answer = await this.#ask({ kind: 'start', command });
+    const answer = await this.#request({ kind: 'start', command });
     if (answer.kind === 'started') return answer.record;
     throw new Error(answer.kind === 'failed' ? answer.message : 'its supervisor does not make sense');
   }
 
   /** Resolves when the run has ended. */
   async exit(notes: string, run: string): Promise<TaskExit> {
-    const answer = await this.#ask({ kind: 'exit', notes, run });
+    const answer = await this.#request({ kind: 'exit', notes, run });
     if (answer.kind === 'ended') return answer.exit;
     const reason = answer.kind === 'failed' ? answer.message : 'its supervisor does not make sense';
     return { exitCode: -1, signal: 0, oomKilled: false, reason };
   }
 
-  #ask(question: Question): Promise<SupervisorAnswer> {
+  #request(question: Request): Promise<SupervisorResponse> {
     this.#ids += 1;
     const request = { id: this.#ids, ...question };
     return new Promise((resolve) => {

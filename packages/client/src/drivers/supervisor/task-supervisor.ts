@@ -6,9 +6,9 @@ import type { Socket } from 'node:net';
 import { connect, createServer } from 'node:net';
 import { NodeSupervisor } from './node-supervisor.js';
 import { PipeStore } from './pipe-store.js';
-import type { SupervisorAnswer, SupervisorRequest } from './supervised-command.js';
+import type { SupervisorResponse, SupervisorRequest } from './supervised-command.js';
 import { SOCKET_NAME } from './supervisor-socket.js';
-import { findSystemTools } from './system-tools.js';
+import { findSystemTools } from '../../host/system-tools.js';
 
 // Signals that end the agent must not end the tasks.
 for (const signal of ['SIGINT', 'SIGHUP', 'SIGTERM', 'SIGPIPE'] as const) process.on(signal, () => undefined);
@@ -34,7 +34,7 @@ function endWhenUnused(): void {
   process.exit(0);
 }
 
-async function answer(request: SupervisorRequest): Promise<SupervisorAnswer> {
+async function answer(request: SupervisorRequest): Promise<SupervisorResponse> {
   try {
     return request.kind === 'start'
       ? { kind: 'started', record: await supervisor.start(request.command) }

@@ -4,7 +4,7 @@ import { Socket } from 'node:net';
 import { constants } from 'node:os';
 import { endCgroup } from '../../cgroups/task-cgroup.js';
 import type { TaskExit } from '../task-driver.js';
-import { Heart } from './heart.js';
+import { Watchdog } from './watchdog.js';
 import { killGroup } from './process-group.js';
 import { RotatingFile } from './rotating-file.js';
 import type { RunRecord } from './supervised-command.js';
@@ -13,7 +13,7 @@ import type { RunRecord } from './supervised-command.js';
 export interface RunOutput {
   readonly stdout: number;
   readonly stderr: number;
-  readonly heart: number | undefined;
+  readonly heartbeat: number | undefined;
 }
 
 /** How long to wait for remaining output after the end, milliseconds. */
@@ -30,17 +30,17 @@ export async function watchRun(
 ): Promise<TaskExit> {
   const { pid, heartbeatMs } = record;
   let reason = '';
-  const heart = new Heart(heartbeatMs, clock, () => {
+  const watchdog = new Watchdog(heartbeatMs, clock, () => {
     reason = `no sign of life for ${heartbeatMs} ms`;
     killGroup(pid, 'SIGKILL');
   });
   const streams = [
     keep(output.stdout, record, 'stdout'),
     keep(output.stderr, record, 'stderr'),
-    ...(output.heart === undefined ? [] : [read(output.heart, () => heart.beat())]),
+    ...(output.heartbeat === undefined ? [] : [read(output.heartbeat, () => watchdog.beat())]),
   ];
   const exit = await ended;
-  heart.stop();
+  watchdog.stop();
   // Kills processes that are left in the group after its leader has ended.
   killGroup(pid, 'SIGKILL');
   const last = await endLimits(record, exit, clock);

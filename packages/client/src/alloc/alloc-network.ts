@@ -1,0 +1,186 @@
+import type { JobNetwork, NetworkStatus, TaskGroup } from '@steppe/domain';
+import { errorMessage, goQuote } from '@steppe/domain';
+import type { Logger } from '@steppe/runtime';
+import type { GroupNetworks } from '../drivers/group-networks.js';
+import type { TaskDriver } from '../drivers/task-driver.js';
+import type { DnsSettings, GroupNetwork } from '../drivers/alloc-context.js';
+import { PLAIN_DRIVER } from '../drivers/alloc-context.js';
+import type { CurrentAllocation } from '../hooks/allocation-hook.js';
+import type { TextReader } from '../host/text-reader.js';
+import type { BridgeOptions } from '../networks/bridge-options.js';
+import { bridgesOf } from '../networks/bridge-options.js';
+import { resolverSettings } from '../drivers/resolver-settings.js';
+import { GROUP_INTERFACE } from '../interpolation/port-variables.js';
+import { interpolateForGroup } from '../interpolation/group-scope.js';
+
+type Drivers = ReadonlyMap<string, TaskDriver>;
+
+/** Networks that the node can create for groups. */
+export interface NodeNetworks {
+  /** For groups without a driver that creates its own; `undefined` if this node cannot create any. */
+  readonly own?: GroupNetworks | undefined;
+  readonly bridge: BridgeOptions;
+  /** Whether the node has host networks, so that ports belong to single addresses. */
+  readonly hasHostNetworks: boolean;
+}
+
+export interface AllocNetworkDeps {
+  readonly drivers: Drivers;
+  readonly networks: NodeNetworks;
+  /** Reads files of the node. */
+  readonly read: TextReader;
+  readonly logger: Logger;
+}
+
+export interface AllocNetworkOptions {
+  readonly allocId: string;
+  readonly group: TaskGroup | undefined;
+  /** The network that an earlier agent created. */
+  readonly before?: GroupNetwork | undefined;
+  /** Whether an earlier agent may have created a network without being able to record it. */
+  readonly mayExist?: boolean;
+}
+
+/** The network of one allocation, if its group does not use the node's. */
+export class AllocNetwork {
+  readonly #allocId: string;
+  readonly #deps: AllocNetworkDeps;
+  readonly #mode: 'host' | 'bridge' | 'none';
+  readonly #dns: DnsSettings | undefined;
+  readonly #creator: GroupNetworks | undefined;
+  #network: GroupNetwork | undefined;
+  #creation: { readonly abort: AbortController; readonly done: Promise<void> } | undefined;
+  #mayExist: boolean;
+  /** Whether this agent has seen the network, and not only its record. */
+  #isVerified = false;
+
+  constructor({ allocId, group, before, mayExist = false }: AllocNetworkOptions, deps: AllocNetworkDeps) {
+    this.#allocId = allocId;
+    this.#deps = deps;
+    this.#mode = modeOf(group?.networks[0]);
+    this.#dns = group?.networks[0]?.dns;
+    this.#creator = group === undefined ? undefined : creatorFor(group, deps);
+    this.#network = before;
+    this.#mayExist = mayExist && this.#mode !== 'host';
+  }
+
+  /** Whether the group uses the node's network. */
+  get isOfNode(): boolean {
+    return this.#mode === 'host';
+  }
+
+  /** `undefined` for the node's network, and before it has been created. */
+  get current(): GroupNetwork | undefined {
+    return this.#network;
+  }
+
+  /** Addresses for the servers; `undefined` if the group uses the node's network and name servers. */
+  get status(): NetworkStatus | undefined {
+    if (this.#network === undefined && this.#dns === undefined) return undefined;
+    const { address = '' } = this.#network ?? {};
+    return { interfaceName: address === '' ? '' : GROUP_INTERFACE, address, addressIpv6: '', dns: this.#dns };
+  }
+
+  /** Resolver settings for tasks with a file system of their own; `undefined` for the node's. */
+  async resolver(): Promise<DnsSettings | undefined> {
+    return this.#dns === undefined ? undefined : resolverSettings(this.#dns, this.#deps.read);
+  }
+
+  /** Whether something may have to be removed. */
+  get isPresent(): boolean {
+    return this.#network !== undefined || this.#mayExist;
+  }
+
+  /** Stops waiting for the creation in progress, for example while an image is being pulled. */
+  cancel(): void {
+    this.#creation?.abort.abort(new Error('the network is no longer needed'));
+  }
+
+  /** Creates the network, or makes sure that the known one still exists. One of concurrent callers hears of a change. */
+  async ensure(current: CurrentAllocation): Promise<'unchanged' | 'created' | 'replaced'> {
+    // The container that holds a network may die at any time, and a namespace of the agent only with the machine.
+    if (this.#mode === 'host' || (this.#isVerified && this.#network?.containerId === undefined)) return 'unchanged';
+    if (this.#creation !== undefined) return this.#creation.done.then(() => 'unchanged');
+    const before = this.#network;
+    const abort = new AbortController();
+    this.#mayExist = true;
+    this.#creation = { abort, done: this.#create(this.#mode, current, abort.signal) };
+    try {
+      await this.#creation.done;
+    } finally {
+      this.#creation = undefined;
+    }
+    if (before === undefined) return 'created';
+    const { namespace, address } = this.#network ?? before;
+    return namespace === before.namespace && address === before.address ? 'unchanged' : 'replaced';
+  }
+
+  /** Removes the network. Never rejects. */
+  async remove(): Promise<void> {
+    this.cancel();
+    await this.#creation?.done.catch(() => undefined);
+    try {
+      await this.#creator?.remove(this.#allocId);
+    } catch (error) {
+      this.#deps.logger.warn('failed to remove the network of an allocation', {
+        alloc_id: this.#allocId,
+        error: errorMessage(error),
+      });
+    }
+    this.#network = undefined;
+    this.#mayExist = false;
+  }
+
+  async #create(mode: 'bridge' | 'none', current: CurrentAllocation, signal: AbortSignal): Promise<void> {
+    const { networks } = this.#deps;
+    const { allocation, group, node } = current;
+    if (this.#creator === undefined) throw new Error(`this node cannot create a network with the mode "${mode}"`);
+    const hostname = interpolateForGroup(group.networks[0]?.hostname ?? '', current);
+    if (hostname !== '' && !HOSTNAME.test(hostname)) {
+      throw new Error(`network hostname ${goQuote(hostname)} is not a valid DNS name`);
+    }
+    const { bridge, hasHostNetworks } = networks;
+    const { ofAgent, ofEngine } = bridgesOf(bridge);
+    const isEverywhere = !hasHostNetworks && (bridge.bindsEveryAddress ?? true);
+    const ports = allocation.allocatedResources?.shared?.ports ?? [];
+    const request = {
+      allocId: this.#allocId,
+      nodeId: node.id,
+      mode,
+      hostname,
+      ports: isEverywhere ? ports.map((port) => ({ ...port, hostIp: '' })) : ports,
+      bridge: this.#creator === networks.own ? ofAgent : ofEngine,
+      signal,
+    };
+    this.#network = await this.#creator.create(request, this.#network);
+    this.#isVerified = true;
+  }
+}
+
+/** Parts of letters, digits and inner hyphens. */
+const HOSTNAME = /^(?=.{1,253}$)(?:[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?\.)*[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/i;
+
+/** Containers can only join a network that their engine has made, so their driver decides for the whole group. */
+const creatorFor = ({ tasks }: TaskGroup, { drivers, networks }: AllocNetworkDeps): GroupNetworks | undefined =>
+  tasks.map(({ driver }) => drivers.get(driver)?.groupNetworks).find((each) => each !== undefined) ?? networks.own;
+
+const modeOf = (network: JobNetwork | undefined): 'host' | 'bridge' | 'none' =>
+  network?.mode === 'bridge' || network?.mode === 'none' ? network.mode : 'host';
+
+/** Why the tasks of a group cannot use the network that it asks for; `undefined` if they can. */
+export function networkProblem({ networks: [network], tasks }: TaskGroup, drivers: Drivers): string | undefined {
+  const mode = modeOf(network);
+  const hasHostname = network !== undefined && network.hostname !== '';
+  if (mode === 'host') {
+    return hasHostname ? 'hostname cannot be set on task group using "host" networking mode' : undefined;
+  }
+  for (const { name, driver } of tasks) {
+    const known = drivers.get(driver);
+    // The task itself reports a missing driver.
+    if (known === undefined) continue;
+    const { groupNetwork, hostname } = known.abilities ?? PLAIN_DRIVER;
+    if (!groupNetwork) return `task ${name} does not support ${goQuote(mode)} networking mode`;
+    if (hasHostname && !hostname) return `hostname is not currently supported on driver ${driver}`;
+  }
+  return undefined;
+}

@@ -1,0 +1,162 @@
+import type { AssignedAllocation, NodeRegistration, Task } from '@steppe/domain';
+import { DEFAULT_IDENTITY } from '@steppe/domain';
+import type { Clock, Logger, Random } from '@steppe/runtime';
+import type { AllocationHook } from '../hooks/allocation-hook.js';
+import { AttachedHooks } from '../hooks/attached-hooks.js';
+import { DirectoriesHook } from '../hooks/directories-hook.js';
+import type { HookContextsDeps } from './hook-contexts.js';
+import { HookContexts } from './hook-contexts.js';
+import type { SignIdentities } from '../hooks/identity-hook.js';
+import { IdentityHook } from '../hooks/identity-hook.js';
+import { NetworkHook } from './network-hook.js';
+import type { ValidationHookDeps } from '../hooks/validation-hook.js';
+import { validationHook } from '../hooks/validation-hook.js';
+import type { TextReader } from '../host/text-reader.js';
+import type { TaskDefinition } from '../task/task-runner.js';
+import { TaskRunner } from '../task/task-runner.js';
+import type { AllocFolders } from '../alloc-fs/alloc-folders.js';
+import type { NodeNetworks } from './alloc-network.js';
+import { AllocNetwork, networkProblem } from './alloc-network.js';
+import type { AllocRecord } from './alloc-record.js';
+import { restartPolicyOf, restartsOnSuccess } from '../task/task-lifecycle.js';
+import { groupOf, TaskStarts } from './task-starts.js';
+
+/** The parts of the node that every allocation uses. */
+export interface NodeDeps extends ValidationHookDeps {
+  /** Work around the tasks, in its order; default: none. */
+  readonly hooks?: readonly AllocationHook[];
+  readonly folders: AllocFolders;
+  readonly networks: NodeNetworks;
+  /** Reads files of the node. */
+  readonly read: TextReader;
+  /** The node's registration. */
+  readonly node: () => NodeRegistration;
+  /** Part of the agent's environment that tasks may see. */
+  readonly host: Readonly<Record<string, string>>;
+  /** The cgroup that contains those of all tasks; default `nomad.slice`. */
+  readonly parentCgroup?: string | undefined;
+  readonly signIdentities: SignIdentities;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+export interface AllocPartsOptions {
+  readonly maxKillTimeoutMs: number;
+  readonly record: AllocRecord | undefined;
+  /** Whether the machine has rebooted since the record was stored. */
+  readonly isRebooted: boolean;
+}
+
+export interface AllocPartsDeps
+  extends NodeDeps,
+    Pick<HookContextsDeps, 'assigned' | 'request' | 'onChange' | 'reported'> {
+  /** Called when the phase of a task has changed. */
+  readonly onPhase: () => void;
+}
+
+/** The task runners and hooks of one allocation, wired to each other. */
+export class AllocParts {
+  /** Why the allocation cannot run on this node; `undefined` if it can. It has no tasks then. */
+  readonly refusal: string | undefined;
+  readonly tasks: ReadonlyMap<string, TaskRunner>;
+  readonly network: AllocNetwork;
+  readonly identity: IdentityHook;
+  readonly starts: TaskStarts;
+  readonly contexts: HookContexts;
+  readonly hooks: AttachedHooks;
+  readonly #definitions = new Map<string, TaskDefinition>();
+  readonly #deps: AllocPartsDeps;
+
+  constructor(options: AllocPartsOptions, deps: AllocPartsDeps) {
+    const { record, isRebooted } = options;
+    const allocId = deps.assigned().allocation.id;
+    const group = groupOf(deps.assigned());
+    this.#deps = deps;
+    this.refusal = refusalOf(deps.assigned(), record, deps);
+    const tasks = this.refusal === undefined ? (group?.tasks ?? []) : [];
+    this.tasks = new Map(tasks.map((task) => [task.name, this.#createRunner(task, options)]));
+    const mayExist =
+      record?.network !== undefined || Object.values(record?.tasks ?? {}).some(({ state }) => state.state !== 'dead');
+    const before = isRebooted ? undefined : record?.network;
+    this.network = new AllocNetwork({ allocId, group, before, mayExist }, deps);
+    this.identity = new IdentityHook({ allocId, renewals: record?.renewals }, deps);
+    this.starts = new TaskStarts({ ...deps, network: this.network, tokens: (task) => this.identity.variables(task) });
+    this.contexts = new HookContexts({
+      ...deps,
+      allocId,
+      isRestored: record !== undefined,
+      network: this.network,
+      starts: this.starts,
+      tasks: [...this.tasks.values()],
+      tokenOf: (task) => this.identity.tokens.of(task, DEFAULT_IDENTITY),
+      storedState: record?.hooks ?? {},
+    });
+    this.hooks = new AttachedHooks({
+      hooks: tasks.length === 0 ? [] : [...this.#coreHooks(), ...(deps.hooks ?? [])],
+      allocation: (hook) => this.contexts.allocation(hook),
+      tasks: this.contexts.tasks,
+      logger: deps.logger.named('alloc_runner').with({ alloc_id: allocId }),
+    });
+  }
+
+  /** Applies the current job. The set of tasks never changes: a job version with other tasks gets a new allocation. */
+  update({ isNewJob }: { readonly isNewJob: boolean }): void {
+    const assigned = this.#deps.assigned();
+    for (const task of groupOf(assigned)?.tasks ?? []) this.#definitions.set(task.name, definitionOf(task, assigned));
+    this.hooks.updated({ isNewJob });
+  }
+
+  #createRunner(task: Task, { record, ...options }: AllocPartsOptions): TaskRunner {
+    const { name } = task;
+    const { assigned, drivers, logger } = this.#deps;
+    const first = definitionOf(task, assigned());
+    return new TaskRunner(
+      { ...options, record: record?.tasks[name] },
+      {
+        ...this.#deps,
+        logger: logger.named('alloc_runner.task_runner').with({ alloc_id: assigned().allocation.id }),
+        driver: drivers.get(task.driver),
+        definition: () => this.#definitions.get(name) ?? first,
+        hooks: () => this.hooks.forTask(name),
+        build: (added) => this.starts.build(name, added),
+      },
+    );
+  }
+
+  /** The hooks that no task can run without. They come first, and cannot be replaced. */
+  #coreHooks(): readonly AllocationHook[] {
+    const deps = {
+      ...this.#deps,
+      network: this.network,
+      abilities: (task: Task) => this.starts.abilities(task),
+      onReplaced: () => this.hooks.updated({ isNewJob: false }),
+    };
+    return [
+      { name: 'validate', attach: (allocation) => validationHook(allocation, deps) },
+      { name: 'identity', attach: () => this.identity },
+      { name: 'alloc_dir', attach: (allocation) => new DirectoriesHook(allocation, deps) },
+      { name: 'network', attach: (allocation) => new NetworkHook(allocation, deps) },
+    ];
+  }
+}
+
+const REFUSED = 'Unable to add allocation due to error';
+
+function refusalOf(assigned: AssignedAllocation, record: AllocRecord | undefined, deps: NodeDeps): string | undefined {
+  const group = groupOf(assigned);
+  // Servers never place an allocation without tasks, but if one did, it would otherwise never end.
+  if (group === undefined || group.tasks.length === 0) return 'The job has no such task group';
+  // Tasks of an earlier agent may still run.
+  if (record !== undefined && Object.keys(record.tasks).length > 0) return undefined;
+  const problem = networkProblem(group, deps.drivers);
+  if (problem !== undefined) return `${REFUSED}: failed to configure network manager: ${problem}`;
+  // The servers have been told that it has failed, and would never stop it.
+  return record && `${REFUSED}: an earlier run of the agent has refused it`;
+}
+
+const definitionOf = (task: Task, assigned: AssignedAllocation): TaskDefinition => ({
+  task,
+  restartPolicy: restartPolicyOf(task, groupOf(assigned)),
+  restartsOnSuccess: restartsOnSuccess(task, assigned.job),
+});

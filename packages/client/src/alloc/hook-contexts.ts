@@ -1,0 +1,131 @@
+import type { AssignedAllocation, NodeRegistration } from '@steppe/domain';
+import type { AllocFolders } from '../alloc-fs/alloc-folders.js';
+import type { AllocNetwork } from './alloc-network.js';
+import type { AllocInput } from './alloc-phase.js';
+import type { TaskStarts } from './task-starts.js';
+import { groupOf } from './task-starts.js';
+import { clientError, taskUnknown } from '../errors.js';
+import { HookInterpolation } from '../interpolation/hook-interpolation.js';
+import type { TaskRunner } from '../task/task-runner.js';
+import type { CurrentAllocation, AllocHookContext, TaskHookContext } from '../hooks/allocation-hook.js';
+
+export interface HookContextsDeps {
+  readonly allocId: string;
+  readonly isRestored: boolean;
+  readonly assigned: () => AssignedAllocation;
+  readonly node: () => NodeRegistration;
+  readonly folders: AllocFolders;
+  readonly network: AllocNetwork;
+  readonly starts: TaskStarts;
+  readonly tasks: readonly TaskRunner[];
+  /** The latest token of a task's default identity. */
+  readonly tokenOf: (task: string) => string | undefined;
+  /** What the hooks stored before the agent restarted, by name. */
+  readonly storedState: Readonly<Record<string, unknown>>;
+  /** Passes a request to the allocation's state machine. */
+  readonly request: (input: AllocInput) => void;
+  /** Called on every change; resolves when the change is stored. */
+  readonly onChange: () => Promise<void>;
+  /** Resolves once the servers know the services of the allocation, or after a timeout. */
+  readonly reported: (timeoutMs: number) => Promise<void>;
+}
+
+/** One allocation and its tasks as hooks see them. */
+export class HookContexts {
+  readonly #deps: HookContextsDeps;
+  readonly #stored: Map<string, unknown>;
+  readonly tasks: readonly TaskHookContext[];
+  readonly #interpolation: HookInterpolation;
+
+  constructor(deps: HookContextsDeps) {
+    this.#deps = deps;
+    this.#stored = new Map(Object.entries(deps.storedState));
+    this.#interpolation = new HookInterpolation({
+      current: () => this.#current(),
+      groupAddress: () => deps.network.current?.address ?? '',
+      environment: (task) => deps.starts.environment(task),
+      placement: () => deps.starts.placement(),
+    });
+    this.tasks = deps.tasks.map((runner) => this.#taskContext(runner));
+  }
+
+  /** What the hooks have stored, by name; `undefined` if there is nothing. */
+  get storedState(): Readonly<Record<string, unknown>> | undefined {
+    return this.#stored.size === 0 ? undefined : Object.fromEntries(this.#stored);
+  }
+
+  /** @throws CLIENT_TASK_UNKNOWN */
+  task(name: string): TaskHookContext {
+    const task = this.tasks.find((each) => each.name === name);
+    if (task === undefined) throw taskUnknown(name);
+    return task;
+  }
+
+  /** Returns the allocation as the named hook sees it. */
+  allocation(hook: string): AllocHookContext {
+    const { allocId, isRestored, network, onChange, reported, request } = this.#deps;
+    return {
+      id: allocId,
+      isRestored,
+      current: () => this.#current(),
+      network: () => network.current,
+      tasks: () => this.tasks,
+      interpolate: (text) => this.#interpolation.forGroup(text),
+      references: () => this.#interpolation.references(),
+      restartUnhealthy: (cause) => request({ kind: 'restart', restart: { cause, allTasks: false, isFailure: true } }),
+      end: (cause) =>
+        request({ kind: 'stop', stop: { cause, isFailure: false, noShutdownDelay: true, poststop: 'skip' } }),
+      changed: () => void onChange(),
+      reported: async (timeoutMs) => {
+        void onChange();
+        await reported(timeoutMs);
+      },
+      recall: () => this.#stored.get(hook),
+      remember: (value) => {
+        this.#stored.set(hook, value);
+        return onChange();
+      },
+    };
+  }
+
+  #current(): CurrentAllocation {
+    const assigned = this.#deps.assigned();
+    const group = groupOf(assigned);
+    // Without a group there are no tasks and no hooks.
+    if (group === undefined) throw new Error('the job has no such task group');
+    return { allocation: assigned.allocation, job: assigned.job, group, node: this.#deps.node() };
+  }
+
+  #taskContext(runner: TaskRunner): TaskHookContext {
+    const { allocId, folders, request, starts, tokenOf } = this.#deps;
+    const { name } = runner;
+    return {
+      name,
+      task: () => runner.task,
+      state: () => runner.state,
+      folders: () => folders.task(allocId, name),
+      folderNames: () => starts.folderNames(runner.task, allocId),
+      environment: () => starts.environment(name),
+      interpolate: (text) => this.#interpolation.forTask(name, text, runner.running?.network),
+      token: () => tokenOf(name),
+      running: () => runner.running,
+      execute: async (command) => {
+        const task = runner.requireRunning();
+        if (task.execute !== undefined) return task.execute(command);
+        const { driver } = runner.task;
+        const message = `the driver ${JSON.stringify(driver)} cannot run commands in its tasks`;
+        throw clientError({ code: 'CLIENT_COMMAND_UNSUPPORTED', task: name }, message);
+      },
+      note: (event) => runner.note(event),
+      restart: async (cause) => {
+        runner.requireRunning();
+        request({ kind: 'restartTask', name, cause, isFailure: false });
+        await runner.stopped();
+      },
+      restartUnhealthy: (cause) => request({ kind: 'restartTask', name, cause, isFailure: true }),
+      signal: (signal, reason) => runner.signal(signal, reason),
+      fail: (cause) =>
+        runner.dispatch({ kind: 'stop', stop: { goal: 'kill', isFailure: true, noShutdownDelay: false }, cause }),
+    };
+  }
+}

@@ -1,0 +1,143 @@
+import type { AssignedAllocation, NodeRegistration, Task, TaskGroup } from '@steppe/domain';
+import { portsOfNetworks, TASK_RESOURCES_WIRE } from '@steppe/domain';
+import type { TaskDriver, TaskStart } from '../drivers/task-driver.js';
+import type { DriverAbilities } from '../drivers/alloc-context.js';
+import { PLAIN_DRIVER } from '../drivers/alloc-context.js';
+import type { Variables } from '../hooks/allocation-hook.js';
+import type { GroupInput } from '../interpolation/alloc-variables.js';
+import { InterpolationBudget, interpolateText } from '../interpolation/references.js';
+import { scopeOf } from '../interpolation/scope.js';
+import { taskEnvironment } from '../interpolation/task-environment.js';
+import type { AllocFolders, TaskFolders } from '../alloc-fs/alloc-folders.js';
+import type { AllocNetwork } from './alloc-network.js';
+import { turnForEnvironment } from '../task/environment-turns.js';
+import { reservedCores, withCores } from './reserved-cores.js';
+import { taskMounts } from '../volumes/volume-mounts.js';
+
+export interface TaskStartsDeps {
+  readonly assigned: () => AssignedAllocation;
+  readonly drivers: ReadonlyMap<string, TaskDriver>;
+  readonly folders: AllocFolders;
+  readonly network: AllocNetwork;
+  readonly node: () => NodeRegistration;
+  /** Part of the agent's environment that tasks may see. */
+  readonly host: Variables;
+  /** The cgroup that contains those of all tasks; default `nomad.slice`. */
+  readonly parentCgroup?: string | undefined;
+  /** Writes the files of a task's tokens. @returns those for its environment, by variable name */
+  readonly tokens: (task: Task) => Promise<Variables>;
+}
+
+const FOLDERS_IN_CONTAINER = { shared: '/alloc', local: '/local', secrets: '/secrets' } as const;
+const TASK_RESOURCES = { ...TASK_RESOURCES_WIRE.empty, cpu: 100, memoryMb: 300 } as const;
+const DEFAULT_LOGS = { maxFiles: 10, maxFileSizeMb: 10, disabled: false } as const;
+
+/** Builds the start parameters of an allocation's tasks. */
+export class TaskStarts {
+  readonly #deps: TaskStartsDeps;
+  readonly #environments = new Map<string, Variables>();
+
+  constructor(deps: TaskStartsDeps) {
+    this.#deps = deps;
+  }
+
+  /** The latest environment of a task; empty before the first one. */
+  environment(name: string): Variables {
+    return this.#environments.get(name) ?? {};
+  }
+
+  /** Values for the variables of the group that depend on the agent. */
+  placement(): Pick<GroupInput, 'allocDir' | 'parentCgroup'> {
+    const { assigned, folders, parentCgroup } = this.#deps;
+    return { allocDir: folders.root(assigned().allocation.id), parentCgroup };
+  }
+
+  /** Paths of a task's folders as the task sees them. */
+  folderNames(task: Task, allocId: string): Pick<TaskFolders, 'shared' | 'local' | 'secrets'> {
+    const isContained = this.abilities(task).fileSystem === 'own';
+    return isContained ? FOLDERS_IN_CONTAINER : this.#deps.folders.task(allocId, task.name);
+  }
+
+  abilities({ driver }: Task): DriverAbilities {
+    return this.#deps.drivers.get(driver)?.abilities ?? PLAIN_DRIVER;
+  }
+
+  /** @param added - variables that replace those of the job */
+  async build(name: string, added: Variables = {}): Promise<TaskStart> {
+    const { assigned, folders: disk, host, network, node, parentCgroup, tokens } = this.#deps;
+    const { allocation, job } = assigned();
+    const { group, task } = taskOf(assigned(), name);
+    const folders = disk.task(allocation.id, name);
+    const abilities = this.abilities(task);
+    await turnForEnvironment({ job, group, task });
+    const { env, config } = taskEnvironment({
+      allocation,
+      job,
+      group,
+      task,
+      node: node(),
+      folders: this.folderNames(task, allocation.id),
+      groupAddress: network.current?.address ?? '',
+      host: abilities.environment === 'own' ? {} : host,
+      parentCgroup,
+      tokens: await tokens(task),
+      added,
+    });
+    this.#environments.set(name, env);
+    const scope = scopeOf({ job, node: node() }, env);
+    const budget = new InterpolationBudget();
+    const interpolate = (text: string): string => interpolateText(text, scope, budget);
+    const dns = abilities.fileSystem === 'own' ? await network.resolver() : undefined;
+    return {
+      allocId: allocation.id,
+      taskName: name,
+      config,
+      env,
+      user: task.user,
+      resources: withCores(task.resources ?? TASK_RESOURCES, allocation, name),
+      taskFolder: folders.root,
+      logFolder: folders.logs,
+      logs: task.logConfig ?? DEFAULT_LOGS,
+      surroundings: {
+        folders: {
+          allocation: disk.root(allocation.id),
+          shared: folders.shared,
+          local: folders.local,
+          secrets: folders.secrets,
+        },
+        canMount: disk.canMount === true,
+        origin: {
+          namespace: allocation.namespace,
+          jobId: job.id,
+          jobName: job.name,
+          parentJobId: job.parentId,
+          group: group.name,
+          nodeId: node().id,
+          nodeName: node().name,
+        },
+        ports: allocation.allocatedResources?.shared?.ports ?? [],
+        taskPorts: portsOfNetworks(allocation.allocatedResources?.tasks[name]?.networks),
+        mounts: taskMounts({ allocation, group, task, node: node(), interpolate }),
+        network: network.current,
+        dns: dns && {
+          servers: dns.servers.map(interpolate),
+          searches: dns.searches.map(interpolate),
+          options: dns.options.map(interpolate),
+        },
+        cores: reservedCores(allocation, name),
+        processors: node().resources,
+      },
+    };
+  }
+}
+
+export const groupOf = ({ allocation, job }: AssignedAllocation): TaskGroup | undefined =>
+  job.taskGroups.find(({ name }) => name === allocation.taskGroup);
+
+/** @throws an `Error` if the job no longer has the task */
+function taskOf(assigned: AssignedAllocation, name: string): { readonly group: TaskGroup; readonly task: Task } {
+  const group = groupOf(assigned);
+  const task = group?.tasks.find((each) => each.name === name);
+  if (group === undefined || task === undefined) throw new Error(`job has no task ${JSON.stringify(name)} any more`);
+  return { group, task };
+}

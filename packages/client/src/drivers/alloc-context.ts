@@ -1,0 +1,105 @@
+import type { AllocatedPort, NodeResources } from '@steppe/domain';
+
+/** What a driver needs to know about a task's allocation if it isolates the task from the machine. */
+export interface AllocContext {
+  readonly folders: {
+    /** The allocation's folder, which contains all others. */
+    readonly allocation: string;
+    /** Shared by the tasks of the allocation. */
+    readonly shared: string;
+    readonly local: string;
+    readonly secrets: string;
+  };
+  /** Whether the agent may create mounts in these folders; default false. */
+  readonly canMount?: boolean;
+  readonly origin: TaskOrigin;
+  /** Ports of the group, with the address of the node on which each was reserved. */
+  readonly ports: readonly AllocatedPort[];
+  /** Ports of the task's own network, which old jobs have instead of ports of the group. */
+  readonly taskPorts?: readonly AllocatedPort[] | undefined;
+  /** Volumes that the task mounts. */
+  readonly mounts: readonly TaskMount[];
+  /** The network that the tasks of the group share; `undefined` if they use the node's. */
+  readonly network?: GroupNetwork | undefined;
+  /** Name servers and search domains of the group; `undefined` for the node's. */
+  readonly dns?: DnsSettings | undefined;
+  /** Numbers of the processor cores that are reserved for the task. */
+  readonly cores: readonly number[];
+  /** Processors of the node, of which the task's share is a part. Always present when the agent starts a task. */
+  readonly processors?: Pick<NodeResources, 'cpuShares' | 'totalCores'>;
+}
+
+/** Where a task comes from. */
+export interface TaskOrigin {
+  readonly namespace: string;
+  readonly jobId: string;
+  readonly jobName: string;
+  /** Empty without a parent. */
+  readonly parentJobId: string;
+  readonly group: string;
+  readonly nodeId: string;
+  readonly nodeName: string;
+}
+
+/** A folder of the node that a task sees at another path. */
+export interface TaskMount {
+  /** Absolute path on the node. */
+  readonly source: string;
+  /** Absolute path in the task. */
+  readonly target: string;
+  readonly readOnly: boolean;
+  /** Which mounts below this one appear on the other side. */
+  readonly propagation: 'private' | 'host-to-task' | 'bidirectional';
+  /** `z` or `Z` if the driver may relabel the source for SELinux. */
+  readonly selinuxLabel?: string;
+}
+
+/** A network of its own for the tasks of a group. */
+export interface GroupNetwork {
+  /** Path of the network namespace, for `nsenter --net`. */
+  readonly namespace: string;
+  /** Container that holds the network; `undefined` if the agent has made the namespace itself. */
+  readonly containerId?: string | undefined;
+  /** Address of the group in its network; empty without one. */
+  readonly address: string;
+  readonly hostname: string;
+}
+
+/** Complete settings of a resolver; those that the job leaves out are the node's. */
+export interface DnsSettings {
+  readonly servers: readonly string[];
+  readonly searches: readonly string[];
+  readonly options: readonly string[];
+}
+
+/** Address of a task in a network that its driver has created. */
+export interface DriverNetwork {
+  readonly address: string;
+  /** Whether services should register this address instead of the node's. */
+  readonly isAdvertised: boolean;
+  /** Port in the task by label. */
+  readonly ports: Readonly<Record<string, number>>;
+}
+
+/** What a driver can do for a task beyond running it. */
+export interface DriverAbilities {
+  /** `own`: the task sees `/alloc`, `/local` and `/secrets` instead of the node's paths, and can mount volumes. */
+  readonly fileSystem: 'node' | 'own';
+  /** Whether tasks can join the network of their group. */
+  readonly groupNetwork: boolean;
+  /** Whether the group's host name applies to the tasks. */
+  readonly hostname: boolean;
+  /**
+   * `node` (default): tasks get the visible part of the agent's environment; `own`: only their own variables and
+   * Nomad's, because they bring their programs along.
+   */
+  readonly environment?: 'node' | 'own';
+  /**
+   * For drivers with a file system of their own whose tasks run as users of the node: the user of a task that names none.
+   * The agent gives the files of such tasks to their users.
+   */
+  readonly defaultUser?: string;
+}
+
+/** Abilities of drivers that do not state any. */
+export const PLAIN_DRIVER: DriverAbilities = { fileSystem: 'node', groupNetwork: false, hostname: false };

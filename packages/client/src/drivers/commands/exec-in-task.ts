@@ -1,0 +1,103 @@
+import { errorMessage } from '@steppe/domain';
+import type { ChildProcessWithoutNullStreams } from 'node:child_process';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { constants } from 'node:os';
+import { delimiter, resolve } from 'node:path';
+import { joinFiles } from '../../cgroups/task-cgroup.js';
+import { clientError } from '../../errors.js';
+import { isFile } from '../../host/file-checks.js';
+import { launchOf } from '../supervisor/launch.js';
+import { childOf, killGroup } from '../supervisor/process-group.js';
+import { shellWord } from '../supervisor/shell-word.js';
+import type { SystemTools } from '../../host/system-tools.js';
+import { findSystemTools, TOOL_PATH } from '../../host/system-tools.js';
+import type { RunningCommand, TaskCommand } from '../task-driver.js';
+import type { ExecContext } from './exec-context.js';
+import { resizeTerminal } from './terminal.js';
+
+let tools: SystemTools | undefined;
+
+/** Runs a command beside a task whose processes belong to this node. Rejects with DRIVER_START_FAILED. */
+export async function execInTask(
+  task: string,
+  { command, hasTerminal }: TaskCommand,
+  place: ExecContext,
+): Promise<RunningCommand> {
+  if (!hasTerminal && isMissing(command[0] ?? '', place)) throw startFailure(task, `spawn ${command[0]} ENOENT`);
+  tools ??= findSystemTools();
+  const { env, words, cwd } = launchOf(
+    // The command needs a search path, even if the task has none.
+    { ...place, command: [...(place.prefix ?? []), ...command], env: { PATH: TOOL_PATH, ...place.env } },
+    tools,
+  );
+  const child = spawn(
+    '/bin/sh',
+    ['-c', joining(place), 'steppe-command', ...(hasTerminal ? inTerminal(words) : words)],
+    {
+      cwd,
+      env,
+      stdio: 'pipe',
+      // Signals then reach everything that the command starts.
+      detached: true,
+    },
+  );
+  // The command may end before it has read everything.
+  child.stdin.on('error', () => undefined);
+  try {
+    await once(child, 'spawn');
+  } catch (error) {
+    throw startFailure(task, errorMessage(error), error);
+  }
+  return {
+    stdin: child.stdin,
+    stdout: child.stdout,
+    stderr: child.stderr,
+    exitCode: exitCodeOf(child),
+    resize: async (size) => {
+      if (hasTerminal && child.pid !== undefined) await resizeTerminal(child.pid, size);
+    },
+    kill: async () => kill(child, hasTerminal),
+  };
+}
+
+const startFailure = (task: string, reason: string, cause?: unknown): Error =>
+  clientError({ code: 'DRIVER_START_FAILED', task }, `failed to start command: ${reason}`, cause);
+
+/** Behind a launcher, the program may see other files than the agent, so it ends with 127 instead. */
+function isMissing(program: string, { launcher, env, folder = '/' }: ExecContext): boolean {
+  if (launcher.length > 0) return false;
+  const directories = program.includes('/') ? ['.'] : (env['PATH'] ?? TOOL_PATH).split(delimiter);
+  return !directories.some((directory) => isFile(resolve(folder, directory, program)));
+}
+
+/** `script` gives a command a terminal and passes its exit code on. */
+const inTerminal = (line: readonly string[]): readonly string[] => [
+  'script',
+  '--quiet',
+  '--return',
+  '--command',
+  `exec ${line.map(shellWord).join(' ')}`,
+  '/dev/null',
+];
+
+/** A script that joins the task's cgroups before anything forks. A task that has just ended has none any more. */
+const joining = ({ cgroup }: ExecContext): string =>
+  [
+    ...(cgroup === undefined ? [] : joinFiles(cgroup)).map((file) => `echo 0 2>/dev/null >${shellWord(file)}`),
+    'exec "$@"',
+  ].join('\n');
+
+/** As in shells, a signal counts as 128 plus its number. */
+async function exitCodeOf(child: ChildProcessWithoutNullStreams): Promise<number> {
+  const [code, signal] = (await once(child, 'close')) as [number | null, NodeJS.Signals | null];
+  return code ?? 128 + (signal === null ? 0 : constants.signals[signal]);
+}
+
+function kill({ pid }: ChildProcessWithoutNullStreams, hasTerminal: boolean): void {
+  if (pid === undefined) return;
+  const groups = [pid];
+  // A command with a terminal leads a session of its own, as may the programs in front of it.
+  for (let next = hasTerminal ? childOf(pid) : undefined; next !== undefined; next = childOf(next)) groups.push(next);
+  for (const group of groups.toReversed()) killGroup(group, 'SIGKILL');
+}

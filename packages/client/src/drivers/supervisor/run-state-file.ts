@@ -1,0 +1,119 @@
+import { existsSync, linkSync, mkdirSync, openSync, renameSync, rmSync, writeFileSync, writeSync } from 'node:fs';
+import { join } from 'node:path';
+import { Directory, using } from '../../alloc-fs/directory.js';
+import { readRegularSync } from '../../alloc-fs/regular-file.js';
+import type { TaskExit } from '../task-driver.js';
+import { decodeRunRecord, decodeTaskExit } from './stored-run.js';
+import type { RunRecord } from './supervised-command.js';
+
+export const RECORD = 'run.json';
+export const EXIT = 'exit.json';
+export const SHIM_EXIT_FILE = 'exit';
+const MAX_STATE_BYTES = 64 * 1_024;
+/** Enough for everything the shim writes. */
+const RESERVED_BYTES = 32;
+const MAX_SIGNAL = 64;
+/** Shells report a signal as this number plus the signal's. */
+const SIGNAL_BASE = 128;
+
+/**
+ * Notes about the latest run of a task, kept among the agent's records for as long as its allocation exists. The
+ * exit status comes from the supervisor (`exit.json`), or otherwise from the shim, which has disk space reserved for
+ * it and works without a supervisor.
+ */
+export class RunStateFile {
+  readonly folder: string;
+  readonly #onUnreadable: ((file: string) => void) | undefined;
+
+  /** @param folder - see `recordsDirectory` */
+  constructor(folder: string, onUnreadable?: (file: string) => void) {
+    this.folder = folder;
+    this.#onUnreadable = onUnreadable;
+  }
+
+  /** Whether the notes folder still exists. */
+  get exists(): boolean {
+    return existsSync(this.folder);
+  }
+
+  /** `undefined` if there was no run or its record is unreadable. */
+  read(): RunRecord | undefined {
+    return this.#decode(RECORD, decodeRunRecord);
+  }
+
+  write(record: RunRecord): void {
+    this.#replace(RECORD, record);
+  }
+
+  /** Deletes the exit status of the previous run. @returns the open file in which the next shim records its own */
+  reserveExit(): number {
+    mkdirSync(this.folder, { recursive: true, mode: 0o700 });
+    for (const name of [EXIT, SHIM_EXIT_FILE]) rmSync(join(this.folder, name), { force: true });
+    const file = openSync(join(this.folder, SHIM_EXIT_FILE), 'wx', 0o600);
+    // The shim overwrites this from the beginning.
+    writeSync(file, ' '.repeat(RESERVED_BYTES), 0);
+    return file;
+  }
+
+  writeExit(exit: TaskExit): void {
+    this.#replace(EXIT, exit);
+  }
+
+  /** Exit status of the run; `undefined` while it is running or if it is unknown. */
+  exit(): TaskExit | undefined {
+    const exit = this.#decode(EXIT, decodeTaskExit);
+    if (exit !== undefined) return exit;
+    const code = /^ended (\d+)$/m.exec(this.#text(SHIM_EXIT_FILE))?.[1];
+    return code === undefined ? undefined : exitOfShell(Number(code));
+  }
+
+  /** Replaces a file atomically, so that a full disk leaves the old one intact. */
+  #replace(name: string, value: object): void {
+    const file = join(this.folder, name);
+    const draft = `${file}.new`;
+    writeFileSync(draft, JSON.stringify(value), { mode: 0o600 });
+    renameSync(draft, file);
+  }
+
+  /** Keeps and reports a file that exists but cannot be decoded. */
+  #decode<T>(name: string, decode: (value: unknown) => T | undefined): T | undefined {
+    const file = join(this.folder, name);
+    if (!existsSync(file)) return undefined;
+    const decoded = decode(this.#json(name));
+    if (decoded !== undefined) return decoded;
+    try {
+      linkSync(file, `${file}.unreadable`);
+    } catch {
+      // There already is a copy, or the file has just been removed.
+    }
+    this.#onUnreadable?.(file);
+    return undefined;
+  }
+
+  #json(name: string): unknown {
+    try {
+      return JSON.parse(this.#text(name)) as unknown;
+    } catch {
+      return undefined;
+    }
+  }
+
+  #text(name: string): string {
+    try {
+      // The shim's file may have come from the task's directory, where an earlier release kept it.
+      const file = using(Directory.open(this.folder), (directory) => directory.entry(name));
+      return using(file, () => readRegularSync(file, MAX_STATE_BYTES)).toString();
+    } catch {
+      return '';
+    }
+  }
+}
+
+/** Converts the exit code that a shell reports for a command. */
+export function exitOfShell(exitCode: number): TaskExit {
+  const signal = exitCode - SIGNAL_BASE;
+  return { exitCode, signal: signal > 0 && signal <= MAX_SIGNAL ? signal : 0, oomKilled: false, reason: '' };
+}
+
+/** Exit status of a process killed by a signal. */
+export const exitOfSignal = (signal: number): TaskExit => exitOfShell(SIGNAL_BASE + signal);

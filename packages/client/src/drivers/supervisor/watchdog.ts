@@ -1,0 +1,41 @@
+import type { Clock, Timer } from '@steppe/runtime';
+
+/** Time to read heartbeats that arrived while this process was blocked. */
+const GRACE_MS = 50;
+
+/** Calls back when a heartbeat is overdue. */
+export class Watchdog {
+  readonly #ms: number;
+  readonly #clock: Clock;
+  readonly #stopped: () => void;
+  #lastMs: number;
+  #timer: Timer | undefined;
+
+  /** @param ms - maximum time between heartbeats; 0 expects none */
+  constructor(ms: number, clock: Clock, stopped: () => void) {
+    this.#ms = ms;
+    this.#clock = clock;
+    this.#stopped = stopped;
+    this.#lastMs = clock.monotonic();
+    if (ms > 0) this.#wait(ms);
+  }
+
+  beat(): void {
+    this.#lastMs = this.#clock.monotonic();
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+  }
+
+  /** @param isLate - whether this is the final wait before calling back */
+  #wait(ms: number, isLate = false): void {
+    const since = this.#lastMs;
+    this.#timer = this.#clock.setTimer(ms, () => {
+      const leftMs = this.#lastMs + this.#ms - this.#clock.monotonic();
+      if (leftMs > 0) this.#wait(leftMs);
+      else if (isLate && since === this.#lastMs) this.#stopped();
+      else this.#wait(GRACE_MS, true);
+    });
+  }
+}

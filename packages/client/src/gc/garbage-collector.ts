@@ -1,0 +1,66 @@
+import { errorMessage } from '@steppe/domain';
+import type { Clock, Logger } from '@steppe/runtime';
+import { sleep } from '@steppe/runtime';
+import type { FileSystemUsage } from '../host/file-systems.js';
+
+export interface GarbageCollectorOptions {
+  /** `client.gc_interval`: time between checks, milliseconds; 0 disables them. */
+  readonly intervalMs: number;
+  /** `client.gc_disk_usage_threshold`: collects above this percentage. */
+  readonly maxDiskPercent: number;
+  /** `client.gc_inode_usage_threshold`. */
+  readonly maxInodePercent: number;
+}
+
+export interface GarbageCollectorDeps {
+  /** Usage of the file system that holds the allocation folders. */
+  readonly usage: () => Promise<Pick<FileSystemUsage, 'usedPercent' | 'inodesUsedPercent'>>;
+  /** Removes the allocation that ended first; resolves to whether there was one. */
+  readonly collectOldest: () => Promise<boolean>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** Removes ended allocations, oldest first, while disk or inode usage is above its threshold. */
+export class GarbageCollector {
+  readonly #options: GarbageCollectorOptions;
+  readonly #deps: GarbageCollectorDeps;
+
+  constructor(options: GarbageCollectorOptions, deps: GarbageCollectorDeps) {
+    this.#options = options;
+    this.#deps = deps;
+  }
+
+  /** Checks the disk periodically until the signal aborts. Never rejects. */
+  async run({ signal }: { readonly signal: AbortSignal }): Promise<void> {
+    const { clock, logger } = this.#deps;
+    const { intervalMs } = this.#options;
+    if (intervalMs <= 0) return;
+    for (;;) {
+      try {
+        await sleep(clock, intervalMs, { signal });
+      } catch {
+        return;
+      }
+      try {
+        await this.#check(signal);
+      } catch (error) {
+        logger.warn('failed to check disk usage of allocations', { error: errorMessage(error) });
+      }
+    }
+  }
+
+  async #check(signal: AbortSignal): Promise<void> {
+    const { collectOldest, logger, usage } = this.#deps;
+    const { maxDiskPercent, maxInodePercent } = this.#options;
+    while (!signal.aborted) {
+      const { usedPercent, inodesUsedPercent } = await usage();
+      if (usedPercent <= maxDiskPercent && inodesUsedPercent <= maxInodePercent) return;
+      if (!(await collectOldest())) return;
+      logger.info('allocation garbage collected because the disk is too full', {
+        used_percent: Math.round(usedPercent),
+        inodes_used_percent: Math.round(inodesUsedPercent),
+      });
+    }
+  }
+}

@@ -1,0 +1,96 @@
+import { errorMessage } from '@steppe/domain';
+import type { Logger } from '@steppe/runtime';
+import type { TaskDriver } from '../drivers/task-driver.js';
+import type { AllocFolders } from '../alloc-fs/alloc-folders.js';
+
+export interface LeftoversDeps {
+  readonly drivers: ReadonlyMap<string, TaskDriver>;
+  readonly folders: AllocFolders;
+  /** Removes the networks of all allocations that have no runner, except these. */
+  readonly removeNetworks: (except: readonly string[]) => Promise<void>;
+  /** Whether the allocation has a runner. */
+  readonly isHeld: (id: string) => boolean;
+  readonly logger: Logger;
+}
+
+/** The verdict on an allocation without a record: leave it alone, end its tasks, or also remove its data. */
+export type LeftoverAction = 'keep' | 'stop' | 'remove';
+
+/** Directories of allocations without a record. An earlier agent lost the record, or was killed before it wrote one. */
+export class Leftovers {
+  readonly #deps: LeftoversDeps;
+  readonly #ids = new Set<string>();
+  #isSwept = false;
+  #isStopped = false;
+  #sweeping: Promise<void> = Promise.resolve();
+
+  constructor(deps: LeftoversDeps) {
+    this.#deps = deps;
+  }
+
+  get ids(): readonly string[] {
+    return [...this.#ids].filter((id) => !this.#deps.isHeld(id));
+  }
+
+  async load(): Promise<void> {
+    const { folders, isHeld } = this.#deps;
+    // The sweep reports a directory that cannot be listed.
+    for (const { allocId } of await folders.list().catch(() => [])) if (!isHeld(allocId)) this.#ids.add(allocId);
+  }
+
+  /** Cleans up in the background, unless that has been done. */
+  sweepOnce(actionFor: (id: string) => LeftoverAction): void {
+    if (this.#isSwept || this.#isStopped) return;
+    this.#isSwept = true;
+    this.#sweeping = this.#sweeping.then(() => this.#sweep(actionFor));
+  }
+
+  /** Lets the next {@link Leftovers.sweepOnce} decide again. */
+  invalidate(): void {
+    this.#isSwept = false;
+  }
+
+  /** Ends the tasks of one allocation. Never rejects: the sweep tries again, and reports a failure. */
+  async stopTasks(id: string): Promise<void> {
+    const found = (await this.#deps.folders.list().catch(() => [])).find(({ allocId }) => allocId === id);
+    await this.#clear(found?.tasks ?? []).catch(() => undefined);
+  }
+
+  async remove(id: string): Promise<void> {
+    await this.#sweeping;
+    await this.#deps.folders.remove(id);
+    this.#ids.delete(id);
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    await this.#sweeping;
+  }
+
+  async #clear(tasks: readonly string[]): Promise<void> {
+    for (const task of tasks) for (const driver of this.#deps.drivers.values()) await driver.clear?.(task);
+  }
+
+  async #sweep(actionFor: (id: string) => LeftoverAction): Promise<void> {
+    const { folders, isHeld, logger, removeNetworks } = this.#deps;
+    try {
+      await removeNetworks(this.ids.filter((id) => actionFor(id) === 'keep'));
+      for (const { allocId, tasks } of await folders.list()) {
+        if (this.#isStopped) return;
+        const fate = isHeld(allocId) ? 'keep' : actionFor(allocId);
+        if (fate === 'keep') continue;
+        await this.#clear(tasks);
+        if (fate === 'stop') {
+          logger.info('allocation without a record stopped; its data is kept', { alloc_id: allocId });
+          continue;
+        }
+        await folders.remove(allocId);
+        this.#ids.delete(allocId);
+        logger.info('allocation without a record cleaned up', { alloc_id: allocId });
+      }
+    } catch (error) {
+      this.#isSwept = false;
+      logger.warn('failed to clean up allocations without a record', { error: errorMessage(error) });
+    }
+  }
+}

@@ -1,0 +1,50 @@
+import { spawnSync } from 'node:child_process';
+import { isAbsolute, join } from 'node:path';
+import { isFile } from './file-checks.js';
+
+/** Features of the installed system tools. */
+export interface SystemTools {
+  /**
+   * Whether `env` expands variables from its own environment (`-S 'NAME=${OTHER}'`), as in GNU and BSD but not in
+   * BusyBox.
+   */
+  readonly hasEnvTemplates: boolean;
+  /** Whether `chroot` can start a command as another user with all groups, as in GNU. */
+  readonly hasUserSwitch: boolean;
+}
+
+/** The system's own directories for programs. */
+export const SYSTEM_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+
+/** Search path for the agent's tools. It has no relative entries, which could mean the directory of a task. */
+export const TOOL_PATH = [...(process.env['PATH'] ?? '').split(':').filter(isAbsolute), SYSTEM_PATH].join(':');
+
+/** @throws an `Error` if the node does not have the program */
+export function toolPath(name: string, searchPath = TOOL_PATH): string {
+  const path = searchPath
+    .split(':')
+    .map((folder) => join(folder, name))
+    .find(isFile);
+  if (path === undefined) throw new Error(`this node has no program "${name}"`);
+  return path;
+}
+
+/** Detects the features by running the tools. */
+export function findSystemTools(): SystemTools {
+  const run = (command: string, args: readonly string[]): string =>
+    spawnSync(command, args, { env: { PATH: TOOL_PATH, A: 'echo', B: 'x  y' }, encoding: 'utf8' }).stdout ?? '';
+  return {
+    hasEnvTemplates: run('env', ['-i', '-S', 'C=${B} "${A}" "${B}"']) === 'x  y\n',
+    hasUserSwitch:
+      process.getuid?.() === 0 &&
+      run('chroot', [...userSwitch({ uid: 0, gid: 0, groups: [0] }), 'echo', 'x']) === 'x\n',
+  };
+}
+
+/** Arguments that make `chroot` change only the user. */
+export const userSwitch = ({ uid, gid, groups }: { uid: number; gid: number; groups: readonly number[] }) => [
+  `--userspec=${uid}:${gid}`,
+  `--groups=${groups.join(',')}`,
+  '--skip-chdir',
+  '/',
+];

@@ -1,0 +1,171 @@
+import type { HostVolume, StoredVolume, VolumeReport } from '@steppe/domain';
+import { errorMessage, isSteppeError } from '@steppe/domain';
+import type { Clock, Logger, Random } from '@steppe/runtime';
+import { Backoff, sleep } from '@steppe/runtime';
+import { mkdir, rename, stat, writeFile } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { keepUnreadable, readRecordFile } from '../host/record-file.js';
+import type { NodeIdentity } from '../identity/node-identity.js';
+import type { ServerCaller } from '../servers/server-caller.js';
+import type { VolumeLink } from '../servers/volume-link.js';
+import { decodeStoredVolumes } from './stored-volumes.js';
+import type { VolumePlugin } from './volume-plugin.js';
+
+export interface HostVolumeManagerDeps {
+  readonly identity: NodeIdentity;
+  readonly link: VolumeLink;
+  readonly caller: ServerCaller;
+  readonly plugins: readonly VolumePlugin[];
+  /** File that keeps the list of volumes while the agent is stopped; `undefined` for none. */
+  readonly file: string | undefined;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+type Volumes = Readonly<Record<string, HostVolume>>;
+
+const MAX_WAIT_MS = 300_000;
+const MIN_POLL_INTERVAL_MS = 100;
+const RETRY = { baseMs: 1_000, maxMs: 30_000, spread: [1, 1.25] } as const;
+
+/** Creates and deletes the volumes that the servers have assigned to this node. */
+export class HostVolumeManager {
+  readonly #deps: HostVolumeManagerDeps;
+  readonly #backoff: Backoff;
+  #volumes: Volumes = {};
+
+  constructor(deps: HostVolumeManagerDeps) {
+    this.#deps = deps;
+    this.#backoff = new Backoff(RETRY, deps.random);
+  }
+
+  /** Volumes that exist, by name. */
+  get volumes(): Volumes {
+    return this.#volumes;
+  }
+
+  /** Tells servers which plugins the node has. */
+  get attributes(): Readonly<Record<string, string>> {
+    return Object.fromEntries(
+      this.#deps.plugins.map(({ id, version }) => [`plugins.host_volume.${id}.version`, version]),
+    );
+  }
+
+  /** Makes the volumes from before the agent stopped available again. */
+  async restore(): Promise<void> {
+    const { file, logger } = this.#deps;
+    if (file === undefined) return;
+    let problem: string | undefined;
+    try {
+      const stored = decodeStoredVolumes(await readRecordFile(file));
+      [problem] = stored.problems;
+      await this.#execute(stored.volumes.map((volume) => ({ ...volume, step: 'keep' })));
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') problem = errorMessage(error);
+    }
+    if (problem === undefined) return;
+    const copy = await keepUnreadable(file).catch((error: unknown) => `failed: ${errorMessage(error)}`);
+    logger.error('failed to read volume records; fetching the volumes from the servers again', {
+      file,
+      error: problem,
+      copy,
+    });
+  }
+
+  /** Follows the servers until the signal aborts; never rejects. @param onChange - called when the volumes have changed */
+  async run(onChange: () => void, { signal }: { readonly signal: AbortSignal }): Promise<void> {
+    const { clock, logger } = this.#deps;
+    for (let index = 0; !signal.aborted; ) {
+      let pauseMs = MIN_POLL_INTERVAL_MS;
+      try {
+        index = await this.#poll(index, onChange, signal);
+        this.#backoff.reset();
+      } catch (error) {
+        if (signal.aborted) return;
+        pauseMs = this.#backoff.next();
+        // Servers of earlier versions have no volumes.
+        if (!isSteppeError(error, 'RPC_METHOD_UNKNOWN')) {
+          logger.warn('failed to update volumes', { error: errorMessage(error), retry_ms: Math.round(pauseMs) });
+        }
+      }
+      await sleep(clock, pauseMs, { signal }).catch(() => undefined);
+    }
+  }
+
+  async #poll(minIndex: number, onChange: () => void, signal: AbortSignal): Promise<number> {
+    const { caller, identity, link } = this.#deps;
+    const query = { minIndex, maxWaitMs: MAX_WAIT_MS };
+    const { index, volumes } = await caller.call((server) => link.volumes(server, identity, query, { signal }), {
+      signal,
+    });
+    const before = this.#volumes;
+    const reports = await this.#execute(volumes);
+    await this.#save(volumes);
+    if (!isDeepStrictEqual(before, this.#volumes)) onChange();
+    if (reports.length > 0) {
+      await caller.call((server) => link.updateVolumes(server, identity, reports, { signal }), { signal });
+    }
+    // A query with index 0 returns at once instead of waiting.
+    return Math.max(1, index);
+  }
+
+  /** @returns reports on the work that the servers wait for */
+  async #execute(volumes: readonly StoredVolume[]): Promise<readonly VolumeReport[]> {
+    const offered: Record<string, HostVolume> = {};
+    const reports: VolumeReport[] = [];
+    for (const volume of volumes) {
+      const { id, name, namespace, requestedCapabilities, step } = volume;
+      let report: VolumeReport = { id, step, problem: '', hostPath: volume.hostPath, capacityBytes: 0 };
+      try {
+        const isKnown = step === 'keep' && this.#volumes[name]?.created?.id === id;
+        if (!isKnown) report = { ...report, ...(await this.#do(volume)) };
+        const created = { id, namespace, requestedCapabilities };
+        if (step !== 'delete') offered[name] = { path: report.hostPath, readOnly: false, created };
+      } catch (error) {
+        report = { ...report, problem: errorMessage(error) };
+        this.#deps.logger.warn(`failed to ${step} volume`, { volume_id: id, error: report.problem });
+      }
+      if (step !== 'keep' && volume.problem === '') reports.push(report);
+    }
+    for (const { created, path } of Object.values(this.#volumes)) {
+      if (volumes.some(({ id }) => id === created?.id)) continue;
+      this.#deps.logger.warn('the servers no longer have a volume; its data is kept', { volume_id: created?.id, path });
+    }
+    this.#volumes = offered;
+    return reports;
+  }
+
+  async #do(volume: StoredVolume): Promise<Partial<VolumeReport>> {
+    const { pluginId, hostPath, name, step } = volume;
+    if (pluginId === '') {
+      const found = await stat(hostPath).catch((error: NodeJS.ErrnoException) => {
+        const reason = error.code === 'ENOENT' ? 'no such file or directory' : error.message;
+        throw new Error(`could not verify host path for "${name}": stat ${hostPath}: ${reason}`);
+      });
+      if (!found.isDirectory()) throw new Error(`could not verify host path for "${name}": ${hostPath} is no folder`);
+      return {};
+    }
+    const plugin = this.#deps.plugins.find(({ id }) => id === pluginId);
+    if (plugin === undefined) throw new Error(`this node has no volume plugin "${pluginId}"`);
+    if (step === 'keep' && (await stat(hostPath).catch(() => undefined)) === undefined) {
+      this.#deps.logger.warn('the data of a volume is gone; creating it empty', {
+        volume_id: volume.id,
+        path: hostPath,
+      });
+    }
+    if (step !== 'delete') return plugin.create(volume);
+    await plugin.delete(volume);
+    return {};
+  }
+
+  async #save(volumes: readonly StoredVolume[]): Promise<void> {
+    const { file } = this.#deps;
+    if (file === undefined) return;
+    const kept = volumes.filter(({ name }) => Object.hasOwn(this.#volumes, name));
+    await mkdir(dirname(file), { recursive: true });
+    await writeFile(`${file}.new`, JSON.stringify(kept), { mode: 0o600 });
+    await rename(`${file}.new`, file);
+  }
+}

@@ -1,0 +1,141 @@
+import type { TaskExit } from '@steppe/client';
+import { readLegacyRecord, recordsDirectory } from '@steppe/client/files';
+import { existsSync, linkSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { fieldsAt, flagAt, isFields, numberAt, parsedJson, textAt, valueAt } from '../engine/fields.js';
+import type { LogPositions } from '../logs/container-logs.js';
+import type { LogPosition } from '../logs/task-log.js';
+import { containerName } from '../request/container-request.js';
+
+/** The latest container of a task. */
+export interface ContainerRecord {
+  /** Empty while the engine creates it. */
+  readonly containerId: string;
+  readonly name: string;
+  readonly imageId: string;
+  /** `undefined` until the container has ended. */
+  readonly exit?: TaskExit | undefined;
+}
+
+/**
+ * Notes about the latest container of a task, among the agent's records. They are written before anything happens that an
+ * agent must know after it was killed.
+ */
+export class ContainerStateFile {
+  readonly #taskFolder: string;
+  readonly #folder: string;
+  readonly #driver: string;
+  readonly #onUnreadable: ((file: string) => void) | undefined;
+
+  constructor(taskFolder: string, driver: string, onUnreadable?: (file: string) => void) {
+    this.#onUnreadable = onUnreadable;
+    this.#taskFolder = taskFolder;
+    this.#folder = recordsDirectory(taskFolder);
+    this.#driver = driver;
+  }
+
+  /** `undefined` if this driver never started the task. */
+  read(): ContainerRecord | undefined {
+    return recordOf(this.#read('container'));
+  }
+
+  /**
+   * Takes over the notes that an earlier release kept in the task's directory. The job could have written them, so the
+   * container is found by its name, unless the agent's own records confirm its id.
+   */
+  importLegacy(knownIds: readonly unknown[]): this {
+    const legacy = (name: string): unknown => readLegacyRecord(this.#taskFolder, basename(this.#path(name)));
+    const claimed = recordOf(legacy('container'));
+    if (claimed === undefined || this.read() !== undefined) return this;
+    const name = containerName({ taskName: basename(this.#taskFolder), allocId: basename(dirname(this.#taskFolder)) });
+    const byName = claimed.exit === undefined ? '' : name;
+    const logs = legacy('logs');
+    if (isFields(logs)) this.#write('logs', logs);
+    this.write({
+      ...claimed,
+      name,
+      containerId: knownIds.includes(claimed.containerId) ? claimed.containerId : byName,
+    });
+    return this;
+  }
+
+  /** Writes files that the container mounts, such as its `/etc/hosts`. @param files - content by name */
+  writeFiles(files: Readonly<Record<string, string>>): void {
+    for (const [name, content] of Object.entries(files)) {
+      const path = join(this.#create(), name);
+      rmSync(path, { force: true });
+      writeFileSync(path, content, { mode: 0o644 });
+    }
+  }
+
+  write(record: ContainerRecord): void {
+    this.#write('container', record);
+  }
+
+  /** Positions in the output of a container; `undefined` if they belong to another one. */
+  readLogs(containerId: string): LogPositions | undefined {
+    const record = this.#read('logs');
+    if (textAt(record, 'containerId') !== containerId) return undefined;
+    return { stdout: positionOf(fieldsAt(record, 'stdout')), stderr: positionOf(fieldsAt(record, 'stderr')) };
+  }
+
+  writeLogs(containerId: string, positions: LogPositions): void {
+    this.#write('logs', { containerId, ...positions });
+  }
+
+  /** Keeps and reports a note that exists but cannot be decoded. */
+  #read(name: string): unknown {
+    const path = this.#path(name);
+    try {
+      const record = parsedJson(readFileSync(path, 'utf8'));
+      if (typeof valueAt(record, 'containerId') === 'string') return record;
+      linkSync(path, `${path}.unreadable`);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    }
+    this.#onUnreadable?.(path);
+    return undefined;
+  }
+
+  /** Replaces a note atomically. */
+  #write(name: string, value: object): void {
+    const path = this.#path(name);
+    this.#create();
+    writeFileSync(`${path}.new`, JSON.stringify(value), { mode: 0o600 });
+    renameSync(`${path}.new`, path);
+  }
+
+  #create(): string {
+    // The records of an allocation that has been removed must not come back.
+    if (existsSync(this.#taskFolder)) mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
+    return this.#folder;
+  }
+
+  #path(name: string): string {
+    return join(this.#folder, `${this.#driver}-${name}.json`);
+  }
+}
+
+function recordOf(record: unknown): ContainerRecord | undefined {
+  if (!isFields(record)) return undefined;
+  const exit = valueAt(record, 'exit');
+  return {
+    containerId: textAt(record, 'containerId'),
+    name: textAt(record, 'name'),
+    imageId: textAt(record, 'imageId'),
+    exit: exit === undefined ? undefined : exitOf(exit),
+  };
+}
+
+const exitOf = (value: unknown): TaskExit => ({
+  exitCode: numberAt(value, 'exitCode'),
+  signal: numberAt(value, 'signal'),
+  oomKilled: flagAt(value, 'oomKilled'),
+  reason: textAt(value, 'reason'),
+});
+
+const positionOf = (value: unknown): LogPosition => ({
+  time: textAt(value, 'time'),
+  count: numberAt(value, 'count'),
+  file: { number: numberAt(value, 'file', 'number'), size: numberAt(value, 'file', 'size') },
+});
