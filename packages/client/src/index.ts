@@ -6,7 +6,8 @@
 export type { ClientRuntime, OwnNode } from './runtime/client-runtime.js';
 export { ClientMetrics } from './runtime/client-metrics.js';
 export { ClientRuntimeImpl } from './runtime/client-runtime-impl.js';
-export type { ClientRuntimeDeps } from './runtime/client-runtime-impl.js';
+export type { ClientRuntimeDeps } from './runtime/parts/create-parts.js';
+export type { NodeIdentity } from './identity/node-identity.js';
 export type { BridgeOptions } from './networks/bridge-options.js';
 export type { ClientRuntimeOptions, FingerprintOptions, NodeDescription } from './options.js';
 
@@ -107,5 +108,5 @@ export type { GarbageCollectorOptions } from './gc/garbage-collector.js';
 export type { CpuLoad } from './host/cpu-load.js';
 export type { FileSystemUsage } from './host/file-systems.js';
 export { mountedFileSystems } from './host/file-systems.js';
-export type { HostUsage } from './host/host-meter.js';
+export type { HostMeter, HostUsage } from './host/host-meter.js';
 export type { MemoryUsage } from './host/memory-usage.js';

@@ -124,3 +124,5 @@ export interface ClientRuntimeOptions {
   /** The agent's environment. Tasks see it without secrets and agent settings; default: empty. */
   readonly environment?: Readonly<Record<string, string | undefined>>;
 }
+
+export const DEFAULT_FINGERPRINT_TIMEOUT_MS = 10_000;

@@ -1,6 +1,6 @@
 import { AllocationHook, ClientRuntimeOptions } from '@steppe/client/di';
 import { AgentConfig } from '@steppe/config/di';
-import { Clock, Logger } from '@steppe/runtime/di';
+import { Clock, namedLogger, provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { DownloadProgram } from '../download/download-program.js';
 import { downloadSettings } from '../download/download-settings.js';
@@ -9,15 +9,14 @@ import { ArtifactsHook } from '../hook/artifacts-hook.js';
 
 /** Binds the downloads of artifacts, with the settings of `client { artifact }`. */
 export const artifactsModule = new ContainerModule(({ bind }) => {
-  bind(ArtifactsHook)
-    .toResolvedValue(
-      (config: AgentConfig, { environment = {} }: ClientRuntimeOptions, clock: Clock, logger: Logger) => {
-        const settings = downloadSettings(config);
-        const program = new DownloadProgram({ settings, environment, clock, logger: logger.named('client') });
-        return new ArtifactsHook({ downloads: new Downloads({ program, settings }) });
-      },
-      [AgentConfig, ClientRuntimeOptions, Clock, Logger],
-    )
-    .inSingletonScope();
+  provide(
+    bind(ArtifactsHook),
+    { config: AgentConfig, options: ClientRuntimeOptions, clock: Clock, logger: namedLogger('client') },
+    ({ config, options: { environment = {} }, ...deps }) => {
+      const settings = downloadSettings(config);
+      const program = new DownloadProgram({ ...deps, settings, environment });
+      return new ArtifactsHook({ downloads: new Downloads({ program, settings }) });
+    },
+  );
   bind(AllocationHook).toService(ArtifactsHook);
 });

@@ -1,72 +1,23 @@
 import { describe, expect, test } from '@jest/globals';
-import { noMetrics } from '@steppe/runtime';
-import { Clock, Logger, Metrics, Random, Startable } from '@steppe/runtime/di';
-import { RecordingLogger, SeededRandom, SimClock } from '@steppe/testing';
-import { Container } from 'inversify';
+import { Startable } from '@steppe/runtime/di';
 import { tmpdir } from 'node:os';
 import { builtInFingerprinters } from '../fingerprint/built-in-fingerprinters.js';
-import { FakeAllocLink } from '../testing/fake-alloc-link.js';
-import { FakeServerLink } from '../testing/fake-server-link.js';
+import { exampleContainer } from '../testing/example-container.js';
 import {
-  AllocLink,
   ArchFingerprinter,
   ClientRuntime,
-  ClientRuntimeOptions,
   DefaultClientRuntime,
   ExecDriver,
-  FingerprintOptions,
   Fingerprinter,
   NodeDriver,
   RawExecDriver,
-  RawExecOptions,
-  ServerLink,
   StorageFingerprinter,
   TaskDriver,
-  clientModule,
 } from './index.js';
-
-const create = () => {
-  const clock = new SimClock();
-  const link = new FakeServerLink({ clock });
-  const logger = new RecordingLogger();
-  const container = new Container();
-  container.bind(Clock).toConstantValue(clock);
-  container.bind(Logger).toConstantValue(logger);
-  container.bind(Metrics).toConstantValue(noMetrics);
-  container.bind(Random).toConstantValue(new SeededRandom(1));
-  container.bind(ServerLink).toConstantValue(link);
-  container.bind(AllocLink).toConstantValue(new FakeAllocLink({ clock }));
-  container.bind(RawExecOptions).toConstantValue({ enabled: false });
-  container.bind(FingerprintOptions).toConstantValue({ storageFolder: tmpdir(), version: '2.0.6' });
-  container.bind(ClientRuntimeOptions).toConstantValue({
-    node: {
-      datacenter: 'dc1',
-      name: 'n1',
-      nodeClass: '',
-      nodePool: 'default',
-      meta: {},
-      reserved: { cpuShares: 0, memoryMb: 0, diskMb: 0, ports: '' },
-      minDynamicPort: 20_000,
-      maxDynamicPort: 32_000,
-      httpAddress: '127.0.0.1:4646',
-      tlsEnabled: false,
-    },
-    seeds: () => ['127.0.0.1:4647'],
-    devMode: true,
-  });
-  container.load(clientModule);
-  /** Resolves with the node's first heartbeat. */
-  const beat = new Promise<void>((resolve) => {
-    link.onCall = ({ method }) => {
-      if (method === 'updateStatus') resolve();
-    };
-  });
-  return { beat, container, link, logger };
-};
 
 describe('clientModule', () => {
   test('binds a single runtime that the agent starts and stops', async () => {
-    const { beat, container, link, logger } = create();
+    const { beat, container, link, logger } = exampleContainer();
     const client = container.get(ClientRuntime);
     expect(container.getAll(Startable)).toEqual([client]);
     expect(container.get(DefaultClientRuntime)).toBe(client);
@@ -86,7 +37,7 @@ describe('clientModule', () => {
   });
 
   test('runs contributed fingerprinters as well as the built-in ones', async () => {
-    const { beat, container, link } = create();
+    const { beat, container, link } = exampleContainer();
     container.bind(Fingerprinter).toConstantValue({
       name: 'gpu',
       fingerprint: () => Promise.resolve({ attributes: { 'gpu.count': '8' } }),
@@ -100,7 +51,7 @@ describe('clientModule', () => {
   });
 
   test('registers contributed drivers as well as the built-in ones, and applies the raw_exec options', async () => {
-    const { beat, container, link } = create();
+    const { beat, container, link } = exampleContainer();
     const own: TaskDriver = {
       ...container.get(NodeDriver),
       name: 'own',
@@ -131,7 +82,7 @@ describe('clientModule', () => {
   });
 
   test('binds a separate token for each built-in fingerprinter', () => {
-    const { container } = create();
+    const { container } = exampleContainer();
     const names = container.getAll(Fingerprinter).map(({ name }) => name);
     expect(names).toEqual(builtInFingerprinters({ storageFolder: tmpdir(), version: '2.0.6' }).map(({ name }) => name));
     expect([container.get(ArchFingerprinter).name, container.get(StorageFingerprinter).name]).toEqual([

@@ -27,6 +27,28 @@ export const TaskApi = token<core.TaskApi>('@steppe/client/TaskApi');
 export type ConsulApi = core.ConsulApi | undefined;
 export const ConsulApi = token<ConsulApi>('@steppe/client/ConsulApi');
 
+/** Replaceable: the node's id and secret, both UUIDs. By default, they are generated and kept in the state directory. */
+export type NodeIdentity = core.NodeIdentity;
+export const NodeIdentity = token<core.NodeIdentity>('@steppe/client/NodeIdentity');
+
+/** Replaceable: resolves the host names of servers. The default is `systemResolver`. */
+export type HostResolver = core.HostResolver;
+export const HostResolver = token<core.HostResolver>('@steppe/client/HostResolver');
+
+/** Replaceable: measures the host, for statistics, metrics and garbage collection. */
+export type HostMeter = core.HostMeter;
+export const HostMeter = token<core.HostMeter>('@steppe/client/HostMeter');
+
+/** The built-in host meter, for wrapping. */
+export const DefaultHostMeter = token<core.HostMeter>('@steppe/client/DefaultHostMeter');
+
+/** Replaceable: creates the network namespaces of groups whose drivers do not. */
+export type GroupNetworks = core.GroupNetworks;
+export const GroupNetworks = token<core.GroupNetworks>('@steppe/client/GroupNetworks');
+
+/** The built-in group networks, which use `ip` and `nft`, for wrapping. */
+export const DefaultGroupNetworks = token<core.GroupNetworks>('@steppe/client/DefaultGroupNetworks');
+
 /** Contribution point: task drivers. The key is the name. */
 export type TaskDriver = core.TaskDriver;
 export const TaskDriver = token<core.TaskDriver>('@steppe/client/TaskDriver');

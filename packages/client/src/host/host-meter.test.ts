@@ -1,14 +1,14 @@
 import { expect, test } from '@jest/globals';
 import { SimClock } from '@steppe/testing';
 import { tmpdir, uptime } from 'node:os';
-import { HostMeter } from './host-meter.js';
+import { HostMeterImpl } from './host-meter.js';
 
 test('reports the resource usage of this machine, including the MHz in use', async () => {
   const clock = new SimClock();
   const idle = { user: 0, nice: 0, sys: 0, irq: 0, idle: 0 };
   let worked = 0;
   const processors = () => [{ times: { ...idle, user: worked } }, { times: { ...idle, idle: worked } }];
-  const meter = new HostMeter({ allocFolder: tmpdir() }, { clock, processors });
+  const meter = new HostMeterImpl({ allocFolder: tmpdir() }, { clock, processors });
   worked = 1_000;
   await clock.advance(1_000);
   const usage = await meter.read({ cpuShares: 4_000 });

@@ -21,12 +21,20 @@ export interface HostUsage {
   readonly allocDisk: FileSystemUsage;
 }
 
+/** Measures the resource usage of the host. Both methods reject with system errors. */
+export interface HostMeter {
+  /** Feeds the host statistics and metrics. @param options - `cpuShares`: total MHz of all processors */
+  read(options: { readonly cpuShares: number }): Promise<HostUsage>;
+  /** Usage of the file system that contains the allocation directories. It drives garbage collection. */
+  allocDisk(): Promise<FileSystemUsage>;
+}
+
 export interface HostMeterOptions {
   readonly allocFolder: string;
 }
 
-/** Measures the resource usage of the machine. */
-export class HostMeter {
+/** Reads resource usage from the operating system. */
+export class HostMeterImpl implements HostMeter {
   readonly #options: HostMeterOptions;
   readonly #deps: CpuMeterDeps;
   readonly #cpus: CpuMeter;
@@ -37,7 +45,6 @@ export class HostMeter {
     this.#cpus = new CpuMeter(deps);
   }
 
-  /** @param options - `cpuShares`: total MHz of all processors. Rejects with system errors */
   async read({ cpuShares }: { readonly cpuShares: number }): Promise<HostUsage> {
     const [memory, disks, allocDisk] = await Promise.all([readMemoryUsage(), mountedFileSystems(), this.allocDisk()]);
     const loads = this.#cpus.read();
@@ -53,7 +60,6 @@ export class HostMeter {
     };
   }
 
-  /** Usage of the file system that contains the allocation folders. Rejects with file system errors. */
   allocDisk(): Promise<FileSystemUsage> {
     return fileSystemOf(this.#options.allocFolder);
   }

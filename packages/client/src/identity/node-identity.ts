@@ -29,13 +29,18 @@ export function loadNodeIdentity(
   // Secrets need real entropy, because the injected random source may be reproducible.
   const newSecret = (): string => randomUUID();
   if (stateFolder === undefined) return { id: newId(), secret: new Secret(newSecret()) };
-  // Parent folders may be shared with other users, who need to traverse them.
-  mkdirSync(dirname(stateFolder), { recursive: true });
-  mkdirSync(stateFolder, { recursive: true, mode: 0o700 });
+  createStateDirectory(stateFolder);
   const [idFile, secretFile] = [join(stateFolder, 'client-id'), join(stateFolder, 'secret-id')];
   // Servers reject a known node id with a different secret, so a new secret needs a new id.
   const id = existsSync(secretFile) ? uuidIn(idFile, newId) : writeNew(idFile, newId());
   return { id, secret: new Secret(uuidIn(secretFile, newSecret)) };
+}
+
+/** Creates the directory, private to the agent's user, unless it exists. */
+export function createStateDirectory(path: string): void {
+  // Its parents may be shared with other users, who need to traverse them.
+  mkdirSync(dirname(path), { recursive: true });
+  mkdirSync(path, { recursive: true, mode: 0o700 });
 }
 
 function uuidIn(file: string, create: () => string): string {

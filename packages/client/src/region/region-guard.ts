@@ -10,15 +10,22 @@ import { NO_REGION } from './region-record.js';
 
 export interface RegionGuardDeps {
   readonly store: RegionRecordStore;
+  readonly logger: Logger;
+}
+
+/** The node that acts on the verdicts of a {@link RegionGuard}. */
+export interface GuardedNode {
   /** Ids of all allocations that have data on the node. */
   readonly allocationIds: () => readonly string[];
   /** Registers the node again. */
   readonly register: () => void;
   /** Called when the node must stop following the servers. */
   readonly onMismatch: () => void;
-  /** Called when the node follows them again, or a doubt is settled. @param isReplaced - whether their state is another */
+  /**
+   * Called when the node may follow them again, or a suspected mismatch is ruled out.
+   * @param isReplaced - whether their state has been replaced
+   */
   readonly onResume: (isReplaced: boolean) => void;
-  readonly logger: Logger;
 }
 
 interface Lifetime {
@@ -38,6 +45,7 @@ export class RegionGuard implements NodeRegion {
   readonly #listeners = new Set<() => void>();
   /** Aborts when the node stops following the servers, or starts anew. */
   #phase = new AbortController();
+  #guarded: GuardedNode | undefined;
   #record = NO_REGION;
   /** Stamp of the latest registration. */
   #seen: RegionStamp | undefined;
@@ -48,6 +56,11 @@ export class RegionGuard implements NodeRegion {
 
   constructor(deps: RegionGuardDeps) {
     this.#deps = deps;
+  }
+
+  /** Connects the node, whose parts depend on the guard and so are created after it. Call it before any reply. */
+  attach(node: GuardedNode): void {
+    this.#guarded = node;
   }
 
   get mismatch(): string | undefined {
@@ -81,14 +94,14 @@ export class RegionGuard implements NodeRegion {
     const stamp = region ?? { id: '', epoch: '', index };
     this.#seen = stamp;
     const verdict = compareRegion(this.#record, stamp);
-    if ('reason' in verdict && this.#deps.allocationIds().length > 0) {
+    if ('reason' in verdict && this.#node.allocationIds().length > 0) {
       if (verdict.kind === 'rolled-back') this.#update({ outdated: appended(this.#record.outdated, stamp.epoch) });
       this.#suspend(`${verdict.reason}; ${ADVICE}`);
     } else if (verdict.kind !== 'same' || this.#mismatch !== undefined || this.#isHistoryBroken) {
       this.#converge(stamp);
     } else {
       if (stamp.epoch !== '' && this.#record.epoch === '') this.#update({ id: stamp.id, epoch: stamp.epoch });
-      if (this.#isInDoubt) this.#deps.onResume(false);
+      if (this.#isInDoubt) this.#node.onResume(false);
     }
     this.#isInDoubt = false;
   }
@@ -148,6 +161,11 @@ export class RegionGuard implements NodeRegion {
     return this.#saves.settled();
   }
 
+  get #node(): GuardedNode {
+    if (this.#guarded === undefined) throw new Error('no node is attached to the region guard');
+    return this.#guarded;
+  }
+
   /** Registers the node again if a reply suggests a new verdict. */
   #compare(region: RegionStamp | undefined, index: number): void {
     const isBehind = index < this.#record.index;
@@ -159,7 +177,7 @@ export class RegionGuard implements NodeRegion {
         : (region?.epoch ?? this.seenEpoch) !== this.seenEpoch || (isBehind && !isSuspended);
     if (isChanged && !this.#isInDoubt) {
       this.#isInDoubt = true;
-      this.#deps.register();
+      this.#node.register();
     }
   }
 
@@ -168,17 +186,17 @@ export class RegionGuard implements NodeRegion {
     this.#mismatch = reason;
     this.#deps.logger.error('keeping all allocations as they are, and taking no new ones', { reason });
     this.#endPhase();
-    this.#deps.onMismatch();
+    this.#node.onMismatch();
   }
 
   #converge({ id, epoch }: RegionStamp): void {
-    const { allocationIds, logger, onResume } = this.#deps;
+    const { allocationIds, onResume } = this.#node;
     const outdated = appended(this.#record.outdated, this.#record.epoch).filter((each) => each !== epoch);
     const formerIds = appended(this.#record.formerIds, this.#record.id).filter((each) => each !== id);
     this.#update({ id, epoch, index: 0, outdated, formerIds, retained: allocationIds() });
     this.#mismatch = undefined;
     this.#isHistoryBroken = false;
-    logger.info('the state of the servers has been replaced; converging on it', { region_id: id });
+    this.#deps.logger.info('the state of the servers has been replaced; converging on it', { region_id: id });
     this.#endPhase();
     onResume(true);
     for (const listener of this.#listeners) listener();

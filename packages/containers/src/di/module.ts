@@ -1,8 +1,7 @@
 import { ClientRuntimeOptions, TaskDriver } from '@steppe/client/di';
 import { AgentConfig } from '@steppe/config/di';
-import { Clock, Logger, Startable } from '@steppe/runtime/di';
+import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
-import type { ContainerDriver } from '../container-driver.js';
 import { dockerDriver } from '../docker-driver.js';
 import { podmanDriver } from '../podman/podman-driver.js';
 import { configOfOptions } from '../settings/client-options.js';
@@ -16,27 +15,27 @@ const DRIVERS = [
 /** Binds the drivers for containers, with the settings of their `plugin` blocks. */
 export const containersModule = new ContainerModule(({ bind }) => {
   for (const { token, builtIn, name, create } of DRIVERS) {
-    bind(builtIn)
-      .toResolvedValue(
-        ({ client, plugin }: AgentConfig, { environment = {} }: ClientRuntimeOptions, clock: Clock, logger: Logger) => {
-          const older = name === 'docker' ? configOfOptions(client.options) : undefined;
-          const config = plugin.find((block) => block.name === name)?.config ?? older;
-          return create({ config, environment }, { clock, logger: logger.named('client') });
-        },
-        [AgentConfig, ClientRuntimeOptions, Clock, Logger],
-      )
-      .inSingletonScope();
+    provide(
+      bind(builtIn),
+      { agent: AgentConfig, options: ClientRuntimeOptions, clock: Clock, logger: namedLogger('client') },
+      ({ agent, options: { environment = {} }, ...deps }) => {
+        const legacy = name === 'docker' ? configOfOptions(agent.client.options) : undefined;
+        const config = agent.plugin.find((block) => block.name === name)?.config ?? legacy;
+        return create({ config, environment }, deps);
+      },
+    );
     bind(token).toService(builtIn);
     bind(TaskDriver).toService(token);
-    bind(Startable).toResolvedValue(
-      (driver: ContainerDriver): Startable => ({
+    provide(
+      bind(Startable),
+      { driver: builtIn },
+      ({ driver }): Startable => ({
         name: `${name}-driver`,
         // Stops after the client, whose last tasks may have released images.
         phase: 'storage',
         start: () => Promise.resolve(),
         stop: async () => driver.close(),
       }),
-      [builtIn],
     );
   }
 });

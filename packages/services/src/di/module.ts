@@ -1,7 +1,7 @@
 import { AllocationHook, ConsulApi, Fingerprinter } from '@steppe/client/di';
 import { consulSettings } from '@steppe/config';
 import { AgentConfig } from '@steppe/config/di';
-import { Clock, Logger, Startable, token } from '@steppe/runtime/di';
+import { Clock, many, namedLogger, provide, Startable, token } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { ServiceChecks } from '../checks/service-checks.js';
 import { ConsulConnection } from '../consul/consul-connection.js';
@@ -17,69 +17,62 @@ const Consul = token<Consul>('@steppe/services/Consul');
 
 const isForConsul = ({ service }: OfferedService): boolean => service.provider === 'consul';
 
-/** Binds the registration of services, their checks, and the health of allocations. */
+/** Selects the services of the native registry, which also takes those for Consul if there is no Consul. */
+const isNative =
+  (consul: Consul) =>
+  (offered: OfferedService): boolean =>
+    consul === undefined || !isForConsul(offered);
+
+/** Binds service registration, health checks, and allocation health. */
 export const servicesModule = new ContainerModule(({ bind }) => {
-  bind(Consul)
-    .toResolvedValue(
-      (config: AgentConfig, clock: Clock, logger: Logger) => {
-        const settings = consulSettings(config);
-        if (settings === undefined) return undefined;
-        return new ConsulConnection(settings, { clock, logger: logger.named('consul'), holds: isForConsul });
-      },
-      [AgentConfig, Clock, Logger],
-    )
-    .inSingletonScope();
-  bind(Startable).toResolvedValue(
-    // Stops after the tasks, whose services it removes.
-    (consul: Consul) => ({
+  provide(bind(Consul), { config: AgentConfig, clock: Clock, logger: namedLogger('consul') }, ({ config, ...deps }) => {
+    const settings = consulSettings(config);
+    return settings && new ConsulConnection(settings, { ...deps, holds: isForConsul });
+  });
+  provide(
+    bind(Startable),
+    { consul: Consul },
+    ({ consul }): Startable => ({
       name: 'services in Consul',
+      // Stops after the tasks, whose services it deregisters.
       phase: 'membership',
       start: async () => consul?.start(),
       stop: async () => consul?.stop(),
     }),
-    [Consul],
   );
-  bind(Fingerprinter).toResolvedValue(
-    (consul: Consul) => consul?.fingerprinter ?? { name: 'consul', fingerprint: async () => ({ attributes: {} }) },
-    [Consul],
+  provide(
+    bind(Fingerprinter),
+    { consul: Consul },
+    ({ consul }) => consul?.fingerprinter ?? { name: 'consul', fingerprint: async () => ({ attributes: {} }) },
   );
-  bind(ConsulApi).toResolvedValue((consul: Consul) => consul?.client, [Consul]);
+  provide(bind(ConsulApi), { consul: Consul }, ({ consul }) => consul?.client);
 
-  /** Without Consul, its services belong to the region's registry. */
-  const holds =
-    (consul: Consul) =>
-    (offered: OfferedService): boolean =>
-      consul === undefined || !isForConsul(offered);
-  bind(ServiceChecks)
-    .toResolvedValue(
-      (clock: Clock, consul: Consul) => new ServiceChecks({ clock, holds: holds(consul) }),
-      [Clock, Consul],
-    )
-    .inSingletonScope();
-  bind(RegionRegistry)
-    .toResolvedValue(
-      (checks: ServiceChecks, consul: Consul) => new RegionRegistry({ checks, holds: holds(consul) }),
-      [ServiceChecks, Consul],
-    )
-    .inSingletonScope();
+  provide(
+    bind(ServiceChecks),
+    { clock: Clock, consul: Consul },
+    ({ clock, consul }) => new ServiceChecks({ clock, holds: isNative(consul) }),
+  );
+  provide(
+    bind(RegionRegistry),
+    { checks: ServiceChecks, consul: Consul },
+    ({ checks, consul }) => new RegionRegistry({ checks, holds: isNative(consul) }),
+  );
   for (const follower of [RegionRegistry, ServiceChecks]) bind(ServiceFollower).toService(follower);
-  bind(ServicesHook)
-    .toResolvedValue(
-      (followers: ServiceFollower[], consul: Consul) =>
-        new ServicesHook({ followers: consul === undefined ? followers : [...followers, consul.registry] }),
-      [{ serviceIdentifier: ServiceFollower, isMultiple: true }, Consul],
-    )
-    .inSingletonScope();
-  bind(AllocHealth)
-    .toResolvedValue(
-      (clock: Clock, checks: ServiceChecks, consul: Consul, services: ServicesHook) =>
-        new AllocHealth({
-          clock,
-          unregistered: (id) => services.unregistered(id),
-          checks: { of: (id) => [...checks.of(id), ...(consul?.registry.of(id) ?? [])] },
-        }),
-      [Clock, ServiceChecks, Consul, ServicesHook],
-    )
-    .inSingletonScope();
+  provide(
+    bind(ServicesHook),
+    { followers: many(ServiceFollower), consul: Consul },
+    ({ followers, consul }) =>
+      new ServicesHook({ followers: consul === undefined ? followers : [...followers, consul.registry] }),
+  );
+  provide(
+    bind(AllocHealth),
+    { clock: Clock, checks: ServiceChecks, consul: Consul, services: ServicesHook },
+    ({ clock, checks, consul, services }) =>
+      new AllocHealth({
+        clock,
+        unregistered: (id) => services.unregistered(id),
+        checks: { of: (id) => [...checks.of(id), ...(consul?.registry.of(id) ?? [])] },
+      }),
+  );
   for (const hook of [ServicesHook, AllocHealth]) bind(AllocationHook).toService(hook);
 });

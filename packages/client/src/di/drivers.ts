@@ -1,0 +1,52 @@
+import { Clock, many, namedLogger, optional, provide } from '@steppe/runtime/di';
+import type { Bind } from 'inversify';
+import { TaskCgroups as TaskCgroupsImpl } from '../cgroups/task-cgroups.js';
+import { DriverWatch } from '../drivers/driver-watch.js';
+import { ExecDriver as ExecDriverImpl } from '../drivers/exec/exec-driver.js';
+import { execOptions } from '../drivers/exec/exec-options.js';
+import { NodeDriver as NodeDriverImpl } from '../drivers/node-driver.js';
+import { RawExecDriver as RawExecDriverImpl } from '../drivers/raw-exec-driver.js';
+import { createDriverWatch, selectDrivers } from '../runtime/parts/node-parts.js';
+import { COMMON, EnabledDrivers } from './internal-tokens.js';
+import {
+  ClientRuntimeOptions,
+  DefaultExecDriver,
+  DefaultNodeDriver,
+  DefaultRawExecDriver,
+  ExecDriver,
+  ExecOptions,
+  NodeDriver,
+  NodeIdentity,
+  RawExecDriver,
+  RawExecOptions,
+  TaskCgroups,
+  TaskDriver,
+} from './tokens.js';
+
+/** Binds the built-in task drivers, and the selection and fingerprinting of all drivers. */
+export function bindDrivers(bind: Bind): void {
+  provide(
+    bind(TaskCgroups),
+    { options: ClientRuntimeOptions, logger: namedLogger('client') },
+    ({ options, logger }) => new TaskCgroupsImpl({ parent: options.cgroupParent }, { logger }),
+  );
+  const shared = { cgroups: TaskCgroups, clock: Clock };
+  provide(
+    bind(DefaultRawExecDriver),
+    { options: RawExecOptions, ...shared },
+    ({ options, ...deps }) => new RawExecDriverImpl(options, deps),
+  );
+  provide(bind(DefaultNodeDriver), shared, (deps) => new NodeDriverImpl(deps));
+  provide(
+    bind(DefaultExecDriver),
+    { options: optional(ExecOptions), ...shared },
+    ({ options = execOptions(), ...deps }) => new ExecDriverImpl(options, deps),
+  );
+  bind(ExecDriver).toService(DefaultExecDriver);
+  bind(RawExecDriver).toService(DefaultRawExecDriver);
+  bind(NodeDriver).toService(DefaultNodeDriver);
+  for (const driver of [RawExecDriver, NodeDriver, ExecDriver]) bind(TaskDriver).toService(driver);
+
+  provide(bind(EnabledDrivers), { options: ClientRuntimeOptions, drivers: many(TaskDriver) }, selectDrivers);
+  provide(bind(DriverWatch), { ...COMMON, identity: NodeIdentity, enabledDrivers: EnabledDrivers }, createDriverWatch);
+}

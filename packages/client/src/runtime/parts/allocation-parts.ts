@@ -1,0 +1,91 @@
+import type { NodeRegistration } from '@steppe/domain';
+import { collectByKey } from '@steppe/runtime';
+import type { AllocationsDeps } from '../../alloc/allocations.js';
+import { Allocations } from '../../alloc/allocations.js';
+import { currentBoot } from '../../alloc/boot.js';
+import { FileAllocStore, noAllocStore } from '../../alloc/file-alloc-store.js';
+import { parentCgroup } from '../../cgroups/task-cgroups.js';
+import type { GroupNetworks } from '../../drivers/group-networks.js';
+import type { GarbageCollectorOptions } from '../../gc/garbage-collector.js';
+import { GarbageCollector } from '../../gc/garbage-collector.js';
+import { DeniedUsers } from '../../hooks/denied-users.js';
+import { runProgram } from '../../host/run-program.js';
+import { readText } from '../../host/text-reader.js';
+import { visibleHostEnvironment } from '../../interpolation/host-environment.js';
+import { NamespaceNetworks } from '../../networks/namespace-networks.js';
+import { diskServers } from '../../servers/disk-link.js';
+import { denylist, listOption } from '../permitted-names.js';
+import type { Parts } from './client-parts.js';
+
+const DEFAULT_MAX_KILL_TIMEOUT_MS = 30_000;
+const DEFAULT_MAX_ALLOCS = 50;
+const DEFAULT_GC: GarbageCollectorOptions = { intervalMs: 60_000, maxDiskPercent: 80, maxInodePercent: 70 };
+
+type RpcParts = Parts<'allocLink' | 'identity' | 'servers' | 'caller' | 'region' | 'shutdown'>;
+type NodeParts = Parts<'options' | 'localNode' | 'storage' | 'enabledDrivers' | 'hooks' | 'groupNetworks'>;
+
+export const createGroupNetworks = (): GroupNetworks => new NamespaceNetworks({ run: runProgram });
+
+/** @throws an `Error` if two hooks have the same name */
+export function createAllocations(
+  parts: RpcParts & NodeParts & Parts<'clock' | 'random' | 'logger' | 'metrics'>,
+): Allocations {
+  const { options, localNode, storage, region, clock, random, logger } = parts;
+  const { maxKillTimeoutMs = DEFAULT_MAX_KILL_TIMEOUT_MS, maxAllocs = DEFAULT_MAX_ALLOCS } = options;
+  const { node, bridge = {}, environment = {}, lists = {} } = options;
+  const records = storage.statePath('allocs');
+  return new Allocations(
+    { maxKillTimeoutMs, maxAllocs },
+    {
+      ...allocRpcs(parts),
+      drivers: parts.enabledDrivers,
+      hooks: [...collectByKey('AllocationHook', parts.hooks, ({ name }) => name).values()],
+      folders: storage.folders,
+      store: records === undefined ? noAllocStore : new FileAllocStore(records, parts),
+      networks: { own: parts.groupNetworks, bridge, hasHostNetworks: Object.keys(node.hostNetworks ?? {}).length > 0 },
+      // Allocations are restored and started only after the node has been fingerprinted.
+      node: () => localNode.registration as NodeRegistration,
+      host: visibleHostEnvironment(environment, denylist('env', lists)),
+      deniedUsers: new DeniedUsers({
+        users: denylist('user', lists),
+        drivers: listOption(lists, 'user.checked_drivers'),
+      }),
+      parentCgroup: parentCgroup(options.cgroupParent),
+      read: readText,
+      boot: currentBoot(clock),
+      region,
+      clock,
+      random,
+      logger,
+    },
+  );
+}
+
+export function createCollector(
+  parts: Parts<'options' | 'hostMeter' | 'allocations' | 'clock' | 'logger'>,
+): GarbageCollector {
+  const { options, hostMeter, allocations, clock, logger } = parts;
+  return new GarbageCollector(
+    { ...DEFAULT_GC, ...options.garbage },
+    { usage: () => hostMeter.allocDisk(), collectOldest: () => allocations.collectOldest(), clock, logger },
+  );
+}
+
+/** The calls that allocations make to the servers. */
+function allocRpcs(parts: RpcParts): Pick<AllocationsDeps, 'send' | 'signIdentities' | 'diskServers'> {
+  const { allocLink: link, identity, servers, caller, region } = parts;
+  const { signal } = parts.shutdown;
+  return {
+    send: async (reports) => {
+      const options = { signal, epoch: region.epoch };
+      await caller.call(async (server) => link?.updateAllocs(server, identity, reports, options), options);
+    },
+    signIdentities: async ({ id, allocModifyIndex }, names) => {
+      const query = { allocId: id, names, minIndex: allocModifyIndex };
+      return caller.call(async (server) => (await link?.signIdentities(server, identity, query, { signal })) ?? [], {
+        signal,
+      });
+    },
+    diskServers: link?.disks && diskServers(link.disks, identity, () => servers.all()),
+  };
+}
