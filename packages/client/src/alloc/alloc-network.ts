@@ -122,7 +122,7 @@ export class AllocNetwork {
     try {
       await this.#creator?.remove(this.#allocId);
     } catch (error) {
-      this.#deps.logger.warn('failed to remove the network of an allocation', {
+      this.#deps.logger.warn('failed to remove allocation network', {
         alloc_id: this.#allocId,
         error: errorMessage(error),
       });

@@ -152,7 +152,7 @@ function refusalOf(assigned: AssignedAllocation, record: AllocRecord | undefined
   const problem = networkProblem(group, deps.drivers);
   if (problem !== undefined) return `${REFUSED}: failed to configure network manager: ${problem}`;
   // The servers have been told that it has failed, and would never stop it.
-  return record && `${REFUSED}: an earlier run of the agent has refused it`;
+  return record && `${REFUSED}: it was rejected before the agent restarted`;
 }
 
 const definitionOf = (task: Task, assigned: AssignedAllocation): TaskDefinition => ({

@@ -117,13 +117,13 @@ describe('one task', () => {
   test('fails at once on invalid driver settings, and retries after other errors', async () => {
     const refused = create();
     refused.driver.onStart = () => {
-      throw new SteppeError({ code: 'DRIVER_CONFIG_INVALID' }, 'command must be a text, got 7');
+      throw new SteppeError({ code: 'DRIVER_CONFIG_INVALID' }, 'command must be a string, got 7');
     };
     await refused.start();
     expect(refused.runner.isTerminal).toBe(true);
     expect(refused.runner.report.taskStates['main']?.events[2]).toMatchObject({
       type: 'Failed Validation',
-      displayMessage: 'command must be a text, got 7',
+      displayMessage: 'command must be a string, got 7',
     });
 
     const unlucky = create();

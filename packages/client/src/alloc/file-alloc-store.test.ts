@@ -71,8 +71,8 @@ test('skips and logs truncated files, unknown formats and records of other alloc
 test.each([
   ['empty', () => '', 'it is empty'],
   ['truncated', (text: string) => text.slice(0, 200), 'it is not JSON'],
-  ['of another type', () => '[1]', 'it is no allocation record'],
-  ['null', () => 'null', 'it is no allocation record'],
+  ['of another type', () => '[1]', 'it is not an allocation record'],
+  ['null', () => 'null', 'it is not an allocation record'],
   ['of a newer format', (text: string) => text.replace('"format":1', '"format":2'), 'its format is 2'],
   ['without tasks', (text: string) => text.replace('"tasks":{}', '"other":{}'), 'record.tasks must be present'],
   ['with a task without state', (text: string) => text.replace('"tasks":{}', '"tasks":{"a":{}}'), 'lacks its state'],
@@ -103,5 +103,5 @@ test('ignores a partially written draft', async () => {
 
 test('rejects an id that leads out of the folder', async () => {
   const { store } = await create();
-  await expect(store.remove('../../x')).rejects.toThrow('not the id of an allocation: "../../x"');
+  await expect(store.remove('../../x')).rejects.toThrow('invalid allocation id: "../../x"');
 });

@@ -100,7 +100,7 @@ export class FileAllocStore implements AllocStore {
   }
 
   #file(allocId: string): string {
-    if (!isUuid(allocId)) throw new Error(`not the id of an allocation: ${JSON.stringify(allocId)}`);
+    if (!isUuid(allocId)) throw new Error(`invalid allocation id: ${JSON.stringify(allocId)}`);
     return join(this.#folder, `${allocId}${SUFFIX}`);
   }
 }

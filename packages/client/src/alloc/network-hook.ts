@@ -46,7 +46,7 @@ export class NetworkHook implements AttachedHook {
       if (network.current === undefined) throw error;
       // Tasks that kept running while the agent restarted still use it, even if the engine does not answer now.
       const fields = { alloc_id: this.#allocation.id, error: errorMessage(error) };
-      logger.warn('failed to check the network of an allocation', fields);
+      logger.warn('failed to check allocation network', fields);
     } finally {
       signal.removeEventListener('abort', cancel);
     }

@@ -51,15 +51,15 @@ const RECORD: AnyWireSchema = wireSchema({
 /** Decodes the record of any release. @throws an `Error` that says what is wrong, without quoting the record */
 export function decodeAllocRecord(value: unknown): AllocRecord {
   const { format, ...stored } = Object(value) as Readonly<Record<string, unknown>>;
-  if (typeof format !== 'number') throw new Error('it is no allocation record');
-  if (format !== FORMAT) throw new Error(`its format is ${format}, and this version of Steppe knows ${FORMAT}`);
+  if (typeof format !== 'number') throw new Error('it is not an allocation record');
+  if (format !== FORMAT) throw new Error(`its format is ${format}, and this version of Steppe supports ${FORMAT}`);
   const record = decodeStored<AllocRecord>(RECORD, stored, { name: 'record', required: ['tasks'] });
   const allocation = decodeStored<Allocation>(STORED_ALLOCATION_WIRE, record.allocation, {
     name: 'allocation',
     required: ['id', 'namespace', 'jobId', 'taskGroup', 'desiredStatus', 'clientStatus'],
   });
   const job = decodeStored<Job>(JOB_WIRE, record.job, { name: 'job', required: ['id', 'type', 'taskGroups'] });
-  if (job.id !== allocation.jobId) throw new Error('its job is not that of the allocation');
+  if (job.id !== allocation.jobId) throw new Error('its job does not match the allocation');
   const states = Object.values(record.tasks).map(({ state }): string | undefined => state?.state);
   if (states.some((state) => state === undefined || state === '')) throw new Error('a task lacks its state');
   const group = job.taskGroups.find(({ name }) => name === allocation.taskGroup);

@@ -9,7 +9,7 @@ export interface LeftoversDeps {
   /** Removes the networks of all allocations that have no runner, except these. */
   readonly removeNetworks: (except: readonly string[]) => Promise<void>;
   /** Whether the allocation has a runner. */
-  readonly isHeld: (id: string) => boolean;
+  readonly hasRunner: (id: string) => boolean;
   readonly logger: Logger;
 }
 
@@ -29,13 +29,13 @@ export class Leftovers {
   }
 
   get ids(): readonly string[] {
-    return [...this.#ids].filter((id) => !this.#deps.isHeld(id));
+    return [...this.#ids].filter((id) => !this.#deps.hasRunner(id));
   }
 
   async load(): Promise<void> {
-    const { folders, isHeld } = this.#deps;
+    const { folders, hasRunner } = this.#deps;
     // The sweep reports a directory that cannot be listed.
-    for (const { allocId } of await folders.list().catch(() => [])) if (!isHeld(allocId)) this.#ids.add(allocId);
+    for (const { allocId } of await folders.list().catch(() => [])) if (!hasRunner(allocId)) this.#ids.add(allocId);
   }
 
   /** Cleans up in the background, unless that has been done. */
@@ -72,15 +72,15 @@ export class Leftovers {
   }
 
   async #sweep(actionFor: (id: string) => LeftoverAction): Promise<void> {
-    const { folders, isHeld, logger, removeNetworks } = this.#deps;
+    const { folders, hasRunner, logger, removeNetworks } = this.#deps;
     try {
       await removeNetworks(this.ids.filter((id) => actionFor(id) === 'keep'));
       for (const { allocId, tasks } of await folders.list()) {
         if (this.#isStopped) return;
-        const fate = isHeld(allocId) ? 'keep' : actionFor(allocId);
-        if (fate === 'keep') continue;
+        const action = hasRunner(allocId) ? 'keep' : actionFor(allocId);
+        if (action === 'keep') continue;
         await this.#clear(tasks);
-        if (fate === 'stop') {
+        if (action === 'stop') {
           logger.info('allocation without a record stopped; its data is kept', { alloc_id: allocId });
           continue;
         }

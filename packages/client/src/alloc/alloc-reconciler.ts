@@ -1,0 +1,185 @@
+import type { Allocation, AssignedAllocation, NodeRegistration } from '@steppe/domain';
+import { errorMessage, isClientTerminal, isServerTerminal, isUuid } from '@steppe/domain';
+import type { Logger } from '@steppe/runtime';
+import type { AllocFolders } from '../alloc-fs/alloc-folders.js';
+import type { TaskDriver } from '../drivers/task-driver.js';
+import type { LeftoverAction, Leftovers } from '../gc/leftovers.js';
+import type { Handovers } from '../handover/handovers.js';
+import type { AllocRecord, AllocStore } from './alloc-record.js';
+import type { AllocReporter } from './alloc-reporter.js';
+import type { AllocRunner } from './alloc-runner.js';
+import type { AllocIndexes, AllocTable } from './alloc-table.js';
+import { finalReport, hasEnded } from './final-report.js';
+import { hasReservedCores, SharedCores } from './reserved-cores.js';
+import { asOrphan, isRevived, isSameInstance, revivedRecord } from './restored-allocations.js';
+import { waitForCapacity } from './wait-for-capacity.js';
+
+export interface AllocReconcilerDeps {
+  readonly table: AllocTable;
+  readonly store: AllocStore;
+  readonly reporter: AllocReporter;
+  readonly leftovers: Leftovers;
+  readonly handovers: Pick<Handovers, 'ended'>;
+  readonly folders: Pick<AllocFolders, 'root'>;
+  readonly drivers: ReadonlyMap<string, TaskDriver>;
+  readonly node: () => NodeRegistration;
+  readonly createRunner: (assigned: AssignedAllocation, record?: AllocRecord) => AllocRunner;
+  /** Whether a restore has orphaned an allocation, so that only an operator may remove it. */
+  readonly isRetained: (id: string) => boolean;
+  /** Whether nothing may be removed at the moment. */
+  readonly isSuspended: () => boolean;
+  readonly logger: Logger;
+}
+
+/** Starts, updates and stops runners until they match the stored records or the servers' list. */
+export class AllocReconciler {
+  readonly #deps: AllocReconcilerDeps;
+  readonly #cores: SharedCores;
+  /** Allocations whose records could not be restored. Their data is never removed. */
+  readonly #unreadable = new Set<string>();
+  readonly #superseded = new Set<AllocRunner>();
+
+  constructor(deps: AllocReconcilerDeps) {
+    this.#deps = deps;
+    this.#cores = new SharedCores({
+      ...deps,
+      allocations: () =>
+        deps.table.runners().flatMap((runner) => (runner.isTerminal ? [] : [runner.assigned.allocation])),
+    });
+  }
+
+  /** Runners that a restore has replaced, while their tasks stop. */
+  get superseded(): ReadonlySet<AllocRunner> {
+    return this.#superseded;
+  }
+
+  /** Starts runners for the records from before the agent restarted. */
+  async restore(): Promise<void> {
+    const { createRunner, leftovers, logger, reporter, store, table } = this.#deps;
+    for (const record of await store.load()) {
+      const { allocation, job } = record;
+      reporter.restore(allocation.id, record.acknowledged);
+      try {
+        this.#put(createRunner({ allocation, job, identities: [] }, record), { isStale: true });
+        logger.info('allocation restored', { alloc_id: allocation.id });
+      } catch (error) {
+        this.#unreadable.add(allocation.id);
+        logger.error('failed to restore allocation', { alloc_id: allocation.id, error: errorMessage(error) });
+      }
+    }
+    for (const { id } of store.unreadable?.() ?? []) this.#unreadable.add(id);
+    await leftovers.load();
+    this.#cores.reconcile();
+    for (const runner of table.runners()) this.#start(runner);
+  }
+
+  /** @param listed - all allocations of the node @param changed - the current version of those that were outdated */
+  apply(listed: AllocIndexes, changed: readonly AssignedAllocation[]): void {
+    const { table } = this.#deps;
+    table.pruneTombstones(listed);
+    for (const runner of table.runners()) if (!Object.hasOwn(listed, runner.id)) this.#stopUnlisted(runner);
+    const added = changed.map((assigned) => this.#upsert(assigned)).filter((runner) => runner !== undefined);
+    if (added.length > 0) this.#cores.reconcile();
+    for (const runner of added) {
+      runner.confirm();
+      this.#start(runner);
+    }
+  }
+
+  /** Decides about an allocation that has a directory but no runner. */
+  leftoverAction(id: string, listed: AllocIndexes): LeftoverAction {
+    if (Object.hasOwn(listed, id)) return this.#deps.table.hasTombstone(id) ? 'stop' : 'keep';
+    return this.#deps.isRetained(id) || this.#unreadable.has(id) ? 'stop' : 'remove';
+  }
+
+  /** Applies the servers' version of an allocation. @returns its runner if that has to be started */
+  #upsert(assigned: AssignedAllocation): AllocRunner | undefined {
+    const { createRunner, logger, reporter, table } = this.#deps;
+    const { allocation } = assigned;
+    const { id, allocModifyIndex } = allocation;
+    const existing = table.get(id);
+    if (existing !== undefined) {
+      table.markFetched(id);
+      if (isRevived(existing, allocation)) return this.#revive(existing, assigned);
+      existing.update(assigned);
+      // A restored state may lack a final status that was acknowledged before the restore.
+      if (existing.isTerminal && !hasEnded(allocation)) reporter.repeat([existing.report]);
+      return undefined;
+    }
+    if (!isUuid(id)) {
+      logger.warn('ignoring allocation with invalid id', { alloc_id: id });
+      return undefined;
+    }
+    if (isClientTerminal(allocation) || isServerTerminal(allocation)) {
+      table.addTombstone(id, allocModifyIndex);
+      if (!hasEnded(allocation)) void this.#reportTerminal(allocation);
+      return undefined;
+    }
+    return this.#put(createRunner(assigned), { isStale: false });
+  }
+
+  /** Reports an allocation without a record as terminal. That starts its replacement, so leftover tasks stop first. */
+  async #reportTerminal(allocation: Allocation): Promise<void> {
+    const { leftovers, reporter, table } = this.#deps;
+    if (leftovers.ids.includes(allocation.id)) await leftovers.stopTasks(allocation.id);
+    if (table.hasTombstone(allocation.id)) reporter.update(finalReport(allocation));
+  }
+
+  /** Runs a stopped allocation again, in its existing directory. */
+  #revive(stopped: AllocRunner, assigned: AssignedAllocation): AllocRunner {
+    this.#superseded.add(stopped);
+    this.#deps.reporter.forget(stopped.id);
+    return this.#put(this.#deps.createRunner(assigned, revivedRecord(stopped.record)), { isStale: false });
+  }
+
+  #put(runner: AllocRunner, options: { readonly isStale: boolean }): AllocRunner {
+    this.#deps.table.put(runner, options);
+    void runner.ended.then(() => {
+      if (hasReservedCores(runner.assigned.allocation)) this.#cores.reconcile();
+    });
+    return runner;
+  }
+
+  #start(runner: AllocRunner): void {
+    // Tasks that were started before the agent restarted already have their resources.
+    const isPending = runner.report.clientStatus === 'pending';
+    runner.start({ capacity: isPending ? this.#waitForCapacity(runner.assigned.allocation) : undefined });
+    if (runner.isTerminal) this.#deps.handovers.ended(runner);
+  }
+
+  /** Resolves when the node has capacity for an allocation, and no copy of it from before a restore runs. */
+  async #waitForCapacity(allocation: Allocation): Promise<void> {
+    const { isRetained, node, table } = this.#deps;
+    for (const previous of this.#superseded) {
+      if (previous.id !== allocation.id) continue;
+      await previous.ended;
+      this.#superseded.delete(previous);
+    }
+    for (const orphan of table.runners()) {
+      const isCopy = orphan.isEnding && isSameInstance(orphan.assigned.allocation, allocation);
+      if (isCopy && isRetained(orphan.id)) await orphan.ended;
+    }
+    await waitForCapacity(allocation, () => table.runners(), node);
+  }
+
+  /** Stops an allocation that the servers do not list. Its data is removed only if they have deleted it. */
+  #stopUnlisted(runner: AllocRunner): void {
+    const { folders, isRetained, logger } = this.#deps;
+    if (!isRetained(runner.id)) void this.#stopAndRemove(runner);
+    else if (!isServerTerminal(runner.assigned.allocation)) {
+      const fields = { alloc_id: runner.id, directory: folders.root(runner.id) };
+      logger.warn('stopping an allocation that the restored state does not have; its data is kept', fields);
+      runner.update(asOrphan(runner.assigned));
+    } else if (!runner.isTerminal) {
+      // The stop was stored before the agent restarted, and no server will repeat it.
+      void runner.abandon();
+    }
+  }
+
+  async #stopAndRemove(runner: AllocRunner): Promise<void> {
+    const { isRetained, isSuspended, table } = this.#deps;
+    await runner.abandon();
+    // The servers may have been restored in the meantime.
+    if (runner.isTerminal && !isSuspended() && !isRetained(runner.id)) await table.remove(runner);
+  }
+}
