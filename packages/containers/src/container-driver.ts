@@ -253,7 +253,7 @@ export class ContainerDriver implements TaskDriver {
     } catch (error) {
       // Without a note, the container itself is the record of its end, so it goes a little later.
       if (gc.container) this.#leftovers.add(containerId);
-      this.#deps.logger.warn('failed to record end of container', {
+      this.#deps.logger.warn('failed to record container exit', {
         container_id: containerId,
         error: errorMessage(error),
       });

@@ -57,7 +57,7 @@ test('a download sees only the variables that the node passes on', async () => {
 
 test('a download ends when the task is no longer wanted, and its failure has a reason', async () => {
   const artifact = { disable_filesystem_isolation: true };
-  await expect(run('throw new Error("broken")', { artifact })).rejects.toThrow(/ended unexpectedly: .*broken/s);
+  await expect(run('throw new Error("broken")', { artifact })).rejects.toThrow(/exited unexpectedly: .*broken/s);
   const wanted = new AbortController();
   const running = run(`appendFileSync('${folder}/begun', ''); process.stdin.resume();`, {
     artifact,

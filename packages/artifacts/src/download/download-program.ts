@@ -77,7 +77,7 @@ export class DownloadProgram {
       (error: Error) => error.message,
     );
     if (problem === undefined) return true;
-    if (!this.#hasWarned) logger.warn('downloads of artifacts are not isolated from the node', { error: problem });
+    if (!this.#hasWarned) logger.warn('artifact downloads are not isolated from the node', { error: problem });
     this.#hasWarned = true;
     return false;
   }
@@ -101,5 +101,5 @@ const longestMs = ({ limits }: DownloadRequest): number =>
 function parseReply({ output, problems }: ProcessResult): DownloadReply {
   if (output !== '') return JSON.parse(output) as DownloadReply;
   const reason = problems.trim().slice(-1_000);
-  return { problem: `the download has ended unexpectedly${reason === '' ? '' : `: ${reason}`}` };
+  return { problem: `the download process exited unexpectedly${reason === '' ? '' : `: ${reason}`}` };
 }

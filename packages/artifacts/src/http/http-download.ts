@@ -24,7 +24,7 @@ export async function downloadFile(path: string, request: HttpDownload): Promise
     await pipeline(answer, meter(maxBytes, sum), createWriteStream(path, { flags: 'wx' }), { signal });
     return sum?.digest('hex') ?? '';
   } catch (error) {
-    throw signal.aborted ? new Error('the download took longer than the limit of this node') : error;
+    throw signal.aborted ? new Error('the download took longer than this node allows') : error;
   }
 }
 

@@ -59,7 +59,7 @@ async function wantedChecksum(option: string | undefined, name: string, http: Ht
   if (option === undefined) return undefined;
   if (!option.startsWith('file:')) return parseChecksum(option);
   const address = option.slice('file:'.length);
-  if (!/^https?:/.test(address) || !URL.canParse(address)) throw new Error('the list of checksums must have a URL');
+  if (!/^https?:/.test(address) || !URL.canParse(address)) throw new Error('the checksum file must be a URL');
   const url = new URL(address);
   // The headers are meant for the server of the artifact.
   const headers = url.host === http.url.host ? http.headers : {};

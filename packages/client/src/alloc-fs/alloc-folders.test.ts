@@ -45,7 +45,7 @@ describe('allocation folders', () => {
 
   test.each(['..', '.', '', 'a/b', 'a\\b', '../x', 'a\0b', 'alloc'])('reject %j as a task name', async (name) => {
     const folders = new DiskAllocFolders(folder);
-    expect(() => folders.task(allocId(1), name)).toThrow('the name of a task cannot be that of a folder');
+    expect(() => folders.task(allocId(1), name)).toThrow('task name is not a valid directory name');
     await expect(folders.make(allocId(1), ['web', name])).rejects.toMatchObject({
       code: 'CLIENT_ALLOC_NAME_INVALID',
     });

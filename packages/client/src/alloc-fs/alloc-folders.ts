@@ -108,13 +108,13 @@ export class DiskAllocFolders implements AllocFolders {
   }
 
   root(allocId: string): string {
-    if (!isUuid(allocId)) throw nameInvalid('the id of an allocation', allocId);
+    if (!isUuid(allocId)) throw nameInvalid('allocation id', allocId);
     return join(this.#parents.of(allocId), allocId);
   }
 
   task(allocId: string, task: string): TaskFolders {
     if (!/^[^/\\\0]+$/.test(task) || task === '.' || task === '..' || task === SHARED_FOLDER) {
-      throw nameInvalid('the name of a task', task);
+      throw nameInvalid('task name', task);
     }
     const own = join(this.root(allocId), task);
     const shared = join(this.root(allocId), SHARED_FOLDER);
@@ -261,11 +261,11 @@ async function removePath(path: string): Promise<void> {
 const tokenRefused = (path: string): Error =>
   clientError(
     { code: 'CLIENT_FILE_REFUSED', path },
-    `the file of a token would be outside of the folder of its task: ${JSON.stringify(path)}`,
+    `token file path escapes the task directory: ${JSON.stringify(path)}`,
   );
 
 const nameInvalid = (what: string, value: string) =>
   clientError(
     { code: 'CLIENT_ALLOC_NAME_INVALID', value },
-    `${what} cannot be that of a folder: ${JSON.stringify(value)}`,
+    `${what} is not a valid directory name: ${JSON.stringify(value)}`,
   );

@@ -157,9 +157,9 @@ describe('a simulated system', () => {
     const cgroups = new TaskCgroups({ root }, { logger: new RecordingLogger() });
     expect(cgroups.planFor(startOf([]))).toBeDefined();
     expect(() => cgroups.planFor(startOf([0]))).toThrow(
-      'the task cannot have cores for itself: this agent cannot use the cpuset controller',
+      'cannot reserve cores for the task: this agent cannot use the cpuset controller',
     );
-    expect(() => limitsOf(undefined, startOf([0]))).toThrow('the task cannot have cores for itself');
+    expect(() => limitsOf(undefined, startOf([0]))).toThrow('cannot reserve cores for the task');
     expect(limitsOf(undefined, startOf([]))).toBeUndefined();
   });
 

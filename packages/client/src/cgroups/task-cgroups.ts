@@ -103,4 +103,4 @@ export function limitsOf(
 }
 
 const withoutCores = (problem = 'this agent cannot use the cpuset controller'): Error =>
-  clientError({ code: 'DRIVER_START_REFUSED' }, `the task cannot have cores for itself: ${problem}`);
+  clientError({ code: 'DRIVER_START_REFUSED' }, `cannot reserve cores for the task: ${problem}`);

@@ -15,7 +15,7 @@ export class DriverConfig {
     this.#driver = driver;
     this.#values = values;
     for (const [name, value] of Object.entries(values)) {
-      if (!known.includes(name)) throw this.#invalid(name, `is not known; there is ${known.join(', ')}`, value);
+      if (!known.includes(name)) throw this.#invalid(name, `is unknown; valid settings: ${known.join(', ')}`, value);
     }
   }
 
@@ -29,7 +29,7 @@ export class DriverConfig {
     const value = this.#values[name] ?? fallback;
     const text = textOf(value);
     if (text !== undefined && (text !== '' || fallback === '')) return text;
-    throw this.#invalid(name, 'must be a text', value);
+    throw this.#invalid(name, 'must be a string', value);
   }
 
   texts(name: string): readonly string[] {
@@ -37,7 +37,7 @@ export class DriverConfig {
     // A null argument becomes an empty one, so that later arguments keep their positions.
     const texts = Array.isArray(value) ? value.map((item) => textOf(item ?? '')) : [undefined];
     if (texts.every((text) => text !== undefined)) return texts;
-    throw this.#invalid(name, 'must be a list of texts', value);
+    throw this.#invalid(name, 'must be a list of strings', value);
   }
 
   /** A nested block, which in JSON may be a list of objects. @throws DRIVER_CONFIG_INVALID like the constructor */
@@ -52,7 +52,7 @@ export class DriverConfig {
     if (!this.has(name)) return undefined;
     const text = this.text(name);
     if (/^\d+$/.test(text) && Number(text) <= max) return Number(text);
-    throw this.invalid(name, `must be a whole number from 0 to ${max}`);
+    throw this.invalid(name, `must be an integer from 0 to ${max}`);
   }
 
   oneOf<T extends string>(name: string, choices: readonly T[], fallback: T): T {

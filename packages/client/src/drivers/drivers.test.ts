@@ -231,19 +231,16 @@ describe('raw_exec', () => {
 
   test.each<[object, string]>([
     [{ command: '/does/not/exist' }, 'failed to start /does/not/exist: spawn /does/not/exist ENOENT'],
-    [{}, 'raw_exec: config.command must be a text, got nothing'],
-    [{ command: 'ls', args: 'x' }, 'raw_exec: config.args must be a list of texts, got "x"'],
-    [{ command: 'ls', args: [1n, {}] }, 'raw_exec: config.args must be a list of texts, got [1,{}]'],
-    [{ command: 'ls', image: 'x' }, 'raw_exec: config.image is not known; there is command, args, work_dir, '],
+    [{}, 'raw_exec: config.command must be a string, got nothing'],
+    [{ command: 'ls', args: 'x' }, 'raw_exec: config.args must be a list of strings, got "x"'],
+    [{ command: 'ls', args: [1n, {}] }, 'raw_exec: config.args must be a list of strings, got [1,{}]'],
+    [{ command: 'ls', image: 'x' }, 'raw_exec: config.image is unknown; valid settings: command, args, work_dir, '],
     [{ command: 'ls', work_dir: 'local' }, 'raw_exec: config.work_dir must be an absolute path, got "local"'],
     [
       { command: '/bin/ls', work_dir: '/does/not/exist' },
       "failed to start /bin/ls: ENOENT: no such file or directory, access '/does",
     ],
-    [
-      { command: 'ls', oom_score_adj: -1 },
-      'raw_exec: config.oom_score_adj must be a whole number from 0 to 1000, got -1',
-    ],
+    [{ command: 'ls', oom_score_adj: -1 }, 'raw_exec: config.oom_score_adj must be an integer from 0 to 1000, got -1'],
   ])('%j: %s', async (config, message) => {
     await expect(start(rawExec, config)).rejects.toThrow(message);
   });
@@ -345,7 +342,7 @@ describe.each(['process', 'thread'])('node, in a %s', (isolation) => {
 
   test('kills a task whose event loop is blocked', async () => {
     const task = await run('export default () => { for (;;); }', { heartbeat: '300ms' });
-    expect(await task.exit).toMatchObject({ reason: 'no sign of life for 300 ms' });
+    expect(await task.exit).toMatchObject({ reason: 'no heartbeat for 300 ms' });
   });
 
   test.each(['720h', '9600h'])('does not kill a task with a heartbeat of %s at once', async (heartbeat) => {
@@ -367,7 +364,7 @@ describe.each(['process', 'thread'])('node, in a %s', (isolation) => {
 });
 
 test.each<[object, string]>([
-  [{}, 'node: config.module must be a text, got nothing'],
+  [{}, 'node: config.module must be a string, got nothing'],
   [{ module: 'x', isolation: 'vm' }, 'node: config.isolation must be process or thread, got "vm"'],
   [{ module: 'x', heartbeat: 'soon' }, 'node: config.heartbeat must be a duration of at least 100ms, got "soon"'],
   [{ module: 'x', heartbeat: '1ms' }, 'node: config.heartbeat must be a duration of at least 100ms, got "1ms"'],

@@ -76,7 +76,7 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
     const { network, cores = [] } = start.surroundings ?? {};
     if (config.oneOf('isolation', ['process', 'thread'], 'process') === 'thread') {
       if (network !== undefined) throw config.invalid('isolation', 'must be "process" in a group with its own network');
-      if (cores.length > 0) throw config.invalid('isolation', 'must be "process" for a task with cores of its own');
+      if (cores.length > 0) throw config.invalid('isolation', 'must be "process" for a task with reserved cores');
       const thread = await startThread(start, task, { clock: this.#clock, program: this.#programs().thread });
       return this.withCommands(thread, start);
     }

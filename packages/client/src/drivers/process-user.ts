@@ -31,7 +31,7 @@ const isOwnUser = ({ user }: Asked): boolean => ['', `${process.getuid?.()}`, ow
 /** For drivers whose tasks always run as the agent's user. @throws DRIVER_CONFIG_INVALID for any other user */
 export function demandOwnUser(task: Asked, config: DriverConfig): void {
   if (isOwnUser(task)) return;
-  throw config.refusedUser(`user must be that of the agent, ${ownName()}, got ${JSON.stringify(task.user)}`);
+  throw config.refusedUser(`user must be the agent's user, ${ownName()}, got ${JSON.stringify(task.user)}`);
 }
 
 /**
@@ -55,7 +55,7 @@ async function userOf(task: Asked, config: DriverConfig): Promise<ProcessUser | 
   const name = JSON.stringify(task.user);
   if (process.getuid?.() !== 0) {
     const needed = `only an agent that runs as root can start tasks as other users`;
-    throw config.refusedUser(`user must be that of the agent, ${ownName()}, got ${name}: ${needed}`);
+    throw config.refusedUser(`user must be the agent's user, ${ownName()}, got ${name}: ${needed}`);
   }
   try {
     const user = await findUser(task.user);

@@ -137,6 +137,6 @@ testAsRoot('rejects an unknown user by name', async () => {
 testAsOther('requires an agent that runs as root', async () => {
   await expect(driver.start(startOf('root', 'true'))).rejects.toMatchObject({
     code: 'DRIVER_CONFIG_INVALID',
-    message: expect.stringMatching(/^raw_exec: user must be that of the agent, .*only an agent that runs as root/),
+    message: expect.stringMatching(/^raw_exec: user must be the agent's user, .*only an agent that runs as root/),
   });
 });

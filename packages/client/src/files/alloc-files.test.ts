@@ -104,8 +104,8 @@ describe('allocation files', () => {
   });
 
   test.each([
-    [{ offset: -1 }, 'offset must be a whole number from 0, got -1'],
-    [{ limit: 1.5 }, 'limit must be a whole number from 0, got 1.5'],
+    [{ offset: -1 }, 'offset must be a non-negative integer, got -1'],
+    [{ limit: 1.5 }, 'limit must be a non-negative integer, got 1.5'],
   ])('reject the range %j', async (range, message) => {
     await expect(textOf(create().files.read('web/local/page', range))).rejects.toThrow(message);
   });
@@ -193,7 +193,7 @@ describe('a streamed file', () => {
   test.each([
     [{ path: 'web/nothing' }, 'no such file or directory: "web/nothing"'],
     [{ path: 'web/secrets/nomad_token' }, 'Reading secret file prohibited'],
-    [{ offset: -1 }, 'offset must be a whole number from 0, got -1'],
+    [{ offset: -1 }, 'offset must be a non-negative integer, got -1'],
   ])('rejects %j', async (query, message) => {
     await expect(framesOf(query)).rejects.toThrow(message);
   });

@@ -248,7 +248,7 @@ function demandCount(field: string, value: number): void {
   if (Number.isSafeInteger(value) && value >= 0) return;
   throw clientError(
     { code: 'CLIENT_FILE_RANGE_INVALID', field },
-    `${field} must be a whole number from 0, got ${value}`,
+    `${field} must be a non-negative integer, got ${value}`,
   );
 }
 

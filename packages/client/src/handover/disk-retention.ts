@@ -108,7 +108,7 @@ export class DiskRetention {
   async #ask(asked: readonly [string, Retained][]): Promise<Readonly<Record<string, DiskDemand>> | undefined> {
     const { servers, clock, logger } = this.#deps;
     const call = (this.#call = new AbortController());
-    const timeout = clock.setTimer(ANSWER_MS, () => call.abort(new Error('the servers did not answer')));
+    const timeout = clock.setTimer(ANSWER_MS, () => call.abort(new Error('the servers did not respond')));
     try {
       return await servers.demands(
         asked.map(([id]) => id),
@@ -116,7 +116,7 @@ export class DiskRetention {
       );
     } catch (error) {
       if (isUnsupported(error)) return {};
-      logger.debug('failed to ask which ephemeral disks are needed', { error: errorMessage(error) });
+      logger.debug('failed to query which ephemeral disks are still needed', { error: errorMessage(error) });
       return undefined;
     } finally {
       timeout.cancel();

@@ -82,7 +82,7 @@ export class Handovers {
       if (!isSticky || disks === undefined || wasSetUp(successor.report)) return;
       if (isBegun) note(HANDOVER_EVENTS.unavailable(undefined, 'the directory of this allocation has been removed'));
       else if (allocation.deploymentStatus?.canary === true) {
-        note(HANDOVER_EVENTS.unavailable(undefined, 'a canary runs beside the allocation that it will replace'));
+        note(HANDOVER_EVENTS.unavailable(undefined, 'a canary runs alongside the allocation that it will replace'));
       }
       return;
     }
@@ -109,7 +109,7 @@ export class Handovers {
     const allocId = disks.holderOf(order.allocId);
     const source = local(allocId);
     if (source?.isTerminal === false) {
-      throw clientError({ code: 'CLIENT_ALLOC_NOT_ENDED', allocId }, 'its tasks still run');
+      throw clientError({ code: 'CLIENT_ALLOC_NOT_ENDED', allocId }, 'its tasks are still running');
     }
     const upload = { allocId };
     this.#uploads.add(upload);

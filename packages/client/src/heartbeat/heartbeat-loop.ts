@@ -142,7 +142,7 @@ export class HeartbeatLoop {
   #keepAccepted(refused: NodeRegistration, error: unknown): number {
     if (this.#accepted === undefined || !isPermanentlyRejected(error)) throw error;
     this.#refused = refused;
-    this.#deps.logger.error('servers refused the changed registration of this node', { error: errorMessage(error) });
+    this.#deps.logger.error('servers rejected the updated node registration', { error: errorMessage(error) });
     return 0;
   }
 

@@ -156,7 +156,7 @@ export class AttachedHooks {
   }
 
   #warn({ contribution }: Slot, error: unknown): void {
-    this.#deps.logger.warn('hook of allocation failed', { hook: contribution.name, error: errorMessage(error) });
+    this.#deps.logger.warn('allocation hook failed', { hook: contribution.name, error: errorMessage(error) });
   }
 }
 

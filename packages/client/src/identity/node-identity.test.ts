@@ -64,7 +64,7 @@ describe('node identity', () => {
           expect.objectContaining({
             code: 'CLIENT_IDENTITY_INVALID',
             detail: { code: 'CLIENT_IDENTITY_INVALID', file: path },
-            message: `${path} does not hold a UUID; restore it, or delete it to join as a new node, which stops this node's tasks and keeps their data`,
+            message: `${path} does not contain a UUID; restore it, or delete it to join as a new node, which stops this node's tasks and keeps their data`,
           }),
         );
       }

@@ -50,7 +50,7 @@ function uuidIn(file: string, create: () => string): string {
   // The message must not show the content, which may be a damaged secret.
   throw clientError(
     { code: 'CLIENT_IDENTITY_INVALID', file },
-    `${file} does not hold a UUID; restore it, or delete it to join as a new node, which stops this node's tasks and keeps their data`,
+    `${file} does not contain a UUID; restore it, or delete it to join as a new node, which stops this node's tasks and keeps their data`,
   );
 }
 

@@ -153,7 +153,7 @@ export class TaskTokens {
   async #deliver(task: Task, due: readonly Expiring[], fresh: ReadonlyMap<string, string>): Promise<void> {
     for (const { key } of due) {
       const token = fresh.get(key);
-      if (token === undefined) throw new Error(`the servers have signed no token for ${key}`);
+      if (token === undefined) throw new Error(`the servers did not sign a token for ${key}`);
       this.#tokens.set(key, token);
     }
     const identities = due.map(({ identity }) => identity);

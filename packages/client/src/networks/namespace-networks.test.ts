@@ -129,7 +129,7 @@ const reason = obstacle();
       );
       await expect(onMachine('ip', ['netns', 'list'])).resolves.not.toContain(other);
       await expect(networks.create(request(other, [port(5_000, 80, 'fd00::5')]))).rejects.toThrow(
-        'port 5000 on fd00::5 cannot be forwarded: networks of groups have no IPv6',
+        'port 5000 on fd00::5 cannot be forwarded: group networks do not support IPv6',
       );
     });
 

@@ -60,7 +60,7 @@ add rule ${table} postrouting ip saddr ${subnet} oifname "${name}" ct status dna
     const unsupported = ports.find(({ hostIp }) => isIPv6(hostIp));
     if (unsupported !== undefined) {
       const { value, hostIp } = unsupported;
-      throw new Error(`port ${value} on ${hostIp} cannot be forwarded: networks of groups have no IPv6`);
+      throw new Error(`port ${value} on ${hostIp} cannot be forwarded: group networks do not support IPv6`);
     }
     const lines = ports.flatMap(({ value, to, hostIp }) =>
       ['tcp', 'udp'].map((protocol) => {

@@ -184,7 +184,7 @@ export class RegionGuard implements NodeRegion {
   #suspend(reason: string): void {
     if (reason === this.#mismatch) return;
     this.#mismatch = reason;
-    this.#deps.logger.error('keeping all allocations as they are, and taking no new ones', { reason });
+    this.#deps.logger.error('region mismatch: leaving allocations unchanged and accepting no new ones', { reason });
     this.#endPhase();
     this.#node.onMismatch();
   }
@@ -219,7 +219,7 @@ export class RegionGuard implements NodeRegion {
     try {
       await store.save(this.#record);
     } catch (error) {
-      logger.warn('failed to save the record of the region', { error: errorMessage(error) });
+      logger.warn('failed to save region record', { error: errorMessage(error) });
     }
   }
 }

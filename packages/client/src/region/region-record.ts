@@ -44,7 +44,7 @@ export class FileRegionStore implements RegionRecordStore {
       return decode(JSON.parse(await readFile(this.#file, 'utf8')));
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-      this.#logger.error('failed to read the record of the region', { file: this.#file, error: errorMessage(error) });
+      this.#logger.error('failed to read region record', { file: this.#file, error: errorMessage(error) });
       await copyFile(this.#file, `${this.#file}.unreadable`).catch(() => undefined);
       return 'unreadable';
     }

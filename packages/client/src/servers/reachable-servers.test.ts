@@ -42,7 +42,7 @@ describe('finding reachable servers', () => {
       message: [
         'Server at address 10.0.0.1:4647 failed ping: dial tcp 10.0.0.1:4647: i/o timeout',
         'Server at address three.example:4647 failed ping: no such host three.example',
-        'Server at address x:0 failed ping: invalid server address "x:0": port 0 is not within 1 and 65535',
+        'Server at address x:0 failed ping: invalid server address "x:0": port 0 is not between 1 and 65535',
       ].join('\n'),
     });
   });

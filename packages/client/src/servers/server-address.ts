@@ -29,7 +29,7 @@ export function parseServerAddress(text: string): ServerAddress {
     throw invalid(text, 'must be host or host:port, with an IPv6 address in brackets');
   }
   const number = Number(port);
-  if (number < 1 || number > 65_535) throw invalid(text, `port ${port} is not within 1 and 65535`);
+  if (number < 1 || number > 65_535) throw invalid(text, `port ${port} is not between 1 and 65535`);
   return { host, port: number };
 }
 

@@ -59,7 +59,7 @@ export class ServerRebalancer {
       return true;
     } catch (error) {
       signal.throwIfAborted();
-      this.#deps.logger.debug('server did not answer ping', { server, error: errorMessage(error) });
+      this.#deps.logger.debug('server did not respond to ping', { server, error: errorMessage(error) });
       return false;
     }
   }

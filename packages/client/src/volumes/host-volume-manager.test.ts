@@ -53,7 +53,7 @@ test('after a restore, keeps the data of a volume that the servers lack, and war
   end.abort();
   await running;
   expect(existsSync(join(directory, 'new'))).toBe(true);
-  expect(log()).toMatch(/creating it empty.*"deleted".*its data is kept.*"new"/);
+  expect(log()).toMatch(/recreating the volume empty.*"deleted".*its data is kept.*"new"/);
 });
 
 test('offers the other volumes if one record is unreadable, and keeps a copy of the file', async () => {

@@ -144,13 +144,14 @@ export class HostVolumeManager {
         const reason = error.code === 'ENOENT' ? 'no such file or directory' : error.message;
         throw new Error(`could not verify host path for "${name}": stat ${hostPath}: ${reason}`);
       });
-      if (!found.isDirectory()) throw new Error(`could not verify host path for "${name}": ${hostPath} is no folder`);
+      if (!found.isDirectory())
+        throw new Error(`could not verify host path for "${name}": ${hostPath} is not a directory`);
       return {};
     }
     const plugin = this.#deps.plugins.find(({ id }) => id === pluginId);
     if (plugin === undefined) throw new Error(`this node has no volume plugin "${pluginId}"`);
     if (step === 'keep' && (await stat(hostPath).catch(() => undefined)) === undefined) {
-      this.#deps.logger.warn('the data of a volume is gone; creating it empty', {
+      this.#deps.logger.warn('volume data is missing; recreating the volume empty', {
         volume_id: volume.id,
         path: hostPath,
       });

@@ -9,7 +9,7 @@ export function decodeStoredVolumes(value: unknown): {
   readonly volumes: readonly StoredVolume[];
   readonly problems: readonly string[];
 } {
-  if (!Array.isArray(value)) return { volumes: [], problems: ['it is no list of volumes'] };
+  if (!Array.isArray(value)) return { volumes: [], problems: ['it is not a list of volumes'] };
   const volumes: StoredVolume[] = [];
   const problems: string[] = [];
   for (const [at, entry] of value.entries()) {

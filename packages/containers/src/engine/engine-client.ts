@@ -182,7 +182,7 @@ export class EngineClient {
   }
 
   #timedOut(call: string): Error {
-    return containersError({ code: 'ENGINE_TIMEOUT', call }, `the engine did not answer in time: ${call}`);
+    return containersError({ code: 'ENGINE_TIMEOUT', call }, `the engine did not respond in time: ${call}`);
   }
 
   #failure(error: unknown, signal?: AbortSignal): unknown {

@@ -116,7 +116,7 @@ export class ContainerLogs {
     try {
       this.#deps.save(this.positions);
     } catch (error) {
-      this.#deps.logger.warn('failed to save position in output of container', { error: errorMessage(error) });
+      this.#deps.logger.warn('failed to save container log position', { error: errorMessage(error) });
     }
   }
 
@@ -147,7 +147,7 @@ export class ContainerLogs {
       if (UNREADABLE.test(errorMessage(error))) return undefined;
       const isExpected = this.#stopped.signal.aborted || this.#hasEnded;
       if (!options.follow || (!isExpected && !this.#isInterrupted)) {
-        this.#deps.logger.warn('failed to read output of container', { error: errorMessage(error) });
+        this.#deps.logger.warn('failed to read container logs', { error: errorMessage(error) });
       }
       this.#isInterrupted = true;
       return false;

@@ -32,7 +32,7 @@ export function withoutSeparators(list: readonly object[], { folders }: FileCont
     const source = namesBelow(dirname(folders.allocation), String(Source));
     const text = chosen([source, Target, BindOptions]).find((each) => /[,"\r\n]/.test(each));
     if (text !== undefined)
-      throw startRefused(`a mount cannot contain commas, quotes or line ends: ${JSON.stringify(text)}`);
+      throw startRefused(`a mount cannot contain commas, quotes or newlines: ${JSON.stringify(text)}`);
   }
   return list;
 }
@@ -123,7 +123,7 @@ export const labeledBinds = (volumes: readonly TaskMount[]): readonly string[] =
     const path = [source, target].find((each) => /[:,"\r\n]/.test(each));
     if (path !== undefined) {
       throw startRefused(
-        `a mount with selinux_label cannot contain colons, commas, quotes or line ends: ${JSON.stringify(path)}`,
+        `a mount with selinux_label cannot contain colons, commas, quotes or newlines: ${JSON.stringify(path)}`,
       );
     }
     return `${source}:${target}:${readOnly ? 'ro' : 'rw'},${PROPAGATION[propagation]},${selinuxLabel}`;

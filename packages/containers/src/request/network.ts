@@ -20,7 +20,7 @@ export function containerNetwork(settings: TaskSettings, surroundings: AllocCont
   const { network } = surroundings;
   const isOfGroup = settings.networkMode === '' && network !== undefined;
   if (isOfGroup && network.containerId === undefined) {
-    throw startRefused('the network of the group was not made by a container engine');
+    throw startRefused('the group network was not created by a container engine');
   }
   const mode = settings.networkMode || (isOfGroup ? `container:${network.containerId}` : 'default');
   const asked = portsToPublish(settings, surroundings);

@@ -31,7 +31,7 @@ export async function runHttpCheck(check: ServiceCheck, { host, port, signal }: 
       if (statusCode === 303 || (method === 'POST' && statusCode < 303)) method = 'GET';
     }
   } catch (error) {
-    return failed(`nomad: ${signal.aborted ? `no answer from ${host}:${port} in time` : errorMessage(error)}`);
+    return failed(`nomad: ${signal.aborted ? `connection to ${host}:${port} timed out` : errorMessage(error)}`);
   }
 }
 

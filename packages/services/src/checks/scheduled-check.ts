@@ -111,9 +111,7 @@ export class ScheduledCheck {
 
   async #probeWithTimeout(): Promise<CheckOutcome | undefined> {
     const late = new AbortController();
-    const timer = this.#deps.clock.setTimer(this.check.timeoutMs, () =>
-      late.abort(new Error('the check took too long')),
-    );
+    const timer = this.#deps.clock.setTimer(this.check.timeoutMs, () => late.abort(new Error('the check timed out')));
     try {
       return await this.#ask(AbortSignal.any([late.signal, this.#end.signal]));
     } finally {

@@ -13,7 +13,7 @@ export function runTcpCheck({ host, port, signal }: CheckTarget): Promise<CheckO
     };
     socket.once('connect', () => end(succeeded('nomad: tcp ok')));
     socket.once('error', (error) =>
-      end(failed(signal.aborted ? `no answer from ${host}:${port} in time` : errorMessage(error))),
+      end(failed(signal.aborted ? `connection to ${host}:${port} timed out` : errorMessage(error))),
     );
   });
 }

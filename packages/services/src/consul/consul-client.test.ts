@@ -48,7 +48,7 @@ describe('with TLS', () => {
   ])('%s is an error', async (_, settings) => {
     const client = clientOf({ address: await listen(), ssl: true, ...settings });
     await expect(client.read('/v1/agent/services')).rejects.toThrow(
-      /^Consul did not answer GET \/v1\/agent\/services: /,
+      /^Consul did not respond to GET \/v1\/agent\/services: /,
     );
   });
 });

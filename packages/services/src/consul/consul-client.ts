@@ -63,7 +63,7 @@ export class ConsulClient implements ConsulApi {
     const { status, body } = await this.#send({ ...call, token: this.token, timeoutMs: this.#settings.timeoutMs });
     if (status === 200) return body;
     const reason = this.#withoutSecrets(body.trim().slice(0, 500));
-    throw new Error(`Consul answered ${call.method} ${call.path} with status ${status}: ${reason}`);
+    throw new Error(`Consul responded to ${call.method} ${call.path} with status ${status}: ${reason}`);
   }
 
   async #send({ method, path, body, token, timeoutMs, signal }: Call): Promise<TaskApiReply> {
@@ -95,7 +95,7 @@ export class ConsulClient implements ConsulApi {
     } catch (error) {
       signal?.throwIfAborted();
       const reason = late.signal.aborted ? 'it took too long' : this.#withoutSecrets(errorMessage(error));
-      throw new Error(`Consul did not answer ${method} ${path}: ${reason}`, { cause: error });
+      throw new Error(`Consul did not respond to ${method} ${path}: ${reason}`, { cause: error });
     } finally {
       timer.cancel();
     }

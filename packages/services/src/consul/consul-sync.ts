@@ -162,10 +162,10 @@ export class ConsulSync {
         ...(await this.#writeServices(services, { wanted, kept })),
         ...(await this.#writeChecks(await this.#readChecks(), { wanted, kept })),
       ];
-      for (const error of failures) logger.warn('failed to change a service in Consul', { error: errorMessage(error) });
+      for (const error of failures) logger.warn('failed to update service in Consul', { error: errorMessage(error) });
       if (failures.length === 0) return true;
     } catch (error) {
-      if (this.#isReachable) logger.warn('failed to compare the services in Consul', { error: errorMessage(error) });
+      if (this.#isReachable) logger.warn('failed to sync services with Consul', { error: errorMessage(error) });
       this.#isReachable = false;
       this.#release();
     } finally {

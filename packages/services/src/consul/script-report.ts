@@ -62,9 +62,7 @@ export class ScriptReport {
 
   async #runWithTimeout(task: TaskHookContext): Promise<CheckOutcome> {
     const late = new AbortController();
-    const timer = this.#deps.clock.setTimer(this.#check.timeoutMs, () =>
-      late.abort(new Error('the check took too long')),
-    );
+    const timer = this.#deps.clock.setTimer(this.#check.timeoutMs, () => late.abort(new Error('the check timed out')));
     const outcome = await runScriptCheck(this.#check, task, {
       signal: AbortSignal.any([this.#end.signal, late.signal]),
     });

@@ -327,7 +327,7 @@ describe('while servers fail', () => {
     await start([PASSWORD, { ...PASSWORD, EmbeddedTmpl: '{{ range nomadServices }}{{ end }}', DestPath: 'local/x' }]);
     task.api.fail('no servers');
     await task.clock.advance(3_600_000);
-    const told = 'Template data cannot be read, files stay as they are: no servers';
+    const told = 'Template data cannot be read, keeping the rendered files: no servers';
     expect(task.events).toEqual([told]);
     expect(task.read('local/password')).toBe('first');
     task.api.problem = undefined;

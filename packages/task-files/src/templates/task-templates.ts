@@ -316,7 +316,7 @@ export class TaskTemplates implements TaskHook {
     if (this.#isOutageReported && attempts === 1 && this.#data.failure?.attempts === 1) this.#isOutageReported = false;
     if (!this.#hasStarted || this.#isOutageReported || !this.#isLast(attempts)) return;
     this.#isOutageReported = true;
-    this.#task.note(TASK_EVENTS.template(`Template data cannot be read, files stay as they are: ${reason}`));
+    this.#task.note(TASK_EVENTS.template(`Template data cannot be read, keeping the rendered files: ${reason}`));
   }
 
   /**

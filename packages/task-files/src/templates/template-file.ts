@@ -90,7 +90,7 @@ async function sourceOf(
   });
   if (bytes === undefined)
     throw new TemplatePathError(
-      `template: failed to read template: open ${source}: no such file, or not a regular one`,
+      `template: failed to read template: open ${source}: no such file, or not a regular file`,
     );
   return bytes;
 }

@@ -73,7 +73,7 @@ export function encodeEntry(type: number, entry: ArchiveEntry): Buffer {
 /** @throws CLIENT_DISK_REJECTED */
 export function decodeNumber(payload: Buffer, offset = 0): number {
   const value = payload.length < offset + 8 ? Number.NaN : payload.readDoubleBE(offset);
-  if (!Number.isSafeInteger(value) || value < 0) throw invalidArchive('a size is not a whole number');
+  if (!Number.isSafeInteger(value) || value < 0) throw invalidArchive('a size is not an integer');
   return value;
 }
 

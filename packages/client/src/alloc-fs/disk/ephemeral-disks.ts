@@ -268,7 +268,7 @@ function inDirectory<T>(open: () => Directory, action: (directory: Directory) =>
 }
 
 function requireUuid(allocId: string): string {
-  if (!isUuid(allocId)) throw new Error(`not the id of an allocation: ${JSON.stringify(allocId)}`);
+  if (!isUuid(allocId)) throw new Error(`invalid allocation id: ${JSON.stringify(allocId)}`);
   return allocId;
 }
 

@@ -206,4 +206,4 @@ function inodeOf(file: Entry): string {
   return `${dev}:${ino}`;
 }
 
-const shrunk = ({ shownPath }: Entry): Error => new Error(`${shownPath} became shorter while it was read`);
+const shrunk = ({ shownPath }: Entry): Error => new Error(`${shownPath} was truncated while it was read`);

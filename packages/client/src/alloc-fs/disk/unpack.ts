@@ -116,7 +116,7 @@ class Unpacker {
     const parent = this.#open.at(-1)?.directory;
     if (parent === undefined) {
       const isRoot = type === RecordType.directory && roots.some((name) => entry.name.equals(Buffer.from(name)));
-      if (!isRoot) throw invalidArchive('it has an entry outside of the directories that were asked for');
+      if (!isRoot) throw invalidArchive('it has an entry outside the requested directories');
       // Without root, a read-only directory cannot be moved into its place.
       return this.#enter(target, { ...entry, mode: entry.mode | OWNER_ALL });
     }
@@ -135,14 +135,14 @@ class Unpacker {
 
   #enter(parent: Directory, entry: ArchiveEntry): void {
     if (this.#open.length >= MAX_DEPTH) throw invalidArchive(`it has more than ${MAX_DEPTH} levels`);
-    if (!parent.mkdir(entry.name, OWNER_ALL)) throw invalidArchive('it has a name twice');
+    if (!parent.mkdir(entry.name, OWNER_ALL)) throw invalidArchive('it has a duplicate name');
     this.#open.push({ directory: parent.directory(entry.name), entry });
   }
 
   /** A directory gets its attributes last, because new entries change its time and need its permissions. */
   #leave(): void {
     const level = this.#open.at(-1);
-    if (level === undefined) throw invalidArchive('it leaves its top directory');
+    if (level === undefined) throw invalidArchive('it escapes its root directory');
     const { directory, entry } = level;
     ifPermitted(() => directory.chown(entry));
     directory.chmod(entry.mode);
@@ -174,7 +174,7 @@ class Unpacker {
       const record = await this.#next();
       const isData = record.type === RecordType.data;
       const length = record.type === RecordType.hole ? decodeNumber(payloadOf(record)) : isData ? record.length : 0;
-      if (length === 0 || position + length > size) throw invalidArchive('a file does not have its announced size');
+      if (length === 0 || position + length > size) throw invalidArchive('a file does not have its declared size');
       if (isData) {
         this.#options.space.addBytes(length);
         await writeAll(descriptor, record, position);

@@ -104,7 +104,7 @@ describe('settings', () => {
     [{ cap_add: ['CAP_SYS_ADMIN', 'net_admin'] }, 'the following capabilities: net_admin, sys_admin'],
     [{ pid_mode: 'host' }, 'needs allowed_modes { pid = ["host"] }'],
     [{ ipc_mode: 'host' }, 'needs allowed_modes { ipc = ["host"] }'],
-    [{ shell: true }, 'config.shell is not known'],
+    [{ shell: true }, 'config.shell is unknown'],
   ])('refuses %j', async (config, message) => {
     await expect(driver.start(startOf('true', { config }))).rejects.toThrow(message);
   });

@@ -97,7 +97,7 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
     const system = SystemView.ofTask(this.#options.chrootEnv);
     const confinement = await this.#confinement(task, config, system);
     const { surroundings, taskFolder } = task;
-    if (surroundings === undefined) throw refused('the folders of the allocation are unknown');
+    if (surroundings === undefined) throw refused('the allocation directories are unknown');
     const binds = bindsOf(taskFolder, surroundings, system);
     const rootScript = rootFolderScript({
       mountPoint: join(recordsDirectory(taskFolder), 'root'),
@@ -135,7 +135,7 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
     if (this.tasks.isImported(task)) {
       const { user, workFolder } = confinement;
       if (user === undefined || user.uid === 0) {
-        throw refused('commands cannot run safely beside a root task of an earlier release; restart the task');
+        throw refused('cannot safely exec into a root task started by an earlier release; restart the task');
       }
       return { ...common, launcher: enterLegacyTask(shell, user), folder: workFolder };
     }

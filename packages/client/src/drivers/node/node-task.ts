@@ -11,7 +11,7 @@ process.argv.splice(2, 1, ...task.args);
 
 const ending = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-  process.on(signal, () => ending.abort(new Error(`the task is to end: ${signal}`)));
+  process.on(signal, () => ending.abort(new Error(`the task was asked to stop: ${signal}`)));
 }
 const beat = (): void => write(LIFE, '.', () => undefined);
 beat();

@@ -63,7 +63,7 @@ class ThreadTask implements RunningTask {
       stderr?.write(Buffer.from(`${error.stack ?? error.message}\n`));
     });
     const watchdog = new Watchdog(heartbeatMs, clock, () => {
-      this.#reason = `no sign of life for ${heartbeatMs} ms`;
+      this.#reason = `no heartbeat for ${heartbeatMs} ms`;
       void worker.terminate();
     });
     worker.on('message', () => watchdog.beat());

@@ -5,7 +5,7 @@ import { beatMs, runModule } from './module-task.js';
 
 const task = workerData as ModuleTask;
 const ending = new AbortController();
-parentPort?.on('message', () => ending.abort(new Error('the task is to end')));
+parentPort?.on('message', () => ending.abort(new Error('the task was asked to stop')));
 // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a thread, no window
 const heartbeatTimer = setInterval(() => parentPort?.postMessage('alive'), beatMs(task));
 heartbeatTimer.unref();

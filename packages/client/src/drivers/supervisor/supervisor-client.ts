@@ -79,14 +79,14 @@ export class SupervisorClient {
   async start(command: SupervisedCommand): Promise<RunRecord> {
     const answer = await this.#request({ kind: 'start', command });
     if (answer.kind === 'started') return answer.record;
-    throw new Error(answer.kind === 'failed' ? answer.message : 'its supervisor does not make sense');
+    throw new Error(answer.kind === 'failed' ? answer.message : 'unexpected response from the task supervisor');
   }
 
   /** Resolves when the run has ended. */
   async exit(notes: string, run: string): Promise<TaskExit> {
     const answer = await this.#request({ kind: 'exit', notes, run });
     if (answer.kind === 'ended') return answer.exit;
-    const reason = answer.kind === 'failed' ? answer.message : 'its supervisor does not make sense';
+    const reason = answer.kind === 'failed' ? answer.message : 'unexpected response from the task supervisor';
     return { exitCode: -1, signal: 0, oomKilled: false, reason };
   }
 
@@ -168,11 +168,11 @@ export class SupervisorClient {
     });
     return new Promise((resolve) => {
       supervisor.once('error', (error) => resolve(error.message));
-      supervisor.once('exit', (code) => resolve(`it ended with code ${code}`));
+      supervisor.once('exit', (code) => resolve(`it exited with code ${code}`));
       supervisor.stdout.once('data', () => {
         supervisor.stdout.destroy();
         supervisor.unref();
-        resolve('it does not listen');
+        resolve('it is not listening');
       });
     });
   }

@@ -31,7 +31,7 @@ export async function watchRun(
   const { pid, heartbeatMs } = record;
   let reason = '';
   const watchdog = new Watchdog(heartbeatMs, clock, () => {
-    reason = `no sign of life for ${heartbeatMs} ms`;
+    reason = `no heartbeat for ${heartbeatMs} ms`;
     killGroup(pid, 'SIGKILL');
   });
   const streams = [

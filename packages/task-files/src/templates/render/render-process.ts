@@ -41,7 +41,7 @@ export class RenderProcess {
         this.#message.resolve({ error: `template needs more than ${MAX_HEAP_MB} MiB of memory` });
       }
       const cause = /^\w*Error\b.*/m.exec(this.#stderr)?.[0];
-      const ending = `the template renderer ended with ${signal ?? `exit code ${code}`}`;
+      const ending = `the template renderer exited with ${signal ?? `exit code ${code}`}`;
       this.#end(new Error(cause === undefined ? ending : `${ending}: ${cause}`));
     });
   }
