@@ -35,8 +35,8 @@ export type ClientErrorDetail =
   /** The allocation has no running tasks or is stopping. Message: `Allocation "<id>" is not running`. */
   | { readonly code: 'CLIENT_ALLOC_NOT_RUNNING'; readonly allocId: string }
   /**
-   * The allocation cannot be removed, because it has not ended or no server has acknowledged its end. The message names
-   * it.
+   * The allocation cannot be removed, because it is not terminal or no server has acknowledged its final status. The
+   * message names it.
    */
   | { readonly code: 'CLIENT_ALLOC_NOT_ENDED'; readonly allocId: string }
   /** The ephemeral disk that another node sends is invalid, or cannot be stored. The message says why. */
@@ -47,7 +47,7 @@ export type ClientErrorDetail =
   | { readonly code: 'CLIENT_TASK_NOT_RUNNING'; readonly task: string }
   /** The allocation has no task with that name. Message: `unknown task name "<name>"`. */
   | { readonly code: 'CLIENT_TASK_UNKNOWN'; readonly task: string }
-  /** The driver of the task cannot run commands beside it. The message names the driver. */
+  /** The task's driver does not support exec. The message names the driver. */
   | { readonly code: 'CLIENT_COMMAND_UNSUPPORTED'; readonly task: string }
   /** A hook could not prepare a task. The event tells users about it; `effect` says what follows. */
   | {

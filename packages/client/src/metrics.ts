@@ -64,7 +64,7 @@ export const CLIENT_METRICS = {
 
   // With `publishAllocationMetrics`: each task; labels `alloc_id`, `job`, `namespace`, `task` and `task_group`.
 
-  /** Counters: starts, restarts, and ends with and without success. */
+  /** Counters: starts, restarts, and successful and failed exits. */
   taskRunning: 'client.allocs.running',
   taskRestarted: 'client.allocs.restart',
   taskComplete: 'client.allocs.complete',

@@ -26,9 +26,9 @@ export interface NodeDescription {
   readonly hostNetworks?: Readonly<Record<string, HostNetwork>>;
   /** Whether the node is ineligible when it first registers; default false. */
   readonly defaultIneligible?: boolean;
-  /** Most allocations that schedulers place on the node; default 0: no limit. */
+  /** Maximum number of allocations that schedulers place on the node; default 0: no limit. */
   readonly maxAllocs?: number;
-  /** Whether the servers forget the node's dynamic host volumes when they collect the node; default false. */
+  /** Whether the servers delete the node's dynamic host volumes when they garbage-collect the node; default false. */
   readonly gcVolumesOnNodeGc?: boolean;
   /** Whether ports get an IPv6 address where there are both kinds; default false. */
   readonly prefersIpv6?: boolean;
@@ -57,15 +57,15 @@ export interface FingerprintOptions {
   readonly networkSpeed?: number;
   /** Names for addresses of the machine, which jobs can select for their ports; default: none. */
   readonly hostNetworks?: readonly HostNetwork[];
-  /** The bridge that connects groups with a network of their own. */
+  /** Settings of bridge networking. */
   readonly bridge?: BridgeOptions;
   /** MHz over all cores; default 0: measured. */
   readonly cpuTotalCompute?: number;
   /** Numbers of the processor cores that tasks may use; default: all. */
   readonly usableCores?: readonly number[] | undefined;
-  /** Processor time and cores that the node keeps for itself, as in {@link NodeDescription}; default: none. */
+  /** CPU shares and cores reserved for the host, as in {@link NodeDescription}; default: none. */
   readonly reserved?: Partial<Pick<ReservedResources, 'cpuShares' | 'cores'>>;
-  /** Keeps tasks to their cores; without it, none can be reserved. */
+  /** Pins tasks to their cores; without it, none can be reserved. */
   readonly cgroups?: Pick<TaskCgroups, 'cores'>;
   /** Mebibytes; default 0: measured. */
   readonly memoryTotalMb?: number;
@@ -100,7 +100,7 @@ export interface ClientRuntimeOptions {
   readonly allocFolder?: string;
   /** Contains the volumes that are created on the node; default: a temporary folder. */
   readonly volumesFolder?: string;
-  /** Name of the cgroup that contains those of all tasks, like `client.cgroup_parent`; default `nomad`. */
+  /** Name of the parent cgroup of all tasks, like `client.cgroup_parent`; default `nomad`. */
   readonly cgroupParent?: string;
   /**
    * `client.options`: `driver.allowlist`, `driver.denylist`, `fingerprint.allowlist` and `fingerprint.denylist` select the
@@ -119,7 +119,7 @@ export interface ClientRuntimeOptions {
    * every minute.
    */
   readonly garbage?: Partial<GarbageCollectorOptions>;
-  /** Networks of groups that do not use the node's. */
+  /** Settings of bridge networking. */
   readonly bridge?: BridgeOptions;
   /** The agent's environment. Tasks see it without secrets and agent settings; default: empty. */
   readonly environment?: Readonly<Record<string, string | undefined>>;

@@ -16,7 +16,7 @@ const goDuration = (ms: number): string => formatGoDuration(msToNanoseconds(Math
 
 const restartSignaled = (reason: string): UntimedEvent => event('Restart Signaled', reason, { restart_reason: reason });
 
-/** The ordinary reason for a restart, which is not worth showing. */
+/** The usual reason for a restart, which is not shown. */
 export const WITHIN_POLICY = 'Restart within policy';
 
 /** Task events with Nomad's types and texts, which Nomad's tools show and users search for. */
@@ -66,10 +66,10 @@ export const TASK_EVENTS = {
     event('Killing', `Sent interrupt. Waiting ${goDuration(timeoutMs)} before force killing`, {
       kill_timeout: goDuration(timeoutMs),
     }),
-  /** A kill with a reason other than the request of a user. */
+  /** A kill for a reason other than a user's request. */
   killingBecause: (reason: string) => event('Killing', reason),
   unhealthy: (reason: string) => event('Alloc Unhealthy', reason, {}, reason),
-  /** A signal with a text of its own. */
+  /** A signal event with a custom message. */
   signalingBecause: (signal: string, reason: string) => event('Signaling', reason, { task_signal: signal }),
   hookMessage: (text: string) => event('Task hook message', text, {}, text),
   template: (text: string) => event('Template', text, {}, text),

@@ -80,7 +80,7 @@ export class ContainerDriver implements TaskDriver {
   readonly #cores: ContainerCores;
   /** Containers of tasks and groups. */
   readonly #known = new Set<string>();
-  /** Ended containers that the engine could not remove yet. */
+  /** Exited containers that the engine could not remove yet. */
   readonly #leftovers = new Set<string>();
 
   constructor(options: ContainerDriverOptions, deps: ContainerDriverDeps) {
@@ -186,7 +186,7 @@ export class ContainerDriver implements TaskDriver {
     this.#cores.share(cores);
   }
 
-  /** Cancels what the driver has planned. Containers keep running. */
+  /** Cancels the driver's timers. Containers keep running. */
   close(): void {
     this.#collector.close();
   }
@@ -195,7 +195,7 @@ export class ContainerDriver implements TaskDriver {
     return new ContainerStateFile(taskFolder, this.name, onUnreadableRecord);
   }
 
-  /** Finds a container that an earlier agent started without being able to record it. */
+  /** Finds a container that was started, but not recorded, before the agent restarted. */
   async #find(task: TaskStart, stateFile: ContainerStateFile): Promise<RunningTask | undefined> {
     const record = stateFile.read();
     if (record === undefined || (record.containerId !== '' && record.containerId === task.before?.['containerId'])) {
@@ -218,7 +218,7 @@ export class ContainerDriver implements TaskDriver {
       if (this.#options.plugin.gc.container) await this.#remove(containerId);
       return endedTask(containerId, record.exit);
     }
-    // While the engine does not answer, the container may still run.
+    // While the engine is unreachable, the container may still be running.
     const container = await engine.inspect(containerId).catch(() => 'unknown' as const);
     if (container === undefined) return undefined;
     if (container !== 'unknown' && container.status === 'created') {
@@ -241,7 +241,7 @@ export class ContainerDriver implements TaskDriver {
     return new ContainerTask({ ...started, logs }, { ...this.#deps, exitOf: this.#options.exitOf, onEnd });
   }
 
-  /** Records the end before the container goes, so that an agent that is killed now does not run the task again. */
+  /** Records the exit before the container is removed, so that a crash of the agent now does not run the task again. */
   async #ended({ task, containerId, name, imageId }: StartedTask, exit: TaskExit): Promise<void> {
     this.#collector.release(imageId, name);
     this.#known.delete(containerId);
@@ -251,7 +251,7 @@ export class ContainerDriver implements TaskDriver {
       this.#stateFile(task).write({ containerId, name, imageId, exit });
       if (gc.container) await this.#remove(containerId);
     } catch (error) {
-      // Without a note, the container itself is the record of its end, so it goes a little later.
+      // Without a state file, only the container records its exit, so it is removed a little later.
       if (gc.container) this.#leftovers.add(containerId);
       this.#deps.logger.warn('failed to record container exit', {
         container_id: containerId,
@@ -328,7 +328,7 @@ export class ContainerDriver implements TaskDriver {
   }
 }
 
-/** The network of a container that an agent started without being able to record it. */
+/** The network of a container that was started but not recorded. */
 function networkOf(
   container: Container,
   { surroundings }: TaskStart,
@@ -343,7 +343,7 @@ function networkOf(
   }
 }
 
-/** A task whose end an earlier agent recorded. */
+/** A task whose exit was recorded before the agent restarted. */
 const endedTask = (containerId: string, exit: TaskExit): RunningTask => ({
   handle: { containerId },
   hasEnded: true,

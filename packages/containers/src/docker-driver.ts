@@ -67,7 +67,7 @@ export interface EngineDescription {
   readonly fallback: string;
   readonly texts: HealthTexts;
   readonly attributesOf: (facts: EngineFacts) => Readonly<Record<string, string>>;
-  /** Time limit of calls, milliseconds; default 5 minutes. */
+  /** Timeout of calls, milliseconds; default 5 minutes. */
   readonly timeoutMs?: number;
 }
 

@@ -2,11 +2,11 @@ import { isSteppeError, SteppeError } from '@steppe/domain';
 
 /** Error codes of this package. The drivers also throw the `DRIVER_…` errors of `@steppe/client`. */
 export type ContainersErrorDetail =
-  /** The engine cannot be reached, or the connection was lost before it answered. */
+  /** The engine cannot be reached, or the connection was lost before it responded. */
   | { readonly code: 'ENGINE_UNREACHABLE'; readonly endpoint: string }
-  /** The engine did not answer in time. */
+  /** The engine did not respond in time. */
   | { readonly code: 'ENGINE_TIMEOUT'; readonly call: string }
-  /** The engine answered with an error. Message: `Error response from daemon: <its text>`. */
+  /** The engine responded with an error. Message: `Error response from daemon: <its message>`. */
   | { readonly code: 'ENGINE_REFUSED'; readonly status: number }
   /** The endpoint or its TLS files cannot be used. The message names them. */
   | { readonly code: 'ENGINE_ENDPOINT_INVALID'; readonly endpoint: string }
@@ -29,7 +29,7 @@ export function containersError(detail: ContainersErrorDetail, message: string, 
   return new SteppeError(detail, message, cause === undefined ? undefined : { cause });
 }
 
-/** The start fails for good, for a reason that the job's author can change. */
+/** An unrecoverable start error, whose cause the job's author can fix. */
 export const startRefused = (message: string, cause?: unknown): ContainersError =>
   containersError({ code: 'DRIVER_START_REFUSED' }, message, cause);
 
@@ -40,6 +40,6 @@ export function engineStatus(error: unknown): number {
   return 'status' in detail && typeof detail.status === 'number' ? detail.status : 0;
 }
 
-/** Whether the engine gave no answer, so that it is unknown whether it has received the call. */
+/** Whether the engine sent no response, so that it is unknown whether it has received the call. */
 export const isUnanswered = (error: unknown): boolean =>
   isSteppeError(error, 'ENGINE_UNREACHABLE') || isSteppeError(error, 'ENGINE_TIMEOUT');

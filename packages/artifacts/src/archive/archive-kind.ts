@@ -24,13 +24,13 @@ const KINDS: ReadonlyMap<string, ArchiveKind> = new Map([
 ]);
 
 /**
- * Recognises an archive by the longest matching ending of its name. @param option - the option `archive`: a kind, or a
- * false value to leave the file packed
+ * Recognises an archive by the longest matching extension.
+ * @param option - the `archive` option: a kind, or a false value to skip unpacking
  * @returns `undefined` for other files
  */
 export function archiveKind(fileName: string, option: string | undefined): ArchiveKind | undefined {
   if (option !== undefined && option !== '') {
-    // Every other value that is not a kind leaves the choice to the name, such as `true`.
+    // Any other value, such as `true`, means detection by extension.
     if (/^(?:false|f|0)$/i.test(option)) return undefined;
     const named = KINDS.get(option);
     if (named !== undefined) return named;

@@ -5,10 +5,10 @@ import { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import type { Compression } from './archive-kind.js';
 
-/** Programs of the system for formats that Node.js lacks. */
+/** System programs for formats that Node.js lacks. */
 const PROGRAMS = { bz2: 'bzip2', xz: 'xz', zst: 'zstd' } as const;
 
-/** Reads a file without its compression. The stream fails if the file is damaged. */
+/** Streams a file decompressed. The stream fails if the file is corrupt. */
 export function decompress(path: string, compression: Compression | undefined): Readable {
   if (compression !== undefined && compression !== 'gz') return Readable.from(output(PROGRAMS[compression], path));
   const file = createReadStream(path, { highWaterMark: 256 * 1024 });

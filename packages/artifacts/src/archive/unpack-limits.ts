@@ -1,7 +1,7 @@
 import { Transform } from 'node:stream';
 import type { DownloadLimits } from '../download/download-request.js';
 
-/** Counts what comes out of an archive, because a small archive can contain very much. */
+/** Counts unpacked files and bytes, to guard against decompression bombs. */
 export class UnpackLimits {
   readonly #limits: Pick<DownloadLimits, 'unpackedFiles' | 'unpackedBytes'>;
   #files = 0;
@@ -24,7 +24,7 @@ export class UnpackLimits {
     }
   }
 
-  /** A stream that passes everything on, and fails if that is too much. */
+  /** A pass-through stream that fails above the size limit. */
   meter(): Transform {
     return new Transform({
       transform: (chunk: Buffer, _encoding, done) => {

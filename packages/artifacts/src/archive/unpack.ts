@@ -10,7 +10,7 @@ import { decompress } from './decompress.js';
 import { UnpackLimits } from './unpack-limits.js';
 import { zipAsTar } from './zip-as-tar.js';
 
-/** Entries without files, and those that only describe the next ones. */
+/** Entry types that create no file, such as extended headers. */
 const NO_FILES: ReadonlySet<string> = new Set(['directory', 'pax-header', 'pax-global-header']);
 const SPECIAL: ReadonlySet<string> = new Set(['character-device', 'block-device', 'fifo']);
 
@@ -35,7 +35,7 @@ export async function unpackArchive(
   if (counted.files === 0) throw new Error(`empty archive: ${basename(path)}`);
 }
 
-/** Unpacks a file that is compressed by itself. */
+/** Decompresses a single file. */
 export async function unpackFile(
   path: string,
   { compression }: ArchiveKind,
@@ -48,7 +48,7 @@ export async function unpackFile(
 function refuse({ name, type = 'file', linkname = '' }: TarHeader): void {
   if (name.split('/').includes('..')) throw new Error(`entry contains '..': ${name}`);
   if (SPECIAL.has(type)) throw new Error(`entry is a device or a pipe: ${name}`);
-  // Inside of the folder, such a link would point to a place that exists only while the archive is unpacked.
+  // Such a link would point into the staging directory, which exists only while the archive is unpacked.
   if (type === 'symlink' && isAbsolute(linkname)) {
     throw new Error(`artifact includes symlink that resolves outside of sandbox: ${name}`);
   }

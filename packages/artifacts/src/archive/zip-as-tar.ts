@@ -10,7 +10,7 @@ const FILE_TYPE = 0o170000;
 const LINK = 0o120000;
 const FOLDER = 0o040000;
 const REGULAR = 0o100000;
-/** Paths of links are short. */
+/** Upper bound for a symlink target. */
 const MAX_LINK_BYTES = 4_096;
 
 /** Reads a zip archive as a tar archive, so that both are unpacked with the same precautions. */
@@ -50,6 +50,6 @@ async function headerOf(zip: ZipFile, entry: Entry): Promise<TarHeader> {
   return { ...common, type: 'file', mode: mode || 0o644, size: uncompressedSize };
 }
 
-/** The library checks names before anybody else sees them. */
+/** The library validates entry names before this code sees them. */
 const refusal = (error: Error): Error =>
   new Error(error.message.replace(/^invalid relative path: /, "entry contains '..': "), { cause: error });

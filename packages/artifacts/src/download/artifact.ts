@@ -1,4 +1,4 @@
 import type { Task } from '@steppe/domain';
 
-/** An artifact as a job has it. */
+/** An `artifact` block of a job. */
 export type Artifact = Task['artifacts'][number];

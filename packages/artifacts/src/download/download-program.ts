@@ -30,7 +30,7 @@ interface DownloadContext {
 const MINUTE_MS = 60_000;
 const SHORTEST_LIMIT_MS = 30 * MINUTE_MS;
 
-/** Runs the program `artifact-download`, which sees nothing of the agent's environment, and moves its files to the task. */
+/** Runs the `artifact-download` program without the agent's environment, and moves the downloaded files to the task. */
 export class DownloadProgram {
   readonly #deps: DownloadProgramDeps;
   #canIsolate: Promise<boolean> | undefined;
@@ -53,7 +53,7 @@ export class DownloadProgram {
       });
     this.#canIsolate ??= this.#tryIsolation(isolated(['true']));
     const canIsolate = await this.#canIsolate;
-    // The reason may be gone next time, such as a node without free memory.
+    // The failure may be transient, such as a lack of memory.
     if (!canIsolate) this.#canIsolate = undefined;
     const result = await runProcess(canIsolate ? isolated(plain) : plain, {
       environment: this.#environment(request),

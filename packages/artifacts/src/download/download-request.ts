@@ -21,7 +21,7 @@ export interface DownloadRequest {
   readonly headers: Readonly<Record<string, string>>;
   /** Whether the destination is the name of the file. Otherwise it is the folder for the files. */
   readonly isFile: boolean;
-  /** Whether certificates are not checked. */
+  /** Whether TLS verification is skipped. */
   readonly insecure: boolean;
   readonly destination: Destination;
   /** An existing folder that no task can reach, preferably on the same file system as the destination. */
@@ -33,11 +33,11 @@ export interface DownloadRequest {
   readonly limits: DownloadLimits;
 }
 
-/** A path that must not leave a folder, wherever links lead. */
+/** A path that must stay inside a directory, even through symlinks. */
 export interface Destination {
   /** An existing folder. */
   readonly root: string;
-  /** Names of the folders and of the file below it. */
+  /** Path components below that directory. */
   readonly path: readonly string[];
 }
 

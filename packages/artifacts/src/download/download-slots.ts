@@ -8,7 +8,7 @@ export interface DownloadOwner {
   readonly task: string;
 }
 
-/** Concurrent downloads of the node, a namespace, a job, an allocation and a task. Each leaves room for its siblings. */
+/** Concurrency limits of the node, a namespace, a job, an allocation and a task. None can starve its siblings. */
 const LIMITS: readonly number[] = [16, 12, 6, 4, 3];
 /** Each download is a process, so the slots from this one on are reserved for jobs that have none. */
 const FIRST_RESERVED = 8;
@@ -20,7 +20,7 @@ export class DownloadSlots {
     return (ofJob === 0 || ofNode < FIRST_RESERVED) && held.every((count, level) => count < (LIMITS[level] ?? 0));
   });
 
-  /** Runs a download when it is its turn. Rejects with the signal's reason if it aborts before that. */
+  /** Runs a download once a slot is free. Rejects with the signal's reason if it aborts before that. */
   run({ job, allocation, task }: DownloadOwner, download: () => Promise<void>, signal: AbortSignal): Promise<void> {
     // Dispatching or launching a job many times must not multiply its share.
     const family = job === undefined ? allocation : job.parentId || job.id;

@@ -66,7 +66,7 @@ export class Downloads {
   }
 }
 
-/** The user of a task; `undefined` if that is the agent's, or if only root could give files away. */
+/** The user of a task; `undefined` if it is the agent's, or if the agent is not root and cannot chown. */
 async function ownerOf(user: string): Promise<FileOwner | undefined> {
   if (user === '' || process.getuid?.() !== 0) return undefined;
   const [, uid, gid = uid] = /^(\d+)(?::(\d+))?$/.exec(user) ?? [];

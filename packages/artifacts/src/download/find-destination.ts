@@ -5,9 +5,9 @@ import { reservedName } from '../files/place-files.js';
 import type { Destination } from './download-request.js';
 
 /**
- * Finds the place on the node that a job means. Relative paths begin in the folder of the task, and absolute ones are
- * those that the task sees. Any other absolute path is a place below the folder of the task.
- * @throws an `Error` if the path leads out of the allocation
+ * Resolves a job's destination to a host path. Relative paths start in the task directory, and absolute ones are as the
+ * task sees them. Any other absolute path is taken as relative to the task directory.
+ * @throws an `Error` if the path escapes the allocation
  */
 export function findDestination(path: string, task: Pick<TaskHookContext, 'folders' | 'folderNames'>): Destination {
   const { root, shared, local, secrets } = task.folders();

@@ -1,6 +1,7 @@
 /**
- * Makes everything read-only for a command, except for the given folders. Runs in a mount namespace of its own, which ends
- * with the command. Ordinary users may not record mounts, which `-n` leaves out. Of the devices, only harmless ones remain, because rights to files do not protect disks from root.
+ * Makes everything read-only for a command, except the given directories. Runs in its own mount namespace, which ends
+ * with the command. `-n` skips `/etc/mtab`, which unprivileged users cannot write. Only harmless devices remain,
+ * because file permissions do not protect disks from root.
  */
 const SCRIPT = `
 set -e
@@ -44,7 +45,7 @@ export interface Isolation {
   readonly writable: readonly string[];
 }
 
-/** Programs to put in front of a command, on Linux. Ordinary users need a user namespace to have mounts of their own. */
+/** Command prefix that isolates a command, on Linux. Unprivileged users need a user namespace to create mounts. */
 export const isolatedCommand = (
   command: readonly string[],
   { mountPoint, withoutMounts, writable }: Isolation,

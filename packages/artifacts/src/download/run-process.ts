@@ -18,19 +18,19 @@ export interface ProcessResult {
   readonly problems: string;
 }
 
-/** How long a program may clean up. */
+/** Grace period between SIGTERM and SIGKILL. */
 const GRACE_MS = 3_000;
 
 /**
- * Runs a program until it ends. Rejects if it cannot be started, after the timeout, and when the signal is aborted; the
- * program is then ended, together with those that it has started.
+ * Runs a program until it exits. Rejects if it cannot be started, on timeout, and when the signal aborts; its process
+ * group is then killed.
  */
 export async function runProcess(
   [program, ...args]: readonly [string, ...string[]],
   { environment, input, timeoutMs, signal, clock }: ProcessOptions,
 ): Promise<ProcessResult> {
   signal?.throwIfAborted();
-  // A process group of its own, so that the programs that it starts can be ended with it.
+  // In its own process group, so that its children can be killed with it.
   const child = spawn(program, args, { env: environment, detached: true, stdio: ['pipe', 'pipe', 'pipe'] });
   const timers: Timer[] = [];
   const end = (): void => {
@@ -63,6 +63,6 @@ function signalGroup(pid: number | undefined, signal: NodeJS.Signals): void {
   try {
     if (pid !== undefined) process.kill(-pid, signal);
   } catch {
-    // It has just ended.
+    // The group has already exited.
   }
 }

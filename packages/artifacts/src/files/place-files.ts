@@ -5,8 +5,8 @@ import type { DownloadRequest } from '../download/download-request.js';
 import { openDestination } from './open-destination.js';
 
 /**
- * Moves a download to its destination, where it replaces files and adds to folders, and removes the rest of it.
- * @param staged - the folder with its files, below the request's temporary folder
+ * Moves a download to its destination, replacing files and merging directories, and removes what is left.
+ * @param staged - the staging directory, below the request's temporary directory
  */
 export async function placeDownload(staged: readonly string[], request: DownloadRequest): Promise<void> {
   try {

@@ -16,8 +16,8 @@ export function refuseOutsideLinks(folder: string, at: readonly string[] = []): 
 }
 
 /**
- * `..` may only leave real directories, which no later artifact can replace. Any other name could become a link, and
- * `link/..` is not where it seems to be. Links that all keep this rule cannot lead out in any combination.
+ * `..` may only leave real directories, which no later artifact can replace. Any other name could become a symlink, and
+ * `link/..` is not its lexical parent. Symlinks that all follow this rule cannot escape in any combination.
  */
 function staysInside(folder: string, from: readonly string[], target: string): boolean {
   const reached = [...from];

@@ -50,7 +50,7 @@ class AllocationArtifacts implements AttachedHook {
         task.note(ARTIFACT_EVENTS.downloading());
         // Each waiting download listens to the signal.
         setMaxListeners(0, start.signal);
-        // The others go on after a failure, so that the next attempt only needs what is still missing.
+        // The other downloads continue after a failure, so that a retry only fetches what is still missing.
         const downloads = missing.map((artifact) => this.#download(artifact, task, start));
         await Promise.allSettled(downloads);
         await Promise.all(downloads);

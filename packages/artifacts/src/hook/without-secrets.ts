@@ -1,9 +1,9 @@
 import { isSecretName, REDACTED, redactUrlCredentials } from '@steppe/domain';
 
-/** Other names of parameters that give access, such as those of signed URLs. */
+/** Further query parameters that carry credentials, as in signed URLs. */
 const ACCESS = /^(?:sshkey|sig|.*signature)$/i;
 
-/** Hides passwords, tokens and keys in the URLs of a text. */
+/** Redacts passwords, tokens and keys in the URLs within a string. */
 export const withoutSecrets = (text: string): string =>
   redactUrlCredentials(text).replace(/([?&])([^\s?&=#"]+)=([^\s&#"]+)/g, (whole, before: string, name: string) =>
     isSecretName(name) || ACCESS.test(name) ? `${before}${name}=${REDACTED}` : whole,

@@ -28,7 +28,7 @@ export async function downloadFile(path: string, request: HttpDownload): Promise
   }
 }
 
-/** Downloads a short text. */
+/** Downloads a small file into a string. */
 export async function downloadText(request: HttpRequest, maxBytes: number): Promise<string> {
   const answer: IncomingMessage = await httpGet(request);
   let text = '';

@@ -10,7 +10,7 @@ import { trustedCertificates } from './trusted-certificates.js';
 export interface HttpRequest {
   readonly url: URL;
   readonly headers: Readonly<Record<string, string>>;
-  /** Whether certificates are not checked. */
+  /** Whether TLS verification is skipped. */
   readonly insecure: boolean;
   /** Returns user and password for a host, as `user:password`. */
   readonly credentials: (host: string) => string | undefined;
@@ -18,10 +18,10 @@ export interface HttpRequest {
 }
 
 const MAX_REDIRECTS = 10;
-/** Headers for one host that others must not see. */
+/** Headers that are dropped on a redirect to another host. */
 const PRIVATE = /^(?:authorization|www-authenticate|cookie2?)$/i;
 
-/** An answer without the requested file. */
+/** A response with a status other than 200. */
 export class BadResponse extends Error {
   readonly status: number;
 

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 
-/** Returns what the `.netrc` of this user has for a host, as `user:password`. */
+/** Returns the `.netrc` credentials of this user for a host, as `user:password`. */
 export function netrcCredentials(host: string): string | undefined {
   try {
     return findCredentials(readFileSync(process.env['NETRC'] ?? join(homedir(), '.netrc'), 'utf8'), host);

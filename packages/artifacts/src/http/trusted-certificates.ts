@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { rootCertificates } from 'node:tls';
 
-/** Where the systems keep the certificates that they trust. */
+/** Locations of the system's CA bundle. */
 const SYSTEM_FILES = [
   '/etc/ssl/certs/ca-certificates.crt',
   '/etc/pki/tls/certs/ca-bundle.crt',
@@ -11,7 +11,7 @@ const SYSTEM_FILES = [
 
 let trusted: readonly string[] | undefined;
 
-/** The certificates of Node.js and those of the system, which may include a company's own. */
+/** The CAs of Node.js and of the system, which may include private ones. */
 export function trustedCertificates(): string[] {
   const file = process.env['SSL_CERT_FILE'] ?? SYSTEM_FILES.find((path) => existsSync(path));
   trusted ??= [...rootCertificates, ...(file === undefined ? [] : [readFileSync(file, 'utf8')])];

@@ -1,5 +1,5 @@
-// Program that downloads one artifact, apart from the agent. Reads a line with a `DownloadRequest` from its standard input,
-// and ends with the programs that it has started when the agent closes that input.
+// Downloads one artifact in a separate process. Reads one line with a `DownloadRequest` from stdin, and kills its
+// process group when the agent closes stdin.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { createInterface } from 'node:readline';

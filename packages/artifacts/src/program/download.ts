@@ -62,7 +62,7 @@ async function fetchRepository(
   return folder;
 }
 
-/** Gives the contents of a folder to a user. */
+/** Changes the owner of a directory's contents, recursively. */
 function changeOwner(folder: string, owner: FileOwner): void {
   for (const entry of readdirSync(folder, { withFileTypes: true })) {
     const path = join(folder, entry.name);

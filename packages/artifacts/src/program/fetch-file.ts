@@ -19,7 +19,7 @@ const MAX_LIST_BYTES = 10 * 1024 * 1024;
 
 /** Folders for one download. */
 export interface WorkFolders {
-  /** For everything that is not part of the result. */
+  /** For intermediate files. */
   readonly work: string;
   /** An empty folder for the result. */
   readonly files: string;

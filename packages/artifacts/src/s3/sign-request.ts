@@ -12,8 +12,8 @@ interface AwsCredentials {
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
- * Returns the headers that prove the right to read an object in S3, from the options of the job, the environment or the
- * machine's credentials file; none without credentials, because an object may be public.
+ * Returns the SigV4 headers for an S3 request, with credentials from the job's options, the environment or the shared
+ * credentials file. Without credentials there are none, because the object may be public.
  */
 export async function signRequest(
   { url, options }: ArtifactSource,

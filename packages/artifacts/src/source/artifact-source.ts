@@ -33,7 +33,7 @@ export function parseSource({ source, options }: Pick<DownloadRequest, 'source' 
     const value = url.searchParams.get(name);
     if (value === null) continue;
     taken[name] = value;
-    // Deleting a missing parameter would still write the others in another form, which could break a signature.
+    // Deleting a missing parameter would still re-encode the query, which could break a signature.
     url.searchParams.delete(name);
   }
   return { kind, url, folder, options: taken };

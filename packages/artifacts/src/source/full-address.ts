@@ -14,7 +14,7 @@ const SCHEMES: Readonly<Record<SourceKind, readonly string[]>> = {
 };
 
 /**
- * Writes out the short forms of sources, such as `github.com/owner/name`, and reads prefixes such as `git::`.
+ * Expands shorthand sources such as `github.com/owner/name`, and parses prefixes such as `git::`.
  * @throws an `Error` for a source that cannot be downloaded
  */
 export function fullAddress(source: string): FullAddress {
@@ -49,5 +49,5 @@ function written(source: string): FullAddress {
   return { kind: 'http', address: source };
 }
 
-/** Nothing is copied from the node itself. */
+/** Local sources are not supported, so that jobs cannot read the node's files. */
 export const notSupported = (scheme: string): Error => new Error(`download not supported for scheme '${scheme}'`);

@@ -49,7 +49,7 @@ export interface AllocFolders {
    * other users of the machine out of the allocation's folder
    */
   open(allocId: string, tasks: readonly string[], options: { readonly isPrivate: boolean }): Promise<void>;
-  /** Gives the files of an isolated task to the user that it runs as. */
+  /** Makes the user of an isolated task the owner of its files. */
   handOver?(allocId: string, task: string, owner: FileOwner): Promise<void>;
   /**
    * Writes an identity token of the task, readable only by its owner. @param path - token file, relative to the task's
@@ -153,7 +153,7 @@ export class DiskAllocFolders implements AllocFolders {
     for (const folder of [...this.#above.filter((each) => namesBelow(each, parent) !== undefined), parent]) {
       using(Directory.open(folder), (directory) => {
         const { mode } = directory.stats;
-        // Adds only the right to traverse; who can list the folder stays the same.
+        // Adds only traverse permission; who can list the directory stays the same.
         if ((mode & PASS) !== PASS) directory.chmod(mode | PASS);
       });
     }
@@ -163,7 +163,7 @@ export class DiskAllocFolders implements AllocFolders {
   }
 
   async open(allocId: string, tasks: readonly string[], { isPrivate }: { readonly isPrivate: boolean }): Promise<void> {
-    // The engine mounts the folders below these, so only the agent has to pass.
+    // The engine mounts the directories below these, so only the agent has to traverse them.
     if (isPrivate) this.#chmod(allocId, [], 0o700);
     for (const task of tasks) {
       this.#chmod(allocId, [task], 0o700);

@@ -2,7 +2,7 @@ import { isUuid } from '@steppe/domain';
 import { Directory, hasCode, ifPresent, using } from './directory.js';
 import { recordsRoot } from './records.js';
 
-/** As in Nomad: other users can pass, but cannot list the allocations. */
+/** As in Nomad: other users can traverse it, but cannot list the allocations. */
 const PARENT_MODE = 0o711;
 /** Never exists. */
 const PROBE = '.steppe-probe';
@@ -19,7 +19,7 @@ export interface AllocParentsOptions {
 
 /** Knows which directory contains each allocation. */
 export class AllocParents {
-  /** Gets the new allocations. */
+  /** The parent of new allocations. */
   readonly current: string;
   /** Whether that is the legacy directory, because ephemeral disks could not be moved from there. */
   readonly isHeldBack: boolean;

@@ -6,8 +6,8 @@ import { Slices } from './listing.js';
 const MAX_DEPTH = 128;
 
 /**
- * Gives an entry and everything below it to a user, except links, which may lead to files of the node. A directory
- * changes last, so its owner shows that its contents are done, and it is skipped from then on.
+ * Changes the owner of a tree, skipping links, which may lead to host files. A directory changes last, so its owner
+ * marks its contents as done, and later calls skip it.
  */
 export const chownTree = (parent: Directory, name: EntryName, owner: FileOwner): Promise<void> =>
   chownEntry(parent, name, { owner, slices: new Slices(), depth: 0 });

@@ -17,7 +17,7 @@ import {
 import { rmdir, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** One path component. Names from a listing are bytes, because they need not be valid text. */
+/** One path component. Names from a listing are bytes, because they need not be valid UTF-8. */
 export type EntryName = string | Buffer;
 
 export interface FileOwner {
@@ -56,7 +56,7 @@ function pin(path: EntryName, flags: number): Pinned {
 export class Entry {
   /** The path by which it was opened; for messages, never for access. */
   readonly shownPath: string;
-  /** As of the moment when it was opened. */
+  /** Taken when it was opened. */
   readonly stats: Stats;
   #descriptor: number | undefined;
 

@@ -3,7 +3,7 @@ import type { Directory } from './directory.js';
 
 const SLICE = 128;
 
-/** Lets long walks over a task's files pause for other work, such as heartbeats. */
+/** Lets long walks over a task's files yield to other work, such as heartbeats. */
 export class Slices {
   readonly #size: number;
   #steps = 0;

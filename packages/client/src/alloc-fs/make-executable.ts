@@ -9,9 +9,9 @@ const OWNER_READ_EXECUTE = 0o500;
 const PERMISSION_BITS = 0o777;
 
 /**
- * Lets everybody who can read a command execute it, because artifacts and templates come without that bit. Only regular
- * files with one name in the task's own or the shared directory are changed. Never throws: the start of the command
- * reports what is wrong with it.
+ * Adds execute permission wherever a command has read permission, because artifacts and templates come without it. Only
+ * changes regular files without other hard links, in the task's or the shared directory. Never throws: starting the
+ * command reports any problem.
  */
 export function makeExecutable(taskFolder: string, path: string): void {
   const allocation = dirname(taskFolder);

@@ -20,7 +20,10 @@ export function recordMountedFile(taskDirectory: string, path: string): void {
   writeFileSync(record, '');
 }
 
-/** Whether any task of the allocation has mounted this file by itself. @param path - absolute, without symlinks */
+/**
+ * Whether any task of the allocation has bind-mounted this single file.
+ * @param path - absolute, without symlinks
+ */
 export function isMountedFile(taskDirectory: string, path: string): boolean {
   const names = namesBelow(dirname(taskDirectory), path);
   return names !== undefined && existsSync(recordOf(taskDirectory, names));

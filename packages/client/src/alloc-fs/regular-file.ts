@@ -107,7 +107,7 @@ export async function updateFile(
   }
 }
 
-/** Looks at the name again, because a task may have removed its hard link to a foreign file while that was pinned. */
+/** Checks the name again, because a task may have removed its hard link to a foreign file while that was pinned. */
 function isOnlyName(directory: Directory, name: string, { stats, isLink }: Entry): boolean {
   const now = directory.lstat(name);
   return stats.isFile() && !isLink && now?.ino === stats.ino && now.dev === stats.dev && now.nlink === 1;
@@ -120,7 +120,7 @@ async function overwrite(entry: Entry, content: Uint8Array, attributes: FileAttr
   const file = await open(entry.pinnedPath, O_WRONLY | O_NONBLOCK).catch(() => undefined);
   if (file === undefined) return false;
   try {
-    // First, so that the new content never has rights that a task has chosen.
+    // First, so that the new content never has permissions that a task has chosen.
     await file.chmod(attributes.mode & PERMISSION_BITS);
     applyOwner(entry, attributes);
     // Truncated last, so that it is never empty in between.

@@ -5,7 +5,7 @@ import { Slices } from './listing.js';
 
 /** Directories that are open at once. Deeper ones are moved to the top first, so any depth can be removed. */
 const MAX_OPEN = 32;
-/** A program that is ending may write files while its directory is removed. */
+/** A process that is exiting may write files while its directory is removed. */
 const ATTEMPTS = 5;
 const OWNER_ALL = 0o700;
 

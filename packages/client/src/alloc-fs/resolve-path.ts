@@ -67,7 +67,7 @@ export function resolvePath(root: Directory, path: string, options: ResolveOptio
   }
 }
 
-/** The components of a path below a directory, by their text alone; `undefined` if it is not below it. */
+/** The components of a path below a directory, lexically; `undefined` if it is not below it. */
 export function namesBelow(directory: string, path: string): readonly string[] | undefined {
   const way = relative(directory, path);
   const names = componentsOf(way);
@@ -76,7 +76,7 @@ export function namesBelow(directory: string, path: string): readonly string[] |
 
 const componentsOf = (path: string): string[] => path.split(sep).filter((name) => name !== '' && name !== '.');
 
-/** A task may have replaced the entry since it was looked at. */
+/** A task may have replaced the entry since it was checked. */
 function requireNoSymlink(entry: Entry): Entry {
   if (!entry.stats.isSymbolicLink()) return entry;
   entry.close();

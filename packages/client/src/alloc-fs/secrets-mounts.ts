@@ -25,8 +25,8 @@ interface Tmpfs {
 }
 
 /**
- * Mode of a directory that only serves as a mount point. After a reboot it tells such a directory from one on disk,
- * which a running task may be using.
+ * Mode of a directory that only serves as a mount point. After a reboot, it distinguishes such a directory from an
+ * on-disk one, which a running task may be using.
  */
 const MOUNT_POINT = 0o500;
 const ON_DISK = 0o700;
@@ -39,7 +39,7 @@ const UNMOUNT_DELAY_MS = 500;
 export class SecretsMounts {
   readonly #options: SecretsMountsOptions;
   readonly #logger: Logger;
-  // A program for each task would take longer than starting the task.
+  // Running `mount` for each task would take longer than starting the task.
   readonly #mounts: Batches<Tmpfs>;
   readonly #unmounts: Batches<Directory>;
   #problem: { readonly text: string | undefined } | undefined;

@@ -4,8 +4,8 @@ import { openBelow, using } from './directory.js';
 import { SECRETS_FOLDER } from './secrets-mounts.js';
 
 /**
- * The user who gets the files that the agent creates for a task: the one who has been given its `secrets` directory.
- * `undefined` if the files stay the agent's.
+ * The owner for files that the agent creates for a task: the owner of its `secrets` directory. `undefined` if the files
+ * stay the agent's.
  */
 export function taskOwner(taskFolder: string): FileOwner | undefined {
   if (process.getuid?.() !== 0) return undefined;

@@ -3,7 +3,7 @@ import type { Clock } from '@steppe/runtime';
 /** Callers that wait until the servers have acknowledged a report. */
 export class AcknowledgementWaits {
   readonly #clock: Clock;
-  /** Conditions by the function that ends their wait. */
+  /** Conditions, keyed by their resolvers. */
   readonly #waits = new Map<() => void, () => boolean>();
   #isStopped = false;
 

@@ -20,7 +20,7 @@ export interface NodeNetworks {
   /** For groups without a driver that creates its own; `undefined` if this node cannot create any. */
   readonly own?: GroupNetworks | undefined;
   readonly bridge: BridgeOptions;
-  /** Whether the node has host networks, so that ports belong to single addresses. */
+  /** Whether the node has host networks, so that ports are bound to specific addresses. */
   readonly hasHostNetworks: boolean;
 }
 
@@ -35,9 +35,9 @@ export interface AllocNetworkDeps {
 export interface AllocNetworkOptions {
   readonly allocId: string;
   readonly group: TaskGroup | undefined;
-  /** The network that an earlier agent created. */
+  /** The network that was created before the agent restarted. */
   readonly before?: GroupNetwork | undefined;
-  /** Whether an earlier agent may have created a network without being able to record it. */
+  /** Whether a network may have been created before the agent restarted, without being recorded. */
   readonly mayExist?: boolean;
 }
 
@@ -51,7 +51,7 @@ export class AllocNetwork {
   #network: GroupNetwork | undefined;
   #creation: { readonly abort: AbortController; readonly done: Promise<void> } | undefined;
   #mayExist: boolean;
-  /** Whether this agent has seen the network, and not only its record. */
+  /** Whether this process has verified that the recorded network exists. */
   #isVerified = false;
 
   constructor({ allocId, group, before, mayExist = false }: AllocNetworkOptions, deps: AllocNetworkDeps) {
@@ -81,7 +81,7 @@ export class AllocNetwork {
     return { interfaceName: address === '' ? '' : GROUP_INTERFACE, address, addressIpv6: '', dns: this.#dns };
   }
 
-  /** Resolver settings for tasks with a file system of their own; `undefined` for the node's. */
+  /** DNS settings for tasks with filesystem isolation; `undefined` for the node's. */
   async resolver(): Promise<DnsSettings | undefined> {
     return this.#dns === undefined ? undefined : resolverSettings(this.#dns, this.#deps.read);
   }
@@ -96,9 +96,12 @@ export class AllocNetwork {
     this.#creation?.abort.abort(new Error('the network is no longer needed'));
   }
 
-  /** Creates the network, or makes sure that the known one still exists. One of concurrent callers hears of a change. */
+  /**
+   * Creates the network, or verifies that the known one still exists. Only one of concurrent callers is told of a
+   * change.
+   */
   async ensure(current: CurrentAllocation): Promise<'unchanged' | 'created' | 'replaced'> {
-    // The container that holds a network may die at any time, and a namespace of the agent only with the machine.
+    // The container that holds a network may die at any time; a namespace that the agent created lasts until a reboot.
     if (this.#mode === 'host' || (this.#isVerified && this.#network?.containerId === undefined)) return 'unchanged';
     if (this.#creation !== undefined) return this.#creation.done.then(() => 'unchanged');
     const before = this.#network;
@@ -157,10 +160,10 @@ export class AllocNetwork {
   }
 }
 
-/** Parts of letters, digits and inner hyphens. */
+/** DNS labels: letters, digits and inner hyphens. */
 const HOSTNAME = /^(?=.{1,253}$)(?:[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?\.)*[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/i;
 
-/** Containers can only join a network that their engine has made, so their driver decides for the whole group. */
+/** Containers can only join a network that their engine has created, so their driver decides for the whole group. */
 const creatorFor = ({ tasks }: TaskGroup, { drivers, networks }: AllocNetworkDeps): GroupNetworks | undefined =>
   tasks.map(({ driver }) => drivers.get(driver)?.groupNetworks).find((each) => each !== undefined) ?? networks.own;
 

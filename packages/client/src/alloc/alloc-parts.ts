@@ -23,7 +23,7 @@ import { groupOf, TaskStarts } from './task-starts.js';
 
 /** The parts of the node that every allocation uses. */
 export interface NodeDeps extends ValidationHookDeps {
-  /** Work around the tasks, in its order; default: none. */
+  /** Contributed hooks, in order; default: none. */
   readonly hooks?: readonly AllocationHook[];
   readonly folders: AllocFolders;
   readonly networks: NodeNetworks;
@@ -33,7 +33,7 @@ export interface NodeDeps extends ValidationHookDeps {
   readonly node: () => NodeRegistration;
   /** Part of the agent's environment that tasks may see. */
   readonly host: Readonly<Record<string, string>>;
-  /** The cgroup that contains those of all tasks; default `nomad.slice`. */
+  /** The parent cgroup of all tasks; default `nomad.slice`. */
   readonly parentCgroup?: string | undefined;
   readonly signIdentities: SignIdentities;
   readonly clock: Clock;
@@ -147,7 +147,7 @@ function refusalOf(assigned: AssignedAllocation, record: AllocRecord | undefined
   const group = groupOf(assigned);
   // Servers never place an allocation without tasks, but if one did, it would otherwise never end.
   if (group === undefined || group.tasks.length === 0) return 'The job has no such task group';
-  // Tasks of an earlier agent may still run.
+  // Tasks from before the agent restarted may still be running.
   if (record !== undefined && Object.keys(record.tasks).length > 0) return undefined;
   const problem = networkProblem(group, deps.drivers);
   if (problem !== undefined) return `${REFUSED}: failed to configure network manager: ${problem}`;

@@ -4,18 +4,18 @@ import type { UntimedEvent } from '../task-events.js';
 import { TASK_EVENTS } from '../task-events.js';
 import type { TaskKind } from '../task/task-lifecycle.js';
 
-/** The order to end an allocation. */
+/** A request to stop an allocation. */
 export interface AllocStop {
   /** An event for each task that is killed. */
   readonly cause?: UntimedEvent | undefined;
   /** Whether those tasks count as failed. */
   readonly isFailure: boolean;
   readonly noShutdownDelay: boolean;
-  /** `limit`: poststop tasks run, but only for a time. */
+  /** `limit`: poststop tasks run, but with a timeout. */
   readonly poststop: 'run' | 'limit' | 'skip';
 }
 
-/** The order to restart the tasks of an allocation together, in their lifecycle order. */
+/** A request to restart the tasks of an allocation together, in their lifecycle order. */
 export interface AllocRestart {
   readonly cause: UntimedEvent;
   /** Whether tasks that do not run are included. */
@@ -26,17 +26,17 @@ export interface AllocRestart {
 
 export type AllocPhase =
   | { readonly kind: 'new' }
-  /** For its predecessors, their disk, and room on the node. */
+  /** Waits for its predecessors, their disk, and capacity on the node. */
   | { readonly kind: 'waiting' }
   /** The hooks create directories and network, and register the services of the group. */
   | { readonly kind: 'preparing' }
-  /** The drivers look for the tasks of an earlier agent. `isPrepared`: whether the phases before have succeeded. */
+  /** The drivers recover tasks from before the agent restarted. `isPrepared`: whether the previous phases succeeded. */
   | { readonly kind: 'recovering'; readonly isPrepared: boolean }
   /** Tasks start in their lifecycle order. */
   | { readonly kind: 'running' }
-  /** The hooks deregister the services of the group, for a restart or for the end. */
+  /** The hooks deregister the group's services, before a restart or a stop. */
   | { readonly kind: 'withdrawing'; readonly restart?: AllocRestart }
-  /** The `shutdown_delay` of the group passes. */
+  /** Waits for the group's `shutdown_delay`. */
   | { readonly kind: 'delaying'; readonly restart?: AllocRestart }
   /** These tasks stop in the same order as for `killing`, and none starts before all have. */
   | { readonly kind: 'restarting'; readonly restart: AllocRestart; readonly tasks: readonly string[] }
@@ -51,9 +51,9 @@ export type AllocPhase =
 
 export interface AllocMachine {
   readonly phase: AllocPhase;
-  /** Never taken back, and carried out as soon as the phase allows. */
+  /** Never withdrawn; executed as soon as the phase allows. */
   readonly stop: AllocStop | undefined;
-  /** A restart that an earlier agent has begun. It goes on once the tasks are recovered. */
+  /** A restart that was in progress when the agent stopped. It resumes once the tasks are recovered. */
   readonly unfinishedRestart: AllocRestart | undefined;
   /** Whether the servers have said, since this agent started, that the allocation is still wanted. */
   readonly isConfirmed: boolean;
@@ -99,7 +99,7 @@ export interface TaskView {
   readonly phase: TaskPhase;
   /** Whether the tasks that follow it in the lifecycle order may start. */
   readonly hasStarted: boolean;
-  /** Whether it has ever run, under any agent. */
+  /** Whether it has ever run, including before the agent restarted. */
   readonly hasRun: boolean;
   readonly hasFailed: boolean;
 }
@@ -113,12 +113,12 @@ export interface AllocTransitionContext {
   readonly monotonicMs: number;
 }
 
-/** @param record - stored by an earlier agent */
+/** @param record - stored before the agent restarted */
 export function newAllocMachine(
   record: AllocRecord | undefined,
   { isRebooted }: Pick<AllocMachine, 'isRebooted'>,
 ): AllocMachine {
-  // A reboot has done more than any restart.
+  // A reboot supersedes any restart.
   const stored = isRebooted ? undefined : record?.restart;
   const unfinishedRestart = stored && {
     cause: TASK_EVENTS.restartSignaled(stored.reason),
@@ -128,13 +128,13 @@ export function newAllocMachine(
   return { phase: { kind: 'new' }, stop: undefined, unfinishedRestart, isConfirmed: false, isRebooted };
 }
 
-/** The restart that a new agent would have to complete. */
+/** The restart that has to be resumed if the agent restarts now. */
 export const pendingRestart = ({ phase, unfinishedRestart }: AllocMachine): AllocRestart | undefined =>
   restartOf(phase) ?? unfinishedRestart;
 
 export const restartOf = (phase: AllocPhase): AllocRestart | undefined =>
   'restart' in phase ? phase.restart : undefined;
 
-/** Whether the tasks may be restarted together. A restart in progress takes the new one over. */
+/** Whether the tasks may be restarted together. A new restart is merged into one in progress. */
 export const canRestart = ({ phase, stop }: AllocMachine): boolean =>
   stop === undefined && (phase.kind === 'running' || restartOf(phase) !== undefined);

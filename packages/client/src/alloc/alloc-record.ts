@@ -13,7 +13,7 @@ export interface AllocRecord {
   readonly network?: GroupNetwork;
   /** Data that hooks have stored, by name of the hook; missing if there is none. */
   readonly hooks?: Readonly<Record<string, unknown>>;
-  /** A restart of the allocation that has begun, for the next agent to complete. */
+  /** A restart of the allocation that is in progress, to be resumed after the agent restarts. */
   readonly restart?: { readonly reason: string; readonly allTasks: boolean; readonly isFailure: boolean };
   /** Id of the machine's boot in which the tasks were started; missing in records of earlier releases. */
   readonly boot?: string;

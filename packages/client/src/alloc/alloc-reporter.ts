@@ -13,12 +13,12 @@ export interface AllocReporterDeps {
   readonly logger: Logger;
 }
 
-/** How long a changed client status waits for others, milliseconds: long enough for the end of a very short task. */
+/** Batching delay for a changed client status: long enough to include the exit of a very short task. */
 const URGENT_MS = 20;
 /** Minimum time between two calls because of changed client statuses. */
 const INTERVAL_MS = 200;
-/** How long all other changes wait. */
-const CALM_MS = 1_000;
+/** Batching delay for all other changes. */
+const BATCH_MS = 1_000;
 const RETRY_MS = 5_000;
 /** Maximum number of reports per call. */
 const MAX_REPORTS = 256;
@@ -83,7 +83,7 @@ export class AllocReporter {
     if (digestOf(report) === this.#acknowledged.get(id)) this.#waiting.delete(id);
     else {
       this.#waiting.set(id, report);
-      this.#arm(hasNewServices ? 0 : isUrgent ? this.#urgentMs : CALM_MS);
+      this.#arm(hasNewServices ? 0 : isUrgent ? this.#urgentMs : BATCH_MS);
     }
   }
 

@@ -33,7 +33,7 @@ import { taskKind } from '../task/task-lifecycle.js';
 import { groupOf } from './task-starts.js';
 
 export interface AllocRunnerDeps extends NodeDeps {
-  /** Holds the allocation back until its predecessors have ended and there is room. */
+  /** Holds the allocation back until its predecessors have ended and the node has capacity. */
   readonly handovers: Pick<Handovers, 'receive'>;
   /** Without it, no reboot is noticed. */
   readonly boot?: Boot | undefined;
@@ -52,13 +52,13 @@ export interface AllocRunnerOptions {
 
 /** Selects the tasks of an allocation to restart. */
 export interface TaskRestart {
-  /** Its name; empty for those that run. */
+  /** Task name; empty for all running tasks. */
   readonly task: string;
   readonly allTasks: boolean;
 }
 
 export interface TaskSignal {
-  /** Its name; empty for those that run. */
+  /** Task name; empty for all running tasks. */
   readonly task: string;
   /** Such as `SIGHUP`. */
   readonly signal: string;
@@ -178,7 +178,10 @@ export class AllocRunner {
     };
   }
 
-  /** Runs the allocation in the background. @param options - `room`: resolves when the node has room for it */
+  /**
+   * Runs the allocation in the background.
+   * @param options - `capacity`: resolves when the node has capacity for it
+   */
   start({ capacity }: { readonly capacity?: Promise<void> | undefined } = {}): void {
     this.#capacity = capacity;
     // Without tasks, nothing else would report the end.
@@ -375,7 +378,7 @@ export class AllocRunner {
   }
 }
 
-/** Stands for the boot of a record that names none. */
+/** Placeholder for the boot id of a record that has none. */
 const EARLIER_BOOT = 'earlier';
 
 const viewOf = ({ name, task, machine, state }: TaskRunner): TaskView => ({

@@ -16,14 +16,14 @@ import { beforePoststop, isDead, nextToStop, ofKind, reasonToEnd, startable } fr
 import type { UntimedEvent } from '../task-events.js';
 import { RUNNER_EVENTS } from '../task-events.js';
 
-/** Delay before the hooks try again to prepare an allocation whose tasks run nevertheless. */
+/** Delay before `prepare` is retried for an allocation whose tasks are already running. */
 const PREPARE_RETRY_MS = 30_000;
 /** After a reboot, the services of the group are deregistered if its drivers take longer than this to find its tasks. */
 const SLOW_RECOVERY_MS = 5_000;
 
 /**
- * The life of an allocation, as a pure function. It handles the input, and then takes every step that the phases of the
- * tasks allow. After a request to a task, the next step waits for `tasksChanged`.
+ * The lifecycle of an allocation, as a pure function. It handles the input, and then takes every step that the phases
+ * of the tasks allow. After a request to a task, the next step waits for `tasksChanged`.
  */
 export function allocTransition(
   machine: AllocMachine,
@@ -151,7 +151,7 @@ function advance(step: Step): void {
 }
 
 function failed(step: Step, cause: UntimedEvent): void {
-  // Tasks that run are worth more than what a hook adds.
+  // A failed hook is no reason to kill running tasks.
   if (step.isRecovered && !step.hasProcesses && step.machine.stop === undefined) {
     orderStop(step, { cause, isFailure: true, noShutdownDelay: true, poststop: 'skip' });
   }
@@ -173,7 +173,7 @@ function recover(step: Step, { isPrepared }: { readonly isPrepared: boolean }): 
 function recovered(step: Step, isPrepared: boolean): void {
   const isStartingOver = !step.hasProcesses && step.machine.stop === undefined;
   if (isStartingOver && step.machine.isRebooted) {
-    // The results of these tasks, such as files in `secrets`, may have gone with the machine.
+    // The reboot may have wiped the results of these tasks, such as files in `secrets`.
     const poststart = ofKind(step.tasks, 'main').every(isDead)
       ? []
       : ofKind(step.tasks, 'poststart', 'poststart sidecar');
@@ -182,7 +182,7 @@ function recovered(step: Step, isPrepared: boolean): void {
   }
   step.set({ isRebooted: false });
   step.effects.push({ kind: 'cancelTimer' }, { kind: 'recordBoot' });
-  // The remains of the earlier tasks, such as their containers, may have been in the way.
+  // Leftovers of the previous tasks, such as their containers, may have caused the failure.
   if (isStartingOver && !isPrepared) step.enter({ kind: 'waiting' }, { kind: 'wait' });
   else run(step, { isPrepared });
 }
@@ -198,7 +198,7 @@ function withdraw(step: Step, order: { readonly restart?: AllocRestart } = {}): 
 
 /** The only place where tasks are started. */
 function startTasks(step: Step, tasks: readonly TaskView[]): void {
-  // An allocation that is ending cannot run beside its replacement for long, and may never be confirmed.
+  // A stopping allocation cannot overlap with its replacement for long, and may never be confirmed.
   const isWanted = step.machine.isConfirmed || step.machine.stop !== undefined;
   const waiting = tasks.filter(({ phase }) => phase.kind === 'waiting' && (isWanted || !phase.isUnconfirmed));
   step.request(waiting, { kind: 'start' });
@@ -308,7 +308,7 @@ function advanceStop(step: Step, stop: AllocStop): void {
   }
 }
 
-/** Tasks without a process wait neither for a delay nor for their turn, so that none starts after the order. */
+/** Tasks without a process skip the delay and the stop order, so that none starts after the stop request. */
 const idleTasks = (tasks: readonly TaskView[], { poststop }: AllocStop): readonly TaskView[] =>
   (poststop === 'skip' ? tasks : beforePoststop(tasks)).filter(({ phase }) => isIdle(phase) || isLaunching(phase));
 

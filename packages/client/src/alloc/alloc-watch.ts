@@ -107,13 +107,13 @@ export class AllocWatch {
       // The next poll only waits for a restore.
       this.#index = Math.max(1, index);
       this.#count = Object.keys(allocs).length;
-      // A server that lags behind a restore repeats its answer, and each one ends in a reset.
+      // A server that lags behind a restore repeats its response, and each one causes a reset.
       const isRepeated = clock.monotonic() - this.#refusedMs < MIN_POLL_INTERVAL_MS;
       if (isRepeated) await sleep(clock, MIN_POLL_INTERVAL_MS, { signal });
       this.#refusedMs = clock.monotonic();
       return MIN_POLL_INTERVAL_MS;
     }
-    // No change, or a stale answer from a server that lags behind and would repeat it if asked at once.
+    // No change, or a stale response from a lagging server, which an immediate retry would repeat.
     if (index <= query.minIndex && query.minIndex > 0) {
       return Math.max(0, MIN_POLL_INTERVAL_MS - (clock.monotonic() - askedMs));
     }

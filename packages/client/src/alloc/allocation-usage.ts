@@ -7,7 +7,7 @@ import type { AllocRunner } from './alloc-runner.js';
 export interface TaskLoad extends TaskUsage {
   /** Percentage of one core since the previous reading, or since the task started. */
   readonly cpuPercent: number;
-  /** The part of it that the task spent in its own code, and in the kernel. */
+  /** Its user and system shares. */
   readonly userPercent: number;
   readonly systemPercent: number;
   /** The same in MHz. */

@@ -3,7 +3,7 @@ import { processId } from '@steppe/runtime';
 import { uptime } from 'node:os';
 import type { AllocRecord } from './alloc-record.js';
 
-/** The time from a start of the machine until its shutdown. */
+/** One boot of the host. */
 export interface Boot {
   /** Empty if the system has no such id. */
   readonly id: string;
@@ -11,7 +11,7 @@ export interface Boot {
   readonly startedAtMs: number;
 }
 
-/** The first process identifies the boot, so that the restart of a container that the agent runs in counts as well. */
+/** PID 1 identifies the boot, so that a restart of the container that the agent runs in counts as a reboot. */
 export function currentBoot(clock: Clock): Boot {
   const { boot, start } = processId(1);
   return { id: boot === undefined ? '' : `${boot}/${start}`, startedAtMs: clock.now() - uptime() * 1_000 };

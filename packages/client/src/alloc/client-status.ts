@@ -5,7 +5,10 @@ export interface StatusOfAlloc {
   readonly clientDescription: string;
 }
 
-/** Derives an allocation's client status from its tasks. It is pending while none of them runs and one still will. */
+/**
+ * Derives an allocation's client status from its tasks. It is pending while no task runs and at least one has yet to
+ * start.
+ */
 export function clientStatusOf(states: readonly TaskState[]): StatusOfAlloc {
   if (states.some(({ state, failed }) => state === 'dead' && failed)) {
     return { clientStatus: 'failed', clientDescription: 'Failed tasks' };

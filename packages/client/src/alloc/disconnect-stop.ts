@@ -38,7 +38,7 @@ export class DisconnectStop {
     for (const runner of runners()) {
       const afterMs = runner.group?.disconnect?.stopOnClientAfterMs ?? 0;
       if (afterMs <= 0 || runner.isTerminal || this.#stopped.has(runner)) continue;
-      // A time below the heartbeat interval would end between two punctual heartbeats.
+      // A timeout shorter than the heartbeat interval would expire between two timely heartbeats.
       const missedMs = this.#heartbeatTtlMs + Math.min(afterMs, LATE_MS);
       const leftMs = this.#contactMs + Math.max(afterMs, missedMs) - clock.monotonic();
       if (leftMs > 0) nextMs = Math.min(nextMs, leftMs);

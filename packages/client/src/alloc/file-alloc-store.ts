@@ -50,7 +50,7 @@ export class FileAllocStore implements AllocStore {
     const draft = `${file}.new`;
     const [allocation, job] = [this.#encode(record.allocation), this.#encode(record.job)];
     const text = encodeJson({ format: FORMAT, ...record, allocation, job });
-    // Only the flush waits for the disk. Handing the other steps to a thread would take longer than the steps.
+    // Only the fsync waits for the disk. For the other steps, the thread pool would cost more than it saves.
     const descriptor = openSync(draft, 'w', 0o600);
     try {
       writeFileSync(descriptor, text);

@@ -14,7 +14,7 @@ export const beforePoststop = (tasks: Tasks): Tasks => tasks.filter(({ kind }) =
 
 const haveStarted = (tasks: Tasks): boolean => tasks.every((task) => task.hasStarted || isDead(task));
 
-/** The tasks whose turn has come. */
+/** The tasks that the lifecycle order allows to start. */
 export function startable(tasks: Tasks): Tasks {
   const isPrestartDone = ofKind(tasks, 'prestart').every(isDead) && haveStarted(ofKind(tasks, 'prestart sidecar'));
   if (!isPrestartDone) return ofKind(tasks, 'prestart', 'prestart sidecar');
@@ -28,7 +28,7 @@ export function nextToStop(tasks: Tasks): Tasks {
   return waves.find((wave) => wave.length > 0) ?? [];
 }
 
-/** Why the other tasks have to end; `undefined` if they go on. */
+/** Why the other tasks have to stop; `undefined` if they keep running. */
 export function reasonToEnd(tasks: Tasks): UntimedEvent | undefined {
   const failed = tasks.find(({ hasFailed }) => hasFailed);
   if (failed !== undefined) return TASK_EVENTS.siblingFailed(failed.name);

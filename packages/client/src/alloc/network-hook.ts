@@ -16,12 +16,14 @@ export interface NetworkHookDeps {
   readonly network: AllocNetwork;
   /** Resolves when the record of the allocation is stored. */
   readonly onChange: () => Promise<void>;
-  /** Called when the group has got another namespace or address. */
+  /** Called when the group's namespace or address has changed. */
   readonly onReplaced: () => void;
   readonly logger: Logger;
 }
 
-/** Gives a group its network before the first task, makes sure of it before each start, and removes it at the end. */
+/**
+ * Creates a group's network before its first task, verifies it before each start, and removes it after the last task.
+ */
 export class NetworkHook implements AttachedHook {
   readonly #allocation: AllocHookContext;
   readonly #deps: NetworkHookDeps;
@@ -44,7 +46,7 @@ export class NetworkHook implements AttachedHook {
       await this.#ensure();
     } catch (error) {
       if (network.current === undefined) throw error;
-      // Tasks that kept running while the agent restarted still use it, even if the engine does not answer now.
+      // Tasks that kept running while the agent restarted still use it, even if the engine is unreachable now.
       const fields = { alloc_id: this.#allocation.id, error: errorMessage(error) };
       logger.warn('failed to check allocation network', fields);
     } finally {

@@ -12,7 +12,7 @@ export const reservedCores = ({ allocatedResources }: Allocation, task: string):
 export const hasReservedCores = (allocation: Allocation): boolean =>
   Object.keys(allocation.allocatedResources?.tasks ?? {}).some((task) => reservedCores(allocation, task).length > 0);
 
-/** Resources that a task asked for, with the processor time of the cores that it has reserved. */
+/** A task's requested resources, with the CPU shares of its reserved cores. */
 export function withCores(resources: TaskResources, allocation: Allocation, task: string): TaskResources {
   const cpu = allocation.allocatedResources?.tasks[task]?.cpu;
   return cpu?.cores === undefined ? resources : { ...resources, cpu: cpu.cpuShares };
@@ -28,7 +28,7 @@ export interface SharedCoresDeps {
 /** Keeps tasks off the cores that other tasks have reserved. */
 export class SharedCores {
   readonly #deps: SharedCoresDeps;
-  /** Cores that the drivers were told last. */
+  /** The cores that were last passed to the drivers. */
   #published = '';
 
   constructor(deps: SharedCoresDeps) {
@@ -45,7 +45,7 @@ export class SharedCores {
     );
     const left = (node().resources.reservableCores ?? []).filter((core) => !reserved.has(core));
     const text = coresText(left);
-    // Servers place no task without cores on a node that has none left, and no group of processes can do without.
+    // A cpuset cannot be empty, and the scheduler places no task on shared cores if a node has none left.
     if (text === '' || text === this.#published) return;
     this.#published = text;
     for (const driver of drivers.values()) driver.shareCores?.(left);

@@ -7,14 +7,14 @@ import { NEW_TASK } from '../task/task-phase.js';
 
 type Runner = Pick<AllocRunner, 'assigned' | 'report' | 'isTerminal'>;
 
-/** The order to stop an allocation that a restored state does not have. It is stored like one from the servers. */
+/** A stop request for an allocation that a restored state does not have. It is stored like one from the servers. */
 export const asOrphan = ({ allocation, job }: AssignedAllocation): AssignedAllocation => ({
   allocation: { ...allocation, desiredStatus: 'stop', desiredDescription: 'alloc is not in the restored state' },
   job,
   identities: [],
 });
 
-/** Whether a restore has taken back the order that stopped an allocation. Tasks that ended by themselves stay ended. */
+/** Whether a restore has undone the stop of an allocation. Tasks that exited by themselves stay dead. */
 export function isRevived({ assigned, report, isTerminal }: Runner, restored: Allocation): boolean {
   if (!isServerTerminal(assigned.allocation) || isTerminalAllocation(restored)) return false;
   if (!isTerminal) return true;
@@ -23,7 +23,7 @@ export function isRevived({ assigned, report, isTerminal }: Runner, restored: Al
   return report.clientStatus !== 'failed' && (wasKilled || tasks.every(({ startedAtMs }) => startedAtMs === 0));
 }
 
-/** The record of a revived allocation: its tasks start anew, and drivers must not adopt their earlier runs. */
+/** The record of a revived allocation: its tasks start from scratch, and drivers must not adopt their previous runs. */
 export function revivedRecord({ allocation, job, tasks }: Omit<AllocRecord, 'acknowledged'>): AllocRecord {
   const anew = ({ handle, before = {} }: TaskRecord): TaskRecord => ({ state: NEW_TASK, before: handle ?? before });
   const entries = Object.entries(tasks).map(([name, task]) => [name, anew(task)] as const);

@@ -22,7 +22,7 @@ export interface TaskStartsDeps {
   readonly node: () => NodeRegistration;
   /** Part of the agent's environment that tasks may see. */
   readonly host: Variables;
-  /** The cgroup that contains those of all tasks; default `nomad.slice`. */
+  /** The parent cgroup of all tasks; default `nomad.slice`. */
   readonly parentCgroup?: string | undefined;
   /** Writes the files of a task's tokens. @returns those for its environment, by variable name */
   readonly tokens: (task: Task) => Promise<Variables>;

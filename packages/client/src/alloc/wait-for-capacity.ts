@@ -12,9 +12,9 @@ export interface NodeAllocation {
 type Capacity = Pick<NodeRegistration, 'resources' | 'reserved'>;
 
 /**
- * Waits until there is room for a new allocation. Servers place it as soon as others have been evicted or deleted, and
- * these take a while to end.
- * @param allocations - all allocations of the node, with the new one
+ * Waits until the node has capacity for a new allocation. The scheduler places it as soon as others have been preempted
+ * or deleted, but these take a while to stop.
+ * @param allocations - all allocations of the node, including the new one
  */
 export async function waitForCapacity(
   candidate: Allocation,

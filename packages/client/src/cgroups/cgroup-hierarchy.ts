@@ -9,18 +9,15 @@ const PARENT = 'nomad';
 const CONTROLLERS_V1 = ['freezer', 'cpu', 'memory'];
 const CONTROLLERS_V2 = ['cpu', 'memory'];
 
-/**
- * Version of the cgroups that limit resources; `undefined` without any. A system that has both uses version 1 for its
- * controllers.
- */
+/** The cgroup version that has the controllers; `undefined` without cgroups. A hybrid system has them in version 1. */
 export function cgroupVersion(root = ROOT): 1 | 2 | undefined {
   if (existsSync(join(root, 'cgroup.controllers'))) return 2;
   return existsSync(join(root, 'memory')) ? 1 : undefined;
 }
 
 /**
- * Prepares the groups that contain those of the tasks. @throws an `Error` with the reason why this agent cannot limit
- * tasks
+ * Prepares the parent cgroups of tasks.
+ * @throws an `Error` with the reason why this agent cannot limit tasks
  */
 export function prepareCgroups({
   root = ROOT,
@@ -43,7 +40,7 @@ export function prepareCgroups({
 function prepareControllers(root: string, parent: string): readonly number[] {
   for (const controller of CONTROLLERS_V1) mkdirSync(join(root, controller, parent), { recursive: true });
   if (!existsSync(join(root, 'cpuset'))) return [];
-  // A new group has no cores and no memory nodes, so that no process could join it.
+  // A new cpuset has no CPUs and no memory nodes, so no process could join it.
   for (const folder of [parent, join(parent, 'reserve'), join(parent, 'share')]) {
     const path = join(root, 'cpuset', folder);
     mkdirSync(path, { recursive: true });
@@ -55,7 +52,10 @@ function prepareControllers(root: string, parent: string): readonly number[] {
   return parseCores(cores) ?? [];
 }
 
-/** A controller works in a group only if all groups above pass it on. @returns the cores that tasks may use */
+/**
+ * A controller is available in a cgroup only if all its ancestors enable it.
+ * @returns the cores that tasks may use
+ */
 function prepareUnified(root: string, parent: string): readonly number[] {
   const slice = join(root, `${parent}.slice`);
   const leaves = ['share.slice', 'reserve.slice'].map((name) => join(slice, name));

@@ -19,13 +19,13 @@ interface CgroupFile {
   readonly isOptional?: boolean;
 }
 
-/** How to limit one task, as plain JSON: the supervisor carries it out and records it with the task. */
+/** How to limit one task, as plain JSON: the supervisor applies it and records it with the task. */
 export interface CgroupPlan {
   readonly version: 1 | 2;
   /** Folders to create, parents first. Each task has its own. */
   readonly folders: readonly string[];
   readonly files: readonly CgroupFile[];
-  /** Folders of groups that tasks have in common, and that stay when the task ends; missing without any. */
+  /** Directories of shared cgroups, which outlive the task; missing if there are none. */
   readonly joined?: readonly string[];
 }
 
@@ -34,9 +34,9 @@ export interface CgroupHierarchy {
   readonly version: 1 | 2;
   /** Such as `/sys/fs/cgroup`. */
   readonly root: string;
-  /** Name of the group that contains all tasks, without the suffix that version 2 adds. */
+  /** Name of the parent cgroup of all tasks, without the suffix that version 2 adds. */
   readonly parent: string;
-  /** Numbers of the processor cores that tasks may use; empty if this agent cannot choose them. */
+  /** The cores that tasks may use; empty if the cpuset controller is unavailable. */
   readonly cores: readonly number[];
 }
 
@@ -45,7 +45,7 @@ const MIN_SHARES = 2;
 const MAX_SHARES = 262_144;
 const MAX_WEIGHT = 10_000;
 
-/** Group whose cores all tasks may use that have not reserved any. */
+/** The cgroup of all tasks without reserved cores. */
 export const sharedCoresFolder = ({ version, root, parent }: CgroupHierarchy): string =>
   version === 1 ? join(root, 'cpuset', parent, 'share') : join(root, `${parent}.slice`, 'share.slice');
 
@@ -53,7 +53,7 @@ export const sharedCoresFolder = ({ version, root, parent }: CgroupHierarchy): s
 export const cgroupPlan = (place: CgroupHierarchy, name: string, limits: TaskLimits): CgroupPlan =>
   place.version === 2 ? unifiedPlan(place, name, limits) : controllerPlan(place, name, limits);
 
-/** Version 1 has a tree for each controller. */
+/** Version 1 has one hierarchy for each controller. */
 function controllerPlan(place: CgroupHierarchy, name: string, limits: TaskLimits): CgroupPlan {
   const { root, parent } = place;
   const [freezer, cpu, memory] = ['freezer', 'cpu', 'memory'].map((controller) => join(root, controller, parent, name));
@@ -96,7 +96,7 @@ function unifiedPlan({ root, parent }: CgroupHierarchy, name: string, limits: Ta
   };
 }
 
-/** `limit`: bytes that the task may use, `undefined` without a limit; `low`: bytes that it should keep. */
+/** `limit`: the hard limit in bytes, `undefined` without one; `low`: the soft reservation. */
 function memoryOf({ memoryMb, memoryMaxMb }: TaskLimits) {
   const own = memoryMb * MIB;
   if (memoryMaxMb === 0) return { limit: own, low: undefined };

@@ -14,7 +14,7 @@ export function shareCores(place: CgroupHierarchy, cores: readonly number[]): vo
   if (place.version === 1 && cores.length < place.cores.length) gather(place, folder);
 }
 
-/** Moves processes of tasks to the shared group that were started by an earlier version, which had no such group. */
+/** Moves tasks that an earlier release started into the shared cgroup, which that release did not have. */
 function gather({ root, parent }: CgroupHierarchy, folder: string): void {
   const tasks = join(root, 'freezer', parent);
   const known = new Set(processesIn(folder));
@@ -24,7 +24,7 @@ function gather({ root, parent }: CgroupHierarchy, folder: string): void {
       try {
         writeFileSync(join(folder, 'cgroup.procs'), `${pid}`);
       } catch {
-        // It has ended in the meantime.
+        // The process has exited in the meantime.
       }
     }
   }

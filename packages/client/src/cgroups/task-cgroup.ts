@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { CgroupPlan } from './cgroup-plan.js';
 
 const RETRY_MS = 10;
-/** Processes that wait for a disk cannot be killed, and must not hold up the end of their task. */
+/** Processes in uninterruptible sleep cannot be killed, and must not block the end of their task. */
 const MAX_RETRIES = 200;
 
 /** Creates the cgroups of a task and sets its limits. @throws file system errors */
@@ -39,8 +39,8 @@ export const joinFiles = ({ folders, joined = [] }: CgroupPlan): readonly string
   [...folders, ...joined].map((folder) => join(folder, 'cgroup.procs'));
 
 /**
- * Kills the processes that are left in the cgroups of a task, and removes the cgroups.
- * @returns whether the kernel has killed a process of the task for lack of memory
+ * Kills the remaining processes in a task's cgroups, and removes the cgroups.
+ * @returns whether the task was OOM-killed
  */
 export async function endCgroup(plan: CgroupPlan, clock: Clock): Promise<boolean> {
   const oomKilled = plan.folders.some((folder) => oomKills(folder) > 0);
@@ -60,7 +60,7 @@ function oomKills(folder: string): number {
 
 function killAll({ version, folders: [first = ''] }: CgroupPlan): void {
   if (version === 2 && isWritten(join(first, 'cgroup.kill'), '1')) return;
-  // Frozen processes cannot start others while they are being killed.
+  // Frozen processes cannot fork while they are being killed.
   const state = version === 1 ? ['freezer.state', 'FROZEN', 'THAWED'] : ['cgroup.freeze', '1', '0'];
   const [file = '', frozen = '', thawed = ''] = state;
   const pids = processesIn(first);
@@ -70,13 +70,13 @@ function killAll({ version, folders: [first = ''] }: CgroupPlan): void {
     try {
       process.kill(pid, 'SIGKILL');
     } catch {
-      // It has ended in the meantime.
+      // The process has exited in the meantime.
     }
   }
   isWritten(join(first, file), thawed);
 }
 
-/** Ids of the processes in a cgroup. 0 stands for processes that this one cannot see. */
+/** Pids in a cgroup. 0 stands for processes in another PID namespace. */
 export const processesIn = (folder: string): readonly number[] =>
   textOf(join(folder, 'cgroup.procs'))
     .split('\n')

@@ -8,15 +8,15 @@ import { clientError } from '../errors.js';
 import { shareCores } from './shared-cores.js';
 
 export interface TaskCgroupsOptions {
-  /** Where the system has its cgroups; default: `/sys/fs/cgroup`. */
+  /** The cgroup mount point; default: `/sys/fs/cgroup`. */
   readonly root?: string;
-  /** Name of the group that contains those of all tasks, with or without `.slice`; default: `nomad`. */
+  /** Name of the parent cgroup of all tasks, with or without `.slice`; default: `nomad`. */
   readonly parent?: string | undefined;
 }
 
 const nameOf = (parent = ''): string | undefined => parent.replace(/^\/+|\.slice$/g, '') || undefined;
 
-/** What tasks see as the name of the group that contains theirs; `undefined` for the default. */
+/** The name of the parent cgroup as tasks see it; `undefined` for the default. */
 export function parentCgroup(parent: string | undefined): string | undefined {
   const name = nameOf(parent);
   return name === undefined ? undefined : `${name}.slice`;
@@ -40,7 +40,7 @@ export class TaskCgroups {
     return 'problem' in found ? found.problem : undefined;
   }
 
-  /** Numbers of the processor cores that tasks can use, alone or together; empty if this agent cannot choose them. */
+  /** The cores that tasks can reserve or share; empty if the cpuset controller is unavailable. */
   get cores(): readonly number[] {
     const found = this.#find();
     return 'problem' in found ? [] : found.place.cores;

@@ -53,7 +53,7 @@ export const DefaultGroupNetworks = token<core.GroupNetworks>('@steppe/client/De
 export type TaskDriver = core.TaskDriver;
 export const TaskDriver = token<core.TaskDriver>('@steppe/client/TaskDriver');
 
-/** Contribution point: work around the tasks of allocations. The key is the name. */
+/** Contribution point: lifecycle hooks of allocations and their tasks. The key is the name. */
 export type AllocationHook = core.AllocationHook;
 export const AllocationHook = token<core.AllocationHook>('@steppe/client/AllocationHook');
 

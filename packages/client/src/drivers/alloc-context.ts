@@ -15,7 +15,7 @@ export interface AllocContext {
   readonly origin: TaskOrigin;
   /** Ports of the group, with the address of the node on which each was reserved. */
   readonly ports: readonly AllocatedPort[];
-  /** Ports of the task's own network, which old jobs have instead of ports of the group. */
+  /** Ports of the task-level network, which old jobs use instead of group ports. */
   readonly taskPorts?: readonly AllocatedPort[] | undefined;
   /** Volumes that the task mounts. */
   readonly mounts: readonly TaskMount[];
@@ -25,7 +25,7 @@ export interface AllocContext {
   readonly dns?: DnsSettings | undefined;
   /** Numbers of the processor cores that are reserved for the task. */
   readonly cores: readonly number[];
-  /** Processors of the node, of which the task's share is a part. Always present when the agent starts a task. */
+  /** The node's CPU resources, to which the task's shares are relative. Always present when the agent starts a task. */
   readonly processors?: Pick<NodeResources, 'cpuShares' | 'totalCores'>;
 }
 
@@ -48,24 +48,24 @@ export interface TaskMount {
   /** Absolute path in the task. */
   readonly target: string;
   readonly readOnly: boolean;
-  /** Which mounts below this one appear on the other side. */
+  /** The mount propagation mode. */
   readonly propagation: 'private' | 'host-to-task' | 'bidirectional';
   /** `z` or `Z` if the driver may relabel the source for SELinux. */
   readonly selinuxLabel?: string;
 }
 
-/** A network of its own for the tasks of a group. */
+/** The network namespace that the tasks of a group share. */
 export interface GroupNetwork {
   /** Path of the network namespace, for `nsenter --net`. */
   readonly namespace: string;
-  /** Container that holds the network; `undefined` if the agent has made the namespace itself. */
+  /** The pause container that holds the network; `undefined` if the agent has created the namespace itself. */
   readonly containerId?: string | undefined;
   /** Address of the group in its network; empty without one. */
   readonly address: string;
   readonly hostname: string;
 }
 
-/** Complete settings of a resolver; those that the job leaves out are the node's. */
+/** Complete DNS settings; those that the job omits are the node's. */
 export interface DnsSettings {
   readonly servers: readonly string[];
   readonly searches: readonly string[];
@@ -91,12 +91,12 @@ export interface DriverAbilities {
   readonly hostname: boolean;
   /**
    * `node` (default): tasks get the visible part of the agent's environment; `own`: only their own variables and
-   * Nomad's, because they bring their programs along.
+   * Nomad's, because they bring their own image.
    */
   readonly environment?: 'node' | 'own';
   /**
-   * For drivers with a file system of their own whose tasks run as users of the node: the user of a task that names none.
-   * The agent gives the files of such tasks to their users.
+   * For drivers with filesystem isolation whose tasks run as host users: the user of a task that names none. The agent
+   * makes that user the owner of the task's files.
    */
   readonly defaultUser?: string;
 }

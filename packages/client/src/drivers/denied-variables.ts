@@ -1,4 +1,4 @@
-/** Returns an environment without the denied variables. `*` in a name matches any text. */
+/** Returns an environment without the denied variables. `*` in a name is a wildcard. */
 export function withoutVariables(
   env: Readonly<Record<string, string>>,
   denied: readonly string[],

@@ -19,7 +19,7 @@ export interface DriverWatchOptions {
   readonly timeoutMs: number;
 }
 
-/** How often drivers are fingerprinted, because the programs that they need may come and go. */
+/** Drivers are fingerprinted periodically, because the programs that they need may come and go. */
 const INTERVAL_MS = 30_000;
 /** How long the start of the agent waits for drivers. Later results change the registration. */
 const STARTUP_WAIT_MS = 1_000;

@@ -16,6 +16,6 @@ export function findCommand(
   if (ofTask !== undefined || command.includes('/')) return ofTask ?? command;
   const ofMachine = [env['PATH'] ?? '', searchPath].flatMap((path) => path.split(delimiter)).filter(isAbsolute);
   const files = ofMachine.map((folder) => join(folder, command)).filter(isFile);
-  // A file without the execute bit does not hide a program, but it may be one of the task that gets the bit.
+  // A non-executable file does not shadow a program, but is the fallback: it may be the task's, and be made executable.
   return files.find(isExecutable) ?? files[0] ?? command;
 }

@@ -1,7 +1,7 @@
 import type { AllocatedPort } from '@steppe/domain';
 import type { GroupNetwork } from './alloc-context.js';
 
-/** Requirements of a group that has a network of its own. */
+/** The network namespace that a group needs. */
 export interface GroupNetworkRequest {
   readonly allocId: string;
   readonly nodeId: string;
@@ -29,12 +29,12 @@ export interface BridgeSettings {
 /** Creates networks that the tasks of a group share. */
 export interface GroupNetworks {
   /**
-   * Creates the network of an allocation, or returns the one that an earlier agent created.
-   * @param before - that network, as the earlier agent recorded it
+   * Creates the network of an allocation, or returns the one from before the agent restarted.
+   * @param before - that network, as it was recorded
    */
   create(request: GroupNetworkRequest, before?: GroupNetwork): Promise<GroupNetwork>;
   /** Removes everything that belongs to the network, even if a part has already gone. */
   remove(allocId: string): Promise<void>;
-  /** Removes networks that an earlier agent of this node has left behind. @param known - allocations that keep theirs */
+  /** Removes orphaned networks of this node. @param known - allocations that keep theirs */
   removeOthers?(nodeId: string, known: ReadonlySet<string>): Promise<void>;
 }

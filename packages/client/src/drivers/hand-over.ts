@@ -9,8 +9,8 @@ import type { ProcessUser } from './process-user.js';
 const STICKY = 0o1775;
 
 /**
- * Gives the contents of a task's folder to the user that the task runs as. After the first start, the task creates all
- * files itself, and only `secrets` can be new: it is in memory, and empty after a reboot.
+ * Makes the task's user the owner of the task directory's contents. After the first start, the task creates all files
+ * itself, and only `secrets` can be new: it is in memory, and empty after a reboot.
  */
 export async function handOver(taskFolder: string, user: ProcessUser): Promise<void> {
   await using(openBelow(dirname(taskFolder), [basename(taskFolder)]), async (task) => {

@@ -16,7 +16,7 @@ import { processAbilities } from './raw-exec-driver.js';
 import { SupervisedTasks } from './supervisor/supervised-task.js';
 import type { RunningTask, TaskDriver, TaskStart } from './task-driver.js';
 
-/** Paths of the programs that run beside the agent; default: the installed ones. */
+/** Paths of the helper programs; default: the installed ones. */
 export interface NodePrograms {
   readonly supervisor: string;
   /** Runs a module in a process. */
@@ -107,7 +107,7 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
     handle: Readonly<Record<string, unknown>>,
     start: TaskStart,
   ): Promise<RunningTask | undefined> {
-    // A thread ended together with its agent.
+    // A thread does not survive its agent.
     return Object.keys(handle).length === 0 ? undefined : super.recover(handle, start);
   }
 
@@ -124,7 +124,7 @@ function moduleOf(name: string, { taskFolder }: TaskStart): string {
   return !isAbsolute(name) && isFile(own) ? own : name;
 }
 
-/** Memory of a Node.js process beside its heap. */
+/** Memory of a Node.js process outside its heap. */
 const RUNTIME_MB = 48;
 const LEAST_MEMORY_MB = 64;
 

@@ -3,7 +3,9 @@ import { execInTask } from './commands/exec-in-task.js';
 import type { SupervisedTasks } from './supervisor/supervised-task.js';
 import type { RunningTask, TaskCommand, TaskDriver, TaskStart } from './task-driver.js';
 
-/** A driver that runs tasks as processes under the node's supervisor. It finds them again, and runs commands beside them. */
+/**
+ * A driver that runs tasks as processes under the node's supervisor. It can recover them, and exec commands in them.
+ */
 export abstract class ProcessDriver implements Pick<TaskDriver, 'recover' | 'find' | 'clear'> {
   protected readonly tasks: SupervisedTasks;
 
@@ -23,10 +25,10 @@ export abstract class ProcessDriver implements Pick<TaskDriver, 'recover' | 'fin
     await this.tasks.clear(taskFolder);
   }
 
-  /** Where a command beside a task runs. @param pid - of the process that keeps the task */
+  /** How to exec a command in a task. @param pid - of the task's shim */
   protected abstract commandPlace(task: TaskStart, pid: number, command: TaskCommand): Promise<ExecContext>;
 
-  /** Lets a task run commands. */
+  /** Adds exec support to a task. */
   protected withCommands<T extends RunningTask | undefined>(running: T, task: TaskStart): T {
     if (running === undefined) return running;
     const pid = Number(running.handle['pid']);

@@ -9,7 +9,7 @@ const KIB = 1_024;
 
 /**
  * Resource usage of a process group according to `/proc`; zero on systems without it.
- * @param options - `but`: process to leave out
+ * @param options - `but`: pid to exclude
  */
 export function usageOfGroup(
   pid: number,

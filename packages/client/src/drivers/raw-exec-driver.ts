@@ -23,7 +23,7 @@ import type { RunningTask, TaskDriver, TaskStart } from './task-driver.js';
 export interface RawExecOptions {
   /** Whether tasks may run on this node without isolation, as the agent's own user. */
   readonly enabled: boolean;
-  /** Environment variables that no task gets; `*` matches any text. Default: none. */
+  /** Environment variables that no task gets; `*` is a wildcard. Default: none. */
   readonly deniedVariables?: readonly string[];
   /** Default: none. */
   readonly deniedIds?: DeniedIds;
@@ -48,7 +48,7 @@ export interface ProcessDriverDeps extends Pick<SupervisorDeps, 'clock'> {
   readonly cgroups?: TaskCgroups | undefined;
 }
 
-/** Abilities of drivers that run processes of the node. Only root may let them join a network. */
+/** Abilities of drivers that run host processes. Joining a network namespace requires root. */
 export const processAbilities = (): DriverAbilities => ({ ...PLAIN_DRIVER, groupNetwork: process.getuid?.() === 0 });
 
 /** Accepted without effect, because most tasks need these only on shared machines. */

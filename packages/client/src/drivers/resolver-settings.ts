@@ -24,7 +24,7 @@ function parseResolvConf(text: string): DnsSettings {
     lines.filter(([first]) => first === key).map(([, ...values]) => values);
   return {
     servers: valuesOf('nameserver').flatMap(([server = '']) => server),
-    // Of several lines, the resolver uses the last.
+    // If there are several such lines, the resolver uses the last.
     searches: valuesOf('search').at(-1) ?? [],
     options: valuesOf('options').flat(),
   };

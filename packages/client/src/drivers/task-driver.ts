@@ -29,9 +29,9 @@ export interface TaskStart {
    */
   readonly signal?: AbortSignal | undefined;
   /**
-   * Handle of the previous run, whose end is known; empty if there was none. If a driver finds a newer run of the task,
-   * an agent that was killed had started it, and the driver returns that run instead of starting another. If this is
-   * missing, the task is always started.
+   * Handle of the previous run, which is known to have ended; empty if there was none. If a driver finds a newer run of
+   * the task, the agent was killed after starting it, and the driver returns that run instead of starting another. If
+   * this is missing, the task is always started.
    */
   readonly before?: Readonly<Record<string, unknown>> | undefined;
   /**
@@ -49,7 +49,7 @@ export interface TaskExit {
   /** Number of the signal that ended the task, or 0. */
   readonly signal: number;
   readonly oomKilled: boolean;
-  /** Why the task was ended; empty if it exited by itself. */
+  /** Why the task was killed; empty if it exited by itself. */
   readonly reason: string;
 }
 
@@ -74,22 +74,22 @@ export interface ContainerReadings {
   readonly cacheBytes: number | undefined;
   readonly swapBytes: number | undefined;
   readonly mappedFileBytes: number | undefined;
-  /** How often the container had to wait because of its processor limit, and for how long in nanoseconds. */
+  /** How often the container was CPU-throttled, and for how long in nanoseconds. */
   readonly throttledPeriods: number;
   readonly throttledTimeNs: number;
 }
 
-/** A command to run in the surroundings of a task. */
+/** A command to exec in a task. */
 export interface TaskCommand {
   /** The program and its arguments. */
   readonly command: readonly string[];
-  /** Gives the command a terminal. All its output is then `stdout`. */
+  /** Allocates a pseudo-terminal. All output then goes to `stdout`. */
   readonly hasTerminal: boolean;
 }
 
-/** A command that runs beside a task. */
+/** A command that has been exec'd in a task. */
 export interface RunningCommand {
-  /** Its end is the end of the command's input. */
+  /** Ending it sends EOF to the command. */
   readonly stdin: Writable;
   readonly stdout: Readable;
   readonly stderr: Readable;
@@ -103,7 +103,7 @@ export interface RunningCommand {
 
 /** A running task. */
 export interface RunningTask {
-  /** Lets the driver find the task again after a restart of the agent; plain JSON. */
+  /** Lets the driver recover the task after a restart of the agent; plain JSON. */
   readonly handle: Readonly<Record<string, unknown>>;
   /** Notes for the user about the start, shown as task events. */
   readonly notes?: readonly string[];
@@ -152,10 +152,10 @@ export interface TaskDriver extends Contribution {
    */
   find?(task: TaskStart): Promise<RunningTask | undefined>;
   /**
-   * Keeps tasks that have not reserved cores to the given ones, running tasks included. Called before the first task and
+   * Pins tasks without reserved cores to the given ones, running tasks included. Called before the first task and
    * whenever these cores change, on nodes that offer cores for reservation.
    */
   shareCores?(cores: readonly number[]): void;
-  /** Ends a task that {@link TaskDriver.find} would find, for a folder whose allocation should no longer run. */
+  /** Stops a task that {@link TaskDriver.find} would find, for a directory whose allocation should no longer run. */
   clear?(taskFolder: string): Promise<void>;
 }

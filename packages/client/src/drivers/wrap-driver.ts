@@ -1,8 +1,8 @@
 import type { TaskDriver } from './task-driver.js';
 
 /**
- * Creates a driver that does some things in another way, and everything else like the given one.
- * @param changes - the members that replace those of `inner`, and may call them
+ * Creates a driver that overrides some members of `inner` and delegates the rest.
+ * @param changes - the overrides, which may call `inner`
  */
 export function wrapDriver(inner: TaskDriver, changes: Partial<TaskDriver>): TaskDriver {
   return new Proxy(inner, {

@@ -1,8 +1,8 @@
 import loadMediaTypes from './load-media-types.cjs';
 
-/** Media type of everything that is not known to be something else. */
+/** The fallback media type. */
 export const BINARY = 'application/octet-stream';
-/** Number of bytes that decide the type of a file whose name does not. */
+/** Number of bytes that are sniffed if the file name does not tell the type. */
 export const SNIFFED_BYTES = 512;
 
 /**

@@ -2,7 +2,7 @@ import type { Clock } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
 import type { FileHandle } from 'node:fs/promises';
 
-/** A piece of a file. */
+/** A chunk of a file. */
 export interface FileFrame {
   /** Path relative to the allocation's folder. */
   readonly file: string;

@@ -9,19 +9,21 @@ export interface BridgeFingerprinterDeps {
   readonly isRoot?: boolean;
 }
 
-/** Programs with which Nomad connects groups. Jobs ask for them, but Steppe does without. */
+/**
+ * The CNI plugins that Nomad uses for bridge networking. Jobs have constraints on them, but Steppe does not need them.
+ */
 const PLUGINS = ['bridge', 'firewall', 'host-local', 'loopback', 'portmap'];
 const PLUGIN_VERSION = '1.0.0';
 /**
- * Succeeds if the needed programs exist, this user may change the network, which not every container permits to root,
- * and the kernel has the module `bridge` or can load it.
+ * Succeeds if the needed programs exist, this user may configure the network (root in a container may not), and the
+ * kernel has the `bridge` module or can load it.
  */
 const HAS_ALL = `
 command -v ip && command -v nsenter && nft list tables || exit 1
 [ -d /sys/module/bridge ] && exit 0
 cd "/lib/modules/$(uname -r)" && grep -q "/bridge\\.ko" modules.builtin modules.dep`;
 
-/** Offers groups a network of their own if the agent can create one. */
+/** Advertises bridge networking if the agent can create network namespaces. */
 export class BridgeFingerprinter implements Fingerprinter {
   readonly name = 'bridge';
   readonly #options: BridgeOptions;
@@ -46,7 +48,7 @@ export class BridgeFingerprinter implements Fingerprinter {
 const isDone = (): boolean => true;
 const isNotDone = (): boolean => false;
 
-/** What a node reports if groups can have a network of their own. */
+/** The fingerprint of a node that supports bridge networking. */
 export const offeredBridge = ({ hairpinMode = false, ...options }: BridgeOptions): Fingerprint => ({
   attributes: {
     'nomad.bridge.hairpin_mode': `${hairpinMode}`,

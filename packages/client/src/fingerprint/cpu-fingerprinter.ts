@@ -9,7 +9,7 @@ export interface CpuFingerprinterOptions {
   readonly totalComputeMhz?: number;
   /** Numbers of the cores that tasks may use; default: all. */
   readonly usableCores?: readonly number[] | undefined;
-  /** What the node keeps for itself; default: nothing. */
+  /** Resources reserved for the host; default: none. */
   readonly reserved?: Partial<Pick<ReservedResources, 'cpuShares' | 'cores'>>;
 }
 

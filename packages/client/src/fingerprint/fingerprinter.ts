@@ -18,6 +18,6 @@ export interface Fingerprinter extends Contribution {
   /** Key of the contribution; shown in logs and metrics. */
   readonly name: string;
   fingerprint(): Promise<Fingerprint>;
-  /** Reports what is found later, until the signal is aborted. Never rejects. */
+  /** Reports later changes until the signal aborts. Never rejects. */
   follow?(found: (fingerprint: Fingerprint) => void, options: { readonly signal: AbortSignal }): Promise<void>;
 }

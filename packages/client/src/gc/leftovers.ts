@@ -13,10 +13,10 @@ export interface LeftoversDeps {
   readonly logger: Logger;
 }
 
-/** The verdict on an allocation without a record: leave it alone, end its tasks, or also remove its data. */
+/** What to do with an allocation without a record: leave it alone, stop its tasks, or also remove its data. */
 export type LeftoverAction = 'keep' | 'stop' | 'remove';
 
-/** Directories of allocations without a record. An earlier agent lost the record, or was killed before it wrote one. */
+/** Directories of allocations without a record: the record was lost, or the agent was killed before writing one. */
 export class Leftovers {
   readonly #deps: LeftoversDeps;
   readonly #ids = new Set<string>();
@@ -50,7 +50,7 @@ export class Leftovers {
     this.#isSwept = false;
   }
 
-  /** Ends the tasks of one allocation. Never rejects: the sweep tries again, and reports a failure. */
+  /** Stops the tasks of one allocation. Never rejects: the sweep retries, and reports a failure. */
   async stopTasks(id: string): Promise<void> {
     const found = (await this.#deps.folders.list().catch(() => [])).find(({ allocId }) => allocId === id);
     await this.#clear(found?.tasks ?? []).catch(() => undefined);

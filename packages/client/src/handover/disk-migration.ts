@@ -28,7 +28,7 @@ export interface MigrationRequest {
 
 export type MigrationResult =
   | { readonly kind: 'migrated'; readonly summary: TransferSummary }
-  /** The node of the predecessor has no data of it. */
+  /** The predecessor's node has no data for it. */
   | { readonly kind: 'absent' }
   /** `hasBegun`: the node of the predecessor has data. */
   | { readonly kind: 'failed'; readonly reason: string; readonly hasBegun: boolean };
@@ -36,11 +36,11 @@ export type MigrationResult =
 const MAX_TRANSFERS = 8;
 /** A sender that is silent for this long has stalled. */
 const IDLE_TIMEOUT_MS = 60_000;
-/** Retries end when both limits are reached. A node that stays away is marked as down earlier, which ends them too. */
+/** Retries stop when both limits are reached. An unreachable node is marked as down earlier, which stops them too. */
 const RETRY_WINDOW_MS = 300_000;
 const MIN_ATTEMPTS = 3;
 const RETRY = { baseMs: 500, maxMs: 5_000 } as const;
-/** Failures that another attempt would repeat. */
+/** Failures that are not worth a retry. */
 const FINAL_CODES = ['HANDOVER_REFUSED', 'CLIENT_DISK_REJECTED', 'CLIENT_DISK_UNREADABLE'];
 
 /** Fetches ephemeral disks from other nodes. */

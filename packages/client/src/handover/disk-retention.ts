@@ -9,7 +9,7 @@ import type { LocalAllocation } from './local-allocation.js';
 export interface DiskRetentionDeps {
   readonly local: (id: string) => LocalAllocation | undefined;
   readonly servers: DiskServers;
-  /** Called when allocations have become free to be removed. */
+  /** Called when allocations have become eligible for garbage collection. */
   readonly onRelease: () => void;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -17,7 +17,7 @@ export interface DiskRetentionDeps {
 
 interface Retained {
   readonly allocation: LocalAllocation;
-  /** When the servers last confirmed the demand, on the monotonic clock. */
+  /** When the servers last confirmed that the disk is needed, on the monotonic clock. */
   confirmedMs: number;
   demand: DiskDemand;
 }
@@ -27,7 +27,7 @@ const ANSWER_MS = 5_000;
 /** A node without servers must still be able to free its disk. */
 const UNCONFIRMED_MS = 3_600_000;
 
-/** Keeps ended allocations from the garbage collector until the servers say that no replacement needs their disks. */
+/** Exempts terminal allocations from garbage collection until the servers say that no replacement needs their disks. */
 export class DiskRetention {
   readonly #deps: DiskRetentionDeps;
   readonly #retained = new Map<string, Retained>();
@@ -59,7 +59,7 @@ export class DiskRetention {
     this.#seen.add(ended);
     const { id, group } = ended;
     const { allocation } = ended.assigned;
-    // The version of a replacement may be the first with a sticky disk.
+    // The replacement's job version may be the first with a sticky disk.
     if (!hasStickyDisk(group) && allocation.nextAllocation === '') return;
     const confirmedMs = this.#deps.clock.monotonic();
     this.#retained.set(id, { allocation: ended, confirmedMs, demand: 'reserved' });
@@ -104,7 +104,7 @@ export class DiskRetention {
     if (asked.some(([id]) => !this.#retained.has(id))) onRelease();
   }
 
-  /** @returns `undefined` without an answer */
+  /** @returns `undefined` without a response */
   async #ask(asked: readonly [string, Retained][]): Promise<Readonly<Record<string, DiskDemand>> | undefined> {
     const { servers, clock, logger } = this.#deps;
     const call = (this.#call = new AbortController());

@@ -28,7 +28,7 @@ function describe({ files, bytes, omitted, demoted }: TransferSummary): string {
   ].join('; ');
 }
 
-/** Task events of a hand-over. Nomad has none: it only logs. */
+/** Task events of a handover. Nomad has none: it only logs. */
 export const HANDOVER_EVENTS = {
   waiting: (from: Predecessor) => event(WAITING, `Waiting for ${named(from)} to stop`, from.id),
   notWaiting: (reason: string) => event(WAITING, `Cannot wait for previous allocations on other nodes: ${reason}`),

@@ -23,9 +23,9 @@ export interface HandoversDeps {
   readonly disks: EphemeralDisks | undefined;
   /** Without them, only predecessors on this node count. */
   readonly servers: DiskServers | undefined;
-  /** Whether the servers' state is not the one that the allocations come from, so that its answers do not count. */
+  /** Whether the servers' state is not the one that the allocations come from, so that their responses are ignored. */
   readonly isSuspended: () => boolean;
-  /** Called when allocations have become free to be removed. */
+  /** Called when allocations have become eligible for garbage collection. */
   readonly onRelease: () => void;
   readonly clock: Clock;
   readonly random: Random;
@@ -35,7 +35,7 @@ export interface HandoversDeps {
 export interface ReceiveOptions extends Progress {
   /** Resolves when the servers have confirmed the allocation. */
   readonly confirmed: Promise<void>;
-  /** Resolves when the node has room for it. */
+  /** Resolves when the node has capacity for it. */
   readonly capacity: Promise<void> | undefined;
 }
 
@@ -44,7 +44,9 @@ const DELIVERY_IDLE_MS = 15_000;
 const DELIVERY_POLL_MS = 250;
 const COLLECTED = 'it has been garbage-collected';
 
-/** Passes the place and the ephemeral disk of allocations to their replacements, on this node and between nodes. */
+/**
+ * Makes replacements wait for their predecessors and hands them their ephemeral disks, on this node and between nodes.
+ */
 export class Handovers {
   readonly #deps: HandoversDeps;
   readonly #wait: PredecessorWait;
@@ -65,8 +67,8 @@ export class Handovers {
   }
 
   /**
-   * Resolves when an allocation may be set up: its predecessors have ended, there is room, and their disk is ready to be
-   * installed or an event says why it is not. Can be repeated after an interruption at any point.
+   * Resolves when an allocation may be set up: its predecessors have ended, the node has capacity, and their disk is
+   * ready to be installed or an event says why it is not. Can be repeated after an interruption at any point.
    * @throws the reason of the signal, and errors of this node's file system
    */
   async receive(successor: LocalAllocation, options: ReceiveOptions): Promise<void> {
@@ -99,7 +101,7 @@ export class Handovers {
   }
 
   /**
-   * Streams the disk of an allocation for another node, as a server has ordered.
+   * Streams the disk of an allocation to another node, at the request of a server.
    * @throws CLIENT_ALLOC_NOT_ENDED, CLIENT_DISK_UNREADABLE
    */
   async *upload(order: DiskExport): AsyncGenerator<Uint8Array> {
@@ -170,7 +172,7 @@ export class Handovers {
   async #reclaim(revived: LocalAllocation, disks: EphemeralDisks, options: ReceiveOptions): Promise<void> {
     const { confirmed, note, signal } = options;
     if (disks.holderOf(revived.id) === revived.id) return;
-    // An agent that was killed may just not have stored that the allocation has ended.
+    // The agent may have been killed before it stored that the allocation had ended.
     await unlessAborted(confirmed, signal);
     const problem = await this.#takeFromHolder(revived.id, revived, disks, signal);
     if (problem !== undefined) await disks.forgetHolder(revived.id);

@@ -8,7 +8,7 @@ export interface LocalAllocation {
   readonly report: Pick<AllocReport, 'taskStates'>;
   /** Whether all its tasks are dead, including poststop tasks. */
   readonly isTerminal: boolean;
-  /** Whether it has been told to end. */
+  /** Whether it has been told to stop. */
   readonly isEnding: boolean;
   readonly ended: Promise<void>;
 }

@@ -18,7 +18,7 @@ export interface PredecessorWaitDeps {
   readonly logger: Logger;
 }
 
-/** Lets a step of a hand-over report its progress and be cancelled. */
+/** Lets a step of a handover report its progress and be cancelled. */
 export interface Progress {
   readonly note: (event: UntimedEvent) => void;
   readonly signal: AbortSignal;
@@ -32,7 +32,7 @@ export interface Predecessors {
 }
 
 const LONG_POLL_MS = 30_000;
-/** Further allocations poll at intervals, so that the session keeps room for heartbeats. */
+/** Further allocations poll at intervals, so that the session has streams left for heartbeats. */
 const MAX_LONG_POLLS = 32;
 const POLL_INTERVAL_MS = 1_000;
 const RETRY = { baseMs: 500, maxMs: 10_000 } as const;
@@ -61,7 +61,7 @@ export class PredecessorWait {
       if (chain === undefined) note(HANDOVER_EVENTS.notWaiting(OLD_SERVERS));
       found = chain === undefined ? { chain: near, gap: OLD_SERVERS } : { chain };
     }
-    // Servers take a lost allocation for ended, but this node knows better.
+    // The servers consider a lost allocation terminal, but it may still run on this node.
     for (const predecessor of found.chain) {
       const local = this.#deps.local(predecessor.id);
       if (local?.isTerminal === false) announce(predecessor);
@@ -85,7 +85,7 @@ export class PredecessorWait {
     return { chain, isComplete: true };
   }
 
-  /** @returns the chain once none of it runs; `undefined` if the servers cannot tell */
+  /** @returns the chain once none of its allocations runs; `undefined` if the servers cannot tell */
   async #askServers(
     servers: DiskServers,
     successor: LocalAllocation,

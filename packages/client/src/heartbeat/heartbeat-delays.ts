@@ -30,7 +30,7 @@ interface Registration {
 }
 
 /**
- * Calculates when to contact the servers again. Random, so that clients that lost the same server do not all return at
+ * Calculates when to contact the servers again. Jitter keeps clients that lost the same server from all returning at
  * once.
  */
 export class HeartbeatDelays {

@@ -35,12 +35,12 @@ export interface Contact {
 }
 
 /**
- * How long the first server has for a heartbeat, milliseconds. After its usual deadline, the servers would already consider
- * the node missing. The next one gets that deadline, in case all of them are slow.
+ * Timeout of a heartbeat at the first server. After the usual deadline, the node would already have missed its TTL. The
+ * next server gets that deadline, in case all of them are slow.
  */
 const FIRST_TRY_MS = 3_000;
-/** Maximum delay of the reply to a punctual heartbeat, milliseconds. */
-const PUNCTUAL_MS = 1_000;
+/** Maximum latency of the reply to a timely heartbeat. */
+const MAX_LATENCY_MS = 1_000;
 
 /** The kind of request that a reply belongs to. */
 export interface ContactKind {
@@ -110,7 +110,7 @@ export class HeartbeatLoop {
     signal.removeEventListener('abort', end);
   }
 
-  /** @returns milliseconds to the next turn */
+  /** @returns milliseconds until the next attempt */
   async #attempt(signal: AbortSignal): Promise<number> {
     try {
       await this.#deps.prepare();
@@ -168,10 +168,10 @@ export class HeartbeatLoop {
     const { caller, clock, onReply } = this.#deps;
     const reply = await caller.call(async (server) => checkHeartbeatReply(server, await perform(server)), { signal });
     this.#failures = 0;
-    // Servers that have missed a heartbeat by less than that tell it by the status of the node.
+    // If the heartbeat was late by less than that, only the node's status shows that the servers have missed it.
     const isMissed = this.#status === 'ready' && reply.status === 'initializing';
     this.#status = reply.status;
-    const isReconnect = this.#isDisconnected || isMissed || this.#leftMs() < -PUNCTUAL_MS;
+    const isReconnect = this.#isDisconnected || isMissed || this.#leftMs() < -MAX_LATENCY_MS;
     this.#isDisconnected = isReconnect && !isHeartbeat;
     this.#contact = { atMs: clock.monotonic(), heartbeatTtlMs: reply.heartbeatTtlMs };
     onReply(reply, { isHeartbeat, isReconnect });

@@ -18,9 +18,9 @@ import type { GroupNetwork } from '../drivers/alloc-context.js';
 export type Variables = Readonly<Record<string, string>>;
 
 /**
- * Contribution point: work around the tasks of allocations, such as the files that a task needs before it starts. The
- * key is `name`, which appears in the events of failures. Hooks run in the order of {@link HOOK_ORDER}; a hook without
- * `order` comes last.
+ * Contribution point: lifecycle hooks of allocations and their tasks, for example to write the files that a task needs
+ * before it starts. The key is `name`, which appears in failure events. Hooks run in the order of {@link HOOK_ORDER}; a
+ * hook without `order` comes last.
  */
 export interface AllocationHook extends Contribution {
   readonly name: string;
@@ -46,8 +46,8 @@ export const HOOK_ORDER = {
 /** A hook of one allocation. All methods are optional, and are called in this order, one at a time. */
 export interface AttachedHook {
   /**
-   * Creates what tasks cannot run without, once for each run of the agent. A failure counts as for `prepare`. The signal
-   * aborts when the allocation has to end; `prepare` is then skipped, but poststop tasks may still run.
+   * Creates what tasks cannot run without, once per agent process. A failure is handled as for `prepare`. The signal
+   * aborts when the allocation has to stop; `prepare` is then skipped, but poststop tasks may still run.
    */
   setUp?(options: Pick<TaskStartContext, 'signal'>): Promise<void>;
   /**
@@ -63,9 +63,12 @@ export interface AttachedHook {
   killing?(): void;
   /** All tasks are dead. */
   ended?(): Promise<void>;
-  /** Removes what `setUp` has created, after every `ended` and in reverse order. An earlier agent may have set it up. */
+  /**
+   * Removes what `setUp` has created, after every `ended` and in reverse order. `setUp` may have run before the agent
+   * restarted.
+   */
   tearDown?(): Promise<void>;
-  /** The agent stops and leaves the tasks running: ends all background work. */
+  /** The agent is stopping and leaves the tasks running: cancel all background work. */
   release?(): void;
   /** Part of what the node reports about the allocation. Call {@link AllocHookContext.changed} when it changes. */
   report?(): Partial<AllocReport>;
@@ -85,15 +88,21 @@ export interface TaskHook {
    * @returns variables for the task, which replace those of the job
    */
   prepare?(start: TaskStartContext): Promise<Variables | undefined>;
-  /** Called instead of `prepare` for a task that was started by an earlier agent, or without this hook. Must be quick. */
+  /**
+   * Called instead of `prepare` for a task that was started before the agent restarted, or without this hook. Must be
+   * quick.
+   */
   resume?(start: TaskStartContext): Promise<Variables | undefined>;
-  /** The task runs. A failure is an event of the task, which keeps running. */
+  /** The task is running. A failure becomes a task event, and the task keeps running. */
   started?(): Promise<void>;
   /** As {@link AttachedHook.updated}, whether the task runs or not. */
   updated?(): void;
-  /** The task will be stopped, which waits until this has settled, or has ended. */
+  /** The task has exited, or is about to be stopped. The stop waits until this has settled. */
   stopping?(): Promise<void>;
-  /** The task is dead or lost, or the agent stops: ends all background work. May be repeated, and `prepare` may follow. */
+  /**
+   * The task is dead or lost, or the agent is stopping: cancel all background work. May be repeated, and `prepare` may
+   * follow.
+   */
   release?(): void;
 }
 
@@ -112,7 +121,7 @@ export interface CurrentAllocation {
   readonly node: NodeRegistration;
 }
 
-/** What a hook can learn about its allocation, and do with it. */
+/** A hook's access to its allocation. */
 export interface AllocHookContext {
   readonly id: string;
   /** Whether the agent has restarted since the allocation began. */
@@ -124,7 +133,7 @@ export interface AllocHookContext {
   tasks(): readonly TaskHookContext[];
   /** Replaces `${…}` with values of the node and of the allocation. Unknown references stay unchanged. */
   interpolate(text: string): string;
-  /** Facts about the node by the names that job files use: `attr.…`, `meta.…` and `node.…`. */
+  /** Node attributes and metadata by their names in job files: `attr.…`, `meta.…` and `node.…`. */
   references(): Variables;
   /** Restarts the allocation because it is not healthy; the restart policies of its tasks decide about the next start. */
   restartUnhealthy(cause: UntimedEvent): void;
@@ -138,14 +147,14 @@ export interface AllocHookContext {
   reported(timeoutMs: number): Promise<void>;
   /** What the hook has stored; `undefined` at first. Survives a restart of the agent. */
   recall(): unknown;
-  /** Stores a plain JSON value instead of the earlier one. Resolves when it is on the disk. */
+  /** Stores a plain JSON value, replacing the previous one. Resolves when it is on disk. */
   remember(value: unknown): Promise<void>;
 }
 
-/** What a hook can learn about a task, and do with it. */
+/** A hook's access to a task. */
 export interface TaskHookContext {
   readonly name: string;
-  /** The task as the current job has it. */
+  /** The task in the current version of the job. */
   task(): Task;
   state(): TaskState;
   /** Folders on the node. */
@@ -160,7 +169,7 @@ export interface TaskHookContext {
   token(): string | undefined;
   /** `undefined` while the task does not run. */
   running(): RunningTask | undefined;
-  /** Runs a command beside the task. Rejects with CLIENT_TASK_NOT_RUNNING or CLIENT_COMMAND_UNSUPPORTED. */
+  /** Executes a command in the task. Rejects with CLIENT_TASK_NOT_RUNNING or CLIENT_COMMAND_UNSUPPORTED. */
   execute(command: TaskCommand): Promise<RunningCommand>;
   /** Records an event. */
   note(event: UntimedEvent): void;

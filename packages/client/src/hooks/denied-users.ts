@@ -35,7 +35,7 @@ export class DeniedUsers {
   }
 }
 
-/** `undefined` for a user whom the node does not know. */
+/** `undefined` for a user that does not exist on the node. */
 async function uidOf(user: string): Promise<number | undefined> {
   if (user === 'root') return 0;
   if (/^\s*[+-]?\d+$/.test(user)) return Number(user) || 0;

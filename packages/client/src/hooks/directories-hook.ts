@@ -25,10 +25,10 @@ export class DirectoriesHook implements AttachedHook {
   async setUp({ signal }: Pick<TaskStartContext, 'signal'>): Promise<void> {
     const { folders } = this.#deps;
     const { id } = this.#allocation;
-    const hooked = this.#allocation.tasks();
-    const taskStates = Object.fromEntries(hooked.map((task) => [task.name, task.state()]));
-    if (!wasSetUp({ taskStates })) for (const task of hooked) task.note(TASK_EVENTS.setup());
-    const tasks = hooked.map((task) => task.task());
+    const contexts = this.#allocation.tasks();
+    const taskStates = Object.fromEntries(contexts.map((task) => [task.name, task.state()]));
+    if (!wasSetUp({ taskStates })) for (const task of contexts) task.note(TASK_EVENTS.setup());
+    const tasks = contexts.map((task) => task.task());
     const names = tasks.map(({ name }) => name);
     const secretsMb = tasks.map(({ resources }) => resources?.secretsMb ?? 0);
     try {

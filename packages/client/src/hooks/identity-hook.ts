@@ -33,7 +33,7 @@ export class IdentityHook implements AttachedHook {
   readonly #allocId: string;
   readonly #deps: IdentityHookDeps;
   readonly #tasks = new Map<string, TaskHookContext>();
-  /** Identities renewed while their task was starting or being recovered, perhaps with the earlier tokens; by task. */
+  /** Identities renewed while their task was starting or being recovered, perhaps with the old tokens; by task. */
   readonly #late = new Map<string, readonly TaskIdentity[]>();
   /** Concurrent writes to the same file would conflict. */
   readonly #writes = new SerialQueue();
@@ -73,9 +73,9 @@ export class IdentityHook implements AttachedHook {
 
   updated(): void {
     this.#take();
-    for (const hooked of this.#tasks.values()) {
-      const task = hooked.task();
-      if (hooked.state().state === 'running') void this.#attempt(task, () => this.#write(task, identitiesOf(task)));
+    for (const context of this.#tasks.values()) {
+      const task = context.task();
+      if (context.state().state === 'running') void this.#attempt(task, () => this.#write(task, identitiesOf(task)));
     }
   }
 
@@ -87,18 +87,18 @@ export class IdentityHook implements AttachedHook {
     this.tokens.stop();
   }
 
-  forTask(hooked: TaskHookContext): TaskHook {
-    this.#tasks.set(hooked.name, hooked);
+  forTask(context: TaskHookContext): TaskHook {
+    this.#tasks.set(context.name, context);
     return {
       // The tokens of a dead task have not been renewed.
       setUp: async () => {
-        if (hooked.state().restarts > 0) this.tokens.resume();
+        if (context.state().restarts > 0) this.tokens.resume();
       },
       started: async () => {
-        const renewed = this.#late.get(hooked.name);
-        this.#late.delete(hooked.name);
+        const renewed = this.#late.get(context.name);
+        this.#late.delete(context.name);
         // Not awaited, because a restart waits for the hooks.
-        if (renewed !== undefined) void this.#attempt(hooked.task(), () => this.#deliver(hooked.task(), renewed));
+        if (renewed !== undefined) void this.#attempt(context.task(), () => this.#deliver(context.task(), renewed));
       },
     };
   }
@@ -112,22 +112,22 @@ export class IdentityHook implements AttachedHook {
 
   /** Writes renewed tokens and applies the task's change mode. Rejects when the tokens cannot be written. */
   async #deliver(task: Task, renewed: readonly TaskIdentity[]): Promise<void> {
-    const hooked = this.#tasks.get(task.name);
-    if (hooked?.running() === undefined) {
+    const context = this.#tasks.get(task.name);
+    if (context?.running() === undefined) {
       this.#late.set(task.name, [...new Set([...(this.#late.get(task.name) ?? []), ...renewed])]);
       return;
     }
     await this.#write(task, renewed);
-    if (hooked.running() === undefined) return;
+    if (context.running() === undefined) return;
     const restarting = renewed.find(({ changeMode }) => changeMode === 'restart');
     if (restarting !== undefined) {
-      void hooked.restart(TASK_EVENTS.restartSignaled(newToken(restarting)));
+      void context.restart(TASK_EVENTS.restartSignaled(newToken(restarting)));
       return;
     }
     for (const identity of renewed.filter(({ changeMode }) => changeMode === 'signal')) {
       const { changeSignal: signal } = identity;
       try {
-        await hooked.signal(signal, newToken(identity));
+        await context.signal(signal, newToken(identity));
       } catch (error) {
         const details = { alloc_id: this.#allocId, task: task.name, signal, error: errorMessage(error) };
         this.#deps.logger.warn('failed to send signal to task', details);

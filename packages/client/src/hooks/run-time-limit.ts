@@ -5,7 +5,7 @@ import { HOOK_ORDER } from './allocation-hook.js';
 
 const EXCEEDED = 'allocation exceeded max_run_duration';
 
-/** Ends the allocations of batch jobs whose group has a `max_run_duration` when that time is over. */
+/** Stops batch allocations that exceed the `max_run_duration` of their group. */
 export class RunTimeLimit implements AllocationHook {
   readonly name = 'max_run_duration';
   readonly order = HOOK_ORDER.runTimeLimit;

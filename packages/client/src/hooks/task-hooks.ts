@@ -12,7 +12,7 @@ export interface TaskHookSource {
 interface Slot extends TaskHookSource {
   /** `undefined` while the hook has nothing to do. */
   hook: TaskHook | undefined;
-  /** How much the hook knows of the current run. */
+  /** How far the hook has been called for the current run. */
   stage: 'idle' | 'prepared' | 'started';
 }
 
@@ -35,7 +35,7 @@ export class TaskHooks {
     return this.#slots.some(({ hook }) => hook?.prepare !== undefined || hook?.resume !== undefined);
   }
 
-  /** Asks the hooks that have had nothing to do, and tells new ones if the task runs. */
+  /** Asks again the hooks that had nothing to do, and notifies new ones if the task is running. */
   attach(): void {
     for (const slot of this.#slots) {
       try {
@@ -76,7 +76,7 @@ export class TaskHooks {
     });
   }
 
-  /** Tells each hook once per run. Never rejects. */
+  /** Notifies each hook once per run. Never rejects. */
   started(): Promise<void> {
     this.#isStarted = true;
     return this.#queue.run(() =>
@@ -95,7 +95,7 @@ export class TaskHooks {
     this.#notify((hook) => hook.updated?.());
   }
 
-  /** Tells the hooks that know of the run, once. Never rejects. */
+  /** Notifies the hooks that have seen the run, once. Never rejects. */
   stopping(): Promise<void> {
     if (!this.#isStarted) return Promise.resolve();
     this.#isStarted = false;

@@ -13,9 +13,9 @@ export interface ValidationHookDeps {
 
 /** Refuses to start a task whose user or volumes this node does not allow. */
 export const validationHook = (allocation: AllocHookContext, deps: ValidationHookDeps): AttachedHook => ({
-  forTask: (hooked) => ({
+  forTask: (context) => ({
     setUp: async () => {
-      const task = hooked.task();
+      const task = context.task();
       if ((await deps.deniedUsers?.includes(task)) === true) {
         const reason = `running as user ${JSON.stringify(task.user)} is disallowed`;
         throw hookFailure(TASK_EVENTS.hookFailed('validate', reason), 'stop');

@@ -12,15 +12,15 @@ export async function readRecordFile(file: string): Promise<unknown> {
 }
 
 /**
- * Keeps an unreadable file in the directory `unreadable` beside it, where it survives being replaced by a rename or
- * removed. Doing so again after a restart adds nothing.
+ * Preserves an unreadable file in the sibling directory `unreadable`, where it survives being replaced by a rename or
+ * removed. Idempotent across restarts.
  * @returns the path of the copy
  */
 export async function keepUnreadable(file: string): Promise<string> {
   const { mtimeMs } = await stat(file);
   const copy = join(dirname(file), 'unreadable', `${basename(file)}.${Math.floor(mtimeMs)}`);
   await mkdir(dirname(copy), { recursive: true, mode: 0o700 });
-  // A hard link needs neither disk space nor a file that can be read. Directories and some file systems have none.
+  // A hard link needs neither disk space nor a readable file. Directories and some file systems do not support it.
   await link(file, copy).catch(async (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EEXIST') await rename(file, copy);
   });

@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process';
 import { TOOL_PATH } from './system-tools.js';
 
 /**
- * Runs a program of the system and resolves with its output. Rejects with what it wrote to stderr. @param input - text
- * for its standard input
+ * Runs a system program and resolves with its stdout. Rejects with its stderr.
+ * @param input - its stdin
  */
 export type RunProgram = (program: string, args: readonly string[], input?: string) => Promise<string>;
 

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from '
 import { dirname, join } from 'node:path';
 import { clientError } from '../errors.js';
 
-/** Identity of a node towards the servers. */
+/** The identity with which a node authenticates to the servers. */
 export interface NodeIdentity {
   /** UUID. */
   readonly id: string;

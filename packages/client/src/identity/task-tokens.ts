@@ -31,7 +31,7 @@ interface Expiring {
   readonly identity: TaskIdentity;
 }
 
-/** A token is renewed after half of its lifetime, plus a random delay of up to this fraction of that half. */
+/** A token is renewed after half of its lifetime, plus a jitter of up to this fraction of that half. */
 const SPREAD = 0.1;
 const RETRY = { baseMs: 1_000, maxMs: 60_000, spread: [1, 1.25] } as const;
 

@@ -12,7 +12,7 @@ export interface GroupInput extends CurrentAllocation {
   readonly groupAddress?: string | undefined;
   /** The directory of the allocation on the node; default: unknown. */
   readonly allocDir?: string | undefined;
-  /** The cgroup that contains those of all tasks; default `nomad.slice`. */
+  /** The parent cgroup of all tasks; default `nomad.slice`. */
   readonly parentCgroup?: string | undefined;
 }
 
@@ -49,7 +49,7 @@ export function metaVariables(
   for (const [written, text] of Object.entries(meta)) {
     const key = interpolateText(written, scope, budget);
     const value = interpolateText(text, scope, budget);
-    // Unicode has letters whose capitals are ASCII or longer, which would change the name in the process.
+    // Some Unicode letters have an uppercase form that is ASCII or longer, which would change the name in the process.
     const capitals = key.replace(/[a-z]+/g, (letters) => letters.toUpperCase());
     const entry = { [`NOMAD_META_${capitals}`]: value, [`NOMAD_META_${key}`]: value };
     Object.assign(variables, entry);

@@ -40,7 +40,7 @@ function groupPort(port: AllocatedPort, groupAddress: string): Readonly<Record<s
   };
 }
 
-/** A port of a task's own network, which old jobs have. */
+/** A port of a task-level network, which old jobs use. */
 function ownPort({ label, value, hostIp }: AllocatedPort): Readonly<Record<string, string>> {
   return {
     [`NOMAD_PORT_${label}`]: `${value}`,

@@ -13,8 +13,8 @@ export interface NodeInput {
 const MAX_INSERTED_IN_SETTING = 32 * 1_024;
 
 /**
- * Resolves references in every place of a job; places differ only in their variables. Creating a scope takes constant
- * time, because hooks do it for each of many settings.
+ * Resolves references anywhere in a job; scopes differ only in their variables. Creating a scope takes constant time,
+ * because hooks do it for each of many settings.
  */
 export const scopeOf =
   (input: NodeInput, variables: Variables): Resolve =>
@@ -25,7 +25,7 @@ export const scopeOf =
 export const interpolateSetting = (text: string, scope: Resolve): string =>
   interpolateText(text, scope, new InterpolationBudget(MAX_INSERTED_IN_SETTING));
 
-/** Facts about a node by the names that job files use: `attr.…`, `meta.…` and `node.…`. */
+/** Node attributes and metadata by their names in job files: `attr.…`, `meta.…` and `node.…`. */
 export function nodeReferences(input: NodeInput): Variables {
   const references = { ...nodeFields(input) };
   for (const [name, value] of Object.entries(input.node.attributes)) references[`attr.${name}`] = value;

@@ -1,6 +1,6 @@
 import type { BridgeSettings } from '../drivers/group-networks.js';
 
-/** How groups with a network of their own are connected. */
+/** Settings of bridge networking. */
 export interface BridgeOptions {
   /** Name of the bridge; default `nomad`. */
   readonly name?: string;
@@ -8,7 +8,7 @@ export interface BridgeOptions {
   readonly subnet?: string;
   /** Whether ports are forwarded on every address of the node instead of only the assigned one; default true. */
   readonly bindsEveryAddress?: boolean;
-  /** Only shown to jobs, because groups can always reach themselves through ports of the node; default false. */
+  /** Only advertised to jobs, because groups can always reach themselves through host ports; default false. */
   readonly hairpinMode?: boolean;
 }
 
@@ -16,7 +16,7 @@ const DEFAULT_NAME = 'nomad';
 const DEFAULT_SUBNET = '172.26.64.0/20';
 
 /**
- * The bridges of a node. Engines for containers and the agent each have their own, with one half of the subnet, because
+ * The bridges of a node. Container engines and the agent each have their own, with one half of the subnet, because
  * neither knows which addresses the other uses.
  */
 export function bridgesOf({ name = '', subnet = '' }: BridgeOptions): {

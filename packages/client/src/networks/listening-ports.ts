@@ -13,8 +13,8 @@ interface Socket {
 }
 
 /**
- * The first of these ports that a program on the node uses. Forwarding it would cut off that program, because packets
- * are forwarded before they reach it.
+ * The first of these ports that a host process uses. Forwarding it would cut off that process, because DNAT applies
+ * before local delivery.
  */
 export async function portInUse(ports: readonly AllocatedPort[], run: RunProgram): Promise<AllocatedPort | undefined> {
   if (ports.length === 0) return undefined;
@@ -41,7 +41,7 @@ function openSockets(table: string, state: string): readonly Socket[] {
   });
 }
 
-/** The kernel writes IPv4 addresses with the last part first, on the usual processors. */
+/** The kernel prints IPv4 addresses in host byte order, which is assumed to be little-endian. */
 const hexOf = (address: string): string =>
   address
     .split('.')

@@ -19,7 +19,7 @@ interface Link {
   readonly ifalias?: string;
 }
 
-/** The end of a group's connection on the side of the node. */
+/** The host end of a group's veth pair. */
 interface Port {
   readonly device: string;
   readonly bridge: string;
@@ -27,8 +27,8 @@ interface Port {
 }
 
 /**
- * Creates networks for groups with the kernel's own means: a namespace for each group, connected to a bridge. Interfaces
- * carry a note about their owner and address, so that nothing has to be remembered.
+ * Creates a network namespace for each group and connects it to a bridge. The alias of each interface has its owner and
+ * address, so no other state is needed.
  */
 export class NamespaceNetworks implements GroupNetworks {
   readonly #run: RunProgram;
@@ -56,7 +56,10 @@ export class NamespaceNetworks implements GroupNetworks {
     return this.#serialized(() => this.#remove(allocId));
   }
 
-  /** Removes what earlier runs of this agent have left behind. @param known - allocations that keep their networks */
+  /**
+   * Removes networks left over from before the agent restarted.
+   * @param known - allocations that keep their networks
+   */
   removeOthers(nodeId: string, known: ReadonlySet<string>): Promise<void> {
     return this.#serialized(async () => {
       // Without the program `ip`, there cannot be any.
@@ -68,7 +71,7 @@ export class NamespaceNetworks implements GroupNetworks {
     });
   }
 
-  /** Removes the name of a namespace that has gone, as it remains after a reboot if `/run` is on a disk. */
+  /** Removes the file of a dead namespace, which survives a reboot if `/run` is on a disk. */
   async #isUsable(allocId: string): Promise<boolean> {
     if (!(await this.#namespaces()).includes(allocId)) return false;
     try {
@@ -122,7 +125,7 @@ export class NamespaceNetworks implements GroupNetworks {
     const inside = ['-n', allocId];
     await this.#ip(['link', 'add', 'name', device, 'type', 'veth', 'peer', 'name', 'eth0', 'netns', allocId]);
     await this.#ip(['link', 'set', 'dev', device, 'alias', `${OWNER}:${address}`, 'master', bridge.name, 'up']);
-    // Without it, a group could not reach itself through a port of the node.
+    // Without hairpin mode, a group could not reach itself through a host port.
     await this.#ip(['link', 'set', 'dev', device, 'type', 'bridge_slave', 'hairpin', 'on']);
     await this.#ip([...inside, 'address', 'add', `${address}/${bitsOf(bridge.subnet)}`, 'dev', 'eth0']);
     await this.#ip([...inside, 'link', 'set', 'dev', 'eth0', 'up']);

@@ -16,7 +16,7 @@ interface NftObject {
   readonly map?: { readonly name: string; readonly elem?: readonly Element[] };
 }
 
-/** Forwards ports of the node to groups on a bridge, with a table of its own in the kernel's packet filter. */
+/** Forwards host ports to groups on a bridge, with its own nftables table. */
 export class PortForwarding {
   readonly #table: string;
   readonly #run: RunProgram;

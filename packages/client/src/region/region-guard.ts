@@ -36,21 +36,21 @@ const MAX_REMEMBERED = 32;
 const ADVICE = 'restore a snapshot, or run "steppe node accept-region"';
 
 /**
- * Keeps a node from following servers that do not have the state of its region. Any reply can raise a doubt, but only
- * that to a registration decides it: a registration is a write, so its reply never comes from a server that lags behind.
+ * Keeps a node from following servers that do not have the state of its region. Any reply can suggest a mismatch, but
+ * only the reply to a registration decides: a registration is a write, so its reply never comes from a lagging server.
  */
 export class RegionGuard implements NodeRegion {
   readonly #deps: RegionGuardDeps;
   readonly #saves = new CoalescingRunner(() => this.#save());
   readonly #listeners = new Set<() => void>();
-  /** Aborts when the node stops following the servers, or starts anew. */
+  /** Aborts when the node stops following the servers, or starts over. */
   #phase = new AbortController();
   #guarded: GuardedNode | undefined;
   #record = NO_REGION;
   /** Stamp of the latest registration. */
   #seen: RegionStamp | undefined;
   #mismatch: string | undefined;
-  #isInDoubt = false;
+  #isMismatchSuspected = false;
   /** Whether the next list says nothing about the stored allocations: the record is unreadable, or the node has a new id. */
   #isHistoryBroken = false;
 
@@ -101,12 +101,12 @@ export class RegionGuard implements NodeRegion {
       this.#converge(stamp);
     } else {
       if (stamp.epoch !== '' && this.#record.epoch === '') this.#update({ id: stamp.id, epoch: stamp.epoch });
-      if (this.#isInDoubt) this.#node.onResume(false);
+      if (this.#isMismatchSuspected) this.#node.onResume(false);
     }
-    this.#isInDoubt = false;
+    this.#isMismatchSuspected = false;
   }
 
-  /** Notes the reply to a heartbeat, which comes from the leader. */
+  /** Checks the reply to a heartbeat, which comes from the leader. */
   heard({ region }: HeartbeatReply): void {
     if (region !== undefined) this.#compare(region, region.index);
   }
@@ -115,10 +115,13 @@ export class RegionGuard implements NodeRegion {
   admits({ region, index }: Pick<AllocationIndexes, 'region' | 'index'>): boolean {
     // While a server of an earlier version leads, the stamps of its followers cannot be confirmed.
     this.#compare(this.seenEpoch === '' ? undefined : region, index);
-    return !this.#isInDoubt && this.#mismatch === undefined;
+    return !this.#isMismatchSuspected && this.#mismatch === undefined;
   }
 
-  /** Notes a list of allocations that the node acts on. @param allocs - `allocModifyIndex` by id */
+  /**
+   * Records a list of allocations that the node acts on.
+   * @param allocs - `allocModifyIndex` by id
+   */
   advance(allocs: AllocationIndexes['allocs']): void {
     const index = Object.values(allocs).reduce((highest, each) => Math.max(highest, each), this.#record.index);
     const retained = this.#record.retained.filter((id) => !Object.hasOwn(allocs, id));
@@ -175,8 +178,8 @@ export class RegionGuard implements NodeRegion {
       region === undefined && this.seenEpoch === ''
         ? isBehind !== isSuspended
         : (region?.epoch ?? this.seenEpoch) !== this.seenEpoch || (isBehind && !isSuspended);
-    if (isChanged && !this.#isInDoubt) {
-      this.#isInDoubt = true;
+    if (isChanged && !this.#isMismatchSuspected) {
+      this.#isMismatchSuspected = true;
       this.#node.register();
     }
   }
@@ -213,7 +216,7 @@ export class RegionGuard implements NodeRegion {
     void this.#saves.request();
   }
 
-  /** A change that is lost only makes the next agent reach the same verdict again. */
+  /** If a change is lost, the agent only reaches the same verdict again after a restart. */
   async #save(): Promise<void> {
     const { store, logger } = this.#deps;
     try {

@@ -111,7 +111,7 @@ const labelsOf = (node: OwnNode): MetricLabels => ({
   node_status: node.status,
 });
 
-/** Counts how often each task was started, restarted, and ended in either way. */
+/** Counts how often each task was started, restarted, completed and failed. */
 function countTasks(metrics: Target, allocation: AllocationState, options: TaskLabelOptions): void {
   for (const [task, { state, failed, restarts, startedAtMs }] of Object.entries(allocation.taskStates)) {
     const labels = taskLabels(allocation, task, options);

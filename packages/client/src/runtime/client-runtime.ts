@@ -43,7 +43,10 @@ export interface ClientRuntime {
   files(allocId: string): AllocFiles;
   /** Current resource usage of an allocation's tasks. Rejects with CLIENT_ALLOC_UNKNOWN. */
   usage(allocId: string): Promise<AllocationUsage>;
-  /** A task of an allocation, to run commands beside it. @throws CLIENT_ALLOC_UNKNOWN, CLIENT_TASK_UNKNOWN */
+  /**
+   * A task of an allocation, to exec commands in it.
+   * @throws CLIENT_ALLOC_UNKNOWN, CLIENT_TASK_UNKNOWN
+   */
   task(allocId: string, name: string): HostedTask;
   /** The latest results of an allocation's health checks. @throws CLIENT_ALLOC_UNKNOWN */
   checks(allocId: string): readonly CheckResult[];

@@ -18,7 +18,7 @@ const PARTS: readonly { readonly name: string; readonly prefix: string; readonly
   { name: 'host_volume_plugins', prefix: 'plugins.host_volume.' },
 ];
 
-/** Nomad's fingerprinters that an agent may lack. Denying one is no mistake. */
+/** Nomad's fingerprinters that an agent may lack. Denying one causes no warning. */
 const NOMAD_ONLY: ReadonlySet<string> = new Set([
   'cni',
   'consul',

@@ -6,7 +6,7 @@ import type { ServerCallOptions } from './server-link.js';
 
 type Demands = Readonly<Record<string, DiskDemand>>;
 
-/** Port: calls from a node to servers with which allocations follow their predecessors. */
+/** Port: the RPCs with which allocations wait for their predecessors and fetch their disks. */
 export interface DiskLink {
   /** Returns the predecessors of an allocation, newest first, once none of them runs or after `maxWaitMs`. */
   predecessors(
@@ -28,7 +28,7 @@ export interface DiskServers {
   demands(ids: readonly string[], signal: AbortSignal): Promise<Demands>;
 }
 
-/** Whether an agent that a call needs is of a release without hand-overs between nodes. */
+/** Whether an agent that a call needs runs a release without handovers between nodes. */
 export const isUnsupported = (error: unknown): boolean => isSteppeError(error, 'RPC_METHOD_UNKNOWN');
 
 /**
@@ -43,7 +43,7 @@ export function diskServers(link: DiskLink, node: NodeCredentials, servers: () =
         return await call(server);
       } catch (error) {
         if (!isUnsent(error) && !isUnsupported(error)) throw error;
-        // A server that is down may never return, so the answer of an old one counts.
+        // A server that is down may never return, so the response of an outdated one counts.
         if (!isUnsupported(failure)) failure = error;
       }
     }
@@ -68,7 +68,7 @@ export function diskServers(link: DiskLink, node: NodeCredentials, servers: () =
 
 export const suspended = (): Error => new Error('the node waits for the state of its region to be restored');
 
-/** Fails calls and discards their answers while the servers do not have the state of the node's region. */
+/** Fails calls and discards their responses while the servers do not have the state of the node's region. */
 export function unlessSuspended(servers: DiskServers, isSuspended: () => boolean): DiskServers {
   async function guarded<Reply>(call: () => Promise<Reply>): Promise<Reply> {
     const reply = isSuspended() ? undefined : await call();

@@ -3,17 +3,19 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 /** Port: the HTTP API of the region for the tasks of this node, provided by the assembly. */
 export interface TaskApi {
   /**
-   * Answers a GET request, as any agent would. Rejects with system errors, or when the signal is aborted.
+   * Serves a GET request, as any agent would. Rejects with system errors, or when the signal aborts.
    * @param url - path and query
-   * @param options - `token`: of the task that asks
+   * @param options - `token`: of the requesting task
    */
   get(
     url: string,
     options: { readonly token: string | undefined; readonly signal: AbortSignal },
   ): Promise<TaskApiReply>;
-  /** Calls `listener` when indexes of earlier replies have lost their meaning. Returns a function that removes it. */
+  /**
+   * Calls `listener` when a restore has invalidated the indexes of earlier replies. Returns a function that removes it.
+   */
   onDidRestore?(listener: () => void): () => void;
-  /** Answers any request that arrives on a socket of a task. Each one needs a token. */
+  /** Serves any request that arrives on a task's socket. Each one needs a token. */
   handle(request: IncomingMessage, response: ServerResponse): void;
 }
 

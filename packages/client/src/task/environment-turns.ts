@@ -2,7 +2,7 @@ import { FairSemaphore } from '@steppe/runtime';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { TaskEnvironmentInput } from '../interpolation/task-environment.js';
 
-/** Variables up to which building an environment takes less than a millisecond. */
+/** Up to this many variables, building an environment takes less than a millisecond. */
 const FEW_VARIABLES = 200;
 const FEW_TASKS = 16;
 const VARIABLES_PER_PORT = 10;
@@ -10,9 +10,9 @@ const VARIABLES_PER_PORT = 10;
 const TURNS = new FairSemaphore([1]);
 
 /**
- * Gives an environment that is large, or one of many, a turn of the event loop to itself. Each task repeats the ports and
- * the meta of its group, so the tasks of one job could otherwise block the agent for many seconds.
- * @returns `undefined` if the environment is small, and need not wait
+ * Yields to the event loop before a large environment, or one of many, is built. Each task repeats the ports and the
+ * meta of its group, so the tasks of one job could otherwise block the agent for many seconds.
+ * @returns `undefined` if the environment is small and need not wait
  */
 export function turnForEnvironment({
   job,

@@ -18,18 +18,18 @@ export interface RestartInput {
   /** Whether another attempt could succeed. */
   readonly isRecoverable: boolean;
   readonly monotonicMs: number;
-  /** From 0 up to 1. */
+  /** In [0, 1). */
   readonly random: number;
 }
 
-/** Maximum random addition to a restart delay, as a fraction of it. */
+/** Maximum jitter of a restart delay, as a fraction of it. */
 const JITTER = 0.25;
 
 /** Applies the restart policy to a task that has ended or could not be started. */
 export function decideRestart(before: RestartCount, question: RestartInput): RestartDecision {
   const { policy, isRecoverable, monotonicMs, random } = question;
   const { attempts, delayMs, intervalMs, mode } = policy;
-  // A policy without restarts is the reason for every kind of failure.
+  // If the policy allows no restarts, that is the reported reason for every kind of failure.
   if (attempts === 0) return { action: 'fail', reason: 'Policy allows no restarts' };
   if (!isRecoverable) return { action: 'fail', reason: 'Error was unrecoverable' };
   const restarts =

@@ -26,7 +26,7 @@ export interface RecoveredTask {
 /** Driver errors that a retry cannot fix. */
 const UNRECOVERABLE = ['DRIVER_CONFIG_INVALID', 'DRIVER_DISABLED', 'DRIVER_START_REFUSED'] as const;
 
-/** Gets a process for a task through its hooks and its driver: a new one, or that of an earlier agent. */
+/** Starts or recovers the process of a task, through its hooks and its driver. */
 export class TaskLauncher {
   readonly #name: string;
   readonly #driverName: string;

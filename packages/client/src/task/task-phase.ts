@@ -14,18 +14,18 @@ export interface TaskStop {
   readonly noShutdownDelay: boolean;
 }
 
-/** A phase in which a process may exist that cannot be stopped yet. Requests are kept until that is known. */
+/** A phase in which a process may exist but cannot be stopped yet. Requests are deferred until that is known. */
 interface Undecided {
   readonly stop?: TaskStop;
   readonly isDetaching?: boolean;
 }
 
 export type TaskPhase =
-  /** An earlier agent may have started it. */
+  /** It may have been started before the agent restarted. */
   | ({ readonly kind: 'unknown' } & Undecided)
-  /** The driver looks for it. */
+  /** The driver tries to recover it. */
   | ({ readonly kind: 'recovering'; readonly afterReboot: boolean } & Undecided)
-  /** It has ended without the agent, and the driver fetches its exit status. */
+  /** It exited while the agent was down, and the driver fetches its exit status. */
   | ({ readonly kind: 'reaping'; readonly afterReboot: boolean } & Undecided)
   /** Every start begins here, when the allocation allows it. `isUnconfirmed`: it may have been replaced meanwhile. */
   | { readonly kind: 'waiting'; readonly isUnconfirmed: boolean }
@@ -40,7 +40,7 @@ export type TaskPhase =
   | { readonly kind: 'delaying'; readonly stop: TaskStop }
   /** It has been sent its kill signal. */
   | { readonly kind: 'killing'; readonly stop: TaskStop }
-  /** The delay of its restart policy passes. */
+  /** Waits for the delay of its restart policy. */
   | { readonly kind: 'backoff'; readonly isUnconfirmed: boolean }
   | { readonly kind: 'dead' }
   /** The agent has stopped, and left the task as it was. */
@@ -65,7 +65,7 @@ export type TaskInput =
   | { readonly kind: 'abortRecovery' }
   | { readonly kind: 'start' }
   | { readonly kind: 'stop'; readonly stop: TaskStop; readonly cause?: UntimedEvent | undefined }
-  /** Puts a task that does not run back before its place in the lifecycle order, even a dead one. */
+  /** Resets a task that is not running, even a dead one, so that it waits for its turn in the lifecycle order again. */
   | { readonly kind: 'rewind'; readonly cause: UntimedEvent; readonly isUnconfirmed: boolean }
   | { readonly kind: 'detach' }
   | { readonly kind: 'note'; readonly event: UntimedEvent }
@@ -116,14 +116,14 @@ export interface TaskTransitionContext extends TaskSettings {
   /** Unix milliseconds. */
   readonly nowMs: number;
   readonly monotonicMs: number;
-  /** From 0 up to 1. */
+  /** In [0, 1). */
   readonly random: number;
 }
 
 export const NEW_TASK: TaskState = { ...TASK_STATE_WIRE.empty, state: 'pending' };
 
 export interface TaskHistory {
-  /** Stored by an earlier agent. */
+  /** Stored before the agent restarted. */
   readonly record: TaskRecord | undefined;
   /** Whether the machine has rebooted since. */
   readonly isRebooted: boolean;
@@ -156,7 +156,7 @@ const isIn =
   ({ kind }: TaskPhase): boolean =>
     kinds.includes(kind);
 
-/** Whether it is still open if a process of an earlier agent runs. */
+/** Whether it is still unknown if a process from before the agent restarted is running. */
 export const isRecovering = isIn('unknown', 'recovering', 'reaping');
 export const isLaunching = isIn('preparing', 'starting');
 export const isStopping = isIn('withdrawing', 'delaying', 'killing');

@@ -7,7 +7,7 @@ export interface TaskRecord {
   readonly handle?: Readonly<Record<string, unknown>>;
   /** Handle of the latest run whose end has been handled. */
   readonly before?: Readonly<Record<string, unknown>>;
-  /** A stop that has begun, for the next agent to complete. */
+  /** A stop in progress, to be resumed after the agent restarts. */
   readonly stop?: { readonly isKill: boolean; readonly isFailure: boolean; readonly noShutdownDelay: boolean };
   /** Restarts in the current interval of the restart policy, and the end of the latest delay; Unix milliseconds. */
   readonly restarts?: { readonly count: number; readonly sinceMs: number; readonly delayEndMs: number };

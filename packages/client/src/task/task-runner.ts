@@ -86,7 +86,7 @@ export class TaskRunner {
     return this.machine.phase.kind === 'running' ? this.#process : undefined;
   }
 
-  /** How long the task may take to end after its kill signal, in milliseconds. */
+  /** How long the task may take to exit after its kill signal, in milliseconds. */
   get killTimeoutMs(): number {
     return Math.min(this.task.killTimeoutMs, this.#maxKillTimeoutMs);
   }
@@ -114,7 +114,7 @@ export class TaskRunner {
     return this.#machine.until(({ phase }) => !isStopping(phase));
   }
 
-  /** Resolves when the task is dead, or the runner has let go of it. */
+  /** Resolves when the task is dead, or the runner has detached from it. */
   async settled(): Promise<void> {
     await this.#machine.until(({ phase }) => phase.kind === 'dead' || phase.kind === 'detached');
     await this.#detaching;
@@ -206,7 +206,7 @@ export class TaskRunner {
   async #prepare(): Promise<void> {
     const signal = this.#newAttempt();
     try {
-      // The next agent must know everything that has led to this start, such as the end of a prestart task.
+      // Everything that has led to this start, such as the exit of a prestart task, must survive a crash of the agent.
       const [prepared] = await Promise.all([this.#launcher.prepare(signal), this.#deps.onChange()]);
       if (signal.aborted) return;
       this.#prepared = { ...prepared, before: this.machine.record.before ?? {}, report: this.#report, signal };

@@ -17,10 +17,10 @@ import { hasProcess, isIdle, stopOf } from './task-phase.js';
 
 /** Number of latest events to keep. */
 const MAX_EVENTS = 10;
-/** Exit codes that engines report for a container that ended with its machine: unknown, SIGKILL, SIGTERM. */
+/** Exit codes that engines report for a container that was killed by a host shutdown: unknown, SIGKILL, SIGTERM. */
 const SHUTDOWN_CODES = new Set([-1, 255, 137, 143]);
 
-/** The life of a task, as a pure function. An input that means nothing in the current phase is ignored. */
+/** The lifecycle of a task, as a pure function. An input that does not apply in the current phase is ignored. */
 export function taskTransition(
   machine: TaskMachine,
   input: TaskInput,
@@ -150,7 +150,7 @@ function recordRun(step: Step, { handle, notes = [] }: Run): void {
   step.note(TASK_EVENTS.started());
 }
 
-/** The task has a process, so the requests that have waited for this can be carried out. */
+/** The task has a process now, so deferred requests can be executed. */
 function run(step: Step): void {
   const { phase } = step;
   const stop = stopOf(phase);
@@ -185,7 +185,7 @@ function merge(earlier: TaskStop | undefined, later: TaskStop): TaskStop {
   if (earlier === undefined) return later;
   const noShutdownDelay = earlier.noShutdownDelay || later.noShutdownDelay;
   if (earlier.goal !== later.goal) return { ...later, noShutdownDelay };
-  // A restart that somebody has asked for happens whatever the policy says.
+  // A requested restart bypasses the policy.
   const isFailure = later.goal === 'kill' ? earlier.isFailure || later.isFailure : earlier.isFailure && later.isFailure;
   return { ...later, isFailure, noShutdownDelay };
 }
@@ -213,7 +213,7 @@ function exited(step: Step, exit: TaskExit): void {
 
 const succeeded = ({ exitCode, signal, reason }: TaskExit): boolean => exitCode === 0 && signal === 0 && reason === '';
 
-/** A task that is meant to end may have done so, well or badly, before the machine went down. */
+/** A task that runs to completion may have succeeded or failed before the host went down. */
 const endedByReboot = ({ exitCode, signal }: TaskExit, { restartsOnSuccess }: TaskTransitionContext): boolean =>
   restartsOnSuccess || signal !== 0 || SHUTDOWN_CODES.has(exitCode);
 
@@ -221,7 +221,8 @@ const endedByReboot = ({ exitCode, signal }: TaskExit, { restartsOnSuccess }: Ta
 function lose(step: Step): void {
   const { handle, ...record } = step.machine.record;
   if (handle !== undefined) {
-    // Not as `before`: if the driver has only failed to look, its next start must adopt the run instead of killing it.
+    // Not stored as `before`: if only the driver's lookup failed, the next start must adopt the run instead of killing
+    // it.
     step.set({ record });
     step.note(TASK_EVENTS.restoreFailed());
   }
@@ -245,7 +246,10 @@ function forgetRun(step: Step): void {
   step.set({ record: handle === undefined ? record : { ...record, before: handle } });
 }
 
-/** Carries out the request that has waited for a process, when there is none. @returns whether there was a request */
+/**
+ * Executes the deferred request when there turns out to be no process.
+ * @returns whether there was a request
+ */
 function followRequest(step: Step): boolean {
   const stop = stopOf(step.phase);
   if (isDetaching(step.phase)) step.enter({ kind: 'detached' }, { kind: 'release' });
@@ -303,7 +307,7 @@ function die(step: Step, { failed }: { readonly failed: boolean }): void {
 function detach(step: Step): void {
   const { phase } = step;
   if (phase.kind === 'dead' || phase.kind === 'detached') return;
-  // The next agent needs the handle of a start that can no longer be prevented.
+  // A start that can no longer be cancelled must store its handle for recovery.
   if (phase.kind === 'recovering' || phase.kind === 'starting') {
     step.enter({ ...phase, isDetaching: true }, { kind: 'abort' });
   } else step.enter({ kind: 'detached' }, { kind: 'abort' }, { kind: 'release' }, { kind: 'detach' });

@@ -6,18 +6,18 @@ import type { RunningTask, TaskDriver, TaskStart } from '../drivers/task-driver.
 
 /** A driver under test, and an empty folder for one task. */
 export interface DriverPlace {
-  /** Creates the driver as a newly started agent has it. Called again to see what the next agent finds. */
+  /** Creates a new instance of the driver. Called again to simulate a restart of the agent. */
   create(): TaskDriver;
   readonly folder: string;
   /** Settings of tasks, as in the `config` block of a job. */
   readonly tasks: {
     /** A task that runs until it is stopped. */
     readonly waiting: Readonly<Record<string, unknown>>;
-    /** A task that ends successfully. */
+    /** A task that exits successfully. */
     readonly ending: Readonly<Record<string, unknown>>;
     /** A task that the driver refuses. */
     readonly invalid: Readonly<Record<string, unknown>>;
-    /** A task that writes `hello` to its output and ends with code 3; missing if the driver has no such tasks. */
+    /** A task that writes `hello` to its output and exits with code 3; missing if the driver has no such tasks. */
     readonly failing?: Readonly<Record<string, unknown>>;
   };
   /** Whether tasks keep running without the agent. */
@@ -72,7 +72,7 @@ async function whileRunning(place: DriverPlace, check: (task: RunningTask) => Pr
   }
 }
 
-/** A handle after an agent has stored and read it. */
+/** A handle after a round trip through JSON. */
 const stored = ({ handle }: RunningTask): RunningTask['handle'] =>
   JSON.parse(JSON.stringify(handle)) as RunningTask['handle'];
 
@@ -147,7 +147,7 @@ export const DRIVER_CONFORMANCE: readonly DriverCase[] = [
       assert.deepEqual(stored(again), stored(first));
       await again.stop(STOP);
       await first.exit;
-      // A run whose end the agent knows does not count.
+      // A run that the agent knows to have ended does not count.
       const next = await place.create().start(taskOf(place, place.tasks.waiting, stored(first)));
       assert.notDeepEqual(stored(next), stored(first));
       await next.stop(STOP);

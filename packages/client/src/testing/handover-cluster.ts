@@ -17,7 +17,7 @@ import { FixedRandom } from './fixed-random.js';
 
 const TASKS = ['web', 'db'];
 
-/** An allocation without tasks, of which its node and the servers know the same. */
+/** An allocation without tasks, on whose state its node and the servers agree. */
 export class ModelAllocation implements LocalAllocation {
   readonly id: string;
   readonly assigned: { readonly allocation: Allocation };

@@ -19,7 +19,7 @@ export interface InvariantsDeps {
   readonly violations: string[];
 }
 
-/** Watches one run of an agent from the places of a hook and of the kernel, and reports what must never happen. */
+/** Observes one agent process through a hook and the simulated kernel, and reports violated invariants. */
 export class LifecycleInvariants implements AllocationHook, HostObserver {
   readonly name = 'invariants';
   /** Hooks that have background work, by task; the allocation's has no name. */

@@ -6,7 +6,7 @@ import type { VolumePlugin } from './volume-plugin.js';
 const PARAMETERS: ReadonlySet<string> = new Set(['mode', 'uid', 'gid']);
 const DEFAULT_MODE = 0o700;
 
-/** Creates each volume as a folder of its own, named with the id of the volume. */
+/** Creates each volume as a directory named after its id. */
 export class MkdirPlugin implements VolumePlugin {
   readonly id = 'mkdir';
   readonly version = '0.0.1';

@@ -1,6 +1,6 @@
 import type { StoredVolume } from '@steppe/domain';
 
-/** Creates and deletes volumes of one kind on this node. Both actions must be safe to repeat. */
+/** Creates and deletes volumes of one kind on this node. Both actions must be idempotent. */
 export interface VolumePlugin {
   readonly id: string;
   readonly version: string;

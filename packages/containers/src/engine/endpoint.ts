@@ -10,7 +10,7 @@ export interface EngineEndpoint {
   readonly target: { readonly socketPath: string } | { readonly host: string; readonly port: number };
   /** `undefined` without encryption. */
   readonly tls?: { readonly ca?: Buffer; readonly cert?: Buffer; readonly key?: Buffer } | undefined;
-  /** API version to use; empty to ask the engine. */
+  /** API version to use; empty to negotiate it. */
   readonly apiVersion: string;
 }
 

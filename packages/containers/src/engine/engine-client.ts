@@ -19,23 +19,23 @@ export interface EngineCall {
   readonly body?: unknown;
   readonly archive?: Readable;
   readonly headers?: Readonly<Record<string, string>>;
-  /** Until the answer starts; default: the client's. `Infinity` for calls that wait for a container. */
+  /** Until the response headers arrive; default: the client's. `Infinity` for calls that wait for a container. */
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal | undefined;
-  /** Called instead of an answer if the engine switches to another protocol. */
+  /** Called instead of a response if the engine upgrades the connection. */
   readonly onUpgrade?: (socket: Duplex) => void;
 }
 
-/** Nomad's time limit for calls. */
+/** Nomad's timeout for calls. */
 const TIMEOUT_MS = 5 * 60_000;
 /** The newest version that this client was written for. */
 const NEWEST_API = 1.44;
-/** Longest error text that is read. */
+/** Maximum size of an error body that is read. */
 const MAX_ERROR_BYTES = 64 * 1_024;
 
 /**
- * Sends requests to a container engine that offers Docker's HTTP API. Every request has a connection of its own, so that
- * calls that wait for a container never hold up others.
+ * Sends requests to a container engine with Docker's HTTP API. Every request has its own connection, so that calls that
+ * wait for a container never block others.
  */
 export class EngineClient {
   readonly #findEndpoint: () => EngineEndpoint;
@@ -51,18 +51,18 @@ export class EngineClient {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** Resolves if the engine answers. Rejects with the `ENGINE_…` errors. */
+  /** Resolves if the engine responds. Rejects with the `ENGINE_…` errors. */
   async ping({ timeoutMs }: { readonly timeoutMs: number }): Promise<void> {
     (await this.#send({ path: '/_ping', timeoutMs }, '')).resume();
   }
 
-  /** Returns the decoded answer; `undefined` if it is empty. Rejects with the `ENGINE_…` errors. */
+  /** Returns the decoded response; `undefined` if it is empty. Rejects with the `ENGINE_…` errors. */
   async json(call: EngineCall): Promise<unknown> {
     const text = await this.#textOf(await this.open(call));
     return text === '' ? undefined : parsedJson(text);
   }
 
-  /** Takes over the connection of a call, which then carries data in both directions. Rejects as {@link EngineClient.open}. */
+  /** Hijacks the connection of a call for a bidirectional stream. Rejects as {@link EngineClient.open}. */
   async connect(call: EngineCall): Promise<Duplex> {
     const headers = { ...call.headers, connection: 'Upgrade', upgrade: 'tcp' };
     this.#version ??= this.#negotiate();
@@ -70,26 +70,26 @@ export class EngineClient {
     return new Promise((resolve, reject) => {
       const onUpgrade = (socket: Duplex): void => resolve(socket);
       this.#send({ ...call, headers, onUpgrade }, version).then(
-        // Some engines send the data as the body of a usual answer.
+        // Some engines do not upgrade, and stream the data as the response body.
         (answer) => resolve(Duplex.from({ readable: answer, writable: answer.socket })),
         reject,
       );
     });
   }
 
-  /** Returns the answer as a stream, whose end the caller awaits. Rejects with the `ENGINE_…` errors. */
+  /** Returns the response as a stream, which the caller must consume. Rejects with the `ENGINE_…` errors. */
   async open(call: EngineCall): Promise<IncomingMessage> {
     this.#version ??= this.#negotiate();
     try {
       return await this.#send(call, await this.#version);
     } catch (error) {
-      // Another version of the engine may answer next time.
+      // The engine may have another version next time.
       if (!isSteppeError(error, 'ENGINE_REFUSED')) this.#version = undefined;
       throw error;
     }
   }
 
-  /** The error for an answer that broke off. */
+  /** The error for a truncated response. */
   brokenOff(cause: unknown): Error {
     const { text } = this.#endpoint;
     const message = `the container engine at ${text} closed the connection`;
@@ -132,7 +132,7 @@ export class EngineClient {
       path: `${version}${path}${search}`,
       agent: false,
       headers: {
-        // Go programs refuse requests without a host, also on a socket. With TLS, the certificate must have that name.
+        // Go servers require a `Host` header, even on a Unix socket. With TLS, the certificate must have that name.
         ...(tls === undefined || 'socketPath' in target ? { host: 'docker' } : {}),
         ...(content === undefined
           ? {}

@@ -14,7 +14,7 @@ export interface Container {
   /** `created`, `running`, `exited` … */
   readonly status: string;
   readonly isRunning: boolean;
-  /** Process id of its first process; 0 unless it runs. */
+  /** Host pid of its main process; 0 unless it is running. */
   readonly pid: number;
   readonly exitCode: number;
   readonly oomKilled: boolean;
@@ -74,7 +74,7 @@ export class Engine {
     this.#clock = clock;
   }
 
-  /** Resolves if the engine answers in time. */
+  /** Resolves if the engine responds in time. */
   async ping(limit: TimeLimit): Promise<void> {
     await this.#client.ping(limit);
   }
@@ -131,14 +131,14 @@ export class Engine {
     return listAt({ answer }, 'answer').map(listedContainerOf);
   }
 
-  /** Resolves when the container has ended. */
+  /** Resolves when the container has exited. */
   async wait(id: string, { signal }: { readonly signal: AbortSignal }): Promise<void> {
     const query = { condition: 'not-running' };
     const path = `/containers/${id}/wait`;
     await this.#client.json({ method: 'POST', path, query, timeoutMs: Number.POSITIVE_INFINITY, signal });
   }
 
-  /** Sends the image's stop signal, and kills the container after the timeout. Resolves when it has ended. */
+  /** Sends the image's stop signal, and kills the container after the timeout. Resolves when it has exited. */
   async stop(id: string, timeoutMs: number): Promise<void> {
     const query = { t: `${Math.ceil(timeoutMs / 1_000)}` };
     await this.#unlessMissing(() =>
@@ -167,7 +167,7 @@ export class Engine {
     if (isSet === undefined) await set(`/libpod/containers/${id}/update`, { cpu: { cpus: cores } });
   }
 
-  /** Ends and removes a container, if it exists. */
+  /** Kills and removes a container, if it exists. */
   async remove(id: string): Promise<void> {
     await this.#unlessMissing(() =>
       this.#client.json({ method: 'DELETE', path: `/containers/${encodeURIComponent(id)}`, query: { force: '1' } }),
@@ -211,13 +211,13 @@ export class Engine {
     };
   }
 
-  /** Prepares a command in a running container. @returns its id */
+  /** Creates an exec instance in a running container. @returns its id */
   async createCommand(id: string, { command, hasTerminal }: TaskCommand): Promise<string> {
     const body = { AttachStdin: true, AttachStdout: true, AttachStderr: true, Tty: hasTerminal, Cmd: command };
     return textAt(await this.#client.json({ method: 'POST', path: `/containers/${id}/exec`, body }), 'Id');
   }
 
-  /** Starts a prepared command. @returns its input and output */
+  /** Starts an exec instance. @returns its input and output */
   startCommand(commandId: string, { hasTerminal }: Pick<TaskCommand, 'hasTerminal'>): Promise<Duplex> {
     const body = { Detach: false, Tty: hasTerminal };
     return this.#client.connect({ method: 'POST', path: `/exec/${commandId}/start`, body });
@@ -263,7 +263,7 @@ export class Engine {
     const onError = (error: unknown): Error => this.#client.brokenOff(error);
     for await (const report of linesOf(answer, { signal, onError })) {
       const error = textAt(report, 'error');
-      // The status of the answer was sent before the error happened.
+      // The response status was sent before the error happened.
       if (error !== '') throw containersError({ code: 'ENGINE_REFUSED', status: 200 }, error);
       onProgress(report);
     }
@@ -291,7 +291,7 @@ export class Engine {
     }
   }
 
-  /** Repeats a call that got no answer, because an engine that restarts is soon available again. */
+  /** Retries a call that got no response, because an engine that restarts is soon available again. */
   async #retry<T>(call: () => Promise<T>): Promise<T> {
     for (let repeats = 0; ; repeats += 1) {
       try {

@@ -1,4 +1,4 @@
-/** An object of unknown content, such as an answer of the engine. */
+/** An object of unknown content, such as a response of the engine. */
 export type Fields = Readonly<Record<string, unknown>>;
 
 export const isFields = (value: unknown): value is Fields =>
@@ -17,7 +17,7 @@ export function fieldsAt(value: unknown, ...path: readonly string[]): Fields {
   return isFields(found) ? found : {};
 }
 
-/** A text; empty if it is missing. */
+/** A string; empty if it is missing. */
 export function textAt(value: unknown, ...path: readonly string[]): string {
   const found = valueAt(value, ...path);
   return typeof found === 'string' ? found : '';

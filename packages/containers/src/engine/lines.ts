@@ -2,8 +2,8 @@ import type { Readable } from 'node:stream';
 import { parsedJson } from './fields.js';
 
 /**
- * Decodes a stream of JSON values, one a line. Rejects with the reason of the signal when it aborts, and with the
- * result of `onError` when the stream breaks off.
+ * Decodes newline-delimited JSON. Rejects with the reason of the signal when it aborts, and with the result of
+ * `onError` when the stream is truncated.
  */
 export async function* linesOf(
   stream: Readable,

@@ -3,7 +3,7 @@ import { isSteppeError } from '@steppe/domain';
 import type { Engine } from '../engine/engine.js';
 import { fieldsAt, listAt, textAt } from '../engine/fields.js';
 
-/** Answers of a healthy engine; those that it refused or has never given are `undefined`. */
+/** Responses of a healthy engine; those that failed or never arrived are `undefined`. */
 export interface EngineFacts {
   readonly version: unknown;
   readonly info: unknown;
@@ -12,19 +12,19 @@ export interface EngineFacts {
 
 export interface HealthTexts {
   readonly healthy: string;
-  /** The engine does not answer. */
+  /** The engine does not respond. */
   readonly unreachable: string;
   /** The endpoint cannot be used. */
   readonly invalid: string;
 }
 
-/** How long an engine may take to answer at all, and then to describe itself. A busy one needs seconds for that. */
+/** Timeouts for the ping, and then for the engine's details. A busy engine needs seconds for those. */
 const PING = { timeoutMs: 4_000 };
 const DESCRIPTION = { timeoutMs: 5_000 };
-/** An engine may start many programs to describe itself, so its details are read only at every so many checks. */
+/** An engine may run many programs to collect its details, so they are only fetched at every nth check. */
 const CHECKS_PER_DETAILS = 20;
 
-/** Asks the engine how it is, and remembers its latest answers. */
+/** Checks the health of the engine, and caches its latest responses. */
 export class EngineHealth {
   readonly #engine: Engine;
   readonly #texts: HealthTexts;
@@ -47,7 +47,7 @@ export class EngineHealth {
     return this.#isHealthy;
   }
 
-  /** Whether the kernel can limit swapping for single containers, which version 2 of cgroups cannot. */
+  /** Whether the kernel supports per-container swappiness, which cgroups v2 does not. */
   get hasSwappiness(): boolean {
     return textAt(this.#facts?.info, 'CgroupVersion') === '1';
   }
@@ -96,7 +96,7 @@ export class EngineHealth {
     };
   }
 
-  /** What a healthy engine has said lately. */
+  /** The cached details of a healthy engine. */
   #knownDetails(): EngineFacts | undefined {
     this.#checksSinceDetails = this.#isHealthy ? (this.#checksSinceDetails + 1) % CHECKS_PER_DETAILS : 0;
     return this.#checksSinceDetails === 0 ? undefined : this.#facts;
@@ -105,7 +105,7 @@ export class EngineHealth {
 
 const isLate = (error: unknown): boolean => isSteppeError(error, 'ENGINE_TIMEOUT');
 
-/** @param before - the previous answer, which stays valid while the engine is too busy for a new one */
+/** @param before - the previous response, which stays valid while the engine is too busy for a new one */
 function valueOf(result: PromiseSettledResult<unknown>, before: unknown): unknown {
   if (result.status === 'fulfilled') return result.value;
   return isLate(result.reason) ? before : undefined;

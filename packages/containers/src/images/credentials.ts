@@ -17,7 +17,7 @@ export interface Credentials {
 
 export interface CredentialSources {
   readonly readFile: (path: string) => Promise<string>;
-  /** Runs a program with text as its input, and returns its output. */
+  /** Runs a program with a string as its stdin, and returns its stdout. */
   readonly run: (program: string, args: readonly string[], input: string) => Promise<string>;
 }
 
@@ -50,7 +50,7 @@ export async function findCredentials(
 }
 
 /**
- * Encodes credentials for the header `X-Registry-Auth`: base64 for URLs, but with padding. Engines refuse or ignore
+ * Encodes credentials for the `X-Registry-Auth` header: base64url, but with padding. Engines reject or ignore
  * credentials without it.
  */
 export const authHeader = (credentials: Credentials | undefined): string =>

@@ -11,7 +11,7 @@ export interface ImageCollectorDeps {
 
 export interface ImageCollectorOptions {
   readonly enabled: boolean;
-  /** Time between the end of an image's last user and its removal, milliseconds. */
+  /** Time between the release of an image by its last user and its removal, milliseconds. */
   readonly delayMs: number;
 }
 
@@ -49,7 +49,7 @@ export class ImageCollector {
     if (this.#options.enabled && !this.#isClosed) this.#plan(imageId, this.#options.delayMs, 1);
   }
 
-  /** Cancels all planned removals, and plans no others. */
+  /** Cancels all scheduled removals, and schedules no more. */
   close(): void {
     this.#isClosed = true;
     for (const timer of this.#timers.values()) timer.cancel();

@@ -52,6 +52,6 @@ export function imageName(image: string): ImageName {
   };
 }
 
-/** Splits a text at a character, which is left out. */
+/** Splits a string at a separator, which is dropped. */
 const split = (text: string, at: number): readonly [string, string?] =>
   at === -1 ? [text] : [text.slice(0, at), text.slice(at + 1)];

@@ -35,7 +35,7 @@ export interface ImageUser {
 
 interface Pull {
   readonly done: Promise<void>;
-  /** Those who wait for it. Without any, the pull is given up. */
+  /** Its waiters. The pull is cancelled when there are none. */
   readonly users: Set<ImageUser>;
   readonly abort: AbortController;
 }
@@ -54,7 +54,7 @@ const PLAIN_IMAGE = {
   archive: '',
 };
 
-/** Makes images available on this node. An image is pulled only once at a time, whoever needs it. */
+/** Makes images available on this node. Concurrent pulls of the same image are coalesced. */
 export class Images {
   readonly #plugin: PluginSettings;
   readonly #deps: ImagesDeps;
@@ -74,7 +74,7 @@ export class Images {
     const { archive, image, forcePull, load } = user.settings;
     if (archive !== '') return engine.demandImage(await this.#load(archive, user));
     const name = imageName(image);
-    // The image that a job means by `latest` may have changed.
+    // The `latest` tag may have moved.
     const isFixed = !forcePull && !name.isLatest;
     const found = isFixed ? await engine.image(image) : undefined;
     if (found !== undefined) return found;
@@ -83,7 +83,7 @@ export class Images {
     return engine.demandImage(image);
   }
 
-  /** Finds or pulls the image that holds the network of a group. @returns its id */
+  /** Finds or pulls the image of pause containers. @returns its id */
   async demandInfra(signal?: AbortSignal): Promise<string> {
     const { infraImage: image, infraImagePullTimeoutMs } = this.#plugin;
     const found = await this.#deps.engine.image(image);
@@ -110,7 +110,7 @@ export class Images {
       const isHere = (await this.#deps.engine.image(image).catch(() => undefined)) !== undefined;
       const hint = isHere ? '; a local image exists, use a tag other than latest' : '';
       const message = `Failed to pull \`${image}\`: ${errorMessage(error)}${hint}`;
-      // Other answers are retried, because an image may reach its registry late.
+      // Other errors are retried, because an image may reach its registry late.
       if (MISSING.test(errorMessage(error))) throw startRefused(message, error);
       throw containersError({ code: 'IMAGE_UNAVAILABLE', image }, message, error);
     } finally {

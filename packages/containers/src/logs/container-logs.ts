@@ -9,7 +9,7 @@ import { FrameDecoder, logEntry } from './log-decoder.js';
 import type { LogPosition } from './task-log.js';
 import { TaskLog } from './task-log.js';
 
-/** Positions of both outputs, to go on from after a restart of the agent. */
+/** Positions of stdout and stderr, to resume from after a restart of the agent. */
 export interface LogPositions {
   readonly stdout: LogPosition;
   readonly stderr: LogPosition;
@@ -20,7 +20,7 @@ export interface ContainerLogsOptions {
   readonly task: Pick<TaskStart, 'taskName' | 'logFolder' | 'logs'>;
   /** A container with a terminal has one output without frames. */
   readonly hasTerminal: boolean;
-  /** Positions of an earlier agent; `undefined` for a new container. */
+  /** Positions from before the agent restarted; `undefined` for a new container. */
   readonly positions?: LogPositions | undefined;
 }
 
@@ -35,9 +35,9 @@ export interface ContainerLogsDeps {
 const MIB = 1_048_576;
 /** How often positions are saved while output arrives. */
 const SAVE_INTERVAL_MS = 1_000;
-/** How long the last output may take to arrive after the end of the container. */
+/** How long the last output may take to arrive after the container has exited. */
 const LAST_OUTPUT_MS = 1_000;
-/** Answers of engines whose log driver cannot be read. */
+/** Errors of engines whose log driver does not support reading. */
 const UNREADABLE = /does not support reading|not implemented|cannot read logs/;
 
 /** Copies the output of a container to the log files of its task. */
@@ -96,7 +96,7 @@ export class ContainerLogs {
     this.#close();
   }
 
-  /** Stops copying. The next agent goes on from the saved positions. */
+  /** Stops copying. After a restart, the agent resumes from the saved positions. */
   async stop(): Promise<void> {
     this.#stopped.abort(new Error('detached'));
     this.#reading?.abort(this.#stopped.signal.reason);
@@ -154,7 +154,7 @@ export class ContainerLogs {
     }
   }
 
-  /** Waits, but no longer than until the container ends or the agent lets go of it. */
+  /** Waits, but only until the container exits or the agent detaches. */
   async #pause(delayMs: number): Promise<void> {
     if (this.#hasEnded || this.#stopped.signal.aborted) return;
     this.#waiting = new AbortController();
@@ -190,8 +190,8 @@ export class ContainerLogs {
 }
 
 /**
- * The second before the latest entry, because some engines know times only by the second. Both outputs arrive in one
- * order, so that nothing older is missing.
+ * The second before the latest entry, because some engines only have second resolution. Both streams arrive in a single
+ * order, so nothing older is missing.
  */
 function secondOf({ stdout, stderr }: LogPositions): string {
   const times = [stdout.time, stderr.time].filter((time) => time !== '');

@@ -6,18 +6,18 @@ export interface OutputPart {
 
 /** A piece of logged output, at most one line. */
 export interface LogEntry extends OutputPart {
-  /** When the engine received it, as the engine writes times; empty if unknown. */
+  /** When the engine received it, in the engine's format; empty if unknown. */
   readonly time: string;
 }
 
 const HEADER_BYTES = 8;
 const STDERR = 2;
 const SPACE = 0x20;
-/** Longest time in front of an entry. */
+/** Maximum length of the timestamp prefix of an entry. */
 const MAX_TIME_LENGTH = 40;
 
 /**
- * Decodes the output of a program without a terminal, which engines send in frames with a header. A chunk may end
+ * Demultiplexes the output of a program without a terminal, which engines send in frames with a header. A chunk may end
  * anywhere, even inside a header.
  */
 export class FrameDecoder {
@@ -37,7 +37,7 @@ export class FrameDecoder {
   }
 }
 
-/** Separates the time in front of a log entry from its data. */
+/** Separates the timestamp prefix of a log entry from its data. */
 export function logEntry({ stream, data }: OutputPart): LogEntry {
   const space = data.subarray(0, MAX_TIME_LENGTH).indexOf(SPACE);
   return { stream, time: data.toString('latin1', 0, Math.max(space, 0)), data: data.subarray(space + 1) };

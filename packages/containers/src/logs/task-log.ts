@@ -11,7 +11,7 @@ export interface LogPosition {
   readonly file: FilePosition;
 }
 
-interface Repetition {
+interface Replay {
   /** Time of the latest entry before the interruption. */
   readonly timeNs: bigint;
   /** Number of entries with that time which are still to come. */
@@ -21,16 +21,16 @@ interface Repetition {
 }
 
 /**
- * Writes one output of a container to the task's log files. After an interruption, the engine repeats a part of the
- * output, of which everything that the files already contain is left out.
+ * Writes one output stream of a container to the task's log files. After an interruption, the engine replays part of
+ * the output; what the files already contain is skipped.
  */
 export class TaskLog {
   readonly #file: RotatingFile;
   #time: string;
   #count: number;
-  /** What to leave out of a repetition; `undefined` when it is over. */
-  #repeated: Repetition | undefined;
-  /** Position before the repetition, which stays valid until then. */
+  /** What to skip of a replay; `undefined` when it is over. */
+  #replay: Replay | undefined;
+  /** Position before the replay, which stays valid until it is over. */
   #anchor: LogPosition | undefined;
 
   /** @param position - saved earlier; by default, the container's output begins at the end of the file */
@@ -38,12 +38,12 @@ export class TaskLog {
     this.#file = file;
     this.#time = position?.time ?? '';
     this.#count = position?.count ?? 0;
-    if (position !== undefined) this.#expectRepetition(position, file.writtenSince(position.file));
+    if (position !== undefined) this.#expectReplay(position, file.writtenSince(position.file));
   }
 
   /** Whether the files already contain some of the output that is still to come. */
   get isBehind(): boolean {
-    return (this.#repeated?.bytes ?? 0) > 0;
+    return (this.#replay?.bytes ?? 0) > 0;
   }
 
   get position(): LogPosition {
@@ -51,13 +51,13 @@ export class TaskLog {
     return { time: this.#time, count: this.#count, file: this.#file.position };
   }
 
-  /** Called when the engine starts again with an earlier part of the output. */
+  /** Called when the engine replays an earlier part of the output. */
   rewind(): void {
-    this.#expectRepetition(this.position, this.#repeated?.bytes ?? 0);
+    this.#expectReplay(this.position, this.#replay?.bytes ?? 0);
   }
 
   add({ time, data }: Pick<LogEntry, 'time' | 'data'>): void {
-    const rest = this.#repeated === undefined ? data : this.#unwritten(this.#repeated, time, data);
+    const rest = this.#replay === undefined ? data : this.#unwritten(this.#replay, time, data);
     if (rest === undefined) return;
     this.#count = time === this.#time ? this.#count + (time === '' ? data.length : 1) : 1;
     this.#time = time;
@@ -69,10 +69,10 @@ export class TaskLog {
   }
 
   /** @param bytes - written after that position */
-  #expectRepetition(position: LogPosition, bytes: number): void {
+  #expectReplay(position: LogPosition, bytes: number): void {
     this.#anchor = position;
     const hasTimes = this.#time !== '';
-    this.#repeated = {
+    this.#replay = {
       timeNs: hasTimes ? parseRfc3339(this.#time) : 0n,
       entries: hasTimes ? this.#count : 0,
       bytes: bytes + (hasTimes ? 0 : this.#count),
@@ -81,7 +81,7 @@ export class TaskLog {
   }
 
   /** @returns the part of an entry that the files lack; `undefined` for an entry before the position */
-  #unwritten(repeated: Repetition, time: string, data: Buffer): Buffer | undefined {
+  #unwritten(repeated: Replay, time: string, data: Buffer): Buffer | undefined {
     if (repeated.entries > 0) {
       const timeNs = parseRfc3339(time);
       if (timeNs < repeated.timeNs) return undefined;
@@ -93,7 +93,7 @@ export class TaskLog {
     }
     const written = Math.min(repeated.bytes, data.length);
     repeated.bytes -= written;
-    if (repeated.bytes === 0) this.#repeated = undefined;
+    if (repeated.bytes === 0) this.#replay = undefined;
     return data.subarray(written);
   }
 }

@@ -16,7 +16,7 @@ export interface EngineGroupNetworksDeps {
   readonly starter: ContainerStarter;
   /** Ids of containers that must not be cleaned up. */
   readonly known: Set<string>;
-  /** Containers to remove once the engine answers, by id or name. */
+  /** Containers to remove once the engine is reachable, by id or name. */
   readonly leftovers: Set<string>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -24,7 +24,7 @@ export interface EngineGroupNetworksDeps {
 
 const STOP_MS = 1_000;
 
-/** Gives each group a container that does nothing but hold the network of the group's tasks. */
+/** Gives each group a pause container, which only holds the network namespace of the group's tasks. */
 export class EngineGroupNetworks implements GroupNetworks {
   readonly #plugin: PluginSettings;
   readonly #deps: EngineGroupNetworksDeps;
@@ -130,6 +130,6 @@ const networkOf = ({ id, pid, networks }: Container, { hostname }: GroupNetworkR
   namespace: `/proc/${pid}/ns/net`,
   containerId: id,
   address: Object.values(networks).find(({ ipv4 }) => ipv4 !== '')?.ipv4 ?? '',
-  // Without a name of its own, a container is called by the beginning of its id.
+  // By default, the host name of a container is a prefix of its id.
   hostname: hostname || id.slice(0, 12),
 });

@@ -50,7 +50,7 @@ function readPodmanPlugin(config: unknown) {
   const timeout = reader.text('client_http_timeout');
   // Accepted without effect: a container that ended without the agent counts as ended.
   reader.flag('recover_stopped');
-  // Differs from Nomad: its driver lets every job have privileges and the node's files.
+  // Differs from Nomad, whose driver allows privileged containers and host mounts for every job.
   const isPrivileged = reader.flag('allow_privileged');
   const lists = ['allow_caps', 'allow_devices'].filter((name) => reader.has(name));
   const plugin = {

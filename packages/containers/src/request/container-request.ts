@@ -106,7 +106,7 @@ export function containerRequest(input: ContainerRequestInput): ContainerRequest
       Cmd: commandOf(settings),
       Entrypoint: settings.entrypoint,
       WorkingDir: settings.workDir,
-      // Engines refuse a name for containers that use another one's network.
+      // Engines reject a host name for containers that use another one's network.
       Hostname: network.isOfGroup ? '' : settings.hostname,
       Tty: settings.tty,
       OpenStdin: settings.interactive,
@@ -183,7 +183,7 @@ function nameSettings({ task, surroundings, settings }: ContainerRequestInput, {
     mounts: mounted,
     hostConfig: {
       ...(usesEngine ? { Dns: valid, DnsSearch: settings.dnsSearchDomains, DnsOptions: settings.dnsOptions } : {}),
-      // Engines refuse further hosts in a network that belongs to another container.
+      // Engines reject extra hosts in a network that belongs to another container.
       ExtraHosts: isOfGroup ? [] : settings.extraHosts,
     },
     warnings: invalid.map((server) => `dns_servers: ignoring ${JSON.stringify(server)}, which is not an IP address`),

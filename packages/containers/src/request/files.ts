@@ -13,7 +13,7 @@ export interface FileContext {
   readonly sources: Pick<MountSources, 'resolve' | 'canMountShared'>;
 }
 
-/** Each one is looked up, and may need a mount of the agent's. */
+/** Each one is looked up, and may need a bind mount by the agent. */
 const MAX_MOUNTS = 128;
 
 /** @throws DRIVER_START_REFUSED */

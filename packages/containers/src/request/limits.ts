@@ -26,7 +26,7 @@ const MIN_SHARES = 2;
 const DEFAULT_PERIOD = 100_000;
 const MAX_PERIOD = 1_000_000;
 
-/** Limits of processor time. @throws DRIVER_START_REFUSED */
+/** CPU limits. @throws DRIVER_START_REFUSED */
 export function cpuLimits(
   { resources, cores }: LimitedTask,
   { cpuHardLimit, cpuCfsPeriod }: Pick<TaskSettings, 'cpuHardLimit' | 'cpuCfsPeriod'>,
@@ -48,7 +48,7 @@ export function cpuLimits(
   };
 }
 
-/** Limits of memory, without swap. @throws DRIVER_START_REFUSED */
+/** Memory limits, without swap. @throws DRIVER_START_REFUSED */
 export function memoryLimits(
   { memoryMb, memoryMaxMb }: Pick<TaskResources, 'memoryMb' | 'memoryMaxMb'>,
   { memoryHardLimit }: Pick<TaskSettings, 'memoryHardLimit'>,

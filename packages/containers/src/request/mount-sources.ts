@@ -79,7 +79,7 @@ export class MountSources {
     if (names === undefined) throw volumesNotEnabled(source);
     try {
       return using(Directory.open(allocation), (root) => {
-        // Creates nothing beside the tasks, and nothing in the directory of another one.
+        // Creates nothing next to the task directories, and nothing in that of another task.
         const check = ([top = '', second]: readonly string[]): void => {
           if (second === OWN_FOLDER || root.lstat(top) === undefined) throw volumesNotEnabled(source);
         };

@@ -27,7 +27,7 @@ export function containerNetwork(settings: TaskSettings, surroundings: AllocCont
   return {
     mode,
     isOfGroup,
-    // The container that a network belongs to publishes its ports.
+    // The container that owns a network publishes its ports.
     ports: publish(mode.startsWith('container:') ? [] : asked),
     networkingConfig: endpointConfig(settings, mode),
   };
@@ -56,7 +56,7 @@ function endpointConfig(settings: TaskSettings, mode: string): object | undefine
   return { EndpointsConfig: { [mode]: endpoint } };
 }
 
-/** Name servers that are addresses, and the others. */
+/** Separates valid IP addresses of name servers from invalid ones. */
 export const checkedServers = (servers: readonly string[]) => ({
   valid: servers.filter((server) => isIP(server) !== 0),
   invalid: servers.filter((server) => isIP(server) === 0),

@@ -34,8 +34,9 @@ export function publish(ports: readonly AllocatedPort[]): PublishedPorts {
 }
 
 /**
- * Selects the ports that a task publishes: those of the group that it lists, or all ports of its own old network.
- * @throws DRIVER_START_REFUSED for an unknown label, and for a port map without an old network
+ * Selects the ports that a task publishes: those of the group that it lists, or all ports of its legacy task-level
+ * network.
+ * @throws DRIVER_START_REFUSED for an unknown label, and for a port map without a task-level network
  */
 export function portsToPublish(
   { ports, portMap }: { readonly ports: readonly string[]; readonly portMap: Readonly<Record<string, string>> },

@@ -2,9 +2,9 @@ import { isFields } from '../engine/fields.js';
 import type { Fields } from '../engine/fields.js';
 
 /**
- * Reads settings of unknown content: driver settings of a task, and `plugin` blocks. Accepts what the job language
- * accepts: numbers and booleans as texts, blocks as objects or lists of objects, and maps in the same forms. Collects all
- * problems, in the words of Nomad.
+ * Reads untyped settings: driver settings of a task, and `plugin` blocks. Accepts what the job language accepts:
+ * numbers and booleans as strings, blocks as objects or lists of objects, and maps in the same forms. Collects all
+ * problems, with Nomad's messages.
  */
 export class SettingsReader {
   readonly #values: Fields;
@@ -77,12 +77,12 @@ export class SettingsReader {
     return known.length === texts.length ? known : this.#wrong(name, 'list of string required', []);
   }
 
-  /** A list of texts, or a single text. */
+  /** A list of strings, or a single string. */
   textOrTexts(name: string): readonly string[] {
     return Array.isArray(this.#take(name)) ? this.texts(name) : [this.text(name)].filter((text) => text !== '');
   }
 
-  /** A map of texts. The maps of a list are merged; later values win. */
+  /** A map of strings. The maps of a list are merged; later values win. */
   map(name: string): Readonly<Record<string, string>> {
     const entries = this.#objects(name).flatMap((object) => Object.entries(object));
     const texts = entries.map(([key, value]) => [key, textOf(value)] as const);

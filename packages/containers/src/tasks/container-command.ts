@@ -14,7 +14,7 @@ export interface ContainerCommandDeps {
 
 const POLL_MS = 50;
 
-/** Runs a command in a container, beside the container's own program. */
+/** Executes a command in a running container. */
 export async function containerCommand(
   containerId: string,
   command: TaskCommand,
@@ -25,7 +25,7 @@ export async function containerCommand(
   const [stdout, stderr] = [new PassThrough(), new PassThrough()];
   const copied = copyOutput(connection, command, { stdout, stderr });
   return {
-    // Ending it leaves the other direction open.
+    // Ending it half-closes the connection.
     stdin: connection,
     stdout,
     stderr,
@@ -39,7 +39,7 @@ export async function containerCommand(
   };
 }
 
-/** The command may end a little later than its output. */
+/** The command may exit a little after its output has ended. */
 async function exitCodeOf(id: string, { engine, clock }: ContainerCommandDeps): Promise<number> {
   let command = await engine.command(id);
   while (command.isRunning) {
@@ -65,19 +65,19 @@ async function copyOutput(
       }
     }
   } catch {
-    // The connection broke off. The exit code tells how the command ended.
+    // The connection was lost. The exit code tells how the command ended.
   } finally {
     for (const output of Object.values(outputs)) output.end();
   }
 }
 
-/** Engines have no call for this. */
+/** Engines have no API for killing an exec instance. */
 function tryToKill(pid: number, containerId: string): void {
   try {
-    // On another machine, the number belongs to another process.
+    // With a remote engine, the pid belongs to another process.
     const isHere = readFileSync(`/proc/${pid}/cgroup`, 'utf8').includes(containerId);
     if (isHere) process.kill(pid, 'SIGKILL');
   } catch {
-    // It has ended, or the agent lacks the right.
+    // It has exited, or the agent lacks permission.
   }
 }

@@ -42,9 +42,9 @@ export class ContainerCores {
     this.#containers.delete(containerId);
   }
 
-  /** Repeats changes that the engine has not made yet. Never rejects. */
+  /** Retries changes that the engine has not applied yet. Never rejects. */
   align(): Promise<void> {
-    // One after the other, so that an older change never replaces a newer one.
+    // Serialized, so that an older change never overwrites a newer one.
     this.#work = this.#work.then(() => this.#align());
     return this.#work;
   }

@@ -12,12 +12,12 @@ export interface ContainerStarterDeps {
 export interface NewContainer {
   readonly name: string;
   readonly body: object;
-  /** How often to try again if the name is taken. */
+  /** Number of retries if the name is taken. */
   readonly attempts: number;
 }
 
 const FIRST_RETRY_MS = 100;
-/** Podman has no status of its own for this. */
+/** Podman has no specific HTTP status for this. */
 const TAKEN = /name .* already in use/;
 
 /** Creates and starts containers, and decides which failures another attempt may fix. */

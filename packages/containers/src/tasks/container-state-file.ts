@@ -18,8 +18,8 @@ export interface ContainerRecord {
 }
 
 /**
- * Notes about the latest container of a task, among the agent's records. They are written before anything happens that an
- * agent must know after it was killed.
+ * The state of a task's latest container, among the agent's records. It is written ahead of every step that the agent
+ * must know about after a crash.
  */
 export class ContainerStateFile {
   readonly #taskFolder: string;
@@ -40,8 +40,8 @@ export class ContainerStateFile {
   }
 
   /**
-   * Takes over the notes that an earlier release kept in the task's directory. The job could have written them, so the
-   * container is found by its name, unless the agent's own records confirm its id.
+   * Imports the state that an earlier release kept in the task's directory. The job could have forged it, so the
+   * container is looked up by name, unless the agent's own records confirm its id.
    */
   importLegacy(knownIds: readonly unknown[]): this {
     const legacy = (name: string): unknown => readLegacyRecord(this.#taskFolder, basename(this.#path(name)));
@@ -83,7 +83,7 @@ export class ContainerStateFile {
     this.#write('logs', { containerId, ...positions });
   }
 
-  /** Keeps and reports a note that exists but cannot be decoded. */
+  /** Preserves and reports a file that exists but cannot be decoded. */
   #read(name: string): unknown {
     const path = this.#path(name);
     try {
@@ -97,7 +97,7 @@ export class ContainerStateFile {
     return undefined;
   }
 
-  /** Replaces a note atomically. */
+  /** Replaces a file atomically. */
   #write(name: string, value: object): void {
     const path = this.#path(name);
     this.#create();

@@ -20,7 +20,7 @@ export interface ContainerTaskOptions {
 
 export interface ContainerTaskDeps {
   readonly engine: Engine;
-  /** How a container's end is described. */
+  /** Converts a container's state to an exit status. */
   readonly exitOf: (container: Container) => TaskExit;
   /** Called when the container has ended and its output is complete, before {@link RunningTask.exit} resolves. */
   readonly onEnd: (exit: TaskExit) => Promise<void>;
@@ -30,10 +30,10 @@ export interface ContainerTaskDeps {
 
 const GONE = new Set([404, 409]);
 const NANOSECONDS = 1_000_000;
-/** How long a reading of the resource usage is used again. */
+/** How long a reading of the resource usage is cached. */
 const USAGE_AGE_MS = 1_000;
-/** How long the usage waits for a new reading. Nobody should have to wait for an engine that hangs. */
-const USAGE_PATIENCE_MS = 2_000;
+/** How long `usage` waits for a new reading, so that a hung engine does not block callers. */
+const USAGE_TIMEOUT_MS = 2_000;
 const NO_USAGE: TaskUsage = { memoryBytes: 0, userMs: 0, systemMs: 0, pids: [] };
 /** A container that was removed by force got this signal. */
 const REMOVED: TaskExit = { exitCode: 137, signal: 0, oomKilled: false, reason: 'Docker container was removed' };
@@ -50,7 +50,7 @@ export class ContainerTask implements RunningTask {
   #isOver = false;
   #usage = NO_USAGE;
   #usageReadAtMs = Number.NEGATIVE_INFINITY;
-  /** Settles with the reading that is under way. */
+  /** Settles with the reading in flight. */
   #reading: Promise<void> | undefined;
 
   constructor(options: ContainerTaskOptions, deps: ContainerTaskDeps) {
@@ -96,7 +96,7 @@ export class ContainerTask implements RunningTask {
       this.#usageReadAtMs = nowMs;
       this.#reading = this.#updateUsage();
     }
-    if (this.#reading !== undefined) await this.#within(USAGE_PATIENCE_MS, this.#reading);
+    if (this.#reading !== undefined) await this.#within(USAGE_TIMEOUT_MS, this.#reading);
     return this.#usage;
   }
 
@@ -113,7 +113,7 @@ export class ContainerTask implements RunningTask {
     try {
       this.#usage = await this.#readUsage();
     } catch {
-      // The container may end at any time, and the engine may be away.
+      // The container may exit at any time, and the engine may be unreachable.
     }
     this.#reading = undefined;
   }
@@ -148,7 +148,10 @@ export class ContainerTask implements RunningTask {
     this.#exit.resolve(exit);
   }
 
-  /** Waits for the container's end, however often the engine goes away. @returns `undefined` if it has been removed */
+  /**
+   * Waits for the container to exit, across outages of the engine.
+   * @returns `undefined` if it has been removed
+   */
   async #ended(): Promise<Container | undefined> {
     const { clock, engine } = this.#deps;
     const { containerId } = this.#options;
@@ -160,7 +163,7 @@ export class ContainerTask implements RunningTask {
         const container = await engine.inspect(containerId);
         if (container?.isRunning !== true) return container;
       } catch {
-        // Without an answer, nothing is known about the container. A missing one is found by inspecting it.
+        // Without a response, nothing is known about the container. Inspecting it detects a missing one.
         const container = await engine.inspect(containerId).catch(() => 'unknown' as const);
         if (container !== 'unknown' && container?.isRunning !== true) return container;
       }
@@ -169,7 +172,7 @@ export class ContainerTask implements RunningTask {
     return undefined;
   }
 
-  /** Repeats a call until it succeeds, the container has ended, or the agent lets go of it. */
+  /** Retries a call until it succeeds, the container has exited, or the agent detaches. */
   async #retry(call: () => Promise<void>): Promise<void> {
     const { clock, logger } = this.#deps;
     const delays = new Backoff({ baseMs: 500, maxMs: 10_000 });

@@ -27,7 +27,7 @@ export class DanglingContainers {
     this.#nextMs = deps.clock.monotonic() + Math.max(options.periodMs, options.creationGraceMs);
   }
 
-  /** Looks for them if it is time. Called regularly while the engine is healthy. Never rejects. */
+  /** Looks for them if a check is due. Called periodically while the engine is healthy. Never rejects. */
   async check(nodeId: string): Promise<void> {
     const { clock, engine, isKnown, logger } = this.#deps;
     const { enabled, periodMs, creationGraceMs, dryRun } = this.#options;

@@ -3,7 +3,7 @@ import { fieldsAt } from '../engine/fields.js';
 import type { EngineServer, ReceivedCall } from './engine-server.js';
 import { serveEngine } from './engine-server.js';
 
-/** An answer to give instead of the usual one. */
+/** A response to send instead of the usual one. */
 export interface PlannedAnswer {
   /** `undefined`: the engine never answers. */
   readonly status: number | undefined;
@@ -29,7 +29,7 @@ const IMAGE_ID = 'sha256:1a2b3c';
 export class FakeEngine {
   readonly calls: ReceivedCall[] = [];
   readonly containers = new Map<string, FakeContainer>();
-  /** Answers by call; each is given once, and the last one again and again. */
+  /** Responses by call; each is sent once, and the last one repeats. */
   readonly planned = new Map<string, PlannedAnswer[]>();
   /** Exit code of containers that are stopped. */
   stopCode = 143;

@@ -8,7 +8,7 @@ interface CheckOwner {
 
 const NS_PER_MS = 1_000_000n;
 
-/** Identifies a check of an allocation as Nomad does. @param check - as the job has it */
+/** Identifies a check of an allocation as Nomad does. @param check - before interpolation */
 export function checkId(check: ServiceCheck, { allocId, group }: CheckOwner): string {
   const hash = createHash('sha256');
   const { addressMode, name, portLabel, taskName, type } = check;

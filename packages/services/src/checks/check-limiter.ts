@@ -15,19 +15,21 @@ interface CheckRun {
   readonly signal: AbortSignal;
 }
 
-/** Keeps the checks of one job from using up the time, sockets and processes of the agent. Surplus checks run late. */
+/**
+ * Keeps the checks of one job from exhausting the time, sockets and processes of the agent. Excess checks are delayed.
+ */
 export class CheckLimiter {
   readonly #clock: Clock;
   readonly #network = new FairSemaphore([Number.POSITIVE_INFINITY, NETWORK_SLOTS]);
   readonly #scripts = new FairSemaphore([Number.POSITIVE_INFINITY, SCRIPT_SLOTS]);
-  /** Starting a process blocks the event loop, so only one script starts in each of its turns. */
+  /** Starting a process blocks the event loop, so only one script starts per iteration. */
   readonly #scriptStarts = new FairSemaphore([1]);
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  /** Runs a check when it is its turn. Rejects with the signal's reason if it aborts before that. */
+  /** Runs a check once a slot is free. Rejects with the signal's reason if it aborts before that. */
   run<T>({ allocation, check, signal }: CheckRun, work: () => Promise<T>): Promise<T> {
     const { namespace, id, parentId } = allocation.current().job;
     const path = [`${namespace}/${parentId || id}`, allocation.id];

@@ -1,14 +1,14 @@
-/** How one run of a check ended. */
+/** The result of one run of a check. */
 export interface CheckOutcome {
   /** Only scripts can warn. */
   readonly status: 'success' | 'warning' | 'failure';
   /** Status of an HTTP reply, or 0. */
   readonly statusCode: number;
-  /** What users see about it. */
+  /** The output that users see. */
   readonly output: string;
 }
 
-/** Where and how long a check looks. */
+/** The address and timeout of a check. */
 export interface CheckTarget {
   readonly host: string;
   readonly port: number;

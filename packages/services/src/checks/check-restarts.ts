@@ -4,8 +4,8 @@ import type { Clock, Timer } from '@steppe/runtime';
 import { runsOf } from './check-runs.js';
 import type { WatchedCheck } from './watched-check.js';
 
-/** How often the checks are looked at, milliseconds. */
-const LOOK_MS = 1_000;
+/** How often the checks are evaluated, milliseconds. */
+const EVALUATE_INTERVAL_MS = 1_000;
 
 interface Watched {
   readonly check: WatchedCheck;
@@ -32,7 +32,7 @@ export class CheckRestarts {
     this.#clock = clock;
   }
 
-  /** Watches these checks. Those that were watched before keep their times. */
+  /** Watches these checks. Those that were watched before keep their timers. */
   watch(checks: readonly WatchedCheck[]): void {
     const before = new Map(this.#watched.map((each) => [each.check, each]));
     const sinceMs = this.#clock.monotonic();
@@ -52,11 +52,11 @@ export class CheckRestarts {
 
   #arm(): void {
     this.#timer?.cancel();
-    if (this.#watched.length > 0) this.#timer = this.#clock.setTimer(LOOK_MS, () => this.#evaluate());
+    if (this.#watched.length > 0) this.#timer = this.#clock.setTimer(EVALUATE_INTERVAL_MS, () => this.#evaluate());
   }
 
   #evaluate(): void {
-    // Repeated until the tasks have started anew, because an allocation that is being recovered ignores the request.
+    // Repeated until the tasks have restarted, because an allocation that is being recovered ignores the request.
     for (const each of this.#watched) if (this.#isDue(each)) this.#restart(each.check);
     this.#arm();
   }

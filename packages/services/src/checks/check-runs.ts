@@ -2,7 +2,7 @@ import type { AllocHookContext, TaskHookContext } from '@steppe/client';
 import type { WatchedCheck } from './watched-check.js';
 
 /**
- * Identifies the current runs of the tasks that answer a check; the text changes with each of their starts.
+ * Identifies the current runs of the tasks behind a check; the string changes with each of their starts.
  * @returns `undefined` while one of them has yet to start
  */
 export function runsOf(check: WatchedCheck, allocation: Pick<AllocHookContext, 'tasks'>): string | undefined {

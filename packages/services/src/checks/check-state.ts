@@ -12,7 +12,7 @@ const INITIAL: ReadonlySet<string> = new Set<CheckState>(['passing', 'warning', 
 const initialState = ({ initialStatus }: Pick<ServiceCheck, 'initialStatus'>): CheckState =>
   INITIAL.has(initialStatus) ? (initialStatus as CheckState) : 'pending';
 
-/** Applies the thresholds of a check, which ask for several equal results in a row. */
+/** Applies the thresholds of a check, which require several consecutive equal results. */
 export class CheckStates {
   readonly #thresholds: Thresholds;
   #state: CheckState;

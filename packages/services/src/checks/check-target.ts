@@ -3,7 +3,10 @@ import type { NodeRegistration, ServiceCheck } from '@steppe/domain';
 import type { OfferedService } from '../registration/offered-service.js';
 import { serviceAddress } from '../registration/service-address.js';
 
-/** Where a check looks. @throws an `Error` that names the service if it has no such address */
+/**
+ * The address that a check probes.
+ * @throws an `Error` that names the service if it has no such address
+ */
 export function checkAddress(
   { places, service }: Pick<OfferedService, 'places' | 'service'>,
   { addressMode, portLabel }: Pick<ServiceCheck, 'addressMode' | 'portLabel'>,
@@ -38,13 +41,13 @@ export function scriptTask(
   return task?.running()?.execute === undefined ? undefined : task;
 }
 
-/** A check with everything that decides what it does. */
+/** A check with everything that determines its behaviour. */
 export interface PlacedCheck {
   readonly offered: OfferedService;
   readonly check: ServiceCheck;
-  /** The check as the job has it. */
+  /** The check before interpolation. */
   readonly source: ServiceCheck;
-  /** Differs when the check has to start anew. Tags and meta are no part of it. */
+  /** Changes when the check has to be restarted. Tags and meta are not part of it. */
   readonly key: string;
 }
 

@@ -68,7 +68,7 @@ describe('an HTTP check', () => {
     const abort = new AbortController();
     const running = runHttpCheck(checkOf({}), target(port, abort.signal));
     abort.abort();
-    expect((await running).output).toBe(`nomad: no answer from ${HOST}:${port} in time`);
+    expect((await running).output).toBe(`nomad: connection to ${HOST}:${port} timed out`);
     const [server] = open;
     server?.close();
     expect((await runHttpCheck(checkOf({}), target(port))).output).toMatch(/^nomad: .*ECONNREFUSED/);

@@ -24,7 +24,7 @@ export function runGrpcCheck(check: ServiceCheck, { host, port, signal }: CheckT
       resolve(outcome);
     };
     const fail = (error: unknown): void =>
-      end(failed(`nomad: ${signal.aborted ? `no answer from ${authority} in time` : errorMessage(error)}`));
+      end(failed(`nomad: ${signal.aborted ? `connection to ${authority} timed out` : errorMessage(error)}`));
     signal.addEventListener('abort', () => fail(signal.reason), { once: true });
     session.on('error', fail);
     const stream = session.request({
@@ -57,7 +57,7 @@ export function runGrpcCheck(check: ServiceCheck, { host, port, signal }: CheckT
 
 const textOf = (value: string | readonly string[] | undefined): string => [value ?? ''].flat().join();
 
-/** A message with the text field 1, after its length. */
+/** A length-prefixed protobuf message with a string in field 1. */
 function requestFor(service: string): Buffer {
   const name = Buffer.from(service);
   const field =

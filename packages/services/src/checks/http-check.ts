@@ -42,12 +42,12 @@ function send(
   signal: AbortSignal,
 ): Promise<IncomingMessage> {
   const isSecure = url.protocol === 'https:';
-  // Node.js sends no length by itself with GET.
+  // Node.js does not set `Content-Length` for GET.
   const length = body === '' ? {} : { 'Content-Length': Buffer.byteLength(body) };
   const options = {
     method,
     signal,
-    // A connection that is kept would hide that new ones fail.
+    // No keep-alive: it would mask connect failures.
     agent: false,
     headers: { 'User-Agent': 'Steppe', ...headersOf(check), ...length },
     ...(isSecure && { rejectUnauthorized: !check.tlsSkipVerify }),

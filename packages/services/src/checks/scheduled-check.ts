@@ -24,12 +24,12 @@ interface ScheduledCheckDeps {
   readonly onResult: () => void;
 }
 
-/** How soon a script that needs a running task is tried again, milliseconds. */
+/** Retry delay for a script whose task is not running, milliseconds. */
 const TASK_PAUSE_MS = 1_000;
 
 /**
- * Runs one check again and again, one interval after each result. Scripts begin when their task has started, others
- * after half an interval.
+ * Runs one check periodically, one interval after each result. Scripts begin when their task has started, others after
+ * half an interval.
  */
 export class ScheduledCheck {
   readonly id: string;

@@ -12,8 +12,8 @@ const MAX_OUTPUT = 4_096;
 const MAX_READ = 4 * 1_024 * 1_024;
 
 /**
- * Runs the command of a check beside its task: 0 is a success, 1 a warning, everything else a failure.
- * @param check - as the job has it: the command sees the variables of that task, also in a service of the group
+ * Executes the command of a check in its task: 0 is a success, 1 a warning, everything else a failure.
+ * @param check - before interpolation: the command sees the variables of that task, even for a group service
  */
 export async function runScriptCheck(
   check: ServiceCheck,
@@ -47,7 +47,7 @@ export async function runScriptCheck(
   }
 }
 
-/** Reads everything, and returns the beginning. */
+/** Drains the stream, and returns its first bytes. */
 async function beginning(stream: Readable, onRead: (bytes: number) => void): Promise<string> {
   const chunks: Buffer[] = [];
   let length = 0;

@@ -59,7 +59,7 @@ class AllocationChecks implements FollowedServices {
 
   async offer(services: readonly OfferedService[], { isStopping }: { readonly isStopping: boolean }): Promise<void> {
     if (isStopping) {
-      // The checks go on during the shutdown delay, but nothing restarts any more.
+      // The checks keep running during the shutdown delay, but no longer cause restarts.
       this.#restarts.watch([]);
       return;
     }
@@ -99,7 +99,7 @@ class AllocationChecks implements FollowedServices {
     return this.running.map(({ result }) => result);
   }
 
-  /** Reports to the servers when a check changes its mind. */
+  /** Reports to the servers when the state of a check changes. */
   #recordResult(key: string): void {
     const state = this.#checks.get(key)?.state;
     if (state === undefined || this.#states.get(key) === state) return;

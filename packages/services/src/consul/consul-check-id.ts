@@ -2,10 +2,10 @@ import type { ServiceCheck } from '@steppe/domain';
 import { createHash } from 'node:crypto';
 import { goDurationOf } from './go-duration.js';
 
-/** Beginning of the ids of checks that nodes register. */
+/** Prefix of the ids of checks that nodes register. */
 export const CHECK_ID_PREFIX = '_nomad-check-';
 
-/** Identifies a check in Consul as Nomad does, so that a changed check is another one. */
+/** Derives the id of a check in Consul as Nomad does, so that a changed check gets a new id. */
 export function consulCheckId(serviceId: string, check: ServiceCheck): string {
   const headers = Object.entries(check.header)
     .map(([name, values]) => `${name}${values.join('')}`)

@@ -36,7 +36,7 @@ export class ConsulClient implements ConsulApi {
     this.#clock = clock;
   }
 
-  /** Returns what Consul answers to a GET request. Rejects if it does not answer, or with another status than 200. */
+  /** Returns the body of a GET request. Rejects if Consul is unreachable, or responds with a status other than 200. */
   async read(path: string): Promise<unknown> {
     return JSON.parse(await this.#ask({ method: 'GET', path }));
   }
@@ -46,7 +46,7 @@ export class ConsulClient implements ConsulApi {
     await this.#ask({ method: 'PUT', path, ...(body !== undefined && { body }) });
   }
 
-  /** Answers a request that may wait for changes, with the token of the caller instead of the agent's. */
+  /** Sends a request that may be a blocking query, with the caller's token instead of the agent's. */
   get(
     url: string,
     { signal, token }: { readonly token: string | undefined; readonly signal: AbortSignal },
@@ -116,7 +116,7 @@ export class ConsulClient implements ConsulApi {
     });
   }
 
-  /** Reads the files for each connection, because they are replaced before they expire. */
+  /** Reads the files for each connection, because certificates are rotated. */
   async #tls(): Promise<TlsRequestOptions> {
     const { caFile, certFile, keyFile, verifySsl } = this.#settings;
     const [ca, cert, key] = await Promise.all(

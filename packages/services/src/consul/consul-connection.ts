@@ -6,7 +6,7 @@ import { ConsulFingerprinter } from './consul-fingerprinter.js';
 import { ConsulRegistry } from './consul-registry.js';
 import { ConsulSync } from './consul-sync.js';
 
-/** The Consul agent of this node, and what Steppe does with it. */
+/** The integration with this node's Consul agent. */
 export class ConsulConnection {
   readonly client: ConsulClient;
   readonly registry: ConsulRegistry;

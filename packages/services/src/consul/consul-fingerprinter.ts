@@ -11,7 +11,7 @@ interface AgentSelf {
   readonly Config?: { readonly Datacenter?: string; readonly NodeName?: string; readonly Version?: string };
 }
 
-/** Servers must know nodes with Consul, even if it does not answer yet. */
+/** The servers must know that the node has Consul, even if it is not reachable yet. */
 const CONFIGURED = { 'consul.configured': 'true' };
 
 /** `consul.version` and other attributes of the node's Consul agent, for the constraints of jobs. */

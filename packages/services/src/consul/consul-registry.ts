@@ -82,7 +82,7 @@ class ServicesInConsul implements FollowedServices {
     this.#onOffer(ids.size > 0);
     this.#follow(own, { isStopping });
     const told = this.#deps.sync.replace(gone, registrations);
-    // Running tasks must not wait before the agent looks after them again.
+    // Recovery of running tasks must not wait for Consul.
     if (!this.#allocation.isRestored) await this.#inTime(told);
   }
 
@@ -96,7 +96,7 @@ class ServicesInConsul implements FollowedServices {
     this.#restarts.watch([]);
   }
 
-  /** Keeps checks that have not changed, because their times go on. */
+  /** Keeps unchanged checks, so that their timers keep running. */
   #follow(services: readonly OfferedService[], { isStopping }: { readonly isStopping: boolean }): void {
     const before = this.#checks;
     const entries = services.flatMap(checksOf).map((placed) => {
@@ -146,7 +146,7 @@ class CheckInConsul implements WatchedCheck {
       task,
       servedBy: namedTask(offered, check),
       result,
-      // Tasks do not restart because Consul is away.
+      // A Consul outage does not restart tasks.
       get state() {
         const state = sync.stateOf(id);
         return state === 'pending' ? 'passing' : state;

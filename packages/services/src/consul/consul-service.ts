@@ -5,7 +5,7 @@ import type { OfferedService } from '../registration/offered-service.js';
 import { consulCheckId } from './consul-check-id.js';
 import { goDurationOf } from './go-duration.js';
 
-/** Beginning of the ids of services that nodes register. */
+/** Prefix of the ids of services that nodes register. */
 export const SERVICE_ID_PREFIX = '_nomad-task-';
 
 interface TaggedAddress {
@@ -88,7 +88,7 @@ function consulCheck(offered: OfferedService, check: ServiceCheck, node: NodeReg
   };
 }
 
-/** What Consul itself does for a check. */
+/** The fields of a check that Consul runs itself. */
 function requestOf(offered: OfferedService, check: ServiceCheck, node: NodeRegistration): object {
   const { host, port } = checkAddress(offered, check, node);
   if (port === 0) throw new Error(`failed to add check "${check.name}": ${check.type} checks require an address`);
@@ -109,7 +109,7 @@ function requestOf(offered: OfferedService, check: ServiceCheck, node: NodeRegis
   };
 }
 
-/** Leaves out fields that say nothing; Consul refuses some of them if they are empty. */
+/** Omits empty fields, some of which Consul rejects. */
 function withValues<T extends object>(fields: T): Partial<T> {
   const entries = Object.entries(fields as Readonly<Record<string, unknown>>).filter(([, value]) => !isEmpty(value));
   return Object.fromEntries(entries) as Partial<T>;

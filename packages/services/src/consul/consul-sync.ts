@@ -16,12 +16,12 @@ export interface ConsulSyncDeps {
 }
 
 const PERIOD_MS = 30_000;
-/** The pause after a failure grows by this much with each one. */
+/** Step of the linear backoff after failures. */
 const RETRY_MS = 1_000;
 const MAX_SEARCH_MS = 20_000;
-/** How long registrations that this node does not know may stay, because their tasks may still be found again. */
-const FIND_TASKS_MS = 60_000;
-/** How old the states of checks may be, milliseconds. */
+/** Grace period for registrations that this node does not know, because their tasks may still be recovered. */
+const RECOVERY_GRACE_MS = 60_000;
+/** Maximum age of cached check states, milliseconds. */
 const STATES_MS = 500;
 
 interface KnownCheck {
@@ -30,14 +30,16 @@ interface KnownCheck {
   readonly Status: string;
 }
 
-/** What one comparison is about. */
+/** The input of one sync. */
 interface Plan {
   readonly wanted: ReadonlyMap<string, ConsulService>;
-  /** Services that Consul has as they should be. */
+  /** Services that are already up to date in Consul. */
   readonly kept: ReadonlySet<ConsulService>;
 }
 
-/** Changes Consul's agent until it has the services of this node and no others with the mark of nodes. */
+/**
+ * Reconciles the Consul agent with this node's services, and deregisters other services that have the prefix of nodes.
+ */
 export class ConsulSync {
   readonly #deps: ConsulSyncDeps;
   readonly #wanted = new Map<string, ConsulService>();
@@ -59,17 +61,17 @@ export class ConsulSync {
     this.#pause = new Pause(deps);
   }
 
-  /** Resolves when Consul has answered for the first time. */
+  /** Resolves when Consul has responded for the first time. */
   get found(): Promise<void> {
     return this.#found.promise;
   }
 
   start(): void {
-    this.#keepMs = this.#deps.clock.monotonic() + FIND_TASKS_MS;
+    this.#keepMs = this.#deps.clock.monotonic() + RECOVERY_GRACE_MS;
     this.#running = this.#run();
   }
 
-  /** Writes the latest changes, if Consul answers, and ends. The services stay registered. */
+  /** Flushes the latest changes, if Consul is reachable, and stops. The services stay registered. */
   async stop(): Promise<void> {
     this.#isEnding = true;
     this.#pause.wake();
@@ -77,8 +79,8 @@ export class ConsulSync {
   }
 
   /**
-   * Replaces services by others. Resolves when Consul has been told, or when telling it has failed; at once if it did not
-   * answer before. What has failed is repeated.
+   * Replaces services. Resolves when the sync has succeeded or failed; at once if Consul was unreachable before.
+   * Failures are retried.
    */
   async replace(ids: Iterable<string>, services: readonly ConsulService[]): Promise<void> {
     for (const id of ids) {
@@ -97,12 +99,12 @@ export class ConsulSync {
     await done.promise;
   }
 
-  /** The latest state of a check; `pending` if Consul does not know it. Asking keeps the states up to date. */
+  /** The latest state of a check; `pending` if Consul does not know it. Calling this keeps the states fresh. */
   stateOf(checkId: string): CheckState {
     const { clock } = this.#deps;
     if (this.#isReachable && !this.#isEnding && clock.monotonic() >= this.#statesMs + STATES_MS) {
       this.#statesMs = clock.monotonic();
-      // The next sync notices that Consul does not answer.
+      // The next sync notices that Consul is unreachable.
       void this.#readChecks().catch(() => undefined);
     }
     return this.#states.get(checkId) ?? 'pending';
@@ -122,7 +124,7 @@ export class ConsulSync {
     this.#release();
   }
 
-  /** Waits for Consul's agent. @returns whether it has answered before the end */
+  /** Waits for the Consul agent. @returns whether it responded before the stop */
   async #find(): Promise<boolean> {
     const { client, logger } = this.#deps;
     const backoff = new Backoff({ baseMs: RETRY_MS, maxMs: MAX_SEARCH_MS });
@@ -140,7 +142,7 @@ export class ConsulSync {
     return false;
   }
 
-  /** @returns whether Consul has everything now */
+  /** @returns whether Consul is up to date now */
   async #sync(): Promise<boolean> {
     const { client, logger } = this.#deps;
     const waiting = this.#waiting;
@@ -229,7 +231,7 @@ export class ConsulSync {
 
 const stateOf = (status: string): CheckState => (status === 'passing' || status === 'warning' ? status : 'critical');
 
-/** Makes all writes, one after another. @returns the errors of those that have failed */
+/** Performs all writes, one at a time. @returns the errors of those that failed */
 async function failuresOf(writes: readonly (() => Promise<void>)[]): Promise<readonly unknown[]> {
   const failures: unknown[] = [];
   for (const write of writes) {

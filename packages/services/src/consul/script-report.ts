@@ -17,7 +17,7 @@ interface ScriptReportDeps {
   readonly clock: Clock;
 }
 
-/** How soon a failed report is repeated, and how often a task that does not run is looked at, milliseconds. */
+/** Retry delay for a failed report, and poll interval for a task that is not running, milliseconds. */
 const RETRY_MS = 1_000;
 const STATUSES = { success: 'passing', warning: 'warning', failure: 'critical' } as const;
 
@@ -70,7 +70,7 @@ export class ScriptReport {
     return outcome;
   }
 
-  /** Repeats the report until Consul has it, or until the script is due again. */
+  /** Retries the report until Consul has accepted it, or the script is due again. */
   async #report({ output, status }: CheckOutcome): Promise<void> {
     const { client, clock } = this.#deps;
     const dueMs = clock.monotonic() + this.#check.intervalMs;

@@ -11,7 +11,10 @@ export interface KnownService extends ConsulServiceFields {
 const OWN_ADDRESSES: ReadonlySet<string> = new Set(['lan_ipv4', 'lan_ipv6', 'wan_ipv4', 'wan_ipv6']);
 const WEIGHTS = { Passing: 1, Warning: 1 };
 
-/** Whether Consul knows a service differently than it should. @param tags - `keep`: its tags may be changed in Consul */
+/**
+ * Whether Consul's copy of a service differs from the desired one.
+ * @param tags - `keep`: its tags may be overridden in Consul
+ */
 export function isDifferent(known: KnownService, wanted: ConsulService, tags: 'compare' | 'keep'): boolean {
   const mayKeepTags = tags === 'keep' && wanted.EnableTagOverride === true;
   return (

@@ -13,8 +13,8 @@ export interface AllocHealthDeps {
   readonly unregistered?: (allocId: string) => readonly string[];
 }
 
-/** How often tasks and checks are looked at, milliseconds. */
-const LOOK_MS = 500;
+/** How often tasks and checks are evaluated, milliseconds. */
+const EVALUATE_INTERVAL_MS = 500;
 
 interface HealthRules {
   readonly minHealthyTimeMs: number;
@@ -41,7 +41,7 @@ export class AllocHealth implements AllocationHook {
   }
 }
 
-/** How a group wants its health to be judged; `undefined` if somebody else does. */
+/** The health rules of a group; `undefined` if its health is set externally. */
 function rulesOf(allocation: AllocHookContext): HealthRules | undefined {
   const { allocation: current, group } = allocation.current();
   const strategy = current.deploymentId === '' ? group.migrate : group.update;
@@ -60,8 +60,8 @@ class WatchedHealth implements AttachedHook {
   #rules: HealthRules | undefined;
   #timer: Timer | undefined;
   #deadlineMs = 0;
-  /** Since when everything has been good, monotonic milliseconds; `undefined` while it is not. */
-  #goodMs: number | undefined;
+  /** Since when everything has been healthy, monotonic milliseconds; `undefined` while it is not. */
+  #healthySinceMs: number | undefined;
   #starts = '';
 
   constructor(allocation: AllocHookContext, { checks, clock, unregistered }: AllocHealthDeps) {
@@ -84,7 +84,7 @@ class WatchedHealth implements AttachedHook {
   updated(): void {
     const { deploymentId, desiredStatus } = this.#allocation.current().allocation;
     if (desiredStatus !== 'run') return;
-    // Another deployment asks anew.
+    // A new deployment needs a new verdict.
     if (deploymentId !== this.#deploymentId) this.#verdict = undefined;
     this.#deploymentId = deploymentId;
     if (this.#verdict === undefined) this.#begin();
@@ -92,7 +92,7 @@ class WatchedHealth implements AttachedHook {
 
   async ended(): Promise<void> {
     const isDeployed = this.#allocation.current().allocation.deploymentId !== '';
-    // An allocation that ends too early was never healthy. Drains ask for that, too.
+    // An allocation that ends too early was never healthy. Drains wait for that verdict too.
     if (this.#verdict === undefined && (isDeployed || this.#rules !== undefined)) await this.#decide(false);
     this.release();
   }
@@ -109,13 +109,13 @@ class WatchedHealth implements AttachedHook {
     this.#rules = rulesOf(this.#allocation);
     this.#timer?.cancel();
     if (this.#rules === undefined) return;
-    this.#goodMs = undefined;
+    this.#healthySinceMs = undefined;
     this.#deadlineMs = this.#clock.monotonic() + this.#rules.healthyDeadlineMs;
     this.#arm();
   }
 
   #arm(): void {
-    this.#timer = this.#clock.setTimer(LOOK_MS, () => void this.#evaluate());
+    this.#timer = this.#clock.setTimer(EVALUATE_INTERVAL_MS, () => void this.#evaluate());
   }
 
   async #evaluate(): Promise<void> {
@@ -132,11 +132,12 @@ class WatchedHealth implements AttachedHook {
     const isRunning = tasks.every((task) => task.state().startedAtMs > 0 && task.state().state !== 'pending');
     const bad = rules.withChecks ? this.#unhealthyServices() : [];
     const isGood = isRunning && bad.length === 0;
-    // A restart begins the time anew.
-    if (!isGood || starts !== this.#starts) this.#goodMs = undefined;
+    // A restart resets the minimum healthy time.
+    if (!isGood || starts !== this.#starts) this.#healthySinceMs = undefined;
     this.#starts = starts;
-    if (isGood) this.#goodMs ??= nowMs;
-    if (this.#goodMs !== undefined && nowMs >= this.#goodMs + rules.minHealthyTimeMs) return this.#decide(true);
+    if (isGood) this.#healthySinceMs ??= nowMs;
+    if (this.#healthySinceMs !== undefined && nowMs >= this.#healthySinceMs + rules.minHealthyTimeMs)
+      return this.#decide(true);
     if (nowMs >= this.#deadlineMs) return this.#decide(false, lateTasks(tasks, bad, rules));
     this.#arm();
     return undefined;

@@ -8,9 +8,9 @@ import { serviceAddress } from './service-address.js';
 export interface OfferedService extends ServiceAddress {
   /** Id of the registration. */
   readonly id: string;
-  /** `tags` and `meta` are those to register: of a canary, until it is promoted. */
+  /** `tags` and `meta` are those to register: the canary ones until a canary is promoted. */
   readonly service: Service;
-  /** The service as the job has it. */
+  /** The service before interpolation. */
   readonly source: Service;
   /** The task that it belongs to; `undefined` for a service of the group. */
   readonly task: string | undefined;
@@ -69,7 +69,7 @@ function offer(source: Service, { allocation, task, places, interpolate }: Servi
   };
 }
 
-/** Empty canary settings leave the ordinary ones in place; others replace them as a whole. */
+/** Non-empty canary settings replace the ordinary ones as a whole. */
 const ofCanary = (service: Service): Service => ({
   ...service,
   tags: service.canaryTags.length > 0 ? service.canaryTags : service.tags,

@@ -18,8 +18,8 @@ export interface RegionRegistryDeps {
 const STATES: readonly CheckState[] = ['pending', 'passing', 'warning', 'critical'];
 
 /**
- * Registers services with the region: nodes report them together with the state of the allocation, so that both are
- * always written together, and repeated until the servers have them.
+ * Native service registration: nodes report services together with the allocation's status, so that both are written
+ * atomically, and retried until the servers have them.
  */
 export class RegionRegistry implements ServiceFollower {
   readonly #deps: RegionRegistryDeps;
@@ -33,14 +33,14 @@ export class RegionRegistry implements ServiceFollower {
     return {
       offer: async (offered) => {
         const own = offered.filter((each) => this.#deps.holds(each));
-        // Allocations that never had a service have nothing to say about services.
+        // Allocations that never had a service omit the field.
         if (own.length === 0 && services === undefined) return;
         services = own.map((each) => reported(each, allocation));
         if (!allocation.isRestored) {
           await allocation.reported(WAIT_MS);
           return;
         }
-        // Running tasks must not wait for servers before the agent looks after them again.
+        // Recovery of running tasks must not wait for the servers.
         allocation.changed();
       },
       report: (): Partial<AllocReport> =>
@@ -48,7 +48,7 @@ export class RegionRegistry implements ServiceFollower {
     };
   }
 
-  /** Adds the worst state of each service's checks, which Consul would know. */
+  /** Adds the worst state of each service's checks, as Consul would report it. */
   #withStatus(services: readonly ReportedService[], allocId: string): readonly ReportedService[] {
     const ranks = new Map<string, number>();
     for (const { serviceId, state } of this.#deps.checks.of(allocId)) {

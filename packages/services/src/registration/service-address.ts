@@ -9,7 +9,7 @@ export interface ServicePlaces {
   readonly hostAddress: string;
   /** Address of the group in its own network; empty without one. */
   readonly groupAddress: string;
-  /** The network that the driver of the task has made; `undefined` for services of a group. */
+  /** The network that the task's driver has created; `undefined` for group services. */
   readonly driverNetwork: DriverNetwork | undefined;
 }
 
@@ -72,7 +72,7 @@ function addressOf({ address, mode, label }: Wanted, places: ServicePlaces): Ser
   }
 }
 
-/** The port inside of a network, which is the host's unless the job maps it. */
+/** The port inside a network, which equals the host port unless the job maps it. */
 function insidePort(label: string, port: AllocatedPort | undefined, mapped: number | undefined): number {
   if (label === '') return 0;
   const inside = port !== undefined && port.to > 0 ? port.to : (mapped ?? port?.value ?? numberOf(label));

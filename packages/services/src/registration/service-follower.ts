@@ -13,9 +13,9 @@ export interface ServiceFollower {
 /** The services of one allocation. */
 export interface FollowedServices {
   /**
-   * Called with all services that the allocation offers, whenever they change. Tasks wait for the result before they start
-   * or stop, so it settles soon even if a registry does not answer. @param options - `isStopping`: there are none, because
-   * all tasks will be stopped after their shutdown delay
+   * Called with all services of the allocation, whenever they change. Tasks wait for the result before they start or
+   * stop, so it must settle soon even if a registry is unreachable.
+   * @param options - `isStopping`: there are none, because all tasks will be stopped after their shutdown delay
    */
   offer(services: readonly OfferedService[], options: { readonly isStopping: boolean }): Promise<void>;
   /** Called before tasks are killed, after their shutdown delay. */

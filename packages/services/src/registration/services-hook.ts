@@ -6,7 +6,7 @@ import type { OfferedService } from './offered-service.js';
 import { servicesOfGroup, servicesOfTask } from './offered-service.js';
 import type { FollowedServices, ServiceFollower } from './service-follower.js';
 
-/** Offers the services of groups and tasks: those of a group from before its first task, those of a task while it runs. */
+/** Registers group services before the first task starts, and task services while their task runs. */
 export class ServicesHook implements AllocationHook {
   readonly name = 'group_services';
   readonly order = HOOK_ORDER.services;
@@ -33,7 +33,7 @@ export class ServicesHook implements AllocationHook {
   }
 }
 
-/** Stands for the group among the names of tasks. */
+/** The key of the group among task names. */
 const GROUP = Symbol('group');
 type Owner = string | typeof GROUP;
 
@@ -113,7 +113,7 @@ class AllocationServices implements AttachedHook {
     return Object.assign({}, ...this.#followers.map((follower) => follower.report?.())) as Partial<AllocReport>;
   }
 
-  /** Also for a task without services, because an update in place can add the first. */
+  /** Also for a task without services, because an in-place update can add the first. */
   forTask(task: TaskHookContext): TaskHook {
     return {
       started: async () => {

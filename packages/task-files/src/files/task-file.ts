@@ -11,9 +11,9 @@ const MAX_FILE_MIB = 32;
 export class FileTooLarge extends Error {}
 
 /**
- * Writes a file of a task: a new one beside the old one, which it then replaces. A file with the same content stays.
- * With `keepInode`, the old file is overwritten.
- * @param owner - gets new directories, and the file unless its attributes name another user
+ * Writes a file of a task atomically, unless it has the same content. With `keepInode`, the old file is overwritten in
+ * place.
+ * @param owner - of new directories, and of the file unless its attributes name another user
  * @returns whether the content is new
  */
 export async function writeTaskFile(

@@ -11,11 +11,10 @@ export interface TaskPath {
 }
 
 /**
- * Finds the place that a path in a job means. Relative paths begin in the folder of the task. `/local`, `/secrets` and
- * `/alloc` are those that an isolated task sees.
- * @param elsewhere - what a path to another place of the node means: a place below the folder of the task, that place, or
- * none
- * @returns `undefined` for a path that leads out of the allocation, or to the name that the agent reserves there
+ * Resolves a path in a job. Relative paths start in the task directory. `/local`, `/secrets` and `/alloc` are as an
+ * isolated task sees them.
+ * @param elsewhere - how other host paths are treated: as relative to the task directory, as they are, or as invalid
+ * @returns `undefined` for a path that escapes the allocation, or names the agent's reserved directory
  */
 export function taskPath(
   path: string,
@@ -36,7 +35,7 @@ export function taskPath(
     const place = known.find(([name]) => isWithin(name, path));
     if (place === undefined && elsewhere === 'allowed') return { root: '/', path: relative('/', path) };
     if (place === undefined && elsewhere === 'refused') return undefined;
-    // `..` at the beginning of an absolute path leads nowhere.
+    // A leading `..` in an absolute path stays at the root.
     real = place === undefined ? join(folders.root, normalize(path)) : join(place[1], relative(place[0], path));
   }
   if (isWithin(join(folders.root, OWN_FOLDER), real)) return undefined;
@@ -50,7 +49,7 @@ function isWithin(folder: string, path: string): boolean {
   return way !== '..' && !way.startsWith(`..${sep}`) && !isAbsolute(way);
 }
 
-/** The folder of a place, and its own name in it. */
+/** Splits a path into its parent directory and its base name. */
 export const splitTaskPath = ({ path }: TaskPath): { readonly folders: readonly string[]; readonly name: string } => {
   const folder = dirname(path);
   return { folders: folder === '.' ? [] : folder.split(sep), name: path.slice(folder === '.' ? 0 : folder.length + 1) };

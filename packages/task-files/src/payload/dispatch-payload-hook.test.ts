@@ -26,8 +26,12 @@ async function prepare(File: string | undefined, Payload: string | undefined): P
     shared: join(root, 'alloc'),
   };
   const allocation = { current: () => ({ job, group }) } as unknown as AllocHookContext;
-  const hooked = { task: () => task, folders: () => folders, folderNames: () => folders } as unknown as TaskHookContext;
-  const hook = new DispatchPayloadHook().attach(allocation)?.forTask?.(hooked);
+  const context = {
+    task: () => task,
+    folders: () => folders,
+    folderNames: () => folders,
+  } as unknown as TaskHookContext;
+  const hook = new DispatchPayloadHook().attach(allocation)?.forTask?.(context);
   await hook?.prepare?.({ env: {}, signal: new AbortController().signal });
   return hook !== undefined;
 }

@@ -52,7 +52,7 @@ class TaskSocket implements TaskHook {
     try {
       this.#socket ??= await ApiSocket.open(this.#task.folders().secrets, this.#deps);
     } catch (error) {
-      // Few tasks need the socket, so the others should run without it.
+      // Few tasks need the socket, so a failure does not fail the task.
       this.#task.note(TASK_EVENTS.hookFailed('api', errorMessage(error)));
     }
     return undefined;

@@ -13,7 +13,7 @@ const MAX_CONNECTIONS = 100;
 
 export interface ApiSocketDeps {
   readonly api: Pick<TaskApi, 'handle'>;
-  /** Each returns the function that ends the use, or `undefined` if the job has had its share. */
+  /** Each returns a release function, or `undefined` if the job has exhausted its share. */
   readonly takeConnection: () => (() => void) | undefined;
   readonly takeRequest: () => (() => void) | undefined;
 }
@@ -57,7 +57,7 @@ export class ApiSocket {
 }
 
 function limitedServer({ api, takeConnection, takeRequest }: ApiSocketDeps): Server {
-  // With pipelining, one connection can have many requests. Those that are queued get no event when it closes.
+  // With pipelining, one connection can have many requests. Queued ones get no event when it closes.
   const requests = new WeakMap<Socket, Set<() => void>>();
   const server = createServer((request, response) => {
     const open = requests.get(request.socket);

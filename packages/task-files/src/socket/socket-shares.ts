@@ -11,7 +11,7 @@ export const CONNECTION_LIMITS: ShareLimits = { perJob: 2_000, busy: 6_000, guar
 /** Blocking queries share the node's connection to its server with the templates of all jobs. */
 export const REQUEST_LIMITS: ShareLimits = { perJob: 256, busy: 768, guaranteed: 8, perNode: 1_024 };
 
-/** Counts what the jobs of a node hold through their sockets, so that no job can take it all. */
+/** Counts the connections or requests that jobs hold through their sockets, so that no job can starve the others. */
 export class SocketShares {
   readonly #limits: ShareLimits;
   readonly #byJob = new Map<string, number>();
@@ -21,7 +21,7 @@ export class SocketShares {
     this.#limits = limits;
   }
 
-  /** @returns the function that gives it back; `undefined` if the job has had its share */
+  /** @returns a release function; `undefined` if the job has exhausted its share */
   take(job: string): (() => void) | undefined {
     const { perJob, busy, guaranteed, perNode } = this.#limits;
     const held = this.#byJob.get(job) ?? 0;

@@ -1,6 +1,6 @@
 import type { DataAnswer, DataReplies, DataRequest, NomadServiceData, VariableData } from '@steppe/template';
 
-/** A request to the HTTP API that answers a request for data. */
+/** The API request that fetches a template dependency. */
 export interface ApiSource {
   /** Path and query. */
   readonly url: string;
@@ -111,7 +111,7 @@ const withTag = (instances: readonly InstanceWire[], tag: string): readonly Inst
 const passes = ({ Status = '' }: InstanceWire, filters: readonly string[]): boolean =>
   filters.includes('any') || filters.includes(Status || 'passing');
 
-/** Shows an instance as Consul does. */
+/** Converts an instance to Consul's format. */
 function asConsul({ ID, ServiceName, NodeID, Address, Port, Datacenter, Tags, Meta, Status = '' }: InstanceWire) {
   return {
     Node: { ID: NodeID, Node: NodeID, Address, Datacenter, TaggedAddresses: {}, Meta: {} },

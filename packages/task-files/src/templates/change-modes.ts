@@ -9,7 +9,7 @@ interface ChangeDeps {
   readonly clock: Clock;
 }
 
-/** Tells a task that its files have changed, in the way that each template asks for. Never rejects. */
+/** Applies the change modes of re-rendered templates to a task. Never rejects. */
 export async function applyChanges(changed: readonly TemplateFile[], deps: ChangeDeps): Promise<void> {
   const { task } = deps;
   if (changed.some(({ block }) => block.changeMode === 'restart')) {
@@ -38,7 +38,7 @@ async function sendSignal(signal: string, task: TaskHookContext): Promise<void> 
   }
 }
 
-/** Runs the script of a template beside its task. */
+/** Executes the change script of a template in its task. */
 export async function runChangeScript({ block }: TemplateFile, { clock, task }: ChangeDeps): Promise<void> {
   const { changeScript: script } = block;
   if (script === undefined) return;

@@ -6,13 +6,13 @@ import type { TemplateFile } from './template-file.js';
 
 export interface ChangeNoticesDeps {
   readonly task: TaskHookContext;
-  /** Keeps the notices that are due while the agent restarts. */
+  /** Persists pending notifications across a restart of the agent. */
   readonly memory: Pick<AllocHookContext, 'recall' | 'remember'>;
   readonly clock: Clock;
   readonly random: Random;
 }
 
-/** Tells a task about files that have changed, each in the way that its template asks for. */
+/** Notifies a task of changed files, according to the change mode of each template. */
 export class ChangeNotices {
   readonly #deps: ChangeNoticesDeps;
   readonly #due = new Set<TemplateFile>();
@@ -21,7 +21,9 @@ export class ChangeNotices {
     this.#deps = deps;
   }
 
-  /** Tells the task after a random time, together with what changes in the meantime. Rejects when the signal is aborted. */
+  /**
+   * Notifies the task after a random splay, together with what changes in the meantime. Rejects when the signal aborts.
+   */
   async tell(changed: readonly TemplateFile[], signal: AbortSignal): Promise<void> {
     const active = changed.filter(({ block }) => block.changeMode !== 'noop');
     const isWaiting = this.#due.size > 0;
@@ -38,13 +40,13 @@ export class ChangeNotices {
     await this.#remember();
   }
 
-  /** Returns the files that had changed when the agent stopped, and of which the task does not know yet. */
+  /** Returns the files whose notifications were pending when the agent stopped. */
   recall(files: readonly TemplateFile[]): readonly TemplateFile[] {
     const destinations = this.#stored()[this.#deps.task.name];
     return files.filter(({ block }) => Array.isArray(destinations) && destinations.includes(block.destination));
   }
 
-  /** Drops all notices: the task starts with the files as they are. */
+  /** Drops all pending notifications: the task starts with the current files. */
   async drop(): Promise<void> {
     this.#due.clear();
     await this.#remember();

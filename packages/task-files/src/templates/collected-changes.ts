@@ -17,7 +17,7 @@ interface Collected {
 /** Items that become quiet within this time are reported together. */
 const TOGETHER_MS = 200;
 
-/** Collects changes of items, and reports each item when it has been quiet for a while. */
+/** Debounces changes of items, and reports each item when it has been quiet for a while. */
 export class CollectedChanges<T> {
   readonly #clock: Clock;
   readonly #onQuiet: (items: readonly T[]) => void;
@@ -35,7 +35,7 @@ export class CollectedChanges<T> {
     const { firstMs } = this.#items.get(item) ?? { firstMs: nowMs };
     const dueMs = Math.min(nowMs + minMs, firstMs + maxMs);
     this.#items.set(item, { firstMs, dueMs });
-    // A timer that is too early sets the next one, so that a change costs the same however many items wait.
+    // A timer that fires too early re-arms itself, so that a change costs the same however many items wait.
     if (dueMs < this.#timerMs) this.#schedule(dueMs);
   }
 
@@ -71,7 +71,7 @@ export class CollectedChanges<T> {
   }
 }
 
-/** How long changes of a template are collected: what it asks for within the bounds of the node. */
+/** The quiescence times of a template: its `wait`, clamped to the node's `wait_bounds`. */
 export function waitOf(asked: Template['wait'], { wait, waitBounds }: TemplateSettings): Wait {
   const within = (ms: number): number =>
     Math.min(Math.max(ms, waitBounds.minMs), waitBounds.maxMs > 0 ? waitBounds.maxMs : Number.POSITIVE_INFINITY);

@@ -32,7 +32,7 @@ export interface TaskDataDeps<Reader> extends WatchedSourceDeps {
 /** Data that cannot be read now. */
 export interface DataFailure {
   readonly reason: string;
-  /** How often reading has failed in a row. */
+  /** Number of consecutive failed reads. */
   readonly attempts: number;
 }
 
@@ -53,8 +53,8 @@ const FILE_POLL_MS = 2_000;
 const MANY_LOADING = 32;
 
 /**
- * The data that the templates of one task use. It is read in the background, and read again whenever it changes. Changes
- * cost the same however much data is followed.
+ * The dependencies of one task's templates. They are fetched in the background, and again whenever they change. The
+ * cost of a change does not depend on how many are watched.
  */
 export class TaskData<Reader> {
   readonly #deps: TaskDataDeps<Reader>;
@@ -87,7 +87,7 @@ export class TaskData<Reader> {
   }
 
   /**
-   * Follows what a reader uses now, and ends what only this reader has used before.
+   * Watches what a reader uses now, and drops what only this reader used before.
    * @throws an `Error` that names the exceeded limit
    */
   follow(reader: Reader, requests: readonly DataRequest[]): void {
@@ -97,7 +97,7 @@ export class TaskData<Reader> {
     if (wanted.size === 0) this.#used.delete(reader);
   }
 
-  /** Whether so much of a reader's data is still on its way that rendering it now would be wasted. */
+  /** Whether so much of a reader's data is still loading that rendering it now would be wasted. */
   isLoading(reader: Reader): boolean {
     let count = 0;
     for (const { isLoading } of this.#used.get(reader) ?? []) {
@@ -111,22 +111,22 @@ export class TaskData<Reader> {
     return this.#followed.get(requestKey(request))?.data !== undefined;
   }
 
-  /** Resolves when something has been answered or has failed since the last call. */
+  /** Resolves when a read has completed or failed since the last call. */
   async news(): Promise<void> {
     const news = this.#changed;
     await news.promise;
-    // Another caller may have taken the same news.
+    // Another caller may have consumed the same notification.
     if (this.#changed === news) this.#changed = new Deferred();
   }
 
-  /** The worst failure of the data that is followed; `undefined` if everything can be read. */
+  /** The worst failure among the watched data; `undefined` if everything can be read. */
   get failure(): DataFailure | undefined {
     let worst: DataFailure | undefined;
     for (const failure of this.#failures.values()) if (failure.attempts > (worst?.attempts ?? 0)) worst = failure;
     return worst;
   }
 
-  /** Stops following data for all other readers. */
+  /** Stops watching data for all other readers. */
   retain(readers: readonly Reader[]): void {
     const retained = new Set(readers);
     for (const reader of this.#used.keys()) if (!retained.has(reader)) this.follow(reader, []);
@@ -230,7 +230,7 @@ const isSame = (a: EncodedData | undefined, b: EncodedData | undefined): boolean
 const dataByKey = (followed: readonly Followed<unknown>[]): ReadonlyMap<string, EncodedData> =>
   new Map(followed.flatMap(({ key, data }) => (data === undefined ? [] : [[key, data] as const])));
 
-/** How often a token is looked for, milliseconds. */
+/** Poll interval for a token, milliseconds. */
 const TOKEN_POLL_MS = 250;
 
 /**
@@ -251,8 +251,8 @@ export async function tokenOf(
 const SHOWN_MISSING = 3;
 
 /**
- * Names the data that a task waits for.
- * @param home - the place of the task
+ * Describes the data that a task waits for.
+ * @param home - namespace and region of the task
  * @param failure - why it cannot be read
  */
 export function missingText(missing: readonly DataRequest[], home: VariablePlace, failure?: DataFailure): string {

@@ -42,7 +42,9 @@ interface TemplatedAllocation extends Pick<AllocHookContext, 'isRestored' | 'rec
   current(): Pick<CurrentAllocation, 'job'>;
 }
 
-/** When a task that still waits for data says so, and how often it may, milliseconds. */
+/**
+ * Delay before a task that still waits for data gets an event, and the minimum time between such events, milliseconds.
+ */
 const MISSING_AFTER_MS = 3_000;
 
 /** Renders the templates of one task before it starts, and again when their data changes. */
@@ -67,7 +69,7 @@ export class TaskTemplates implements TaskHook {
   #hasStarted = false;
   /** Whether the agent has restarted and does not know yet if the task still runs. If not, it starts from scratch. */
   #needsRecovery = false;
-  /** Whether an earlier agent has prepared the current run of the task. */
+  /** Whether the current run of the task was prepared before the agent restarted. */
   #isResumed = false;
   /** Files that wait for the next update. */
   readonly #outdated = new Set<TemplateFile>();
@@ -155,7 +157,7 @@ export class TaskTemplates implements TaskHook {
     this.#needsRecovery = true;
     this.#isResumed = true;
     const variables = this.#variables();
-    // Data may have changed while the agent was away. What is not known yet is news when it arrives.
+    // Data may have changed while the agent was down. Data that has not arrived yet counts as a change when it does.
     void tokenOf(this.#task, { clock: this.#deps.clock, signal: this.#end.signal }).then(
       () => this.#update(this.#watched(), this.#notices.recall(this.#files)),
       () => undefined,
@@ -186,7 +188,10 @@ export class TaskTemplates implements TaskHook {
     return false;
   }
 
-  /** Forgets the templates and ends all work on them. Their data stays, so that a task can restart while servers fail. */
+  /**
+   * Drops the templates and cancels all work on them. Their data stays, so that a task can restart during a server
+   * outage.
+   */
   #dropFiles(): void {
     this.#generation.abort(new Error('the templates are no longer used'));
     this.#generation = new AbortController();
@@ -253,13 +258,13 @@ export class TaskTemplates implements TaskHook {
     }
   }
 
-  /** Whether a task that waits for its data is given up after so many attempts. */
+  /** Whether this many failed attempts exhaust the retries of a task that waits for its data. */
   #isLast(failed: number): boolean {
     const { attempts } = this.#deps.settings.nomadRetry;
     return failed === Number.POSITIVE_INFINITY || (attempts > 0 && failed > attempts);
   }
 
-  /** Waits for new data, or until the user should learn what is missing. */
+  /** Waits for new data, or until an event about missing data is due. */
   async #nextChange(ms: number, signal: AbortSignal): Promise<void> {
     const over = new AbortController();
     const either = AbortSignal.any([signal, over.signal]);
@@ -268,7 +273,7 @@ export class TaskTemplates implements TaskHook {
     over.abort();
   }
 
-  /** Renders a template with the data that is there. @returns the data that is missing */
+  /** Renders a template with the available data. @returns the data that is missing */
   #render(file: TemplateFile, signal: AbortSignal): Promise<readonly DataRequest[]> {
     return this.#attributeFailure(
       file,
@@ -311,7 +316,7 @@ export class TaskTemplates implements TaskHook {
     }
   }
 
-  /** Tells the user once about each outage that lasts. */
+  /** Emits one event for each lasting outage. */
   #recordFailure({ attempts, reason }: DataFailure): void {
     if (this.#isOutageReported && attempts === 1 && this.#data.failure?.attempts === 1) this.#isOutageReported = false;
     if (!this.#hasStarted || this.#isOutageReported || !this.#isLast(attempts)) return;
@@ -320,8 +325,8 @@ export class TaskTemplates implements TaskHook {
   }
 
   /**
-   * Renders templates again, writes what has changed, and tells the task. Never rejects.
-   * @param untold - files that have changed before
+   * Re-renders templates, writes what has changed, and notifies the task. Never rejects.
+   * @param untold - files whose notification is still pending
    */
   async #update(files: readonly TemplateFile[], untold: readonly TemplateFile[] = []): Promise<void> {
     const { signal } = this.#generation;

@@ -14,7 +14,7 @@ export interface TemplateFileDeps {
   readonly sandbox: 'on' | 'off';
 }
 
-/** A mistake in the `source` or the `destination` of a template. */
+/** An invalid `source` or `destination` of a template. */
 export class TemplatePathError extends Error {}
 
 /** One template of a task, with the file that it writes. */

@@ -32,7 +32,7 @@ export class TemplatesHook implements AllocationHook {
     };
   }
 
-  /** Ends the processes that render templates, which otherwise end when they have been idle for ten seconds. */
+  /** Stops the renderer processes, which otherwise exit after ten idle seconds. */
   stop(): void {
     this.#pool.stop();
   }

@@ -12,7 +12,7 @@ export interface WatchedSourceDeps {
   readonly token: () => string | undefined;
   /** Pauses after failures. */
   readonly retry: Pick<TemplateSettings['nomadRetry'], 'backoffMs' | 'maxBackoffMs'>;
-  /** How long a server may wait for changes before it answers. */
+  /** Maximum duration of a blocking query. */
   readonly waitMs: number;
   readonly clock: Clock;
   readonly random: Random;
@@ -28,7 +28,7 @@ interface Listener {
 }
 
 const NO_INDEX_MS = 2_000;
-/** How often data is read for which the job has no blocking query left. */
+/** Poll interval for data for which the job has no blocking query left. */
 const POLL_MS = 30_000;
 
 /** Reads one URL of the API, and reads it again whenever it changes, until the signal is aborted. Never rejects. */
@@ -69,10 +69,10 @@ async function watchInEpoch(
       if (reply.status !== 200 && reply.status !== 404) throw new Error(reply.body || `status ${reply.status}`);
       attempts = 0;
       backoff.reset();
-      // A lower index is new as well: the servers have been restored from an older state.
+      // A lower index is a change too: the servers have been restored from an older state.
       if (reply.index !== index || index === 0) answered(reply.status === 404 ? undefined : JSON.parse(reply.body));
       index = reply.index;
-      // Without an index, the next request would not wait.
+      // Without an index, the next request would not block.
       if (index === 0) await sleep(clock, NO_INDEX_MS, { signal });
     } catch (error) {
       if (signal.aborted) return;

@@ -5,7 +5,7 @@ interface Entry {
   readonly index: number;
 }
 
-/** An API in memory, whose answers wait for changes as those of servers do. */
+/** An in-memory API with blocking queries. */
 export class ExampleApi implements Pick<TaskApi, 'get'> {
   readonly requests: string[] = [];
   readonly tokens = new Set<string | undefined>();

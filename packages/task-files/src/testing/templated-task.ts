@@ -128,7 +128,7 @@ export class TemplatedTask {
       await this.duringRendering?.();
       return renderTemplate(request);
     };
-    return new TaskTemplates(allocation, this.#hooked(), {
+    return new TaskTemplates(allocation, this.#context(), {
       share: new TemplateShares({ renderer: { render }, clock }).forAllocation('alloc', this.#job),
       settings: this.#settings,
       interfaces: () => [],
@@ -140,7 +140,7 @@ export class TemplatedTask {
   }
 
   /** The task as hooks see it, which always runs. */
-  #hooked(): TaskHookContext {
+  #context(): TaskHookContext {
     const { events } = this;
     const [task] = this.#job.taskGroups[0]?.tasks ?? [];
     if (task === undefined) throw new Error('there is no task');

@@ -1,9 +1,9 @@
 import { clientError } from '../../errors.js';
 
 /**
- * The stream in which an ephemeral disk travels: records of a type byte, a 32-bit length and a payload. Unlike tar, it
- * has no paths that could lead elsewhere: entries name one component of the current directory. Names are bytes, and
- * holes take no space.
+ * The wire format of an ephemeral disk: records of a type byte, a 32-bit length and a payload. Unlike tar, it has no
+ * paths that could escape: each entry names one component in the current directory. Names are bytes, and holes take no
+ * space.
  */
 export const RecordType = {
   /** The whole archive of an allocation that has no data. */
@@ -18,7 +18,7 @@ export const RecordType = {
   data: 6,
   hole: 7,
   symlink: 8,
-  /** Another name of the earlier file with the same link id. */
+  /** A hard link to the earlier file with the same link id. */
   link: 9,
   /** Has the number of entries that were left out. */
   end: 10,
@@ -36,7 +36,7 @@ export interface ArchiveEntry {
   readonly gid: number;
   readonly mtimeMs: number;
   readonly size: number;
-  /** Identifies a file with several names; otherwise 0. */
+  /** Identifies a file with several hard links; otherwise 0. */
   readonly linkId: number;
   /** Target of a symlink; otherwise empty. */
   readonly target: Buffer;

@@ -70,7 +70,7 @@ export class EphemeralDisks {
     return this.hasReceived(allocId) || (wasSetUp && this.#inRoot(allocId, () => true) === true);
   }
 
-  /** Runs the removal of an allocation, whose half-removed disk must not be taken for a whole one meanwhile. */
+  /** Runs the removal of an allocation, and keeps its partly removed disk from being taken for a complete one. */
   async whileRemoving(allocId: string, remove: () => Promise<void>): Promise<void> {
     this.#removing.add(allocId);
     try {
@@ -101,7 +101,7 @@ export class EphemeralDisks {
     });
   }
 
-  /** Lets an allocation whose disk has been taken go on with an empty one. */
+  /** Lets an allocation whose disk has been taken continue with an empty one. */
   async forgetHolder(allocId: string): Promise<void> {
     await this.#inStaging(allocId, async (staging) => {
       const taker = markerIn(staging, TAKEN_BY);
@@ -134,13 +134,13 @@ export class EphemeralDisks {
           ),
         );
         await removeTree(staging, LINKS);
-        // Only then is the data complete after a power loss too.
+        // Only then does the data survive a power loss.
         await this.#flush(staging.shownPath);
         signal.throwIfAborted();
         staging.rename(DOWNLOAD, staging, RECEIVED);
         return summary;
       } catch (error) {
-        // An agent that stops has no time for this. The next attempt or the removal of the allocation does it then.
+        // Skipped on shutdown: the next attempt or the removal of the allocation cleans up.
         if (!signal.aborted) await discardDownload(staging);
         throw error;
       }
@@ -199,7 +199,7 @@ export class EphemeralDisks {
     using(staging.descend([gathering], { create: true }), (target) => {
       using(this.#createStaging(from), (source) => source.mkdir(`${TAKEN_BY}${to}`));
       for (const owner of this.#owners(from)) {
-        // Once a part has been moved, a directory in its old place is an empty one that a restarted agent has made.
+        // Once a part has been moved, a directory at its old path is an empty one that a restarted agent has created.
         if (target.lstat(owner) !== undefined) continue;
         this.#withPart(from, owner, (parent, name) => parent.rename(name, target, owner));
       }
@@ -212,7 +212,7 @@ export class EphemeralDisks {
     return new Set([...(this.#inReceived(allocId, namesIn) ?? []), ...(this.#inRoot(allocId, namesIn) ?? [])]);
   }
 
-  /** Runs an action on the place of a part, if it exists. A link in its place is not data. */
+  /** Runs an action on the location of a part, if it exists. A symlink there does not count as data. */
   #withPart(allocId: string, owner: string, action: (parent: Directory, name: string) => unknown): void {
     const visit = (parent: Directory, name: string): boolean => {
       const exists = parent.lstat(name)?.isDirectory() === true;
@@ -246,7 +246,7 @@ export class EphemeralDisks {
     return join(this.#parentOf(allocId), requireUuid(allocId));
   }
 
-  /** Beside the records of the tasks, under the one name that no task can have. */
+  /** Next to the task records, under the one name that no task can have. */
   #staging(allocId: string): string {
     return join(recordsRoot(this.#parentOf(allocId)), requireUuid(allocId), SHARED_FOLDER);
   }

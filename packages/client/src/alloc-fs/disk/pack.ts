@@ -21,7 +21,7 @@ const ZEROS = Buffer.alloc(MAX_PAYLOAD_BYTES);
 const EMPTY = Buffer.alloc(0);
 
 /**
- * Streams directories as an archive, in memory that depends only on the number of files with several names.
+ * Streams directories as an archive. Memory use depends only on the number of hard-linked files.
  * @param roots - by their names in the archive
  * @param verify - called after the last entry; throws if the data may have been incomplete
  */
@@ -38,7 +38,7 @@ class Packer {
   readonly #slices = new Slices(SLICE);
   /** Link ids of files that have been sent, by inode. */
   readonly #linkIds = new Map<string, number>();
-  /** Number of names that private files have in the roots, by inode; counted when the first one is met. */
+  /** Number of hard links that private files have within the roots, by inode; counted lazily. */
   #privateNames: ReadonlyMap<string, number> | undefined;
   #pending: Buffer[] = [];
   #pendingBytes = 0;
@@ -137,7 +137,7 @@ class Packer {
     endHole();
   }
 
-  /** Whether a file has a name outside of the roots, and so may be a file of the node that a task has linked. */
+  /** Whether a file has a hard link outside the roots, and so may be a host file that a task has linked. */
   async #leadsOutside(file: Entry): Promise<boolean> {
     if (this.#privateNames === undefined) {
       const counts = new Map<string, number>();

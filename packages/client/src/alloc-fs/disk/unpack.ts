@@ -37,7 +37,7 @@ const SLICE = 32;
 export interface UnpackOptions {
   /** An empty directory that no task can reach. It gets one directory for each root. */
   readonly target: Directory;
-  /** Another such directory. It gets one more name of each file that has several. */
+  /** Another such directory. It gets an extra hard link to each file that has several. */
   readonly links: Directory;
   /** Names of the roots that the archive may have. */
   readonly roots: readonly string[];
@@ -56,8 +56,8 @@ export interface TransferSummary {
 }
 
 /**
- * Writes the entries of an archive from an untrusted node. Each is created anew in an open directory, so none can
- * replace another or pass through a link.
+ * Writes the entries of an archive from an untrusted node. Each is created exclusively in an open directory, so none
+ * can replace another or traverse a symlink.
  * @param records - positioned after `begin`
  * @throws CLIENT_DISK_REJECTED; the error of the stream
  */
@@ -214,7 +214,7 @@ function ifPermitted(chown: () => void): void {
 }
 
 /**
- * Seconds as text, because Node.js replaces a negative number with the current time. It truncates them to microseconds,
- * and the added half of one keeps rounding errors from making a time earlier.
+ * Seconds as a string, because Node.js replaces a negative number with the current time. It truncates to microseconds,
+ * so half a microsecond is added against rounding errors.
  */
 const timeOf = ({ mtimeMs }: ArchiveEntry): string => `${(Math.round(mtimeMs * 1e3) + (mtimeMs < 0 ? 0 : 0.5)) / 1e6}`;

@@ -1,8 +1,8 @@
 import type { CgroupPlan } from '../../cgroups/cgroup-plan.js';
 
-/** Where and how a command runs beside a task. */
+/** How to exec a command in a task. */
 export interface ExecContext {
-  /** Programs and arguments to put in front of the command, which give it the task's user, files and network. */
+  /** Command prefix that switches to the task's user, filesystem and network. */
   readonly launcher: readonly string[];
   /** Programs between the launcher and the command, which run with the task's user and environment; default: none. */
   readonly prefix?: readonly string[];

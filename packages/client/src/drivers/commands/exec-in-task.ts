@@ -18,7 +18,7 @@ import { resizeTerminal } from './terminal.js';
 
 let tools: SystemTools | undefined;
 
-/** Runs a command beside a task whose processes belong to this node. Rejects with DRIVER_START_FAILED. */
+/** Executes a command in a task that runs as host processes. Rejects with DRIVER_START_FAILED. */
 export async function execInTask(
   task: string,
   { command, hasTerminal }: TaskCommand,
@@ -64,14 +64,14 @@ export async function execInTask(
 const startFailure = (task: string, reason: string, cause?: unknown): Error =>
   clientError({ code: 'DRIVER_START_FAILED', task }, `failed to start command: ${reason}`, cause);
 
-/** Behind a launcher, the program may see other files than the agent, so it ends with 127 instead. */
+/** Behind a launcher, the program may see a different filesystem than the agent, so it exits with 127 instead. */
 function isMissing(program: string, { launcher, env, folder = '/' }: ExecContext): boolean {
   if (launcher.length > 0) return false;
   const directories = program.includes('/') ? ['.'] : (env['PATH'] ?? TOOL_PATH).split(delimiter);
   return !directories.some((directory) => isFile(resolve(folder, directory, program)));
 }
 
-/** `script` gives a command a terminal and passes its exit code on. */
+/** `script` runs a command in a pseudo-terminal and passes its exit code on. */
 const inTerminal = (line: readonly string[]): readonly string[] => [
   'script',
   '--quiet',
@@ -81,7 +81,7 @@ const inTerminal = (line: readonly string[]): readonly string[] => [
   '/dev/null',
 ];
 
-/** A script that joins the task's cgroups before anything forks. A task that has just ended has none any more. */
+/** A script that joins the task's cgroups before anything forks. They are gone if the task has just exited. */
 const joining = ({ cgroup }: ExecContext): string =>
   [
     ...(cgroup === undefined ? [] : joinFiles(cgroup)).map((file) => `echo 0 2>/dev/null >${shellWord(file)}`),
@@ -97,7 +97,7 @@ async function exitCodeOf(child: ChildProcessWithoutNullStreams): Promise<number
 function kill({ pid }: ChildProcessWithoutNullStreams, hasTerminal: boolean): void {
   if (pid === undefined) return;
   const groups = [pid];
-  // A command with a terminal leads a session of its own, as may the programs in front of it.
+  // A command with a terminal is a session leader, and its launchers may be too.
   for (let next = hasTerminal ? childOf(pid) : undefined; next !== undefined; next = childOf(next)) groups.push(next);
   for (const group of groups.toReversed()) killGroup(group, 'SIGKILL');
 }

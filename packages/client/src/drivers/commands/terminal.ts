@@ -5,18 +5,18 @@ import { promisify } from 'node:util';
 import { childOf } from '../supervisor/process-group.js';
 import { TOOL_PATH } from '../../host/system-tools.js';
 
-/** How often a terminal is looked for, and how long in between, milliseconds. */
+/** Number of attempts to find a terminal, and the delay between them in milliseconds. */
 const ATTEMPTS = 50;
 const PAUSE_MS = 20;
 
-/** Sets the size of the terminal that a program has opened for its command, which learns of it by a signal. */
+/** Resizes the pseudo-terminal of a command, which is notified by SIGWINCH. */
 export async function resizeTerminal(
   pid: number,
   { height, width }: { readonly height: number; readonly width: number },
 ): Promise<void> {
   const terminal = await terminalBelow(pid);
   if (terminal === undefined) return;
-  // A terminal that has just ended needs no size.
+  // The terminal has just been closed.
   await promisify(execFile)('stty', ['-F', terminal, 'rows', `${height}`, 'cols', `${width}`], {
     env: { PATH: TOOL_PATH },
   }).catch(() => undefined);

@@ -18,7 +18,7 @@ export const DEFAULT_CAPABILITIES: readonly string[] = [
 ];
 
 /**
- * The default capabilities that do not lift a task above its user. With each of the others it could become root, or
+ * The default capabilities that do not allow privilege escalation. With any of the others, a task could become root, or
  * reach files or processes that its user cannot.
  */
 export const UNPRIVILEGED_CAPABILITIES: readonly string[] = [

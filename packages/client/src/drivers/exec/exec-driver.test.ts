@@ -85,7 +85,7 @@ async function run(script: string, changes: StartChanges = {}, by = driver) {
   return { exit, stdout: log('stdout'), stderr: log('stderr') };
 }
 
-/** Runs a script beside a task. @returns its output */
+/** Runs a script in a task. @returns its output */
 async function beside(task: RunningTask, script: string): Promise<string> {
   const command = await task.execute?.({ command: ['sh', '-c', script], hasTerminal: false });
   if (command === undefined) throw new Error('the task runs no commands');

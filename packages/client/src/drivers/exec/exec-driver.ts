@@ -50,7 +50,10 @@ const SETTINGS = ['command', 'args', 'work_dir', 'pid_mode', 'ipc_mode', 'cap_ad
 const MAX_MOUNTS = 128;
 const DEFAULT_USER = 'nobody';
 const SETPRIV_PATHS = ['/usr/bin/setpriv', '/bin/setpriv'];
-/** Fails with the reason if a tool or a right is missing. BusyBox lacks `env -S`, and util-linux before 2.34 `--root`. */
+/**
+ * Fails with the reason if a tool or a privilege is missing. BusyBox lacks `env -S`, and util-linux before 2.34
+ * `--root`.
+ */
 const CHECK = `
 for tool in ${ISOLATION_TOOLS.join(' ')}; do
   command -v "$tool" >/dev/null || { echo "there is no program $tool" >&2; exit 1; }
@@ -58,7 +61,7 @@ done
 env -S true && exec unshare --mount --pid --ipc --fork --root=/ true`;
 
 /**
- * Runs a command in a root folder of its own, with the system's programs but without the node's other files, processes
+ * Runs a command in its own root filesystem, with the system's programs but without the node's other files, processes
  * and users. A node has this driver only if it can isolate tasks completely.
  */
 export class ExecDriver extends ProcessDriver implements TaskDriver {
@@ -149,8 +152,8 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
   }
 
   /**
-   * The programs before and after `env` applies the task's environment. A root from `chroot_env` need not contain `env`,
-   * so that one is entered afterwards, with the task's user.
+   * The launchers before and after `env` applies the task's environment. A root from `chroot_env` need not contain
+   * `env`, so it is entered afterwards, as the task's user.
    */
   #confine(confinement: Confinement): { readonly launcher: readonly string[]; readonly prefix: readonly string[] } {
     const [drop, enter] = [dropPrivileges(confinement), enterRoot(confinement)];

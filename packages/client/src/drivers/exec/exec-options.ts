@@ -15,7 +15,7 @@ export interface ExecOptions {
   readonly ipcMode: NamespaceMode;
   /** Modes that a job may ask for besides `private` and the node's default; default: none. */
   readonly allowedModes?: Readonly<Record<'pid' | 'ipc', readonly string[]>>;
-  /** Paths in the task by path of the node, like `client.chroot_env`; default: the system's directories. */
+  /** Maps host paths to paths in the task, like `client.chroot_env`; default: the system's directories. */
   readonly chrootEnv?: Readonly<Record<string, string>> | undefined;
   /** Files and directories of the node that tasks must not see, such as the agent's keys; default: none. */
   readonly hiddenPaths?: readonly string[];
@@ -23,7 +23,7 @@ export interface ExecOptions {
   readonly deniedIds?: DeniedIds;
 }
 
-/** `no_pivot_root` has no effect: a task always has a root folder of its own. */
+/** `no_pivot_root` has no effect: a task always has its own root. */
 const SETTINGS = [
   'allow_caps',
   'default_pid_mode',
@@ -50,8 +50,9 @@ export function execOptions(config: Readonly<Record<string, unknown>> = {}): Exe
 }
 
 /**
- * Whether a task has a namespace of its own. In the node's, it could read the memory and files of other tasks with the
- * same user. @throws DRIVER_CONFIG_INVALID
+ * Whether a task has a private namespace. In the host's, it could read the memory and files of other tasks with the
+ * same user.
+ * @throws DRIVER_CONFIG_INVALID
  */
 export function taskNamespaceMode(config: DriverConfig, kind: 'pid' | 'ipc', options: ExecOptions): NamespaceMode {
   const fallback = options[`${kind}Mode`];

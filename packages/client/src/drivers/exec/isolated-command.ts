@@ -14,7 +14,7 @@ export interface Isolation {
   readonly network: string | undefined;
 }
 
-/** The rights of a task, and where its commands start. */
+/** The privileges of a task, and the working directory of its commands. */
 export interface Confinement {
   /** Default: root. */
   readonly user: ProcessUser | undefined;
@@ -25,7 +25,7 @@ export interface Confinement {
   readonly innerSetpriv: string | undefined;
 }
 
-/** Programs that isolation needs, all of util-linux. */
+/** Programs that isolation needs, all from util-linux. */
 export const ISOLATION_TOOLS = ['unshare', 'setpriv', 'nsenter', 'mount', 'umount', 'pivot_root'];
 
 const CATCHABLE = Object.entries(constants.signals)
@@ -33,9 +33,8 @@ const CATCHABLE = Object.entries(constants.signals)
   .map(([, number]) => number);
 
 /**
- * Programs that create the namespaces of a task, and run their arguments there. Two shells take part: the first waits in
- * front of the PID namespace, so that signals to the process group do not end it, and the second is the first process
- * inside. It becomes the command.
+ * Command prefix that creates the namespaces of a task. It involves two shells: the first waits outside the PID
+ * namespace and survives signals to the process group; the second is PID 1 inside, and execs the command.
  */
 export function createNamespaces({ rootScript, pidMode, ipcMode, network }: Isolation): readonly string[] {
   const waiting = `trap : ${[...new Set(CATCHABLE)].join(' ')}; (exec /bin/sh -c "$0" steppe-exec "$@"); exit $?`;
@@ -56,8 +55,8 @@ export function createNamespaces({ rootScript, pidMode, ipcMode, network }: Isol
 }
 
 /**
- * Programs that enter the namespaces of a running task. They are taken from the waiting shell, because the task can
- * move itself into namespaces that it controls.
+ * Command prefix that enters the namespaces of a running task. They are taken from the waiting shell, because the task
+ * can move itself into namespaces that it controls.
  */
 export function enterNamespaces(
   waitingShell: number,
@@ -69,14 +68,14 @@ export function enterNamespaces(
     ...(hasTerminal ? ['/bin/sh', '-c', giveTerminal, 'steppe-command'] : []),
     ...nsenter(waitingShell),
     '--',
-    // Shells control their jobs only in a session that they can see.
+    // Job control needs a session inside the namespace.
     ...(hasTerminal ? ['setsid', '--ctty', '--wait'] : []),
   ];
 }
 
 /**
- * Programs that enter a task of an earlier release, which has no second root. `nsenter` itself changes the user, so no
- * privileged program comes from the task's root. The command has no capabilities, and its shell no job control.
+ * Command prefix that enters a task of an earlier release, which has no second root. `nsenter` itself changes the user,
+ * so no privileged program comes from the task's root. The command has no capabilities, and its shell no job control.
  */
 export const enterLegacyTask = (waitingShell: number, { uid, gid, groups }: ProcessUser): readonly string[] => [
   'setpriv',
@@ -111,7 +110,10 @@ export function dropPrivileges(confinement: Confinement): readonly string[] {
   return ['setpriv', ...ids, ...(mayBecomeRoot ? [] : ['--no-new-privs']), ...exactly(needed), '--'];
 }
 
-/** Programs that enter the task's root. They run as its user, so it does not matter that the job controls the last. */
+/**
+ * Command prefix that enters the task's root. It runs as the task's user, so it is safe that the job controls its last
+ * program.
+ */
 export function enterRoot(confinement: Confinement): readonly string[] {
   const { workFolder, capabilities, innerSetpriv = '' } = confinement;
   return [
@@ -126,7 +128,7 @@ export function enterRoot(confinement: Confinement): readonly string[] {
 const dropsChrootInside = ({ capabilities, innerSetpriv }: Confinement): boolean =>
   innerSetpriv !== undefined && !hasCapability(capabilities, 'sys_chroot');
 
-/** Arguments of `setpriv` for exactly these capabilities, which also an ordinary user keeps. */
+/** Arguments of `setpriv` for exactly these capabilities, which a non-root user keeps as ambient ones. */
 function exactly(capabilities: readonly string[]): readonly string[] {
   const list = ['-all', ...new Set(capabilities.map((name) => `+${name}`))].join(',');
   return ['bounding-set', 'inh-caps', 'ambient-caps'].map((set) => `--${set}=${list}`);

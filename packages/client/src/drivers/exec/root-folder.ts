@@ -91,7 +91,7 @@ umount -n -c -l /old
 mount -n -c --move /task /`;
 }
 
-/** Mounts from tables, because starting `mount` for each entry would take longer than all the rest. */
+/** Mounted from fstab files, because running `mount` for each entry would take longer than all the rest. */
 const KERNEL_FILES = `
 mkdir -p proc sys dev alloc local secrets tmp
 {

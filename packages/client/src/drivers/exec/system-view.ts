@@ -16,7 +16,7 @@ const MAX_PATH_LENGTH = 4_096;
 export interface Bind {
   readonly source: string;
   readonly target: string;
-  /** Whether the operator has named only the directory around it. */
+  /** Whether the operator has named only its parent directory. */
   readonly isImplicit?: boolean;
 }
 
@@ -37,7 +37,9 @@ export class SystemView {
     return SystemView.#of(PROGRAM_FOLDERS);
   }
 
-  /** @param chrootEnv - paths in the task by path of the node, of which missing ones are skipped; default: the system's */
+  /**
+   * @param chrootEnv - maps host paths to paths in the task, skipping missing ones; default: the system's directories
+   */
   static ofTask(chrootEnv: Readonly<Record<string, string>> | undefined): SystemView {
     if (chrootEnv === undefined) return SystemView.#of(DEFAULT_FOLDERS);
     const given = Object.entries(chrootEnv).flatMap(([path, target]) =>

@@ -8,15 +8,19 @@ import { SCAFFOLDING } from './root-folder.js';
 const POLL_MS = 20;
 const ATTEMPTS = 1_500;
 
-/** The first process that a task sees. A shell waits in front of it. @param shim - its pid */
+/**
+ * The host pid of a task's PID 1, which is a child of the waiting shell.
+ * @param shim - pid of the task's shim
+ */
 export function firstIsolatedPid(shim: number): number | undefined {
   const waiting = childOf(shim);
   return waiting === undefined ? undefined : childOf(waiting);
 }
 
 /**
- * Finds the shell that waits in front of a task, once the task's root is complete. Until then, a command that entered its
- * namespaces would see the node's files. @returns `undefined` if the task has ended
+ * Finds the waiting shell of a task, once the task's root is complete. Until then, a command that entered its
+ * namespaces would see the node's files.
+ * @returns `undefined` if the task has ended
  */
 export async function isolatedShell(shim: number, clock: Clock): Promise<number | undefined> {
   for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {

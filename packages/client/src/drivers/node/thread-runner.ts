@@ -102,7 +102,7 @@ class ThreadTask implements RunningTask {
     late.cancel();
   }
 
-  /** Always zero, because the usage of single threads is not measured. */
+  /** Always zero, because usage is not measured per thread. */
   async usage(): Promise<TaskUsage> {
     return { memoryBytes: 0, userMs: 0, systemMs: 0, pids: [] };
   }

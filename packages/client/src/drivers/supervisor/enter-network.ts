@@ -11,8 +11,8 @@ interface EnteringCommand {
 }
 
 /**
- * The programs in front of a command that make it run in the network of its group. Only root may enter a network,
- * so the user is switched afterwards. @throws an `Error` with the reason why the command cannot be started
+ * Command prefix that enters the network namespace of a group. That requires root, so the user is switched afterwards.
+ * @throws an `Error` with the reason why the command cannot be started
  */
 export function enterNetwork(
   { command, folder, user }: EnteringCommand,

@@ -24,12 +24,12 @@ export interface Launch {
 
 /**
  * Builds a command line in which the job's environment, search path and working directory take effect only after the
- * launcher. Until then, the values travel in variables with meaningless names, which no program acts on, and which
+ * launcher. Until then, the values are carried in variables with neutral names, which no program acts on and which
  * process lists do not show.
  */
 export function launchOf({ launcher, command, env, folder }: JobCommand, tools: SystemTools): Launch {
   const variables = Object.entries(env);
-  // `env` would take a path that contains `=` for a variable.
+  // `env` would mistake a path that contains `=` for an assignment.
   const words = command[0]?.includes('=') === true ? ['/bin/sh', '-c', 'exec "$0" "$@"', ...command] : command;
   const values = [...variables.map(([, value]) => value), ...words];
   const names = variables.map(([name]) => name);

@@ -26,9 +26,9 @@ const DEFAULT_LOG_FILES = 10;
 const DEFAULT_LOG_BYTES = 10 * 1_024 * 1_024;
 
 /**
- * Moves the notes that an earlier release kept in a task's directory to the agent's records, unless the task has notes
- * there. The job could have written them, so they are believed only where the kernel confirms them, or where a lie
- * harms nobody but the job.
+ * Imports the run state that an earlier release kept in a task's directory, unless the agent's records already have
+ * one. The job could have forged it, so it is trusted only where the kernel confirms it, or where forgery harms only
+ * the job.
  */
 export function importLegacyRunState(task: LegacyTask, stateFile: RunStateFile): void {
   const claimed = fieldsOf(readLegacyRecord(task.taskFolder, RECORD));

@@ -38,8 +38,7 @@ export async function exitOfLegacyRun(
 }
 
 /**
- * Finds running tasks of this kind, by task folder. They may have no record if their agents were killed before writing
- * one.
+ * Finds running legacy tasks, by task directory. They may have no record if their agent was killed before writing one.
  */
 export function findLegacyRuns(): ReadonlyMap<string, LegacyRun> {
   const pids = processes();

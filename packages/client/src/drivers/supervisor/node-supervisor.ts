@@ -35,12 +35,12 @@ const RETRY_MS = 5_000;
 
 /**
  * Runs all tasks of a node: starts them, writes their logs and records their exit status. If it is killed, tasks keep
- * running, and the next supervisor takes them over when an agent asks for their exit status.
+ * running, and the next supervisor adopts them when an agent asks for their exit status.
  */
 export class NodeSupervisor {
   readonly #deps: NodeSupervisorDeps;
   readonly #self = processId(process.pid);
-  /** Runs that are active or whose exit status could not be recorded yet, by the folder of their notes. */
+  /** Runs that are active or whose exit status could not be recorded yet, by their state directory. */
   readonly #runs = new Map<string, Run>();
 
   constructor(deps: NodeSupervisorDeps) {
@@ -65,7 +65,7 @@ export class NodeSupervisor {
       // The request was repeated because the previous supervisor was killed in between.
       const isSame = known.run === command.run;
       if ((isNewer || isSame) && (exists || stateFile.exit() !== undefined)) return known;
-      // The caller considers the earlier run ended. Makes sure of that, because two runs must not overlap.
+      // The caller considers the previous run ended. Enforce that, because two runs must not overlap.
       if (isSameProcess(known)) killGroup(known.pid, 'SIGKILL');
       if (hasCgroup(known)) await endLimits(known, KILLED, this.#deps.clock);
     }
@@ -126,10 +126,10 @@ export class NodeSupervisor {
     }
   }
 
-  /** Takes over a run from another supervisor. */
+  /** Adopts a run from another supervisor. */
   async #takeOver(record: RunRecord, stateFile: RunStateFile): Promise<TaskExit> {
     const { clock } = this.#deps;
-    // Other systems cannot open the pipes again, so the supervisor of an earlier release has to go on reading them.
+    // Other systems cannot reopen the pipes, so the supervisor of an earlier release has to keep reading them.
     while (process.platform !== 'linux' && isSameProcess(record) && isSameProcess(record.supervisor)) {
       await sleep(clock, POLL_MS);
     }

@@ -17,8 +17,8 @@ const BATCH = 64;
 const PREFIX = 'pipe-';
 
 /**
- * Creates pipes for task output. The task's end is open for reading and writing, so the pipe lives as long as the task:
- * without a reader the task waits, and a new reader continues where the last one stopped.
+ * Creates FIFOs for task output. The task's end is open for reading and writing, so the pipe lives as long as the task:
+ * without a reader the task blocks, and a new reader continues where the last one stopped.
  */
 export class PipeStore {
   readonly #folder: string;

@@ -12,16 +12,16 @@ export function killGroup(pid: number, signal: NodeJS.Signals | 0): boolean {
   }
 }
 
-/** Signals one process, which may have ended. */
+/** Signals one process, which may have exited. */
 export function signalProcess(pid: number, signal: NodeJS.Signals | 0): void {
   try {
     process.kill(pid, signal);
   } catch {
-    // It has just ended.
+    // It has already exited.
   }
 }
 
-/** The first process that another one has started; `undefined` if there is none. */
+/** The first child of a process; `undefined` if there is none. */
 export function childOf(pid: number): number | undefined {
   try {
     const [child = ''] = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ');

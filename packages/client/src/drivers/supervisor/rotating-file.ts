@@ -16,7 +16,7 @@ export interface RotatingFileOptions {
   readonly owner?: { readonly uid: number; readonly gid: number } | undefined;
 }
 
-/** A place in the output, which stays valid when the files rotate. */
+/** A position in the output that stays valid across rotations. */
 export interface FilePosition {
   readonly number: number;
   readonly size: number;
@@ -28,14 +28,14 @@ interface OpenFile {
   size: number;
 }
 
-/** Tasks may fill the directory with other files. Beyond this number of entries, they confuse their own logs. */
+/** Tasks may fill the directory with other files. Beyond this number of entries, only their own logs suffer. */
 const MAX_ENTRIES = 20_000;
 /** Names that are skipped in search of a free one. */
 const MAX_SKIPPED = 100;
 
 /**
  * Writes task output to files of limited size and deletes the oldest ones. Writes are synchronous, so nothing is lost
- * when the process is killed. While the disk accepts no data, that output is lost, but every write tries again.
+ * when the process is killed. While the disk is full, output is dropped, but every write tries again.
  */
 export class RotatingFile {
   readonly #options: RotatingFileOptions;
@@ -70,7 +70,7 @@ export class RotatingFile {
     return this.#files().at(-1) ?? { number: 0, size: 0 };
   }
 
-  /** Number of bytes written since a position, as far as they have not been deleted. */
+  /** Number of bytes written since a position, not counting deleted files. */
   writtenSince({ number, size }: FilePosition): number {
     return this.#files()
       .filter((file) => file.number >= number)

@@ -13,13 +13,13 @@ const MAX_STATE_BYTES = 64 * 1_024;
 /** Enough for everything the shim writes. */
 const RESERVED_BYTES = 32;
 const MAX_SIGNAL = 64;
-/** Shells report a signal as this number plus the signal's. */
+/** Shells report death by signal as this number plus the signal number. */
 const SIGNAL_BASE = 128;
 
 /**
- * Notes about the latest run of a task, kept among the agent's records for as long as its allocation exists. The
- * exit status comes from the supervisor (`exit.json`), or otherwise from the shim, which has disk space reserved for
- * it and works without a supervisor.
+ * The state of a task's latest run, kept among the agent's records for as long as its allocation exists. The exit
+ * status comes from the supervisor (`exit.json`), or otherwise from the shim, which has disk space reserved for it and
+ * works without a supervisor.
  */
 export class RunStateFile {
   readonly folder: string;
@@ -31,7 +31,7 @@ export class RunStateFile {
     this.#onUnreadable = onUnreadable;
   }
 
-  /** Whether the notes folder still exists. */
+  /** Whether the state directory still exists. */
   get exists(): boolean {
     return existsSync(this.folder);
   }

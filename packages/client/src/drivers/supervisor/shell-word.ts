@@ -1,2 +1,2 @@
-/** Quotes a text, so that a shell takes it as one word. */
+/** Quotes a string as one shell word. */
 export const shellWord = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;

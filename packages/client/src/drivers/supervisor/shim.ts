@@ -85,7 +85,9 @@ export function startShim(command: SupervisedCommand, files: ShimFiles, tools: S
   });
 }
 
-/** Signals that end a process by default. Some real-time signals are missing because the C library reserves them. */
+/**
+ * Signals that terminate a process by default. Some real-time signals are missing because the C library reserves them.
+ */
 const TRAPPED = [
   ...Object.entries(system.signals)
     .filter(([name]) => !/^SIG(KILL|STOP|CONT|CHLD|ILL|TRAP|BUS|FPE|SEGV|SYS|WINCH|URG|INFO)$/.test(name))
@@ -93,7 +95,7 @@ const TRAPPED = [
   ...(process.platform === 'linux' ? Array.from({ length: 31 }, (_, i) => 34 + i) : []),
 ];
 
-/** 0 stands for the process that writes it. */
+/** Writing 0 moves the writing process into the cgroup. */
 const join = (file: string): string => `echo 0 >${shellWord(file)} 2>&5 || exit 126`;
 
 const script = ({ oomScoreAdj, cgroup }: SupervisedCommand): string => `
@@ -111,7 +113,10 @@ echo "ended $code" >&4
 read -r never <&4
 while :; do sleep 60; done`;
 
-/** Checks that the command can be started. @throws an `Error` with the text that the system would report */
+/**
+ * Checks that the command can be started.
+ * @throws an `Error` with the message that `spawn` would report
+ */
 export function demandStartable({ command, isolated, folder, user }: SupervisedCommand, tools: SystemTools): void {
   accessSync(folder, constants.X_OK);
   // Only its launcher can find the command.

@@ -15,7 +15,7 @@ const hasTypes = (value: unknown, types: Readonly<Record<string, string>>): bool
 const isProcess = (value: unknown): value is ProcessId =>
   hasTypes(value, { pid: 'number', start: 'string' }) && Number(fieldsOf(value)['pid']) > 0;
 
-/** Decodes `run.json`; `undefined` if it is no record of a run. */
+/** Decodes `run.json`; `undefined` if it is invalid. */
 export function decodeRunRecord(value: unknown): RunRecord | undefined {
   const { run, supervisor, logs, user, cgroup, heartbeatMs = 0 } = fieldsOf(value);
   const isValid =
@@ -29,7 +29,7 @@ export function decodeRunRecord(value: unknown): RunRecord | undefined {
   return isValid ? ({ ...value, heartbeatMs } as RunRecord) : undefined;
 }
 
-/** Decodes `exit.json`; `undefined` if it is no exit status. */
+/** Decodes `exit.json`; `undefined` if it is invalid. */
 export function decodeTaskExit(value: unknown): TaskExit | undefined {
   const exit = { signal: 0, oomKilled: false, reason: '', ...fieldsOf(value) };
   const isValid = hasTypes(exit, { exitCode: 'number', signal: 'number', oomKilled: 'boolean', reason: 'string' });

@@ -37,17 +37,17 @@ export interface SupervisedCommand {
   readonly after?: string | undefined;
   readonly command: string;
   readonly args: readonly string[];
-  /** A command that runs behind others, which isolate it. `command` is then empty. */
+  /** A command with a launcher that isolates it. `command` is then empty. */
   readonly isolated?: IsolatedCommand | undefined;
   /** Working directory. */
   readonly folder: string;
   readonly env: Readonly<Record<string, string>>;
-  /** Folder for the supervisor's notes about the run, see {@link RunStateFile}. */
+  /** Directory of the run's {@link RunStateFile}. */
   readonly notes: string;
   readonly logs: SupervisedLogs;
   /** User to run the command as; default: the agent's user. */
   readonly user?: ProcessUser | undefined;
-  /** User whom the output of the command belongs to, if the command switches to that user itself. */
+  /** Owner of the command's output, if the command switches to that user itself. */
   readonly owner?: ProcessUser | undefined;
   /** See proc(5); default: the agent's value. */
   readonly oomScoreAdj?: number | undefined;

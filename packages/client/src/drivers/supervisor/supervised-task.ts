@@ -33,7 +33,7 @@ export interface TaskCommand {
   /** Network of the group; default: the node's. */
   readonly network?: GroupNetwork | undefined;
   readonly cgroup?: SupervisedCommand['cgroup'];
-  /** Programs that isolate the command, which is then a path that only the command itself sees. */
+  /** Command prefix that isolates the command, whose path is then resolved inside the isolation. */
   readonly launcher?: readonly string[];
   /** Working directory; default: the task's folder. */
   readonly folder?: string;
@@ -53,13 +53,13 @@ const KILL_TIMEOUT_MS = 5_000;
 
 export interface SupervisedTasksDeps extends SupervisorDeps {
   /**
-   * Finds the process that gets the signals of users. `undefined` if it is not there. Default: the first child.
-   * @param shim - pid of the process that keeps the task
+   * Finds the process that receives users' signals, if it exists. Default: the first child.
+   * @param shim - pid of the task's shim
    */
   readonly mainProcess?: (shim: number) => number | undefined;
 }
 
-/** Starts task commands under the node's supervisor, and finds them again. */
+/** Starts task commands under the node's supervisor, and recovers them. */
 export class SupervisedTasks {
   readonly #supervisors: Supervisors;
   readonly #mainProcess: (shim: number) => number | undefined;
@@ -92,11 +92,11 @@ export class SupervisedTasks {
     }
   }
 
-  /** Finds a task again; `undefined` if no trace of it is left. */
+  /** Recovers a task; `undefined` if no trace of it is left. */
   recover(handle: Readonly<Record<string, unknown>>, task: TaskStart): RunningTask | undefined {
     if (!isLegacyRun(handle)) {
       const known = handle as unknown as Handle;
-      // Without its notes the task cannot be taken over, and it must not run alongside its next run.
+      // Without its state file the task cannot be adopted, and it must not overlap with its next run.
       if (stateFileOf(task).read()?.pid !== known.pid && isSameProcess(known)) killGroup(known.pid, 'SIGKILL');
       return this.find(task, known);
     }
@@ -108,8 +108,8 @@ export class SupervisedTasks {
   }
 
   /**
-   * Finds a running or ended task by its notes. `undefined` if there is none, or only the run that
-   * `task.before` names.
+   * Finds a running or ended task by its state file. `undefined` if there is none, or only the run that `task.before`
+   * names.
    * @param handle - limits the search to this run
    */
   find(task: TaskLocation, handle?: Handle): RunningTask | undefined {
@@ -127,7 +127,7 @@ export class SupervisedTasks {
     return stateFileOf(task).read()?.isImported === true;
   }
 
-  /** Ends the task in a folder whose allocation no longer exists. */
+  /** Stops the task in a directory whose allocation no longer exists. */
   async clear(taskFolder: string): Promise<void> {
     await this.find({ taskFolder })?.stop({ signal: '', timeoutMs: KILL_TIMEOUT_MS });
   }
@@ -147,7 +147,7 @@ export class SupervisedTasks {
   }
 
   #findLegacy(task: TaskLocation): RunningTask | undefined {
-    // One search is enough, because no new tasks of this kind are started.
+    // One scan is enough, because no new legacy tasks are started.
     this.#legacy ??= findLegacyRuns();
     const found = this.#legacy.get(task.taskFolder);
     return found !== undefined && isSameProcess(found) ? this.#legacyTask(found, task) : undefined;
@@ -236,7 +236,7 @@ class SupervisedTask implements RunningTask {
     this.exit = exit;
   }
 
-  /** Its pid may then belong to another process. The supervisor kills what is left of its group. */
+  /** Its pid may have been reused by then. The supervisor kills what is left of its group. */
   get hasEnded(): boolean {
     return !isSameProcess(this.#process);
   }
@@ -244,7 +244,7 @@ class SupervisedTask implements RunningTask {
   async signal(signal: string): Promise<void> {
     const name = signalOf(signal);
     if (this.hasEnded) return;
-    // The programs that a task has started often have no handler, and would end.
+    // The task's children often have no signal handler, and would be terminated.
     const main = name === 'SIGKILL' ? undefined : this.#mainProcess();
     if (main === undefined) killGroup(this.#process.pid, name);
     else signalProcess(main, name);

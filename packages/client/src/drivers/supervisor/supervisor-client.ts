@@ -58,8 +58,8 @@ export class Supervisors {
 }
 
 /**
- * Client for the supervisor of a folder; starts one if there is none. If the supervisor dies, unanswered requests are
- * sent to the next one. All requests are safe to repeat.
+ * Client for the supervisor of a directory; starts one if there is none. If the supervisor dies, pending requests are
+ * sent to the next one. All requests are idempotent.
  */
 export class SupervisorClient {
   readonly #folder: string;

@@ -10,10 +10,10 @@ import type { SupervisorResponse, SupervisorRequest } from './supervised-command
 import { SOCKET_NAME } from './supervisor-socket.js';
 import { findSystemTools } from '../../host/system-tools.js';
 
-// Signals that end the agent must not end the tasks.
+// Signals that terminate the agent must not terminate the tasks.
 for (const signal of ['SIGINT', 'SIGHUP', 'SIGTERM', 'SIGPIPE'] as const) process.on(signal, () => undefined);
 
-// Changes to the folder because socket paths must be short.
+// Uses a relative path, because socket paths must be short.
 process.chdir(process.argv[2] ?? '.');
 const agents = new Set<Socket>();
 const pipes = new PipeStore('.');

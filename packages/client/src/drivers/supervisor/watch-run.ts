@@ -16,7 +16,7 @@ export interface RunOutput {
   readonly heartbeat: number | undefined;
 }
 
-/** How long to wait for remaining output after the end, milliseconds. */
+/** How long to drain remaining output after the exit, milliseconds. */
 const DRAIN_MS = 2_000;
 
 /**
@@ -53,7 +53,7 @@ export async function watchRun(
   return { ...last, reason };
 }
 
-/** Kills processes that have left the group of a run, and finds out whether it ended for lack of memory. */
+/** Kills processes that have escaped the process group of a run, and detects an OOM kill. */
 export async function endLimits({ cgroup }: RunRecord, exit: TaskExit, clock: Clock): Promise<TaskExit> {
   const hasOomKills = cgroup !== undefined && (await endCgroup(cgroup, clock));
   return { ...exit, oomKilled: exit.oomKilled || (hasOomKills && exit.signal === constants.signals.SIGKILL) };

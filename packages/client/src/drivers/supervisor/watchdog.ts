@@ -11,7 +11,7 @@ export class Watchdog {
   #lastMs: number;
   #timer: Timer | undefined;
 
-  /** @param ms - maximum time between heartbeats; 0 expects none */
+  /** @param ms - maximum time between heartbeats; 0 disables the watchdog */
   constructor(ms: number, clock: Clock, stopped: () => void) {
     this.#ms = ms;
     this.#clock = clock;

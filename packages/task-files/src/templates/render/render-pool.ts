@@ -14,13 +14,13 @@ export interface RenderPoolDeps {
 
 /** How long a rendering waits for a busy process before another one starts. Most templates take a millisecond. */
 const GROW_AFTER_MS = 100;
-/** Pause after a process has failed to start. */
+/** Backoff after a process has failed to start. */
 const RETRY_MS = 1_000;
 const IDLE_MS = 10_000;
 
 /**
- * Renders templates in processes, which start on demand and end when they are idle. Callers limit their number by the
- * number of concurrent calls.
+ * Renders templates in processes, which start on demand and exit when idle. Callers bound their number by limiting
+ * concurrent calls.
  */
 export class RenderPool implements Renderer {
   readonly #deps: RenderPoolDeps;

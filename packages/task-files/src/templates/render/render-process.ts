@@ -9,8 +9,8 @@ const MAX_SECONDS = 10;
 const MAX_STDERR = 8_192;
 
 /**
- * A process that renders one template at a time. Unlike a thread, it can be killed inside a native call, and cannot take
- * the agent along when it runs out of memory.
+ * A process that renders one template at a time. Unlike a thread, it can be killed inside a native call, and cannot
+ * crash the agent when it runs out of memory.
  */
 export class RenderProcess {
   /** Rejects if the process cannot start. */
@@ -46,7 +46,7 @@ export class RenderProcess {
     });
   }
 
-  /** Whether Node.js gave up on the program, as opposed to a process that was killed or could not be created. */
+  /** Whether the program threw an uncaught error, as opposed to a process that was killed or could not be spawned. */
   get hasThrown(): boolean {
     return this.#child.exitCode === 1;
   }

@@ -34,7 +34,8 @@ const LINEAR_FUNCTIONS: ReadonlySet<string> = new Set([
 const UNBOUNDED_PRINTF = /printf(?! "(?:[^"%\\]|%[sdvq]|\\n)*")/;
 
 /**
- * Renders a small template with little data in the calling thread, which is true of most and saves starting a process.
+ * Renders a small template with little data in the calling thread. Most templates qualify, which saves starting a
+ * process.
  * @returns `undefined` if the template is not that simple, or fails in any way
  */
 export function renderSimple(request: RenderRequest): Rendered | undefined {
@@ -55,7 +56,7 @@ export function renderSimple(request: RenderRequest): Rendered | undefined {
 }
 
 class BoundedTemplate extends Template {
-  /** Whether it ran to its end. Errors are not passed on while data is missing. */
+  /** Whether it ran to completion. Errors are suppressed while data is missing. */
   isFinished = false;
 
   override render(options?: Partial<RenderOptions>): string {

@@ -114,7 +114,7 @@ function secretsIn(key: string, data: EncodedData): readonly string[] {
   return kind === 'key' ? [(decoded(data) as DataReplies['key']) ?? ''] : [];
 }
 
-/** Removes secret texts, which errors may quote, from a message. */
+/** Redacts secrets that an error message may quote. */
 function withoutSecrets(message: string, secrets: readonly string[]): string {
   let clean = message;
   for (const secret of secrets.filter(({ length }) => length >= 4).toSorted((a, b) => b.length - a.length)) {

@@ -1,4 +1,4 @@
-// Runs in a separate process, started by `RenderProcess`. It ends when the agent closes the channel.
+// Runs in a separate process, started by `RenderProcess`. It exits when the agent closes the IPC channel.
 import type { RenderRequest } from './render-messages.js';
 import { renderTemplate } from './render-template.js';
 

@@ -11,7 +11,7 @@ import { TokenBucket } from './token-bucket.js';
 /** Milliseconds of rendering. */
 const ALLOCATION_TIME: Rate = { burst: 30_000, perSecond: 100 };
 const JOB_TIME: Rate = { burst: 120_000, perSecond: 500 };
-/** Concurrent renderings of the node, and of jobs with slow templates, which thus leave room for the others. */
+/** Concurrent renderings of the node, and of jobs with slow templates, so that these cannot starve the others. */
 const MAX_RENDERINGS = 4;
 const MAX_SLOW_RENDERINGS = 2;
 /** A rendering that takes longer than this marks its job as slow for a while. */
@@ -71,7 +71,7 @@ interface NodeShare extends TemplateSharesDeps {
   readonly quotas: TemplateQuotas;
   readonly renderings: FairSemaphore;
   readonly slowRenderings: FairSemaphore;
-  /** Gives each rendering in the main thread a turn of the event loop to itself. */
+  /** Yields to the event loop between renderings in the main thread. */
   readonly turns: FairSemaphore;
   readonly queries: FairSemaphore;
   blockingQueries: number;
@@ -137,14 +137,17 @@ export class AllocationShare {
     return this.#renderings.run([task], inAllocation, signal);
   }
 
-  /** Sends a request that is answered at once. */
+  /** Sends a non-blocking query. */
   query<T extends { readonly body: string }>(send: () => Promise<T>, signal: AbortSignal): Promise<T> {
     const { path, queries } = this.#job;
     const onNode = (): Promise<T> => this.#node.queries.run(path, send, signal);
     return this.#paced(queries, onNode, signal).then((reply) => this.#charged(reply, reply.body.length));
   }
 
-  /** Sends a request that waits for a change. @returns `undefined` if there are too many, so that the caller must poll */
+  /**
+   * Sends a blocking query.
+   * @returns `undefined` if there are too many, so that the caller must poll
+   */
   async blockingQuery<T extends { readonly body: string }>(
     send: () => Promise<T>,
     signal: AbortSignal,
