@@ -134,10 +134,12 @@ export class AllocReconciler {
 
   #put(runner: AllocRunner, options: { readonly isStale: boolean }): AllocRunner {
     this.#deps.table.put(runner, options);
-    void runner.ended.then(() => {
-      if (hasReservedCores(runner.assigned.allocation)) this.#cores.reconcile();
-    });
+    void runner.ended.then(() => this.#releaseCores(runner));
     return runner;
+  }
+
+  #releaseCores({ assigned }: AllocRunner): void {
+    if (hasReservedCores(assigned.allocation)) this.#cores.reconcile();
   }
 
   #start(runner: AllocRunner): void {

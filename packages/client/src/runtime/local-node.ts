@@ -71,7 +71,7 @@ export class LocalNode {
       this.#found = withFingerprint(this.#fingerprint, fingerprint);
       onChange();
     };
-    return Promise.all(this.#fingerprinters.map((fingerprinter) => fingerprinter.follow?.(onFingerprint, options)));
+    return Promise.all(this.#fingerprinters.flatMap((each) => each.follow?.(onFingerprint, options) ?? []));
   }
 
   /** Like `watchFingerprints`, for drivers. Reports a change since the start at once. */
