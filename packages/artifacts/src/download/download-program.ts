@@ -19,7 +19,7 @@ export interface DownloadProgramDeps {
   readonly program?: string;
 }
 
-interface Surroundings {
+interface DownloadContext {
   /** The only folder that the program can write to. It contains the request's temporary folder. */
   readonly folder: string;
   /** The folder that contains all allocations, whose secrets the program does not need to see. */
@@ -30,7 +30,7 @@ interface Surroundings {
 const MINUTE_MS = 60_000;
 const SHORTEST_LIMIT_MS = 30 * MINUTE_MS;
 
-/** Runs the program `artifact-download`, which sees nothing of the agent's environment, and moves its files to the task. */
+/** Runs the `artifact-download` program without the agent's environment, and moves the downloaded files to the task. */
 export class DownloadProgram {
   readonly #deps: DownloadProgramDeps;
   #canIsolate: Promise<boolean> | undefined;
@@ -41,7 +41,7 @@ export class DownloadProgram {
   }
 
   /** Rejects with the reason if the download fails, takes too long or is aborted. */
-  async run(request: DownloadRequest, { folder, allocations, signal }: Surroundings): Promise<void> {
+  async run(request: DownloadRequest, { folder, allocations, signal }: DownloadContext): Promise<void> {
     const location = { packageName: '@steppe/artifacts', name: 'artifact-download', from: import.meta.url };
     const { clock, program = programFile(location) } = this.#deps;
     const plain = [process.execPath, program] as const;
@@ -53,7 +53,7 @@ export class DownloadProgram {
       });
     this.#canIsolate ??= this.#tryIsolation(isolated(['true']));
     const canIsolate = await this.#canIsolate;
-    // The reason may be gone next time, such as a node without free memory.
+    // The failure may be transient, such as a lack of memory.
     if (!canIsolate) this.#canIsolate = undefined;
     const result = await runProcess(canIsolate ? isolated(plain) : plain, {
       environment: this.#environment(request),
@@ -77,7 +77,7 @@ export class DownloadProgram {
       (error: Error) => error.message,
     );
     if (problem === undefined) return true;
-    if (!this.#hasWarned) logger.warn('downloads of artifacts are not isolated from the node', { error: problem });
+    if (!this.#hasWarned) logger.warn('artifact downloads are not isolated from the node', { error: problem });
     this.#hasWarned = true;
     return false;
   }
@@ -101,5 +101,5 @@ const longestMs = ({ limits }: DownloadRequest): number =>
 function parseReply({ output, problems }: ProcessResult): DownloadReply {
   if (output !== '') return JSON.parse(output) as DownloadReply;
   const reason = problems.trim().slice(-1_000);
-  return { problem: `the download has ended unexpectedly${reason === '' ? '' : `: ${reason}`}` };
+  return { problem: `the download process exited unexpectedly${reason === '' ? '' : `: ${reason}`}` };
 }

@@ -1,15 +1,15 @@
-import type { HookedTask } from '@steppe/client';
+import type { TaskHookContext } from '@steppe/client';
 import { OWN_FOLDER } from '@steppe/client';
 import { isAbsolute, join, normalize, relative, resolve, sep } from 'node:path';
 import { reservedName } from '../files/place-files.js';
 import type { Destination } from './download-request.js';
 
 /**
- * Finds the place on the node that a job means. Relative paths begin in the folder of the task, and absolute ones are
- * those that the task sees. Any other absolute path is a place below the folder of the task.
- * @throws an `Error` if the path leads out of the allocation
+ * Resolves a job's destination to a host path. Relative paths start in the task directory, and absolute ones are as the
+ * task sees them. Any other absolute path is taken as relative to the task directory.
+ * @throws an `Error` if the path escapes the allocation
  */
-export function findDestination(path: string, task: Pick<HookedTask, 'folders' | 'folderNames'>): Destination {
+export function findDestination(path: string, task: Pick<TaskHookContext, 'folders' | 'folderNames'>): Destination {
   const { root, shared, local, secrets } = task.folders();
   const seen = task.folderNames();
   const places: readonly (readonly [name: string, folder: string])[] = [

@@ -15,11 +15,11 @@ import { signRequest } from '../s3/sign-request.js';
 import type { ArtifactSource } from '../source/artifact-source.js';
 import { fileNameOf } from '../source/artifact-source.js';
 
-const LARGEST_LIST = 10 * 1024 * 1024;
+const MAX_LIST_BYTES = 10 * 1024 * 1024;
 
 /** Folders for one download. */
 export interface WorkFolders {
-  /** For everything that is not part of the result. */
+  /** For intermediate files. */
   readonly work: string;
   /** An empty folder for the result. */
   readonly files: string;
@@ -59,11 +59,11 @@ async function wantedChecksum(option: string | undefined, name: string, http: Ht
   if (option === undefined) return undefined;
   if (!option.startsWith('file:')) return parseChecksum(option);
   const address = option.slice('file:'.length);
-  if (!/^https?:/.test(address) || !URL.canParse(address)) throw new Error('the list of checksums must have a URL');
+  if (!/^https?:/.test(address) || !URL.canParse(address)) throw new Error('the checksum file must be a URL');
   const url = new URL(address);
   // The headers are meant for the server of the artifact.
   const headers = url.host === http.url.host ? http.headers : {};
-  return findChecksum(await downloadText({ ...http, url, headers }, LARGEST_LIST), name);
+  return findChecksum(await downloadText({ ...http, url, headers }, MAX_LIST_BYTES), name);
 }
 
 /** Whether the destination already has the file. */

@@ -1,22 +1,22 @@
 import { coresText, errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import type { TaskStart } from '../drivers/task-driver.js';
-import { prepareCgroups } from './cgroup-place.js';
-import type { CgroupPlace, CgroupPlan, TaskLimits } from './cgroup-plan.js';
+import { prepareCgroups } from './cgroup-hierarchy.js';
+import type { CgroupHierarchy, CgroupPlan, TaskLimits } from './cgroup-plan.js';
 import { cgroupPlan } from './cgroup-plan.js';
 import { clientError } from '../errors.js';
 import { shareCores } from './shared-cores.js';
 
 export interface TaskCgroupsOptions {
-  /** Where the system has its cgroups; default: `/sys/fs/cgroup`. */
+  /** The cgroup mount point; default: `/sys/fs/cgroup`. */
   readonly root?: string;
-  /** Name of the group that contains those of all tasks, with or without `.slice`; default: `nomad`. */
+  /** Name of the parent cgroup of all tasks, with or without `.slice`; default: `nomad`. */
   readonly parent?: string | undefined;
 }
 
 const nameOf = (parent = ''): string | undefined => parent.replace(/^\/+|\.slice$/g, '') || undefined;
 
-/** What tasks see as the name of the group that contains theirs; `undefined` for the default. */
+/** The name of the parent cgroup as tasks see it; `undefined` for the default. */
 export function parentCgroup(parent: string | undefined): string | undefined {
   const name = nameOf(parent);
   return name === undefined ? undefined : `${name}.slice`;
@@ -26,7 +26,7 @@ export function parentCgroup(parent: string | undefined): string | undefined {
 export class TaskCgroups {
   readonly #options: TaskCgroupsOptions;
   readonly #logger: Logger;
-  #place: { readonly place: CgroupPlace } | { readonly problem: string } | undefined;
+  #place: { readonly place: CgroupHierarchy } | { readonly problem: string } | undefined;
   #hasWarned = false;
 
   constructor(options: TaskCgroupsOptions, { logger }: { readonly logger: Logger }) {
@@ -40,7 +40,7 @@ export class TaskCgroups {
     return 'problem' in found ? found.problem : undefined;
   }
 
-  /** Numbers of the processor cores that tasks can use, alone or together; empty if this agent cannot choose them. */
+  /** The cores that tasks can reserve or share; empty if the cpuset controller is unavailable. */
   get cores(): readonly number[] {
     const found = this.#find();
     return 'problem' in found ? [] : found.place.cores;
@@ -103,4 +103,4 @@ export function limitsOf(
 }
 
 const withoutCores = (problem = 'this agent cannot use the cpuset controller'): Error =>
-  clientError({ code: 'DRIVER_START_REFUSED' }, `the task cannot have cores for itself: ${problem}`);
+  clientError({ code: 'DRIVER_START_REFUSED' }, `cannot reserve cores for the task: ${problem}`);

@@ -5,18 +5,18 @@ import { isAbsolute, join } from 'node:path';
 import type { TaskCgroups } from '../cgroups/task-cgroups.js';
 import { limitsOf } from '../cgroups/task-cgroups.js';
 import { DriverConfig } from './driver-config.js';
-import { isFile } from './find-command.js';
+import { isFile } from '../host/file-checks.js';
 import type { ModuleTask } from './node/module-task.js';
 import { startThread } from './node/thread-runner.js';
 import { demandOwnUser } from './process-user.js';
 import { driverProgram } from './program.js';
-import type { CommandPlace } from './commands/command-place.js';
+import type { ExecContext } from './commands/exec-context.js';
 import { ProcessDriver } from './process-driver.js';
 import { processAbilities } from './raw-exec-driver.js';
 import { SupervisedTasks } from './supervisor/supervised-task.js';
 import type { RunningTask, TaskDriver, TaskStart } from './task-driver.js';
 
-/** Paths of the programs that run beside the agent; default: the installed ones. */
+/** Paths of the helper programs; default: the installed ones. */
 export interface NodePrograms {
   readonly supervisor: string;
   /** Runs a module in a process. */
@@ -76,7 +76,7 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
     const { network, cores = [] } = start.surroundings ?? {};
     if (config.oneOf('isolation', ['process', 'thread'], 'process') === 'thread') {
       if (network !== undefined) throw config.invalid('isolation', 'must be "process" in a group with its own network');
-      if (cores.length > 0) throw config.invalid('isolation', 'must be "process" for a task with cores of its own');
+      if (cores.length > 0) throw config.invalid('isolation', 'must be "process" for a task with reserved cores');
       const thread = await startThread(start, task, { clock: this.#clock, program: this.#programs().thread });
       return this.withCommands(thread, start);
     }
@@ -107,11 +107,11 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
     handle: Readonly<Record<string, unknown>>,
     start: TaskStart,
   ): Promise<RunningTask | undefined> {
-    // A thread ended together with its agent.
+    // A thread does not survive its agent.
     return Object.keys(handle).length === 0 ? undefined : super.recover(handle, start);
   }
 
-  protected async commandPlace({ env, surroundings, taskFolder }: TaskStart): Promise<CommandPlace> {
+  protected async commandPlace({ env, surroundings, taskFolder }: TaskStart): Promise<ExecContext> {
     const network = surroundings?.network;
     const launcher = network === undefined ? [] : ['nsenter', `--net=${network.namespace}`, '--'];
     return { launcher, env, folder: taskFolder };
@@ -124,7 +124,7 @@ function moduleOf(name: string, { taskFolder }: TaskStart): string {
   return !isAbsolute(name) && isFile(own) ? own : name;
 }
 
-/** Memory of a Node.js process beside its heap. */
+/** Memory of a Node.js process outside its heap. */
 const RUNTIME_MB = 48;
 const LEAST_MEMORY_MB = 64;
 

@@ -1,9 +1,11 @@
-import type { CommandPlace } from './commands/command-place.js';
-import { runBeside } from './commands/beside-task.js';
+import type { ExecContext } from './commands/exec-context.js';
+import { execInTask } from './commands/exec-in-task.js';
 import type { SupervisedTasks } from './supervisor/supervised-task.js';
 import type { RunningTask, TaskCommand, TaskDriver, TaskStart } from './task-driver.js';
 
-/** A driver that runs tasks as processes under the node's supervisor. It finds them again, and runs commands beside them. */
+/**
+ * A driver that runs tasks as processes under the node's supervisor. It can recover them, and exec commands in them.
+ */
 export abstract class ProcessDriver implements Pick<TaskDriver, 'recover' | 'find' | 'clear'> {
   protected readonly tasks: SupervisedTasks;
 
@@ -23,15 +25,15 @@ export abstract class ProcessDriver implements Pick<TaskDriver, 'recover' | 'fin
     await this.tasks.clear(taskFolder);
   }
 
-  /** Where a command beside a task runs. @param pid - of the process that keeps the task */
-  protected abstract commandPlace(task: TaskStart, pid: number, command: TaskCommand): Promise<CommandPlace>;
+  /** How to exec a command in a task. @param pid - of the task's shim */
+  protected abstract commandPlace(task: TaskStart, pid: number, command: TaskCommand): Promise<ExecContext>;
 
-  /** Lets a task run commands. */
+  /** Adds exec support to a task. */
   protected withCommands<T extends RunningTask | undefined>(running: T, task: TaskStart): T {
     if (running === undefined) return running;
     const pid = Number(running.handle['pid']);
     const execute: RunningTask['execute'] = async (command) =>
-      runBeside(task.taskName, command, await this.commandPlace(task, pid, command));
+      execInTask(task.taskName, command, await this.commandPlace(task, pid, command));
     return Object.assign(running, { execute });
   }
 }

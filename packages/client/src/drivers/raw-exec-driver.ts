@@ -6,16 +6,16 @@ import { limitsOf } from '../cgroups/task-cgroups.js';
 import { clientError } from '../errors.js';
 import type { DeniedIds } from './denied-ids.js';
 import { DENIED_ID_SETTINGS, deniedIds } from './denied-ids.js';
-import type { CommandPlace } from './commands/command-place.js';
+import type { ExecContext } from './commands/exec-context.js';
 import { withoutVariables } from './denied-variables.js';
 import { DriverConfig } from './driver-config.js';
 import { findCommand } from './find-command.js';
 import { ProcessDriver } from './process-driver.js';
 import { processUser } from './process-user.js';
 import { driverProgram } from './program.js';
-import type { DriverAbilities } from './task-surroundings.js';
-import { PLAIN_DRIVER } from './task-surroundings.js';
-import { userSwitch } from './supervisor/system-tools.js';
+import type { DriverAbilities } from './alloc-context.js';
+import { PLAIN_DRIVER } from './alloc-context.js';
+import { userSwitch } from '../host/system-tools.js';
 import { SupervisedTasks } from './supervisor/supervised-task.js';
 import type { SupervisorDeps } from './supervisor/supervisor-client.js';
 import type { RunningTask, TaskDriver, TaskStart } from './task-driver.js';
@@ -23,7 +23,7 @@ import type { RunningTask, TaskDriver, TaskStart } from './task-driver.js';
 export interface RawExecOptions {
   /** Whether tasks may run on this node without isolation, as the agent's own user. */
   readonly enabled: boolean;
-  /** Environment variables that no task gets; `*` matches any text. Default: none. */
+  /** Environment variables that no task gets; `*` is a wildcard. Default: none. */
   readonly deniedVariables?: readonly string[];
   /** Default: none. */
   readonly deniedIds?: DeniedIds;
@@ -48,7 +48,7 @@ export interface ProcessDriverDeps extends Pick<SupervisorDeps, 'clock'> {
   readonly cgroups?: TaskCgroups | undefined;
 }
 
-/** Abilities of drivers that run processes of the node. Only root may let them join a network. */
+/** Abilities of drivers that run host processes. Joining a network namespace requires root. */
 export const processAbilities = (): DriverAbilities => ({ ...PLAIN_DRIVER, groupNetwork: process.getuid?.() === 0 });
 
 /** Accepted without effect, because most tasks need these only on shared machines. */
@@ -100,7 +100,7 @@ export class RawExecDriver extends ProcessDriver implements TaskDriver {
     return this.withCommands(await this.tasks.start(task, command), task);
   }
 
-  protected async commandPlace(task: TaskStart): Promise<CommandPlace> {
+  protected async commandPlace(task: TaskStart): Promise<ExecContext> {
     const config = new DriverConfig(this.name, task.config, SETTINGS);
     const user = await processUser(task, config, this.#options.deniedIds);
     const network = task.surroundings?.network;

@@ -1,6 +1,6 @@
 import type { Predecessor } from '@steppe/domain';
 import type { TransferSummary } from '../alloc-fs/disk/unpack.js';
-import type { UntimedEvent } from '../allocs/task-events.js';
+import type { UntimedEvent } from '../task-events.js';
 
 /** Reasons can come from another node. */
 const MAX_REASON_LENGTH = 512;
@@ -28,7 +28,7 @@ function describe({ files, bytes, omitted, demoted }: TransferSummary): string {
   ].join('; ');
 }
 
-/** Task events of a hand-over. Nomad has none: it only logs. */
+/** Task events of a handover. Nomad has none: it only logs. */
 export const HANDOVER_EVENTS = {
   waiting: (from: Predecessor) => event(WAITING, `Waiting for ${named(from)} to stop`, from.id),
   notWaiting: (reason: string) => event(WAITING, `Cannot wait for previous allocations on other nodes: ${reason}`),

@@ -4,10 +4,10 @@ import type { Clock, Logger, Random } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
 import { hasCode } from '../alloc-fs/directory.js';
 import type { EphemeralDisks } from '../alloc-fs/disk/ephemeral-disks.js';
-import type { UntimedEvent } from '../allocs/task-events.js';
+import type { UntimedEvent } from '../task-events.js';
 import { clientError } from '../errors.js';
-import type { DiskServers } from './disk-link.js';
-import { suspended, unlessSuspended } from './disk-link.js';
+import type { DiskServers } from '../servers/disk-link.js';
+import { suspended, unlessSuspended } from '../servers/disk-link.js';
 import type { MigrationResult } from './disk-migration.js';
 import { DiskMigration } from './disk-migration.js';
 import { DiskRetention } from './disk-retention.js';
@@ -23,9 +23,9 @@ export interface HandoversDeps {
   readonly disks: EphemeralDisks | undefined;
   /** Without them, only predecessors on this node count. */
   readonly servers: DiskServers | undefined;
-  /** Whether the servers' state is not the one that the allocations come from, so that its answers do not count. */
+  /** Whether the servers' state is not the one that the allocations come from, so that their responses are ignored. */
   readonly isSuspended: () => boolean;
-  /** Called when allocations have become free to be removed. */
+  /** Called when allocations have become eligible for garbage collection. */
   readonly onRelease: () => void;
   readonly clock: Clock;
   readonly random: Random;
@@ -35,8 +35,8 @@ export interface HandoversDeps {
 export interface ReceiveOptions extends Progress {
   /** Resolves when the servers have confirmed the allocation. */
   readonly confirmed: Promise<void>;
-  /** Resolves when the node has room for it. */
-  readonly room: Promise<void> | undefined;
+  /** Resolves when the node has capacity for it. */
+  readonly capacity: Promise<void> | undefined;
 }
 
 /** How long an agent that stops waits for another node to begin a transfer. */
@@ -44,7 +44,9 @@ const DELIVERY_IDLE_MS = 15_000;
 const DELIVERY_POLL_MS = 250;
 const COLLECTED = 'it has been garbage-collected';
 
-/** Passes the place and the ephemeral disk of allocations to their replacements, on this node and between nodes. */
+/**
+ * Makes replacements wait for their predecessors and hands them their ephemeral disks, on this node and between nodes.
+ */
 export class Handovers {
   readonly #deps: HandoversDeps;
   readonly #wait: PredecessorWait;
@@ -65,24 +67,24 @@ export class Handovers {
   }
 
   /**
-   * Resolves when an allocation may be set up: its predecessors have ended, there is room, and their disk is ready to be
-   * installed or an event says why it is not. Can be repeated after an interruption at any point.
+   * Resolves when an allocation may be set up: its predecessors have ended, the node has capacity, and their disk is
+   * ready to be installed or an event says why it is not. Can be repeated after an interruption at any point.
    * @throws the reason of the signal, and errors of this node's file system
    */
   async receive(successor: LocalAllocation, options: ReceiveOptions): Promise<void> {
-    const { confirmed, room, note, signal } = options;
+    const { confirmed, capacity, note, signal } = options;
     const { disks } = this.#deps;
     const { allocation } = successor.assigned;
     const isSticky = hasStickyDisk(successor.group);
     const hasDisk = disks?.has(successor.id, true) === true;
     const isBegun = wasSetUp(successor.report) || wasSetUp(allocation);
     if (hasDisk || isBegun || allocation.previousAllocation === '') {
-      await unlessAborted(room, signal);
+      await unlessAborted(capacity, signal);
       if (hasDisk) return this.#reclaim(successor, disks, options);
       if (!isSticky || disks === undefined || wasSetUp(successor.report)) return;
       if (isBegun) note(HANDOVER_EVENTS.unavailable(undefined, 'the directory of this allocation has been removed'));
       else if (allocation.deploymentStatus?.canary === true) {
-        note(HANDOVER_EVENTS.unavailable(undefined, 'a canary runs beside the allocation that it will replace'));
+        note(HANDOVER_EVENTS.unavailable(undefined, 'a canary runs alongside the allocation that it will replace'));
       }
       return;
     }
@@ -91,7 +93,7 @@ export class Handovers {
       // A restored allocation may have been replaced, and must not take the disk from its own successor.
       await unlessAborted(confirmed, signal);
       const predecessors = await this.#wait.until(successor, options);
-      await unlessAborted(room, signal);
+      await unlessAborted(capacity, signal);
       if (isSticky && disks !== undefined) note(await this.#takeDisk(successor, predecessors, disks, options));
     } finally {
       if (this.#receivers.delete(successor)) this.#deps.onRelease();
@@ -99,7 +101,7 @@ export class Handovers {
   }
 
   /**
-   * Streams the disk of an allocation for another node, as a server has ordered.
+   * Streams the disk of an allocation to another node, at the request of a server.
    * @throws CLIENT_ALLOC_NOT_ENDED, CLIENT_DISK_UNREADABLE
    */
   async *upload(order: DiskExport): AsyncGenerator<Uint8Array> {
@@ -109,7 +111,7 @@ export class Handovers {
     const allocId = disks.holderOf(order.allocId);
     const source = local(allocId);
     if (source?.isTerminal === false) {
-      throw clientError({ code: 'CLIENT_ALLOC_NOT_ENDED', allocId }, 'its tasks still run');
+      throw clientError({ code: 'CLIENT_ALLOC_NOT_ENDED', allocId }, 'its tasks are still running');
     }
     const upload = { allocId };
     this.#uploads.add(upload);
@@ -170,7 +172,7 @@ export class Handovers {
   async #reclaim(revived: LocalAllocation, disks: EphemeralDisks, options: ReceiveOptions): Promise<void> {
     const { confirmed, note, signal } = options;
     if (disks.holderOf(revived.id) === revived.id) return;
-    // An agent that was killed may just not have stored that the allocation has ended.
+    // The agent may have been killed before it stored that the allocation had ended.
     await unlessAborted(confirmed, signal);
     const problem = await this.#takeFromHolder(revived.id, revived, disks, signal);
     if (problem !== undefined) await disks.forgetHolder(revived.id);

@@ -12,7 +12,7 @@ const MAX_RETRY_MS = 30_000;
 const MANY = 10;
 
 /** Circumstances of a failed call. */
-export interface FailureSituation {
+export interface FailureContext {
   /** Whether a heartbeat ever succeeded. */
   readonly hasContactedServers: boolean;
   /** Whether the region had no leader. */
@@ -30,7 +30,7 @@ interface Registration {
 }
 
 /**
- * Calculates when to contact the servers again. Random, so that clients that lost the same server do not all return at
+ * Calculates when to contact the servers again. Jitter keeps clients that lost the same server from all returning at
  * once.
  */
 export class HeartbeatDelays {
@@ -55,7 +55,7 @@ export class HeartbeatDelays {
   }
 
   /** Milliseconds from a failed registration or heartbeat to the next attempt. */
-  afterFailure({ hasContactedServers, noLeader, leftMs, failures = MANY }: FailureSituation): number {
+  afterFailure({ hasContactedServers, noLeader, leftMs, failures = MANY }: FailureContext): number {
     if (this.#devMode) return DEV_RETRY_MS;
     if (!hasContactedServers || noLeader) {
       // Differs from Nomad: servers that start a little later than their clients are found soon.

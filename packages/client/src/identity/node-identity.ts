@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from '
 import { dirname, join } from 'node:path';
 import { clientError } from '../errors.js';
 
-/** Identity of a node towards the servers. */
+/** The identity with which a node authenticates to the servers. */
 export interface NodeIdentity {
   /** UUID. */
   readonly id: string;
@@ -29,27 +29,32 @@ export function loadNodeIdentity(
   // Secrets need real entropy, because the injected random source may be reproducible.
   const newSecret = (): string => randomUUID();
   if (stateFolder === undefined) return { id: newId(), secret: new Secret(newSecret()) };
-  // Parent folders may be shared with other users, who need to traverse them.
-  mkdirSync(dirname(stateFolder), { recursive: true });
-  mkdirSync(stateFolder, { recursive: true, mode: 0o700 });
+  createStateDirectory(stateFolder);
   const [idFile, secretFile] = [join(stateFolder, 'client-id'), join(stateFolder, 'secret-id')];
   // Servers reject a known node id with a different secret, so a new secret needs a new id.
   const id = existsSync(secretFile) ? uuidIn(idFile, newId) : writeNew(idFile, newId());
   return { id, secret: new Secret(uuidIn(secretFile, newSecret)) };
 }
 
+/** Creates the directory, private to the agent's user, unless it exists. */
+export function createStateDirectory(path: string): void {
+  // Its parents may be shared with other users, who need to traverse them.
+  mkdirSync(dirname(path), { recursive: true });
+  mkdirSync(path, { recursive: true, mode: 0o700 });
+}
+
 function uuidIn(file: string, create: () => string): string {
-  const known = readIfThere(file);
+  const known = readIfExists(file);
   if (known === undefined) return writeNew(file, create());
   if (UUID.test(known)) return known;
   // The message must not show the content, which may be a damaged secret.
   throw clientError(
     { code: 'CLIENT_IDENTITY_INVALID', file },
-    `${file} does not hold a UUID; restore it, or delete it to join as a new node, which stops this node's tasks and keeps their data`,
+    `${file} does not contain a UUID; restore it, or delete it to join as a new node, which stops this node's tasks and keeps their data`,
   );
 }
 
-function readIfThere(file: string): string | undefined {
+function readIfExists(file: string): string | undefined {
   try {
     return decodeAsciiText(readFileSync(file)).trim();
   } catch (error) {

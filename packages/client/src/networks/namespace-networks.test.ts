@@ -3,8 +3,8 @@ import { spawn, spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { NamespaceNetworks } from './namespace-networks.js';
-import type { RunProgram } from './run-program.js';
-import { runProgram } from './run-program.js';
+import type { RunProgram } from '../host/run-program.js';
+import { runProgram } from '../host/run-program.js';
 
 /**
  * The tests take place in a namespace of their own that stands for the machine, so that the real one keeps its
@@ -129,7 +129,7 @@ const reason = obstacle();
       );
       await expect(onMachine('ip', ['netns', 'list'])).resolves.not.toContain(other);
       await expect(networks.create(request(other, [port(5_000, 80, 'fd00::5')]))).rejects.toThrow(
-        'port 5000 on fd00::5 cannot be forwarded: networks of groups have no IPv6',
+        'port 5000 on fd00::5 cannot be forwarded: group networks do not support IPv6',
       );
     });
 

@@ -1,10 +1,10 @@
 import { errorMessage, isUuid } from '@steppe/domain';
 import type { BridgeSettings, GroupNetworkRequest, GroupNetworks } from '../drivers/group-networks.js';
-import type { GroupNetwork } from '../drivers/task-surroundings.js';
+import type { GroupNetwork } from '../drivers/alloc-context.js';
 import { freeAddress } from './bridge-options.js';
 import { portInUse } from './listening-ports.js';
 import { PortForwarding } from './port-forwarding.js';
-import type { RunProgram } from './run-program.js';
+import type { RunProgram } from '../host/run-program.js';
 
 /** Folder in which `ip netns` keeps namespaces. */
 const NAMESPACES = '/run/netns';
@@ -19,7 +19,7 @@ interface Link {
   readonly ifalias?: string;
 }
 
-/** The end of a group's connection on the side of the node. */
+/** The host end of a group's veth pair. */
 interface Port {
   readonly device: string;
   readonly bridge: string;
@@ -27,8 +27,8 @@ interface Port {
 }
 
 /**
- * Creates networks for groups with the kernel's own means: a namespace for each group, connected to a bridge. Interfaces
- * carry a note about their owner and address, so that nothing has to be remembered.
+ * Creates a network namespace for each group and connects it to a bridge. The alias of each interface has its owner and
+ * address, so no other state is needed.
  */
 export class NamespaceNetworks implements GroupNetworks {
   readonly #run: RunProgram;
@@ -40,7 +40,7 @@ export class NamespaceNetworks implements GroupNetworks {
   }
 
   create(request: GroupNetworkRequest): Promise<GroupNetwork> {
-    return this.#inTurn(async () => {
+    return this.#serialized(async () => {
       const isThere = await this.#isUsable(request.allocId);
       try {
         return await this.#create(request, isThere);
@@ -53,12 +53,15 @@ export class NamespaceNetworks implements GroupNetworks {
   }
 
   remove(allocId: string): Promise<void> {
-    return this.#inTurn(() => this.#remove(allocId));
+    return this.#serialized(() => this.#remove(allocId));
   }
 
-  /** Removes what earlier runs of this agent have left behind. @param known - allocations that keep their networks */
+  /**
+   * Removes networks left over from before the agent restarted.
+   * @param known - allocations that keep their networks
+   */
   removeOthers(nodeId: string, known: ReadonlySet<string>): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#serialized(async () => {
       // Without the program `ip`, there cannot be any.
       for (const allocId of await this.#namespaces().catch(() => [])) {
         if (known.has(allocId) || !isUuid(allocId)) continue;
@@ -68,7 +71,7 @@ export class NamespaceNetworks implements GroupNetworks {
     });
   }
 
-  /** Removes the name of a namespace that has gone, as it remains after a reboot if `/run` is on a disk. */
+  /** Removes the file of a dead namespace, which survives a reboot if `/run` is on a disk. */
   async #isUsable(allocId: string): Promise<boolean> {
     if (!(await this.#namespaces()).includes(allocId)) return false;
     try {
@@ -122,7 +125,7 @@ export class NamespaceNetworks implements GroupNetworks {
     const inside = ['-n', allocId];
     await this.#ip(['link', 'add', 'name', device, 'type', 'veth', 'peer', 'name', 'eth0', 'netns', allocId]);
     await this.#ip(['link', 'set', 'dev', device, 'alias', `${OWNER}:${address}`, 'master', bridge.name, 'up']);
-    // Without it, a group could not reach itself through a port of the node.
+    // Without hairpin mode, a group could not reach itself through a host port.
     await this.#ip(['link', 'set', 'dev', device, 'type', 'bridge_slave', 'hairpin', 'on']);
     await this.#ip([...inside, 'address', 'add', `${address}/${bitsOf(bridge.subnet)}`, 'dev', 'eth0']);
     await this.#ip([...inside, 'link', 'set', 'dev', 'eth0', 'up']);
@@ -179,7 +182,7 @@ export class NamespaceNetworks implements GroupNetworks {
     return this.#run('ip', args);
   }
 
-  #inTurn<T>(change: () => Promise<T>): Promise<T> {
+  #serialized<T>(change: () => Promise<T>): Promise<T> {
     const next = this.#latest.then(change);
     this.#latest = next.catch(() => undefined);
     return next;

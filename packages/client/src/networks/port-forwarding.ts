@@ -2,7 +2,7 @@ import type { AllocatedPort } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import { isIPv6 } from 'node:net';
 import type { BridgeSettings } from '../drivers/group-networks.js';
-import type { RunProgram } from './run-program.js';
+import type { RunProgram } from '../host/run-program.js';
 
 /** Maps of forwarded ports: `any_…` for those on every address, which are used if the others have no entry. */
 const MAPS = ['tcp_ports', 'udp_ports', 'any_tcp_ports', 'any_udp_ports'] as const;
@@ -16,7 +16,7 @@ interface NftObject {
   readonly map?: { readonly name: string; readonly elem?: readonly Element[] };
 }
 
-/** Forwards ports of the node to groups on a bridge, with a table of its own in the kernel's packet filter. */
+/** Forwards host ports to groups on a bridge, with its own nftables table. */
 export class PortForwarding {
   readonly #table: string;
   readonly #run: RunProgram;
@@ -60,7 +60,7 @@ add rule ${table} postrouting ip saddr ${subnet} oifname "${name}" ct status dna
     const unsupported = ports.find(({ hostIp }) => isIPv6(hostIp));
     if (unsupported !== undefined) {
       const { value, hostIp } = unsupported;
-      throw new Error(`port ${value} on ${hostIp} cannot be forwarded: networks of groups have no IPv6`);
+      throw new Error(`port ${value} on ${hostIp} cannot be forwarded: group networks do not support IPv6`);
     }
     const lines = ports.flatMap(({ value, to, hostIp }) =>
       ['tcp', 'udp'].map((protocol) => {

@@ -2,7 +2,7 @@ import type { Allocation, AllocationIndexes, HeartbeatReply, RegionStamp } from 
 import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import { once } from 'node:events';
-import { LatestOnly } from '../allocs/latest-only.js';
+import { CoalescingRunner } from '../concurrency/coalescing-runner.js';
 import { compareRegion } from './compare-region.js';
 import type { NodeRegion } from './node-region.js';
 import type { RegionRecord, RegionRecordStore } from './region-record.js';
@@ -10,15 +10,22 @@ import { NO_REGION } from './region-record.js';
 
 export interface RegionGuardDeps {
   readonly store: RegionRecordStore;
+  readonly logger: Logger;
+}
+
+/** The node that acts on the verdicts of a {@link RegionGuard}. */
+export interface GuardedNode {
   /** Ids of all allocations that have data on the node. */
   readonly allocationIds: () => readonly string[];
   /** Registers the node again. */
   readonly register: () => void;
   /** Called when the node must stop following the servers. */
   readonly onMismatch: () => void;
-  /** Called when the node follows them again, or a doubt is settled. @param isReplaced - whether their state is another */
+  /**
+   * Called when the node may follow them again, or a suspected mismatch is ruled out.
+   * @param isReplaced - whether their state has been replaced
+   */
   readonly onResume: (isReplaced: boolean) => void;
-  readonly logger: Logger;
 }
 
 interface Lifetime {
@@ -29,25 +36,31 @@ const MAX_REMEMBERED = 32;
 const ADVICE = 'restore a snapshot, or run "steppe node accept-region"';
 
 /**
- * Keeps a node from following servers that do not have the state of its region. Any reply can raise a doubt, but only
- * that to a registration decides it: a registration is a write, so its reply never comes from a server that lags behind.
+ * Keeps a node from following servers that do not have the state of its region. Any reply can suggest a mismatch, but
+ * only the reply to a registration decides: a registration is a write, so its reply never comes from a lagging server.
  */
 export class RegionGuard implements NodeRegion {
   readonly #deps: RegionGuardDeps;
-  readonly #saves = new LatestOnly(() => this.#save());
+  readonly #saves = new CoalescingRunner(() => this.#save());
   readonly #listeners = new Set<() => void>();
-  /** Aborts when the node stops following the servers, or starts anew. */
+  /** Aborts when the node stops following the servers, or starts over. */
   #phase = new AbortController();
+  #guarded: GuardedNode | undefined;
   #record = NO_REGION;
   /** Stamp of the latest registration. */
   #seen: RegionStamp | undefined;
   #mismatch: string | undefined;
-  #isInDoubt = false;
+  #isMismatchSuspected = false;
   /** Whether the next list says nothing about the stored allocations: the record is unreadable, or the node has a new id. */
   #isHistoryBroken = false;
 
   constructor(deps: RegionGuardDeps) {
     this.#deps = deps;
+  }
+
+  /** Connects the node, whose parts depend on the guard and so are created after it. Call it before any reply. */
+  attach(node: GuardedNode): void {
+    this.#guarded = node;
   }
 
   get mismatch(): string | undefined {
@@ -81,19 +94,19 @@ export class RegionGuard implements NodeRegion {
     const stamp = region ?? { id: '', epoch: '', index };
     this.#seen = stamp;
     const verdict = compareRegion(this.#record, stamp);
-    if ('reason' in verdict && this.#deps.allocationIds().length > 0) {
+    if ('reason' in verdict && this.#node.allocationIds().length > 0) {
       if (verdict.kind === 'rolled-back') this.#update({ outdated: appended(this.#record.outdated, stamp.epoch) });
       this.#suspend(`${verdict.reason}; ${ADVICE}`);
     } else if (verdict.kind !== 'same' || this.#mismatch !== undefined || this.#isHistoryBroken) {
       this.#converge(stamp);
     } else {
       if (stamp.epoch !== '' && this.#record.epoch === '') this.#update({ id: stamp.id, epoch: stamp.epoch });
-      if (this.#isInDoubt) this.#deps.onResume(false);
+      if (this.#isMismatchSuspected) this.#node.onResume(false);
     }
-    this.#isInDoubt = false;
+    this.#isMismatchSuspected = false;
   }
 
-  /** Notes the reply to a heartbeat, which comes from the leader. */
+  /** Checks the reply to a heartbeat, which comes from the leader. */
   heard({ region }: HeartbeatReply): void {
     if (region !== undefined) this.#compare(region, region.index);
   }
@@ -102,10 +115,13 @@ export class RegionGuard implements NodeRegion {
   admits({ region, index }: Pick<AllocationIndexes, 'region' | 'index'>): boolean {
     // While a server of an earlier version leads, the stamps of its followers cannot be confirmed.
     this.#compare(this.seenEpoch === '' ? undefined : region, index);
-    return !this.#isInDoubt && this.#mismatch === undefined;
+    return !this.#isMismatchSuspected && this.#mismatch === undefined;
   }
 
-  /** Notes a list of allocations that the node acts on. @param allocs - `allocModifyIndex` by id */
+  /**
+   * Records a list of allocations that the node acts on.
+   * @param allocs - `allocModifyIndex` by id
+   */
   advance(allocs: AllocationIndexes['allocs']): void {
     const index = Object.values(allocs).reduce((highest, each) => Math.max(highest, each), this.#record.index);
     const retained = this.#record.retained.filter((id) => !Object.hasOwn(allocs, id));
@@ -148,6 +164,11 @@ export class RegionGuard implements NodeRegion {
     return this.#saves.settled();
   }
 
+  get #node(): GuardedNode {
+    if (this.#guarded === undefined) throw new Error('no node is attached to the region guard');
+    return this.#guarded;
+  }
+
   /** Registers the node again if a reply suggests a new verdict. */
   #compare(region: RegionStamp | undefined, index: number): void {
     const isBehind = index < this.#record.index;
@@ -157,28 +178,28 @@ export class RegionGuard implements NodeRegion {
       region === undefined && this.seenEpoch === ''
         ? isBehind !== isSuspended
         : (region?.epoch ?? this.seenEpoch) !== this.seenEpoch || (isBehind && !isSuspended);
-    if (isChanged && !this.#isInDoubt) {
-      this.#isInDoubt = true;
-      this.#deps.register();
+    if (isChanged && !this.#isMismatchSuspected) {
+      this.#isMismatchSuspected = true;
+      this.#node.register();
     }
   }
 
   #suspend(reason: string): void {
     if (reason === this.#mismatch) return;
     this.#mismatch = reason;
-    this.#deps.logger.error('keeping all allocations as they are, and taking no new ones', { reason });
+    this.#deps.logger.error('region mismatch: leaving allocations unchanged and accepting no new ones', { reason });
     this.#endPhase();
-    this.#deps.onMismatch();
+    this.#node.onMismatch();
   }
 
   #converge({ id, epoch }: RegionStamp): void {
-    const { allocationIds, logger, onResume } = this.#deps;
+    const { allocationIds, onResume } = this.#node;
     const outdated = appended(this.#record.outdated, this.#record.epoch).filter((each) => each !== epoch);
     const formerIds = appended(this.#record.formerIds, this.#record.id).filter((each) => each !== id);
     this.#update({ id, epoch, index: 0, outdated, formerIds, retained: allocationIds() });
     this.#mismatch = undefined;
     this.#isHistoryBroken = false;
-    logger.info('the state of the servers has been replaced; converging on it', { region_id: id });
+    this.#deps.logger.info('the state of the servers has been replaced; converging on it', { region_id: id });
     this.#endPhase();
     onResume(true);
     for (const listener of this.#listeners) listener();
@@ -195,13 +216,13 @@ export class RegionGuard implements NodeRegion {
     void this.#saves.request();
   }
 
-  /** A change that is lost only makes the next agent reach the same verdict again. */
+  /** If a change is lost, the agent only reaches the same verdict again after a restart. */
   async #save(): Promise<void> {
     const { store, logger } = this.#deps;
     try {
       await store.save(this.#record);
     } catch (error) {
-      logger.warn('failed to save the record of the region', { error: errorMessage(error) });
+      logger.warn('failed to save region record', { error: errorMessage(error) });
     }
   }
 }

@@ -2,7 +2,7 @@ import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import { copyFile, readFile, rename, writeFile } from 'node:fs/promises';
 
-/** A node's memory of its region. */
+/** What a node stores about its region. */
 export interface RegionRecord {
   /** Empty, like `epoch`, until the node has met a server that has one. */
   readonly id: string;
@@ -44,7 +44,7 @@ export class FileRegionStore implements RegionRecordStore {
       return decode(JSON.parse(await readFile(this.#file, 'utf8')));
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-      this.#logger.error('failed to read the record of the region', { file: this.#file, error: errorMessage(error) });
+      this.#logger.error('failed to read region record', { file: this.#file, error: errorMessage(error) });
       await copyFile(this.#file, `${this.#file}.unreadable`).catch(() => undefined);
       return 'unreadable';
     }

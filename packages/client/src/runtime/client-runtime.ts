@@ -6,10 +6,10 @@ import type {
   SchedulingEligibility,
   Secret,
 } from '@steppe/domain';
-import type { TaskRestart, TaskSignal } from '../allocs/alloc-runner.js';
-import type { AllocationState } from '../allocs/allocations.js';
-import type { AllocationUsage } from '../allocs/allocation-usage.js';
-import type { HostedTask } from '../allocs/hosted-task.js';
+import type { TaskRestart, TaskSignal } from '../alloc/alloc-runner.js';
+import type { AllocationState } from '../alloc/allocations.js';
+import type { AllocationUsage } from '../alloc/allocation-usage.js';
+import type { HostedTask } from '../task/hosted-task.js';
 import type { AllocFiles } from '../files/alloc-files.js';
 import type { HostUsage } from '../host/host-meter.js';
 import type { NodeRegion } from '../region/node-region.js';
@@ -43,7 +43,10 @@ export interface ClientRuntime {
   files(allocId: string): AllocFiles;
   /** Current resource usage of an allocation's tasks. Rejects with CLIENT_ALLOC_UNKNOWN. */
   usage(allocId: string): Promise<AllocationUsage>;
-  /** A task of an allocation, to run commands beside it. @throws CLIENT_ALLOC_UNKNOWN, CLIENT_TASK_UNKNOWN */
+  /**
+   * A task of an allocation, to exec commands in it.
+   * @throws CLIENT_ALLOC_UNKNOWN, CLIENT_TASK_UNKNOWN
+   */
   task(allocId: string, name: string): HostedTask;
   /** The latest results of an allocation's health checks. @throws CLIENT_ALLOC_UNKNOWN */
   checks(allocId: string): readonly CheckResult[];

@@ -1,7 +1,7 @@
 import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
-import type { TaskRecord } from '../allocs/alloc-record.js';
-import { TASK_EVENTS } from '../allocs/task-events.js';
+import type { TaskRecord } from './task-record.js';
+import { TASK_EVENTS } from '../task-events.js';
 import type { RunningTask, TaskDriver, TaskStart } from '../drivers/task-driver.js';
 import type { Variables } from '../hooks/allocation-hook.js';
 import { hookFailure, isHookFailure } from '../hooks/hook-failure.js';
@@ -26,7 +26,7 @@ export interface RecoveredTask {
 /** Driver errors that a retry cannot fix. */
 const UNRECOVERABLE = ['DRIVER_CONFIG_INVALID', 'DRIVER_DISABLED', 'DRIVER_START_REFUSED'] as const;
 
-/** Gets a process for a task through its hooks and its driver: a new one, or that of an earlier agent. */
+/** Starts or recovers the process of a task, through its hooks and its driver. */
 export class TaskLauncher {
   readonly #name: string;
   readonly #driverName: string;

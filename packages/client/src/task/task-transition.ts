@@ -1,22 +1,30 @@
 import type { TaskState } from '@steppe/domain';
-import type { UntimedEvent } from '../allocs/task-events.js';
-import { TASK_EVENTS } from '../allocs/task-events.js';
+import type { UntimedEvent } from '../task-events.js';
+import { TASK_EVENTS } from '../task-events.js';
 import type { TaskExit } from '../drivers/task-driver.js';
 import { decideRestart } from './restart-policy.js';
-import type { Transition } from './state-machine.js';
-import type { Run, TaskContext, TaskEffect, TaskInput, TaskMachine, TaskPhase, TaskStop } from './task-phase.js';
+import type { Transition } from '../concurrency/state-machine.js';
+import type {
+  Run,
+  TaskTransitionContext,
+  TaskEffect,
+  TaskInput,
+  TaskMachine,
+  TaskPhase,
+  TaskStop,
+} from './task-phase.js';
 import { hasProcess, isIdle, stopOf } from './task-phase.js';
 
 /** Number of latest events to keep. */
 const MAX_EVENTS = 10;
-/** Exit codes that engines report for a container that ended with its machine: unknown, SIGKILL, SIGTERM. */
+/** Exit codes that engines report for a container that was killed by a host shutdown: unknown, SIGKILL, SIGTERM. */
 const SHUTDOWN_CODES = new Set([-1, 255, 137, 143]);
 
-/** The life of a task, as a pure function. An input that means nothing in the current phase is ignored. */
+/** The lifecycle of a task, as a pure function. An input that does not apply in the current phase is ignored. */
 export function taskTransition(
   machine: TaskMachine,
   input: TaskInput,
-  context: TaskContext,
+  context: TaskTransitionContext,
 ): Transition<TaskMachine, TaskEffect> {
   const step = new Step(machine, context);
   handle(step, input);
@@ -27,10 +35,10 @@ export function taskTransition(
 /** Collects the result of one transition. */
 class Step {
   machine: TaskMachine;
-  readonly context: TaskContext;
+  readonly context: TaskTransitionContext;
   readonly effects: TaskEffect[] = [];
 
-  constructor(machine: TaskMachine, context: TaskContext) {
+  constructor(machine: TaskMachine, context: TaskTransitionContext) {
     this.machine = machine;
     this.context = context;
   }
@@ -142,7 +150,7 @@ function recordRun(step: Step, { handle, notes = [] }: Run): void {
   step.note(TASK_EVENTS.started());
 }
 
-/** The task has a process, so the requests that have waited for this can be carried out. */
+/** The task has a process now, so deferred requests can be executed. */
 function run(step: Step): void {
   const { phase } = step;
   const stop = stopOf(phase);
@@ -177,7 +185,7 @@ function merge(earlier: TaskStop | undefined, later: TaskStop): TaskStop {
   if (earlier === undefined) return later;
   const noShutdownDelay = earlier.noShutdownDelay || later.noShutdownDelay;
   if (earlier.goal !== later.goal) return { ...later, noShutdownDelay };
-  // A restart that somebody has asked for happens whatever the policy says.
+  // A requested restart bypasses the policy.
   const isFailure = later.goal === 'kill' ? earlier.isFailure || later.isFailure : earlier.isFailure && later.isFailure;
   return { ...later, isFailure, noShutdownDelay };
 }
@@ -196,7 +204,7 @@ function exited(step: Step, exit: TaskExit): void {
   if (stop?.goal === 'kill' && hasProcess(phase)) step.note(TASK_EVENTS.killed());
   const afterReboot = phase.kind === 'reaping' && phase.afterReboot;
   if (stop !== undefined && (stop.goal === 'kill' || !afterReboot)) stopped(step, stop);
-  else if (afterReboot && (stop !== undefined || endedWithMachine(exit, step.context))) {
+  else if (afterReboot && (stop !== undefined || endedByReboot(exit, step.context))) {
     step.note(TASK_EVENTS.restoreFailed());
     awaitConfirmation(step);
   } else if (succeeded(exit) && !step.context.restartsOnSuccess) die(step, { failed: false });
@@ -205,15 +213,16 @@ function exited(step: Step, exit: TaskExit): void {
 
 const succeeded = ({ exitCode, signal, reason }: TaskExit): boolean => exitCode === 0 && signal === 0 && reason === '';
 
-/** A task that is meant to end may have done so, well or badly, before the machine went down. */
-const endedWithMachine = ({ exitCode, signal }: TaskExit, { restartsOnSuccess }: TaskContext): boolean =>
+/** A task that runs to completion may have succeeded or failed before the host went down. */
+const endedByReboot = ({ exitCode, signal }: TaskExit, { restartsOnSuccess }: TaskTransitionContext): boolean =>
   restartsOnSuccess || signal !== 0 || SHUTDOWN_CODES.has(exitCode);
 
 /** The driver knows neither a process nor an exit status. */
 function lose(step: Step): void {
   const { handle, ...record } = step.machine.record;
   if (handle !== undefined) {
-    // Not as `before`: if the driver has only failed to look, its next start must adopt the run instead of killing it.
+    // Not stored as `before`: if only the driver's lookup failed, the next start must adopt the run instead of killing
+    // it.
     step.set({ record });
     step.note(TASK_EVENTS.restoreFailed());
   }
@@ -237,7 +246,10 @@ function forgetRun(step: Step): void {
   step.set({ record: handle === undefined ? record : { ...record, before: handle } });
 }
 
-/** Carries out the request that has waited for a process, when there is none. @returns whether there was a request */
+/**
+ * Executes the deferred request when there turns out to be no process.
+ * @returns whether there was a request
+ */
 function followRequest(step: Step): boolean {
   const stop = stopOf(step.phase);
   if (isDetaching(step.phase)) step.enter({ kind: 'detached' }, { kind: 'release' });
@@ -295,7 +307,7 @@ function die(step: Step, { failed }: { readonly failed: boolean }): void {
 function detach(step: Step): void {
   const { phase } = step;
   if (phase.kind === 'dead' || phase.kind === 'detached') return;
-  // The next agent needs the handle of a start that can no longer be prevented.
+  // A start that can no longer be cancelled must store its handle for recovery.
   if (phase.kind === 'recovering' || phase.kind === 'starting') {
     step.enter({ ...phase, isDetaching: true }, { kind: 'abort' });
   } else step.enter({ kind: 'detached' }, { kind: 'abort' }, { kind: 'release' }, { kind: 'detach' });

@@ -10,7 +10,7 @@ export interface EngineEndpoint {
   readonly target: { readonly socketPath: string } | { readonly host: string; readonly port: number };
   /** `undefined` without encryption. */
   readonly tls?: { readonly ca?: Buffer; readonly cert?: Buffer; readonly key?: Buffer } | undefined;
-  /** API version to use; empty to ask the engine. */
+  /** API version to use; empty to negotiate it. */
   readonly apiVersion: string;
 }
 
@@ -20,7 +20,7 @@ export interface EndpointSettings {
   readonly tls: { readonly ca: string; readonly cert: string; readonly key: string };
 }
 
-export interface EndpointSurroundings {
+export interface EndpointContext {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Endpoint without any setting. */
   readonly fallback: string;
@@ -36,7 +36,7 @@ const TLS_PORT = 2_376;
  */
 export function engineEndpoint(
   { endpoint, tls }: EndpointSettings,
-  { environment, fallback, readFile }: EndpointSurroundings,
+  { environment, fallback, readFile }: EndpointContext,
 ): EngineEndpoint {
   const folder = environment['DOCKER_CERT_PATH'] ?? '';
   const isSet = endpoint !== '';

@@ -1,4 +1,4 @@
-import type { TaskStart, TaskSurroundings } from '@steppe/client';
+import type { TaskStart, AllocContext } from '@steppe/client';
 import { resolverText } from '@steppe/client';
 import { recordsDirectory } from '@steppe/client/files';
 import { compareBytes } from '@steppe/domain';
@@ -30,7 +30,7 @@ import { namespaceModes, securityOptions } from './security.js';
 
 export interface ContainerRequestInput {
   readonly task: TaskStart;
-  readonly surroundings: TaskSurroundings;
+  readonly surroundings: AllocContext;
   readonly settings: TaskSettings;
   readonly plugin: PluginSettings;
   readonly machine: Machine;
@@ -106,7 +106,7 @@ export function containerRequest(input: ContainerRequestInput): ContainerRequest
       Cmd: commandOf(settings),
       Entrypoint: settings.entrypoint,
       WorkingDir: settings.workDir,
-      // Engines refuse a name for containers that use another one's network.
+      // Engines reject a host name for containers that use another one's network.
       Hostname: network.isOfGroup ? '' : settings.hostname,
       Tty: settings.tty,
       OpenStdin: settings.interactive,
@@ -183,7 +183,7 @@ function nameSettings({ task, surroundings, settings }: ContainerRequestInput, {
     mounts: mounted,
     hostConfig: {
       ...(usesEngine ? { Dns: valid, DnsSearch: settings.dnsSearchDomains, DnsOptions: settings.dnsOptions } : {}),
-      // Engines refuse further hosts in a network that belongs to another container.
+      // Engines reject extra hosts in a network that belongs to another container.
       ExtraHosts: isOfGroup ? [] : settings.extraHosts,
     },
     warnings: invalid.map((server) => `dns_servers: ignoring ${JSON.stringify(server)}, which is not an IP address`),

@@ -1,4 +1,4 @@
-import type { TaskMount, TaskSurroundings } from '@steppe/client';
+import type { TaskMount, AllocContext } from '@steppe/client';
 import { namesBelow, recordMountedFile } from '@steppe/client/files';
 import { dirname, join, resolve } from 'node:path';
 import { startRefused } from '../errors.js';
@@ -8,12 +8,12 @@ import type { MountSource, MountSources } from './mount-sources.js';
 /** Where a task's folders are, and what it may mount from the node. */
 export interface FileContext {
   readonly taskFolder: string;
-  readonly folders: TaskSurroundings['folders'];
+  readonly folders: AllocContext['folders'];
   readonly volumes: { readonly enabled: boolean; readonly selinuxLabel: string };
   readonly sources: Pick<MountSources, 'resolve' | 'canMountShared'>;
 }
 
-/** Each one is looked up, and may need a mount of the agent's. */
+/** Each one is looked up, and may need a bind mount by the agent. */
 const MAX_MOUNTS = 128;
 
 /** @throws DRIVER_START_REFUSED */
@@ -32,7 +32,7 @@ export function withoutSeparators(list: readonly object[], { folders }: FileCont
     const source = namesBelow(dirname(folders.allocation), String(Source));
     const text = chosen([source, Target, BindOptions]).find((each) => /[,"\r\n]/.test(each));
     if (text !== undefined)
-      throw startRefused(`a mount cannot contain commas, quotes or line ends: ${JSON.stringify(text)}`);
+      throw startRefused(`a mount cannot contain commas, quotes or newlines: ${JSON.stringify(text)}`);
   }
   return list;
 }
@@ -123,7 +123,7 @@ export const labeledBinds = (volumes: readonly TaskMount[]): readonly string[] =
     const path = [source, target].find((each) => /[:,"\r\n]/.test(each));
     if (path !== undefined) {
       throw startRefused(
-        `a mount with selinux_label cannot contain colons, commas, quotes or line ends: ${JSON.stringify(path)}`,
+        `a mount with selinux_label cannot contain colons, commas, quotes or newlines: ${JSON.stringify(path)}`,
       );
     }
     return `${source}:${target}:${readOnly ? 'ro' : 'rw'},${PROPAGATION[propagation]},${selinuxLabel}`;

@@ -1,4 +1,4 @@
-import type { TaskSurroundings } from '@steppe/client';
+import type { AllocContext } from '@steppe/client';
 import { isIP, isIPv4, isIPv6 } from 'node:net';
 import { startRefused } from '../errors.js';
 import type { TaskSettings } from '../settings/task-settings.js';
@@ -16,18 +16,18 @@ export interface ContainerNetwork {
 const MAC = /^[0-9a-f]{2}(?:([:-])[0-9a-f]{2}(?:\1[0-9a-f]{2}){4})$/i;
 
 /** Selects a container's network and its ports. @throws DRIVER_START_REFUSED */
-export function containerNetwork(settings: TaskSettings, surroundings: TaskSurroundings): ContainerNetwork {
+export function containerNetwork(settings: TaskSettings, surroundings: AllocContext): ContainerNetwork {
   const { network } = surroundings;
   const isOfGroup = settings.networkMode === '' && network !== undefined;
   if (isOfGroup && network.containerId === undefined) {
-    throw startRefused('the network of the group was not made by a container engine');
+    throw startRefused('the group network was not created by a container engine');
   }
   const mode = settings.networkMode || (isOfGroup ? `container:${network.containerId}` : 'default');
   const asked = portsToPublish(settings, surroundings);
   return {
     mode,
     isOfGroup,
-    // The container that a network belongs to publishes its ports.
+    // The container that owns a network publishes its ports.
     ports: publish(mode.startsWith('container:') ? [] : asked),
     networkingConfig: endpointConfig(settings, mode),
   };
@@ -56,7 +56,7 @@ function endpointConfig(settings: TaskSettings, mode: string): object | undefine
   return { EndpointsConfig: { [mode]: endpoint } };
 }
 
-/** Name servers that are addresses, and the others. */
+/** Separates valid IP addresses of name servers from invalid ones. */
 export const checkedServers = (servers: readonly string[]) => ({
   valid: servers.filter((server) => isIP(server) !== 0),
   invalid: servers.filter((server) => isIP(server) === 0),

@@ -1,4 +1,4 @@
-import type { TaskSurroundings } from '@steppe/client';
+import type { AllocContext } from '@steppe/client';
 import type { AllocatedPort } from '@steppe/domain';
 import { startRefused } from '../errors.js';
 
@@ -34,12 +34,13 @@ export function publish(ports: readonly AllocatedPort[]): PublishedPorts {
 }
 
 /**
- * Selects the ports that a task publishes: those of the group that it lists, or all ports of its own old network.
- * @throws DRIVER_START_REFUSED for an unknown label, and for a port map without an old network
+ * Selects the ports that a task publishes: those of the group that it lists, or all ports of its legacy task-level
+ * network.
+ * @throws DRIVER_START_REFUSED for an unknown label, and for a port map without a task-level network
  */
 export function portsToPublish(
   { ports, portMap }: { readonly ports: readonly string[]; readonly portMap: Readonly<Record<string, string>> },
-  { ports: ofGroup, taskPorts = [] }: Pick<TaskSurroundings, 'ports' | 'taskPorts'>,
+  { ports: ofGroup, taskPorts = [] }: Pick<AllocContext, 'ports' | 'taskPorts'>,
 ): readonly AllocatedPort[] {
   if (Object.keys(portMap).length > 0 && taskPorts.length === 0) {
     throw startRefused("'port_map' cannot map group network ports, use 'ports' instead");

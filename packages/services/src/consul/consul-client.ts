@@ -36,7 +36,7 @@ export class ConsulClient implements ConsulApi {
     this.#clock = clock;
   }
 
-  /** Returns what Consul answers to a GET request. Rejects if it does not answer, or with another status than 200. */
+  /** Returns the body of a GET request. Rejects if Consul is unreachable, or responds with a status other than 200. */
   async read(path: string): Promise<unknown> {
     return JSON.parse(await this.#ask({ method: 'GET', path }));
   }
@@ -46,7 +46,7 @@ export class ConsulClient implements ConsulApi {
     await this.#ask({ method: 'PUT', path, ...(body !== undefined && { body }) });
   }
 
-  /** Answers a request that may wait for changes, with the token of the caller instead of the agent's. */
+  /** Sends a request that may be a blocking query, with the caller's token instead of the agent's. */
   get(
     url: string,
     { signal, token }: { readonly token: string | undefined; readonly signal: AbortSignal },
@@ -63,7 +63,7 @@ export class ConsulClient implements ConsulApi {
     const { status, body } = await this.#send({ ...call, token: this.token, timeoutMs: this.#settings.timeoutMs });
     if (status === 200) return body;
     const reason = this.#withoutSecrets(body.trim().slice(0, 500));
-    throw new Error(`Consul answered ${call.method} ${call.path} with status ${status}: ${reason}`);
+    throw new Error(`Consul responded to ${call.method} ${call.path} with status ${status}: ${reason}`);
   }
 
   async #send({ method, path, body, token, timeoutMs, signal }: Call): Promise<TaskApiReply> {
@@ -84,7 +84,7 @@ export class ConsulClient implements ConsulApi {
       ...(!this.#settings.auth.isEmpty && { auth: this.#settings.auth.reveal() }),
     };
     try {
-      const answer = await this.#answerTo(options, content);
+      const answer = await this.#responseTo(options, content);
       const chunks: Buffer[] = [];
       for await (const chunk of answer as AsyncIterable<Buffer>) chunks.push(chunk);
       return {
@@ -95,13 +95,13 @@ export class ConsulClient implements ConsulApi {
     } catch (error) {
       signal?.throwIfAborted();
       const reason = late.signal.aborted ? 'it took too long' : this.#withoutSecrets(errorMessage(error));
-      throw new Error(`Consul did not answer ${method} ${path}: ${reason}`, { cause: error });
+      throw new Error(`Consul did not respond to ${method} ${path}: ${reason}`, { cause: error });
     } finally {
       timer.cancel();
     }
   }
 
-  async #answerTo(options: RequestOptions, content: string | undefined): Promise<IncomingMessage> {
+  async #responseTo(options: RequestOptions, content: string | undefined): Promise<IncomingMessage> {
     const { hostname, pathname, port, protocol } = this.#url;
     const target =
       protocol === 'unix:' ? { socketPath: pathname } : { host: hostname.replace(/^\[(.*)\]$/, '$1'), port };
@@ -116,7 +116,7 @@ export class ConsulClient implements ConsulApi {
     });
   }
 
-  /** Reads the files for each connection, because they are replaced before they expire. */
+  /** Reads the files for each connection, because certificates are rotated. */
   async #tls(): Promise<TlsRequestOptions> {
     const { caFile, certFile, keyFile, verifySsl } = this.#settings;
     const [ca, cert, key] = await Promise.all(

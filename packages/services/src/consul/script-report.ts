@@ -1,23 +1,23 @@
-import type { HookedAllocation, HookedTask } from '@steppe/client';
+import type { AllocHookContext, TaskHookContext } from '@steppe/client';
 import type { ServiceCheck } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
 import type { CheckLimiter } from '../checks/check-limiter.js';
 import type { CheckOutcome } from '../checks/check-outcome.js';
-import type { PlacedCheck } from '../checks/check-place.js';
-import { scriptTask } from '../checks/check-place.js';
+import type { PlacedCheck } from '../checks/check-target.js';
+import { scriptTask } from '../checks/check-target.js';
 import { runScriptCheck } from '../checks/script-check.js';
 import type { OfferedService } from '../registration/offered-service.js';
 import type { ConsulClient } from './consul-client.js';
 
 interface ScriptReportDeps {
-  readonly allocation: HookedAllocation;
+  readonly allocation: AllocHookContext;
   readonly client: Pick<ConsulClient, 'write'>;
   readonly limiter: CheckLimiter;
   readonly clock: Clock;
 }
 
-/** How soon a failed report is repeated, and how often a task that does not run is looked at, milliseconds. */
+/** Retry delay for a failed report, and poll interval for a task that is not running, milliseconds. */
 const RETRY_MS = 1_000;
 const STATUSES = { success: 'passing', warning: 'warning', failure: 'critical' } as const;
 
@@ -52,7 +52,7 @@ export class ScriptReport {
     for (;;) {
       const task = scriptTask(this.#offered, this.#check, allocation);
       if (task !== undefined) {
-        const outcome = await limiter.run({ allocation, check: this.#check, signal }, () => this.#runInTime(task));
+        const outcome = await limiter.run({ allocation, check: this.#check, signal }, () => this.#runWithTimeout(task));
         signal.throwIfAborted();
         await this.#report(outcome);
       }
@@ -60,11 +60,9 @@ export class ScriptReport {
     }
   }
 
-  async #runInTime(task: HookedTask): Promise<CheckOutcome> {
+  async #runWithTimeout(task: TaskHookContext): Promise<CheckOutcome> {
     const late = new AbortController();
-    const timer = this.#deps.clock.setTimer(this.#check.timeoutMs, () =>
-      late.abort(new Error('the check took too long')),
-    );
+    const timer = this.#deps.clock.setTimer(this.#check.timeoutMs, () => late.abort(new Error('the check timed out')));
     const outcome = await runScriptCheck(this.#check, task, {
       signal: AbortSignal.any([this.#end.signal, late.signal]),
     });
@@ -72,7 +70,7 @@ export class ScriptReport {
     return outcome;
   }
 
-  /** Repeats the report until Consul has it, or until the script is due again. */
+  /** Retries the report until Consul has accepted it, or the script is due again. */
   async #report({ output, status }: CheckOutcome): Promise<void> {
     const { client, clock } = this.#deps;
     const dueMs = clock.monotonic() + this.#check.intervalMs;

@@ -1,4 +1,4 @@
-import type { AllocationHook, AttachedHook, HookedAllocation, HookedTask } from '@steppe/client';
+import type { AllocationHook, AttachedHook, AllocHookContext, TaskHookContext } from '@steppe/client';
 import { HOOK_ORDER, TASK_EVENTS } from '@steppe/client';
 import type { AllocReport, TaskState } from '@steppe/domain';
 import { formatGoDuration, msToNanoseconds } from '@steppe/domain';
@@ -13,8 +13,8 @@ export interface AllocHealthDeps {
   readonly unregistered?: (allocId: string) => readonly string[];
 }
 
-/** How often tasks and checks are looked at, milliseconds. */
-const LOOK_MS = 500;
+/** How often tasks and checks are evaluated, milliseconds. */
+const EVALUATE_INTERVAL_MS = 500;
 
 interface HealthRules {
   readonly minHealthyTimeMs: number;
@@ -35,14 +35,14 @@ export class AllocHealth implements AllocationHook {
     this.#deps = deps;
   }
 
-  attach(allocation: HookedAllocation): AttachedHook | undefined {
+  attach(allocation: AllocHookContext): AttachedHook | undefined {
     const { job } = allocation.current();
     return job.type === 'service' || job.type === 'system' ? new WatchedHealth(allocation, this.#deps) : undefined;
   }
 }
 
-/** How a group wants its health to be judged; `undefined` if somebody else does. */
-function rulesOf(allocation: HookedAllocation): HealthRules | undefined {
+/** The health rules of a group; `undefined` if its health is set externally. */
+function rulesOf(allocation: AllocHookContext): HealthRules | undefined {
   const { allocation: current, group } = allocation.current();
   const strategy = current.deploymentId === '' ? group.migrate : group.update;
   const { healthCheck = 'checks', minHealthyTimeMs = 10_000, healthyDeadlineMs = 300_000 } = strategy ?? {};
@@ -51,7 +51,7 @@ function rulesOf(allocation: HookedAllocation): HealthRules | undefined {
 }
 
 class WatchedHealth implements AttachedHook {
-  readonly #allocation: HookedAllocation;
+  readonly #allocation: AllocHookContext;
   readonly #clock: Clock;
   readonly #checks: AllocHealthDeps['checks'];
   readonly #unregistered: AllocHealthDeps['unregistered'];
@@ -60,11 +60,11 @@ class WatchedHealth implements AttachedHook {
   #rules: HealthRules | undefined;
   #timer: Timer | undefined;
   #deadlineMs = 0;
-  /** Since when everything has been good, monotonic milliseconds; `undefined` while it is not. */
-  #goodMs: number | undefined;
+  /** Since when everything has been healthy, monotonic milliseconds; `undefined` while it is not. */
+  #healthySinceMs: number | undefined;
   #starts = '';
 
-  constructor(allocation: HookedAllocation, { checks, clock, unregistered }: AllocHealthDeps) {
+  constructor(allocation: AllocHookContext, { checks, clock, unregistered }: AllocHealthDeps) {
     this.#allocation = allocation;
     this.#clock = clock;
     this.#checks = checks;
@@ -84,7 +84,7 @@ class WatchedHealth implements AttachedHook {
   updated(): void {
     const { deploymentId, desiredStatus } = this.#allocation.current().allocation;
     if (desiredStatus !== 'run') return;
-    // Another deployment asks anew.
+    // A new deployment needs a new verdict.
     if (deploymentId !== this.#deploymentId) this.#verdict = undefined;
     this.#deploymentId = deploymentId;
     if (this.#verdict === undefined) this.#begin();
@@ -92,7 +92,7 @@ class WatchedHealth implements AttachedHook {
 
   async ended(): Promise<void> {
     const isDeployed = this.#allocation.current().allocation.deploymentId !== '';
-    // An allocation that ends too early was never healthy. Drains ask for that, too.
+    // An allocation that ends too early was never healthy. Drains wait for that verdict too.
     if (this.#verdict === undefined && (isDeployed || this.#rules !== undefined)) await this.#decide(false);
     this.release();
   }
@@ -109,16 +109,16 @@ class WatchedHealth implements AttachedHook {
     this.#rules = rulesOf(this.#allocation);
     this.#timer?.cancel();
     if (this.#rules === undefined) return;
-    this.#goodMs = undefined;
+    this.#healthySinceMs = undefined;
     this.#deadlineMs = this.#clock.monotonic() + this.#rules.healthyDeadlineMs;
     this.#arm();
   }
 
   #arm(): void {
-    this.#timer = this.#clock.setTimer(LOOK_MS, () => void this.#look());
+    this.#timer = this.#clock.setTimer(EVALUATE_INTERVAL_MS, () => void this.#evaluate());
   }
 
-  async #look(): Promise<void> {
+  async #evaluate(): Promise<void> {
     const rules = this.#rules;
     if (rules === undefined) return;
     const tasks = this.#allocation.tasks().filter((task) => isWatched(task));
@@ -132,11 +132,12 @@ class WatchedHealth implements AttachedHook {
     const isRunning = tasks.every((task) => task.state().startedAtMs > 0 && task.state().state !== 'pending');
     const bad = rules.withChecks ? this.#unhealthyServices() : [];
     const isGood = isRunning && bad.length === 0;
-    // A restart begins the time anew.
-    if (!isGood || starts !== this.#starts) this.#goodMs = undefined;
+    // A restart resets the minimum healthy time.
+    if (!isGood || starts !== this.#starts) this.#healthySinceMs = undefined;
     this.#starts = starts;
-    if (isGood) this.#goodMs ??= nowMs;
-    if (this.#goodMs !== undefined && nowMs >= this.#goodMs + rules.minHealthyTimeMs) return this.#decide(true);
+    if (isGood) this.#healthySinceMs ??= nowMs;
+    if (this.#healthySinceMs !== undefined && nowMs >= this.#healthySinceMs + rules.minHealthyTimeMs)
+      return this.#decide(true);
     if (nowMs >= this.#deadlineMs) return this.#decide(false, lateTasks(tasks, bad, rules));
     this.#arm();
     return undefined;
@@ -161,12 +162,12 @@ class WatchedHealth implements AttachedHook {
 }
 
 interface Fault {
-  readonly task: HookedTask;
+  readonly task: TaskHookContext;
   readonly fault: string;
 }
 
 /** `poststop` tasks never count, and `poststart` tasks that have done their work no longer do. */
-function isWatched(task: HookedTask): boolean {
+function isWatched(task: TaskHookContext): boolean {
   const { lifecycle } = task.task();
   if (lifecycle?.hook === 'poststop') return false;
   return !(lifecycle?.hook === 'poststart' && hasSucceeded(task.state()));
@@ -175,7 +176,7 @@ function isWatched(task: HookedTask): boolean {
 const hasSucceeded = ({ state, failed }: TaskState): boolean => state === 'dead' && !failed;
 
 /** Why a task makes its allocation unhealthy at once; `undefined` if it does not. */
-function faultOf(task: HookedTask): string | undefined {
+function faultOf(task: TaskHookContext): string | undefined {
   const { state, failed } = task.state();
   if (failed) return 'Unhealthy because of failed task';
   if (state !== 'dead') return undefined;
@@ -192,7 +193,7 @@ function isAcceptable({ check, state }: WatchedCheck): boolean {
 
 /** The reasons why an allocation was not healthy in time. @param bad - names of unhealthy services */
 function lateTasks(
-  tasks: readonly HookedTask[],
+  tasks: readonly TaskHookContext[],
   bad: readonly string[],
   { healthyDeadlineMs, minHealthyTimeMs }: HealthRules,
 ): readonly Fault[] {

@@ -1,4 +1,4 @@
-import type { HookedAllocation } from '@steppe/client';
+import type { AllocHookContext } from '@steppe/client';
 import type { AllocReport, CheckResult } from '@steppe/domain';
 import type { OfferedService } from './offered-service.js';
 
@@ -7,15 +7,15 @@ import type { OfferedService } from './offered-service.js';
  */
 export interface ServiceFollower {
   /** Called for each allocation, also for those from before the agent restarted. */
-  follow(allocation: HookedAllocation): FollowedServices;
+  follow(allocation: AllocHookContext): FollowedServices;
 }
 
 /** The services of one allocation. */
 export interface FollowedServices {
   /**
-   * Called with all services that the allocation offers, whenever they change. Tasks wait for the result before they start
-   * or stop, so it settles soon even if a registry does not answer. @param options - `isStopping`: there are none, because
-   * all tasks will be stopped after their shutdown delay
+   * Called with all services of the allocation, whenever they change. Tasks wait for the result before they start or
+   * stop, so it must settle soon even if a registry is unreachable.
+   * @param options - `isStopping`: there are none, because all tasks will be stopped after their shutdown delay
    */
   offer(services: readonly OfferedService[], options: { readonly isStopping: boolean }): Promise<void>;
   /** Called before tasks are killed, after their shutdown delay. */

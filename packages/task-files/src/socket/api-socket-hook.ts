@@ -1,8 +1,8 @@
 import type {
   AllocationHook,
   AttachedHook,
-  HookedAllocation,
-  HookedTask,
+  AllocHookContext,
+  TaskHookContext,
   TaskApi,
   TaskHook,
   Variables,
@@ -25,7 +25,7 @@ export class ApiSocketHook implements AllocationHook {
     this.#api = api;
   }
 
-  attach(allocation: HookedAllocation): AttachedHook {
+  attach(allocation: AllocHookContext): AttachedHook {
     const { namespace, id, parentId } = allocation.current().job;
     // Dispatching or launching a job many times must not multiply its share.
     const job = `${namespace}/${parentId || id}`;
@@ -39,11 +39,11 @@ export class ApiSocketHook implements AllocationHook {
 }
 
 class TaskSocket implements TaskHook {
-  readonly #task: HookedTask;
+  readonly #task: TaskHookContext;
   readonly #deps: ApiSocketDeps;
   #socket: ApiSocket | undefined;
 
-  constructor(task: HookedTask, deps: ApiSocketDeps) {
+  constructor(task: TaskHookContext, deps: ApiSocketDeps) {
     this.#task = task;
     this.#deps = deps;
   }
@@ -52,7 +52,7 @@ class TaskSocket implements TaskHook {
     try {
       this.#socket ??= await ApiSocket.open(this.#task.folders().secrets, this.#deps);
     } catch (error) {
-      // Few tasks need the socket, so the others should run without it.
+      // Few tasks need the socket, so a failure does not fail the task.
       this.#task.note(TASK_EVENTS.hookFailed('api', errorMessage(error)));
     }
     return undefined;

@@ -1,15 +1,15 @@
-import type { HookedTask } from '@steppe/client';
+import type { TaskHookContext } from '@steppe/client';
 import { TASK_EVENTS } from '@steppe/client';
 import { errorMessage } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import type { TemplateFile } from './template-file.js';
 
 interface ChangeDeps {
-  readonly task: HookedTask;
+  readonly task: TaskHookContext;
   readonly clock: Clock;
 }
 
-/** Tells a task that its files have changed, in the way that each template asks for. Never rejects. */
+/** Applies the change modes of re-rendered templates to a task. Never rejects. */
 export async function applyChanges(changed: readonly TemplateFile[], deps: ChangeDeps): Promise<void> {
   const { task } = deps;
   if (changed.some(({ block }) => block.changeMode === 'restart')) {
@@ -24,7 +24,7 @@ export async function applyChanges(changed: readonly TemplateFile[], deps: Chang
   for (const file of changed) if (file.block.changeMode === 'script') await runChangeScript(file, deps);
 }
 
-async function sendSignal(signal: string, task: HookedTask): Promise<void> {
+async function sendSignal(signal: string, task: TaskHookContext): Promise<void> {
   const running = task.running();
   if (running === undefined) {
     task.note(TASK_EVENTS.hookMessage(`Template skipped signal ${signal}: task is not running`));
@@ -38,7 +38,7 @@ async function sendSignal(signal: string, task: HookedTask): Promise<void> {
   }
 }
 
-/** Runs the script of a template beside its task. */
+/** Executes the change script of a template in its task. */
 export async function runChangeScript({ block }: TemplateFile, { clock, task }: ChangeDeps): Promise<void> {
   const { changeScript: script } = block;
   if (script === undefined) return;

@@ -1,18 +1,18 @@
-import type { HookedAllocation, HookedTask } from '@steppe/client';
+import type { AllocHookContext, TaskHookContext } from '@steppe/client';
 import type { Clock, Random } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
 import { applyChanges } from './change-modes.js';
 import type { TemplateFile } from './template-file.js';
 
 export interface ChangeNoticesDeps {
-  readonly task: HookedTask;
-  /** Keeps the notices that are due while the agent restarts. */
-  readonly memory: Pick<HookedAllocation, 'recall' | 'remember'>;
+  readonly task: TaskHookContext;
+  /** Persists pending notifications across a restart of the agent. */
+  readonly memory: Pick<AllocHookContext, 'recall' | 'remember'>;
   readonly clock: Clock;
   readonly random: Random;
 }
 
-/** Tells a task about files that have changed, each in the way that its template asks for. */
+/** Notifies a task of changed files, according to the change mode of each template. */
 export class ChangeNotices {
   readonly #deps: ChangeNoticesDeps;
   readonly #due = new Set<TemplateFile>();
@@ -21,7 +21,9 @@ export class ChangeNotices {
     this.#deps = deps;
   }
 
-  /** Tells the task after a random time, together with what changes in the meantime. Rejects when the signal is aborted. */
+  /**
+   * Notifies the task after a random splay, together with what changes in the meantime. Rejects when the signal aborts.
+   */
   async tell(changed: readonly TemplateFile[], signal: AbortSignal): Promise<void> {
     const active = changed.filter(({ block }) => block.changeMode !== 'noop');
     const isWaiting = this.#due.size > 0;
@@ -38,25 +40,25 @@ export class ChangeNotices {
     await this.#remember();
   }
 
-  /** Returns the files that had changed when the agent stopped, and of which the task does not know yet. */
+  /** Returns the files whose notifications were pending when the agent stopped. */
   recall(files: readonly TemplateFile[]): readonly TemplateFile[] {
-    const destinations = this.#memories()[this.#deps.task.name];
+    const destinations = this.#stored()[this.#deps.task.name];
     return files.filter(({ block }) => Array.isArray(destinations) && destinations.includes(block.destination));
   }
 
-  /** Drops all notices: the task starts with the files as they are. */
+  /** Drops all pending notifications: the task starts with the current files. */
   async drop(): Promise<void> {
     this.#due.clear();
     await this.#remember();
   }
 
-  #memories(): Readonly<Record<string, unknown>> {
+  #stored(): Readonly<Record<string, unknown>> {
     return { ...Object(this.#deps.memory.recall()) };
   }
 
   async #remember(): Promise<void> {
     const { memory, task } = this.#deps;
-    const { [task.name]: before, ...others } = this.#memories();
+    const { [task.name]: before, ...others } = this.#stored();
     const due = [...this.#due].map(({ block }) => block.destination);
     if (due.length > 0) await memory.remember({ ...others, [task.name]: due });
     else if (before !== undefined) await memory.remember(others);

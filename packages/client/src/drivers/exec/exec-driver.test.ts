@@ -20,7 +20,7 @@ import { fileURLToPath } from 'node:url';
 import { TaskCgroups } from '../../cgroups/task-cgroups.js';
 import { DRIVER_CONFORMANCE } from '../../testing/driver-conformance.js';
 import type { RunningTask, TaskStart } from '../task-driver.js';
-import type { TaskSurroundings } from '../task-surroundings.js';
+import type { AllocContext } from '../alloc-context.js';
 import { ExecDriver } from './exec-driver.js';
 import type { ExecOptions } from './exec-options.js';
 import { execOptions } from './exec-options.js';
@@ -63,7 +63,7 @@ function startOf(script: string, { surroundings = {}, config = {}, ...rest }: St
     logs: { maxFiles: 1, maxFileSizeMb: 1, disabled: false },
     surroundings: {
       folders: { allocation, shared, local: join(taskFolder, 'local'), secrets: join(taskFolder, 'secrets') },
-      origin: {} as TaskSurroundings['origin'],
+      origin: {} as AllocContext['origin'],
       ports: [],
       mounts: [],
       cores: [],
@@ -73,7 +73,7 @@ function startOf(script: string, { surroundings = {}, config = {}, ...rest }: St
   };
 }
 interface StartChanges extends Partial<Omit<TaskStart, 'surroundings' | 'config'>> {
-  readonly surroundings?: Partial<TaskSurroundings>;
+  readonly surroundings?: Partial<AllocContext>;
   readonly config?: object;
 }
 
@@ -85,7 +85,7 @@ async function run(script: string, changes: StartChanges = {}, by = driver) {
   return { exit, stdout: log('stdout'), stderr: log('stderr') };
 }
 
-/** Runs a script beside a task. @returns its output */
+/** Runs a script in a task. @returns its output */
 async function beside(task: RunningTask, script: string): Promise<string> {
   const command = await task.execute?.({ command: ['sh', '-c', script], hasTerminal: false });
   if (command === undefined) throw new Error('the task runs no commands');
@@ -104,7 +104,7 @@ describe('settings', () => {
     [{ cap_add: ['CAP_SYS_ADMIN', 'net_admin'] }, 'the following capabilities: net_admin, sys_admin'],
     [{ pid_mode: 'host' }, 'needs allowed_modes { pid = ["host"] }'],
     [{ ipc_mode: 'host' }, 'needs allowed_modes { ipc = ["host"] }'],
-    [{ shell: true }, 'config.shell is not known'],
+    [{ shell: true }, 'config.shell is unknown'],
   ])('refuses %j', async (config, message) => {
     await expect(driver.start(startOf('true', { config }))).rejects.toThrow(message);
   });

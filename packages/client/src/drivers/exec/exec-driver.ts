@@ -11,16 +11,16 @@ import { replaceFile } from '../../alloc-fs/regular-file.js';
 import { namesBelow } from '../../alloc-fs/resolve-path.js';
 import type { TaskCgroups } from '../../cgroups/task-cgroups.js';
 import { clientError } from '../../errors.js';
-import { resolverText } from '../../networks/resolver-settings.js';
-import type { CommandPlace } from '../commands/command-place.js';
+import { resolverText } from '../resolver-settings.js';
+import type { ExecContext } from '../commands/exec-context.js';
 import { DriverConfig } from '../driver-config.js';
 import { ProcessDriver } from '../process-driver.js';
 import { processUser } from '../process-user.js';
 import { driverProgram } from '../program.js';
 import { SupervisedTasks } from '../supervisor/supervised-task.js';
-import { TOOL_PATH } from '../supervisor/system-tools.js';
+import { TOOL_PATH } from '../../host/system-tools.js';
 import type { RunningTask, TaskCommand, TaskDriver, TaskStart } from '../task-driver.js';
-import type { TaskSurroundings } from '../task-surroundings.js';
+import type { AllocContext } from '../alloc-context.js';
 import { capabilitiesOf, DEFAULT_CAPABILITIES, hasCapability, UNPRIVILEGED_CAPABILITIES } from './capabilities.js';
 import type { ExecOptions } from './exec-options.js';
 import { taskNamespaceMode } from './exec-options.js';
@@ -37,7 +37,7 @@ import {
 import type { TaskBind } from './root-folder.js';
 import { ownBinds, rootFolderScript, unsafeTarget, volumeBinds } from './root-folder.js';
 import { SystemView } from './system-view.js';
-import { firstInside, isolatedShell } from './waiting-shell.js';
+import { firstIsolatedPid, isolatedShell } from './waiting-shell.js';
 
 export interface ExecDriverDeps {
   readonly clock: Clock;
@@ -50,7 +50,10 @@ const SETTINGS = ['command', 'args', 'work_dir', 'pid_mode', 'ipc_mode', 'cap_ad
 const MAX_MOUNTS = 128;
 const DEFAULT_USER = 'nobody';
 const SETPRIV_PATHS = ['/usr/bin/setpriv', '/bin/setpriv'];
-/** Fails with the reason if a tool or a right is missing. BusyBox lacks `env -S`, and util-linux before 2.34 `--root`. */
+/**
+ * Fails with the reason if a tool or a privilege is missing. BusyBox lacks `env -S`, and util-linux before 2.34
+ * `--root`.
+ */
 const CHECK = `
 for tool in ${ISOLATION_TOOLS.join(' ')}; do
   command -v "$tool" >/dev/null || { echo "there is no program $tool" >&2; exit 1; }
@@ -58,7 +61,7 @@ done
 env -S true && exec unshare --mount --pid --ipc --fork --root=/ true`;
 
 /**
- * Runs a command in a root folder of its own, with the system's programs but without the node's other files, processes
+ * Runs a command in its own root filesystem, with the system's programs but without the node's other files, processes
  * and users. A node has this driver only if it can isolate tasks completely.
  */
 export class ExecDriver extends ProcessDriver implements TaskDriver {
@@ -74,7 +77,7 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
       new SupervisedTasks({
         clock,
         program: () => program ?? driverProgram('task-supervisor'),
-        mainProcess: firstInside,
+        mainProcess: firstIsolatedPid,
       }),
     );
     this.#options = options;
@@ -97,7 +100,7 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
     const system = SystemView.ofTask(this.#options.chrootEnv);
     const confinement = await this.#confinement(task, config, system);
     const { surroundings, taskFolder } = task;
-    if (surroundings === undefined) throw refused('the folders of the allocation are unknown');
+    if (surroundings === undefined) throw refused('the allocation directories are unknown');
     const binds = bindsOf(taskFolder, surroundings, system);
     const rootScript = rootFolderScript({
       mountPoint: join(recordsDirectory(taskFolder), 'root'),
@@ -126,7 +129,7 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
     return this.withCommands(running, task);
   }
 
-  protected async commandPlace(task: TaskStart, pid: number, { hasTerminal }: TaskCommand): Promise<CommandPlace> {
+  protected async commandPlace(task: TaskStart, pid: number, { hasTerminal }: TaskCommand): Promise<ExecContext> {
     const config = new DriverConfig(this.name, task.config, SETTINGS);
     const confinement = await this.#confinement(task, config, SystemView.ofTask(this.#options.chrootEnv));
     const shell = await isolatedShell(pid, this.#clock);
@@ -135,7 +138,7 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
     if (this.tasks.isImported(task)) {
       const { user, workFolder } = confinement;
       if (user === undefined || user.uid === 0) {
-        throw refused('commands cannot run safely beside a root task of an earlier release; restart the task');
+        throw refused('cannot safely exec into a root task started by an earlier release; restart the task');
       }
       return { ...common, launcher: enterLegacyTask(shell, user), folder: workFolder };
     }
@@ -149,8 +152,8 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
   }
 
   /**
-   * The programs before and after `env` applies the task's environment. A root from `chroot_env` need not contain `env`,
-   * so that one is entered afterwards, with the task's user.
+   * The launchers before and after `env` applies the task's environment. A root from `chroot_env` need not contain
+   * `env`, so it is entered afterwards, as the task's user.
    */
   #confine(confinement: Confinement): { readonly launcher: readonly string[]; readonly prefix: readonly string[] } {
     const [drop, enter] = [dropPrivileges(confinement), enterRoot(confinement)];
@@ -201,7 +204,7 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
 const refused = (message: string): Error => clientError({ code: 'DRIVER_START_REFUSED' }, message);
 
 /** The task's directories and volumes. @throws DRIVER_START_REFUSED for one that cannot be mounted safely */
-function bindsOf(taskFolder: string, surroundings: TaskSurroundings, system: SystemView): readonly TaskBind[] {
+function bindsOf(taskFolder: string, surroundings: AllocContext, system: SystemView): readonly TaskBind[] {
   const { folders, mounts } = surroundings;
   if (mounts.some(({ propagation }) => propagation === 'bidirectional')) {
     throw refused('the propagation mode "bidirectional" needs a container');
@@ -221,7 +224,7 @@ function bindsOf(taskFolder: string, surroundings: TaskSurroundings, system: Sys
 }
 
 /** Writes the name servers of the group to a file. @returns its path; empty if the group uses those of the node */
-async function resolverFile(taskFolder: string, { dns }: TaskSurroundings): Promise<string> {
+async function resolverFile(taskFolder: string, { dns }: AllocContext): Promise<string> {
   if (dns === undefined) return '';
   const path = recordsDirectory(taskFolder);
   await using(Directory.open(path, { createWithMode: 0o700 }), (records) =>

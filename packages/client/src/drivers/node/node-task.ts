@@ -11,13 +11,13 @@ process.argv.splice(2, 1, ...task.args);
 
 const ending = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-  process.on(signal, () => ending.abort(new Error(`the task is to end: ${signal}`)));
+  process.on(signal, () => ending.abort(new Error(`the task was asked to stop: ${signal}`)));
 }
 const beat = (): void => write(LIFE, '.', () => undefined);
 beat();
-const heart = setInterval(beat, beatMs(task));
+const heartbeatTimer = setInterval(beat, beatMs(task));
 // Lets a script without a default function exit when it has nothing left to do.
-heart.unref();
+heartbeatTimer.unref();
 
 try {
   await runModule(task, { env: process.env, signal: ending.signal });

@@ -1,8 +1,8 @@
 import { resolve } from 'node:path';
-import { isFile } from '../find-command.js';
+import { isFile } from '../../host/file-checks.js';
 import type { ProcessUser } from '../process-user.js';
-import type { GroupNetwork } from '../task-surroundings.js';
-import { toolPath, userSwitch } from './system-tools.js';
+import type { GroupNetwork } from '../alloc-context.js';
+import { toolPath, userSwitch } from '../../host/system-tools.js';
 
 interface EnteringCommand {
   readonly command: string;
@@ -11,8 +11,8 @@ interface EnteringCommand {
 }
 
 /**
- * The programs in front of a command that make it run in the network of its group. Only root may enter a network,
- * so the user is switched afterwards. @throws an `Error` with the reason why the command cannot be started
+ * Command prefix that enters the network namespace of a group. That requires root, so the user is switched afterwards.
+ * @throws an `Error` with the reason why the command cannot be started
  */
 export function enterNetwork(
   { command, folder, user }: EnteringCommand,

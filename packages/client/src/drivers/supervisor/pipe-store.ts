@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { closeSync, constants, fchownSync, fstatSync, openSync, readdirSync, rmSync, unlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { TOOL_PATH } from './system-tools.js';
+import { TOOL_PATH } from '../../host/system-tools.js';
 
 /** Both ends of a pipe. */
 export interface Pipe {
@@ -17,8 +17,8 @@ const BATCH = 64;
 const PREFIX = 'pipe-';
 
 /**
- * Creates pipes for task output. The task's end is open for reading and writing, so the pipe lives as long as the task:
- * without a reader the task waits, and a new reader continues where the last one stopped.
+ * Creates FIFOs for task output. The task's end is open for reading and writing, so the pipe lives as long as the task:
+ * without a reader the task blocks, and a new reader continues where the last one stopped.
  */
 export class PipeStore {
   readonly #folder: string;

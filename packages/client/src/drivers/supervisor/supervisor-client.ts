@@ -7,12 +7,12 @@ import type { TaskExit } from '../task-driver.js';
 import type {
   RunRecord,
   SupervisedCommand,
-  SupervisorAnswer,
+  SupervisorResponse,
   SupervisorReply,
   SupervisorRequest,
 } from './supervised-command.js';
 import { SOCKET_NAME } from './supervisor-socket.js';
-import { TOOL_PATH } from './system-tools.js';
+import { TOOL_PATH } from '../../host/system-tools.js';
 
 export interface SupervisorDeps {
   readonly clock: Clock;
@@ -20,13 +20,13 @@ export interface SupervisorDeps {
   readonly program: () => string;
 }
 
-type Question =
+type Request =
   | { readonly kind: 'start'; readonly command: SupervisedCommand }
   | { readonly kind: 'exit'; readonly notes: string; readonly run: string };
 
 interface Pending {
   readonly request: SupervisorRequest;
-  readonly resolve: (answer: SupervisorAnswer) => void;
+  readonly resolve: (answer: SupervisorResponse) => void;
 }
 
 const MAX_LAUNCHES = 3;
@@ -58,8 +58,8 @@ export class Supervisors {
 }
 
 /**
- * Client for the supervisor of a folder; starts one if there is none. If the supervisor dies, unanswered requests are
- * sent to the next one. All requests are safe to repeat.
+ * Client for the supervisor of a directory; starts one if there is none. If the supervisor dies, pending requests are
+ * sent to the next one. All requests are idempotent.
  */
 export class SupervisorClient {
   readonly #folder: string;
@@ -77,20 +77,20 @@ export class SupervisorClient {
 
   /** @throws an `Error` with the reason why the command cannot be started */
   async start(command: SupervisedCommand): Promise<RunRecord> {
-    const answer = await this.#ask({ kind: 'start', command });
+    const answer = await this.#request({ kind: 'start', command });
     if (answer.kind === 'started') return answer.record;
-    throw new Error(answer.kind === 'failed' ? answer.message : 'its supervisor does not make sense');
+    throw new Error(answer.kind === 'failed' ? answer.message : 'unexpected response from the task supervisor');
   }
 
   /** Resolves when the run has ended. */
   async exit(notes: string, run: string): Promise<TaskExit> {
-    const answer = await this.#ask({ kind: 'exit', notes, run });
+    const answer = await this.#request({ kind: 'exit', notes, run });
     if (answer.kind === 'ended') return answer.exit;
-    const reason = answer.kind === 'failed' ? answer.message : 'its supervisor does not make sense';
+    const reason = answer.kind === 'failed' ? answer.message : 'unexpected response from the task supervisor';
     return { exitCode: -1, signal: 0, oomKilled: false, reason };
   }
 
-  #ask(question: Question): Promise<SupervisorAnswer> {
+  #request(question: Request): Promise<SupervisorResponse> {
     this.#ids += 1;
     const request = { id: this.#ids, ...question };
     return new Promise((resolve) => {
@@ -168,11 +168,11 @@ export class SupervisorClient {
     });
     return new Promise((resolve) => {
       supervisor.once('error', (error) => resolve(error.message));
-      supervisor.once('exit', (code) => resolve(`it ended with code ${code}`));
+      supervisor.once('exit', (code) => resolve(`it exited with code ${code}`));
       supervisor.stdout.once('data', () => {
         supervisor.stdout.destroy();
         supervisor.unref();
-        resolve('it does not listen');
+        resolve('it is not listening');
       });
     });
   }

@@ -1,0 +1,267 @@
+import type { Allocation, AllocReport, AssignedAllocation, Job } from '@steppe/domain';
+import { clientError } from '../errors.js';
+import { AllocCollector } from '../gc/alloc-collector.js';
+import { Leftovers } from '../gc/leftovers.js';
+import { Handovers } from '../handover/handovers.js';
+import type { ContactKind } from '../heartbeat/heartbeat-loop.js';
+import type { RegionGuard } from '../region/region-guard.js';
+import type { DiskServers } from '../servers/disk-link.js';
+import { AcknowledgementWaits } from './acknowledgement-waits.js';
+import type { NodeDeps } from './alloc-parts.js';
+import { AllocReconciler } from './alloc-reconciler.js';
+import type { AllocRecord, AllocStore } from './alloc-record.js';
+import { AllocReporter } from './alloc-reporter.js';
+import type { AllocRunnerDeps } from './alloc-runner.js';
+import { AllocRunner } from './alloc-runner.js';
+import type { AllocIndexes } from './alloc-table.js';
+import { AllocTable } from './alloc-table.js';
+import type { WatchedAllocations } from './alloc-watch.js';
+import type { AllocationUsage } from './allocation-usage.js';
+import { UsageMeter } from './allocation-usage.js';
+import { DisconnectStop } from './disconnect-stop.js';
+
+export interface AllocationsOptions {
+  /** `client.max_kill_timeout`. */
+  readonly maxKillTimeoutMs: number;
+  /** `client.gc_max_allocs`: above this number, the oldest allocations that have ended are removed. */
+  readonly maxAllocs: number;
+}
+
+export interface AllocationsDeps extends NodeDeps, Pick<AllocRunnerDeps, 'boot'> {
+  readonly store: AllocStore;
+  /** Without them, only predecessors on this node are waited for and hand over their disks. */
+  readonly diskServers?: DiskServers | undefined;
+  /** Knows the allocations whose data outlasts a restore; default: none. */
+  readonly region?: Pick<RegionGuard, 'isRetained' | 'release'>;
+  /** Sends reports to the servers; rejects when they are not accepted. */
+  readonly send: (reports: readonly AllocReport[]) => Promise<void>;
+}
+
+/** An allocation of this node and its status. */
+export interface AllocationState extends AllocReport {
+  readonly allocation: Allocation;
+  /** The version of the job that it runs. */
+  readonly job?: Job;
+}
+
+/** The allocations of this node: connects their runners to reconciliation, status reports and garbage collection. */
+export class Allocations implements WatchedAllocations {
+  readonly handovers: Handovers;
+  readonly #options: AllocationsOptions;
+  readonly #deps: AllocationsDeps;
+  readonly #table: AllocTable;
+  readonly #reconciler: AllocReconciler;
+  readonly #collector: AllocCollector<AllocRunner>;
+  readonly #leftovers: Leftovers;
+  readonly #reporter: AllocReporter;
+  readonly #waits: AcknowledgementWaits;
+  readonly #disconnect: DisconnectStop;
+  readonly #usage: UsageMeter;
+  /** A report has the states of all tasks, so changes in the same tick share one. */
+  readonly #unreported = new Set<AllocRunner>();
+  #isFirstHeartbeat = true;
+  /** Whether nothing is reported or removed until the next list of allocations. */
+  #isSuspended = false;
+  #isStopping = false;
+
+  constructor(options: AllocationsOptions, deps: AllocationsDeps) {
+    this.#options = options;
+    this.#deps = deps;
+    const reporter = new AllocReporter({ ...deps, onAcknowledged: (ids) => this.#acknowledged(ids) });
+    const table = new AllocTable({ ...deps, reporter });
+    const runners = (): readonly AllocRunner[] => table.runners();
+    const isRetained = (id: string): boolean => deps.region?.isRetained(id) === true;
+    const isSuspended = (): boolean => this.#isSuspended;
+    this.#reporter = reporter;
+    this.#table = table;
+    this.#waits = new AcknowledgementWaits(deps);
+    this.#usage = new UsageMeter(deps);
+    this.#disconnect = new DisconnectStop({ ...deps, runners });
+    this.handovers = new Handovers({
+      ...deps,
+      local: (id) => table.get(id),
+      disks: deps.folders.disks,
+      servers: deps.diskServers,
+      isSuspended,
+      onRelease: () => this.#collectExcess(),
+    });
+    this.#leftovers = new Leftovers({
+      ...deps,
+      hasRunner: (id) => table.get(id) !== undefined,
+      removeNetworks: async (except) =>
+        deps.networks.own?.removeOthers?.(deps.node().id, new Set([...table.ids(), ...except])),
+    });
+    const shared = { handovers: this.handovers, leftovers: this.#leftovers, isRetained, isSuspended };
+    this.#collector = new AllocCollector({
+      ...shared,
+      runners,
+      isAcknowledged: ({ report }) => reporter.isAcknowledged(report),
+      waitUntil: (isMet, timeoutMs) => this.#waits.until(isMet, timeoutMs),
+      release: (id) => deps.region?.release(id),
+      remove: (runner) => table.discard(runner),
+    });
+    this.#reconciler = new AllocReconciler({
+      ...deps,
+      ...shared,
+      table,
+      reporter,
+      createRunner: (assigned, record) => this.#createRunner(assigned, record),
+    });
+  }
+
+  /** Restores the allocations that existed before the agent restarted. */
+  async restore(): Promise<void> {
+    await this.#reconciler.restore();
+    this.#disconnect.reconcile();
+  }
+
+  /** Ids of all allocations that have data on the node. */
+  ids(): readonly string[] {
+    return [...this.#table.ids(), ...this.#leftovers.ids];
+  }
+
+  /** Stops reporting and collecting, because the servers' state is not the one that the allocations come from. */
+  suspend(): void {
+    this.#isSuspended = true;
+    this.#reporter.close();
+  }
+
+  /** Makes the next list replace everything that is known about the servers' state, whatever its indexes. */
+  resync(): void {
+    this.suspend();
+    this.#table.invalidate();
+    this.#leftovers.invalidate();
+  }
+
+  outdated(allocs: AllocIndexes): readonly string[] {
+    return this.#table.outdated(allocs);
+  }
+
+  apply(allocs: AllocIndexes, changed: readonly AssignedAllocation[]): void {
+    this.#reconciler.apply(allocs, changed);
+    if (this.#isSuspended) {
+      this.#isSuspended = false;
+      this.contact({ isHeartbeat: false, isReconnect: true });
+    }
+    this.#leftovers.sweepOnce((id) => this.#reconciler.leftoverAction(id, allocs));
+    this.#disconnect.reconcile();
+    this.#collectExcess();
+  }
+
+  /**
+   * Called when a server has accepted a registration or heartbeat. After a reconnect, the servers expect reports of all
+   * allocations before they mark the node ready.
+   */
+  contact({ isHeartbeat, isReconnect }: ContactKind, heartbeatTtlMs?: number): void {
+    this.#disconnect.contact(heartbeatTtlMs);
+    if (this.#isSuspended) return;
+    this.#reporter.open();
+    // After a start, the agent does not know how long it was disconnected.
+    if (isReconnect || (isHeartbeat && this.#isFirstHeartbeat)) {
+      this.#reporter.repeat(this.#table.runners().flatMap((runner) => (runner.isTerminal ? [] : [runner.report])));
+    }
+    if (isHeartbeat) this.#isFirstHeartbeat = false;
+  }
+
+  list(): readonly AllocationState[] {
+    return this.#table.runners().map(({ assigned, report }) => ({
+      ...report,
+      allocation: assigned.allocation,
+      job: assigned.job,
+    }));
+  }
+
+  /** Current resource usage of the allocation's tasks. Rejects with CLIENT_ALLOC_UNKNOWN. */
+  async usage(id: string): Promise<AllocationUsage> {
+    return this.#usage.read(this.get(id));
+  }
+
+  /** @throws CLIENT_ALLOC_UNKNOWN */
+  get(id: string): AllocRunner {
+    const runner = this.#table.get(id);
+    if (runner === undefined) {
+      throw clientError({ code: 'CLIENT_ALLOC_UNKNOWN', allocId: id }, `Unknown allocation ${JSON.stringify(id)}`);
+    }
+    return runner;
+  }
+
+  /** Removes a terminal allocation. Rejects with CLIENT_ALLOC_UNKNOWN, CLIENT_ALLOC_NOT_ENDED. */
+  async collect(id: string): Promise<void> {
+    await this.#collector.collect(this.get(id));
+  }
+
+  collectAll(): Promise<void> {
+    return this.#collector.collectAll();
+  }
+
+  /** Removes the allocation that ended first. @returns whether there was one */
+  collectOldest(): Promise<boolean> {
+    return this.#collector.collectOldest(1);
+  }
+
+  /** How long it may take to kill all tasks, in milliseconds. */
+  get killTimeoutMs(): number {
+    return Math.max(0, ...this.#table.runners().map((runner) => runner.killTimeoutMs));
+  }
+
+  /** @param options - `killTasks`: kills the tasks; otherwise they keep running without the agent */
+  async stop({ killTasks }: { readonly killTasks: boolean }): Promise<void> {
+    const [runners, writers] = [this.#table.runners(), this.#table.writers()];
+    this.#disconnect.stop();
+    this.#reporter.stop();
+    this.handovers.stop();
+    const sweeping = this.#leftovers.stop();
+    this.#isStopping = true;
+    this.#waits.stop();
+    if (killTasks) {
+      await Promise.all(runners.map((runner) => runner.stop({ noShutdownDelay: true, withoutPoststop: true })));
+    }
+    await Promise.all([...runners, ...this.#reconciler.superseded].map((runner) => runner.detach()));
+    await Promise.all([sweeping, ...writers.map((writer) => writer.save())]);
+    await Promise.all(writers.map((writer) => writer.close()));
+  }
+
+  #createRunner(assigned: AssignedAllocation, record: AllocRecord | undefined): AllocRunner {
+    return new AllocRunner(
+      assigned,
+      { ...this.#options, ...(record && { record }) },
+      {
+        ...this.#deps,
+        handovers: this.handovers,
+        onChange: (runner) => this.#changed(runner),
+        reported: (runner, timeoutMs) =>
+          this.#waits.until(() => this.#reporter.areServicesKnown(runner.report), timeoutMs),
+      },
+    );
+  }
+
+  #changed(runner: AllocRunner): Promise<void> {
+    if (!this.#table.isCurrent(runner)) return Promise.resolve();
+    this.#collector.changed(runner);
+    if (runner.isTerminal) this.handovers.ended(runner);
+    if (!this.#unreported.has(runner)) queueMicrotask(() => this.#report(runner));
+    this.#unreported.add(runner);
+    return this.#table.save(runner.id);
+  }
+
+  #report(runner: AllocRunner): void {
+    this.#unreported.delete(runner);
+    if (this.#table.isCurrent(runner)) this.#reporter.update(runner.report);
+  }
+
+  /** Saves nothing: an agent that is killed before the next change only repeats these reports. */
+  #acknowledged(ids: readonly string[]): void {
+    for (const id of ids) {
+      const runner = this.#table.get(id);
+      if (runner !== undefined) this.#collector.changed(runner);
+    }
+    this.#waits.acknowledged();
+    this.#collectExcess();
+  }
+
+  /** Removes the oldest terminal allocations while there are more than `maxAllocs`. */
+  #collectExcess(): void {
+    const excess = this.#table.size - this.#options.maxAllocs;
+    if (excess > 0 && !this.#isStopping) void this.#collector.collectOldest(excess);
+  }
+}
