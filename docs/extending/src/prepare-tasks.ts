@@ -1,4 +1,4 @@
-import type { AllocationHook as AllocationHookType, AttachedHook, HookedAllocation } from '@steppe/client';
+import type { AllocationHook as AllocationHookType, AttachedHook, AllocHookContext } from '@steppe/client';
 import { AllocationHook } from '@steppe/client/di';
 import { provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
@@ -7,7 +7,7 @@ import { ContainerModule } from 'inversify';
 class RackCache implements AllocationHookType {
   readonly name = 'rack_cache';
 
-  attach(allocation: HookedAllocation): AttachedHook | undefined {
+  attach(allocation: AllocHookContext): AttachedHook | undefined {
     const address = allocation.current().node.meta['rack_cache'];
     if (address === undefined) return undefined;
     return { forTask: () => ({ prepare: async () => ({ CACHE_ADDRESS: address }) }) };

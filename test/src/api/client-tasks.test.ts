@@ -310,7 +310,7 @@ describe('the data of an allocation', () => {
     const running = await runJob(server, 'runs', [shellTask('main', LISTENS)]);
     expect(await put('gc', '', { token: 'submitter', id: running.ID })).toMatchObject({
       status: 400,
-      text: `Allocation "${running.ID}" has not ended, or the servers do not take that it has`,
+      text: `Allocation "${running.ID}" is not terminal, or the servers have not acknowledged its final status`,
     });
     await server.request('/v1/job/ends', { method: 'DELETE', token: 'root' });
     await eventually(10_000, async () => {

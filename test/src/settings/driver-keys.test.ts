@@ -17,7 +17,7 @@ const deps = { clock: new SystemClock(), logger: silentLogger };
 /** The settings that a driver for processes names when it gets an unknown one. */
 async function knownTo(read: (config: Readonly<Record<string, unknown>>) => unknown): Promise<readonly string[]> {
   const refusal = await Promise.resolve({ unknown: 1 }).then(read).then(String, String);
-  return /there is (.*), got/.exec(refusal)?.[1]?.split(', ') ?? [];
+  return /valid settings: (.*), got/.exec(refusal)?.[1]?.split(', ') ?? [];
 }
 
 const ofTask = (driver: TaskDriver) => knownTo((config) => driver.start({ config } as TaskStart));

@@ -96,7 +96,7 @@ test('network checks send the request that the job describes', () =>
         post: { Status: 'success' },
         get: { Status: 'success' },
         rare: { Status: 'pending' },
-        late: { Status: 'failure', Output: expect.stringContaining('in time') },
+        late: { Status: 'failure', Output: expect.stringContaining('timed out') },
         secure: { Status: 'success' },
         untrusted: { Status: 'failure', Output: expect.stringContaining('certificate') },
         grpc: { Status: 'success' },
