@@ -3,7 +3,7 @@
  * @packageDocumentation
  */
 export { Agent } from '@steppe/agent-core';
-export type { AgentDeps } from '@steppe/agent-core';
+export type { AgentDeps } from './agent-deps.js';
 export { runAgent } from '@steppe/agent-core';
 export type { AgentProcess, AgentSignal } from '@steppe/agent-core';
 export { nodeProcess } from '@steppe/agent-core';

@@ -25,7 +25,7 @@ export {
   OPERATOR_READ,
   OPERATOR_WRITE,
   anyOf,
-  decidedLater,
+  checkedByHandler,
   inNamespace,
   namespaceOf,
   requirementOf,

@@ -1,7 +1,7 @@
 import type { AssignedAllocation } from '@steppe/domain';
 import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
-import { Backoff, Pause, sleep } from '@steppe/runtime';
+import { Backoff, sleep, WakeableSleep } from '@steppe/runtime';
 import type { NodeIdentity } from '../identity/node-identity.js';
 import type { RegionGuard } from '../region/region-guard.js';
 import type { AllocLink } from '../servers/alloc-link.js';
@@ -43,7 +43,7 @@ export class AllocWatch {
   /** Number of allocations in the last list; `undefined` before the first. */
   #count: number | undefined;
   readonly #backoff: Backoff;
-  #pause: Pause | undefined;
+  #pause: WakeableSleep | undefined;
   /** When a list was last refused, in monotonic milliseconds. */
   #refusedMs = Number.NEGATIVE_INFINITY;
   /** Aborts the current long poll. */
@@ -67,7 +67,7 @@ export class AllocWatch {
     signal.addEventListener('abort', () => this.#pause?.wake(), { once: true });
     while (!signal.aborted) {
       let pauseMs = 0;
-      this.#pause = new Pause({ clock });
+      this.#pause = new WakeableSleep({ clock });
       try {
         pauseMs = await this.#poll(signal);
         this.#backoff.reset();

@@ -1,7 +1,7 @@
 import type { HeartbeatReply, NodeRegistration } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
-import { Pause } from '@steppe/runtime';
+import { WakeableSleep } from '@steppe/runtime';
 import type { NodeIdentity } from '../identity/node-identity.js';
 import { CLIENT_METRICS } from '../metrics.js';
 import { checkHeartbeatReply } from '../servers/heartbeat-reply.js';
@@ -56,7 +56,7 @@ export interface ContactKind {
 /** Registers the node, then keeps it alive: one call at a time, until stopped. */
 export class HeartbeatLoop {
   readonly #deps: HeartbeatLoopDeps;
-  readonly #pause: Pause;
+  readonly #pause: WakeableSleep;
   /** The node's registration status according to the servers' replies. */
   #registrationState: 'unknown' | 'registered' | 'forgotten' = 'unknown';
   #hasContactedServers = false;
@@ -74,7 +74,7 @@ export class HeartbeatLoop {
 
   constructor(deps: HeartbeatLoopDeps) {
     this.#deps = deps;
-    this.#pause = new Pause(deps);
+    this.#pause = new WakeableSleep(deps);
   }
 
   get contact(): Contact | undefined {

@@ -1,5 +1,5 @@
 import type { Clock, Logger, Metrics, Random } from '@steppe/runtime';
-import { Deferred, Pause } from '@steppe/runtime';
+import { Deferred, WakeableSleep } from '@steppe/runtime';
 import type { EngineFault, EtcdMemberStatus } from '@steppe/state';
 import { EtcdMembership } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
@@ -85,7 +85,7 @@ export class LocalMember {
   readonly #recovery: RecoveryRequest;
   readonly #guard: VersionGuard;
   readonly #degraded: DegradedStatus;
-  readonly #pause: Pause;
+  readonly #pause: WakeableSleep;
   readonly #joined = new Deferred<void>();
   /** Cached, so that a package upgrade on all machines does not restart all members at once. */
   #program: Program | undefined;
@@ -102,7 +102,7 @@ export class LocalMember {
   constructor(options: LocalMemberOptions, deps: LocalMemberDeps) {
     this.#options = options;
     this.#deps = deps;
-    this.#pause = new Pause(deps);
+    this.#pause = new WakeableSleep(deps);
     this.#degraded = new DegradedStatus(deps);
     this.#stateFile = new MemberStateFile(options.folder);
     this.#recovery = new RecoveryRequest(options.folder);

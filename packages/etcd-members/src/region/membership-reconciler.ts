@@ -1,5 +1,5 @@
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
-import { Pause } from '@steppe/runtime';
+import { WakeableSleep } from '@steppe/runtime';
 import type { EtcdMember, EtcdMemberStatus, StoragePeer, StoragePeers } from '@steppe/state';
 import { EtcdMembership, storagePeerNeeded } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
@@ -32,7 +32,7 @@ const fragmentationOf = (status: EtcdMemberStatus | undefined): number =>
 export class MembershipReconciler implements StoragePeers {
   readonly #deps: MembershipReconcilerDeps;
   readonly #membership: EtcdMembership;
-  readonly #pause: Pause;
+  readonly #pause: WakeableSleep;
   /** Condition of each server, and since when, in monotonic milliseconds. */
   readonly #since = new Map<string, { readonly condition: string; readonly atMs: number }>();
   #isLeading = false;
@@ -40,7 +40,7 @@ export class MembershipReconciler implements StoragePeers {
 
   constructor(deps: MembershipReconcilerDeps) {
     this.#deps = deps;
-    this.#pause = new Pause(deps);
+    this.#pause = new WakeableSleep(deps);
     this.#membership = new EtcdMembership({ addresses: () => deps.member.clientAddresses }, deps);
   }
 

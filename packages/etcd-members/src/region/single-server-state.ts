@@ -1,5 +1,5 @@
 import type { Clock, Logger } from '@steppe/runtime';
-import { Pause } from '@steppe/runtime';
+import { WakeableSleep } from '@steppe/runtime';
 import type { EngineSink, ServerState, StateImage } from '@steppe/state';
 import { LmdbEngine } from '@steppe/state';
 import { existsSync, renameSync, rmSync } from 'node:fs';
@@ -80,7 +80,7 @@ async function whileLeading(
   work: (image: StateImage) => Promise<void>,
 ): Promise<void> {
   const copy = new ImageSink();
-  const changed = new Pause({ clock });
+  const changed = new WakeableSleep({ clock });
   leadership.onDidChange(() => changed.wake());
   await engine.open(copy);
   const { signal } = new AbortController();

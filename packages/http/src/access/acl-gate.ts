@@ -46,12 +46,12 @@ export class AclGate {
     } catch (error) {
       throw this.#toApiError(error, rule.tokenErrors, call);
     }
-    const demand = (resolved: ResolvedCaller): ResolvedCaller => {
+    const enforce = (resolved: ResolvedCaller): ResolvedCaller => {
       onCaller?.(resolved);
-      return this.#demand(rule.requires, resolved, call, target);
+      return this.#enforce(rule.requires, resolved, call, target);
     };
-    if (!('then' in caller)) return demand(caller);
-    return caller.then(demand, (error: unknown) => {
+    if (!('then' in caller)) return enforce(caller);
+    return caller.then(enforce, (error: unknown) => {
       throw this.#toApiError(error, rule.tokenErrors, call);
     });
   }
@@ -75,7 +75,7 @@ export class AclGate {
    * Like {@link check}, for requirements that are only known while the request is handled.
    * @throws PERMISSION_DENIED, TOKEN_REFUSED
    */
-  async demand(requirement: Requirement, call: ApiCall, target: RequestTarget): Promise<void> {
+  async authorize(requirement: Requirement, call: ApiCall, target: RequestTarget): Promise<void> {
     await this.check({ requires: [requirement], tokenErrors: 'plain' }, call, target);
   }
 
@@ -92,7 +92,7 @@ export class AclGate {
     );
   }
 
-  #demand(
+  #enforce(
     requires: readonly RuleRequirement[],
     caller: ResolvedCaller,
     call: ApiCall,

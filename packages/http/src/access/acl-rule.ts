@@ -47,7 +47,7 @@ export interface AclRule {
    */
   readonly later?: string;
   /**
-   * Whether only `demand`, `allows` and `permissions` of a request count as the `later` check. By default, reading a field
+   * Whether only `authorize`, `allows` and `permissions` of a request count as the `later` check. By default, reading a field
    * of its caller or its token counts too.
    */
   readonly strict?: boolean;
@@ -65,7 +65,12 @@ export const NODE_WRITE: AclRule = { requires: ['NodeWrite'], tokenErrors: 'plai
 export const OPERATOR_READ: AclRule = { requires: ['OperatorRead'], tokenErrors: 'plain' };
 export const OPERATOR_WRITE: AclRule = { requires: ['OperatorWrite'], tokenErrors: 'plain' };
 /** Accepts every valid credential; the handler must check permissions. @param later - see {@link AclRule} */
-export const decidedLater = (later: string): AclRule => ({ requires: [], later, strict: true, tokenErrors: 'plain' });
+export const checkedByHandler = (later: string): AclRule => ({
+  requires: [],
+  later,
+  strict: true,
+  tokenErrors: 'plain',
+});
 
 /** The namespace of a request; `*` stands for all that the caller may read. */
 export const namespaceOf = (query: Query): string => query.get('namespace') || DEFAULT_NAMESPACE;

@@ -22,7 +22,7 @@ export class RouteAccess implements CallerAccess {
   readonly #gate: AclGate;
   readonly #context: AccessContext;
   /** The handler's additional checks. A stream also ends when the caller fails one of those. */
-  readonly #demanded: Requirement[] = [];
+  readonly #authorized: Requirement[] = [];
   /** The caller whose permissions the reply is based on. */
   #caller: ResolvedCaller | undefined;
   #isCheckPending: boolean;
@@ -64,8 +64,8 @@ export class RouteAccess implements CallerAccess {
 
   async demand(requirement: Requirement): Promise<void> {
     const { call, target } = this.#context;
-    await this.#gate.demand(requirement, call, target);
-    this.#demanded.push(requirement);
+    await this.#gate.authorize(requirement, call, target);
+    this.#authorized.push(requirement);
     this.#isCheckPending = false;
   }
 
@@ -73,14 +73,14 @@ export class RouteAccess implements CallerAccess {
     const { rule, call, target } = this.#context;
     if (rule === undefined && this.#caller === undefined) return call.signal;
     const { requires, tokenErrors } = rule ?? VALID_TOKEN;
-    const current = (): AclRule => ({ requires: [...requires, ...this.#demanded], tokenErrors });
+    const current = (): AclRule => ({ requires: [...requires, ...this.#authorized], tokenErrors });
     return callerSignal(call.signal, (onEnded) => this.#gate.watch(current, call, target, onEnded));
   }
 
   /** Whether the caller's token or permissions have changed since the request was authorized. */
   async isOutdated(): Promise<boolean> {
     const before = this.#caller;
-    if (before === undefined) return this.#demanded.length > 0;
+    if (before === undefined) return this.#authorized.length > 0;
     try {
       const now = await this.#gate.caller(this.#context.call);
       // Resolvers share one `Acl` among equal sets of policies.

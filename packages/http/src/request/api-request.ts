@@ -109,8 +109,13 @@ export class ApiRequest<Parameters = unknown> {
   }
 
   /** Requires the caller to pass a check. @throws PERMISSION_DENIED, TOKEN_REFUSED */
-  demand(requirement: Requirement): Promise<void> {
+  authorize(requirement: Requirement): Promise<void> {
     return this.#access.demand(requirement);
+  }
+
+  /** @deprecated Use `authorize`. */
+  demand(requirement: Requirement): Promise<void> {
+    return this.authorize(requirement);
   }
 
   /** Reads the complete body. @throws BODY_TOO_LARGE */

@@ -40,7 +40,7 @@ export class ExplainHandler {
   async handle(request: ApiRequest): Promise<Reply> {
     const fields = decodeJsonObject(await request.body());
     const { accessorId } = await request.caller();
-    if (!isOwnToken(accessorId, fields)) await request.demand('Mgmt');
+    if (!isOwnToken(accessorId, fields)) await request.authorize('Mgmt');
     return this.#explain(fields);
   }
 

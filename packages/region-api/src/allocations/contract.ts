@@ -1,4 +1,4 @@
-import { decidedLater, defineContract, flagParameter, inNamespace, LEADER_OF_REGION } from '@steppe/http';
+import { checkedByHandler, defineContract, flagParameter, inNamespace, LEADER_OF_REGION } from '@steppe/http';
 import { FLAG, listOf, NAMESPACE } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { ALLOCATION_ERRORS } from './errors.js';
@@ -6,8 +6,8 @@ import { ALLOCATION, ALLOCATION_STOPPED, ALLOCATION_STUB } from './schemas.js';
 
 const COMMON = { commonParameters: true, answeredBy: LEADER_OF_REGION } as const;
 const READ_JOB = inNamespace('read-job');
-const READ_ONE = decidedLater('NsOpAnyOf(namespace of the allocation, read-job)');
-const STOP = decidedLater('NsOpAnyOf(namespace of the allocation, alloc-lifecycle)');
+const READ_ONE = checkedByHandler('NsOpAnyOf(namespace of the allocation, read-job)');
+const STOP = checkedByHandler('NsOpAnyOf(namespace of the allocation, alloc-lifecycle)');
 
 /** `/v1/allocations` and `/v1/allocation/…`. */
 export const ALLOCATIONS_API = defineResource({

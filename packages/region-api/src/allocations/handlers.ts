@@ -68,7 +68,7 @@ export class AllocationHandlers implements HandlersOf<typeof ALLOCATIONS_API> {
     };
     const allocation = this.#deps.state.snapshot().get(ALLOCATIONS, idOf(request));
     if (allocation === undefined) throw regionError('ALLOC_TO_STOP_NOT_FOUND');
-    await request.demand(anyOf(allocation.namespace, ['alloc-lifecycle']));
+    await request.authorize(anyOf(allocation.namespace, ['alloc-lifecycle']));
     const { index, value } = await this.#deps.stops.stop(idOf(request), options);
     return json({ EvalID: value, Index: index }, { 'X-Nomad-Index': `${index}` });
   }

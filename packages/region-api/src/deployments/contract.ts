@@ -1,5 +1,5 @@
 import type { RouteContract } from '@steppe/http';
-import { decidedLater, defineContract, defineRoute, inNamespace, LEADER_OF_REGION } from '@steppe/http';
+import { checkedByHandler, defineContract, defineRoute, inNamespace, LEADER_OF_REGION } from '@steppe/http';
 import type { Shape } from '@steppe/http/schema';
 import { listOf, NAMESPACE } from '@steppe/http/schema';
 import { ALLOCATION_STUB } from '../allocations/schemas.js';
@@ -13,7 +13,7 @@ import { DEPLOYMENT, DEPLOYMENT_CHANGED } from './schemas.js';
 
 const COMMON = { methods: ['GET'], commonParameters: true, answeredBy: LEADER_OF_REGION } as const;
 const READ_JOB = inNamespace('read-job');
-const READ_ONE = decidedLater('NsOpAnyOf(namespace of the deployment, read-job)');
+const READ_ONE = checkedByHandler('NsOpAnyOf(namespace of the deployment, read-job)');
 
 /** `/v1/deployments` and `/v1/deployment/…`. */
 export const DEPLOYMENTS_API = defineResource({
@@ -84,6 +84,6 @@ function writeContract(
     methods: ['PUT', 'POST'],
     summary,
     describes: { ...(body === undefined ? {} : { body }), reply: DEPLOYMENT_CHANGED },
-    acl: decidedLater(reverts ? `${check}, for a revert ${VOLUME_CHECKS}` : check),
+    acl: checkedByHandler(reverts ? `${check}, for a revert ${VOLUME_CHECKS}` : check),
   };
 }

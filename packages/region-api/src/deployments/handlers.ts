@@ -120,7 +120,7 @@ export class DeploymentHandlers implements HandlersOf<typeof DEPLOYMENTS_API> {
     const id = idOf(request);
     const deployment = this.#deps.state.snapshot().get(DEPLOYMENTS, id);
     if (deployment === undefined) throw regionError('DEPLOYMENT_NOT_FOUND');
-    await request.demand(anyOf(deployment.namespace, capabilitiesFor(action)));
+    await request.authorize(anyOf(deployment.namespace, capabilitiesFor(action)));
     const { index, ...written } = await asAuthor(request, (author) => write(id, author));
     return json(
       {

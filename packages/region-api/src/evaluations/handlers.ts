@@ -75,7 +75,7 @@ export class EvaluationHandlers implements HandlersOf<typeof EVALUATIONS_API> {
     const read = await readAround(this.#deps.reads, request, { table: EVALUATIONS, key: idOf(request) });
     const evaluation = read.value.get(EVALUATIONS, idOf(request));
     if (evaluation === undefined) throw regionError('EVAL_NOT_FOUND');
-    await request.demand(anyOf(evaluation.namespace, ['read-job']));
+    await request.authorize(anyOf(evaluation.namespace, ['read-job']));
     const related = withRelated ? relatedTo(read.value, evaluation) : [];
     return json(
       {
@@ -92,7 +92,7 @@ export class EvaluationHandlers implements HandlersOf<typeof EVALUATIONS_API> {
     const allocations = [...read.value.find(ALLOCATIONS, 'evaluation', idOf(request))];
     // Allocations can outlive their evaluation.
     const namespaces = new Set([evaluation ?? [], allocations].flat().map(({ namespace }) => namespace));
-    for (const namespace of namespaces) await request.demand(anyOf(namespace, ['read-job']));
+    for (const namespace of namespaces) await request.authorize(anyOf(namespace, ['read-job']));
     const stubs = allocations.map((each) => encodeAllocationStub(each, { taskStates: true, resources: false }));
     return json(stubs, readHeaders(read));
   }

@@ -15,7 +15,7 @@ interface EventHandlersDeps {
   readonly isEnabled: boolean;
   readonly slots: StreamSlots;
   readonly state: StateStore;
-  readonly events: StateEvents;
+  readonly events: StateEvents<string>;
   readonly clock: Clock;
 }
 
@@ -40,7 +40,7 @@ export class EventHandlers implements HandlersOf<typeof EVENTS_API> {
     if (namespace === '*' && filter.hasNamespaced) {
       // Nomad: a request for all namespaces requires permission for each existing one.
       for (const { name } of namespacesOf(state.snapshot())) {
-        await request.demand({ check: 'NsOp', namespace: name, operation: READ_JOB });
+        await request.authorize({ check: 'NsOp', namespace: name, operation: READ_JOB });
       }
     }
     // An index above 2^53 cannot be represented exactly, but no state reaches it.

@@ -10,7 +10,7 @@ import { EventHandlers } from './handlers.js';
 
 export const eventsModule = new ContainerModule(({ bind }) => {
   provide(
-    bind(StateEvents),
+    bind<StateEvents<string>>(StateEvents),
     { state: StateStore, sources: many(EventSource) },
     ({ state, sources }) => new StateEvents(state, sources),
   );

@@ -35,7 +35,7 @@ export async function authorizedJob(
   const decoded = decodeRegister(body, request.query, options);
   if (decoded.job.taskGroups.length >= MANY_GROUPS) await nextTurn();
   check?.(decoded.job);
-  await request.demand(anyOf(decoded.job.namespace, capabilities));
+  await request.authorize(anyOf(decoded.job.namespace, capabilities));
   return decoded;
 }
 

@@ -1,5 +1,5 @@
 import { JOB_WIRE } from '@steppe/domain';
-import { ANY_SERVER, decidedLater, defineContract, inNamespace } from '@steppe/http';
+import { ANY_SERVER, checkedByHandler, defineContract, inNamespace } from '@steppe/http';
 import { accepted, NAMESPACE } from '@steppe/http/schema';
 import { COMMON } from './common-contract.js';
 import { JOB_PLAN, JOB_VALIDATION } from './plan-schemas.js';
@@ -14,7 +14,7 @@ export const CHECK_ROUTES = {
     methods: ['PUT', 'POST'],
     summary: 'Validate a job.',
     describes: { query: NAMESPACE, body: REGISTER_REQUEST, reply: JOB_VALIDATION },
-    acl: decidedLater('NsOpAnyOf(namespace of the job, read-job)'),
+    acl: checkedByHandler('NsOpAnyOf(namespace of the job, read-job)'),
   }),
   parse: defineContract({
     path: '/v1/jobs/parse',
@@ -32,6 +32,6 @@ export const CHECK_ROUTES = {
     methods: ['PUT', 'POST'],
     summary: 'Plan the registration of a job.',
     describes: { query: NAMESPACE, body: PLAN_REQUEST, reply: JOB_PLAN },
-    acl: decidedLater('NsOpAnyOf(namespace of the job, submit-job, plan-job)'),
+    acl: checkedByHandler('NsOpAnyOf(namespace of the job, submit-job, plan-job)'),
   }),
 };

@@ -12,7 +12,7 @@ import { anyOf, bytes, json, JSON_HEADERS, namespaceOf } from '@steppe/http';
 import type { ExaminedJob, JobParser, JobPlan, JobPlans, JobSettings } from '@steppe/region';
 import { examineJob, regionError } from '@steppe/region';
 import type { Clock } from '@steppe/runtime';
-import { Turns } from '@steppe/runtime';
+import { TimeSlicer } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
 import { authorizedJob, largeBody } from './authorized-job.js';
@@ -54,7 +54,7 @@ export const checkHandlers = ({
     const check = (given: Job): void => demandPlannedId(given, request.path['id']);
     const { job, diff, warnings } = await authorizedJob(request, { capabilities: PLAN_CAPABILITIES, check });
     const plan = await plans.plan(job, { diff, signal: request.signal });
-    const encoded = plan.diff && (await encodeDiff(plan.diff, new Turns(clock)));
+    const encoded = plan.diff && (await encodeDiff(plan.diff, new TimeSlicer(clock)));
     return planReply({ ...plan, warnings: [...plan.warnings, ...warnings] }, encoded);
   },
 });
@@ -68,7 +68,7 @@ async function validate(request: ApiRequest, examine: (job: Job) => ExaminedJob)
   } catch (error) {
     if (!isSteppeError(error) || !SIZE_ERRORS.has(error.code)) throw error;
     // After an error status, Nomad's command line validates the job itself, and would call it valid.
-    await request.demand(anyOf(namespaceOf(request.query), ['read-job']));
+    await request.authorize(anyOf(namespaceOf(request.query), ['read-job']));
     return validationReply({ problems: [error.message], warnings: [] });
   }
 }
@@ -89,7 +89,7 @@ const encodeCreated = (created: Evaluation) =>
   });
 
 /** Encodes the groups of a diff in time slices, because there can be many. */
-async function encodeDiff(diff: JobDiff, turns: Turns): Promise<object> {
+async function encodeDiff(diff: JobDiff, turns: TimeSlicer): Promise<object> {
   const groups = diff.TaskGroups?.map((group) => new JsonSnapshot(group)) ?? null;
   for (const group of groups ?? []) {
     void group.compact;

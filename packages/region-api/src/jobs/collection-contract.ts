@@ -1,10 +1,10 @@
-import { decidedLater, defineContract, flagParameter, inNamespace } from '@steppe/http';
+import { checkedByHandler, defineContract, flagParameter, inNamespace } from '@steppe/http';
 import { FLAG, listOf, NAMESPACE } from '@steppe/http/schema';
 import { COMMON } from './common-contract.js';
 import { JOB_COUNT, JOB_STUB, JOB_WRITTEN, REGISTER_REQUEST } from './schemas.js';
 import { VOLUME_CHECKS } from './volume-checks.js';
 
-const REGISTER = decidedLater(`NsOpAnyOf(namespace of the job, submit-job, register-job), ${VOLUME_CHECKS}`);
+const REGISTER = checkedByHandler(`NsOpAnyOf(namespace of the job, submit-job, register-job), ${VOLUME_CHECKS}`);
 
 /** Lists, counts and registers jobs. */
 export const COLLECTION_ROUTES = {

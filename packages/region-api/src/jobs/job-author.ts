@@ -31,7 +31,7 @@ export async function asAuthor<T>(request: ApiRequest, write: (author: JobAuthor
   } catch (error) {
     if (!(error instanceof MissingCapability)) throw error;
     // Logs the denial like any other.
-    await request.demand(error.check);
+    await request.authorize(error.check);
     throw apiError('PERMISSION_DENIED');
   }
 }

@@ -1,5 +1,5 @@
 import type { AclRule } from '@steppe/http';
-import { AUTHORITATIVE, decidedLater, defineContract, LEADER_OF_REGION, MANAGEMENT } from '@steppe/http';
+import { AUTHORITATIVE, checkedByHandler, defineContract, LEADER_OF_REGION, MANAGEMENT } from '@steppe/http';
 import { FILTER, listOf, PREFIX } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { NAMESPACE_ERRORS } from './errors.js';
@@ -24,7 +24,7 @@ export const NAMESPACES_API = defineResource({
       methods: ['GET'],
       summary: 'List the namespaces in which the caller has any permission.',
       describes: { query: { ...PREFIX, ...FILTER }, blocks: true, reply: listOf(NAMESPACE_OUTPUT) },
-      acl: decidedLater('of each namespace Ns(name)'),
+      acl: checkedByHandler('of each namespace Ns(name)'),
     }),
     upsert: defineContract({
       ...WRITE,

@@ -1,5 +1,5 @@
 import type { AclRule, RequestRequirement } from '@steppe/http';
-import { AUTHORITATIVE, decidedLater, defineContract, LEADER_OF_REGION, NODE_READ } from '@steppe/http';
+import { AUTHORITATIVE, checkedByHandler, defineContract, LEADER_OF_REGION, NODE_READ } from '@steppe/http';
 import { FLAG, listOf, NAMESPACE } from '@steppe/http/schema';
 import { JOB_STUB } from '../jobs/schemas.js';
 import { nodeStubOptions } from '../nodes/node-stub.js';
@@ -28,7 +28,7 @@ export const NODE_POOLS_API = defineResource({
       methods: ['GET'],
       summary: 'List the node pools that the caller may read.',
       describes: { blocks: true, isPaged: true, reply: listOf(NODE_POOL) },
-      acl: decidedLater('of each pool PoolOp(name, read)'),
+      acl: checkedByHandler('of each pool PoolOp(name, read)'),
     }),
     upsert: defineContract({
       ...WRITE,
@@ -36,7 +36,7 @@ export const NODE_POOLS_API = defineResource({
       methods: ['PUT', 'POST'],
       summary: 'Create or replace a node pool; requires permission for this pool.',
       describes: { body: NODE_POOL_INPUT },
-      acl: decidedLater('PoolOp(name, write)'),
+      acl: checkedByHandler('PoolOp(name, write)'),
     }),
     read: defineContract({
       ...READ,

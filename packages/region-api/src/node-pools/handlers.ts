@@ -92,7 +92,7 @@ export class NodePoolHandlers implements HandlersOf<typeof NODE_POOLS_API> {
     if (name !== undefined && pool.name !== name) {
       throw regionError('NODE_POOL_REFUSED', 'Node pool name does not match request path');
     }
-    await request.demand({ check: 'PoolOp', pool: pool.name, operation: 'write' });
+    await request.authorize({ check: 'PoolOp', pool: pool.name, operation: 'write' });
     return done(await this.#deps.pools.upsert(pool));
   }
 }

@@ -1,7 +1,7 @@
 import { encodeNode } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
 import { json } from '@steppe/http';
-import type { NodeAvailability, NodeChange, NodeWork, StateReads } from '@steppe/region';
+import type { NodeAvailability, NodeChange, NodeOperations, StateReads } from '@steppe/region';
 import { regionError } from '@steppe/region';
 import { ALLOCATIONS } from '@steppe/state';
 import { fullAllocation } from '../allocations/allocation-shapes.js';
@@ -21,7 +21,7 @@ interface NodeHandlersDeps {
   readonly view: ClusterView;
   readonly reads: StateReads;
   readonly availability: NodeAvailability;
-  readonly operations: NodeWork;
+  readonly operations: NodeOperations;
 }
 
 export class NodeHandlers implements HandlersOf<typeof NODES_API> {

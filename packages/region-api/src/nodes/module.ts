@@ -1,4 +1,4 @@
-import { NodeAvailability, NodeDrainer, NodeWork, SEARCH_CONTEXTS, StateReads } from '@steppe/region';
+import { NodeAvailability, NodeDrainer, NodeOperations, SEARCH_CONTEXTS, StateReads } from '@steppe/region';
 import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
@@ -7,7 +7,11 @@ import { NODES_API } from './contract.js';
 import { NodeHandlers } from './handlers.js';
 
 export const nodesModule = new ContainerModule(({ bind }) => {
-  provide(bind(NodeWork), { state: StateStore, clock: Clock, random: Random }, (deps) => new NodeWork(deps));
+  provide(
+    bind(NodeOperations),
+    { state: StateStore, clock: Clock, random: Random },
+    (deps) => new NodeOperations(deps),
+  );
   provide(
     bind(NodeAvailability),
     { state: StateStore, clock: Clock, random: Random },
@@ -28,7 +32,7 @@ export const nodesModule = new ContainerModule(({ bind }) => {
   bind(Startable).toService(NodeDrainer);
   provide(
     bind(NODES_API.handlers),
-    { view: ClusterView, reads: StateReads, availability: NodeAvailability, operations: NodeWork },
+    { view: ClusterView, reads: StateReads, availability: NodeAvailability, operations: NodeOperations },
     (deps) => new NodeHandlers(deps),
   );
   bind(SearchContext).toConstantValue(SEARCH_CONTEXTS.nodes);

@@ -50,7 +50,7 @@ export class ScalingHandlers implements HandlersOf<typeof SCALING_API> {
     const read = await readAround(this.#deps.reads, request, { table: SCALING_POLICIES, key });
     const policy = read.value.get(SCALING_POLICIES, key);
     if (policy === undefined) throw scalingError('SCALING_POLICY_UNKNOWN');
-    for (const check of checksFor(namespaceIn(policy), READ)) await request.demand(check);
+    for (const check of checksFor(namespaceIn(policy), READ)) await request.authorize(check);
     return json(encodePolicy(policy), readHeaders(read));
   }
 }

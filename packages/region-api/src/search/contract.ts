@@ -1,10 +1,10 @@
-import { decidedLater, defineContract, LEADER_OF_REGION } from '@steppe/http';
+import { checkedByHandler, defineContract, LEADER_OF_REGION } from '@steppe/http';
 import { NAMESPACE } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { SEARCH_ERRORS } from './errors.js';
 import { FOUND, FOUND_NAMES, FUZZY_REQUEST, PREFIX_REQUEST } from './schemas.js';
 
-const BY_CONTEXT = decidedLater(
+const BY_CONTEXT = checkedByHandler(
   'NsOp(namespace, read-job) for jobs, evaluations, allocations and deployments, NodeRead for nodes, of each node pool PoolOp(name, read), of each namespace Ns(name), of each variable Var(namespace, path, list)',
 );
 

@@ -1,11 +1,11 @@
-import { decidedLater, defineContract, defineRoute, inNamespace, LEADER_OF_REGION } from '@steppe/http';
+import { checkedByHandler, defineContract, defineRoute, inNamespace, LEADER_OF_REGION } from '@steppe/http';
 import { listOf, NAMESPACE } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { SERVICE_ERRORS, serviceError } from './errors.js';
 import { SERVICE, SERVICE_NAMES } from './schemas.js';
 
 /** A workload may read the services of any namespace that it requests by name. */
-const READ = decidedLater(
+const READ = checkedByHandler(
   'Svc(namespace, whether the caller is a task), with * of each namespace NsOp(name, read-job)',
 );
 

@@ -90,7 +90,7 @@ async function visibleServices(request: ApiRequest): Promise<(namespace: string)
   // Nomad: a workload can read a namespace by name, but needs a policy to discover namespaces.
   if (named === '*') return visibleNamespaces(request, 'read-job');
   const isWorkload = (await request.caller()).workload !== undefined;
-  await request.demand({ check: 'Svc', namespace: named, isWorkload } satisfies AclCheck);
+  await request.authorize({ check: 'Svc', namespace: named, isWorkload } satisfies AclCheck);
   return (namespace) => namespace === named;
 }
 

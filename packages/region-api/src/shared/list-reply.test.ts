@@ -101,7 +101,7 @@ function newApi(): ApiDispatcher {
         { resolver, watch: new CallerWatch({}, { clock, resolver }), logger: silentLogger },
       ),
       targets: { resolve: () => here, resolveAllocation: () => here },
-      relay: { pass: unused },
+      relay: { forward: unused },
       errors: new TableErrorMapper(),
       audit: { begin: () => undefined },
       logger: silentLogger,

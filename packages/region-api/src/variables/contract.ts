@@ -1,5 +1,5 @@
 import type { Query } from '@steppe/http';
-import { decidedLater, defineContract, defineRoute, LEADER_OF_REGION } from '@steppe/http';
+import { checkedByHandler, defineContract, defineRoute, LEADER_OF_REGION } from '@steppe/http';
 import { listOf, NAMESPACE, TEXT } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { CAS, casParameter } from '../shared/cas-parameter.js';
@@ -36,14 +36,14 @@ export const VARIABLES_API = defineResource({
       methods: ['GET'],
       summary: 'List variables without their items.',
       describes: { query: NAMESPACE, blocks: true, isPaged: true, reply: listOf(VARIABLE_METADATA) },
-      acl: decidedLater('of each variable Var(namespace, path, list)'),
+      acl: checkedByHandler('of each variable Var(namespace, path, list)'),
     }),
     read: defineContract({
       ...ONE,
       methods: ['GET'],
       summary: 'Read a variable.',
       describes: { query: NAMESPACE, blocks: true, reply: VARIABLE },
-      acl: decidedLater('Var(namespace, path, read)'),
+      acl: checkedByHandler('Var(namespace, path, read)'),
     }),
     write: defineContract({
       ...ONE,
@@ -55,7 +55,7 @@ export const VARIABLES_API = defineResource({
         reply: VARIABLE,
         otherReplies: CONFLICT,
       },
-      acl: decidedLater('Var(namespace of the variable, path, write)'),
+      acl: checkedByHandler('Var(namespace of the variable, path, write)'),
       parameters: writeParameters,
     }),
     delete: defineContract({
@@ -69,7 +69,7 @@ export const VARIABLES_API = defineResource({
         status: 204,
         otherReplies: CONFLICT,
       },
-      acl: decidedLater('Var(namespace, path, destroy)'),
+      acl: checkedByHandler('Var(namespace, path, destroy)'),
       parameters: (query) => ({
         checkIndex: casParameter(query, (reason) => variableError('VARIABLE_CAS_INVALID', reason)),
       }),

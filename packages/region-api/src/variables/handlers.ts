@@ -146,7 +146,7 @@ async function demand(request: ApiRequest, variable: VariableKey, operation: Ope
   const { workload } = await request.caller();
   // Tasks may read the variables of their own job.
   const claim = operation === 'read' ? workload : undefined;
-  await request.demand({ check: 'Var', ...variable, operation, claim });
+  await request.authorize({ check: 'Var', ...variable, operation, claim });
 }
 
 /** The id of a lock is the right to it, so only management tokens see it. */

@@ -1,5 +1,12 @@
 import type { RouteContract } from '@steppe/http';
-import { decidedLater, defineContract, defineRoute, flagParameter, inNamespace, LEADER_OF_REGION } from '@steppe/http';
+import {
+  checkedByHandler,
+  defineContract,
+  defineRoute,
+  flagParameter,
+  inNamespace,
+  LEADER_OF_REGION,
+} from '@steppe/http';
 import { FLAG, listOf, NAMESPACE, oneOf, PREFIX, TEXT } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { INDEX } from '../shared/read-meta.js';
@@ -26,7 +33,7 @@ export const VOLUMES_API = defineResource({
         blocks: true,
         reply: listOf(VOLUME_STUB),
       },
-      acl: decidedLater(
+      acl: checkedByHandler(
         `with type=csi NsOpAnyOf(namespace, ${CSI_LIST_CAPABILITIES.join(', ')}), with type=host NsOpAnyOf(namespace, ${READ_CAPABILITY})`,
       ),
     }),
@@ -40,7 +47,7 @@ export const VOLUMES_API = defineResource({
         blocks: true,
         reply: listOf(VOLUME_CLAIM),
       },
-      acl: decidedLater(`NsOpAnyOf(namespace, ${READ_CAPABILITY})`),
+      acl: checkedByHandler(`NsOpAnyOf(namespace, ${READ_CAPABILITY})`),
     }),
     deleteClaim: defineContract({
       ...COMMON,
@@ -48,7 +55,7 @@ export const VOLUMES_API = defineResource({
       methods: ['DELETE'],
       summary: 'Delete a claim, so that its group may use another volume.',
       describes: { query: NAMESPACE, reply: INDEX },
-      acl: decidedLater('NsOpAnyOf(namespace of the claim, host-volume-delete)'),
+      acl: checkedByHandler('NsOpAnyOf(namespace of the claim, host-volume-delete)'),
     }),
     create: writeContract('create', 'Create a volume on a node.'),
     register: writeContract('register', 'Offer a folder of a node as a volume.'),
@@ -101,6 +108,6 @@ function writeContract(operation: 'create' | 'register', summary: string): Route
     methods: ['PUT', 'POST'],
     summary,
     describes: { query: NAMESPACE, body: VOLUME_REQUEST, reply: VOLUME_WRITTEN },
-    acl: decidedLater(`NsOpAnyOf(namespace of the volume, host-volume-${operation})`),
+    acl: checkedByHandler(`NsOpAnyOf(namespace of the volume, host-volume-${operation})`),
   };
 }

@@ -34,12 +34,12 @@ export class VolumeHandlers implements HandlersOf<typeof VOLUMES_API> {
         await request.permissions();
         return json([]);
       case 'csi': {
-        await request.demand(anyOf(namespaceOf(query), CSI_LIST_CAPABILITIES));
+        await request.authorize(anyOf(namespaceOf(query), CSI_LIST_CAPABILITIES));
         const read = await this.#deps.reads.read([], blockingReadOptions(request), () => ({ index: 0, value: [] }));
         return json(read.value, readHeaders(read));
       }
       case 'host': {
-        if (namespaceOf(query) !== '*') await request.demand(anyOf(namespaceOf(query), [READ_CAPABILITY]));
+        if (namespaceOf(query) !== '*') await request.authorize(anyOf(namespaceOf(query), [READ_CAPABILITY]));
         const isVisible = await visibleNamespaces(request, READ_CAPABILITY);
         const read = await readTables(this.#deps.reads, request, [HOST_VOLUMES, NODES]);
         const [nodeId, nodePool] = [query.get('node_id'), query.get('node_pool')];
@@ -60,7 +60,7 @@ export class VolumeHandlers implements HandlersOf<typeof VOLUMES_API> {
 
   async listClaims(request: ApiRequest): Promise<Reply> {
     const { query, common } = request;
-    if (namespaceOf(query) !== '*') await request.demand(anyOf(namespaceOf(query), [READ_CAPABILITY]));
+    if (namespaceOf(query) !== '*') await request.authorize(anyOf(namespaceOf(query), [READ_CAPABILITY]));
     const isVisible = await visibleNamespaces(request, READ_CAPABILITY);
     const read = await readTables(this.#deps.reads, request, [VOLUME_CLAIMS]);
     const [jobId, taskGroup, volumeName] = ['job_id', 'task_group', 'volume_name'].map((name) => query.get(name));
@@ -80,7 +80,7 @@ export class VolumeHandlers implements HandlersOf<typeof VOLUMES_API> {
     const id = request.path['id'] ?? '';
     const read = await readTables(this.#deps.reads, request, [VOLUME_CLAIMS]);
     const claim = read.value.get(VOLUME_CLAIMS, id);
-    await request.demand(anyOf(claim?.namespace ?? namespaceOf(request.query), ['host-volume-delete']));
+    await request.authorize(anyOf(claim?.namespace ?? namespaceOf(request.query), ['host-volume-delete']));
     if (claim === undefined) throw unknownClaim();
     const { index } = await this.#deps.volumes.releaseClaim(claim);
     return json({ Index: index }, indexHeader(index));
@@ -116,7 +116,7 @@ export class VolumeHandlers implements HandlersOf<typeof VOLUMES_API> {
     const body = jsonBody(await request.body()) as { readonly Volume?: unknown } | null;
     const given = decodeVolume(body?.Volume ?? {});
     const namespace = given.namespace || request.query.get('namespace') || DEFAULT_NAMESPACE;
-    await request.demand(anyOf(namespace, [`host-volume-${operation}`]));
+    await request.authorize(anyOf(namespace, [`host-volume-${operation}`]));
     const { index, value } = await this.#deps.volumes[operation]({ ...given, namespace }, { signal: request.signal });
     return json({ Index: index, Volume: DYNAMIC_VOLUME_WIRE.encode(value), Warnings: '' }, indexHeader(index));
   }

@@ -1,6 +1,6 @@
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
-import { Pause } from '@steppe/runtime';
+import { WakeableSleep } from '@steppe/runtime';
 import type { Leadership, StateStore } from '@steppe/state';
 import { saveState } from '@steppe/state';
 import { createWriteStream } from 'node:fs';
@@ -34,7 +34,7 @@ export class StateBackups implements Startable {
   readonly phase: Phase = 'work';
   readonly #options: StateBackupsOptions;
   readonly #deps: StateBackupsDeps;
-  readonly #pause: Pause;
+  readonly #pause: WakeableSleep;
   readonly #stopping = new AbortController();
   #running: Promise<void> = Promise.resolve();
   /** Index of the newest snapshot. */
@@ -43,7 +43,7 @@ export class StateBackups implements Startable {
   constructor(options: StateBackupsOptions, deps: StateBackupsDeps) {
     this.#options = options;
     this.#deps = deps;
-    this.#pause = new Pause(deps);
+    this.#pause = new WakeableSleep(deps);
   }
 
   async start(): Promise<void> {

@@ -31,12 +31,12 @@ export class DeploymentService implements Startable {
 
   async stop(): Promise<void> {
     for (const unlisten of this.#unlisten.splice(0)) unlisten();
-    this.#deps.watcher.lose();
+    this.#deps.watcher.stop();
   }
 
   #onLeadershipChange(isLeader: boolean): void {
-    if (isLeader) this.#deps.watcher.gain();
-    else this.#deps.watcher.lose();
+    if (isLeader) this.#deps.watcher.start();
+    else this.#deps.watcher.stop();
   }
 
   #onCommit(commit: Commit | undefined): void {
@@ -44,8 +44,8 @@ export class DeploymentService implements Startable {
     if (!leadership.isLeader) return;
     if (commit === undefined) {
       // The state was reset, so everything in progress is outdated.
-      watcher.lose();
-      watcher.gain();
+      watcher.stop();
+      watcher.start();
       return;
     }
     const snapshot = state.snapshot();

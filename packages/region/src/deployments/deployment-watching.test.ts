@@ -122,7 +122,7 @@ describe('failures', () => {
 
   test('by a deadline that passed while there was no leader', async () => {
     const { id } = await start();
-    region.watcher.lose();
+    region.watcher.stop();
     await region.settle(2 * PROGRESS_MS);
     expect(deployment(id)?.status).toBe('running');
     const { state, clock, random, logger } = region;

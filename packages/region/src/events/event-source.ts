@@ -3,20 +3,20 @@ import type { StateEvent } from './state-event.js';
 import { writtenRows } from './written-rows.js';
 
 /** Derives the events of one table from its rows. Only management tokens can subscribe to a new topic. */
-export interface EventSource {
+export interface EventSource<Topic extends string = string> {
   readonly table: string;
   /** The events of the objects that a commit writes. */
-  written(commit: Commit): readonly StateEvent[];
+  written(commit: Commit): readonly StateEvent<Topic>[];
   /** The event of a deleted object, with its last content. @param before - the state before the commit */
-  deleted(mutation: Mutation, index: number, before: StateReader): StateEvent | undefined;
+  deleted(mutation: Mutation, index: number, before: StateReader): StateEvent<Topic> | undefined;
 }
 
 /** `<Topic>Upserted` and `<Topic>Deleted` events for the rows of a table without namespaces. */
-export function tableEvents<Row extends RowIndexes>(
-  Topic: string,
+export function tableEvents<Topic extends string, Row extends RowIndexes>(
+  Topic: Topic,
   table: Table<Row>,
   encode: (row: Row) => object,
-): EventSource {
+): EventSource<Topic> {
   const common = { Topic, Namespace: '', FilterKeys: null } as const;
   return {
     table: table.name,

@@ -2,7 +2,7 @@ import type { VariableKey } from '@steppe/domain';
 import { encodeJson } from '@steppe/domain';
 import type { EventFilter } from '@steppe/region-client';
 import type { Clock } from '@steppe/runtime';
-import { Pause, Turns } from '@steppe/runtime';
+import { TimeSlicer, WakeableSleep } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
 import { regionError } from '../errors.js';
 import type { ByteSink } from './byte-sink.js';
@@ -22,7 +22,7 @@ export interface EventStreamOptions {
 
 export interface EventStreamDeps {
   readonly state: Pick<StateStore, 'index' | 'commitsAfter' | 'onDidCommit'>;
-  readonly events: Pick<StateEvents, 'of'>;
+  readonly events: Pick<StateEvents<string>, 'of'>;
   readonly clock: Clock;
   /** Whether the caller may currently read a namespace. */
   readonly mayRead: (namespace: string) => Promise<boolean>;
@@ -63,7 +63,7 @@ export class EventStream {
    */
   async run(sink: ByteSink, { signal }: { readonly signal: AbortSignal }): Promise<void> {
     const { state, clock } = this.#deps;
-    const pause = new Pause({ clock });
+    const pause = new WakeableSleep({ clock });
     const log = { isReset: false };
     const unlisten = state.onDidCommit((commit) => {
       log.isReset ||= commit === undefined;
@@ -110,7 +110,7 @@ export class EventStream {
     const commits = this.#deps.state.commitsAfter(position);
     if (commits === undefined) return undefined;
     let progress: Progress = { position, isWritten: false, wait: undefined };
-    const turns = new Turns(this.#deps.clock);
+    const turns = new TimeSlicer(this.#deps.clock);
     for (const commit of commits) {
       if (turns.isOver) await turns.next();
       const events = await this.#visible(this.#deps.events.of(commit));
@@ -126,12 +126,12 @@ export class EventStream {
   }
 
   /** The selected events that the caller may still read. */
-  async #visible(events: readonly StateEvent[]): Promise<readonly StateEvent[]> {
+  async #visible(events: readonly StateEvent<string>[]): Promise<readonly StateEvent<string>[]> {
     const { filter, namespace } = this.#options;
     const wanted = events.filter((event) => filter.matches(event, namespace));
     const { mayRead, mayList = async () => false } = this.#deps;
     const readable = new Map<string, boolean>([['', true]]);
-    const visible: StateEvent[] = [];
+    const visible: StateEvent<string>[] = [];
     for (const event of wanted) {
       const { Topic, Namespace: namespace, Key: path } = event;
       if (Topic === 'Variable') {

@@ -2,11 +2,11 @@ import type { StoredService } from '@steppe/domain';
 import { SERVICE_REGISTRATION_WIRE } from '@steppe/domain';
 import { SERVICE_INSTANCES } from '@steppe/state';
 import type { EventSource } from './event-source.js';
-import type { StateEvent } from './state-event.js';
+import type { EventTopic, StateEvent } from './state-event.js';
 import { writtenRows } from './written-rows.js';
 
 /** The events of services: one for each instance that is registered, updated or deregistered. */
-export const SERVICE_EVENTS: EventSource = {
+export const SERVICE_EVENTS: EventSource<EventTopic> = {
   table: SERVICE_INSTANCES.name,
   written: (commit) =>
     writtenRows(SERVICE_INSTANCES, commit).map(({ row }) =>

@@ -1,7 +1,21 @@
+/** The built-in topics. */
+export type EventTopic =
+  | 'Job'
+  | 'Evaluation'
+  | 'Allocation'
+  | 'Deployment'
+  | 'Node'
+  | 'NodePool'
+  | 'Service'
+  | 'Variable'
+  | 'ACLPolicy'
+  | 'ACLRole'
+  | 'ACLToken';
+
 /** A change of an object. The names are the API's. */
-export interface StateEvent {
+export interface StateEvent<Topic extends string = EventTopic> {
   /** The kind of object, such as `Job`. */
-  readonly Topic: string;
+  readonly Topic: Topic;
   /** The event type, such as `JobRegistered`. */
   readonly Type: string;
   readonly Key: string;

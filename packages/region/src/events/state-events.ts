@@ -6,7 +6,7 @@ import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, JOB_VERSIONS, JOBS, jobVersionKe
 import { readJob } from '../scheduling/job-rows.js';
 import { EVENT_SOURCES } from './built-in-sources.js';
 import type { EventSource } from './event-source.js';
-import type { StateEvent } from './state-event.js';
+import type { EventTopic, StateEvent } from './state-event.js';
 import { EventTypeResolver } from './event-type-resolver.js';
 import { isNew, writtenRows } from './written-rows.js';
 
@@ -17,23 +17,23 @@ const MAX_RESULTS = 64;
  * Converts commits to events. Watches the state, because some events contain more than their commit: the whole job when
  * its status changes, and the last content of a deleted object. These are missing for commits from before the start.
  */
-export class StateEvents implements Startable {
+export class StateEvents<Topic extends string = EventTopic> implements Startable {
   readonly name = 'state-events';
   readonly phase: Phase = 'storage';
   readonly #state: Pick<StateStore, 'snapshot' | 'onDidCommit'>;
-  readonly #sources: readonly EventSource[];
+  readonly #sources: readonly EventSource<EventTopic | Topic>[];
   /** The latest results, because several streams read each commit. */
-  readonly #events = new Map<Commit, readonly StateEvent[]>();
+  readonly #events = new Map<Commit, readonly StateEvent<EventTopic | Topic>[]>();
   /** Each job after its commit, or before it if the commit deleted the job. */
   readonly #jobs = new WeakMap<Mutation, Job>();
   /** Nodes as they were before a commit. */
   readonly #nodes = new WeakMap<Mutation, Node>();
-  readonly #deleted = new WeakMap<Mutation, StateEvent>();
+  readonly #deleted = new WeakMap<Mutation, StateEvent<EventTopic | Topic>>();
   #unlisten: (() => void) | undefined;
 
   constructor(
     state: Pick<StateStore, 'snapshot' | 'onDidCommit'>,
-    sources: readonly EventSource[] = Object.values(EVENT_SOURCES),
+    sources: readonly EventSource<EventTopic | Topic>[] = Object.values(EVENT_SOURCES),
   ) {
     this.#state = state;
     this.#sources = sources;
@@ -52,7 +52,7 @@ export class StateEvents implements Startable {
     this.#unlisten?.();
   }
 
-  of(commit: Commit): readonly StateEvent[] {
+  of(commit: Commit): readonly StateEvent<EventTopic | Topic>[] {
     const known = this.#events.get(commit);
     if (known !== undefined) return known;
     const events = this.#read(commit);
@@ -76,7 +76,7 @@ export class StateEvents implements Startable {
     }
   }
 
-  #read(commit: Commit): readonly StateEvent[] {
+  #read(commit: Commit): readonly StateEvent<EventTopic | Topic>[] {
     const evaluations = writtenRows(EVALUATIONS, commit).map(({ row }) => row);
     const allocations = writtenRows(ALLOCATIONS, commit).map(({ row }) => row);
     const deployments = writtenRows(DEPLOYMENTS, commit).map(({ row }) => row);

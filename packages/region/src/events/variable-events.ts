@@ -3,11 +3,11 @@ import type { VariableRow } from '@steppe/state';
 import { VARIABLES } from '@steppe/state';
 import { variableMetadata } from '../variables/change-variable.js';
 import type { EventSource } from './event-source.js';
-import type { StateEvent } from './state-event.js';
+import type { EventTopic, StateEvent } from './state-event.js';
 import { writtenRows } from './written-rows.js';
 
 /** Events of variables, without their items. */
-export const VARIABLE_EVENTS: EventSource = {
+export const VARIABLE_EVENTS: EventSource<EventTopic> = {
   table: VARIABLES.name,
   written: (commit) =>
     writtenRows(VARIABLES, commit)

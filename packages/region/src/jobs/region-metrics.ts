@@ -1,6 +1,6 @@
 import type { AllocMetric, Job, Task } from '@steppe/domain';
 import type { Clock, MetricLabels, Metrics, MetricSource } from '@steppe/runtime';
-import { Turns } from '@steppe/runtime';
+import { TimeSlicer } from '@steppe/runtime';
 import type { Leadership, StateReader, StateStore } from '@steppe/state';
 import { JOBS } from '@steppe/state';
 import { REGION_METRICS } from '../metrics.js';
@@ -42,7 +42,7 @@ export class RegionMetrics implements MetricSource {
     metrics.setGauge(REGION_METRICS.peers, leadership.peers().length);
     if (!leadership.isLeader) return;
     const reader = state.snapshot();
-    const turns = new Turns(clock);
+    const turns = new TimeSlicer(clock);
     const blocked = new BlockedResources();
     const byStatus = { pending: 0, running: 0, dead: 0 };
     for (const row of reader.rows(JOBS)) {

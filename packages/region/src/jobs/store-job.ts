@@ -1,11 +1,5 @@
 import type { Job, Namespace } from '@steppe/domain';
-import {
-  DEFAULT_NAMESPACE,
-  DEFAULT_NODE_POOL,
-  NAMESPACE_WIRE,
-  problemText,
-  surroundingsProblems,
-} from '@steppe/domain';
+import { DEFAULT_NAMESPACE, DEFAULT_NODE_POOL, NAMESPACE_WIRE, problemText, jobContextProblems } from '@steppe/domain';
 import type { StateReader, StateTransaction } from '@steppe/state';
 import { NAMESPACES, SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY } from '@steppe/state';
 import { regionError } from '../errors.js';
@@ -62,7 +56,7 @@ export function rejectionReason(reader: StateReader, job: Job): string | undefin
     namespace: readNamespace(reader, job.namespace),
     hasNodePool: hasNodePool(reader, placed.nodePool),
   };
-  const problems = surroundingsProblems(placed, surroundings);
+  const problems = jobContextProblems(placed, surroundings);
   return problems.length === 0 ? undefined : problemText(problems);
 }
 

@@ -1,6 +1,6 @@
 import type { Job, JobKey } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
-import { Turns } from '@steppe/runtime';
+import { TimeSlicer } from '@steppe/runtime';
 import type { StateReader, StateStore } from '@steppe/state';
 import { jobKey, JOBS, PERIODIC_LAUNCHES, SCALING_POLICIES } from '@steppe/state';
 import { normalizeStoredJob } from '../jobs/admit-job.js';
@@ -12,7 +12,7 @@ import { putPolicies } from './scaling-policies.js';
 /** Backfills the launch schedules and scaling policies of jobs that earlier versions of Steppe stored. */
 export async function backfillJobs(state: StateStore, clock: Clock): Promise<void> {
   const snapshot = state.snapshot();
-  const turns = new Turns(clock);
+  const turns = new TimeSlicer(clock);
   const found: JobKey[] = [];
   for (const row of snapshot.rows(JOBS)) {
     if (turns.isOver) await turns.next();

@@ -1,7 +1,7 @@
 import type { JobKey } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
-import { Pause, Turns } from '@steppe/runtime';
+import { TimeSlicer, WakeableSleep } from '@steppe/runtime';
 import type { Leadership, StateStore } from '@steppe/state';
 import { PERIODIC_LAUNCHES } from '@steppe/state';
 import { backfillJobs } from './backfill-jobs.js';
@@ -27,7 +27,7 @@ export class PeriodicLauncher implements Startable {
   readonly name = 'periodic-launcher';
   readonly phase: Phase = 'work';
   readonly #deps: PeriodicLauncherDeps;
-  readonly #pause: Pause;
+  readonly #pause: WakeableSleep;
   readonly #unlisten: (() => void)[] = [];
   /** The current leadership term, and when the launcher first saw it. */
   #lead: { readonly term: number; readonly sinceMs: number } | undefined;
@@ -36,7 +36,7 @@ export class PeriodicLauncher implements Startable {
 
   constructor(deps: PeriodicLauncherDeps) {
     this.#deps = deps;
-    this.#pause = new Pause(deps);
+    this.#pause = new WakeableSleep(deps);
   }
 
   async start(): Promise<void> {
@@ -83,7 +83,7 @@ export class PeriodicLauncher implements Startable {
     }
     const { sinceMs } = this.#lead;
     const snapshot = state.snapshot();
-    const turns = new Turns(clock);
+    const turns = new TimeSlicer(clock);
     const due: JobKey[] = [];
     let nextMs = Infinity;
     for (const row of snapshot.rows(PERIODIC_LAUNCHES)) {

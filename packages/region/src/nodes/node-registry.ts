@@ -9,7 +9,7 @@ import {
   SteppeError,
 } from '@steppe/domain';
 import type { Clock, Logger, Phase, Random, Startable, Timer } from '@steppe/runtime';
-import { Turns } from '@steppe/runtime';
+import { TimeSlicer } from '@steppe/runtime';
 import { hasOpenWindow } from '@steppe/scheduler';
 import type { Leadership, StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { ALLOCATIONS, NODE_POOLS, NODE_SECRETS, NODES } from '@steppe/state';
@@ -187,7 +187,7 @@ export class NodeRegistry implements Startable {
   /** Starts a failover timer for every node, because a new leader does not know the time of their last heartbeats. */
   async #startFailoverTimers(): Promise<void> {
     const { state, clock } = this.#deps;
-    const turns = new Turns(clock);
+    const turns = new TimeSlicer(clock);
     const term = (this.#term += 1);
     for (const { id, status } of state.snapshot().rows(NODES)) {
       if (turns.isOver) await turns.next();
@@ -201,7 +201,7 @@ export class NodeRegistry implements Startable {
   async #createMissingEvaluations(): Promise<void> {
     const { state, clock, logger } = this.#deps;
     const snapshot = state.snapshot();
-    const turns = new Turns(clock);
+    const turns = new TimeSlicer(clock);
     const missing: Evaluation[] = [];
     for (const node of snapshot.find(NODES, 'status', 'down')) {
       if (turns.isOver) await turns.next();

@@ -1,6 +1,6 @@
 import type { Allocation, Evaluation, JobKey } from '@steppe/domain';
 import { isClientTerminal } from '@steppe/domain';
-import { pointlessAfter } from '@steppe/scheduler';
+import { obsoletedBy } from '@steppe/scheduler';
 import type { Indexed, PreparedRow, StateStore, StateTransaction } from '@steppe/state';
 import { ALLOCATIONS, EVALUATIONS, jobKey, prepareRow } from '@steppe/state';
 import { deleteServices } from '../services/service-writes.js';
@@ -11,7 +11,7 @@ import { evaluationsOfJob, refreshJobStatus } from './job-rows.js';
 export function putEvaluations(tx: StateTransaction, evaluations: readonly Evaluation[]): void {
   for (const evaluation of evaluations) {
     const others = [...evaluationsOfJob(tx, { namespace: evaluation.namespace, id: evaluation.jobId })];
-    for (const each of [evaluation, ...pointlessAfter(evaluation, others)]) tx.put(EVALUATIONS, each);
+    for (const each of [evaluation, ...obsoletedBy(evaluation, others)]) tx.put(EVALUATIONS, each);
   }
   refreshJobsOf(tx, evaluations);
 }

@@ -1,15 +1,15 @@
 import type { Allocation, AllocationStop, Evaluation, JobKey, Plan, PlanResult } from '@steppe/domain';
 import { isActiveDeployment } from '@steppe/domain';
-import type { Clock, Random, Turns } from '@steppe/runtime';
+import type { Clock, Random, TimeSlicer } from '@steppe/runtime';
 import { SystemRandom } from '@steppe/runtime';
 import type { AwaitIndexOptions, CoreStore, SchedulingStore } from '@steppe/scheduler';
 import {
   awaitIndex,
   deploymentWrites,
-  evictionWrites,
   newlyPlaced,
   planOutdated,
   planWrites,
+  preemptionWrites,
   volumeConflicts,
 } from '@steppe/scheduler';
 import type { PreparedRow, StateStore } from '@steppe/state';
@@ -27,7 +27,7 @@ import { putDeployments } from '../deployments/deployment-rows.js';
 import { requireReadableJob } from '../unreadable/readable-job.js';
 import { claimVolumes, deleteVolume } from '../volumes/volume-claims.js';
 import { inBatches } from './in-batches.js';
-import { deleteJob, evaluationsOfJob, deletePurgedVersions, readJob } from './job-rows.js';
+import { deleteJob, deletePurgedVersions, evaluationsOfJob, readJob } from './job-rows.js';
 import { deleteServices } from '../services/service-writes.js';
 import { asDesired, putDesiredAllocations, putEvaluations, writeEvaluations } from './region-writes.js';
 import { SchedulingStateView } from './scheduling-state-view.js';
@@ -91,7 +91,7 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
    * Writes a plan, in batches if it is too large for the engine. Each batch also updates the index of the plan's
    * evaluation.
    */
-  async write(plan: Plan, result: PlanResult, turns: Turns): Promise<number> {
+  async write(plan: Plan, result: PlanResult, turns: TimeSlicer): Promise<number> {
     const nowMs = this.#clock.now();
     const { rows, prepared } = await this.#prepare(result, { nowMs, turns });
     const place = (placed: Allocation): Allocation => rows.get(placed) ?? newlyPlaced(placed, nowMs);
@@ -108,7 +108,7 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
         const writes = planWrites(view, plan, { ...result, ...part }, nowMs, place);
         claimVolumes(tx, writes, view);
         const deployments = deploymentWrites(view, { job: plan.job, ...part }, writes, nowMs);
-        const { evicted, evaluations } = evictionWrites(view, part, { written: writes, nowMs, evaluationId });
+        const { evicted, evaluations } = preemptionWrites(view, part, { written: writes, nowMs, evaluationId });
         putDesiredAllocations(tx, [...writes, ...evicted], prepared);
         putEvaluations(tx, evaluations);
         putDeployments(tx, deployments);
@@ -125,7 +125,10 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
    * Prepares the rows of new allocations, which is most of the work of writing a plan, and yields to the event loop
    * meanwhile.
    */
-  async #prepare({ nodeAllocation }: PlanResult, { nowMs, turns }: { readonly nowMs: number; readonly turns: Turns }) {
+  async #prepare(
+    { nodeAllocation }: PlanResult,
+    { nowMs, turns }: { readonly nowMs: number; readonly turns: TimeSlicer },
+  ) {
     const rows = new Map<Allocation, Allocation>();
     const prepared = new Map<Allocation, PreparedRow<Allocation>>();
     const before = this.#state.snapshot();

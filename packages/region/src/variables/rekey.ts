@@ -1,5 +1,5 @@
 import type { Clock } from '@steppe/runtime';
-import { Turns } from '@steppe/runtime';
+import { TimeSlicer } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
 import { variableKey, VARIABLES } from '@steppe/state';
 import { demandKey } from '../workload/active-key.js';
@@ -15,7 +15,7 @@ export async function rekeyVariables(
 ): Promise<void> {
   const rows = [...state.snapshot().find(VARIABLES, 'key', keyId)];
   const errors: unknown[] = [];
-  const turns = new Turns(clock);
+  const turns = new TimeSlicer(clock);
   for (let from = 0; from < rows.length; from += CONCURRENCY) {
     const written = rows.slice(from, from + CONCURRENCY).map((row) =>
       state.transact((tx) => {

@@ -1,6 +1,6 @@
 import type { Allocation, Deployment, Evaluation, Job, JobKey, Node } from '@steppe/domain';
 import { isActiveDeployment, isClientTerminal, isTerminalAllocation, isTerminalEvaluation } from '@steppe/domain';
-import type { Turns } from '@steppe/runtime';
+import type { TimeSlicer } from '@steppe/runtime';
 import { isReplaceable } from '../reconcile/reschedule.js';
 import { diskDemand } from './disk-demand.js';
 
@@ -44,7 +44,7 @@ class GcIndex {
   readonly allocations = new Map<string, Allocation>();
   readonly allocationsOfEval = new Map<string, Allocation[]>();
 
-  async add(state: CoreState, turns: Turns): Promise<this> {
+  async add(state: CoreState, turns: TimeSlicer): Promise<this> {
     for (const job of state.jobs()) {
       if (turns.isOver) await turns.next();
       this.jobs.set(keyOf(job.namespace, job.id), job);
@@ -75,7 +75,11 @@ class GcIndex {
  * Finds evaluations that ended before the cutoff, with their allocations. An evaluation is kept as long as any of its
  * allocations is.
  */
-export async function collectableEvaluations(state: CoreState, cutoffs: Cutoffs, turns: Turns): Promise<Collectable> {
+export async function collectableEvaluations(
+  state: CoreState,
+  cutoffs: Cutoffs,
+  turns: TimeSlicer,
+): Promise<Collectable> {
   const gcIndex = await new GcIndex().add(state, turns);
   const evaluationIds: string[] = [];
   const allocationIds: string[] = [];
@@ -97,7 +101,7 @@ export async function collectableEvaluations(state: CoreState, cutoffs: Cutoffs,
 }
 
 /** Finds dead jobs with all their evaluations and allocations, once those ended before the cutoff. */
-export async function collectableJobs(state: CoreState, cutoffs: Cutoffs, turns: Turns): Promise<Collectable> {
+export async function collectableJobs(state: CoreState, cutoffs: Cutoffs, turns: TimeSlicer): Promise<Collectable> {
   const { jobs, evaluationsOfJob, allocationsOfJob } = await new GcIndex().add(state, turns);
   const found: JobKey[] = [];
   const evaluationIds: string[] = [];
@@ -119,7 +123,11 @@ export async function collectableJobs(state: CoreState, cutoffs: Cutoffs, turns:
 }
 
 /** Finds the ids of nodes that went down before the cutoff and have no live allocations. */
-export async function collectableNodes(state: CoreState, cutoffs: Cutoffs, turns: Turns): Promise<readonly string[]> {
+export async function collectableNodes(
+  state: CoreState,
+  cutoffs: Cutoffs,
+  turns: TimeSlicer,
+): Promise<readonly string[]> {
   const occupied = new Set<string>();
   for (const allocation of state.allocations()) {
     if (turns.isOver) await turns.next();
@@ -137,7 +145,7 @@ export async function collectableNodes(state: CoreState, cutoffs: Cutoffs, turns
 export async function collectableDeployments(
   state: CoreState,
   cutoffs: Cutoffs,
-  turns: Turns,
+  turns: TimeSlicer,
 ): Promise<readonly string[]> {
   const ended = [...(state.deployments?.() ?? [])].filter(
     (each) => !isActiveDeployment(each) && each.modifyTimeMs <= cutoffs.deployments,

@@ -1,7 +1,7 @@
 import type { Evaluation, JobKey } from '@steppe/domain';
 import { CORE_NAMESPACE, CORE_PRIORITY, newEvaluation } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
-import { Turns } from '@steppe/runtime';
+import { TimeSlicer } from '@steppe/runtime';
 import type { SchedulerContribution } from '../worker/scheduler-contribution.js';
 import type { Collectable, CoreState, Cutoffs } from './collectable.js';
 import { collectableDeployments, collectableEvaluations, collectableJobs, collectableNodes } from './collectable.js';
@@ -118,24 +118,24 @@ export class CoreScheduler implements SchedulerContribution {
 
   async #evaluations(cutoffs: Cutoffs): Promise<void> {
     const { store, clock } = this.#deps;
-    await this.#delete(await collectableEvaluations(store.state(), cutoffs, new Turns(clock)));
+    await this.#delete(await collectableEvaluations(store.state(), cutoffs, new TimeSlicer(clock)));
   }
 
   async #jobs(cutoffs: Cutoffs): Promise<void> {
     const { store, clock } = this.#deps;
-    await this.#delete(await collectableJobs(store.state(), cutoffs, new Turns(clock)));
+    await this.#delete(await collectableJobs(store.state(), cutoffs, new TimeSlicer(clock)));
   }
 
   async #nodes(cutoffs: Cutoffs): Promise<void> {
     const { store, clock, logger } = this.#deps;
-    const ids = await collectableNodes(store.state(), cutoffs, new Turns(clock));
+    const ids = await collectableNodes(store.state(), cutoffs, new TimeSlicer(clock));
     if (ids.length > 0) logger.debug('collecting unused nodes', { nodes: ids.length });
     for (let at = 0; at < ids.length; at += BATCH) await store.deleteNodes(ids.slice(at, at + BATCH));
   }
 
   async #deployments(cutoffs: Cutoffs): Promise<void> {
     const { store, clock, logger } = this.#deps;
-    const ids = await collectableDeployments(store.state(), cutoffs, new Turns(clock));
+    const ids = await collectableDeployments(store.state(), cutoffs, new TimeSlicer(clock));
     if (ids.length > 0) logger.debug('collecting terminal deployments', { deployments: ids.length });
     for (let at = 0; at < ids.length; at += BATCH) await store.deleteDeployments?.(ids.slice(at, at + BATCH));
   }

@@ -1,6 +1,6 @@
 import { SCHEDULER_TYPES } from '@steppe/domain';
 import type { Clock, Logger, Metrics, Random, Timer } from '@steppe/runtime';
-import { Turns } from '@steppe/runtime';
+import { TimeSlicer } from '@steppe/runtime';
 import type { BlockedEvals } from '../blocked/blocked-evals.js';
 import type { EvalBroker } from '../broker/eval-broker.js';
 import { CORE_JOBS, coreEvaluation } from '../core/core-scheduler.js';
@@ -132,7 +132,7 @@ export class SchedulingLeader {
    */
   async #restore(signal: AbortSignal): Promise<void> {
     const { store, clock } = this.#deps;
-    const turns = new Turns(clock);
+    const turns = new TimeSlicer(clock);
     let state = store.state();
     for (const { id } of store.openEvaluations()) {
       if (turns.isOver) {

@@ -1,7 +1,7 @@
 import type { Plan, PlanResult } from '@steppe/domain';
 import { errorMessage, isNoOp, isSteppeError, SteppeError } from '@steppe/domain';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
-import { measure, Turns } from '@steppe/runtime';
+import { measure, TimeSlicer } from '@steppe/runtime';
 import { SCHEDULER_METRICS } from '../metrics.js';
 import type { AwaitIndexOptions } from '../state/await-index.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
@@ -23,7 +23,7 @@ export interface PlanStore {
    * @returns index of the write
    * @throws PLAN_OUTDATED if volumes of the plan have become unavailable; the plan is then checked again
    */
-  write(plan: Plan, result: PlanResult, turns: Turns): Promise<number>;
+  write(plan: Plan, result: PlanResult, turns: TimeSlicer): Promise<number>;
 }
 
 export interface PlanApplierDeps {
@@ -87,7 +87,7 @@ export class PlanApplier {
     const state = await this.#measure('planWaitForIndex', () => this.#stateFor(plan, signal));
     // The worker may have nacked the evaluation while the plan was queued.
     if (!this.#deps.isCurrent(plan)) throw schedulerError('EVAL_TOKEN_MISMATCH');
-    const turns = new Turns(clock);
+    const turns = new TimeSlicer(clock);
     const { result, refusals } = await this.#measure('planEvaluate', () =>
       this.#evaluate(state, plan, { turns, signal }),
     );
@@ -103,7 +103,7 @@ export class PlanApplier {
   async #evaluate(
     state: SchedulingState,
     plan: Plan,
-    { turns, signal }: { readonly turns: Turns; readonly signal: AbortSignal },
+    { turns, signal }: { readonly turns: TimeSlicer; readonly signal: AbortSignal },
   ): Promise<EvaluatedPlan> {
     const refusals = new Map<string, string>();
     for (const nodeId of Object.keys(plan.nodeAllocation)) {

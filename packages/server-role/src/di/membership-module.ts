@@ -2,7 +2,7 @@ import { BUILD, memberName } from '@steppe/agent-core';
 import { AgentAddresses, AgentIdentity, StatsSection } from '@steppe/agent-core/di';
 import { FatalErrors, LocalMember, serverFolder } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
-import { JoinKeeper, serverTags } from '@steppe/gossip';
+import { RetryJoiner, serverTags } from '@steppe/gossip';
 import { GossipPoolOptions, MemberGuard, Membership } from '@steppe/gossip/di';
 import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
@@ -55,7 +55,7 @@ export const membershipModule = new ContainerModule(({ bind }) => {
     }),
   );
   provide(
-    bind(JoinKeeper),
+    bind(RetryJoiner),
     {
       config: AgentConfig,
       membership: Membership,
@@ -65,7 +65,7 @@ export const membershipModule = new ContainerModule(({ bind }) => {
       logger: namedLogger('agent.joiner'),
     },
     ({ config: { server }, membership, fatal, clock, random, logger }) =>
-      new JoinKeeper(joinSettings(server), {
+      new RetryJoiner(joinSettings(server), {
         membership,
         clock,
         random,
@@ -73,7 +73,7 @@ export const membershipModule = new ContainerModule(({ bind }) => {
         onExhausted: (error) => fatal.report(error),
       }),
   );
-  bind(Startable).toService(JoinKeeper);
+  bind(Startable).toService(RetryJoiner);
   provide(
     bind(ServerPeers),
     { identity: AgentIdentity, membership: Membership },

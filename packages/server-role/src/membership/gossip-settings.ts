@@ -1,5 +1,5 @@
 import type { AgentConfig } from '@steppe/config';
-import type { JoinKeeperOptions, MemberlistTiming } from '@steppe/gossip';
+import type { MemberlistTiming, RetryJoinerOptions } from '@steppe/gossip';
 import { LAN_TIMING, LOCAL_TIMING, SERVER_TIMING, WAN_TIMING } from '@steppe/gossip';
 
 const { deadNodeReclaimMs } = SERVER_TIMING;
@@ -16,7 +16,7 @@ export function gossipTiming(profile: string): MemberlistTiming {
 }
 
 /** The servers to join, from the `server_join` block or the older settings, which are mutually exclusive. */
-export function joinSettings(server: AgentConfig['server']): JoinKeeperOptions {
+export function joinSettings(server: AgentConfig['server']): RetryJoinerOptions {
   const { serverJoin } = server;
   if (server.startJoin.length + server.retryJoin.length === 0) return serverJoin;
   return {

@@ -95,7 +95,7 @@ function otherServers(membership: Membership, { region, serverId }: AgentIdentit
     if (server?.region !== region || server.id === serverId || !isSteppeServer(server)) continue;
     const status = member.status === 'alive' || member.status === 'failed' ? member.status : 'left';
     if (servers.get(server.id)?.status === 'alive') continue;
-    const keeper = server.etcdAddress === undefined ? {} : { keeperAddress: server.etcdAddress };
+    const keeper = server.etcdAddress === undefined ? {} : { supervisorAddress: server.etcdAddress };
     servers.set(server.id, { id: server.id, name: member.name, status, ...keeper });
   }
   return [...servers.values()];

@@ -1,6 +1,6 @@
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
-import { Backoff, Deferred, Pause } from '@steppe/runtime';
+import { Backoff, Deferred, WakeableSleep } from '@steppe/runtime';
 import type { CheckState } from '../checks/check-state.js';
 import { CHECK_ID_PREFIX } from './consul-check-id.js';
 import type { ConsulClient } from './consul-client.js';
@@ -45,7 +45,7 @@ export class ConsulSync {
   readonly #wanted = new Map<string, ConsulService>();
   /** Services that this node has removed, and Consul may still have. */
   readonly #removed = new Set<string>();
-  readonly #pause: Pause;
+  readonly #pause: WakeableSleep;
   readonly #found = new Deferred<void>();
   #states: ReadonlyMap<string, CheckState> = new Map();
   #statesMs = Number.NEGATIVE_INFINITY;
@@ -58,7 +58,7 @@ export class ConsulSync {
 
   constructor(deps: ConsulSyncDeps) {
     this.#deps = deps;
-    this.#pause = new Pause(deps);
+    this.#pause = new WakeableSleep(deps);
   }
 
   /** Resolves when Consul has responded for the first time. */

@@ -1,6 +1,6 @@
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Metrics, Phase, Startable } from '@steppe/runtime';
-import { Backoff, Pause } from '@steppe/runtime';
+import { Backoff, WakeableSleep } from '@steppe/runtime';
 import type { EtcdClient } from '../engine/etcd/etcd-client.js';
 import type { Fence } from '../engine/etcd/etcd-engine.js';
 import type { EtcdKeys, ServerRecord } from '../engine/etcd/etcd-keys.js';
@@ -66,12 +66,12 @@ export class EtcdLeadership implements Leadership, Startable {
   #knownAt = 0;
   readonly #backoff = new Backoff(RETRY);
   /** Woken when there is work to do. */
-  readonly #pause: Pause;
+  readonly #pause: WakeableSleep;
 
   constructor(options: EtcdLeadershipOptions, deps: EtcdLeadershipDeps) {
     this.#options = options;
     this.#deps = deps;
-    this.#pause = new Pause(deps);
+    this.#pause = new WakeableSleep(deps);
     this.#lease = new ServerLease(options.leaseSeconds ?? 10, {
       ...deps,
       onEnd: () => {

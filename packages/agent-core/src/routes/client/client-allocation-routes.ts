@@ -2,7 +2,7 @@ import type { ClientRuntime, ContainerReadings, TaskLoad } from '@steppe/client'
 import type { CheckResult } from '@steppe/domain';
 import { CHECK_RESULT_WIRE } from '@steppe/domain';
 import type { HttpRouteContribution, PathParameters, Query } from '@steppe/http';
-import { decidedLater, defineRoute, json } from '@steppe/http';
+import { checkedByHandler, defineRoute, json } from '@steppe/http';
 import { FLAG, INTEGER, mapOf, objectOf, TEXT, writtenSparsely } from '@steppe/http/schema';
 import { ALLOCATION_USAGE } from '../schemas/allocation-usage.js';
 import { decodeRestart, decodeSignal } from './allocation-requests.js';
@@ -15,10 +15,10 @@ interface AllocationTarget {
 const allocationTarget = (path: PathParameters): AllocationTarget => ({ id: (path['id'] ?? '').toLowerCase() });
 
 const ALLOCATION_NODE = { kind: 'allocation', id: ({ id }: AllocationTarget): string => id } as const;
-const LIFECYCLE = decidedLater('NsOpAnyOf(namespace of the allocation, alloc-lifecycle)');
+const LIFECYCLE = checkedByHandler('NsOpAnyOf(namespace of the allocation, alloc-lifecycle)');
 const COLLECTING = ['submit-job', 'gc-allocation'];
-const COLLECT = decidedLater(`NsOpAnyOf(namespace of the allocation, ${COLLECTING.join(', ')})`);
-const READ_JOB = decidedLater('NsOpAnyOf(namespace of the allocation, read-job)');
+const COLLECT = checkedByHandler(`NsOpAnyOf(namespace of the allocation, ${COLLECTING.join(', ')})`);
+const READ_JOB = checkedByHandler('NsOpAnyOf(namespace of the allocation, read-job)');
 
 /** `/v1/client/allocation/:id/*`: usage and control of an allocation's tasks. Handled by the node of the allocation. */
 export class ClientAllocationRoutes implements HttpRouteContribution {

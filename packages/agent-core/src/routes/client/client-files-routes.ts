@@ -1,7 +1,7 @@
 import type { AllocFile, AllocFiles, ClientRuntime } from '@steppe/client';
 import { encodeTimestamp, isSteppeError } from '@steppe/domain';
 import type { ApiRequest, HttpRouteContribution, PathParameters, Query } from '@steppe/http';
-import { decidedLater, defineRoute, flagParameter, json } from '@steppe/http';
+import { checkedByHandler, defineRoute, flagParameter, json } from '@steppe/http';
 import { FLAG, listOf, oneOf, TEXT } from '@steppe/http/schema';
 import type { Clock } from '@steppe/runtime';
 import { agentError } from '../errors.js';
@@ -20,8 +20,8 @@ interface AllocationTarget {
 }
 
 const ALLOCATION_NODE = { kind: 'allocation', id: ({ id }: AllocationTarget): string => id } as const;
-const READ_FS = decidedLater('NsOpAnyOf(namespace of the allocation, read-fs)');
-const READ_LOGS = decidedLater('NsOpAnyOf(namespace of the allocation, read-fs, read-logs)');
+const READ_FS = checkedByHandler('NsOpAnyOf(namespace of the allocation, read-fs)');
+const READ_LOGS = checkedByHandler('NsOpAnyOf(namespace of the allocation, read-fs, read-logs)');
 
 const PATH = { path: { ...TEXT, isRequired: true } };
 const COUNT = { type: 'integer', minimum: 0 };

@@ -3,7 +3,7 @@ import type { ClientRuntime, HostedTask } from '@steppe/client';
 import type { Task } from '@steppe/domain';
 import { errorMessage, goQuote, isSteppeError } from '@steppe/domain';
 import type { ApiRequest, HttpRouteContribution, PathParameters, Query, Reply } from '@steppe/http';
-import { anyOf, apiError, decidedLater, defineRoute, stream } from '@steppe/http';
+import { anyOf, apiError, checkedByHandler, defineRoute, stream } from '@steppe/http';
 import { FLAG, TEXT } from '@steppe/http/schema';
 import type { Logger } from '@steppe/runtime';
 import { agentError } from '../errors.js';
@@ -27,7 +27,7 @@ interface ExecTarget {
   readonly hasTerminal: boolean;
 }
 
-const EXEC_RULE = decidedLater(
+const EXEC_RULE = checkedByHandler(
   'NsOpAnyOf(namespace of the allocation, alloc-exec), and alloc-node-exec for tasks that see the files of the node',
 );
 
@@ -96,7 +96,7 @@ export class CommandRoutes implements HttpRouteContribution {
       throw agentError('COMMAND_INVALID', `job ${jobId} does not have allocation ${id}`);
     }
     const task = client.task(id, name);
-    if (!task.hasOwnFiles) await request.demand(anyOf(namespace, ['alloc-node-exec']));
+    if (!task.hasOwnFiles) await request.authorize(anyOf(namespace, ['alloc-node-exec']));
     // Browsers and scripts that forget the upgrade would wait forever.
     if (request.header('upgrade') !== 'websocket') throw apiError('WEB_SOCKET_MISSING');
     const command = commandFor(task.definition);

@@ -15,7 +15,7 @@ export async function demandAllocation(
   const { id } = request.parameters;
   const found = client.allocations().find(({ allocation }) => allocation.id === id)?.allocation;
   // Hides existence from unauthorized callers.
-  await request.demand(anyOf(found?.namespace ?? '*', capabilities));
+  await request.authorize(anyOf(found?.namespace ?? '*', capabilities));
   if (found === undefined) throw apiError('ALLOC_UNKNOWN', id);
   return found;
 }

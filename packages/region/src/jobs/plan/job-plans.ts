@@ -1,14 +1,14 @@
 import type { Allocation, DesiredUpdates, Evaluation, Job, JobDiff } from '@steppe/domain';
 import { jobDiffSteps, newEvaluation } from '@steppe/domain';
 import type { Clock, Random } from '@steppe/runtime';
-import { Turns } from '@steppe/runtime';
+import { TimeSlicer } from '@steppe/runtime';
 import type { SchedulerContribution } from '@steppe/scheduler';
 import { desiredUpdates } from '@steppe/scheduler';
 import type { StateStore } from '@steppe/state';
 import { ALLOCATIONS } from '@steppe/state';
 import { encodeNextLaunch } from '../../launches/launch-times.js';
 import { readJob } from '../../scheduling/job-rows.js';
-import { admitSubmittedJob, normalizeStoredJob, isUnchanged } from '../admit-job.js';
+import { admitSubmittedJob, isUnchanged, normalizeStoredJob } from '../admit-job.js';
 import type { JobSettings } from '../job-settings.js';
 import { annotatedDiff } from './annotated-diff.js';
 import { PlannedView } from './planned-view.js';
@@ -56,7 +56,7 @@ export class JobPlans {
   /** @throws JOB_INVALID, and what a scheduler throws */
   async plan(given: Job, { diff, signal }: { readonly diff: boolean; readonly signal: AbortSignal }): Promise<JobPlan> {
     const { state, clock, random } = this.#deps;
-    const turns = new Turns(clock);
+    const turns = new TimeSlicer(clock);
     const snapshot = state.snapshot();
     const { job: admitted, warnings } = admitSubmittedJob(snapshot, given, this.#settings);
     if (turns.isOver) await turns.next({ signal });
@@ -98,7 +98,7 @@ export class JobPlans {
 async function diffInTurns(
   before: Job | undefined,
   after: Job,
-  { turns, signal }: { readonly turns: Turns; readonly signal: AbortSignal },
+  { turns, signal }: { readonly turns: TimeSlicer; readonly signal: AbortSignal },
 ): Promise<JobDiff> {
   const steps = jobDiffSteps(before, after);
   for (;;) {

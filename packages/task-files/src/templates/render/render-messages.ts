@@ -1,11 +1,11 @@
 import type { Interfaces } from '@steppe/config';
-import type { DataRequest, Surroundings } from '@steppe/template';
+import type { DataRequest, TemplateContext } from '@steppe/template';
 
 /** The content of a file, or the JSON of a known value. Only renderers decode it, so that the agent does not pay for that. */
 export type EncodedData = Uint8Array | string;
 
 /** Everything that one rendering depends on. */
-export interface RenderRequest extends Pick<Surroundings, 'env'> {
+export interface RenderRequest extends Pick<TemplateContext, 'env'> {
   /** The embedded template, or the content of its source file. */
   readonly source: string | Uint8Array;
   readonly delimiters: { readonly left: string; readonly right: string };
@@ -17,7 +17,7 @@ export interface RenderRequest extends Pick<Surroundings, 'env'> {
   readonly hasConsul: boolean;
   readonly nowMs: number;
   readonly interfaces: ReturnType<Interfaces>;
-  readonly files: NonNullable<Surroundings['files']>;
+  readonly files: NonNullable<TemplateContext['files']>;
   readonly deniedFunctions: readonly string[];
 }
 
