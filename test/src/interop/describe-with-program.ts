@@ -1,5 +1,5 @@
 import { describe } from '@jest/globals';
-import { programOnPath } from '@steppe/testing';
+import { programOnPath, skipUnless } from '@steppe/testing';
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
@@ -18,8 +18,8 @@ export const GO_WITH_PPROF = withPprof(GO);
 export const CHROMIUM = programOnPath('chromium');
 
 /** Declares a suite that needs a real program; without it, the suite is reported as skipped. */
-export const describeWith = (program: string | undefined): ((name: string, body: () => void) => void) =>
-  program === undefined ? describe.skip : describe;
+export const describeWith = (program: string | undefined, reason: string): ((name: string, body: () => void) => void) =>
+  skipUnless(describe, program !== undefined, reason);
 
 function withPprof(go: string | undefined): string | undefined {
   if (go === undefined || mayBuild) return go;

@@ -20,17 +20,17 @@ const ignored = (prefix: string, names: string, note: string): SettingRow => ({
 const own = (part: string) => testedIn(`test/src/settings/agent-keys-${part}.test.ts`);
 const api = (suite: string) => testedIn(`test/src/api/${suite}.test.ts`);
 const e2e = (suite: string) => testedIn(`test/src/e2e/${suite}.test.ts`);
-const output = own('output');
-const network = own('network');
-const server = own('server');
-const etcd = own('etcd');
-const client = own('client');
-const node = own('node');
-const artifacts = own('artifacts');
-const machine = own('machine');
-const processes = testedIn('test/src/settings/driver-keys-processes.test.ts');
-const request = testedIn('packages/containers/src/settings/request-effects.test.ts');
-const engine = testedIn('packages/containers/src/settings/engine-effects.test.ts');
+const output = own('output.system');
+const network = own('network.integration');
+const server = own('server.integration');
+const etcd = own('etcd.system');
+const client = own('client.system');
+const node = own('node.integration');
+const artifacts = own('artifacts.integration');
+const machine = own('machine.system');
+const processes = testedIn('test/src/settings/driver-keys-processes.system.test.ts');
+const request = testedIn('packages/containers/src/settings/request-effects.integration.test.ts');
+const engine = testedIn('packages/containers/src/settings/engine-effects.integration.test.ts');
 
 const OF_EVERY_AGENT: readonly SettingRow[] = [
   network(
@@ -48,7 +48,7 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
     'bind_addr client.enabled client.server_join.retry_join',
     'a worker finds its servers through server_join',
   ),
-  e2e('data-folder')(
+  e2e('data-folder.integration')(
     '',
     'data_dir',
     'only one agent at a time uses a data folder, and the next one may start after a crash',
@@ -70,34 +70,34 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
     'enabled max_bytes',
     'log_ring drops the oldest records above max_bytes, and keeps none if it is disabled',
   ),
-  api('log-isolation')(
+  api('log-isolation.integration')(
     'log_stream',
     'max_per_token max_total',
     'apply per token and in total, and a disconnected reader frees its place within a second',
   ),
-  api('events')(
+  api('events.integration')(
     'event_stream',
     'max_per_token max_total',
     'limits the streams per token and agent, and frees a place when a reader disconnects',
   ),
-  api('log-history')(
+  api('log-history.integration')(
     '',
     'enable_syslog syslog_facility',
     'an agent with a system log sends its lines there with their severities',
   ),
-  api('pprof')('', 'enable_debug', 'is not available without enable_debug'),
-  api('pprof')('profiling', 'history history_interval', 'a past profile is returned immediately'),
+  api('pprof.integration')('', 'enable_debug', 'is not available without enable_debug'),
+  api('pprof.integration')('profiling', 'history history_interval', 'a past profile is returned immediately'),
   output(
     'profiling',
     'max_duration stall_threshold',
     'profiling limits captures to max_duration, and logs stalls above stall_threshold',
   ),
-  e2e('lifecycle')(
+  e2e('lifecycle.system')(
     '',
     'leave_on_interrupt leave_on_terminate',
     '%s with %p ends the agent with %i, streams and idle connections open',
   ),
-  api('roles')(
+  api('roles.integration')(
     '',
     'http_api_response_headers',
     'serves every address and adds the configured headers to all API responses',
@@ -116,7 +116,7 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
     'prometheus_metrics disable_dispatched_job_summary_metrics',
     'disable_dispatched_job_summary_metrics = %s decides about dispatched jobs',
   ),
-  api('metrics')(
+  api('metrics.integration')(
     'telemetry',
     'publish_allocation_metrics publish_node_metrics',
     'have the names, types and labels of Nomad’s',
@@ -143,8 +143,8 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
 ];
 
 const OF_SERVERS: readonly SettingRow[] = [
-  api('roles')('server', 'enabled bootstrap_expect', 'the server runs and reports that there is no leader'),
-  api('acl-regions')(
+  api('roles.integration')('server', 'enabled bootstrap_expect', 'the server runs and reports that there is no leader'),
+  api('acl-regions.integration')(
     '',
     'server.authoritative_region acl.replication_token',
     'policies, roles and global tokens of the authoritative region work in the other region, but local tokens do not',
@@ -154,15 +154,19 @@ const OF_SERVERS: readonly SettingRow[] = [
     'server.acl_token_gc_threshold acl.token_min_expiration_ttl acl.token_max_expiration_ttl',
     'tokens expire within the configured limits, and are collected after acl_token_gc_threshold',
   ),
-  api('reload')(
+  api('reload.integration')(
     'server',
     'num_schedulers',
     'scheduler workers follow the configuration; invalid values are logged and ignored',
   ),
   server('server', 'enabled_schedulers', 'only the enabled_schedulers work'),
   server('server', 'scheduler_threads', 'scheduler_threads = %s decides whether evaluations ask for a thread'),
-  e2e('gossip')('server', 'encrypt', 'find each other with their configuration, rotate keys, fail, return and leave'),
-  e2e('gossip')(
+  e2e('gossip.system')(
+    'server',
+    'encrypt',
+    'find each other with their configuration, rotate keys, fail, return and leave',
+  ),
+  e2e('gossip.system')(
     'server',
     'server_join.start_join',
     'an agent that fails a required join exits with code 1 and the cause',
@@ -175,12 +179,12 @@ const OF_SERVERS: readonly SettingRow[] = [
   ),
   network('server', 'rejoin_after_leave', 'a server with rejoin_after_leave finds its pool again without addresses'),
   network('server', 'gossip_profile', 'gossip_profile sets how often members gossip'),
-  api('gossip')(
+  api('gossip.integration')(
     'server',
     'open_gossip_pool',
     'rejects the name of a non-server unless the pool is open to other members',
   ),
-  api('access')('server', 'allow_anonymous_join', 'works with a warning if the configuration allows it'),
+  api('access.integration')('server', 'allow_anonymous_join', 'works with a warning if the configuration allows it'),
   server('server', 'min_heartbeat_ttl heartbeat_grace', 'a node is down after min_heartbeat_ttl and heartbeat_grace'),
   server('server', 'max_heartbeats_per_second', 'max_heartbeats_per_second lengthens the time between heartbeats'),
   server(
@@ -198,22 +202,22 @@ const OF_SERVERS: readonly SettingRow[] = [
     'root_key_gc_interval root_key_gc_threshold root_key_rotation_threshold',
     'root keys are rotated and deleted at their thresholds, every root_key_gc_interval',
   ),
-  api('plan-rejections')(
+  api('plan-rejections.integration')(
     'server.plan_rejection_tracker',
     'enabled node_threshold',
     'a node that rejects many plans becomes ineligible and shows the reason',
   ),
-  api('plan-rejections')(
+  api('plan-rejections.integration')(
     'server.plan_rejection_tracker',
     'node_window',
     'rejections that are older than the window do not count',
   ),
-  api('events')(
+  api('events.integration')(
     'server',
     'enable_event_broker',
     'is not available if events are disabled; schedulers start with the configured settings',
   ),
-  api('search')(
+  api('search.integration')(
     'server.search',
     'fuzzy_enabled limit_query limit_results min_term_length',
     'fuzzy search has configurable limits and can be disabled',
@@ -226,7 +230,7 @@ const OF_SERVERS: readonly SettingRow[] = [
   server('server', 'job_gc_interval', 'dead jobs are collected every job_gc_interval'),
   server('server', 'event_buffer_size', 'with event_buffer_size = %i, the event before 2100 writes is replayed: %s'),
   server('server', 'deploy_query_rate_limit', 'deploy_query_rate_limit spaces the looks at deployments'),
-  api('root-keys')('server', 'oidc_issuer', 'an issuer tells clients where its keys are'),
+  api('root-keys.integration')('server', 'oidc_issuer', 'an issuer tells clients where its keys are'),
   server(
     'server.default_scheduler_config',
     `scheduler_algorithm memory_oversubscription_enabled reject_job_registration pause_eval_broker node_limit_for_feasibility_checks
@@ -288,7 +292,7 @@ const OF_CLIENTS: readonly SettingRow[] = [
   client('client', 'gc_max_allocs', 'above gc_max_allocs, the oldest ended allocation is removed'),
   client('client', 'max_kill_timeout', 'max_kill_timeout caps the kill timeout of a task'),
   client('client', 'disable_remote_exec', 'disable_remote_exec refuses commands and actions beside tasks'),
-  api('client-credentials')(
+  api('client-credentials.integration')(
     'client',
     'key',
     'a worker with the client key checks the rights of forwarded requests, and no agent shows the key',
@@ -298,8 +302,12 @@ const OF_CLIENTS: readonly SettingRow[] = [
     'bridge_network_name bridge_network_subnet bind_wildcard_default_host_network',
     'agents of other machines need no key with insecure, and groups get the configured bridge',
   ),
-  e2e('reserved-cores')('client', 'cgroup_parent', 'a task has its cores for itself, and all others share the rest'),
-  e2e('task-isolation')(
+  e2e('reserved-cores.system')(
+    'client',
+    'cgroup_parent',
+    'a task has its cores for itself, and all others share the rest',
+  ),
+  e2e('task-isolation.system')(
     'client',
     'chroot_env options.env.denylist',
     "a task sees chroot_env without the agent's files, and its environment without env.denylist",
@@ -309,7 +317,7 @@ const OF_CLIENTS: readonly SettingRow[] = [
     'deadline ignore_system_jobs',
     'drain_on_shutdown drains with its deadline and its choice about system jobs',
   ),
-  e2e('drains')(
+  e2e('drains.system')(
     'client.drain_on_shutdown',
     'force',
     'a server with the client role forces its drain although nothing can be placed',
@@ -372,7 +380,11 @@ const OPTIONS: readonly SettingRow[] = [
     'allowlist denylist whitelist blacklist',
     'the %s and the %s select drivers and fingerprinters',
   ),
-  e2e('task-isolation')('client.options', 'user.denylist user.checked_drivers', 'user.denylist refuses %s as %s'),
+  e2e('task-isolation.system')(
+    'client.options',
+    'user.denylist user.checked_drivers',
+    'user.denylist refuses %s as %s',
+  ),
   client(
     'client.options',
     'user.blacklist env.blacklist',

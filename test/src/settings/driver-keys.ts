@@ -1,13 +1,16 @@
 import { below } from './key-lists.js';
 import type { SettingRow, TestReference } from './setting-row.js';
 
-const processes = (name: string): TestReference => ({ file: 'test/src/settings/driver-keys-processes.test.ts', name });
+const processes = (name: string): TestReference => ({
+  file: 'test/src/settings/driver-keys-processes.system.test.ts',
+  name,
+});
 const request = (name: string): TestReference => ({
-  file: 'packages/containers/src/settings/request-effects.test.ts',
+  file: 'packages/containers/src/settings/request-effects.integration.test.ts',
   name,
 });
 const engine = (name: string): TestReference => ({
-  file: 'packages/containers/src/settings/engine-effects.test.ts',
+  file: 'packages/containers/src/settings/engine-effects.integration.test.ts',
   name,
 });
 

@@ -16,9 +16,9 @@ const testedIn =
     keys: keys.flat(),
     effect: { file: `test/src/${file}.test.ts`, name },
   });
-const placement = testedIn('settings/job-placement');
-const policies = testedIn('settings/job-policies');
-const tasks = testedIn('settings/job-tasks');
+const placement = testedIn('settings/job-placement.integration');
+const policies = testedIn('settings/job-policies.integration');
+const tasks = testedIn('settings/job-tasks.system');
 
 const withOutcome =
   (outcome: UnsupportedSettings['outcome']) =>
@@ -64,8 +64,11 @@ const PLACEMENT: readonly SettingRow[] = [
     at(TASK_NETWORK, 'port.static'),
   ),
   placement('all_at_once commits nothing of a plan that one node rejects', at(JOB, 'all_at_once')),
-  testedIn('api/job-plan')('a plan names the allocations that a more important job would evict', at(JOB, 'priority')),
-  testedIn('api/volumes')(
+  testedIn('api/job-plan.integration')(
+    'a plan names the allocations that a more important job would evict',
+    at(JOB, 'priority'),
+  ),
+  testedIn('api/volumes.integration')(
     'begin with the first allocation of a group, and end on request or with the job',
     at(GROUP, 'volume.sticky'),
   ),
@@ -90,18 +93,18 @@ const POLICIES: readonly SettingRow[] = [
     'disconnect decides what happens while a node is away, and when it returns',
     at(`${GROUP}.disconnect`, 'lost_after replace reconcile'),
   ),
-  testedIn('settings/job-disconnect')(
+  testedIn('settings/job-disconnect.integration')(
     'stop_on_client_after stops a task whose node has lost its servers',
     at(GROUP, 'disconnect.stop_on_client_after'),
   ),
   policies('periodic launches follow the expression in its time zone', at('job.periodic', 'cron crons time_zone')),
   policies('prohibit_overlap skips launches while one has not ended', at(JOB, 'periodic.prohibit_overlap')),
-  testedIn('api/launches')('%s is not launched: %i %s', at(JOB, 'periodic.enabled')),
+  testedIn('api/launches.integration')('%s is not launched: %i %s', at(JOB, 'periodic.enabled')),
   policies(
     'parameterized decides what a dispatch must and may contain',
     at('job.parameterized', 'payload meta_required meta_optional'),
   ),
-  testedIn('api/scaling')('to %i is outside of the policy', at(`${GROUP}.scaling`, 'min max')),
+  testedIn('api/scaling.integration')('to %i is outside of the policy', at(`${GROUP}.scaling`, 'min max')),
   policies(
     'settings for autoscalers and user interfaces reach them',
     at(`${GROUP}.scaling`, 'type enabled policy'),
@@ -135,7 +138,7 @@ const TASKS: readonly SettingRow[] = [
   tasks('restart with the mode delay waits for the next interval, in a %s', at(RESTART, 'mode')),
   tasks('max_run_duration ends a batch allocation', at(GROUP, 'max_run_duration')),
   tasks('a sticky disk passes to the next version', at(GROUP, 'ephemeral_disk.sticky')),
-  testedIn('e2e/ephemeral-disks')(
+  testedIn('e2e/ephemeral-disks.system')(
     'a disk passes through quick updates on two nodes while its agent is killed',
     at(GROUP, 'ephemeral_disk.migrate'),
   ),
@@ -144,11 +147,11 @@ const TASKS: readonly SettingRow[] = [
     'identities reach a dispatched task with the subject of its parent',
     at(`${TASK}.identity`, 'name aud env file filepath'),
   ),
-  testedIn('e2e/identities')(
+  testedIn('e2e/identities.system')(
     'expiring tokens are renewed while their tasks run, across a key rotation and a restart of the agent',
     at(`${TASK}.identity`, 'ttl change_mode change_signal'),
   ),
-  testedIn('api/artifacts')(
+  testedIn('api/artifacts.integration')(
     'a task starts with its artifacts, each of which is downloaded only once',
     at(`${TASK}.artifact`, 'source mode destination'),
   ),
@@ -162,28 +165,31 @@ const TASKS: readonly SettingRow[] = [
   {
     keys: at(TASK, 'volume_mount.selinux_label'),
     effect: {
-      file: 'packages/containers/src/settings/request-effects.test.ts',
+      file: 'packages/containers/src/settings/request-effects.integration.test.ts',
       name: 'podman relabels a host volume with selinux_label, and docker does not',
     },
   },
-  testedIn('e2e/group-networks')(
+  testedIn('e2e/group-networks.system')(
     'connects the tasks of a group, forwards its ports, survives the agent and goes with the job',
     at(`${GROUP}.network`, 'mode port.to'),
   ),
-  testedIn('e2e/containers')('a container resolves the hostname of its group', at(GROUP, 'network.hostname')),
-  testedIn('e2e/reserved-cores')(
+  testedIn('e2e/containers.system')('a container resolves the hostname of its group', at(GROUP, 'network.hostname')),
+  testedIn('e2e/reserved-cores.system')(
     'a task has its cores for itself, and all others share the rest',
     at(TASK, 'resources.cores'),
   ),
-  testedIn('e2e/task-isolation')(
+  testedIn('e2e/task-isolation.system')(
     'a task owns its templates and artifacts, and its secrets are in memory until it ends',
     at(TASK, 'resources.secrets'),
   ),
-  testedIn('api/launches')(
+  testedIn('api/launches.integration')(
     'the task of a dispatched job gets the payload as a file, and the metadata as variables',
     at(TASK, 'dispatch_payload.file'),
   ),
-  testedIn('api/commands')('an action of the job runs beside its task', at(`${TASK}.action`, 'command args')),
+  testedIn('api/commands.integration')(
+    'an action of the job runs beside its task',
+    at(`${TASK}.action`, 'command args'),
+  ),
 ];
 
 const UNSUPPORTED: readonly SettingRow[] = [

@@ -1,9 +1,9 @@
 import type { EffectiveSettings, SettingRow } from './setting-row.js';
 
-const SERVICES = 'test/src/settings/service-effects.test.ts';
-const CONSUL = 'test/src/settings/consul-effects.test.ts';
-const TEMPLATES = 'test/src/settings/template-effects.test.ts';
-const CONTAINERS = 'test/src/e2e/containers.test.ts';
+const SERVICES = 'test/src/settings/service-effects.integration.test.ts';
+const CONSUL = 'test/src/settings/consul-effects.integration.test.ts';
+const TEMPLATES = 'test/src/settings/template-effects.integration.test.ts';
+const CONTAINERS = 'test/src/e2e/containers.system.test.ts';
 
 /** Keys of the services of groups and of tasks. The tests run each case in both places. */
 const ofServices = (...keys: readonly string[]): readonly string[] =>

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { skipUnless } from '@steppe/testing';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -59,7 +60,9 @@ test('a symlink from the new directory to the old one changes no path', async ()
 
 const hasOtherDevice = existsSync(OTHER_DEVICE) && statSync(OTHER_DEVICE).dev !== statSync(tmpdir()).dev;
 
-(hasOtherDevice ? test : test.skip)('on another file system, the old directory is used until it is empty', async () => {
+const testWithOtherDevice = skipUnless(test, hasOtherDevice, 'needs a second file system');
+
+testWithOtherDevice('on another file system, the old directory is used until it is empty', async () => {
   const far = mkdtempSync(join(OTHER_DEVICE, 'steppe-parents-'));
   try {
     expect(upgraded(far).root(NEW)).toBe(join(legacy, NEW));

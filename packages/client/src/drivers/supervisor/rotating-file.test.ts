@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { skipUnless } from '@steppe/testing';
 import {
   closeSync,
   mkdirSync,
@@ -51,7 +52,9 @@ test('rotates later without losing data if the next file could not be created', 
   expect(content()).toEqual({ 0: 'bbbb', 1: 'cc' });
 });
 
-(process.platform === 'linux' ? test : test.skip)('continues after its file descriptor was closed from outside', () => {
+const testOnLinux = skipUnless(test, process.platform === 'linux', 'needs Linux');
+
+testOnLinux('continues after its file descriptor was closed from outside', () => {
   const file = open();
   file.write(Buffer.from('aa'));
   const descriptor = readdirSync('/proc/self/fd').find((name) => {

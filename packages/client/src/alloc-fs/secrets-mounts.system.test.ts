@@ -1,0 +1,61 @@
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { RecordingLogger, removeDirectory, SimClock, skipUnless } from '@steppe/testing';
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, statfsSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { DiskAllocFolders } from './alloc-folders.js';
+import { allocId } from '../testing/example-alloc.js';
+import { mountProblem } from './mount-programs.js';
+import { SecretsMounts } from './secrets-mounts.js';
+
+const MIB = 1_024 * 1_024;
+const ID = allocId(1);
+const testWithMounts = skipUnless(test, mountProblem(tmpdir()) === undefined, 'needs root and mounts');
+
+let allocations = '';
+beforeEach(() => {
+  allocations = mkdtempSync(join(tmpdir(), 'steppe secrets-'));
+});
+afterEach(() => removeDirectory(allocations));
+
+/** The folders of a newly started agent. */
+function agent({ isEnabled = true } = {}) {
+  const logger = new RecordingLogger();
+  const secrets = new SecretsMounts({ allocations, isEnabled }, { clock: new SimClock(), logger });
+  return { folders: new DiskAllocFolders(allocations, { secrets }), secrets, logger };
+}
+
+const secretsOf = (task: string): string => join(allocations, ID, task, 'secrets');
+const isInMemory = (task: string): boolean => statSync(secretsOf(task)).dev !== statSync(allocations).dev;
+
+testWithMounts('each task has a tmpfs of its own size, which outlives the agent but not the allocation', async () => {
+  await agent().folders.make(ID, ['web', 'db'], [0, 3]);
+  const sizes = ['web', 'db'].map((task) => statfsSync(secretsOf(task))).map(({ blocks, bsize }) => blocks * bsize);
+  expect(sizes).toEqual([MIB, 3 * MIB]);
+  writeFileSync(join(secretsOf('web'), 'key'), 'secret');
+
+  const { folders, secrets, logger } = agent();
+  await folders.make(ID, ['web', 'db']);
+  expect(readFileSync(join(secretsOf('web'), 'key'), 'utf8')).toBe('secret');
+  await Promise.all([folders.discardSecrets(ID), secrets.flush()]);
+  expect([isInMemory('web'), readdirSync(secretsOf('web')), logger.messages('warn')]).toEqual([false, [], []]);
+});
+
+testWithMounts('the tmpfs returns after a reboot, and goes when the allocation is removed', async () => {
+  await agent().folders.make(ID, ['web']);
+  spawnSync('umount', [secretsOf('web')]);
+  const { folders } = agent();
+  await folders.make(ID, ['web']);
+  expect(isInMemory('web')).toBe(true);
+  await folders.remove(ID);
+  expect(existsSync(join(allocations, ID))).toBe(false);
+});
+
+test('without mounts the agent warns once, and no later agent hides the directory from a running task', async () => {
+  const { folders, logger } = agent({ isEnabled: false });
+  await folders.make(ID, ['web', 'db']);
+  expect(logger.messages('warn')).toEqual(['secrets of tasks are stored on disk']);
+  await agent().folders.make(ID, ['web']);
+  expect([isInMemory('web'), statSync(secretsOf('web')).mode & 0o777]).toEqual([false, 0o700]);
+});

@@ -1,0 +1,82 @@
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { Program, programOnPath } from '@steppe/testing';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { describeWith } from '../interop/describe-with-program.js';
+import { finished, steppePath, workerPath } from './built-agent.js';
+import type { ShellName } from './terminal-shell.js';
+import { showLine, TerminalShell } from './terminal-shell.js';
+
+const START_UP: Readonly<Record<ShellName, string>> = {
+  bash: '.bashrc',
+  zsh: '.zshrc',
+  fish: '.config/fish/config.fish',
+};
+const JOBS = ['web', 'evil;$(reboot)', 'data:import'];
+
+let folder: string;
+let agent: Server;
+let address: string;
+beforeAll(async () => {
+  folder = mkdtempSync(join(tmpdir(), 'steppe-completion-'));
+  for (const name of ['bin', 'jobs']) mkdirSync(join(folder, name));
+  symlinkSync(steppePath, join(folder, 'bin/steppe'));
+  for (const name of ['jobs/web.hcl', 'jobs/api.hcl', 'my job.hcl']) writeFileSync(join(folder, name), '');
+  agent = createServer((request, response) => {
+    const prefix = new URL(request.url ?? '', 'http://agent').searchParams.get('prefix') ?? '';
+    response.end(JSON.stringify(JOBS.filter((ID) => ID.startsWith(prefix)).map((ID) => ({ ID }))));
+  });
+  await new Promise<void>((resolve) => agent.listen(0, '127.0.0.1', resolve));
+  address = `http://127.0.0.1:${(agent.address() as AddressInfo).port}`;
+});
+afterAll(() => {
+  agent.close();
+  rmSync(folder, { recursive: true });
+});
+
+test('the worker program completes its flags', async () => {
+  const environment = { COMP_LINE: 'steppe-worker -data-dir=x -log-level=d' };
+  expect(await finished(new Program(workerPath, [], { environment }))).toEqual({ code: 0, text: '-log-level=debug\n' });
+});
+
+describe.each(Object.keys(START_UP) as readonly ShellName[])('%s', (name) => {
+  describeWith(programOnPath(name), `${name} is not installed`)('with completion installed', () => {
+    let shell: TerminalShell;
+    beforeAll(async () => {
+      const file = join(folder, START_UP[name]);
+      mkdirSync(dirname(file), { recursive: true });
+      writeFileSync(file, showLine(name));
+      const environment = { HOME: folder, XDG_CONFIG_HOME: undefined, ZDOTDIR: undefined };
+      expect(
+        await finished(new Program(join(folder, 'bin/steppe'), ['-autocomplete-install'], { environment })),
+      ).toMatchObject({
+        code: 0,
+      });
+      shell = new TerminalShell(name, {
+        home: folder,
+        cwd: folder,
+        environment: { NOMAD_ADDR: address, PATH: `${folder}/bin:${process.env['PATH']}` },
+      });
+    });
+    afterAll(() => shell.stop());
+
+    test.each([
+      ['steppe job val', 'steppe job validate '],
+      ['steppe monitor -log-l', 'steppe monitor -log-level '],
+      ['steppe monitor -log-level=w', 'steppe monitor -log-level=warn '],
+      ['steppe run my', String.raw`steppe run my\ job.hcl `],
+      ['steppe run "my', 'steppe run "my job.hcl" '],
+      ['steppe run jo', 'steppe run jobs/'],
+      ['steppe run ~/jobs/w', 'steppe run ~/jobs/web.hcl '],
+      ['steppe run -var-file=jobs/w', 'steppe run -var-file=jobs/web.hcl '],
+      ['steppe job status data:', 'steppe job status data:import '],
+      ['steppe job stop ev', String.raw`steppe job stop evil\;\$\(reboot\) `],
+    ])('%s becomes %s', async (typed, line) => {
+      expect(await shell.complete(typed)).toBe(line);
+    });
+  });
+});

@@ -1,0 +1,83 @@
+import { afterAll, expect, test } from '@jest/globals';
+import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
+import { readFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { execFileSync } from 'node:child_process';
+import { JobWriter } from '../chaos/job-writer.js';
+import type { RunningAgent } from './cluster-agents.js';
+import { ClusterAgents, get, getJson } from './cluster-agents.js';
+
+/** Paths of etcd programs, in the order of a supported upgrade. */
+const [FIRST, ...LATER] = process.env['STEPPE_TEST_ETCD_UPGRADE']?.split(delimiter) ?? [];
+const withPrograms = skipUnless(test, LATER.length > 0, 'STEPPE_TEST_ETCD_UPGRADE is not set');
+const WITHIN_MS = 90_000;
+
+const agents = new ClusterAgents();
+const hosts = new Map(['a', 'b', 'c'].map((name) => [name, ownLoopbackHost()]));
+const running = new Map<string, RunningAgent>();
+const urls = (): readonly string[] => [...running.values()].map(({ url }) => url);
+
+afterAll(async () => {
+  await agents.killAll();
+  agents.removeFiles();
+});
+
+/** Starts or restarts a server, and waits until it is healthy with this program. */
+async function run(name: string, program: string, expectServers = 3): Promise<void> {
+  const before = running.get(name);
+  running.delete(name);
+  if (before !== undefined) await agents.end(before, 'SIGINT');
+  const agent = await agents.server({
+    name,
+    host: hosts.get(name) ?? '',
+    seeds: [...hosts.values()],
+    region: 'one',
+    server: `bootstrap_expect = ${expectServers} raft_multiplier = 2 state { engine = "etcd" etcd { program = "${program}" } }`,
+    rest: 'autopilot { server_stabilization_time = "1s" }',
+  });
+  running.set(name, agent);
+  const [, version] = /etcd Version: (\S+)/.exec(execFileSync(program, ['--version'], { encoding: 'utf8' })) ?? [];
+  await eventually(WITHIN_MS, async () => {
+    expect(await get(`${agent.url}/v1/agent/health`)).toMatchObject({ status: 200 });
+    const notes: unknown = JSON.parse(readFileSync(join(agents.folder, name, 'server/etcd/member.json'), 'utf8'));
+    expect(notes).toMatchObject({ etcd: { last: version } });
+  });
+}
+
+withPrograms(
+  'three servers upgrade etcd one at a time, can roll the first one back, and lose no write',
+  async () => {
+    let current = FIRST ?? '';
+    // Later servers join as learners, whose promotion some releases of 3.5 store incompletely.
+    await run('a', current, 1);
+    for (const name of ['b', 'c']) await run(name, current);
+    await eventually(WITHIN_MS, async () => {
+      const { Servers } = await getJson<{ Servers: { Voter: boolean }[] }>(
+        `${urls()[0]}/v1/operator/raft/configuration`,
+      );
+      expect(Servers.filter(({ Voter }) => Voter)).toHaveLength(3);
+    });
+    const writer = new JobWriter(urls, { pauseMs: 250 });
+    try {
+      for (const next of LATER) {
+        const steps = [
+          ['a', next],
+          ['a', current],
+          ['a', next],
+          ['b', next],
+          ['c', next],
+        ] as const;
+        for (const [name, program] of steps) {
+          await run(name, program);
+          const { acknowledged } = writer;
+          await eventually(WITHIN_MS, () => expect(writer.acknowledged).toBeGreaterThan(acknowledged + 20));
+        }
+        current = next;
+      }
+    } finally {
+      await writer.stop();
+    }
+    for (const url of urls()) expect(await writer.lost(url)).toEqual([]);
+  },
+  900_000,
+);

@@ -1,0 +1,165 @@
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { eventually, ownLoopbackHost, Program, skipUnless } from '@steppe/testing';
+import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { chmodSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { connect } from 'node:net';
+import { join } from 'node:path';
+import { finished, steppe, steppePath } from './built-agent.js';
+import { ClusterAgents, getJson, request } from './cluster-agents.js';
+
+const canIsolate =
+  process.getuid?.() === 0 && spawnSync('unshare', ['--mount', '--pid', '--fork', 'true']).status === 0;
+
+interface Alloc {
+  readonly ID: string;
+  readonly JobVersion: number;
+  readonly ClientStatus: string;
+  readonly TaskStates: Readonly<Record<string, { readonly Events: readonly { readonly DisplayMessage: string }[] }>>;
+}
+
+const describeWithNamespaces = skipUnless(describe, canIsolate, 'needs root and namespaces');
+
+describeWithNamespaces('a node that runs jobs of others (needs root and namespaces)', () => {
+  const agents = new ClusterAgents();
+  const host = ownLoopbackHost();
+  const url = `http://${host}:4646`;
+  const artifacts = createServer((_, response) => response.end('downloaded\n'));
+  let agent: Program;
+
+  async function startAgent(): Promise<void> {
+    const system = ['/bin', '/lib', '/lib64', '/usr', '/etc/passwd'].map((path) => `"${path}" = "${path}"`);
+    const rest = `
+      client {
+        enabled = true
+        options {
+          "user.denylist" = "root,daemon"
+          "user.checked_drivers" = "exec,raw_exec"
+          "env.denylist" = "HIDDEN"
+        }
+        # A careless choice, which contains the agent's configuration and data.
+        chroot_env { ${system.join('\n')} \n "${agents.folder}" = "/node" }
+      }
+      plugin "raw_exec" { config { enabled = true } }`;
+    const file = agents.serverFile({
+      name: 'one',
+      host,
+      seeds: [],
+      region: 'one',
+      server: 'bootstrap_expect = 1',
+      rest,
+    });
+    agent = new Program(steppePath, ['agent', `-config=${file}`], { environment: { HIDDEN: '1', SHOWN_TOKEN: '2' } });
+    await agent.waitFor('==> Steppe agent started!');
+  }
+
+  async function stopAgent(): Promise<void> {
+    agent.kill('SIGTERM');
+    await agent.exit;
+  }
+
+  beforeAll(async () => {
+    chmodSync(agents.folder, 0o755);
+    writeFileSync(join(agents.folder, 'public'), 'public\n');
+    await once(artifacts.listen(0, host), 'listening');
+    await startAgent();
+  });
+  afterAll(async () => {
+    artifacts.close();
+    const jobs = await getJson<{ ID: string }[]>(`${url}/v1/jobs`);
+    for (const { ID } of jobs) await request(`${url}/v1/job/${ID}`, { method: 'DELETE' });
+    await eventually(30_000, async () => {
+      const allocs = await getJson<Alloc[]>(`${url}/v1/allocations`);
+      expect(allocs.filter(({ ClientStatus }) => !['complete', 'failed'].includes(ClientStatus))).toEqual([]);
+    });
+    await stopAgent();
+    agents.removeFiles();
+  });
+
+  async function run(ID: string, script: string, { status = 'complete', task = {}, group = {}, version = 0 } = {}) {
+    const Config = { command: '/bin/sh', args: ['-c', script] };
+    const Tasks = [
+      { Name: 't', Driver: 'exec', Config, KillTimeout: 1e8, Resources: { CPU: 1, MemoryMB: 32 }, ...task },
+    ];
+    const once = { RestartPolicy: { Attempts: 0, Mode: 'fail' }, ReschedulePolicy: { Attempts: 0, Unlimited: false } };
+    const Job = { ID, Type: 'batch', TaskGroups: [{ Name: 'g', ...once, Tasks, ...group }] };
+    await eventually(30_000, async () => {
+      expect((await request(`${url}/v1/jobs`, { method: 'PUT', body: { Job } })).status).toBe(200);
+    });
+    const alloc = await eventually(30_000, async () => {
+      const found = (await getJson<Alloc[]>(`${url}/v1/job/${ID}/allocations`)).find(
+        (each) => each.JobVersion === version,
+      );
+      if (found?.ClientStatus !== status) throw new Error(`${ID}: ${JSON.stringify(found)}`);
+      return found;
+    });
+    const output = async () =>
+      (await request(`${url}/v1/client/fs/logs/${alloc.ID}?task=t&type=stdout&plain=true`)).text;
+    const events = alloc.TaskStates['t']?.Events.map(({ DisplayMessage }) => DisplayMessage);
+    return { id: alloc.ID, output, events, folder: join(agents.folder, 'one/alloc', alloc.ID) };
+  }
+
+  test.each([
+    ['exec', '0'],
+    ['raw_exec', 'daemon'],
+  ])('user.denylist refuses %s as %s', async (Driver, User) => {
+    const { events } = await run(`denied-${User}`, 'true', { status: 'failed', task: { Driver, User } });
+    expect(events).toContain(`validate: running as user "${User}" is disallowed`);
+  });
+
+  test("a task sees chroot_env without the agent's files, and its environment without env.denylist", async () => {
+    const script =
+      'cat /node/public /node/one.hcl; ls /node/one /etc/ 2>/dev/null | grep -v :; echo "[$HIDDEN$SHOWN_TOKEN]"';
+    expect(await (await run('view', script)).output()).toBe('public\npasswd\n[2]\n');
+  });
+
+  test('a task owns its templates and artifacts, and its secrets are in memory until it ends', async () => {
+    const source = `http://${host}:${(artifacts.address() as AddressInfo).port}/file`;
+    const task = {
+      Resources: { CPU: 1, MemoryMB: 32, SecretsMB: 2 },
+      Templates: ['secrets/key', '../alloc/new/key'].map((DestPath) => ({
+        DestPath,
+        Perms: '0600',
+        EmbeddedTmpl: 'key\n',
+      })),
+      Artifacts: ['local/app', 'secrets/app'].map((RelativeDest) => ({ GetterSource: source, RelativeDest })),
+    };
+    const script = `set -e; cat /secrets/key /alloc/new/key /secrets/app/file; touch /local/app/file /local/app/new /alloc/logs/own
+      df --output=fstype,size /secrets | tail -1 | tr -s ' '`;
+    const { output, folder } = await run('files', script, { task });
+    expect(await output()).toBe('key\nkey\ndownloaded\ntmpfs 2048\n');
+    expect(readdirSync(join(folder, 't')).toSorted()).toEqual(['local', 'secrets', 'tmp']);
+    await eventually(30_000, () => expect(readdirSync(join(folder, 't/secrets'))).toEqual([]));
+  });
+
+  test('links of a task mislead neither a restarted agent nor the next allocation', async () => {
+    const outside = join(agents.folder, 'outside');
+    mkdirSync(outside, { mode: 0o700 });
+    const script = `set -e; echo kept >/secrets/own; cd /alloc; for name in data tmp logs; do mv $name $name.old; ln -s ${outside} $name; done
+      touch /local/done; exec sleep 600`;
+    const group = { EphemeralDisk: { SizeMB: 101, Sticky: true } };
+    const first = await run('links', script, { status: 'running', group });
+    await eventually(30_000, () => statSync(join(first.folder, 't/local/done')));
+    await stopAgent();
+    await startAgent();
+    await eventually(30_000, async () => {
+      const command = steppe('exec', `-address=${url}`, '-i=false', first.id, 'cat', '/secrets/own');
+      expect(await finished(command)).toEqual({ code: 0, text: 'kept\n' });
+    });
+    const second = await run('links', 'ls /local; touch /alloc/data/new', { group, version: 1 });
+    expect(await second.output()).toBe('done\n');
+    await request(`${url}/v1/client/allocation/${first.id}/gc`, { method: 'PUT' });
+    expect([statSync(outside).mode & 0o7777, readdirSync(outside)]).toEqual([0o700, []]);
+    expect(statSync(first.folder, { throwIfNoEntry: false })).toBeUndefined();
+  });
+
+  test('the socket of a task accepts 100 connections', async () => {
+    const { folder } = await run('socket', 'exec sleep 600', { status: 'running' });
+    const sockets = Array.from({ length: 105 }, () => connect(join(folder, 't/secrets/api.sock')).resume());
+    for (const socket of sockets) socket.on('error', () => undefined);
+    await eventually(30_000, () => expect(sockets.filter(({ closed }) => closed)).toHaveLength(5));
+    for (const socket of sockets) socket.destroy();
+  });
+});

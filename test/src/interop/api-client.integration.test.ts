@@ -1,0 +1,115 @@
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import type { HttpRouteContribution as HttpRouteContributionType } from '@steppe/agent';
+import { bytes, defineRoute } from '@steppe/agent';
+import { HttpRouteContribution } from '@steppe/agent/di';
+import { eventually, ownLoopbackHost, programOnPath } from '@steppe/testing';
+import { build } from 'esbuild';
+import { ContainerModule } from 'inversify';
+import { execFile, spawn } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { chromium } from 'playwright-core';
+import type { TestAgent } from '../api/test-agent.js';
+import { startDevAgent } from '../api/test-agent.js';
+import { root } from '../workspace/workspace-folders.js';
+import { CHROMIUM, describeWith } from './describe-with-program.js';
+
+const run = promisify(execFile);
+const ADDRESS = 'http://127.0.0.1:4646';
+const example = readFileSync(join(root, 'docs/alone/src/api.ts'), 'utf8');
+const [, printed = ''] =
+  /prints:\n\n```\n([^]*?)```/.exec(readFileSync(join(root, 'packages/api/README.md'), 'utf8')) ?? [];
+const folder = mkdtempSync(join(tmpdir(), 'steppe-api-'));
+let agent: TestAgent;
+let page = '';
+
+/** The example as one script for another address. */
+async function bundled(address: string, platform: 'node' | 'browser'): Promise<string> {
+  const { outputFiles } = await build({
+    stdin: { contents: example.replace(ADDRESS, address), loader: 'ts', resolveDir: join(root, 'docs/alone') },
+    bundle: true,
+    write: false,
+    format: 'esm',
+    platform,
+    conditions: ['@steppe/source'],
+  });
+  return outputFiles[0]?.text ?? '';
+}
+
+async function runInNode(address: string): Promise<string> {
+  const file = join(folder, 'example.mjs');
+  writeFileSync(file, await bundled(address, 'node'));
+  return (await run(process.execPath, [file])).stdout;
+}
+
+/** A page of the agent itself, because agents let pages of other servers only read. */
+class ExamplePage implements HttpRouteContributionType {
+  readonly routes = [
+    defineRoute({
+      path: '/example',
+      methods: ['GET'],
+      summary: 'Show the output of the example.',
+      acl: undefined,
+      handle: () => bytes(page, { 'Content-Type': 'text/html; charset=utf-8' }),
+    }),
+  ];
+}
+
+beforeAll(async () => {
+  const pages = new ContainerModule(({ bind }) => void bind(HttpRouteContribution).toConstantValue(new ExamplePage()));
+  agent = await startDevAgent({ settings: { name: 'alder' }, modules: [pages] });
+});
+afterAll(async () => {
+  await agent.stop();
+  rmSync(folder, { recursive: true });
+});
+
+test('the example in the README of @steppe/api runs in Node', async () => {
+  expect(await runInNode(agent.url)).toBe(printed);
+});
+
+describeWith(CHROMIUM, 'chromium is not installed')('the example in the README of @steppe/api', () => {
+  test('runs in Chromium', async () => {
+    const show = 'const show = (text) => document.querySelector("pre").append(text, "\\n");';
+    const log = 'console.log = (...all) => show(all.map((each) => each.colour ?? each).join(" "));';
+    page = `<!doctype html><pre></pre><script type="module">${show}${log}${await bundled(agent.url, 'browser')}</script>`;
+    const browser = await chromium.launch({ executablePath: CHROMIUM ?? '' });
+    try {
+      const tab = await browser.newPage();
+      await tab.goto(`${agent.url}/example`);
+      await tab.getByText('404').waitFor();
+      expect(await tab.locator('pre').textContent()).toBe('alder ready\nblue\n404 job not found\n');
+    } finally {
+      await browser.close();
+    }
+  });
+});
+
+const NOMAD = programOnPath('nomad');
+describeWith(NOMAD, 'STEPPE_TEST_NOMAD is not set')(
+  'the example in the README of @steppe/api, with a Nomad agent',
+  () => {
+    test('prints the same', async () => {
+      const host = ownLoopbackHost();
+      const config = join(folder, 'nomad.hcl');
+      writeFileSync(
+        config,
+        'client { options = { "driver.allowlist" = "none", "fingerprint.denylist" = "consul,vault,env_aws,env_azure,env_digitalocean,env_gce" } }',
+      );
+      const args = ['agent', '-dev', '-node=alder', `-bind=${host}`, `-config=${config}`];
+      const nomad = spawn(NOMAD ?? '', args, { stdio: 'ignore' });
+      try {
+        await eventually(30_000, async () => {
+          const nodes = await (await fetch(`http://${host}:4646/v1/nodes`)).text();
+          expect(nodes).toContain('"ready"');
+        });
+        expect(await runInNode(`http://${host}:4646`)).toBe(printed);
+      } finally {
+        nomad.kill('SIGINT');
+        await new Promise((resolve) => nomad.once('exit', resolve));
+      }
+    });
+  },
+);

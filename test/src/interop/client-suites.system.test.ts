@@ -1,0 +1,104 @@
+import { afterAll, expect, test } from '@jest/globals';
+import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { startBuiltAgent, steppePath } from '../e2e/built-agent.js';
+import { describeWith, GO_FOR_SUITES as GO, PYTHON_FOR_SUITES as PYTHON } from './describe-with-program.js';
+import type { Run, RunOptions } from './run-to-end.js';
+import { runToEnd } from './run-to-end.js';
+import type { KnownTests, SuiteResults } from './suite-results.js';
+import { goResults, pytestResults, unexpected } from './suite-results.js';
+
+const source = (name: string): string => fileURLToPath(new URL(`../../${name}`, import.meta.url));
+const folder = mkdtempSync(join(tmpdir(), 'steppe-client-suites-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const KNOWN = JSON.parse(readFileSync(source('known-failures.json'), 'utf8')) as Readonly<
+  Record<'go' | 'python', KnownTests>
+>;
+const NOTHING_UNEXPECTED = { failed: {}, passed: [], absent: [] };
+const SUITE_WAIT_MS = 40 * 60_000;
+const TESTED_VERSION = '2.0.6';
+
+/** Runs a program that has to succeed. */
+async function mustRun(file: string, args: readonly string[], options: RunOptions): Promise<Run> {
+  const run = await runToEnd(file, args, options);
+  if (run.code !== 0) throw new Error(`${file} ${args.join(' ')} failed (${String(run.code)}):\n${run.text}`);
+  return run;
+}
+
+describeWith(GO, 'needs STEPPE_TEST_CLIENTS=1 and Go')("the official Go client's own tests", () => {
+  test(
+    'fail only where Steppe lacks a feature',
+    async () => {
+      // The tests start agents of their own, with the `nomad` that they find on the path.
+      const program = `#!/bin/sh\nexec '${process.execPath}' '${steppePath}' "$@"\n`;
+      writeFileSync(join(folder, 'nomad'), program, { mode: 0o755 });
+      const env = {
+        ...process.env,
+        PATH: `${folder}${delimiter}${process.env['PATH'] ?? ''}`,
+        GOTOOLCHAIN: 'local',
+        GOFLAGS: '-mod=readonly',
+        TMPDIR: folder,
+      };
+      const go = GO ?? '';
+      const client = 'github.com/hashicorp/nomad/api';
+      const module = { cwd: source('go-client'), env };
+      await mustRun(go, ['mod', 'download', client], module);
+      const { text } = await mustRun(go, ['list', '-m', '-f', '{{.Dir}}', client], module);
+      const run = async (...flags: readonly string[]): Promise<SuiteResults> => {
+        const args = ['test', '-json', '-count=1', '-timeout=30m', ...flags, '.'];
+        return goResults((await runToEnd(go, args, { cwd: text.trim(), env })).text);
+      };
+      const { fails, skipped } = KNOWN.go;
+      const first = await run(`-skip=${only(Object.keys(skipped))}`);
+      // Many tests wait only a few seconds for an agent, which is too short on a busy machine.
+      const again = Object.keys(unexpected(first, fails).failed);
+      const second = again.length === 0 ? [] : await run('-parallel=1', `-run=${only(again)}`);
+      expect(unexpected(new Map([...first, ...second]), fails)).toEqual(NOTHING_UNEXPECTED);
+    },
+    SUITE_WAIT_MS,
+  );
+});
+
+/** A pattern that matches these names and no others. */
+const only = (names: readonly string[]): string => `^(${names.join('|')})$`;
+
+describeWith(PYTHON, 'needs STEPPE_TEST_CLIENTS=1 and Python')("python-nomad's own tests", () => {
+  test(
+    'fail only where Steppe lacks a feature',
+    async () => {
+      const support = source('python-client');
+      const python = join(folder, 'python', 'bin', 'python');
+      const pip = (...args: readonly string[]): Promise<Run> =>
+        mustRun(python, ['-m', 'pip', '--disable-pip-version-check', ...args], { cwd: folder });
+      await mustRun(PYTHON ?? '', ['-m', 'venv', join(folder, 'python')], { cwd: folder });
+      await pip('install', '-r', join(support, 'requirements.txt'));
+      // Only the source archive has the tests.
+      const release = /^python-nomad==.*$/m.exec(readFileSync(join(support, 'requirements.txt'), 'utf8'))?.[0] ?? '';
+      await pip('download', '--no-deps', '--no-binary=:all:', release);
+      const archive = readdirSync(folder).find((name) => name.endsWith('.tar.gz')) ?? '';
+      await mustRun('tar', ['-xzf', archive, '--strip-components=1'], { cwd: folder });
+      for (const name of readdirSync(support))
+        copyFileSync(join(support, name), join(folder, name.endsWith('.py') ? 'tests' : '', name));
+
+      // The tests use this name and both default ports.
+      const agent = await startBuiltAgent('-node=pynomad1', '-acl-enabled');
+      try {
+        const env = { ...process.env, NOMAD_IP: agent.host, NOMAD_PORT: '4646', NOMAD_VERSION: TESTED_VERSION };
+        const { fails, skipped } = KNOWN.python;
+        const deselected = Object.keys(skipped).map((name) => `--deselect=${name}`);
+        const { text } = await runToEnd(python, ['-m', 'pytest', '-rA', '--tb=short', ...deselected, 'tests'], {
+          cwd: folder,
+          env,
+        });
+        expect(unexpected(pytestResults(text), fails)).toEqual(NOTHING_UNEXPECTED);
+      } finally {
+        agent.program.kill('SIGINT');
+        await agent.program.exit;
+      }
+    },
+    SUITE_WAIT_MS,
+  );
+});

@@ -1,0 +1,112 @@
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { skipUnless } from '@steppe/testing';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { BuiltNode, shell } from './built-node.js';
+
+const [strict, loose] = [new BuiltNode(), new BuiltNode()];
+const at = (...names: readonly string[]): string => join(strict.directory, ...names);
+const ORIGIN = `${strict.host}:8000`;
+const canIsolate = process.getuid?.() === 0 && spawnSync('unshare', ['--mount', 'true']).status === 0;
+const contents: Record<string, Buffer> = {
+  '/large': Buffer.alloc(20_000),
+  '/zeros.gz': gzipSync(Buffer.alloc(200_000)),
+};
+const files = createServer(({ url = '' }, response) => {
+  if (url.includes('silent')) return;
+  const path = at(url.replace(/\?.*/, ''));
+  const content = contents[url] ?? (existsSync(path) ? readFileSync(path) : undefined);
+  response.writeHead(content === undefined ? 404 : 200).end(content);
+});
+
+/** Git, after it has left a mark wherever it can write. */
+const GIT = `#!/bin/sh
+for place in granted other; do touch ${at('$place', '$MARK')} 2>/dev/null; done
+exec ${execFileSync('sh', ['-c', 'command -v git'], { encoding: 'utf8' }).trim()} "$@"`;
+
+beforeAll(async () => {
+  for (const name of ['bin', 'granted', 'other', 'repository']) mkdirSync(at(name));
+  writeFileSync(at('bin', 'git'), GIT, { mode: 0o755 });
+  const script = `git init -q; ln -s /etc link; git add .; git -c user.name=a -c user.email=a@a.test commit -qm a
+    git update-server-info; touch a b c; tar czf ../three.tar.gz a b c`;
+  execFileSync('sh', ['-ec', script], { cwd: at('repository') });
+  contents['/three.tar.gz'] = readFileSync(at('three.tar.gz'));
+  await once(files.listen(8_000, strict.host), 'listening');
+  const start = (node: BuiltNode, MARK: string, text: string) =>
+    node.start(
+      `client {
+         options { "driver.allowlist" = "raw_exec" "driver.raw_exec.enable" = "1" "alloc_dir.mounts" = "false" }
+         artifact { set_environment_variables = "PATH,MARK" ${text} }
+       }`,
+      { MARK, PATH: `${at('bin')}:${process.env['PATH']}` },
+    );
+  await Promise.all([
+    start(
+      strict,
+      'strict',
+      `http_max_size = "15kB" decompression_size_limit = "100kB" decompression_file_count_limit = 2
+      filesystem_isolation_extra_paths = ["d:rw:${at('granted')}"]`,
+    ),
+    start(loose, 'loose', 'disable_filesystem_isolation = true disable_artifact_inspection = true'),
+  ]);
+});
+afterAll(async () => {
+  files.close().closeAllConnections();
+  await Promise.all([strict.remove(), loose.remove()]);
+});
+
+const download = (node: BuiltNode, GetterSource: string) =>
+  node.run('raw_exec', shell('true'), { Artifacts: [{ GetterSource, RelativeDest: 'local/got' }] });
+
+test.concurrent.each([
+  ['http_max_size', 'large'],
+  ['decompression_size_limit', 'zeros.gz'],
+  ['decompression_file_count_limit', 'three.tar.gz'],
+])('%s refuses what the default admits', async (_key, name) => {
+  const outcomes = await Promise.all([strict, loose].map((node) => download(node, `http://${ORIGIN}/${name}`)));
+  expect(outcomes.map(({ status }) => status)).toEqual(['failed', 'complete']);
+});
+
+const testWithNamespaces = skipUnless(test, canIsolate, 'needs root and namespaces');
+
+describe('a repository', () => {
+  const source = `git::http://${ORIGIN}/repository/.git`;
+
+  test('may have links that lead out only with disable_artifact_inspection, and Git gets the listed variables', async () => {
+    const outcomes = await Promise.all([strict, loose].map((node) => download(node, source)));
+    expect(outcomes).toMatchObject([
+      { status: 'failed', events: expect.stringMatching(/link/) },
+      { status: 'complete' },
+    ]);
+    expect(existsSync(at('granted', 'loose'))).toBe(true);
+  });
+
+  testWithNamespaces('is fetched with write access to the extra paths only, unless isolation is disabled', async () => {
+    await Promise.all([strict, loose].map((node) => download(node, source)));
+    const marks = [at('granted', 'strict'), at('other', 'strict'), at('other', 'loose')];
+    expect(marks.map(existsSync)).toEqual([true, false, true]);
+  });
+});
+
+test('downloads that stall end at the timeouts for HTTP, Git and S3', async () => {
+  await loose.stop();
+  await loose.start(
+    `client {
+       options { "driver.allowlist" = "raw_exec" "driver.raw_exec.enable" = "1" "alloc_dir.mounts" = "false" }
+       artifact { http_read_timeout = "100ms" git_timeout = "100ms" s3_timeout = "100ms" }
+     }`,
+  );
+  const keys = 'aws_access_key_id=a&aws_access_key_secret=b';
+  const sources = [
+    `http://${ORIGIN}/silent`,
+    `git::http://${ORIGIN}/silent`,
+    `s3::http://${ORIGIN}/bucket/silent?${keys}`,
+  ];
+  for (const { events } of await Promise.all(sources.map((source) => download(loose, source)))) {
+    expect(events).toContain('the download took longer');
+  }
+});

@@ -1,0 +1,92 @@
+import { afterAll, expect, test } from '@jest/globals';
+import { isAlive } from '@steppe/runtime';
+import { eventually, ownLoopbackHost, programOnPath, removeDirectory } from '@steppe/testing';
+import { ask } from '../e2e/token-requests.js';
+import { describeWith } from '../interop/describe-with-program.js';
+import { root } from '../workspace/workspace-folders.js';
+import { buildRelease, LAST_RELEASE } from './releases.js';
+import { emptyRegion } from './stored-regions.js';
+import type { AgentPlan, AllocationStub, TestRegion } from './test-region.js';
+import { MANAGEMENT_TOKEN } from './test-region.js';
+import { jobFiles, populate, READER_TOKEN } from './workload.js';
+
+/** The suite builds the last release, which takes minutes, so it runs only on request. */
+const ETCD = process.env['STEPPE_TEST_UPGRADE'] === '1' ? programOnPath('etcd') : undefined;
+const LASTING = new Set(['web', 'everywhere', 'rich']);
+
+/** Each lasting allocation with the pids that its task has printed, read from its node. */
+async function tasksOf(region: TestRegion): Promise<readonly unknown[]> {
+  return eventually(120_000, async () => {
+    const all = await region.get<readonly AllocationStub[]>('/v1/allocations');
+    return Promise.all(
+      all
+        .filter(({ JobID }) => LASTING.has(JobID))
+        .map(async ({ ID, ClientStatus, DesiredStatus, TaskStates }) => {
+          const path = `/v1/client/fs/cat/${ID}?path=alloc/logs/main.stdout.0`;
+          const { text } = await ask(region, path, { token: MANAGEMENT_TOKEN });
+          expect(text).toMatch(/^pid \d+\n/);
+          const isRunning = isAlive(Number(/\d+/.exec(text)?.[0]));
+          return { ID, ClientStatus, DesiredStatus, restarts: TaskStates?.['main']?.Restarts, text, isRunning };
+        }),
+    );
+  });
+}
+
+/** Runs a new job on every node, which needs the leader, a scheduler and all nodes. */
+async function probe(region: TestRegion, id: string, nodes: number): Promise<void> {
+  const task = { Name: 'main', Driver: 'raw_exec', Config: { command: '/bin/true' } };
+  const Job = { ID: id, Type: 'sysbatch', TaskGroups: [{ Name: 'g', Tasks: [task] }] };
+  await eventually(120_000, () => region.put('/v1/jobs', { Job }));
+  await region.allocations(id, 'complete', nodes);
+}
+
+describeWith(ETCD, 'needs STEPPE_TEST_UPGRADE=1 and etcd')('a region of the last release', () => {
+  const hosts = [ownLoopbackHost(), ownLoopbackHost(), ownLoopbackHost()];
+  const server = `bootstrap_expect = 3\nraft_multiplier = 2\nserver_join {\nretry_join = ${JSON.stringify(hosts)}\nretry_interval = "1s"\n}`;
+  const client = `servers = ${JSON.stringify(hosts.map((host) => `${host}:4647`))}`;
+  const servers: readonly AgentPlan[] = hosts.map((host, i) => ({ name: `s${i}`, host, server }));
+  const nodes: readonly AgentPlan[] = [0, 1].map((i) => ({ name: `c${i}`, host: ownLoopbackHost(), client }));
+  let region: TestRegion | undefined;
+  afterAll(async () => {
+    await region?.stopAll('SIGKILL');
+    if (region !== undefined) removeDirectory(region.directory);
+  });
+
+  test('is upgraded one agent at a time, and no task restarts', async () => {
+    const old = buildRelease(LAST_RELEASE);
+    const own = emptyRegion(hosts[0] ?? '');
+    region = own;
+    await Promise.all([...servers, ...nodes].map((agent) => own.start(old, agent)));
+    await populate(own, LAST_RELEASE, old, nodes.length);
+    const tasks = await tasksOf(own);
+    expect(tasks).toMatchObject(
+      Array.from({ length: 5 }, () => ({ ClientStatus: 'running', restarts: 0, isRunning: true })),
+    );
+
+    // One node before the servers and one after them, so that each version serves the other.
+    for (const agent of [...nodes.slice(0, 1), ...servers, ...nodes.slice(1)]) {
+      await own.stop(agent.name);
+      await own.start(root, agent);
+      await own.until<{ Healthy: boolean; FailureTolerance: number }>(
+        '/v1/operator/autopilot/health',
+        ({ Healthy, FailureTolerance }) => Healthy && FailureTolerance === 1,
+      );
+      await probe(own, `after-${agent.name}`, nodes.length);
+      for (const { host } of [...servers, ...nodes]) {
+        await eventually(120_000, async () => {
+          expect((await ask({ url: `http://${host}:4646` }, '/v1/jobs', { token: READER_TOKEN })).status).toBe(200);
+        });
+      }
+      expect([agent.name, await tasksOf(own)]).toEqual([agent.name, tasks]);
+    }
+
+    for (const [id, text] of Object.entries(jobFiles(LAST_RELEASE))) {
+      await own.cli(root, ['job', 'run', '-detach', own.write(`${id}.job.hcl`, text)]);
+    }
+    await probe(own, 'at-last', nodes.length);
+    await own.settle();
+    expect(await tasksOf(own)).toEqual(tasks);
+    // Not with `fetch`, whose replies are compared with the description that the old server has given.
+    expect((await own.cli(root, ['operator', 'api', '/v1/operator/state/unreadable'])).trim()).toBe('[]');
+  }, 1_800_000);
+});
