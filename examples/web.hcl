@@ -20,7 +20,7 @@ job "web" {
       driver = "node"
 
       config {
-        # `npm start` sets this variable to the folder of the examples.
+        # `npm start` sets this variable to the directory of the examples.
         module = "${meta.examples}/web.mjs"
         args   = ["Hello"]
       }

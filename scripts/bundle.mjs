@@ -1,4 +1,4 @@
-// Bundles the app in the current folder from its sources: one start-up file, and one chunk per command that is loaded on demand.
+// Bundles the app in the current directory from its sources: one start-up file, and one chunk per command that is loaded on demand.
 import { readFileSync, rmSync } from 'node:fs';
 import { basename } from 'node:path';
 import { build } from 'esbuild';
@@ -80,9 +80,9 @@ const commonJs = await build({
   ...inputs,
 });
 const metafiles = [metafile, commonJs.metafile];
-for (const [name, folder] of later) {
+for (const [name, directory] of later) {
   const library = await build({
-    stdin: { contents: `module.exports = require('${name}');`, resolveDir: folder },
+    stdin: { contents: `module.exports = require('${name}');`, resolveDir: directory },
     outfile: `${OUT}/${name}.cjs`,
     ...compact,
     bundle: true,

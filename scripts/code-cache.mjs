@@ -10,7 +10,7 @@ const { SourceTextModule, compileFunction } = vm;
 /** Reading the code cache of a smaller module takes as long as compiling it. */
 const LARGE = 10_000;
 /** A code cache is valid for one version of V8 and one set of flags. */
-const folder = fileURLToPath(new URL(`../.cache/compiled/${cachedDataVersionTag()}`, import.meta.url));
+const directory = fileURLToPath(new URL(`../.cache/compiled/${cachedDataVersionTag()}`, import.meta.url));
 /** The code of each file that this process has loaded, and its code cache if it can have one. */
 const loaded = new Map();
 
@@ -50,7 +50,7 @@ function codeCache(name, code) {
   const known = { code };
   loaded.set(name, known);
   if (hasDynamicImport(code)) return known;
-  const file = join(folder, createHash('sha1').update(code).digest('hex'));
+  const file = join(directory, createHash('sha1').update(code).digest('hex'));
   try {
     known.data = readFileSync(file);
     return known;
@@ -59,7 +59,7 @@ function codeCache(name, code) {
   }
   const keep = (data) => {
     known.data = data;
-    mkdirSync(folder, { recursive: true });
+    mkdirSync(directory, { recursive: true });
     const unfinished = `${file}.${process.pid}`;
     writeFileSync(unfinished, data);
     renameSync(unfinished, file);

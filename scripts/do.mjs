@@ -18,7 +18,7 @@ const bin = join(root, 'node_modules', '.bin');
 const { packageManager, engines } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 const env = {
   ...process.env,
-  // Absolute, because turbo starts tasks in the packages' own folders.
+  // Absolute, because turbo starts tasks in the packages' own directories.
   PATH: bin + delimiter + process.env.PATH,
   TURBO_TELEMETRY_DISABLED: '1',
   DO_NOT_TRACK: '1',
@@ -27,9 +27,9 @@ const PACKAGING = join(root, 'scripts/packaging/main.mjs');
 const windows = process.platform === 'win32';
 const [task = '', ...args] = process.argv.slice(2);
 
-// Folder of the example modules, which jobs read as `${meta.examples}`. Omitted if it has a comma, which separates pairs.
-const folder = join(root, 'examples');
-const examples = folder.includes(',') ? [] : [`-meta=examples=${folder}`];
+// Directory of the example modules, which jobs read as `${meta.examples}`. Omitted if it has a comma, which separates pairs.
+const dir = join(root, 'examples');
+const examples = dir.includes(',') ? [] : [`-meta=examples=${dir}`];
 
 /** Tasks that print only the output of their program, because users may redirect it to a file. */
 const PROGRAMS = new Set(['start', 'steppe', 'bench', 'compare', 'fuzz', 'example:shop']);
@@ -50,7 +50,7 @@ const tasks = {
   steppe: () => runApp('server', args),
   'example:shop': async () => {
     await build('bundle', '--filter=@steppe/server', '--filter=@steppe/worker');
-    runProgram(join(folder, 'shop', 'start.mjs'), args);
+    runProgram(join(dir, 'shop', 'start.mjs'), args);
   },
   lint: async () => exitWith((await runChecks({ root, env, only: args })).every((check) => check.passed)),
   format: () => run(join(bin, 'biome'), 'format', '--write', '.'),
@@ -208,7 +208,7 @@ async function runApp(app, appArgs) {
 /** Runs a program in the foreground. Forwards signals, and exits with the program's exit code. */
 function runProgram(main, programArgs) {
   const child = spawn(process.execPath, ['--enable-source-maps', main, ...programArgs], {
-    cwd: userFolder(),
+    cwd: userDir(),
     stdio: 'inherit',
   });
   // Ctrl-C already reaches the child, which is in the terminal's foreground process group.
@@ -217,8 +217,8 @@ function runProgram(main, programArgs) {
   child.on('exit', (code, signal) => process.exit(code ?? (signal === 'SIGKILL' ? 137 : 1)));
 }
 
-/** The folder that relative paths refer to. npm runs scripts in the package's folder, and passes the user's in `INIT_CWD`. */
-function userFolder() {
+/** The directory that relative paths refer to. npm runs scripts in the package's directory, and passes the user's in `INIT_CWD`. */
+function userDir() {
   const isOfNpm = resolve(process.cwd()) === resolve(root);
   return isOfNpm ? (process.env.INIT_CWD ?? process.cwd()) : process.cwd();
 }

@@ -10,7 +10,7 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 const out = join(root, '.cache/packages');
 /** Written last, so that everything is complete if it exists. */
 const stamp = join(out, 'complete');
-const folders = ['packages', 'apps'].flatMap((parent) =>
+const directories = ['packages', 'apps'].flatMap((parent) =>
   readdirSync(join(root, parent)).map((name) => join(root, parent, name)),
 );
 
@@ -19,7 +19,7 @@ export async function bundleTestLibraries() {
   const begun = new Date();
   if (existsSync(stamp) && newestSource() <= Number(readFileSync(stamp, 'utf8'))) return;
   const { outputFiles } = await build({
-    entryPoints: Object.assign({}, ...folders.map(entriesOf)),
+    entryPoints: Object.assign({}, ...directories.map(entriesOf)),
     outdir: out,
     outExtension: { '.js': '.mjs' },
     bundle: true,
@@ -50,22 +50,22 @@ export async function bundleTestLibraries() {
 
 /** Time of the last change to a source file, in Unix milliseconds. */
 function newestSource() {
-  const times = folders.flatMap((folder) => {
-    const sources = join(folder, 'src');
+  const times = directories.flatMap((directory) => {
+    const sources = join(directory, 'src');
     const files = readdirSync(sources, { recursive: true }).map((name) => join(sources, name));
-    return [join(folder, 'package.json'), ...files].map((file) => statSync(file).mtimeMs);
+    return [join(directory, 'package.json'), ...files].map((file) => statSync(file).mtimeMs);
   });
   return Math.max(...times);
 }
 
 /** Entry points of a package by the names of their bundles, such as `state/index` and `state/di`. */
-function entriesOf(folder) {
-  const { name, exports } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+function entriesOf(directory) {
+  const { name, exports } = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8'));
   const entries = Object.entries(exports).filter(([entry]) => !entry.startsWith('./programs/'));
   return Object.fromEntries(
     entries.map(([entry, { '@steppe/source': source }]) => [
       join(name.replace('@steppe/', ''), entry === '.' ? 'index' : entry),
-      join(folder, source),
+      join(directory, source),
     ]),
   );
 }

@@ -20,7 +20,7 @@ export interface ComparedAgent {
 }
 
 export interface ComparedAgentOptions {
-  /** Where the agent gets a folder of its own. */
+  /** Where the agent gets a directory of its own. */
   readonly folder: string;
   /** The only task driver. */
   readonly driver: string;

@@ -22,8 +22,8 @@ interface Result {
   readonly takeoversMs: readonly number[];
 }
 
-async function measure(product: Product, folder: string): Promise<Result> {
-  const servers = await startServers(product, folder);
+async function measure(product: Product, directory: string): Promise<Result> {
+  const servers = await startServers(product, directory);
   try {
     const writesPerSecond = await writeAll(servers);
     const takeoversMs: number[] = [];
@@ -63,10 +63,10 @@ async function writeAll(servers: readonly BenchServer[]): Promise<number> {
 
 export async function run(): Promise<string> {
   if (!HAS_ETCD) return 'Not measured: `etcd` is not installed on this machine.';
-  const folder = mkdtempSync(join(tmpdir(), 'steppe-bench-'));
+  const directory = mkdtempSync(join(tmpdir(), 'steppe-bench-'));
   try {
-    const steppe = await measure('Steppe', folder);
-    const nomad = hasNomad ? await measure('Nomad', folder) : undefined;
+    const steppe = await measure('Steppe', directory);
+    const nomad = hasNomad ? await measure('Nomad', directory) : undefined;
     const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;
     const row = (name: string, of: (result: Result) => string, budget = '–'): string[] => [
       name,
@@ -86,6 +86,6 @@ export async function run(): Promise<string> {
     ];
     return `${table(['three servers', 'Steppe', 'Nomad', 'budget'], rows)}${hasNomad ? '' : `\n\n${NO_NOMAD}`}`;
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }

@@ -33,9 +33,9 @@ export const hasNomad = programOnPath('nomad') !== undefined;
 
 /** Starts a server without the client role. Both programs read the same configuration. */
 export async function startServer(product: 'Steppe' | 'Nomad', { withAcls = false } = {}): Promise<ListServer> {
-  const folder = mkdtempSync(join(tmpdir(), 'steppe-bench-'));
+  const directory = mkdtempSync(join(tmpdir(), 'steppe-bench-'));
   const host = ownLoopbackHost();
-  const file = join(folder, 'server.hcl');
+  const file = join(directory, 'server.hcl');
   writeFileSync(
     file,
     `bind_addr = "${host}"
@@ -44,7 +44,7 @@ export async function startServer(product: 'Steppe' | 'Nomad', { withAcls = fals
        rpc = "${host}"
        serf = "${host}"
      }
-     data_dir = "${folder}/data"
+     data_dir = "${directory}/data"
      log_level = "INFO"
      disable_update_check = true
      server {
@@ -58,7 +58,7 @@ export async function startServer(product: 'Steppe' | 'Nomad', { withAcls = fals
        http_max_conns_per_client = 0
      }
      consul {
-       address = "unix://${folder}/no-consul.sock"
+       address = "unix://${directory}/no-consul.sock"
        auto_advertise = false
        server_auto_join = false
      }`,
@@ -70,7 +70,7 @@ export async function startServer(product: 'Steppe' | 'Nomad', { withAcls = fals
   const stop = async (): Promise<void> => {
     program.kill('SIGTERM');
     await program.exit;
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   };
   try {
     await program.waitFor('agent started!');
@@ -119,12 +119,12 @@ export async function snapshotWith({
     // The server does not expect heartbeats of nodes that are down.
     for (let n = 0; n < nodes; n += 1) tx.put(NODE_TABLE, { ...node(n), status: 'down' });
   });
-  const folder = mkdtempSync(join(tmpdir(), 'steppe-bench-'));
-  const file = join(folder, 'region.snap');
+  const directory = mkdtempSync(join(tmpdir(), 'steppe-bench-'));
+  const file = join(directory, 'region.snap');
   await saveState(store, createWriteStream(file));
   await store.stop();
   const bytes = readFileSync(file);
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
   return bytes;
 }
 

@@ -36,16 +36,16 @@ async function costNs(log: Log): Promise<number> {
 
 const fieldsOf = (i: number) => ({ i, peer: '10.0.0.7:4647', elapsed_ms: 1.5 });
 
-async function unfollowed(folder: string): Promise<readonly (readonly string[])[]> {
+async function unfollowed(directory: string): Promise<readonly (readonly string[])[]> {
   const open = (json: boolean) => {
     const hub = new LogHubImpl({ level: 'info', json }, { clock });
-    const file = new RotatingLogFile({ path: join(folder, `hub-${json}.log`) }, { clock });
+    const file = new RotatingLogFile({ path: join(directory, `hub-${json}.log`) }, { clock });
     hub.addSink(file);
     return { log: hub.logger('bench'), file };
   };
   const text = open(false);
   const json = open(true);
-  const out = destination({ dest: join(folder, 'pino.log'), sync: false });
+  const out = destination({ dest: join(directory, 'pino.log'), sync: false });
   const theirs = pino({ level: 'info', name: 'bench' }, out);
   const kinds: Readonly<Record<string, readonly [Log, Log]>> = {
     'line written as text, ns': [(i) => text.log.info('line', fieldsOf(i)), (i) => theirs.info(fieldsOf(i), 'line')],
@@ -146,13 +146,13 @@ async function followed(): Promise<readonly string[]> {
 }
 
 export async function run(): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), 'steppe-bench-log-'));
+  const directory = await mkdtemp(join(tmpdir(), 'steppe-bench-log-'));
   try {
     return table(
       ['operation', 'log hub', 'pino', 'ratio', 'budget'],
-      [...(await unfollowed(folder)), await followed()],
+      [...(await unfollowed(directory)), await followed()],
     );
   } finally {
-    await rm(folder, { recursive: true });
+    await rm(directory, { recursive: true });
   }
 }

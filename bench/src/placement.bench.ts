@@ -29,7 +29,7 @@ const WARM_JOBS = 5;
 const REST_MS = 2_000;
 
 /** Writes the state of the large region to a snapshot that a server can restore. */
-async function snapshotFile(folder: string): Promise<string> {
+async function snapshotFile(directory: string): Promise<string> {
   const store = new EngineStateStore(
     { tables: BUILT_IN_TABLES },
     { engine: new MemoryEngine(), clock: new SystemClock(), logger: silentLogger, metrics: noMetrics },
@@ -39,7 +39,7 @@ async function snapshotFile(folder: string): Promise<string> {
     for (let i = 0; i < NODES; i += 1) tx.put(NODE_TABLE, node(i));
     for (let i = 0; i < ALLOCATIONS; i += 1) tx.put(ALLOCATION_TABLE, allocation(i));
   });
-  const file = join(folder, 'region.snap');
+  const file = join(directory, 'region.snap');
   await saveState(store, createWriteStream(file));
   await store.stop();
   return file;
@@ -52,14 +52,14 @@ interface Measured {
 }
 
 async function measure(snapshot: Buffer, inThreads: boolean): Promise<Measured> {
-  const folder = mkdtempSync(join(tmpdir(), 'steppe-bench-'));
+  const directory = mkdtempSync(join(tmpdir(), 'steppe-bench-'));
   const host = ownLoopbackHost();
-  const config = join(folder, 'server.hcl');
+  const config = join(directory, 'server.hcl');
   writeFileSync(
     config,
     `bind_addr = "${host}"
      advertise { http = "${host}" rpc = "${host}" serf = "${host}" }
-     data_dir = "${folder}"
+     data_dir = "${directory}"
      log_level = "WARN"
      server { enabled = true bootstrap_expect = 1 num_schedulers = 1 scheduler_threads = ${inThreads} }`,
   );
@@ -86,7 +86,7 @@ async function measure(snapshot: Buffer, inThreads: boolean): Promise<Measured> 
   } finally {
     program.kill('SIGTERM');
     await program.exit;
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }
 
@@ -122,9 +122,9 @@ async function placed(ask: Ask, ids: readonly string[], count: number): Promise<
 }
 
 export async function run(): Promise<string> {
-  const folder = mkdtempSync(join(tmpdir(), 'steppe-bench-'));
+  const directory = mkdtempSync(join(tmpdir(), 'steppe-bench-'));
   try {
-    const snapshot = readFileSync(await snapshotFile(folder));
+    const snapshot = readFileSync(await snapshotFile(directory));
     const onLoop = await measure(snapshot, false);
     const inThread = await measure(snapshot, true);
     const text = ({ p50Ms, p99Ms, slowestMs }: ResponseTimes): string[] =>
@@ -157,6 +157,6 @@ export async function run(): Promise<string> {
       ],
     );
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }

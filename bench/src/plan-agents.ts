@@ -41,10 +41,10 @@ const JOBS: Readonly<Record<string, object>> = {
  */
 export async function comparePlans(): Promise<string> {
   if (!hasNomad) return 'There is no comparison with Nomad, because the program `nomad` is missing.';
-  const folder = mkdtempSync(join(tmpdir(), 'steppe-bench-'));
+  const directory = mkdtempSync(join(tmpdir(), 'steppe-bench-'));
   const agents: PlanAgent[] = [];
   try {
-    for (const product of ['Steppe', 'Nomad'] as const) agents.push(await startPlanAgent(product, folder));
+    for (const product of ['Steppe', 'Nomad'] as const) agents.push(await startPlanAgent(product, directory));
     const rows: string[][] = [];
     for (const [name, changes] of Object.entries(JOBS)) {
       const rounds: number[][] = [];
@@ -62,7 +62,7 @@ export async function comparePlans(): Promise<string> {
     return table(['job', 'Steppe', 'Nomad', 'ratio', 'budget'], rows);
   } finally {
     await Promise.all(agents.map((agent) => agent.stop()));
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }
 
@@ -76,10 +76,10 @@ interface PlanAgent {
 /** Both programs read the same configuration. */
 async function startPlanAgent(product: 'Steppe' | 'Nomad', parent: string): Promise<PlanAgent> {
   const host = ownLoopbackHost();
-  const folder = join(parent, product);
-  mkdirSync(folder);
-  const file = join(folder, 'agent.hcl');
-  writeFileSync(file, configuration(host, folder));
+  const directory = join(parent, product);
+  mkdirSync(directory);
+  const file = join(directory, 'agent.hcl');
+  writeFileSync(file, configuration(host, directory));
   const args = ['agent', `-config=${file}`];
   const program =
     product === 'Steppe' ? new Program(MAIN, args) : new Program(programOnPath('nomad') ?? '', args, { runner: [] });
@@ -117,14 +117,14 @@ async function startPlanAgent(product: 'Steppe' | 'Nomad', parent: string): Prom
 }
 
 /** Switches off everything that would look for programs and services outside of the benchmark. */
-const configuration = (host: string, folder: string): string => `
+const configuration = (host: string, directory: string): string => `
   bind_addr = "${host}"
   advertise {
     http = "${host}"
     rpc = "${host}"
     serf = "${host}"
   }
-  data_dir = "${folder}/data"
+  data_dir = "${directory}/data"
   disable_update_check = true
   server {
     enabled = true
@@ -141,7 +141,7 @@ const configuration = (host: string, folder: string): string => `
     }
   }
   consul {
-    address = "unix://${folder}/no-consul.sock"
+    address = "unix://${directory}/no-consul.sock"
     auto_advertise = false
     client_auto_join = false
     server_auto_join = false

@@ -14,18 +14,18 @@ export class BenchServer {
   readonly url: string;
   readonly rpcAddress: string;
   readonly #product: Product;
-  readonly #folder: string;
+  readonly #directory: string;
   #program: Program | undefined;
 
-  constructor(product: Product, host: string, folder: string) {
+  constructor(product: Product, host: string, directory: string) {
     this.#product = product;
-    this.#folder = folder;
+    this.#directory = directory;
     this.url = `http://${host}:4646`;
     this.rpcAddress = `${host}:4647`;
   }
 
   async start(): Promise<void> {
-    const args = ['agent', `-config=${join(this.#folder, 'agent.hcl')}`];
+    const args = ['agent', `-config=${join(this.#directory, 'agent.hcl')}`];
     const nomad = programOnPath('nomad') ?? '';
     this.#program = this.#product === 'Steppe' ? new Program(MAIN, args) : new Program(nomad, args, { runner: [] });
     await this.#program.waitFor('agent started!');
@@ -33,7 +33,7 @@ export class BenchServer {
 
   /** Kills everything that belongs to the server, as if its machine had lost power. */
   async kill(): Promise<void> {
-    for (const pid of helpersIn(join(this.#folder, 'data', 'server', 'etcd'))) process.kill(pid, 'SIGKILL');
+    for (const pid of helpersIn(join(this.#directory, 'data', 'server', 'etcd'))) process.kill(pid, 'SIGKILL');
     this.#program?.kill('SIGKILL');
     await this.#program?.exit;
   }
@@ -50,9 +50,9 @@ export class BenchServer {
 }
 
 /** The keeper of a server's etcd member, and etcd itself; none for other servers. */
-function helpersIn(folder: string): readonly number[] {
+function helpersIn(directory: string): readonly number[] {
   try {
-    const { pid } = JSON.parse(readFileSync(join(folder, 'etcd.pid'), 'utf8')) as { readonly pid: number };
+    const { pid } = JSON.parse(readFileSync(join(directory, 'etcd.pid'), 'utf8')) as { readonly pid: number };
     const [, parent = ''] = /\) \S+ (\d+) /.exec(readFileSync(`/proc/${pid}/stat`, 'utf8')) ?? [];
     return [Number(parent), pid];
   } catch {

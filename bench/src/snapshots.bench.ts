@@ -89,7 +89,7 @@ const endedAllocation = (id: number): Allocation => ({
 });
 
 /** Creates a snapshot with so many rows of each kind. */
-async function largeSnapshot(folder: string): Promise<Buffer> {
+async function largeSnapshot(directory: string): Promise<Buffer> {
   const store = new EngineStateStore(
     { tables: BUILT_IN_TABLES },
     { engine: new MemoryEngine(), clock: new SystemClock(), logger: silentLogger, metrics: noMetrics },
@@ -104,7 +104,7 @@ async function largeSnapshot(folder: string): Promise<Buffer> {
       tx.put(ALLOCATIONS, endedAllocation(id));
     }
   });
-  const file = join(folder, 'region.snap');
+  const file = join(directory, 'region.snap');
   await saveState(store, createWriteStream(file));
   await store.stop();
   return readFileSync(file);
@@ -114,13 +114,13 @@ class Server {
   readonly #url: string;
   readonly #program: Program;
 
-  constructor(folder: string, host: string) {
-    const config = join(folder, 'server.hcl');
+  constructor(directory: string, host: string) {
+    const config = join(directory, 'server.hcl');
     writeFileSync(
       config,
       `bind_addr = "${host}"
        advertise { http = "${host}" rpc = "${host}" serf = "${host}" }
-       data_dir = "${folder}/data"
+       data_dir = "${directory}/data"
        log_level = "WARN"
        server { enabled = true bootstrap_expect = 1 }
        limits { http_max_conns_per_client = 0 }`,
@@ -189,12 +189,12 @@ function middle(rounds: readonly Measured[]): Measured {
 }
 
 export async function run(): Promise<string> {
-  const folder = mkdtempSync(join(tmpdir(), 'steppe-bench-'));
+  const directory = mkdtempSync(join(tmpdir(), 'steppe-bench-'));
   const host = ownLoopbackHost();
-  let server = new Server(folder, host);
+  let server = new Server(directory, host);
   try {
     await server.started();
-    const snapshot = await largeSnapshot(folder);
+    const snapshot = await largeSnapshot(directory);
     const idle = await during(server, () => rest(REST_MS));
     const restored: Measured[] = [];
     const saved: Measured[] = [];
@@ -204,7 +204,7 @@ export async function run(): Promise<string> {
     }
     await server.stop();
     const begun = performance.now();
-    server = new Server(folder, host);
+    server = new Server(directory, host);
     await server.started();
     const startTimes = [`${((performance.now() - begun) / 1_000).toFixed(2)} s`, `${server.cpuSeconds.toFixed(2)} s`];
     // The first requests to a new process take longer.
@@ -237,6 +237,6 @@ export async function run(): Promise<string> {
     );
   } finally {
     await server.stop();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }

@@ -35,8 +35,8 @@ async function rate(write: (n: number) => Promise<unknown>): Promise<number> {
 }
 
 /** Appends the same data to a file. One flush covers all waiting writers. */
-async function bareRate(folder: string): Promise<number> {
-  const file = await open(join(folder, 'bare'), 'a');
+async function bareRate(directory: string): Promise<number> {
+  const file = await open(join(directory, 'bare'), 'a');
   let waiting: { text: string; done: () => void }[] = [];
   let isFlushing = false;
   const flush = async (): Promise<void> => {
@@ -62,14 +62,14 @@ async function bareRate(folder: string): Promise<number> {
 }
 
 export async function run(): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), 'steppe-bench-state-'));
+  const directory = await mkdtemp(join(tmpdir(), 'steppe-bench-state-'));
   try {
-    const bare = await bareRate(folder);
-    const store = await openState(folder);
+    const bare = await bareRate(directory);
+    const store = await openState(directory);
     const ours = await rate((n) => store.transact((tx) => tx.put(NODE_SECRETS, { nodeId: `n${n}`, digest: DIGEST })));
     await store.stop();
     const start = performance.now();
-    const again = await openState(folder);
+    const again = await openState(directory);
     const restartMs = performance.now() - start;
     await again.stop();
     return table(
@@ -92,6 +92,6 @@ export async function run(): Promise<string> {
       ],
     );
   } finally {
-    await rm(folder, { recursive: true });
+    await rm(directory, { recursive: true });
   }
 }

@@ -33,8 +33,8 @@ interface Timings {
   readonly bytes: number[];
 }
 
-async function runSingle(agent: ComparedAgent, folder: string, id: string): Promise<Single> {
-  const mark = join(folder, `${id}-${agent.pid}`);
+async function runSingle(agent: ComparedAgent, directory: string, id: string): Promise<Single> {
+  const mark = join(directory, `${id}-${agent.pid}`);
   const begunMs = Date.now();
   await register(agent, { id, type: 'service', command: '/bin/sh', args: ['-c', `: >${mark}; exec sleep 100000`] });
   const answerMs = Date.now() - begunMs;
@@ -164,13 +164,13 @@ const COLD =
   'The first registrations are slow because V8 has not compiled their code yet. After about 200 of them, one takes 3 ms of CPU time.';
 
 export async function run(): Promise<string> {
-  const folder = mkdtempSync(join(tmpdir(), 'steppe-tasks-'));
+  const directory = mkdtempSync(join(tmpdir(), 'steppe-tasks-'));
   try {
-    const timings = await measure(folder);
+    const timings = await measure(directory);
     const ours = timings.get('Steppe') as Timings;
     const text = comparisonTable(VALUES, ours, timings.get('Nomad'));
     return `${text}\n\n${hasNomad ? COLD : NO_NOMAD}`;
   } finally {
-    removeDirectory(folder);
+    removeDirectory(directory);
   }
 }

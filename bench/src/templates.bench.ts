@@ -31,19 +31,19 @@ interface Costs {
   readonly variable: Cost;
 }
 
-const common = (name: string, host: string, folder: string): string => `
+const common = (name: string, host: string, directory: string): string => `
   name = "${name}"
   bind_addr = "${host}"
   advertise { http = "${host}" rpc = "${host}" serf = "${host}" }
-  data_dir = "${join(folder, name)}"
+  data_dir = "${join(directory, name)}"
   log_level = "WARN"
   telemetry { prometheus_metrics = true }`;
 
 async function measure(count: number): Promise<Costs> {
-  const folder = mkdtempSync(join(tmpdir(), 'steppe-bench-'));
+  const directory = mkdtempSync(join(tmpdir(), 'steppe-bench-'));
   const [host, other] = [ownLoopbackHost(), ownLoopbackHost()];
   const start = async (name: string, configuration: string): Promise<Program> => {
-    const file = join(folder, `${name}.hcl`);
+    const file = join(directory, `${name}.hcl`);
     writeFileSync(file, configuration);
     const program = new Program(MAIN, ['agent', `-config=${file}`]);
     await program.waitFor('==> Steppe agent started!');
@@ -62,12 +62,12 @@ async function measure(count: number): Promise<Costs> {
   try {
     const server = await start(
       'server',
-      `${common('server', host, folder)} server { enabled = true bootstrap_expect = 1 heartbeat_grace = "1m" }`,
+      `${common('server', host, directory)} server { enabled = true bootstrap_expect = 1 heartbeat_grace = "1m" }`,
     );
     programs.push(server);
     const client = await start(
       'client',
-      `${common('client', other, folder)}
+      `${common('client', other, directory)}
        client {
          enabled = true
          servers = ["${host}:4647"]
@@ -92,7 +92,7 @@ async function measure(count: number): Promise<Costs> {
       Array.from({ length: CHANGES }, async (_, i) => (await api<{ ID: string }[]>(`/v1/service/bench-${i}`))[0]?.ID),
     );
     const files = (task: number): string =>
-      join(folder, 'client', 'alloc', allocation?.ID ?? '', `task-${task}`, 'local');
+      join(directory, 'client', 'alloc', allocation?.ID ?? '', `task-${task}`, 'local');
     const all = (): ReadonlyMap<string, number> =>
       new Map(
         Array.from({ length: TASKS }, (_, task) =>
@@ -159,7 +159,7 @@ async function measure(count: number): Promise<Costs> {
       program.kill('SIGTERM');
       await program.exit;
     }
-    removeDirectory(folder);
+    removeDirectory(directory);
   }
 }
 

@@ -27,7 +27,7 @@ export const commonJsPath = (path) =>
  * Translates modules one by one, so that the entries of the package share them. Libraries that exist only as ES modules
  * are bundled into `vendor`.
  * @param folder - the package, which `modules` are relative to
- * @param target - folder of the published package, which gets them in `dist/cjs`
+ * @param target - directory of the published package, which gets them in `dist/cjs`
  * @returns what esbuild knows about the bundled libraries
  */
 export async function writeCommonJs({ folder, modules, target }) {
@@ -88,8 +88,8 @@ function namesImported(module, library) {
 function isOnlyEsModule(library, importer) {
   const file = createRequire(importer).resolve(library);
   if (extname(file) !== '.js') return extname(file) === '.mjs';
-  for (let folder = dirname(file); ; folder = dirname(folder)) {
-    const manifest = join(folder, 'package.json');
+  for (let directory = dirname(file); ; directory = dirname(directory)) {
+    const manifest = join(directory, 'package.json');
     if (existsSync(manifest)) return JSON.parse(readFileSync(manifest, 'utf8')).type === 'module';
   }
 }

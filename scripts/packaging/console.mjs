@@ -1,4 +1,4 @@
-// Builds the web console into a folder, from where agents serve it.
+// Builds the web console into a directory, from where agents serve it.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';

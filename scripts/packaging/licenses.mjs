@@ -3,26 +3,26 @@ import { dirname, join, resolve } from 'node:path';
 
 /** Writes the licences of all libraries that a bundle contains, which most of them demand. */
 export function writeLicenses(metafiles, file) {
-  const folders = new Set();
+  const directories = new Set();
   for (const input of metafiles.flatMap(({ inputs }) => Object.keys(inputs))) {
-    if (input.includes('node_modules/')) folders.add(packageFolder(resolve(input)));
+    if (input.includes('node_modules/')) directories.add(packageDir(resolve(input)));
   }
   const texts = new Map();
-  for (const folder of folders) {
-    const { name, version, license } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
-    const found = readdirSync(folder).find((entry) => /^licen[cs]e/i.test(entry));
-    const text = found === undefined ? `License: ${license}` : readFileSync(join(folder, found), 'utf8').trim();
+  for (const directory of directories) {
+    const { name, version, license } = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8'));
+    const found = readdirSync(directory).find((entry) => /^licen[cs]e/i.test(entry));
+    const text = found === undefined ? `License: ${license}` : readFileSync(join(directory, found), 'utf8').trim();
     texts.set(`${name} ${version}`, text);
   }
   const sections = [...texts].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([title, text]) => `${title}\n\n${text}\n`);
   writeFileSync(file, `Libraries in these files, with their licenses.\n\n${sections.join(`\n${'-'.repeat(80)}\n\n`)}`);
 }
 
-/** The folder of the package that contains a file. Folders inside packages may have a manifest without a name. */
-function packageFolder(file) {
-  let folder = dirname(file);
-  while (!existsSync(join(folder, 'package.json')) || !/node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+$/.test(folder)) {
-    folder = dirname(folder);
+/** The directory of the package that contains a file. Directories inside packages may have a manifest without a name. */
+function packageDir(file) {
+  let directory = dirname(file);
+  while (!existsSync(join(directory, 'package.json')) || !/node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+$/.test(directory)) {
+    directory = dirname(directory);
   }
-  return folder;
+  return directory;
 }

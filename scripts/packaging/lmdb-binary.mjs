@@ -23,7 +23,7 @@ export default function loadBinary() {
 }`;
 
 /**
- * An esbuild plugin that replaces the loader of `lmdb`, which looks for the binary in its own package folder. It also keeps the
+ * An esbuild plugin that replaces the loader of `lmdb`, which looks for the binary in its own package directory. It also keeps the
  * module that reads keys in a scope of its own: that module evaluates code which uses its variables by name, and esbuild renames
  * the variables of ES modules.
  */

@@ -1,4 +1,4 @@
-// Packs all published packages of the built repository into a folder, or publishes the tarballs of that folder:
+// Packs all published packages of the built repository into a directory, or publishes the tarballs of that directory:
 // `main.mjs pack FOLDER`, `main.mjs release FOLDER [FLAGS OF npm publish]`.
 import { relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -6,11 +6,14 @@ import { pack, packedIn } from './pack.mjs';
 import { release } from './release.mjs';
 
 const [task, target, ...flags] = process.argv.slice(2);
-const folder = resolve(target);
+const directory = resolve(target);
 try {
-  if (task === 'release') release(packedIn(folder), flags);
+  if (task === 'release') release(packedIn(directory), flags);
   else {
-    for (const { file, size, unpackedSize } of await pack(fileURLToPath(new URL('../..', import.meta.url)), folder)) {
+    for (const { file, size, unpackedSize } of await pack(
+      fileURLToPath(new URL('../..', import.meta.url)),
+      directory,
+    )) {
       process.stdout.write(`${relative('', file)}  ${kilobytes(size)}, ${kilobytes(unpackedSize)} installed\n`);
     }
   }

@@ -2,11 +2,11 @@ import { build } from 'esbuild';
 
 /**
  * Lists the compiled modules of a package that its entries import, directly or not.
- * @param folder - the package, which `entries` and the result are relative to
+ * @param directory - the package, which `entries` and the result are relative to
  */
-export async function modulesOf(folder, entries) {
+export async function modulesOf(directory, entries) {
   const { metafile } = await build({
-    absWorkingDir: folder,
+    absWorkingDir: directory,
     entryPoints: entries,
     outdir: 'unused',
     write: false,

@@ -7,24 +7,24 @@ import { stageApp } from './stage-app.mjs';
 import { stagePackage } from './stage-package.mjs';
 import { publishedPackages, readJson } from './workspace.mjs';
 
-/** Lists the tarballs of a folder in the order in which they can be published. */
+/** Lists the tarballs of a directory in the order in which they can be published. */
 const LIST = 'packages.json';
 
-/** The tarballs that `pack` has written to a folder. */
-export function packedIn(folder) {
-  return readJson(join(folder, LIST)).map((entry) => ({ ...entry, file: join(folder, entry.filename) }));
+/** The tarballs that `pack` has written to a directory. */
+export function packedIn(directory) {
+  return readJson(join(directory, LIST)).map((entry) => ({ ...entry, file: join(directory, entry.filename) }));
 }
 
 /**
  * Packs everything that is published. Expects that it is built.
- * @param output - folder for the tarballs; those of the last time are deleted
+ * @param output - directory for the tarballs; those of the last time are deleted
  */
 export async function pack(root, output) {
   const packages = publishedPackages(root);
   const versions = new Map(packages.map(({ manifest }) => [manifest.name, manifest.version]));
   const staging = join(root, '.cache/pack');
   rmSync(staging, { recursive: true, force: true });
-  const folders = await Promise.all(
+  const directories = await Promise.all(
     packages.map(async (candidate) => {
       const target = join(staging, basename(candidate.folder));
       mkdirSync(target, { recursive: true });
@@ -40,7 +40,7 @@ export async function pack(root, output) {
   if (existsSync(join(output, LIST))) for (const { file } of packedIn(output)) rmSync(file, { force: true });
   const { status, stdout, stderr } = spawnSync(
     'npm',
-    ['pack', '--json', '--ignore-scripts', `--pack-destination=${output}`, ...folders],
+    ['pack', '--json', '--ignore-scripts', `--pack-destination=${output}`, ...directories],
     { encoding: 'utf8', shell: process.platform === 'win32', maxBuffer: 64 * 1024 * 1024 },
   );
   if (status !== 0) throw new Error(`npm pack failed:\n${stderr}`);

@@ -9,7 +9,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 const apps = ['server', 'worker'];
 const { npm_config_user_agent: packageManager = '' } = process.env;
 if (process.env.npm_config_global === 'true') {
-  // npm would link the temporary folder of the build.
+  // npm would link the temporary directory of the build.
   const advice = 'run `npm run pack` in the repository, and install a tarball with `npm install -g`';
   process.stderr.write(`npm cannot build a package from Git for a global installation: ${advice}\n`);
   process.exit(1);

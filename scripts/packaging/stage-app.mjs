@@ -6,7 +6,7 @@ import { copyDeclarations } from './declarations.mjs';
 /**
  * Writes the files of an app: bundles that contain everything, and the types of its library entry. These refer to the
  * packages, so that an agent from the bundle has the same types as one that a program composes itself.
- * @param target - an empty folder
+ * @param target - an empty directory
  * @returns the fields of its manifest that depend on these files
  */
 export function stageApp({ folder }, target) {

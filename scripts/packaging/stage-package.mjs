@@ -8,7 +8,7 @@ import { modulesOf } from './modules.mjs';
 
 /**
  * Writes the files of a library package: the modules that its entries reach, as ES modules and as CommonJS, with their types.
- * @param target - an empty folder
+ * @param target - an empty directory
  * @returns the fields of its manifest that depend on these files
  */
 export async function stagePackage({ folder, manifest }, target) {

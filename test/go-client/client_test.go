@@ -30,7 +30,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// refused demands an error whose text has all these parts.
+// refused requires an error whose text has all these parts.
 func refused(t *testing.T, err error, parts ...string) {
 	t.Helper()
 	if err == nil {

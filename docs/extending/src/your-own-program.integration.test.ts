@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { bundleProgram } from './bundle-your-program.js';
 
-let folder = '';
+let directory = '';
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'steppe-own-program-'));
-  await bundleProgram(fileURLToPath(new URL('./your-own-program.ts', import.meta.url)), folder);
+  directory = mkdtempSync(join(tmpdir(), 'steppe-own-program-'));
+  await bundleProgram(fileURLToPath(new URL('./your-own-program.ts', import.meta.url)), directory);
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 interface Allocation {
   readonly ClientStatus: string;
@@ -20,7 +20,7 @@ interface Allocation {
 
 test('your own program, bundled: has your modules, runs tasks, reloads, and ends on a signal', async () => {
   const host = ownLoopbackHost();
-  const program = new Program(join(folder, 'main.mjs'), ['-dev', `-bind=${host}`]);
+  const program = new Program(join(directory, 'main.mjs'), ['-dev', `-bind=${host}`]);
   await program.waitFor('==> Steppe agent started!');
   const url = `http://${host}:4646/v1`;
   expect(await (await fetch(`${url}/acme/greeting`)).text()).toBe('{"Greeting":"Hello, world!"}');

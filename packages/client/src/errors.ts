@@ -14,7 +14,7 @@ export type ClientErrorDetail =
   | { readonly code: 'CLIENT_SERVERS_UNKNOWN' }
   /** A server sent an invalid reply to a registration or heartbeat. */
   | { readonly code: 'CLIENT_REPLY_INVALID'; readonly server: string; readonly field: string }
-  /** A file in the state folder does not contain a UUID. The message names the file. */
+  /** A file in the state directory does not contain a UUID. The message names the file. */
   | { readonly code: 'CLIENT_IDENTITY_INVALID'; readonly file: string }
   /** Invalid driver settings in a task. The message names the driver, setting and value. */
   | { readonly code: 'DRIVER_CONFIG_INVALID'; readonly driver: string; readonly setting: string }
@@ -28,7 +28,7 @@ export type ClientErrorDetail =
   | { readonly code: 'DRIVER_SIGNAL_INVALID'; readonly signal: string }
   /** A fingerprinter found nothing or timed out. Only logged. */
   | { readonly code: 'CLIENT_FINGERPRINT_FAILED'; readonly fingerprinter: string }
-  /** An allocation id or task name cannot be used as a folder name. */
+  /** An allocation id or task name cannot be used as a directory name. */
   | { readonly code: 'CLIENT_ALLOC_NAME_INVALID'; readonly value: string }
   /** The allocation is not on this node. Message: `Unknown allocation "<id>"`. */
   | { readonly code: 'CLIENT_ALLOC_UNKNOWN'; readonly allocId: string }
@@ -55,9 +55,9 @@ export type ClientErrorDetail =
       readonly event: UntimedEvent;
       readonly effect: 'retry' | 'stop' | 'fail';
     }
-  /** A path leads out of the allocation's or task's folder, into secrets, or to something other than a regular file. */
+  /** A path leads out of the allocation's or task's directory, into secrets, or to something other than a regular file. */
   | { readonly code: 'CLIENT_FILE_REFUSED'; readonly path: string }
-  /** The path does not exist, or is not a folder where one is required. */
+  /** The path does not exist, or is not a directory where one is required. */
   | { readonly code: 'CLIENT_FILE_NOT_FOUND'; readonly path: string }
   /** An offset or limit is not a non-negative integer. The message names the field and its value. */
   | { readonly code: 'CLIENT_FILE_RANGE_INVALID'; readonly field: string };

@@ -85,7 +85,7 @@ export { hookFailure } from './hooks/hook-failure.js';
 export type { HookFailure } from './hooks/hook-failure.js';
 export { TASK_EVENTS } from './task-events.js';
 export type { UntimedEvent } from './task-events.js';
-export type { TaskFolders } from './alloc-fs/alloc-folders.js';
+export type { TaskFolders } from './alloc-fs/alloc-dirs.js';
 export { wrapDriver } from './drivers/wrap-driver.js';
 export { AllocFiles } from './files/alloc-files.js';
 export type { AllocFile, ReadRange, StreamQuery } from './files/alloc-files.js';

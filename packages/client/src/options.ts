@@ -36,7 +36,7 @@ export interface NodeDescription {
 
 /** Options of the built-in fingerprinters, including values that override detected ones. */
 export interface FingerprintOptions {
-  /** Folder whose file system is the node's storage. If it does not exist, its nearest existing parent is used. */
+  /** Directory whose file system is the node's storage. If it does not exist, its nearest existing parent is used. */
   readonly storageFolder: string;
   /** Value of the `nomad.version` attribute. */
   readonly version: string;
@@ -85,7 +85,7 @@ export interface ClientRuntimeOptions {
   readonly seeds: () => readonly string[];
   /** Development agent: is ready at once and retries every second. Default false. */
   readonly devMode?: boolean;
-  /** Folder for the node's identity and records, which survive restarts; without it, the node is new each time. */
+  /** Directory for the node's identity and records, which survive restarts; without it, the node is new each time. */
   readonly stateFolder?: string;
   /** The agent's data directory, which usually contains `stateFolder`. */
   readonly dataFolder?: string;
@@ -94,11 +94,11 @@ export interface ClientRuntimeOptions {
   /** Timeout of one fingerprinter, milliseconds; default 10 000. Keeps a broken one from blocking the start. */
   readonly fingerprintTimeoutMs?: number;
   /**
-   * Parent of the allocation folders; default: `alloc` in `dataFolder`, or else in `stateFolder`. Without
-   * `stateFolder`, it is a temporary folder that is removed at stop.
+   * Parent of the allocation directories; default: `alloc` in `dataFolder`, or else in `stateFolder`. Without
+   * `stateFolder`, it is a temporary directory that is removed at stop.
    */
   readonly allocFolder?: string;
-  /** Contains the volumes that are created on the node; default: a temporary folder. */
+  /** Contains the volumes that are created on the node; default: a temporary directory. */
   readonly volumesFolder?: string;
   /** Name of the parent cgroup of all tasks, like `client.cgroup_parent`; default `nomad`. */
   readonly cgroupParent?: string;

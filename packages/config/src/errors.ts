@@ -14,7 +14,7 @@ export interface SettingSource {
 export type ConfigErrorDetail =
   /** The text is not HCL (version 1) or not JSON. Message: `At <line>:<column>: …`. */
   | HclSyntaxDetail
-  /** A file or folder cannot be read. Message: `Error loading configuration from <path>: …`. */
+  /** A file or directory cannot be read. Message: `Error loading configuration from <path>: …`. */
   | { readonly code: 'CONFIG_UNREADABLE'; readonly path: string }
   /**
    * A file is invalid; the cause has the reason. Message: `Error loading configuration from <path>: Error loading <file>:

@@ -12,17 +12,17 @@ import { podmanDriver } from './podman/podman-driver.js';
 import { exampleTask } from './testing/example-task.js';
 import { FakeEngine } from './testing/fake-engine.js';
 
-let folder = '';
+let directory = '';
 let engine = new FakeEngine();
 let drivers: ContainerDriver[] = [];
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'steppe-docker-'));
+  directory = mkdtempSync(join(tmpdir(), 'steppe-docker-'));
   engine = await new FakeEngine().start();
 });
 afterEach(async () => {
   for (const driver of drivers.splice(0)) driver.close();
   await engine.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 /** A driver as a newly started agent has it. */
@@ -33,10 +33,10 @@ function newDriver(config: object = {}, clock: SystemClock | SimClock = new Syst
   return driver;
 }
 
-const task = (config: object = {}, changes: Partial<TaskStart> = {}) => exampleTask(folder, config, changes);
+const task = (config: object = {}, changes: Partial<TaskStart> = {}) => exampleTask(directory, config, changes);
 const count = (call: string): number => engine.names.filter((name) => name.startsWith(call)).length;
 const output = (stream = 'stdout'): string =>
-  readFileSync(join(folder, '5e8a1f2c-0000-4000-8000-000000000001/alloc/logs', `main.${stream}.0`), 'utf8');
+  readFileSync(join(directory, '5e8a1f2c-0000-4000-8000-000000000001/alloc/logs', `main.${stream}.0`), 'utf8');
 
 test('the last lines of a container are kept even if the engine ends its stream before them', async () => {
   const started = await newDriver().start(task());
@@ -309,7 +309,7 @@ test("notes of an earlier release find the task's container, and never another o
 test('a task cannot mount a path of the node through a link that it made', async () => {
   const { taskFolder } = task();
   symlinkSync('/etc', join(taskFolder, 'local', 'etc'));
-  symlinkSync(join(folder, 'nowhere'), join(taskFolder, 'local', 'broken'));
+  symlinkSync(join(directory, 'nowhere'), join(taskFolder, 'local', 'broken'));
   for (const source of ['local/etc', 'local/etc/ssh', 'local/broken', '../../outside', '/etc']) {
     await expect(newDriver().start(task({ volumes: [`${source}:/x`] }))).rejects.toThrow('volumes are not enabled');
     await expect(newDriver().start(task({ mount: [{ type: 'bind', source, target: '/x' }] }))).rejects.toThrow(
@@ -344,7 +344,7 @@ test('keeps containers on the cores that are left, except those with cores of th
   const driver = newDriver();
   driver.shareCores([0, 1, 2, 3]);
   const shared = await driver.start(task());
-  const changes = exampleTask(folder, {}, { taskName: 'own' });
+  const changes = exampleTask(directory, {}, { taskName: 'own' });
   const own = await driver.start({ ...changes, surroundings: { ...changes.surroundings!, cores: [1] } });
   const bodies = [...engine.containers.values()].map(({ body }) => body);
   expect(bodies).toMatchObject([{ HostConfig: { CpusetCpus: '0-3' } }, { HostConfig: { CpusetCpus: '1' } }]);

@@ -176,8 +176,8 @@ export class ContainerDriver implements TaskDriver {
     return this.#find(task, this.#stateFile(task).importLegacy([task.before?.['containerId']]));
   }
 
-  async clear(taskFolder: string): Promise<void> {
-    const record = new ContainerStateFile(taskFolder, this.name).importLegacy([]).read();
+  async clear(taskDir: string): Promise<void> {
+    const record = new ContainerStateFile(taskDir, this.name).importLegacy([]).read();
     if (record !== undefined && record.exit === undefined)
       await this.#deps.engine.remove(record.containerId || record.name);
   }
@@ -304,7 +304,8 @@ export class ContainerDriver implements TaskDriver {
   ): ContainerRequest {
     const { health, logger } = this.#deps;
     const { surroundings } = task;
-    if (surroundings === undefined) throw startRefused(`driver ${JSON.stringify(this.name)} needs the task's folders`);
+    if (surroundings === undefined)
+      throw startRefused(`driver ${JSON.stringify(this.name)} needs the task's directories`);
     const processors = surroundings.processors ?? { cpuShares: 0, totalCores: 0 };
     const machine = { ...processors, sharedCores, hasSwappiness: health.hasSwappiness };
     try {

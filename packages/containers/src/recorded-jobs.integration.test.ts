@@ -72,11 +72,11 @@ interface RecordedBody {
 }
 
 const ALLOC = '5e8a1f2c-0000-4000-8000-000000000001';
-const FOLDER = mkdtempSync(join(tmpdir(), 'steppe-recorded-'));
+const DIRECTORY = mkdtempSync(join(tmpdir(), 'steppe-recorded-'));
 const REGISTRIES = { 'registry.example': 'fileuser:filepw', 'https://index.docker.io/v1/': 'hubuser:hubpw' };
 
 const recorded = readFileSync(new URL('../test/recorded-jobs/docker.json', import.meta.url), 'utf8')
-  .replaceAll('<data>', FOLDER)
+  .replaceAll('<data>', DIRECTORY)
   .replaceAll('<alloc>', ALLOC)
   .replaceAll('<alloc8>', ALLOC.slice(0, 8))
   .replaceAll('<host-volumes>', '/srv/volumes')
@@ -97,7 +97,7 @@ const PLUGINS = {
     pids_limit: 500,
     allow_caps: ['all'],
     allowed_modes: { pid: ['host'] },
-    auth: { config: join(FOLDER, 'registries.json') },
+    auth: { config: join(DIRECTORY, 'registries.json') },
     logging: { type: 'json-file', config: { 'max-size': '1m' } },
   },
 };
@@ -108,12 +108,12 @@ afterEach(async () => {
 });
 
 async function start(job: RecordedJob) {
-  mkdirSync(join(FOLDER, 'alloc', ALLOC, 'alloc', 'logs'), { recursive: true });
+  mkdirSync(join(DIRECTORY, 'alloc', ALLOC, 'alloc', 'logs'), { recursive: true });
   const auths = Object.entries(REGISTRIES).map(([name, pair]) => [
     name,
     { auth: Buffer.from(pair).toString('base64') },
   ]);
-  writeFileSync(join(FOLDER, 'registries.json'), JSON.stringify({ auths: Object.fromEntries(auths) }));
+  writeFileSync(join(DIRECTORY, 'registries.json'), JSON.stringify({ auths: Object.fromEntries(auths) }));
   const engine = await new FakeEngine().start();
   for (const { call, status, answer } of job.calls) {
     const isFault = status === undefined ? call.startsWith('POST /images') : status >= 400;
@@ -129,7 +129,7 @@ async function start(job: RecordedJob) {
   const driver = dockerDriver({ config, environment: {} }, { clock: new SystemClock(), logger });
   await driver.fingerprint();
   cleanUps.push(
-    () => rmSync(FOLDER, { recursive: true, force: true }),
+    () => rmSync(DIRECTORY, { recursive: true, force: true }),
     () => engine.stop(),
     () => driver.close(),
   );
@@ -152,9 +152,9 @@ function planRefusedPull(job: RecordedJob, engine: FakeEngine): void {
 /** The task as the client would pass it to the driver. */
 function taskOf(job: RecordedJob, task: RecordedTask, reports: string[]): TaskStart {
   const name = task.Name;
-  const allocation = join(FOLDER, 'alloc', ALLOC);
+  const allocation = join(DIRECTORY, 'alloc', ALLOC);
   const taskFolder = join(allocation, name);
-  for (const folder of ['local', 'secrets']) mkdirSync(join(taskFolder, folder), { recursive: true });
+  for (const directory of ['local', 'secrets']) mkdirSync(join(taskFolder, directory), { recursive: true });
   if (task.Config['load'] !== undefined) writeFileSync(join(taskFolder, 'local', 'img.tar'), 'archive');
   const body = job.create.find(({ call }) => call.includes(`${name}-`))?.body;
   const ports = (job.ports ?? []).map(

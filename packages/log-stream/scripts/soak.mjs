@@ -19,8 +19,8 @@ const RING_BYTES = 32 * 1024 * 1024;
 const MAX_GROWTH_BYTES = 64 * 1024 * 1024;
 
 const clock = new SystemClock();
-const folder = mkdtempSync(join(tmpdir(), 'steppe-soak-'));
-const ring = new LogRing({ path: folder, maxBytes: RING_BYTES, maxAgeMs: 0 }, { clock });
+const directory = mkdtempSync(join(tmpdir(), 'steppe-soak-'));
+const ring = new LogRing({ path: directory, maxBytes: RING_BYTES, maxAgeMs: 0 }, { clock });
 const hub = new LogHubImpl({ level: 'info' }, { clock });
 hub.addRecordSink(ring);
 const problems = [];
@@ -116,9 +116,9 @@ if (resumed.next !== hub.nextSequence)
   problems.push(`the resuming reader reached only ${resumed.next} of ${hub.nextSequence}`);
 if (hub.subscribers !== 0) problems.push(`${hub.subscribers} subscriptions are still open`);
 if (grown > MAX_GROWTH_BYTES) problems.push(`memory grew by ${Math.round(grown / 2 ** 20)} MiB`);
-const disk = readdirSync(folder).reduce((sum, name) => sum + statSync(join(folder, name)).size, 0);
+const disk = readdirSync(directory).reduce((sum, name) => sum + statSync(join(directory, name)).size, 0);
 if (disk > RING_BYTES * 1.2) problems.push(`the ring uses ${disk} bytes`);
-rmSync(folder, { recursive: true });
+rmSync(directory, { recursive: true });
 
 process.stdout.write(
   `${logged} lines in ${seconds} s; ${monitors.length} readers kept up; one resumed ${resumed.visits} times, with ` +

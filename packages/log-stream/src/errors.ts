@@ -19,7 +19,7 @@ export type LogStreamErrorDetail =
   | { readonly code: 'JOURNALCTL_UNAVAILABLE'; readonly command: string }
   /** No contributed source has this name. */
   | { readonly code: 'LOG_SOURCE_UNKNOWN'; readonly source: string }
-  /** The folder of the ring cannot be used. Message: `log_ring: <path>: <reason>`. */
+  /** The directory of the ring cannot be used. Message: `log_ring: <path>: <reason>`. */
   | { readonly code: 'LOG_RING_UNUSABLE'; readonly path: string }
   /** The system log is available only on Linux. Message: `syslog is not available on <platform>`. */
   | { readonly code: 'SYSLOG_UNSUPPORTED'; readonly platform: string }

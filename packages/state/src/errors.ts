@@ -41,7 +41,7 @@ export type StateErrorDetail =
   | { readonly code: 'STATE_PEER_NEEDED' }
   /** Leadership was not transferred to the target. Message: the reason, and the current leader. */
   | { readonly code: 'STATE_TRANSFER_FAILED' }
-  /** A snapshot is damaged, truncated, or of an unknown version. Nothing was changed. */
+  /** A snapshot is corrupt, truncated, or of an unknown version. Nothing was changed. */
   | { readonly code: 'STATE_SNAPSHOT_INVALID'; readonly reason: string }
   /** A filter expression is invalid. Message names line and column. */
   | { readonly code: 'FILTER_INVALID'; readonly position: number }

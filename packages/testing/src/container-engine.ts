@@ -151,10 +151,10 @@ const ping = (socketPath: string): Promise<void> =>
     call.end();
   });
 
-/** Mount points in a folder, the deepest first. */
-const mountsBelow = (folder: string): readonly string[] =>
+/** Mount points in a directory, the deepest first. */
+const mountsBelow = (directory: string): readonly string[] =>
   readFileSync('/proc/self/mounts', 'utf8')
     .split('\n')
     .map((line) => line.split(' ')[1] ?? '')
-    .filter((path) => path.startsWith(`${folder}/`))
+    .filter((path) => path.startsWith(`${directory}/`))
     .toSorted((a, b) => b.length - a.length);

@@ -18,19 +18,19 @@ export interface EngineProgram {
   readonly serve: () => ChildProcess;
 }
 
-/** Files of an engine are in a folder, its API is at a socket. */
+/** Files of an engine are in a directory, its API is at a socket. */
 interface Place {
   readonly folder: string;
   readonly socket: string;
 }
 
 /** podman's default runtime and limits fail where the tests themselves run in a container. */
-const configuration = (folder: string): string => `[containers]
+const configuration = (directory: string): string => `[containers]
 default_ulimits = ["nofile=20000:20000", "nproc=1024:1024"]
 [engine]
 runtime = "runc"
 [network]
-network_config_dir = "${folder}/networks"
+network_config_dir = "${directory}/networks"
 `;
 
 export function podman({ folder, socket }: Place): EngineProgram {

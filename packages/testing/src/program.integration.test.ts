@@ -4,14 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Program } from './program.js';
 
-let folder: string;
+let directory: string;
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'program-'));
+  directory = mkdtempSync(join(tmpdir(), 'program-'));
 });
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 function program(source: string, args: readonly string[] = [], environment = {}): Program {
-  const file = join(folder, `${Math.random()}.mjs`);
+  const file = join(directory, `${Math.random()}.mjs`);
   writeFileSync(file, source);
   return new Program(file, args, { environment });
 }

@@ -125,8 +125,8 @@ test('shows no secret of a configuration that contains all of them', async () =>
 });
 
 test('token secrets and policy texts appear only in the API routes that return them to authorized callers', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'steppe-canary-'));
-  const path = join(folder, 'audit.log');
+  const directory = mkdtempSync(join(tmpdir(), 'steppe-canary-'));
+  const path = join(directory, 'audit.log');
   const agent = await startDevAgent({
     tokens: { ...SPEC_TOKENS, hidden: `# ${CANARY}\nagent { policy = "write" }` },
     settings: { logLevel: 'TRACE', auditLog: { enabled: true, path } },
@@ -154,7 +154,7 @@ test('token secrets and policy texts appear only in the API routes that return t
   const policies = await agent.request('/v1/acl/policies', { token: 'root' });
   await agent.stop();
   seen.push(list.text, policies.text, ...agent.log, readFileSync(path, 'utf8'));
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
   for (const secret of [...secrets, CANARY]) expect(seen.filter((text) => text.includes(secret))).toEqual([]);
   expect(list.text).toContain('AccessorID');
   expect(seen.at(-1)).toContain('"Path":"/v1/acl/policy/hidden"');

@@ -144,7 +144,7 @@ test.each([
   expect(reply.json()).toMatchObject({ Name: name, ContentType: type, IsDir: false });
 });
 
-test('a folder is listed without content types', async () => {
+test('a directory is listed without content types', async () => {
   write('listed', 'some text');
   const reply = await agent.request(`/v1/client/fs/ls/${id}?path=main/local`, { token: 'reader' });
   const ModTime = expect.any(String);

@@ -286,15 +286,15 @@ describe('restarting tasks', () => {
 describe('the data of an allocation', () => {
   const collectAll = async (how: { method?: string; token?: string } = {}) =>
     server.request(`/v1/client/gc?node_id=${await nodeId()}`, { method: 'PUT', token: 'node-writer', ...how });
-  const folder = (id: string): string => join(allocDir, id);
+  const directory = (id: string): string => join(allocDir, id);
 
   test('is removed on request after the allocation has ended', async () => {
-    expect(existsSync(folder(alloc.ID))).toBe(true);
+    expect(existsSync(directory(alloc.ID))).toBe(true);
     expect(await put('gc', '', { token: 'reader' })).toMatchObject({ status: 403, text: 'Permission denied' });
     await eventually(10_000, async () =>
       expect(await put('gc', '', { token: 'submitter' })).toMatchObject({ status: 200, text: '{}' }),
     );
-    expect(existsSync(folder(alloc.ID))).toBe(false);
+    expect(existsSync(directory(alloc.ID))).toBe(false);
   });
 
   test('is then unknown to every agent', async () => {
@@ -315,9 +315,9 @@ describe('the data of an allocation', () => {
     await server.request('/v1/job/ends', { method: 'DELETE', token: 'root' });
     await eventually(10_000, async () => {
       expect(await collectAll()).toMatchObject({ status: 200, text: '' });
-      expect(existsSync(folder(ended.ID))).toBe(false);
+      expect(existsSync(directory(ended.ID))).toBe(false);
     });
-    expect(existsSync(folder(running.ID))).toBe(true);
+    expect(existsSync(directory(running.ID))).toBe(true);
   });
 
   test.each([

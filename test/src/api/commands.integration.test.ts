@@ -75,7 +75,7 @@ const exec = (command: readonly string[], rest = ''): string =>
 const shell = (script: string, rest = ''): string => exec(['/bin/sh', '-c', script], rest);
 const input = (text: string): object => ({ stdin: { data: Buffer.from(text).toString('base64') } });
 
-test('a command has the environment and folder of its task, and its exit code comes back', async () => {
+test('a command has the environment and directory of its task, and its exit code comes back', async () => {
   const found = await run(shell('echo "$GREETING"; basename "$PWD"; echo oops >&2; exit 3'));
   expect(found).toEqual({ stdout: 'hello\nmain\n', stderr: 'oops\n', result: { exit_code: 3 }, end: [1000, ''] });
   const killed = await run(shell('kill -TERM $$'));

@@ -210,9 +210,9 @@ describe.each(['none', 'certificates'] as const)('requests that name another age
     const before = await download(south, path);
     const large = await largeSnapshot(12);
     expect(large.length).toBeGreaterThan(8 * 1024 * 1024);
-    const damaged = Buffer.from(large);
-    damaged[Math.floor(large.length / 2)] = 0;
-    for (const body of [damaged, large.subarray(0, large.length - 1_000)]) {
+    const corrupted = Buffer.from(large);
+    corrupted[Math.floor(large.length / 2)] = 0;
+    for (const body of [corrupted, large.subarray(0, large.length - 1_000)]) {
       const refused = await workers[0].request(path, { method: 'PUT', body });
       expect(refused).toMatchObject({ status: 400, text: expect.stringMatching(/^the snapshot cannot be used: /) });
     }

@@ -12,8 +12,8 @@ import { openStream } from './open-stream.js';
 import type { TestAgent } from './test-agent.js';
 import { SPEC_TOKENS, startDevAgent } from './test-agent.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'steppe-history-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), 'steppe-history-'));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const streams: OpenStream[] = [];
 afterEach(() => {
@@ -28,7 +28,7 @@ async function startAgent(options: Parameters<typeof startDevAgent>[0] = {}) {
   });
   const agent = await startDevAgent({
     ...options,
-    settings: { logRing: { enabled: true, path: join(folder, 'ring') }, ...options.settings },
+    settings: { logRing: { enabled: true, path: join(directory, 'ring') }, ...options.settings },
     modules: [spy],
   });
   const logger = box.logger as LoggerType;
@@ -178,7 +178,7 @@ describe('an agent with a log ring', () => {
 });
 
 test('a stored log survives a restart without a gap, and its numbers continue', async () => {
-  const settings = { logRing: { enabled: true, path: join(folder, 'restarted') } };
+  const settings = { logRing: { enabled: true, path: join(directory, 'restarted') } };
   const first = await startAgent({ settings });
   first.log.info('before');
   const stream = await openStream(first.agent, '/v1/agent/monitor', { headers: EVENTS });
@@ -234,11 +234,11 @@ describe('an agent without stored logs', () => {
 });
 
 test('an agent with a system log sends its lines there with their severities', async () => {
-  const out = join(folder, 'syslog');
-  writeFileSync(join(folder, 'logger'), `#!/bin/sh\nexec cat >> ${out}\n`, { mode: 0o755 });
+  const out = join(directory, 'syslog');
+  writeFileSync(join(directory, 'logger'), `#!/bin/sh\nexec cat >> ${out}\n`, { mode: 0o755 });
   const { agent, log } = await startAgent({
     settings: { enableSyslog: true, syslogFacility: 'daemon', logRing: { enabled: false } },
-    environment: { PATH: `${folder}:/usr/bin:/bin` },
+    environment: { PATH: `${directory}:/usr/bin:/bin` },
   });
   log.warn('for the system log', { a: 1 });
   await agent.stop();

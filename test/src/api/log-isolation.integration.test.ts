@@ -88,18 +88,18 @@ afterEach(() => {
 });
 
 describe('limits on the number of streams', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'steppe-slots-'));
+  const directory = mkdtempSync(join(tmpdir(), 'steppe-slots-'));
   let agent: TestAgent;
   let hub: LogHubType;
   beforeAll(async () => {
     // Simulates a journal that never ends.
-    writeFileSync(join(folder, 'journalctl'), '#!/bin/sh\necho begun\nexec sleep 1000\n', { mode: 0o755 });
+    writeFileSync(join(directory, 'journalctl'), '#!/bin/sh\necho begun\nexec sleep 1000\n', { mode: 0o755 });
     ({ agent, hub } = await startAgent({
       tokens: SPEC_TOKENS,
       settings: { logStream: { maxPerToken: 3, maxTotal: 5 }, ...NO_RING },
     }));
   });
-  afterAll(() => rmSync(folder, { recursive: true }));
+  afterAll(() => rmSync(directory, { recursive: true }));
 
   const open = async (token: string, search = ''): Promise<number> => {
     const stream = await openStream(agent, `/v1/agent/monitor?${search}`, { token });

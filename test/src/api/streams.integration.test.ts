@@ -19,15 +19,15 @@ const spyModule = new ContainerModule(({ onActivation }) => {
   });
 });
 
-const folder = mkdtempSync(join(tmpdir(), 'steppe-streams-'));
-const logFile = join(folder, 'agent.log');
+const directory = mkdtempSync(join(tmpdir(), 'steppe-streams-'));
+const logFile = join(directory, 'agent.log');
 let agent: TestAgent;
 beforeAll(async () => {
   agent = await startDevAgent({ settings: { logFile, logLevel: 'DEBUG' }, modules: [spyModule] });
 });
 afterAll(async () => {
   await agent.stop();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 const open: AbortController[] = [];

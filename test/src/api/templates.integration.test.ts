@@ -138,7 +138,7 @@ test.each([
   expect(found).toMatch(/^Template failed: /);
 });
 
-test('a task reaches the API through a socket in its folder, with its token', async () => {
+test('a task reaches the API through a socket in its directory, with its token', async () => {
   const ask = (header: string, path: string): string =>
     `curl -s -w ' %{http_code}' ${header} --unix-socket $NOMAD_SECRETS_DIR/api.sock http://api${path}`;
   const script = `${ask('-H "Authorization: Bearer $NOMAD_TOKEN"', '/v1/var/nomad/jobs/own')} > local/own

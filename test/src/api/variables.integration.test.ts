@@ -18,8 +18,8 @@ const TOKENS = {
   nobody: 'agent { policy = "read" }',
 };
 
-const folder = mkdtempSync(join(tmpdir(), 'steppe-variables-'));
-const auditPath = join(folder, 'audit.log');
+const directory = mkdtempSync(join(tmpdir(), 'steppe-variables-'));
+const auditPath = join(directory, 'audit.log');
 let agent: SchedulingAgent;
 beforeAll(async () => {
   agent = await startSchedulingAgent({
@@ -34,7 +34,7 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await agent.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 interface Variable {

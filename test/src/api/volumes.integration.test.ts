@@ -18,14 +18,14 @@ const TOKENS = {
   deleter: 'namespace "default" { capabilities = ["host-volume-delete"] }',
 } as const;
 
-const folder = mkdtempSync(join(tmpdir(), 'steppe-volumes-'));
+const directory = mkdtempSync(join(tmpdir(), 'steppe-volumes-'));
 let agent: TestAgent;
 beforeAll(async () => {
   agent = await startDevAgent({ tokens: TOKENS });
 });
 afterAll(async () => {
   await agent.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 async function send(method: string, path: string, token = 'root', body?: unknown) {
@@ -63,7 +63,7 @@ test('a request without a volume is refused as one without a name', async () => 
 });
 
 describe('a volume', () => {
-  test('is a new folder of a node until it is deleted', async () => {
+  test('is a new directory of a node until it is deleted', async () => {
     const { ID } = await create({ Name: 'uploads', Parameters: { mode: '0750' } });
     const { HostPath, NodeID } = await ready(ID);
     expect(statSync(HostPath).mode & 0o777).toBe(0o750);
@@ -79,18 +79,18 @@ describe('a volume', () => {
     expect(await send('GET', `/v1/volume/host/${ID}`)).toEqual({ status: 404, text: 'volume not found' });
   });
 
-  test('can be an existing folder, which stays when it is deleted', async () => {
+  test('can be an existing directory, which stays when it is deleted', async () => {
     const nodes = (await agent.request('/v1/nodes', { token: 'root' })).json() as readonly { readonly ID: string }[];
-    const volume = { Name: 'own', NodeID: nodes[0]?.ID, HostPath: folder };
+    const volume = { Name: 'own', NodeID: nodes[0]?.ID, HostPath: directory };
     const { status, text } = await write('register', volume);
     expect(status).toBe(200);
     const { ID } = (JSON.parse(text) as { readonly Volume: Volume }).Volume;
-    expect(await ready(ID)).toMatchObject({ HostPath: folder, PluginID: '' });
+    expect(await ready(ID)).toMatchObject({ HostPath: directory, PluginID: '' });
     expect((await send('DELETE', `/v1/volume/host/${ID}`)).status).toBe(200);
-    expect(existsSync(folder)).toBe(true);
-    expect(await write('register', { ...volume, HostPath: `${folder}/none` })).toEqual({
+    expect(existsSync(directory)).toBe(true);
+    expect(await write('register', { ...volume, HostPath: `${directory}/none` })).toEqual({
       status: 500,
-      text: `could not verify host path for "own": stat ${folder}/none: no such file or directory`,
+      text: `could not verify host path for "own": stat ${directory}/none: no such file or directory`,
     });
   });
 });

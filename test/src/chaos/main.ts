@@ -1,6 +1,6 @@
 // `npm run chaos [-- [--external-etcd] [--logs FOLDER] MINUTES [SEED]]`: injects faults into a region of three servers and three
 // workers, drains its nodes, updates a job with a migrating disk, and restores snapshots. The servers run their own etcd members,
-// or share an external etcd. The logs of the agents are kept in the folder, or after a problem in a temporary one. Exits with 1 if
+// or share an external etcd. The logs of the agents are kept in the directory, or after a problem in a temporary one. Exits with 1 if
 // a write, task or disk was lost, a task duplicated, a drain caused an outage, an agent crashed, the region did not recover, or if
 // it takes too long until the next server leads.
 import { HAS_ETCD } from '@steppe/state/testing';
@@ -49,9 +49,9 @@ problems.push(...counterRegressions, ...outages);
 if (medianMs > SUCCESSION_MS) problems.push(`the next leader takes longer than ${seconds(SUCCESSION_MS)}`);
 for (const problem of problems) console.error(problem);
 if (problems.length > 0 || values.logs !== undefined) {
-  const folder = values.logs ?? mkdtempSync(join(tmpdir(), 'steppe-chaos-'));
-  mkdirSync(folder, { recursive: true });
-  for (const [name, log] of logs) writeFileSync(join(folder, `${name}.log`), log);
-  console.log(`The logs of the agents are in ${folder}.`);
+  const directory = values.logs ?? mkdtempSync(join(tmpdir(), 'steppe-chaos-'));
+  mkdirSync(directory, { recursive: true });
+  for (const [name, log] of logs) writeFileSync(join(directory, `${name}.log`), log);
+  console.log(`The logs of the agents are in ${directory}.`);
 }
 process.exit(problems.length === 0 ? 0 : 1);

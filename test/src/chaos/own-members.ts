@@ -141,8 +141,8 @@ interface Health {
 }
 
 /** Processes that run the etcd member of a server. */
-function pidsOf(dataFolder: string, part: Part): readonly number[] {
-  const inside = dataFolder + sep;
+function pidsOf(dataDir: string, part: Part): readonly number[] {
+  const inside = dataDir + sep;
   return processes()
     .filter(({ args, folder }) =>
       part === 'etcd'

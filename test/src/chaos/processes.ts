@@ -5,7 +5,7 @@ export interface RunningProcess {
   readonly args: readonly string[];
   /** `name=value` each. */
   readonly environment: readonly string[];
-  /** The current folder. */
+  /** The current directory. */
   readonly folder: string;
 }
 

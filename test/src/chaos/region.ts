@@ -35,7 +35,7 @@ export interface Member {
   agent: RunningAgent | undefined;
 }
 
-/** Three servers and three workers, all as real processes with their own data folders. */
+/** Three servers and three workers, all as real processes with their own data directories. */
 export class ChaosRegion {
   readonly storage: RegionStorage;
   readonly members: Member[] = [];
@@ -56,7 +56,7 @@ export class ChaosRegion {
     this.storage = storage;
   }
 
-  /** The folder with the data of all agents. */
+  /** The directory with the data of all agents. */
   get folder(): string {
     return this.#agents.folder;
   }

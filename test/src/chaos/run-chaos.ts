@@ -161,7 +161,7 @@ class ChaosRun {
     const healedAt = performance.now();
     let missing = '';
     try {
-      await eventually(RECOVERY_MS, () => demandLeader(region.urls));
+      await eventually(RECOVERY_MS, () => requireLeader(region.urls));
       this.#recoveriesMs.push(performance.now() - healedAt);
       missing = await this.#whole();
     } catch (error) {
@@ -249,14 +249,14 @@ class ChaosRun {
 
 export const seconds = (ms = 0): string => `${(ms / 1_000).toFixed(1)} s`;
 
-/** Whether faults hit the leader, and leave a majority that can go on. */
+/** Whether faults hit the leader, and leave a quorum that can go on. */
 function endsTerm(faults: readonly Fault[], { servers }: ChaosRegion, leader: string | undefined): boolean {
   const hit = new Set(faults.flatMap((fault) => fault.hit));
   const left = servers.filter((server) => !hit.has(server));
   return [...hit].some(({ name }) => name === leader) && left.length > servers.length / 2;
 }
 
-async function demandLeader(urls: readonly string[]): Promise<void> {
+async function requireLeader(urls: readonly string[]): Promise<void> {
   const leaders = await Promise.all(urls.map((url) => getJson<string>(`${url}/v1/status/leader?stale`)));
   if (leaders[0] === '' || new Set(leaders).size !== 1) throw new Error(`leaders: ${leaders.join(', ')}`);
 }

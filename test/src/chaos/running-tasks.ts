@@ -34,15 +34,15 @@ export interface RunningTask {
   readonly jobId: string;
 }
 
-/** The tasks that are running on this machine, one per process. @param folder - data folder of their agents */
-export const runningTasks = (folder: string): readonly RunningTask[] =>
+/** The tasks that are running on this machine, one per process. @param directory - data directory of their agents */
+export const runningTasks = (directory: string): readonly RunningTask[] =>
   processes().flatMap(({ args, environment }) => {
     const valueOf = (name: string): string =>
       environment.find((line) => line.startsWith(`${name}=`))?.slice(name.length + 1) ?? '';
     const [command, ...rest] = args;
     const isTask =
       (command === '/bin/sleep' && rest[0] === SLEEP_SECONDS) || (command === '/bin/sh' && rest[0] === '-c');
-    if (!isTask || !valueOf('NOMAD_TASK_DIR').startsWith(folder)) return [];
+    if (!isTask || !valueOf('NOMAD_TASK_DIR').startsWith(directory)) return [];
     return [{ allocId: valueOf('NOMAD_ALLOC_ID'), jobId: valueOf('NOMAD_JOB_ID') }];
   });
 

@@ -15,7 +15,7 @@ const SCRIPT = 'echo "$NOMAD_ALLOC_ID" >> "$0"; sleep "$1"';
  * in a file, on a disk that is never full.
  */
 export class ShortTasks {
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #urls: () => readonly string[];
   readonly #over = new AbortController();
   readonly #loop: Promise<void>;
@@ -24,10 +24,10 @@ export class ShortTasks {
   #number = 0;
 
   /** @param urls - of the servers that are up */
-  constructor(folder: string, urls: () => readonly string[]) {
-    this.#folder = join(folder, 'starts');
+  constructor(directory: string, urls: () => readonly string[]) {
+    this.#directory = join(directory, 'starts');
     this.#urls = urls;
-    mkdirSync(this.#folder);
+    mkdirSync(this.#directory);
     this.#loop = this.#run();
   }
 
@@ -84,7 +84,7 @@ export class ShortTasks {
   }
 
   #job(number: number): object {
-    const file = join(this.#folder, `${number}`);
+    const file = join(this.#directory, `${number}`);
     const args = ['-c', SCRIPT, file, isService(number) ? '3600' : `${(number % 5) / 2}`];
     return {
       ID: `${PREFIX}${number}`,
@@ -110,9 +110,9 @@ export class ShortTasks {
   }
 
   #startsByJob(): readonly (readonly string[])[] {
-    return readdirSync(this.#folder)
+    return readdirSync(this.#directory)
       .filter((name) => !this.#revived.has(name))
-      .map((name) => readFileSync(join(this.#folder, name), 'utf8').split('\n').slice(0, -1));
+      .map((name) => readFileSync(join(this.#directory, name), 'utf8').split('\n').slice(0, -1));
   }
 
   /** Goes on until a server has taken it. */

@@ -21,7 +21,7 @@ interface ComparedProgramOptions {
   /** The program and its first arguments. */
   readonly command: readonly [string, ...string[]];
   readonly host: string;
-  /** Its own folder, for its data and the files that commands read and write. */
+  /** Its own directory, for its data and the files that commands read and write. */
   readonly folder: string;
   readonly startAgent: (args: readonly string[]) => Program;
 }
@@ -139,10 +139,10 @@ export class ComparedProgram {
   }
 }
 
-/** Whether something is mounted in a folder; always false without `/proc`. */
-function isMountedIn(folder: string): boolean {
+/** Whether something is mounted in a directory; always false without `/proc`. */
+function isMountedIn(directory: string): boolean {
   try {
-    return readFileSync('/proc/self/mounts', 'utf8').includes(` ${folder}/`);
+    return readFileSync('/proc/self/mounts', 'utf8').includes(` ${directory}/`);
   } catch {
     return false;
   }
@@ -172,9 +172,9 @@ function readLine(line: string) {
   return mark === -1 ? { environment, words } : { environment, words: words.slice(0, mark), input: words[mark + 1] };
 }
 
-const configuration = (folder: string, host: string): string => `
+const configuration = (directory: string, host: string): string => `
   name = "compared"
-  data_dir = "${join(folder, 'data')}"
+  data_dir = "${join(directory, 'data')}"
   bind_addr = "${host}"
   disable_update_check = true
   advertise { http = "${host}" rpc = "${host}" serf = "${host}" }

@@ -40,7 +40,7 @@ const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
   {
     calls: /^alloc fs -job web$/,
     lines: /^. drwx/,
-    reason: 'other users cannot write to the folders of an allocation',
+    reason: 'other users cannot write to the directories of an allocation',
   },
   { calls: /^volume status/, reason: 'Steppe has no CSI volumes, and made its volume before the command ended' },
   { calls: /^operator root keyring rotate$/, lines: /^/, reason: 'without a flag, the new key is used at once' },

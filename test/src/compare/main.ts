@@ -29,20 +29,20 @@ try {
   process.exit(1);
 }
 
-const folder = mkdtempSync(join(tmpdir(), 'steppe-compare-'));
+const directory = mkdtempSync(join(tmpdir(), 'steppe-compare-'));
 const both = [
   new ComparedProgram({
     name: 'nomad',
     command: [path],
     host: ownLoopbackHost(),
-    folder: join(folder, 'nomad'),
+    folder: join(directory, 'nomad'),
     startAgent: (args) => new Program(path, args, { runner: [] }),
   }),
   new ComparedProgram({
     name: 'steppe',
     command: [process.execPath, steppePath],
     host: ownLoopbackHost(),
-    folder: join(folder, 'steppe'),
+    folder: join(directory, 'steppe'),
     startAgent: (args) => steppe(...args),
   }),
 ] as const;
@@ -60,8 +60,8 @@ try {
   await compareMistakes();
 } finally {
   await inBoth((program) => program.stop());
-  killTasksIn(folder);
-  rmSync(folder, { recursive: true, force: true });
+  killTasksIn(directory);
+  rmSync(directory, { recursive: true, force: true });
 }
 console.log(`\n${compared} calls compared, ${different} of them differ.`);
 process.exit(different === 0 ? 0 : 1);

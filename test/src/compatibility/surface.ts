@@ -23,7 +23,7 @@ interface Command {
   readonly load: () => Promise<{ readonly flags: object }>;
 }
 
-/** @param root - folder of a built checkout */
+/** @param root - directory of a built checkout */
 export async function surfaceOf(root: string): Promise<Surface> {
   const built = async <T>(path: string): Promise<T> => (await import(pathToFileURL(join(root, path)).href)) as T;
   const { AGENT_SCHEMA } = await built<{ AGENT_SCHEMA: Readonly<Record<string, SettingField>> }>(

@@ -6,7 +6,7 @@ import type { Page } from 'playwright-core';
 import type { SchedulingAgent } from '../api/scheduling-agent.js';
 import { jobOf, startSchedulingAgent } from '../api/scheduling-agent.js';
 import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
-import { root } from '../workspace/workspace-folders.js';
+import { root } from '../workspace/workspace-dirs.js';
 import { ConsoleBrowser } from './console-page.js';
 import { PrefixProxy } from './prefix-proxy.js';
 

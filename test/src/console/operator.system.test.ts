@@ -194,7 +194,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('operators with a browser', 
       await press(page, 'Dispatch');
       await page.getByRole('link', { name: /^resize\/dispatch/ }).click();
       await page.getByText('Launched by resize').waitFor();
-      // The slash in its name is no folder.
+      // The slash in its name is no directory.
       await page.reload();
       await page
         .getByRole('link', { name: /work\[0\]/ })

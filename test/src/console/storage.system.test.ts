@@ -13,15 +13,15 @@ interface Variable {
 
 describeWith(CHROMIUM, 'chromium is not installed')('what operators store', () => {
   let cluster: ConsoleCluster;
-  const folder = mkdtempSync(join(tmpdir(), 'steppe-console-'));
+  const directory = mkdtempSync(join(tmpdir(), 'steppe-console-'));
   beforeAll(async () => {
-    const file = join(folder, 'agent.hcl');
-    writeFileSync(file, `client { host_volume "uploads" { path = ${JSON.stringify(folder)} } }`);
+    const file = join(directory, 'agent.hcl');
+    writeFileSync(file, `client { host_volume "uploads" { path = ${JSON.stringify(directory)} } }`);
     cluster = await ConsoleCluster.start({ flags: [`-config=${file}`], jobs: [] });
   });
   afterAll(async () => {
     await cluster.stop();
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
 
   const write = (path: string, Items: Readonly<Record<string, string>>) =>
@@ -129,7 +129,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('what operators store', () =
     cluster.visit(
       'storage',
       async (page) => {
-        await page.getByText(folder).waitFor();
+        await page.getByText(directory).waitFor();
         await page.getByRole('link', { name: 'New volume' }).click();
         await page.getByLabel('Name (the').fill('data');
         await page.getByLabel('single-node-multi-writer').check();

@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { startDevAgent } from '../api/test-agent.js';
 import { typescriptTypes } from '../openapi/typescript-types.js';
-import { root } from '../workspace/workspace-folders.js';
+import { root } from '../workspace/workspace-dirs.js';
 
 const FILE = join(root, 'packages/api/src/generated/paths.ts');
 

@@ -7,12 +7,13 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
-const folder = fileURLToPath(new URL('../../../examples', import.meta.url));
-const jobs = readdirSync(folder)
+const directory = fileURLToPath(new URL('../../../examples', import.meta.url));
+const jobs = readdirSync(directory)
   .filter((name) => name.endsWith('.hcl'))
   .map((name) => name.replace('.hcl', ''));
 const defaults = { priority: 50, region: 'global' };
-const jobOf = (name: string) => canonicalJob(parseJobHcl(readFileSync(join(folder, `${name}.hcl`), 'utf8')), defaults);
+const jobOf = (name: string) =>
+  canonicalJob(parseJobHcl(readFileSync(join(directory, `${name}.hcl`), 'utf8')), defaults);
 
 test('there is an example of each kind', () => {
   expect(jobs.map((name) => jobOf(name).type).toSorted()).toEqual(['batch', 'service', 'system']);
@@ -24,7 +25,7 @@ describe.each(jobs)('examples/%s', (name) => {
   });
 
   test('is the same job in HCL and in JSON', () => {
-    const { Job } = JSON.parse(readFileSync(join(folder, `${name}.json`), 'utf8')) as { readonly Job: unknown };
+    const { Job } = JSON.parse(readFileSync(join(directory, `${name}.json`), 'utf8')) as { readonly Job: unknown };
     expect(sameSpecification(canonicalJob(JOB_WIRE.decode(Job, 'Job'), defaults), jobOf(name))).toBe(true);
   });
 
@@ -32,7 +33,7 @@ describe.each(jobs)('examples/%s', (name) => {
     const configs = jobOf(name).taskGroups.flatMap(({ tasks }) => tasks.map(({ config }) => config));
     for (const { module } of configs) {
       if (typeof module !== 'string') continue;
-      expect(existsSync(module.replace('${meta.examples}', folder))).toBe(true);
+      expect(existsSync(module.replace('${meta.examples}', directory))).toBe(true);
     }
   });
 });
@@ -45,7 +46,7 @@ interface TaskInput {
 }
 
 test('the web service responds until it is stopped', async () => {
-  const { default: web } = (await import(pathToFileURL(join(folder, 'web.mjs')).href)) as {
+  const { default: web } = (await import(pathToFileURL(join(directory, 'web.mjs')).href)) as {
     readonly default: (input: TaskInput) => Promise<void>;
   };
   const said = jest.spyOn(console, 'log').mockImplementation(() => undefined);

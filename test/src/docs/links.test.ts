@@ -1,14 +1,14 @@
 import { expect, test } from '@jest/globals';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { root, workspaceFolders } from '../workspace/workspace-folders.js';
+import { root, workspaceDirs } from '../workspace/workspace-dirs.js';
 
 const SKIPPED = new Set(['node_modules', 'dist', '.git', '.cache', '.turbo']);
 
-const documents = (folder: string): readonly string[] =>
-  readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
-    if (entry.isDirectory()) return SKIPPED.has(entry.name) ? [] : documents(join(folder, entry.name));
-    return entry.name.endsWith('.md') ? [join(folder, entry.name)] : [];
+const documents = (directory: string): readonly string[] =>
+  readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
+    if (entry.isDirectory()) return SKIPPED.has(entry.name) ? [] : documents(join(directory, entry.name));
+    return entry.name.endsWith('.md') ? [join(directory, entry.name)] : [];
   });
 
 test.each(documents(root).map((path) => [relative(root, path)]))(
@@ -21,7 +21,7 @@ test.each(documents(root).map((path) => [relative(root, path)]))(
   },
 );
 
-test('every package, app and example folder has a description', () => {
-  const without = workspaceFolders.filter((folder) => !existsSync(join(root, folder, 'README.md')));
+test('every package, app and example directory has a description', () => {
+  const without = workspaceDirs.filter((directory) => !existsSync(join(root, directory, 'README.md')));
   expect(without).toEqual([]);
 });

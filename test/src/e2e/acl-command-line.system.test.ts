@@ -10,13 +10,13 @@ const ROOT = '0f0f0f0f-1111-2222-3333-444444444444';
 const TOKEN_TABLE =
   /^Accessor ID +=.*\nSecret ID +=.*\nName +=.*\nType +=.*\nGlobal +=.*\nCreate Time +=.*\nExpiry Time +=.*\nCreate Index +=.*\nModify Index +=.*\nPolicies +=.*\n(Roles +=.*|\nRoles\n[^]+)\n$/;
 
-let folder: string;
+let directory: string;
 let agent: BuiltAgent;
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'steppe-acl-'));
+  directory = mkdtempSync(join(tmpdir(), 'steppe-acl-'));
   const config = file(
     'acl.hcl',
-    `acl { enabled = true }\naudit_log {\n  enabled = true\n  path = "${join(folder, 'audit.log')}"\n}\n`,
+    `acl { enabled = true }\naudit_log {\n  enabled = true\n  path = "${join(directory, 'audit.log')}"\n}\n`,
   );
   agent = await startBuiltAgent('-node=alder', `-config=${config}`);
   const bootstrap = await run('acl bootstrap', '', file('secret', `${ROOT}\n`));
@@ -26,11 +26,11 @@ beforeAll(async () => {
 afterAll(async () => {
   agent.program.kill('SIGINT');
   await agent.program.exit;
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 function file(name: string, text: string): string {
-  const path = join(folder, name);
+  const path = join(directory, name);
   writeFileSync(path, text);
   return path;
 }
@@ -190,7 +190,7 @@ describe('steppe acl explain', () => {
 
 test('the audit log has every request that would change something, without secrets, and detects modifications', async () => {
   await run('server force-leave', '', 'nobody');
-  const path = join(folder, 'audit.log');
+  const path = join(directory, 'audit.log');
   expect((await run('audit verify', '', path)).text).toContain('flag provided but not defined: -address');
   const verified = await finished(steppe('audit', 'verify', path));
   expect(verified.text).toMatch(/^\d+ records, all unchanged\nLast hash: [0-9a-f]{64}\n$/);

@@ -32,7 +32,7 @@ export interface ServerSettings {
   readonly rest?: string;
 }
 
-/** Built agents with their own configuration files and data folders, for one test file. */
+/** Built agents with their own configuration files and data directories, for one test file. */
 export class ClusterAgents {
   readonly folder = mkdtempSync(join(tmpdir(), 'steppe-cluster-'));
   readonly running = new Set<RunningAgent>();

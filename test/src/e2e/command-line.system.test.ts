@@ -208,14 +208,14 @@ test('finds a node by any prefix of its id, even of odd length', async () => {
 });
 
 describe('snapshots', () => {
-  let folder: string;
+  let directory: string;
   beforeAll(() => {
-    folder = mkdtempSync(join(tmpdir(), 'steppe-snapshot-'));
+    directory = mkdtempSync(join(tmpdir(), 'steppe-snapshot-'));
   });
   const programs: Program[] = [];
   afterAll(async () => {
     await Promise.all(programs.map(stop));
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
 
   const stop = async (program: Program) => {
@@ -226,8 +226,8 @@ describe('snapshots', () => {
   /** Starts an agent with persistent state and a registered node. */
   const startAgent = async (name: string) => {
     const host = ownLoopbackHost();
-    const config = join(folder, `${name}.hcl`);
-    const data = join(folder, name);
+    const config = join(directory, `${name}.hcl`);
+    const data = join(directory, name);
     mkdirSync(data, { recursive: true });
     const advertise = `advertise {\n  http = "${host}"\n  rpc = "${host}"\n  serf = "${host}"\n}\n`;
     const roles = 'server {\n  enabled = true\n  bootstrap_expect = 1\n}\nclient {\n  enabled = true\n}\n';
@@ -244,7 +244,7 @@ describe('snapshots', () => {
   test('the state of a region can be saved, inspected and restored to another region, where it survives a restart', async () => {
     const elm = await startAgent('elm');
     const fir = await startAgent('fir');
-    const file = join(folder, 'elm.snap');
+    const file = join(directory, 'elm.snap');
     expect(await elm.ask('operator snapshot save', file)).toEqual({ code: 0, text: `State file written to ${file}\n` });
     expect(statSync(file).mode & 0o777).toBe(0o600);
     expect((await elm.ask('operator snapshot save', file)).text).toBe(`Destination file already exists: "${file}"\n`);
@@ -275,8 +275,8 @@ describe('snapshots', () => {
     expect((await restarted.ask('node status', '-t', names)).text).toContain('elm ');
   });
 
-  test('a damaged file is rejected by the command and by the agent', async () => {
-    const file = join(folder, 'damaged.snap');
+  test('a corrupt file is rejected by the command and by the agent', async () => {
+    const file = join(directory, 'damaged.snap');
     writeFileSync(file, 'hello\n');
     const reason = 'the snapshot cannot be used: it is corrupt or not a Steppe snapshot';
     expect(await finished(steppe('operator', 'snapshot', 'inspect', file))).toEqual({

@@ -18,14 +18,14 @@ const START_UP: Readonly<Record<ShellName, string>> = {
 };
 const JOBS = ['web', 'evil;$(reboot)', 'data:import'];
 
-let folder: string;
+let directory: string;
 let agent: Server;
 let address: string;
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'steppe-completion-'));
-  for (const name of ['bin', 'jobs']) mkdirSync(join(folder, name));
-  symlinkSync(steppePath, join(folder, 'bin/steppe'));
-  for (const name of ['jobs/web.hcl', 'jobs/api.hcl', 'my job.hcl']) writeFileSync(join(folder, name), '');
+  directory = mkdtempSync(join(tmpdir(), 'steppe-completion-'));
+  for (const name of ['bin', 'jobs']) mkdirSync(join(directory, name));
+  symlinkSync(steppePath, join(directory, 'bin/steppe'));
+  for (const name of ['jobs/web.hcl', 'jobs/api.hcl', 'my job.hcl']) writeFileSync(join(directory, name), '');
   agent = createServer((request, response) => {
     const prefix = new URL(request.url ?? '', 'http://agent').searchParams.get('prefix') ?? '';
     response.end(JSON.stringify(JOBS.filter((ID) => ID.startsWith(prefix)).map((ID) => ({ ID }))));
@@ -35,7 +35,7 @@ beforeAll(async () => {
 });
 afterAll(() => {
   agent.close();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 test('the worker program completes its flags', async () => {
@@ -47,19 +47,19 @@ describe.each(Object.keys(START_UP) as readonly ShellName[])('%s', (name) => {
   describeWith(programOnPath(name), `${name} is not installed`)('with completion installed', () => {
     let shell: TerminalShell;
     beforeAll(async () => {
-      const file = join(folder, START_UP[name]);
+      const file = join(directory, START_UP[name]);
       mkdirSync(dirname(file), { recursive: true });
       writeFileSync(file, showLine(name));
-      const environment = { HOME: folder, XDG_CONFIG_HOME: undefined, ZDOTDIR: undefined };
+      const environment = { HOME: directory, XDG_CONFIG_HOME: undefined, ZDOTDIR: undefined };
       expect(
-        await finished(new Program(join(folder, 'bin/steppe'), ['-autocomplete-install'], { environment })),
+        await finished(new Program(join(directory, 'bin/steppe'), ['-autocomplete-install'], { environment })),
       ).toMatchObject({
         code: 0,
       });
       shell = new TerminalShell(name, {
-        home: folder,
-        cwd: folder,
-        environment: { NOMAD_ADDR: address, PATH: `${folder}/bin:${process.env['PATH']}` },
+        home: directory,
+        cwd: directory,
+        environment: { NOMAD_ADDR: address, PATH: `${directory}/bin:${process.env['PATH']}` },
       });
     });
     afterAll(() => shell.stop());

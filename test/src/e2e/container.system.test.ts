@@ -14,7 +14,7 @@ if (typeof engine === 'string') {
   test.skip(`the container image (skipped: no container engine: ${engine})`, () => undefined);
 } else {
   describe('the container image', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'steppe-container-'));
+    const directory = mkdtempSync(join(tmpdir(), 'steppe-container-'));
     beforeAll(() => {
       const file = `--file=${repository}packaging/container/Containerfile`;
       const base = `--build-arg=BASE=${BASE_IMAGE}`;
@@ -22,14 +22,14 @@ if (typeof engine === 'string') {
     });
     afterAll(() => {
       engine.remove();
-      rmSync(folder, { recursive: true });
+      rmSync(directory, { recursive: true });
     });
 
     /** Starts an agent with addresses of its own in the network of this machine, and waits until it is healthy. */
     const start = async (name: string, options: readonly string[], settings: string) => {
       const host = ownLoopbackHost();
       const address = `http://${host}:4646`;
-      const file = join(folder, `${name}.hcl`);
+      const file = join(directory, `${name}.hcl`);
       const advertise = `advertise { http = "${host}" rpc = "${host}" serf = "${host}" }`;
       writeFileSync(file, `name = "${name}"\nbind_addr = "${host}"\n${advertise}\n${settings}\n`);
       const own = ['--network=host', `--env=NOMAD_ADDR=${address}`, `--volume=${file}:/etc/steppe/agent.hcl:ro`];

@@ -233,7 +233,7 @@ function suite(engine: ContainerEngine): void {
     await allocOf('mounted', 'complete');
   });
 
-  test('images that run as any user can write to the folders of the task', async () => {
+  test('images that run as any user can write to the directories of the task', async () => {
     const script =
       'id -u; touch /local/a /alloc/data/b /secrets/c && echo written; touch /alloc/logs/d || echo refused';
     const config = { image: userImage, command: 'sh', args: ['-c', script] };

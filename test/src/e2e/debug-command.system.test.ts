@@ -14,21 +14,30 @@ import { startServerAgent } from '../api/test-agent.js';
 import type { BuiltAgent } from './built-agent.js';
 import { finished, startBuiltAgent, steppe, steppePath } from './built-agent.js';
 
-let folder: string;
+let directory: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'steppe-debug-'));
+  directory = mkdtempSync(join(tmpdir(), 'steppe-debug-'));
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 const SECRET = '5eC4e700-dead-4bee-8f00-123456789abc';
 
-/** Runs the command with a folder for its output. */
+/** Runs the command with a directory for its output. */
 const debug = (url: string, ...args: readonly string[]) =>
   finished(
-    steppe('operator', 'debug', `-address=${url}`, `-token=${SECRET}`, '-duration=300ms', `-output=${folder}`, ...args),
+    steppe(
+      'operator',
+      'debug',
+      `-address=${url}`,
+      `-token=${SECRET}`,
+      '-duration=300ms',
+      `-output=${directory}`,
+      ...args,
+    ),
   );
 
-const captured = (): string => join(folder, readdirSync(folder).find((name) => name.startsWith('steppe-debug-')) ?? '');
+const captured = (): string =>
+  join(directory, readdirSync(directory).find((name) => name.startsWith('steppe-debug-')) ?? '');
 
 const filesOf = (root: string): readonly string[] =>
   readdirSync(root, { recursive: true, withFileTypes: true })
@@ -60,12 +69,12 @@ describe('steppe operator debug', () => {
 
   test('creates a tar archive of logs, profiles and state, without the token', async () => {
     const flags = [`-address=${agent.url}`, `-token=${SECRET}`, '-duration=1s', '-interval=600ms'];
-    const { code, text } = await finished(new Program(steppePath, ['operator', 'debug', ...flags], { cwd: folder }));
+    const { code, text } = await finished(new Program(steppePath, ['operator', 'debug', ...flags], { cwd: directory }));
     const archive = /Created debug archive: (steppe-debug-\d{4}-\d\d-\d\d-\d{6}Z\.tar\.gz)\n$/.exec(text)?.[1] ?? '';
     expect([code, archive]).toEqual([0, expect.stringMatching(/^steppe-debug/)]);
-    expect(statSync(join(folder, archive)).mode & 0o777).toBe(0o600);
-    execFileSync('tar', ['-xzf', archive], { cwd: folder });
-    rmSync(join(folder, archive));
+    expect(statSync(join(directory, archive)).mode & 0o777).toBe(0o600);
+    execFileSync('tar', ['-xzf', archive], { cwd: directory });
+    rmSync(join(directory, archive));
     expect(text).toMatch(/ Servers: \(1\/1\) \[alder\.global\]\n +Clients: \(1\/1\) \[[0-9a-f-]{36}\]\n/);
     expect(text).toContain('Capture interval 0000\n');
     const files = filesOf(captured());
@@ -104,9 +113,9 @@ describe('steppe operator debug', () => {
     });
   });
 
-  test('has a separate exit code if the folder cannot be created', async () => {
-    writeFileSync(join(folder, 'file'), '');
-    const { code, text } = await debug(agent.url, `-output=${join(folder, 'file')}`);
+  test('has a separate exit code if the directory cannot be created', async () => {
+    writeFileSync(join(directory, 'file'), '');
+    const { code, text } = await debug(agent.url, `-output=${join(directory, 'file')}`);
     expect([code, text]).toEqual([2, expect.stringContaining('Failed to create the output directory: EEXIST')]);
   });
 
@@ -122,7 +131,7 @@ describe('steppe operator debug', () => {
     ];
     const outcomes = await Promise.all(refused.map(([args]) => debug(agent.url, ...args)));
     expect(outcomes).toEqual(refused.map(([, message]) => ({ code: 1, text: expect.stringContaining(message) })));
-    expect(readdirSync(folder)).toEqual([]);
+    expect(readdirSync(directory)).toEqual([]);
   });
 });
 
@@ -130,7 +139,7 @@ test('captures everything else if debugging is not allowed', async () => {
   const plain = await startServerAgent();
   try {
     const { code, text } = await finished(
-      steppe('operator', 'debug', `-address=${plain.url}`, '-duration=300ms', `-output=${folder}`),
+      steppe('operator', 'debug', `-address=${plain.url}`, '-duration=300ms', `-output=${directory}`),
     );
     expect(text).toMatch(/Failed to retrieve pprof profile_0000\.prof of \S+: .*Permission denied/);
     expect(text).toContain('Profiles require a token with agent:write, or enable_debug = true if ACLs are disabled\n');
@@ -213,7 +222,7 @@ describe('steppe operator debug with faulty agents', () => {
     }
   });
 
-  test('captures what works, reports the rest, writes only inside the folder, and includes no secrets', async () => {
+  test('captures what works, reports the rest, writes only inside the directory, and includes no secrets', async () => {
     const { code, text } = await debug(url, '-server-id=leader', '-log-lookback=1h', '-event-topic=Node,Job:web');
     expect(code).toBe(0);
     expect(text).toContain('Servers: (1/2) [b.r]\n');
@@ -223,7 +232,7 @@ describe('steppe operator debug with faulty agents', () => {
     const files = filesOf(captured());
     const [node = ''] = readdirSync(join(captured(), 'client'));
     expect(node).toMatch(/^[\w-]+$|^_[\w.-]+$/);
-    expect(readdirSync(folder)).toHaveLength(1);
+    expect(readdirSync(directory)).toHaveLength(1);
     for (const path of files) expect(readFileSync(join(captured(), path)).includes(SECRET)).toBe(false);
     expect(json('cluster/agent-self.json')).toEqual({ config: { Token: '<redacted>', note: 'with <redacted>' } });
     expect(json('interval/0000/jobs.json')).toEqual({

@@ -24,21 +24,21 @@ interface Allocation {
 
 const host = ownLoopbackHost();
 const api = `http://${host}:4646`;
-const folder = mkdtempSync(join(tmpdir(), 'steppe-example-'));
+const directory = mkdtempSync(join(tmpdir(), 'steppe-example-'));
 let shop: Program;
 let url: string;
 
 beforeAll(async () => {
   const start = fileURLToPath(new URL('../../../examples/shop/start.mjs', import.meta.url));
-  shop = new Program(start, [`--bind=${host}`], { environment: { TMPDIR: folder } });
+  shop = new Program(start, [`--bind=${host}`], { environment: { TMPDIR: directory } });
   await shop.waitFor('Ctrl-C stops it');
   url = /is open: (\S+)/.exec(shop.output)?.[1] ?? '';
 });
 afterAll(async () => {
   shop.kill('SIGTERM');
   await shop.exit;
-  killTasksIn(folder);
-  removeDirectory(folder);
+  killTasksIn(directory);
+  removeDirectory(directory);
 });
 
 const instances = (service: string): Promise<readonly Instance[]> => getJson(`${api}/v1/service/${service}`);
@@ -93,7 +93,7 @@ test('the shop stays open while a node dies and while its password changes', asy
   const { NodeName: name = '' } = (await running()).find(({ NodeName }) => NodeName !== 'worker-1') ?? {};
   const before = await proxied();
   process.kill(Number(new RegExp(`${name}, process (\\d+)`).exec(shop.output)?.[1]), 'SIGKILL');
-  killTasksIn(join(folder, readdirSync(folder)[0] ?? '', name));
+  killTasksIn(join(directory, readdirSync(directory)[0] ?? '', name));
   await eventually(30_000, async () => {
     const now = await proxied();
     expect(now).toHaveLength(2);
@@ -131,7 +131,7 @@ test('the shop stays open while a node dies and while its password changes', asy
 
   shop.kill('SIGINT');
   expect(await shop.exit).toBe(0);
-  expect(readdirSync(folder)).toEqual([]);
+  expect(readdirSync(directory)).toEqual([]);
 
   async function stock(): Promise<{ readonly apples?: number }> {
     const headers = { Authorization: 'Bearer third' };

@@ -9,25 +9,25 @@ import { finished, steppe } from './built-agent.js';
 
 jest.setTimeout(120_000);
 
-const folder = mkdtempSync(join(tmpdir(), 'steppe-gossip-'));
+const directory = mkdtempSync(join(tmpdir(), 'steppe-gossip-'));
 const programs: Program[] = [];
 const agents: SerfAgent[] = [];
 afterEach(async () => {
   for (const program of programs) program.kill('SIGKILL');
   await Promise.all([...programs.splice(0).map(({ exit }) => exit), ...agents.splice(0).map((agent) => agent.kill())]);
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-/** Writes the configuration of a built server agent with a data folder. */
+/** Writes the configuration of a built server agent with a data directory. */
 function configFile(name: string, host: string, text: string): string {
-  const path = join(folder, `${name}.hcl`);
+  const path = join(directory, `${name}.hcl`);
   writeFileSync(
     path,
     `name = "${name}"
      region = "${name}"
      bind_addr = "${host}"
      advertise { http = "${host}" rpc = "${host}" serf = "${host}" }
-     data_dir = "${join(folder, name)}"
+     data_dir = "${join(directory, name)}"
      leave_on_interrupt = true
      server {
        enabled = true
@@ -73,7 +73,7 @@ describe('built servers of several regions', () => {
       await cli(two, 'operator', 'gossip', 'keyring', 'rotate'),
     )?.[1];
     for (const name of ['one', 'two']) {
-      expect(JSON.parse(readFileSync(join(folder, name, 'server', 'serf.keyring'), 'utf8'))).toEqual([rotated]);
+      expect(JSON.parse(readFileSync(join(directory, name, 'server', 'serf.keyring'), 'utf8'))).toEqual([rotated]);
     }
 
     second.kill('SIGKILL');

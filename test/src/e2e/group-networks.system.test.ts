@@ -28,11 +28,11 @@ function obstacle(): string {
 }
 
 const reason = obstacle();
-const folder = mkdtempSync(join(tmpdir(), 'steppe-networks-'));
+const directory = mkdtempSync(join(tmpdir(), 'steppe-networks-'));
 const agents = new Set<Program>();
 
 async function startAgent(): Promise<Program> {
-  const agent = new Program(steppePath, ['agent', `-config=${join(folder, 'agent.hcl')}`], {
+  const agent = new Program(steppePath, ['agent', `-config=${join(directory, 'agent.hcl')}`], {
     runner: [...INSIDE, process.execPath],
   });
   agents.add(agent);
@@ -68,9 +68,9 @@ const task = (name: string, script: string): string => `
 (reason === '' ? describe : describe.skip)(`a bridge network${reason === '' ? '' : ` (skipped: ${reason})`}`, () => {
   beforeAll(() => {
     writeFileSync(
-      join(folder, 'agent.hcl'),
+      join(directory, 'agent.hcl'),
       `
-data_dir  = "${folder}/data"
+data_dir  = "${directory}/data"
 bind_addr = "127.0.0.1"
 advertise { http = "127.0.0.1" rpc = "127.0.0.1" serf = "127.0.0.1" }
 server { enabled = true bootstrap_expect = 1 }
@@ -78,7 +78,7 @@ client { enabled = true network_interface = "lo" }
 plugin "raw_exec" { config { enabled = true } }`,
     );
     writeFileSync(
-      join(folder, 'web.hcl'),
+      join(directory, 'web.hcl'),
       `
 job "web" {
   group "web" {
@@ -100,12 +100,14 @@ job "web" {
     await steppe('job', 'stop', '-purge', 'web');
     for (const agent of agents) agent.kill('SIGKILL');
     run('ip', 'netns', 'delete', MACHINE);
-    removeDirectory(folder);
+    removeDirectory(directory);
   });
 
   test('connects the tasks of a group, forwards its ports, survives the agent and goes with the job', async () => {
     const first = await startAgent();
-    await expect(steppe('job', 'run', join(folder, 'web.hcl'))).resolves.toContain('finished with status "complete"');
+    await expect(steppe('job', 'run', join(directory, 'web.hcl'))).resolves.toContain(
+      'finished with status "complete"',
+    );
     await eventually(30_000, async () => expect(ask()).toMatch(/^from \d+/));
     const answer = ask();
     await eventually(30_000, async () => {

@@ -35,23 +35,23 @@ job "greet" {
 const BASH = programOnPath('bash');
 
 let agent: BuiltAgent;
-let folder: string;
+let directory: string;
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'steppe-job-files-'));
+  directory = mkdtempSync(join(tmpdir(), 'steppe-job-files-'));
   agent = await startBuiltAgent();
 });
 afterAll(async () => {
   agent.program.kill('SIGINT');
   await agent.program.exit;
-  removeDirectory(folder);
+  removeDirectory(directory);
 });
 
-/** Runs a line in a shell that can find `steppe`, in the folder of the job files. */
+/** Runs a line in a shell that can find `steppe`, in the directory of the job files. */
 const inShell = (line: string, ...args: readonly string[]) => {
   const program = `steppe() { "${process.execPath}" "${steppePath}" "$@"; }\n`;
   const { PATH = '', HOME = '' } = process.env;
   const { status, stdout, stderr } = spawnSync(BASH ?? 'bash', ['-c', `${program}${line}`, 'bash', ...args], {
-    cwd: folder,
+    cwd: directory,
     encoding: 'utf8',
     env: { PATH, HOME, NOMAD_ADDR: agent.url },
   });
@@ -61,8 +61,8 @@ const inShell = (line: string, ...args: readonly string[]) => {
 const testWithBash = skipUnless(test, BASH !== undefined, 'bash is not installed');
 
 testWithBash('the commands printed by plan and inspect register exactly the job that was shown', () => {
-  writeFileSync(join(folder, 'greet it.nomad.hcl'), JOB);
-  writeFileSync(join(folder, 'names.hcl'), 'names = ["a b", "$(touch hacked)"]\n');
+  writeFileSync(join(directory, 'greet it.nomad.hcl'), JOB);
+  writeFileSync(join(directory, 'names.hcl'), 'names = ["a b", "$(touch hacked)"]\n');
   const motd = `it's "here"; touch hacked #\u001B[201~\n\`touch hacked\` !!`;
   const plan = inShell('steppe plan -var "motd=$1" -var-file names.hcl "greet it.nomad.hcl"', motd);
   expect(plan).toMatchObject({ code: 1, error: '' });
@@ -76,8 +76,8 @@ testWithBash('the commands printed by plan and inspect register exactly the job 
   expect(out).toBe(JOB);
   const again = /^steppe job inspect .*$/m.exec(error)?.[0] ?? '';
   expect(inShell('steppe stop -purge -detach greet').code).toBe(0);
-  writeFileSync(join(folder, 'greet.hcl'), out);
+  writeFileSync(join(directory, 'greet.hcl'), out);
   expect(inShell(again.replace(/^.*? \| /, 'cat greet.hcl | '))).toMatchObject({ code: 0, error: '' });
   expect(meta()).toEqual(expected);
-  expect(existsSync(join(folder, 'hacked'))).toBe(false);
+  expect(existsSync(join(directory, 'hacked'))).toBe(false);
 });

@@ -6,10 +6,10 @@ const PROC = '/proc';
 /**
  * Kills the tasks of killed agents, which would otherwise continue, and their supervisors. Supervisors are killed first, so
  * that none restarts a task. Does nothing without `/proc`.
- * @param folder - data folder of the agents
+ * @param directory - data directory of the agents
  */
-export function killTasksIn(folder: string): void {
-  const inside = folder + sep;
+export function killTasksIn(directory: string): void {
+  const inside = directory + sep;
   killWhere((pid) => readFileSync(join(PROC, pid, 'cmdline'), 'utf8').includes(`\0${inside}`));
   killWhere((pid) => readlinkSync(join(PROC, pid, 'cwd')).startsWith(inside));
 }

@@ -10,14 +10,14 @@ import { fileURLToPath } from 'node:url';
 import { finished, startBuiltAgent, steppe, steppePath, steppeWorker } from './built-agent.js';
 import { getJson } from './cluster-agents.js';
 
-let folder: string;
+let directory: string;
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'steppe-e2e-'));
+  directory = mkdtempSync(join(tmpdir(), 'steppe-e2e-'));
 });
-afterAll(() => removeDirectory(folder));
+afterAll(() => removeDirectory(directory));
 
 const file = (name: string, text: string): string => {
-  const path = join(folder, name);
+  const path = join(directory, name);
   writeFileSync(path, text);
   return path;
 };
@@ -66,7 +66,7 @@ describe('signals and exit codes', () => {
   test('SIGHUP with a key that does not match the certificate changes nothing and logs the reason', async () => {
     const fixture = (name: string): string =>
       fileURLToPath(new URL(`../../../packages/agent/test-fixtures/tls/${name}.pem`, import.meta.url));
-    const [cert, key] = [join(folder, 'cert.pem'), join(folder, 'key.pem')];
+    const [cert, key] = [join(directory, 'cert.pem'), join(directory, 'key.pem')];
     copyFileSync(fixture('server-global'), cert);
     copyFileSync(fixture('server-global-key'), key);
     const settings = (level: string) =>
@@ -92,9 +92,9 @@ describe('signals and exit codes', () => {
 
 test('systemd is notified when the agent is ready, reloads and stops, in this order', async () => {
   const log = file('notified', '');
-  const program = join(folder, 'systemd-notify');
+  const program = join(directory, 'systemd-notify');
   writeFileSync(program, `#!/bin/sh\necho "$@" >> ${log}\n`, { mode: 0o755 });
-  const environment = { NOTIFY_SOCKET: '/run/systemd/notify', PATH: `${folder}:${process.env['PATH']}` };
+  const environment = { NOTIFY_SOCKET: '/run/systemd/notify', PATH: `${directory}:${process.env['PATH']}` };
   const agent = new Program(steppePath, ['agent', '-dev', `-bind=${ownLoopbackHost()}`], { environment });
   const lines = (): readonly string[] => readFileSync(log, 'utf8').trim().split('\n');
   await eventually(20_000, () => expect(lines()).toEqual(['READY=1']));
@@ -233,7 +233,7 @@ test('a worker registers with a server on the same machine and becomes ready', a
       `${role}.hcl`,
       `bind_addr = "${host}"
        advertise { http = "${host}" rpc = "${host}" serf = "${host}" }
-       data_dir = "${join(folder, role)}"
+       data_dir = "${join(directory, role)}"
        ${rest}`,
     );
   const server = steppe('agent', `-config=${common('server', 'server { enabled = true\n bootstrap_expect = 1 }')}`);

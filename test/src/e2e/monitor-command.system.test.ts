@@ -16,8 +16,8 @@ import type { TestAgent } from '../api/test-agent.js';
 import { startDevAgent } from '../api/test-agent.js';
 import { finished, steppe } from './built-agent.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'steppe-monitor-'));
-const logFile = join(folder, 'agent.log');
+const directory = mkdtempSync(join(tmpdir(), 'steppe-monitor-'));
+const logFile = join(directory, 'agent.log');
 let agent: TestAgent;
 let log: LoggerType;
 beforeAll(async () => {
@@ -25,14 +25,14 @@ beforeAll(async () => {
     onActivation(Logger, (_, instance) => (log = instance));
   });
   agent = await startDevAgent({
-    settings: { logFile, logRing: { enabled: true, path: join(folder, 'ring') } },
+    settings: { logFile, logRing: { enabled: true, path: join(directory, 'ring') } },
     modules: [spy],
   });
   log = log.named('test');
 });
 afterAll(async () => {
   await agent.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 const monitor = (...args: readonly string[]) => steppe('monitor', `-address=${agent.url}`, ...args);
@@ -234,7 +234,7 @@ describe('steppe monitor export', () => {
   });
 
   test('can treat an empty log as an error', async () => {
-    const empty = join(folder, 'empty.log');
+    const empty = join(directory, 'empty.log');
     writeFileSync(empty, '');
     const quiet = await startDevAgent({ settings: { logFile: empty, logLevel: 'OFF' } });
     const program = steppe('monitor', 'export', `-address=${quiet.url}`, '-on-disk');

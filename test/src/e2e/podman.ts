@@ -18,19 +18,19 @@ const BUSYBOX = '/usr/bin/busybox';
 
 /** A container engine with images and containers of its own. */
 export class Podman {
-  readonly #folder = mkdtempSync(join(tmpdir(), 'steppe-podman-'));
+  readonly #directory = mkdtempSync(join(tmpdir(), 'steppe-podman-'));
 
   constructor() {
-    writeFileSync(join(this.#folder, 'containers.conf'), CONFIGURATION);
+    writeFileSync(join(this.#directory, 'containers.conf'), CONFIGURATION);
   }
 
   /** Runs a podman command to its end. @returns its output @throws an `Error` with the output of a command that fails */
   run(...args: readonly string[]): string {
-    const own = ['--root', join(this.#folder, 'store'), '--runroot', join(this.#folder, 'run')];
+    const own = ['--root', join(this.#directory, 'store'), '--runroot', join(this.#directory, 'run')];
     const { status, stdout, stderr, error } = spawnSync('podman', [...own, ...args], {
       encoding: 'utf8',
       // With a host, podman would ask a service there.
-      env: { ...process.env, CONTAINER_HOST: undefined, CONTAINERS_CONF: join(this.#folder, 'containers.conf') },
+      env: { ...process.env, CONTAINER_HOST: undefined, CONTAINERS_CONF: join(this.#directory, 'containers.conf') },
     });
     if (status !== 0) throw new Error(`podman ${args.join(' ')}: ${error?.message ?? stderr}`);
     return stdout;
@@ -38,7 +38,7 @@ export class Podman {
 
   /** Makes the base image: Node.js and a small shell. */
   importBase(): void {
-    const files = join(this.#folder, 'files');
+    const files = join(this.#directory, 'files');
     const programs = [process.execPath, BUSYBOX];
     for (const path of [...programs, ...librariesOf(process.execPath)]) {
       mkdirSync(join(files, dirname(path)), { recursive: true });
@@ -47,7 +47,7 @@ export class Podman {
     mkdirSync(join(files, 'bin'));
     for (const tool of ['sh', 'chmod', 'chown', 'id', 'ln', 'mkdir']) symlinkSync(BUSYBOX, join(files, 'bin', tool));
     symlinkSync(BUSYBOX, join(files, 'usr/bin/env'));
-    const archive = join(this.#folder, 'base.tar');
+    const archive = join(this.#directory, 'base.tar');
     execFileSync('tar', ['-C', files, '-cf', archive, '.']);
     this.run('import', '--quiet', archive, BASE_IMAGE);
   }
@@ -56,7 +56,7 @@ export class Podman {
   remove(): void {
     this.run('rm', '-fa', '-t', '0');
     this.run('unmount', '--all');
-    rmSync(this.#folder, { recursive: true });
+    rmSync(this.#directory, { recursive: true });
   }
 }
 

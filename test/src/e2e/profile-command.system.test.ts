@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import type { BuiltAgent } from './built-agent.js';
 import { finished, startBuiltAgent, steppe, whileAsked } from './built-agent.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'steppe-profile-'));
-const file = (name: string): string => join(folder, name);
+const directory = mkdtempSync(join(tmpdir(), 'steppe-profile-'));
+const file = (name: string): string => join(directory, name);
 let agent: BuiltAgent;
 beforeAll(async () => {
   const config = file('profiling.hcl');
@@ -17,7 +17,7 @@ beforeAll(async () => {
 afterAll(async () => {
   agent.program.kill('SIGINT');
   await agent.program.exit;
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 const profile = (kind: string, name: string, ...args: readonly string[]) =>

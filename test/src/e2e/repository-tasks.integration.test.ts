@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 
 const repository = fileURLToPath(new URL('../../..', import.meta.url));
 /**
- * Folder of a repository with the real tasks. Its tools only record their calls, and its program prints its folder and
+ * Directory of a repository with the real tasks. Its tools only record their calls, and its program prints its directory and
  * arguments.
  */
 let root: string;
@@ -23,15 +23,15 @@ beforeAll(() => {
   for (const name of ['scripts', 'package.json', 'pnpm-lock.yaml', 'pnpm-workspace.yaml']) {
     cpSync(join(repository, name), join(root, name), { recursive: true });
   }
-  for (const folder of ['node_modules/.bin', 'apps/server/dist/bundle', 'jobs/web']) {
-    mkdirSync(join(root, folder), { recursive: true });
+  for (const directory of ['node_modules/.bin', 'apps/server/dist/bundle', 'jobs/web']) {
+    mkdirSync(join(root, directory), { recursive: true });
   }
   for (const tool of ['pnpm', 'turbo']) writeFileSync(join(root, 'node_modules/.bin', tool), TOOL, { mode: 0o755 });
   writeFileSync(join(root, 'apps/server/dist/bundle/main.mjs'), PROGRAM);
 });
 afterAll(() => rmSync(root, { recursive: true }));
 
-/** Runs `npm <flags> run --silent steppe -- job run x.hcl` in a folder. */
+/** Runs `npm <flags> run --silent steppe -- job run x.hcl` in a directory. */
 const steppe = ({ cwd = join(root, 'jobs/web'), flags = [], environment = {} }: Call = {}) => {
   const { PATH = '', HOME = '' } = process.env;
   const { status, stdout, stderr } = spawnSync(
@@ -48,13 +48,13 @@ interface Call {
 }
 
 // The first call also installs the packages.
-test("the command line prints only its own output and runs in the user's folder", () => {
+test("the command line prints only its own output and runs in the user's directory", () => {
   const { code, out } = steppe();
   expect(JSON.parse(out)).toEqual({ folder: join(root, 'jobs/web'), args: ['job', 'run', 'x.hcl'] });
   expect(code).toBe(0);
 });
 
-test('the command line can be called from a folder outside of the repository', () => {
+test('the command line can be called from a directory outside of the repository', () => {
   const outside = realpathSync(mkdtempSync(join(tmpdir(), 'steppe-outside-')));
   try {
     const { out } = steppe({ cwd: outside, flags: [`--prefix=${root}`] });

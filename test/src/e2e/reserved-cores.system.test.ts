@@ -14,13 +14,13 @@ jest.setTimeout(60_000);
 const PARENT = `steppe-cores-${process.pid}`;
 const { cores } = new TaskCgroups({ parent: PARENT }, { logger: new RecordingLogger() });
 const [first = 0, ...others] = cores;
-const folder = mkdtempSync(join(tmpdir(), 'steppe-cores-'));
+const directory = mkdtempSync(join(tmpdir(), 'steppe-cores-'));
 let agent: BuiltAgent | undefined;
 
 afterAll(async () => {
   agent?.program.kill('SIGTERM');
   await agent?.program.exit;
-  removeDirectory(folder);
+  removeDirectory(directory);
   const groups = ['cpuset', 'cpu', 'memory', 'freezer'].flatMap((controller) =>
     ['share', 'reserve', ''].map((group) => join(controller, PARENT, group)),
   );
@@ -32,7 +32,7 @@ afterAll(async () => {
 
 /** Runs a task that keeps writing the cores that it may use, and `NOMAD_CPU_CORES`, to a file of its name. */
 async function run(ID: string, resources: object): Promise<void> {
-  const file = join(folder, ID);
+  const file = join(directory, ID);
   const line = '$(sed -n "s/^Cpus_allowed_list:\\t//p" /proc/self/status) $NOMAD_CPU_CORES';
   const script = `while :; do echo ${line} >${file}.new; mv ${file}.new ${file}; sleep 0.1; done`;
   const Tasks = [
@@ -51,12 +51,12 @@ async function run(ID: string, resources: object): Promise<void> {
 const get = async <T>(path: string): Promise<T> => (await (await fetch(`${agent?.url}${path}`)).json()) as T;
 
 const seenBy = (job: string, expected: string): Promise<void> =>
-  eventually(20_000, () => expect(readFileSync(join(folder, job), 'utf8').trim()).toBe(expected));
+  eventually(20_000, () => expect(readFileSync(join(directory, job), 'utf8').trim()).toBe(expected));
 
 const testWithCores = skipUnless(test, cores.length > 1, 'needs root and the cpuset controller with two cores');
 
 testWithCores('a task has its cores for itself, and all others share the rest', async () => {
-  const config = join(folder, 'agent.hcl');
+  const config = join(directory, 'agent.hcl');
   writeFileSync(config, `client { cgroup_parent = "${PARENT}" }`);
   agent = await startBuiltAgent(`-config=${config}`);
   await run('shared', { CPU: 10 });

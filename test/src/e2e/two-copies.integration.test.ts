@@ -6,14 +6,14 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
-let folder = '';
+let directory = '';
 beforeAll(async () => {
   // Inside the package, so that the program finds the installed packages.
-  folder = mkdtempSync(join(root, 'dist', 'two-copies-'));
+  directory = mkdtempSync(join(root, 'dist', 'two-copies-'));
   await build({
     entryPoints: { server: '@steppe/server' },
     absWorkingDir: root,
-    outdir: folder,
+    outdir: directory,
     outExtension: { '.js': '.mjs' },
     bundle: true,
     format: 'esm',
@@ -26,11 +26,11 @@ beforeAll(async () => {
     },
   });
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 test('modules that import installed packages work in an agent that is bundled with its own copies', async () => {
   const program = new Program(fileURLToPath(new URL('../../dist/copies/modules-of-another-copy.js', import.meta.url)), [
-    join(folder, 'server.mjs'),
+    join(directory, 'server.mjs'),
   ]);
   expect([await program.exit, program.stderr]).toEqual([0, '']);
   expect(JSON.parse(program.stdout)).toEqual({

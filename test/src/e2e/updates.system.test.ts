@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { BuiltAgent } from './built-agent.js';
 import { finished, startBuiltAgent, steppe } from './built-agent.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'steppe-updates-'));
+const directory = mkdtempSync(join(tmpdir(), 'steppe-updates-'));
 let agent: BuiltAgent;
 beforeAll(async () => {
   agent = await startBuiltAgent();
@@ -14,7 +14,7 @@ beforeAll(async () => {
 afterAll(async () => {
   agent.program.kill('SIGINT');
   await agent.program.exit;
-  removeDirectory(folder);
+  removeDirectory(directory);
 });
 
 /** Runs a command against the agent; the flags follow the words of the command. */
@@ -23,7 +23,7 @@ const run = (words: string, ...args: readonly string[]) =>
 
 /** Writes a job whose task is a shell script. @param blocks - of the job @returns the path of the file */
 function jobFile(name: string, script: string, blocks: string): string {
-  const path = join(folder, `${name}.hcl`);
+  const path = join(directory, `${name}.hcl`);
   writeFileSync(
     path,
     `

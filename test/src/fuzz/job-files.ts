@@ -2,7 +2,7 @@ import { parseJobFile } from '@steppe/domain';
 import { SeededRandom } from '@steppe/testing';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from '../workspace/workspace-folders.js';
+import { root } from '../workspace/workspace-dirs.js';
 
 export interface JobFuzzOptions {
   readonly inputs: number;
@@ -81,10 +81,10 @@ const PIECES = [
  */
 export function fuzzJobFiles({ inputs, seed }: JobFuzzOptions): JobFuzzReport {
   const random = new SeededRandom(seed);
-  const folder = join(root, 'packages/domain/test/job-language');
-  const sources = readdirSync(folder)
+  const directory = join(root, 'packages/domain/test/job-language');
+  const sources = readdirSync(directory)
     .filter((file) => /\.(hcl|job)$/.test(file))
-    .map((file) => readFileSync(join(folder, file), 'utf8'));
+    .map((file) => readFileSync(join(directory, file), 'utf8'));
   let accepted = 0;
   let slowestMs = 0;
   let slowest = '';

@@ -2,15 +2,15 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { eventually, ownLoopbackHost } from '@steppe/testing';
 import { readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from '../workspace/workspace-folders.js';
+import { root } from '../workspace/workspace-dirs.js';
 import { INSTALL_TIMEOUT_MS, Project, tarballs } from './project.js';
 
-/** Names of the packages in a `node_modules` folder. */
-const installed = (folder: string): readonly string[] =>
-  readdirSync(folder)
+/** Names of the packages in a `node_modules` directory. */
+const installed = (directory: string): readonly string[] =>
+  readdirSync(directory)
     .filter((name) => !name.startsWith('.'))
     .flatMap((name) =>
-      name.startsWith('@') ? readdirSync(join(folder, name)).map((rest) => `${name}/${rest}`) : [name],
+      name.startsWith('@') ? readdirSync(join(directory, name)).map((rest) => `${name}/${rest}`) : [name],
     );
 
 const configuration = (data: string, host: string, roles: string): string => `
@@ -20,7 +20,7 @@ const configuration = (data: string, host: string, roles: string): string => `
   ${roles}
 `;
 
-/** A program that prints the namespaces of a server with a data folder, and adds one. */
+/** A program that prints the namespaces of a server with a data directory, and adds one. */
 const storedNamespaces = (data: string): string => `
   const local = '127.0.0.1';
   const settings = {
@@ -59,7 +59,7 @@ describe('the tarballs of the apps, installed with npm', () => {
     ]);
   });
 
-  test('run a server with a data folder, and a worker that registers with it', async () => {
+  test('run a server with a data directory, and a worker that registers with it', async () => {
     project.write('server.hcl', server);
     project.write('worker.hcl', configuration(`${data}-worker`, ownLoopbackHost(), `client { servers = ["${host}"] }`));
     const agent = project.start('node_modules/.bin/steppe', 'agent', '-config=server.hcl');

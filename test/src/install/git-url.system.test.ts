@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { skipUnless } from '@steppe/testing';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from '../workspace/workspace-folders.js';
+import { root } from '../workspace/workspace-dirs.js';
 import { INSTALL_TIMEOUT_MS, Project } from './project.js';
 
 const inGit = skipUnless(test, existsSync(join(root, '.git')), 'needs a Git checkout');

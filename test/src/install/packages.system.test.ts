@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { ownLoopbackHost } from '@steppe/testing';
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from '../workspace/workspace-folders.js';
+import { root } from '../workspace/workspace-dirs.js';
 import { INSTALL_TIMEOUT_MS, Project, tarballs } from './project.js';
 
 const tool = (name: string): string => join(root, 'node_modules/.bin', name);

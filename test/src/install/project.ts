@@ -2,12 +2,12 @@ import { Program } from '@steppe/testing';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { root } from '../workspace/workspace-folders.js';
+import { root } from '../workspace/workspace-dirs.js';
 
 /** Package managers download packages, which can take long. */
 export const INSTALL_TIMEOUT_MS = 180_000;
 
-/** Folder of the tarballs that `npm run test:system` has packed. */
+/** Directory of the tarballs that `npm run test:system` has packed. */
 export const TARBALLS = join(root, 'test', '.cache', 'tarballs');
 
 /** Paths of packed tarballs: those of the named packages, or all. */
@@ -18,7 +18,7 @@ export function tarballs(...names: readonly string[]): readonly string[] {
     .map((file) => join(TARBALLS, file));
 }
 
-/** A folder outside the repository with a project of a user. */
+/** A directory outside the repository with a project of a user. */
 export class Project {
   readonly #programs: Program[] = [];
   readonly folder = mkdtempSync(join(tmpdir(), 'steppe-project-'));
@@ -32,7 +32,7 @@ export class Project {
     writeFileSync(join(this.folder, file), text);
   }
 
-  /** Starts a program in the folder, without the settings that npm passes to the scripts of the repository. */
+  /** Starts a program in the directory, without the settings that npm passes to the scripts of the repository. */
   start(command: string, ...args: readonly string[]): Program {
     const ofNpm = Object.keys(process.env).filter((name) => /^npm_|^INIT_CWD$|^NODE_/i.test(name));
     const environment = Object.fromEntries(
@@ -55,7 +55,7 @@ export class Project {
     return program.output;
   }
 
-  /** Ends what still runs, and deletes the folder. */
+  /** Ends what still runs, and deletes the directory. */
   async delete(): Promise<void> {
     for (const program of this.#programs) program.kill('SIGKILL');
     await Promise.all(this.#programs.map(({ exit }) => exit));

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { copyFileSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { root } from '../workspace/workspace-folders.js';
+import { root } from '../workspace/workspace-dirs.js';
 import { LocalRegistry } from './local-registry.js';
 import { INSTALL_TIMEOUT_MS, Project, TARBALLS, tarballs } from './project.js';
 

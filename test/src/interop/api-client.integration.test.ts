@@ -13,7 +13,7 @@ import { promisify } from 'node:util';
 import { chromium } from 'playwright-core';
 import type { TestAgent } from '../api/test-agent.js';
 import { startDevAgent } from '../api/test-agent.js';
-import { root } from '../workspace/workspace-folders.js';
+import { root } from '../workspace/workspace-dirs.js';
 import { CHROMIUM, describeWith } from './describe-with-program.js';
 
 const run = promisify(execFile);
@@ -21,7 +21,7 @@ const ADDRESS = 'http://127.0.0.1:4646';
 const example = readFileSync(join(root, 'docs/alone/src/api.ts'), 'utf8');
 const [, printed = ''] =
   /prints:\n\n```\n([^]*?)```/.exec(readFileSync(join(root, 'packages/api/README.md'), 'utf8')) ?? [];
-const folder = mkdtempSync(join(tmpdir(), 'steppe-api-'));
+const directory = mkdtempSync(join(tmpdir(), 'steppe-api-'));
 let agent: TestAgent;
 let page = '';
 
@@ -39,7 +39,7 @@ async function bundled(address: string, platform: 'node' | 'browser'): Promise<s
 }
 
 async function runInNode(address: string): Promise<string> {
-  const file = join(folder, 'example.mjs');
+  const file = join(directory, 'example.mjs');
   writeFileSync(file, await bundled(address, 'node'));
   return (await run(process.execPath, [file])).stdout;
 }
@@ -63,7 +63,7 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await agent.stop();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 test('the example in the README of @steppe/api runs in Node', async () => {
@@ -93,7 +93,7 @@ describeWith(NOMAD, 'STEPPE_TEST_NOMAD is not set')(
   () => {
     test('prints the same', async () => {
       const host = ownLoopbackHost();
-      const config = join(folder, 'nomad.hcl');
+      const config = join(directory, 'nomad.hcl');
       writeFileSync(
         config,
         'client { options = { "driver.allowlist" = "none", "fingerprint.denylist" = "consul,vault,env_aws,env_azure,env_digitalocean,env_gce" } }',

@@ -12,9 +12,9 @@ const ALONE = [
   '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.*',
 ];
 
-/** Loads a page in Chromium. @returns its content after its scripts have run. @param folder - empty, for its settings */
-export async function chromiumPage(url: string, folder: string, flags: readonly string[] = []): Promise<string> {
-  const all = ['--headless=new', '--no-sandbox', '--disable-gpu', `--user-data-dir=${folder}`, ...ALONE, ...flags];
+/** Loads a page in Chromium. @returns its content after its scripts have run. @param directory - empty, for its settings */
+export async function chromiumPage(url: string, directory: string, flags: readonly string[] = []): Promise<string> {
+  const all = ['--headless=new', '--no-sandbox', '--disable-gpu', `--user-data-dir=${directory}`, ...ALONE, ...flags];
   const { stdout } = await promisify(execFile)(CHROMIUM ?? '', [...all, '--dump-dom', url], { maxBuffer: 16_777_216 });
   return stdout;
 }

@@ -11,8 +11,8 @@ import type { KnownTests, SuiteResults } from './suite-results.js';
 import { goResults, pytestResults, unexpected } from './suite-results.js';
 
 const source = (name: string): string => fileURLToPath(new URL(`../../${name}`, import.meta.url));
-const folder = mkdtempSync(join(tmpdir(), 'steppe-client-suites-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), 'steppe-client-suites-'));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 const KNOWN = JSON.parse(readFileSync(source('known-failures.json'), 'utf8')) as Readonly<
   Record<'go' | 'python', KnownTests>
@@ -34,13 +34,13 @@ describeWith(GO, 'needs STEPPE_TEST_CLIENTS=1 and Go')("the official Go client's
     async () => {
       // The tests start agents of their own, with the `nomad` that they find on the path.
       const program = `#!/bin/sh\nexec '${process.execPath}' '${steppePath}' "$@"\n`;
-      writeFileSync(join(folder, 'nomad'), program, { mode: 0o755 });
+      writeFileSync(join(directory, 'nomad'), program, { mode: 0o755 });
       const env = {
         ...process.env,
-        PATH: `${folder}${delimiter}${process.env['PATH'] ?? ''}`,
+        PATH: `${directory}${delimiter}${process.env['PATH'] ?? ''}`,
         GOTOOLCHAIN: 'local',
         GOFLAGS: '-mod=readonly',
-        TMPDIR: folder,
+        TMPDIR: directory,
       };
       const go = GO ?? '';
       const client = 'github.com/hashicorp/nomad/api';
@@ -70,18 +70,18 @@ describeWith(PYTHON, 'needs STEPPE_TEST_CLIENTS=1 and Python')("python-nomad's o
     'fail only where Steppe lacks a feature',
     async () => {
       const support = source('python-client');
-      const python = join(folder, 'python', 'bin', 'python');
+      const python = join(directory, 'python', 'bin', 'python');
       const pip = (...args: readonly string[]): Promise<Run> =>
-        mustRun(python, ['-m', 'pip', '--disable-pip-version-check', ...args], { cwd: folder });
-      await mustRun(PYTHON ?? '', ['-m', 'venv', join(folder, 'python')], { cwd: folder });
+        mustRun(python, ['-m', 'pip', '--disable-pip-version-check', ...args], { cwd: directory });
+      await mustRun(PYTHON ?? '', ['-m', 'venv', join(directory, 'python')], { cwd: directory });
       await pip('install', '-r', join(support, 'requirements.txt'));
       // Only the source archive has the tests.
       const release = /^python-nomad==.*$/m.exec(readFileSync(join(support, 'requirements.txt'), 'utf8'))?.[0] ?? '';
       await pip('download', '--no-deps', '--no-binary=:all:', release);
-      const archive = readdirSync(folder).find((name) => name.endsWith('.tar.gz')) ?? '';
-      await mustRun('tar', ['-xzf', archive, '--strip-components=1'], { cwd: folder });
+      const archive = readdirSync(directory).find((name) => name.endsWith('.tar.gz')) ?? '';
+      await mustRun('tar', ['-xzf', archive, '--strip-components=1'], { cwd: directory });
       for (const name of readdirSync(support))
-        copyFileSync(join(support, name), join(folder, name.endsWith('.py') ? 'tests' : '', name));
+        copyFileSync(join(support, name), join(directory, name.endsWith('.py') ? 'tests' : '', name));
 
       // The tests use this name and both default ports.
       const agent = await startBuiltAgent('-node=pynomad1', '-acl-enabled');
@@ -90,7 +90,7 @@ describeWith(PYTHON, 'needs STEPPE_TEST_CLIENTS=1 and Python')("python-nomad's o
         const { fails, skipped } = KNOWN.python;
         const deselected = Object.keys(skipped).map((name) => `--deselect=${name}`);
         const { text } = await runToEnd(python, ['-m', 'pytest', '-rA', '--tb=short', ...deselected, 'tests'], {
-          cwd: folder,
+          cwd: directory,
           env,
         });
         expect(unexpected(pytestResults(text), fails)).toEqual(NOTHING_UNEXPECTED);

@@ -11,9 +11,9 @@ import { SteppeMember } from './steppe-member.js';
 
 jest.setTimeout(180_000);
 const started = new Started();
-const folder = mkdtempSync(join(tmpdir(), 'steppe-keys-'));
+const directory = mkdtempSync(join(tmpdir(), 'steppe-keys-'));
 afterEach(() => started.endAll());
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const key = (byte: number, size = 32): string => Buffer.alloc(size, byte).toString('base64');
 const ringOf = (...keys: readonly string[]) => new LocalKeyring(keys.map((text) => Buffer.from(text, 'base64')));
@@ -55,7 +55,7 @@ describeWithSerf('encryption with real serf agents', () => {
 
   test('both kinds can change the keys; key files are updated, and the primary key stays', async () => {
     const { writeFileSync } = await import('node:fs');
-    const file = join(folder, 'keyring.json');
+    const file = join(directory, 'keyring.json');
     writeFileSync(file, JSON.stringify([key(1)]));
     const { a, s, ring } = await encryptedPair(key(1), file);
     await s.join(a.host);

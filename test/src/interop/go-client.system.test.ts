@@ -10,8 +10,8 @@ import { describeWith, GO_THAT_BUILDS as GO } from './describe-with-program.js';
 import { runToEnd } from './run-to-end.js';
 
 const program = fileURLToPath(new URL('../../go-client', import.meta.url));
-const folder = mkdtempSync(join(tmpdir(), 'steppe-go-client-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), 'steppe-go-client-'));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 const ENVIRONMENT = { ...process.env, GOTOOLCHAIN: 'local', GOFLAGS: '-mod=readonly' };
 const MODULES_WAIT_MS = 30_000;
@@ -30,11 +30,11 @@ const TESTS = readdirSync(program)
   .map(([, name = '']) => name);
 
 describeWith(goWithClient(), 'needs STEPPE_TEST_GO=1 and Go')('the official Go client of the API', () => {
-  const tests = join(folder, 'client.test');
+  const tests = join(directory, 'client.test');
   let open: BuiltAgent;
   let closed: BuiltAgent;
   beforeAll(async () => {
-    const config = join(folder, 'closed.hcl');
+    const config = join(directory, 'closed.hcl');
     writeFileSync(config, 'acl { enabled = true }\nserver { encrypt = "cg8StVXbQJ0gPvMd9o7yrg==" }\n');
     const [built, ...agents] = await Promise.all([
       runToEnd(GO ?? '', ['test', '-c', '-o', tests, '.'], { cwd: program, env: ENVIRONMENT }),

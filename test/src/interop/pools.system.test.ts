@@ -12,9 +12,9 @@ import { SteppeMember } from './steppe-member.js';
 
 jest.setTimeout(240_000);
 const started = new Started();
-const folder = mkdtempSync(join(tmpdir(), 'steppe-pools-'));
+const directory = mkdtempSync(join(tmpdir(), 'steppe-pools-'));
 afterEach(() => started.endAll());
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const serf = async (name: string, args: readonly string[] = [], host?: string) =>
   started.add(await SerfAgent.start(name, args, host));
@@ -61,10 +61,10 @@ describeWithSerf('mixed pools', () => {
   });
 
   test('both kinds rejoin the pool after a restart with their snapshot alone', async () => {
-    const file = join(folder, 'real.snapshot');
+    const file = join(directory, 'real.snapshot');
     const a = await serf('r1');
     const b = await serf('r2', [`-snapshot=${file}`]);
-    const store = join(folder, 'ours.snapshot');
+    const store = join(directory, 'ours.snapshot');
     const s = await steppe('s', { deps: { snapshotStore: new FileSnapshotStore(store) } });
     await b.run('join', a.address);
     await s.join(a.host);

@@ -11,7 +11,7 @@ import { chromiumPage } from './chromium-page.js';
 import { CHROMIUM, describeWith, GO_WITH_PPROF } from './describe-with-program.js';
 
 const run = promisify(execFile);
-const folder = mkdtempSync(join(tmpdir(), 'steppe-readers-'));
+const directory = mkdtempSync(join(tmpdir(), 'steppe-readers-'));
 let agent: BuiltAgent;
 beforeAll(async () => {
   agent = await startBuiltAgent('-node=alder');
@@ -19,20 +19,20 @@ beforeAll(async () => {
 afterAll(async () => {
   agent.program.kill('SIGINT');
   await agent.program.exit;
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 async function saved(path: string, extension = ''): Promise<string> {
   const response = await fetch(agent.url + path);
   expect(response.status).toBe(200);
-  const file = join(folder, `${path.replace(/\W/g, '_')}${extension}`);
+  const file = join(directory, `${path.replace(/\W/g, '_')}${extension}`);
   writeFileSync(file, Buffer.from(await response.arrayBuffer()));
   return file;
 }
 
 describeWith(GO_WITH_PPROF, 'needs STEPPE_TEST_GO=1 and Go')('go tool pprof', () => {
   const pprof = async (...args: readonly string[]): Promise<string> =>
-    (await run(GO_WITH_PPROF ?? '', ['tool', 'pprof', ...args], { env: { ...process.env, PPROF_TMPDIR: folder } }))
+    (await run(GO_WITH_PPROF ?? '', ['tool', 'pprof', ...args], { env: { ...process.env, PPROF_TMPDIR: directory } }))
       .stdout;
 
   // Newer versions of Go build the tool on first use.
@@ -88,7 +88,7 @@ describeWith(GO_WITH_PPROF, 'needs STEPPE_TEST_GO=1 and Go')('go tool pprof', ()
 describeWith(CHROMIUM, 'chromium is not installed')('the flame graph page in Chromium', () => {
   /** Returns the page after its script has run. */
   const shown = (file: string, view: string): Promise<string> =>
-    chromiumPage(`file://${file}#${view}`, mkdtempSync(join(folder, 'chromium-')), ['--virtual-time-budget=2000']);
+    chromiumPage(`file://${file}#${view}`, mkdtempSync(join(directory, 'chromium-')), ['--virtual-time-budget=2000']);
   const PROFILE = {
     sampleTypes: [{ type: 'cpu', unit: 'nanoseconds' }],
     periodType: { type: 'cpu', unit: 'nanoseconds' },
@@ -106,7 +106,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the flame graph page in Chr
   }
 
   test('draws the profile, shows the share of a function that is searched for, and supports zooming in and back', async () => {
-    const file = join(folder, 'flame.html');
+    const file = join(directory, 'flame.html');
     writeFileSync(file, flameGraphPage(PROFILE, 'profile'));
     const [all, zoomed] = await Promise.all([shown(file, 'search=hot'), shown(file, 'zoom=0.1')]);
     expect(all).toContain('Matched: 75.00%');

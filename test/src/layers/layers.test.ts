@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root, workspaceFolders } from '../workspace/workspace-folders.js';
+import { root, workspaceDirs } from '../workspace/workspace-dirs.js';
 
 interface Layer {
   readonly members: readonly string[];
@@ -37,7 +37,7 @@ interface Manifest {
   readonly exports?: Readonly<Record<string, unknown>>;
 }
 
-const packages: readonly Package[] = workspaceFolders.map((folder) => {
+const packages: readonly Package[] = workspaceDirs.map((folder) => {
   const manifest = readJson(join(root, folder, 'package.json')) as Manifest;
   const production = { ...manifest.dependencies, ...manifest.peerDependencies };
   return {
@@ -58,8 +58,8 @@ const layerOf = new Map(
   Object.entries(table.layers).flatMap(([layer, { members }]) => members.map((member) => [member, layer] as const)),
 );
 
-function sources(folder: string): readonly string[] {
-  return readdirSync(join(root, folder), { recursive: true, withFileTypes: true })
+function sources(directory: string): readonly string[] {
+  return readdirSync(join(root, directory), { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile() && /\.(ts|mts|mjs)$/.test(entry.name))
     .map((entry) => join(entry.parentPath, entry.name))
     .filter((path) => !/[/\\](dist|node_modules|\.cache|\.turbo)[/\\]/.test(path));
@@ -73,7 +73,8 @@ const specifiers = (path: string): readonly string[] =>
     ),
   ].map((match) => match[1] ?? match[2] ?? match[3] ?? '');
 
-const isProduction = (folder: string): boolean => !['test', 'bench'].includes(folder) && !folder.startsWith('docs');
+const isProduction = (directory: string): boolean =>
+  !['test', 'bench'].includes(directory) && !directory.startsWith('docs');
 const isOnlyForTests = (target: string, entry: string): boolean =>
   table.onlyInTests.includes(target) || table.entriesOnlyInTests.includes(entry);
 

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import { root } from '../workspace/workspace-folders.js';
+import { root } from '../workspace/workspace-dirs.js';
 
 const SERVER_PACKAGES = ['region', 'scheduler', 'gossip', 'etcd-members', 'state', 'server-role', 'agent'];
 const SERVER_PROGRAMS = ['etcd-keeper.mjs', 'parser-thread.mjs', 'scheduler-thread.mjs'];

@@ -31,14 +31,14 @@ export interface RecordedTimeline {
   readonly steps: readonly RecordedStep[];
 }
 
-const FOLDER = fileURLToPath(new URL('../../recorded-deployments/', import.meta.url));
+const DIRECTORY = fileURLToPath(new URL('../../recorded-deployments/', import.meta.url));
 
 export const readTimeline = (scenario: string): RecordedTimeline =>
-  JSON.parse(readFileSync(`${FOLDER}${scenario}.json`, 'utf8')) as RecordedTimeline;
+  JSON.parse(readFileSync(`${DIRECTORY}${scenario}.json`, 'utf8')) as RecordedTimeline;
 
 /** The names of all recordings. */
 export const recordings = (): readonly string[] =>
-  readdirSync(FOLDER)
+  readdirSync(DIRECTORY)
     .filter((name) => name.endsWith('.json'))
     .map((name) => name.replace('.json', ''))
     .toSorted();

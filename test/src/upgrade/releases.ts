@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { root } from '../workspace/workspace-folders.js';
+import { root } from '../workspace/workspace-dirs.js';
 
 /** Commits whose data must still open. */
 export const RELEASES = ['ae360ac', '4eda344e'] as const;

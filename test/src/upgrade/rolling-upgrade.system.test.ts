@@ -3,7 +3,7 @@ import { isAlive } from '@steppe/runtime';
 import { eventually, ownLoopbackHost, programOnPath, removeDirectory } from '@steppe/testing';
 import { ask } from '../e2e/token-requests.js';
 import { describeWith } from '../interop/describe-with-program.js';
-import { root } from '../workspace/workspace-folders.js';
+import { root } from '../workspace/workspace-dirs.js';
 import { buildRelease, LAST_RELEASE } from './releases.js';
 import { emptyRegion } from './stored-regions.js';
 import type { AgentPlan, AllocationStub, TestRegion } from './test-region.js';

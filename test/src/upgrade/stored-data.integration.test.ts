@@ -3,7 +3,7 @@ import { eventually, ownLoopbackHost, removeDirectory, skipUnless } from '@stepp
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { ask } from '../e2e/token-requests.js';
-import { root } from '../workspace/workspace-folders.js';
+import { root } from '../workspace/workspace-dirs.js';
 import type { Release } from './releases.js';
 import { RELEASES } from './releases.js';
 import type { StoredRegion } from './stored-regions.js';

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { root } from '../workspace/workspace-folders.js';
+import { root } from '../workspace/workspace-dirs.js';
 import type { Release } from './releases.js';
 import { RELEASES } from './releases.js';
 import type { AgentPlan } from './test-region.js';

@@ -6,16 +6,16 @@ import { eventually, ownLoopbackHost, removeDirectory } from '@steppe/testing';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ask } from '../e2e/token-requests.js';
-import { root } from '../workspace/workspace-folders.js';
+import { root } from '../workspace/workspace-dirs.js';
 import { emptyRegion } from './stored-regions.js';
 import { MANAGEMENT_TOKEN } from './test-region.js';
 
-// The tests are the steps of one story: rows are damaged while tasks run, and an operator repairs them.
+// The tests are the steps of one story: rows are corrupt while tasks run, and an operator repairs them.
 
 const host = ownLoopbackHost();
 const AGENT = { name: 'a', host, server: 'bootstrap_expect = 1', client: '' };
 const region = emptyRegion(host);
-/** Each is named after the record of it that gets damaged. */
+/** Each is named after the record of it that gets corrupted. */
 const JOBS = ['allocation', 'version', 'job', 'record', 'run', 'nothing'] as const;
 const tasks = new Map<string, { readonly id: string; readonly output: string }>();
 const tokens = { policy: '', role: '', unaffected: '' };

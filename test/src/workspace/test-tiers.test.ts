@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
-import { root, workspaceFolders } from './workspace-folders.js';
+import { root, workspaceDirs } from './workspace-dirs.js';
 
 const { TIERS, suitesOf, testPattern } = (await import(join(root, 'scripts/test-tiers.mjs'))) as {
   TIERS: readonly string[];
@@ -11,7 +11,7 @@ const { TIERS, suitesOf, testPattern } = (await import(join(root, 'scripts/test-
 
 const suites = TIERS.flatMap((tier) => suitesOf(root, tier));
 const scheduled = suites.flatMap(({ files }) => files);
-const sources = workspaceFolders
+const sources = workspaceDirs
   .map((directory) => join(directory, 'src'))
   .filter((directory) => existsSync(join(root, directory)))
   .flatMap((directory) =>

@@ -3,7 +3,7 @@ import { Program } from '@steppe/testing';
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { root } from './workspace-folders.js';
+import { root } from './workspace-dirs.js';
 
 const LISTEN = `const server = require('node:net').createServer().listen(require('node:path').join(__dirname, 's'));
   return new Promise((resolve) => server.close(resolve));`;

@@ -24,7 +24,7 @@ const SETTINGS = [
   ['gid', 'Group GID'],
 ] as const;
 
-/** Creates a volume on a node, or offers a folder that a node has. */
+/** Creates a volume on a node, or offers a directory that a node has. */
 export function NewVolume() {
   const [form, setForm] = useState(EMPTY);
   const [isExisting, setExisting] = useState(false);
@@ -56,7 +56,7 @@ export function NewVolume() {
             />
           </label>
           <label>
-            Folder
+            Directory
             <select
               value={isExisting ? 'existing' : 'new'}
               onChange={({ currentTarget }) => setExisting(currentTarget.value === 'existing')}

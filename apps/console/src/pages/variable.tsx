@@ -12,11 +12,11 @@ import { Page } from '../parts/page.js';
 import { Secret } from '../parts/secret.js';
 import { Shown } from '../parts/shown.js';
 import { deleteVariable } from './variables/change-variable.js';
-import { FolderPath } from './variables/folder-path.js';
+import { DirectoryPath } from './variables/directory-path.js';
 import { jsonOf } from './variables/items.js';
 import { ReadersPart } from './variables/readers-part.js';
 import type { VariableKey } from './variables/variable-address.js';
-import { folderLink, foldersAround, variableAt, variableLink } from './variables/variable-address.js';
+import { directoryLink, directoriesAround, variableAt, variableLink } from './variables/variable-address.js';
 import { VariableEditor } from './variables/variable-editor.js';
 
 /** The items of a variable. Their values are hidden, because others may see the screen. */
@@ -109,7 +109,7 @@ function DeleteButton({ of: variable }: { readonly of: VariableObject }) {
     if (conflict === 'locked') throw new Error('The variable is locked. Only the lock holder can delete it.');
     if (conflict !== undefined && conflict !== 'deleted')
       throw new Error('The variable has just been modified. Review it first.');
-    go(folderLink(foldersAround(Path).at(-1)?.folder ?? ''));
+    go(directoryLink(directoriesAround(Path).at(-1)?.folder ?? ''));
     return undefined;
   };
   return (
@@ -147,7 +147,7 @@ function VariableAt({ of: key, isEdited }: { readonly of: VariableKey; readonly 
         )
       }
     >
-      <FolderPath path={path} />
+      <DirectoryPath path={path} />
       {isGone && !isEdited ? (
         <p>
           There is no variable at this path in the namespace {namespace}.{' '}

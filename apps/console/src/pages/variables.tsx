@@ -12,13 +12,13 @@ import { NothingVisible } from '../parts/nothing-visible.js';
 import { Page } from '../parts/page.js';
 import { Paging } from '../parts/paging.js';
 import { Shown } from '../parts/shown.js';
-import { FolderPath } from './variables/folder-path.js';
-import type { Folder } from './variables/read-folder.js';
-import { readFolder } from './variables/read-folder.js';
-import { folderAt, folderLink, variableLink } from './variables/variable-address.js';
+import { DirectoryPath } from './variables/directory-path.js';
+import type { Folder } from './variables/read-directory.js';
+import { readDirectory } from './variables/read-directory.js';
+import { directoryAt, directoryLink, variableLink } from './variables/variable-address.js';
 
 const PAGE_SIZE = 100;
-/** Variables that are read at once to find the folders. */
+/** Variables that are read at once to find the directories. */
 const READ_AT_ONCE = 1_000;
 
 const NAMESPACE_AND_TIME: readonly Column<VariableMetadata>[] = [
@@ -38,7 +38,7 @@ interface Place {
   readonly namespace: string;
 }
 
-/** All variables in and below a folder whose path contains a string. */
+/** All variables in and below a directory whose path contains a string. */
 function Found({ folder, namespace, text }: Place & { readonly text: string }) {
   const [{ from = '' }] = useQuery();
   const found = useLive('/v1/vars', {
@@ -78,10 +78,10 @@ type Entry = Folder | VariableMetadata;
 const counted = ({ count, hasMore }: Folder): string =>
   count === 1 && !hasMore ? '1 variable' : `${hasMore ? 'more than ' : ''}${count.toLocaleString('en')} variables`;
 
-/** The folders and variables that are directly in a folder. */
+/** The directories and variables that are directly in a directory. */
 function Content({ folder, namespace }: Place) {
   const content = useWatch(JSON.stringify([folder, namespace]), (change, signal) =>
-    readFolder(folder, (from) => {
+    readDirectory(folder, (from) => {
       const asked = { namespace, prefix: folder, per_page: READ_AT_ONCE };
       return client.page('/v1/vars', from === undefined ? { ...asked, ...change } : { ...asked, next_token: from }, {
         signal,
@@ -95,7 +95,7 @@ function Content({ folder, namespace }: Place) {
           <DueTime text={folder.slice(0, -1)} namespace={namespace} />
         ) : (
           <DataTable<Entry>
-            caption="Folders and variables"
+            caption="Directories and variables"
             rows={[...folders, ...variables]}
             keyOf={(entry) => ('Path' in entry ? keyOf(entry) : `${entry.name}/`)}
             nothing={<NothingVisible what="variables" />}
@@ -108,7 +108,7 @@ function Content({ folder, namespace }: Place) {
                     <Link href={variableLink(entry)}>{entry.Path.slice(folder.length)}</Link>
                   ) : (
                     <>
-                      <Link href={folderLink(`${folder}${entry.name}/`, namespace)}>{entry.name}/</Link>{' '}
+                      <Link href={directoryLink(`${folder}${entry.name}/`, namespace)}>{entry.name}/</Link>{' '}
                       <span class="quiet">{counted(entry)}</span>
                     </>
                   ),
@@ -153,10 +153,10 @@ function DueTime({ text, namespace }: { readonly text: string; readonly namespac
   );
 }
 
-/** Variables by folder. Folder, filters and page are in the address, so that a view can be shared. */
+/** Variables by directory. Directory, filters and page are in the address, so that a view can be shared. */
 export function Variables() {
   const { '*': address = '' } = useParams<{ '*'?: string }>();
-  const folder = folderAt(address);
+  const folder = directoryAt(address);
   const [{ text = '', namespace = '*' }, change] = useQuery();
   const namespaces = useLive('/v1/namespaces');
   const filterBy = (name: string) => (value: string) => change({ [name]: value, from: '' }, { replace: true });
@@ -186,7 +186,7 @@ export function Variables() {
           choose={filterBy('namespace')}
         />
       </form>
-      <FolderPath path={folder} namespace={namespace} />
+      <DirectoryPath path={folder} namespace={namespace} />
       {text === '' ? <Content {...place} /> : <Found {...place} text={text} />}
     </Page>
   );

@@ -16,7 +16,7 @@ import { volumeLink, volumePath } from './volumes/volume-address.js';
 
 /** What is lost with a volume. */
 function consequenceOf({ Name, PluginID, State, HostPath }: HostVolume): string {
-  if (PluginID === '') return `Jobs can no longer use "${Name}". Its folder ${HostPath} is kept.`;
+  if (PluginID === '') return `Jobs can no longer use "${Name}". Its directory ${HostPath} is kept.`;
   if (State === 'unavailable') {
     return `The node of "${Name}" is unavailable. The volume will be deregistered immediately, and its data stays on the node.`;
   }
@@ -58,7 +58,7 @@ function Definition({ of: volume }: { readonly of: HostVolume }) {
         ))}
         <li>Capacity: {CapacityBytes > 0 ? formatBytes(CapacityBytes) : 'no limit'}</li>
         <li>
-          Folder: <code>{HostPath}</code>
+          Directory: <code>{HostPath}</code>
         </li>
         {Object.entries(Parameters ?? {}).map(([name, value]) => (
           <li key={name}>

@@ -151,7 +151,7 @@ export function Volumes() {
                   by: ({ node }) => node,
                   show: ({ node, nodeId }) => <Link href={`/clients/${nodeId}`}>{node}</Link>,
                 },
-                { name: 'Folder', by: ({ path }) => path, show: ({ path }) => <code>{path}</code> },
+                { name: 'Directory', by: ({ path }) => path, show: ({ path }) => <code>{path}</code> },
                 { name: 'Access', show: ({ isReadOnly }) => (isReadOnly ? 'read-only' : 'read-write') },
               ]}
             />

@@ -58,14 +58,14 @@ const Problem = ({ text }: { readonly text: string | undefined }) =>
     </p>
   );
 
-/** The folders and files of an allocation. What is open is in the address: the path of a folder ends with a slash. */
+/** The directories and files of an allocation. What is open is in the address: the path of a directory ends with a slash. */
 export function Files({ id }: { readonly id: string }) {
   const [{ path = '/' }, change] = useQuery();
-  const folder = path.slice(0, path.lastIndexOf('/') + 1) || '/';
-  const { value: files, problem } = useOnce(`${id} ${folder}`, () =>
-    client.get('/v1/client/fs/ls/{id}', { id, path: folder }),
+  const directory = path.slice(0, path.lastIndexOf('/') + 1) || '/';
+  const { value: files, problem } = useOnce(`${id} ${directory}`, () =>
+    client.get('/v1/client/fs/ls/{id}', { id, path: directory }),
   );
-  const steps = folder.split('/').filter((name) => name !== '');
+  const steps = directory.split('/').filter((name) => name !== '');
   const open = (wanted: string): void => change({ path: wanted === '/' ? '' : wanted });
   return (
     <>
@@ -80,7 +80,7 @@ export function Files({ id }: { readonly id: string }) {
       <Problem text={problem} />
       <DataTable<AllocFileInfo>
         caption="Files"
-        nothing={files === undefined ? (problem === undefined ? 'Loading…' : '') : 'The folder is empty.'}
+        nothing={files === undefined ? (problem === undefined ? 'Loading…' : '') : 'The directory is empty.'}
         rows={files ?? []}
         keyOf={({ Name }) => Name}
         columns={[
@@ -89,7 +89,7 @@ export function Files({ id }: { readonly id: string }) {
             by: ({ Name }) => Name,
             show: ({ Name, IsDir }) => (
               <button
-                onClick={() => open(`${folder}${Name}${IsDir ? '/' : ''}`)}
+                onClick={() => open(`${directory}${Name}${IsDir ? '/' : ''}`)}
               >{`${Name}${IsDir ? '/' : ''}`}</button>
             ),
           },
@@ -103,7 +103,7 @@ export function Files({ id }: { readonly id: string }) {
         ]}
       />
       {path.endsWith('/') ? null : (
-        <FileView id={id} path={path} size={files?.find(({ Name }) => `${folder}${Name}` === path)?.Size ?? 0} />
+        <FileView id={id} path={path} size={files?.find(({ Name }) => `${directory}${Name}` === path)?.Size ?? 0} />
       )}
     </>
   );

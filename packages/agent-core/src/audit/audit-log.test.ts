@@ -9,13 +9,13 @@ import { join } from 'node:path';
 import { AuditLog } from './audit-log.js';
 import { verifyAuditLog } from './verify-audit-log.js';
 
-let folder: string;
+let directory: string;
 let path: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'steppe-audit-'));
-  path = join(folder, 'audit.log');
+  directory = mkdtempSync(join(tmpdir(), 'steppe-audit-'));
+  path = join(directory, 'audit.log');
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const callOf = (method: string, url: string): ApiCall => ({
   id: 'request-1',

@@ -7,7 +7,7 @@ import type { ReservedResources } from '@steppe/domain';
 import { parseCores } from '@steppe/domain';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { clientFolder } from '../identity/create-identity.js';
+import { clientDir } from '../identity/create-identity.js';
 import { privatePaths } from '../host/private-paths.js';
 import { BUILD } from '../identity/build.js';
 import { AgentAddresses, AgentHost, AgentIdentity } from './tokens.js';
@@ -38,7 +38,7 @@ export const clientOptionsModule = new ContainerModule(({ bind }) => {
     { config: AgentConfig, identity: AgentIdentity, addresses: AgentAddresses, host: AgentHost },
     ({ config, identity, addresses, host }) => {
       const { client, tls, devMode } = config;
-      const stateFolder = clientFolder(config);
+      const stateFolder = clientDir(config);
       return {
         node: {
           name: identity.nodeName,
@@ -70,7 +70,7 @@ export const clientOptionsModule = new ContainerModule(({ bind }) => {
         ],
         devMode,
         ...(client.allocDir === '' ? {} : { allocFolder: client.allocDir }),
-        ...volumesFolderOf(config),
+        ...volumesDirOf(config),
         ...(client.cgroupParent === '' ? {} : { cgroupParent: client.cgroupParent }),
         lists: client.options,
         maxKillTimeoutMs: client.maxKillTimeoutMs,
@@ -119,9 +119,9 @@ const bridgeOf = ({ client }: AgentConfig) => ({
   bindsEveryAddress: client.bindWildcardDefaultHostNetwork,
 });
 
-const volumesFolderOf = ({ client, dataDir }: AgentConfig): { readonly volumesFolder?: string } => {
-  const folder = client.hostVolumesDir || (dataDir === '' ? '' : join(dataDir, 'host_volumes'));
-  return folder === '' ? {} : { volumesFolder: folder };
+const volumesDirOf = ({ client, dataDir }: AgentConfig): { readonly volumesFolder?: string } => {
+  const directory = client.hostVolumesDir || (dataDir === '' ? '' : join(dataDir, 'host_volumes'));
+  return directory === '' ? {} : { volumesFolder: directory };
 };
 
 /** In JSON, a block may be a list of objects. */

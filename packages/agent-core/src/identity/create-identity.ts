@@ -22,34 +22,34 @@ export function createIdentity(
     nodeName: name === '' ? hostName : name,
     region,
     datacenter,
-    serverId: server.enabled ? serverId(serverFolder(config), random) : undefined,
+    serverId: server.enabled ? serverId(serverDir(config), random) : undefined,
     roles: { server: server.enabled, client: client.enabled },
   };
 }
 
-/** Folder for a server's persistent data; `undefined` if it stores none. */
-export function serverFolder({ devMode, dataDir, server }: AgentConfig): string | undefined {
+/** Directory for a server's persistent data; `undefined` if it stores none. */
+export function serverDir({ devMode, dataDir, server }: AgentConfig): string | undefined {
   if (devMode || dataDir === '') return undefined;
   return server.dataDir === '' ? join(dataDir, 'server') : server.dataDir;
 }
 
-/** Folder for the persistent data of a client agent; `undefined` if it stores none. */
-export function clientFolder({ client, dataDir, devMode }: AgentConfig): string | undefined {
+/** Directory for the persistent data of a client agent; `undefined` if it stores none. */
+export function clientDir({ client, dataDir, devMode }: AgentConfig): string | undefined {
   if (client.stateDir !== '') return client.stateDir;
   return devMode || dataDir === '' ? undefined : join(dataDir, 'client');
 }
 
-/** Folders with the persistent data of the agent's roles. */
-export function stateFolders(config: AgentConfig): readonly string[] {
+/** Directories with the persistent data of the agent's roles. */
+export function stateDirs(config: AgentConfig): readonly string[] {
   return [
-    config.server.enabled ? serverFolder(config) : undefined,
-    config.client.enabled ? clientFolder(config) : undefined,
-  ].filter((folder) => folder !== undefined);
+    config.server.enabled ? serverDir(config) : undefined,
+    config.client.enabled ? clientDir(config) : undefined,
+  ].filter((directory) => directory !== undefined);
 }
 
-function serverId(folder: string | undefined, random: Random): string {
-  if (folder === undefined) return random.uuid();
-  const file = join(folder, FILE);
+function serverId(directory: string | undefined, random: Random): string {
+  if (directory === undefined) return random.uuid();
+  const file = join(directory, FILE);
   const known = readIfExists(file);
   if (known !== undefined) {
     if (UUID.test(known)) return known;
@@ -59,9 +59,9 @@ function serverId(folder: string | undefined, random: Random): string {
     );
   }
   const id = random.uuid();
-  // The parent folder is shared: it also contains the folders of tasks that run as other users.
-  mkdirSync(dirname(folder), { recursive: true });
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  // The parent directory is shared: it also contains the directories of tasks that run as other users.
+  mkdirSync(dirname(directory), { recursive: true });
+  mkdirSync(directory, { recursive: true, mode: 0o700 });
   writeFileSync(file, `${id}\n`, { mode: 0o600 });
   return id;
 }

@@ -6,7 +6,7 @@ export { AGENT_ERRORS } from '../routes/errors.js';
 export { combineModules } from '../di/combine-modules.js';
 export { LocalMember, TokenSubstitution } from '../di/tokens.js';
 export { isAuthoritative } from '../identity/agent-identity.js';
-export { serverFolder } from '../identity/create-identity.js';
+export { serverDir } from '../identity/create-identity.js';
 export { FatalErrors } from '../lifecycle/fatal-errors.js';
 export { OperationMeter } from '../metrics/operation-meter.js';
 export { ApiRelay } from '../relay/api-relay.js';

@@ -12,9 +12,9 @@ export interface AgentHost {
   /** Number of logical CPUs, which limits the number of scheduler workers. */
   readonly cpuCount: number;
   readonly process: ProcessFacts;
-  /** Installation folder with a trailing slash, which profiles remove from paths. By default, paths are complete. */
+  /** Installation directory with a trailing slash, which profiles remove from paths. By default, paths are complete. */
   readonly installFolder?: string;
-  /** Folder of the built web console. Without it, there is none. */
+  /** Directory of the built web console. Without it, there is none. */
   readonly consoleFolder?: string;
   /** Destination of the agent's log lines, besides a configured file. */
   readonly writeLog: (line: string) => void;

@@ -80,7 +80,7 @@ export class LogOutput {
   }
 }
 
-/** Opens the log ring on disk if the agent has a data folder, or else in memory. */
+/** Opens the log ring on disk if the agent has a data directory, or else in memory. */
 function openRing(
   { logRing, dataDir, devMode }: AgentConfig,
   deps: Omit<LogOutputDeps, 'host' | 'bound'>,

@@ -6,8 +6,8 @@ import type { AgentHost } from '../lifecycle/agent-host.js';
 import type { AgentProcess } from './run-agent.js';
 import { ServiceManager } from './service-manager.js';
 
-/** Four folders up, both from the built package and from a bundled app. */
-const INSTALL_FOLDER = fileURLToPath(new URL('../../../../', import.meta.url));
+/** Four directories up, both from the built package and from a bundled app. */
+const INSTALL_DIR = fileURLToPath(new URL('../../../../', import.meta.url));
 
 /**
  * Provides this Node.js process as an agent's host.
@@ -20,7 +20,7 @@ export function nodeHost(process: NodeJS.Process, readConfig: () => Promise<Agen
     hostName: hostname(),
     cpuCount: availableParallelism(),
     process: factsOf(process),
-    installFolder: INSTALL_FOLDER,
+    installFolder: INSTALL_DIR,
     writeLog: (line) => void process.stdout.write(line),
     readConfig,
   };

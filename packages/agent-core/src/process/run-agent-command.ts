@@ -2,10 +2,10 @@ import type { AgentConfig, LoadedConfig } from '@steppe/config';
 import { diskFiles, loadAgentConfig, machineInterfaces, parseAgentFlags } from '@steppe/config';
 import { errorMessage } from '@steppe/domain';
 import { availableParallelism } from 'node:os';
-import { stateFolders } from '../identity/create-identity.js';
+import { stateDirs } from '../identity/create-identity.js';
 import type { Agent } from '../lifecycle/agent.js';
 import type { AgentHost } from '../lifecycle/agent-host.js';
-import { claimFolders } from './folder-claims.js';
+import { claimDirs } from './directory-claims.js';
 import { nodeHost, nodeProcess } from './node-process.js';
 import { runAgent } from './run-agent.js';
 
@@ -45,7 +45,7 @@ export async function runAgentCommand(
   const host = nodeHost(process, async () => warnAbout(load()));
   let release: () => void;
   try {
-    release = claimFolders(stateFolders(loaded.config));
+    release = claimDirs(stateDirs(loaded.config));
   } catch (error) {
     agentProcess.writeError(`==> ${errorMessage(error)}\n`);
     return 1;

@@ -8,9 +8,9 @@ import { Reloader } from './reloader.js';
 import { tlsFiles } from './tls-files.js';
 
 test('logs a renewed certificate as changed, although its path is the same', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'steppe-reload-'));
+  const directory = mkdtempSync(join(tmpdir(), 'steppe-reload-'));
   try {
-    const certFile = join(folder, 'cert.pem');
+    const certFile = join(directory, 'cert.pem');
     writeFileSync(certFile, 'old');
     const defaults = defaultAgentConfig();
     const config = { ...defaults, tls: { ...defaults.tls, certFile } };
@@ -24,6 +24,6 @@ test('logs a renewed certificate as changed, although its path is the same', asy
       expect.objectContaining({ fields: { changed: [], needs_restart: [] } }),
     ]);
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 });

@@ -5,13 +5,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { UiRoutes } from './ui-routes.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'steppe-console-'));
+const directory = mkdtempSync(join(tmpdir(), 'steppe-console-'));
 writeFileSync(
-  join(folder, 'index.html'),
+  join(directory, 'index.html'),
   '<html data-acl="ACL"><base href="BASE"><link nonce="NONCE"><meta content="REGION">',
 );
-writeFileSync(join(folder, 'main-1.js'), 'start()');
-afterAll(() => rmSync(folder, { recursive: true }));
+writeFileSync(join(directory, 'main-1.js'), 'start()');
+afterAll(() => rmSync(directory, { recursive: true }));
 
 type Bytes = Extract<Reply, { readonly kind: 'bytes' }>;
 const asked = (routes: UiRoutes, path: string): Bytes =>
@@ -25,7 +25,7 @@ test.each([
   ['allocations/1.2.3', '/ui/allocations/1.2.3'],
   ['jobs/mail%2Fdispatch-1@default', '/ui/jobs/mail%2Fdispatch-1@default'],
 ])('every address of the console is its page, which finds its files and the API: %j', (path, address) => {
-  const reply = asked(new UiRoutes(folder, { aclEnabled: true }), path);
+  const reply = asked(new UiRoutes(directory, { aclEnabled: true }), path);
   expect(reply.headers).toMatchObject({ 'Content-Type': 'text/html; charset=utf-8', 'Cache-Control': 'no-cache' });
   expect(reply.headers['Content-Security-Policy']).toMatch(/^default-src 'none'; script-src 'self';/);
   const [, base = ''] = /<html data-acl="on"><base href="([^"]+)">/.exec(textOf(reply)) ?? [];
@@ -33,7 +33,7 @@ test.each([
 });
 
 test('each reply allows style elements with a nonce of its own', () => {
-  const routes = new UiRoutes(folder);
+  const routes = new UiRoutes(directory);
   const nonces = [asked(routes, ''), asked(routes, '')].map((reply) => {
     const [, nonce = 'none'] = /<link nonce="([^"]+)">/.exec(textOf(reply)) ?? [];
     expect(reply.headers['Content-Security-Policy']).toContain(`; style-src 'self' 'nonce-${nonce}';`);
@@ -43,14 +43,14 @@ test('each reply allows style elements with a nonce of its own', () => {
 });
 
 test('files may be kept by browsers for ever, and have their type', () => {
-  const reply = asked(new UiRoutes(folder), 'main-1.js');
+  const reply = asked(new UiRoutes(directory), 'main-1.js');
   expect([reply.headers['Content-Type'], textOf(reply)]).toEqual(['text/javascript; charset=utf-8', 'start()']);
   expect(reply.headers['Cache-Control']).toContain('immutable');
-  expect(() => asked(new UiRoutes(folder), 'main-2.js')).toThrow('resource not found');
+  expect(() => asked(new UiRoutes(directory), 'main-2.js')).toThrow('resource not found');
 });
 
 test('the page names the region, whatever its characters are', () => {
-  expect(textOf(asked(new UiRoutes(folder, { region: `"><b>$&` }), ''))).toMatch(
+  expect(textOf(asked(new UiRoutes(directory, { region: `"><b>$&` }), ''))).toMatch(
     /<meta content="&#34;&gt;&lt;b&gt;\$&amp;">$/,
   );
 });

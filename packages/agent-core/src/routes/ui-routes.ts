@@ -53,16 +53,16 @@ export interface ConsoleOptions {
  * that there is none.
  */
 export class UiRoutes implements HttpRouteContribution {
-  readonly #folder: string | undefined;
+  readonly #directory: string | undefined;
   readonly #options: ConsoleOptions;
   /** Files by name, read on first use. */
   #files: ReadonlyMap<string, Uint8Array> | undefined;
   /** The rendered page, by the depth of its URL path. */
   readonly #pages = new Map<number, string>();
 
-  /** @param folder - the built console */
-  constructor(folder?: string, options: ConsoleOptions = {}) {
-    this.#folder = folder;
+  /** @param directory - the built console */
+  constructor(directory?: string, options: ConsoleOptions = {}) {
+    this.#directory = directory;
     this.#options = options;
   }
 
@@ -78,8 +78,8 @@ export class UiRoutes implements HttpRouteContribution {
   ];
 
   #reply(path: string, depth: number): Reply {
-    if (this.#folder === undefined) return bytes(NO_UI, { 'Content-Type': HTML });
-    this.#files ??= filesIn(this.#folder);
+    if (this.#directory === undefined) return bytes(NO_UI, { 'Content-Type': HTML });
+    this.#files ??= filesIn(this.#directory);
     const type = TYPES[extname(path)];
     const file = type === undefined ? undefined : this.#files.get(path);
     if (file !== undefined && type !== undefined) {
@@ -125,5 +125,5 @@ function depthOf(url: string): number {
 
 const mediaOf = (type: string): string => type.replace(/;.*/, '');
 
-const filesIn = (folder: string): ReadonlyMap<string, Uint8Array> =>
-  new Map(readdirSync(folder).map((name) => [name, readFileSync(join(folder, name))]));
+const filesIn = (directory: string): ReadonlyMap<string, Uint8Array> =>
+  new Map(readdirSync(directory).map((name) => [name, readFileSync(join(directory, name))]));

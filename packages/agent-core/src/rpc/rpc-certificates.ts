@@ -1,7 +1,7 @@
 import type { AgentConfig } from '@steppe/config';
 import { opensslCiphers } from '@steppe/config';
 import { decodeAsciiText, errorMessage, SteppeError } from '@steppe/domain';
-import { demandUsable } from '@steppe/http/internal';
+import { assertUsable } from '@steppe/http/internal';
 import type { RpcTls } from '@steppe/rpc';
 import { checkCertificateNames } from '@steppe/rpc';
 import { X509Certificate } from 'node:crypto';
@@ -62,7 +62,7 @@ function read({ tls }: AgentConfig): RpcTls | undefined {
     ...(tls.tlsCipherSuites === '' ? {} : { ciphers: opensslCiphers(tls.tlsCipherSuites) }),
     verifyServerHostname: tls.verifyServerHostname,
   };
-  demandUsable(files);
+  assertUsable(files);
   return files;
 }
 

@@ -4018,7 +4018,7 @@ export interface Paths {
     };
   };
   '/v1/client/fs/ls/{id}': {
-    /** List the files in a folder of an allocation. */
+    /** List the files in a directory of an allocation. */
     get: {
       parameters: {
         id: string;
@@ -5610,7 +5610,7 @@ export interface Paths {
     };
   };
   '/v1/volume/host/register': {
-    /** Offer a folder of a node as a volume. */
+    /** Offer a directory of a node as a volume. */
     put: {
       parameters: {
         /** Namespace; `*` for all in lists. Default: `default`. */ namespace?: string;

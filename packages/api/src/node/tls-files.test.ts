@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { tlsOptions } from './tls-files.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'tls-files-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), 'tls-files-'));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 const write = (name: string, text: string): string => {
-  const path = join(folder, name);
+  const path = join(directory, name);
   writeFileSync(path, text);
   return path;
 };
@@ -26,7 +26,7 @@ test.each([
   [{ caCert: KEY }, `-ca-cert: ${KEY} contains no certificate in PEM format`],
   [{ clientCert: KEY, clientKey: CERTIFICATE }, `-client-cert: ${KEY} contains no certificate in PEM format`],
   [{ clientCert: CERTIFICATE, clientKey: CERTIFICATE }, `-client-key: ${CERTIFICATE} contains no private key`],
-  [{ caCert: join(folder, 'nothing') }, '-ca-cert: cannot read '],
+  [{ caCert: join(directory, 'nothing') }, '-ca-cert: cannot read '],
   [{ clientCert: CERTIFICATE }, 'both client cert and client key must be provided'],
 ])('refuses %j', (files, reason) => {
   expect(() => tlsOptions({ ...NONE, ...files })).toThrow(reason);

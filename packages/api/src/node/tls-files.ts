@@ -14,7 +14,7 @@ export function tlsOptions(files: TlsFiles): RequestOptions {
   if ((clientCert === '') !== (clientKey === '')) throw new Error('both client cert and client key must be provided');
   const authorities = [
     ...(caCert === '' ? [] : [readPem('-ca-cert', caCert, 'CERTIFICATE')]),
-    ...(caPath === '' ? [] : readFolder('-ca-path', caPath)),
+    ...(caPath === '' ? [] : readDirectory('-ca-path', caPath)),
   ];
   return {
     ...(authorities.length === 0 ? {} : { ca: authorities }),
@@ -45,7 +45,7 @@ function readPem(option: string, path: string, label: 'CERTIFICATE' | 'PRIVATE K
   throw new Error(`${option}: ${path} contains no ${label.toLowerCase()} in PEM format`);
 }
 
-function readFolder(option: string, path: string): readonly string[] {
+function readDirectory(option: string, path: string): readonly string[] {
   try {
     return readdirSync(path, { withFileTypes: true })
       .filter((entry) => entry.isFile())

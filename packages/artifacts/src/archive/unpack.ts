@@ -15,13 +15,13 @@ const NO_FILES: ReadonlySet<string> = new Set(['directory', 'pax-header', 'pax-g
 const SPECIAL: ReadonlySet<string> = new Set(['character-device', 'block-device', 'fifo']);
 
 /**
- * Unpacks a tar or zip archive into an empty folder. Modes and times are kept, except for setuid and setgid bits. Entries
- * and links that lead out of the folder are refused, and so are devices.
+ * Unpacks a tar or zip archive into an empty directory. Modes and times are kept, except for setuid and setgid bits. Entries
+ * and links that lead out of the directory are refused, and so are devices.
  */
 export async function unpackArchive(
   path: string,
   { container, compression }: ArchiveKind,
-  folder: string,
+  directory: string,
   limits: DownloadLimits,
 ): Promise<void> {
   const counted = new UnpackLimits(limits);
@@ -31,7 +31,7 @@ export async function unpackArchive(
     return true;
   };
   const tar: Readable = container === 'zip' ? await zipAsTar(path) : decompress(path, compression);
-  await pipeline(tar, counted.meter(), unpackTar(folder, { filter: check, strict: true }));
+  await pipeline(tar, counted.meter(), unpackTar(directory, { filter: check, strict: true }));
   if (counted.files === 0) throw new Error(`empty archive: ${basename(path)}`);
 }
 

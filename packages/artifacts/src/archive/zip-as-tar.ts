@@ -8,7 +8,7 @@ import yauzl from 'yauzl';
 
 const FILE_TYPE = 0o170000;
 const LINK = 0o120000;
-const FOLDER = 0o040000;
+const DIRECTORY = 0o040000;
 const REGULAR = 0o100000;
 /** Upper bound for a symlink target. */
 const MAX_LINK_BYTES = 4_096;
@@ -41,7 +41,7 @@ async function headerOf(zip: ZipFile, entry: Entry): Promise<TarHeader> {
   const common = { name: fileName, mtime: entry.getLastModDate(), size: 0 };
   const mode = attributes & 0o777;
   const type = attributes & FILE_TYPE;
-  if (fileName.endsWith('/') || type === FOLDER) return { ...common, type: 'directory', mode: mode || 0o755 };
+  if (fileName.endsWith('/') || type === DIRECTORY) return { ...common, type: 'directory', mode: mode || 0o755 };
   if (type === LINK && uncompressedSize <= MAX_LINK_BYTES) {
     const target = await buffer(await zip.openReadStreamPromise(entry));
     return { ...common, type: 'symlink', linkname: target.toString() };

@@ -46,7 +46,7 @@ export function findChecksum(list: string, fileName: string): Checksum {
 }
 
 /** @throws an `Error` with both sums if they differ */
-export function demandSame({ type, value }: Checksum, actual: string, fileName: string): void {
+export function assertSame({ type, value }: Checksum, actual: string, fileName: string): void {
   if (value === actual) return;
   throw new Error(`Checksums did not match for ${fileName}.\nExpected: ${value}\nGot: ${actual}\nType: ${type}`);
 }

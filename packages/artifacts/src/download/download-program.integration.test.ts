@@ -9,48 +9,48 @@ import { exampleRequest } from '../testing/example-request.js';
 import { DownloadProgram } from './download-program.js';
 import { downloadSettings } from './download-settings.js';
 
-let folder: string;
+let directory: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'steppe-program-'));
-  mkdirSync(join(folder, 'alloc/web/tmp'), { recursive: true });
+  directory = mkdtempSync(join(tmpdir(), 'steppe-program-'));
+  mkdirSync(join(directory, 'alloc/web/tmp'), { recursive: true });
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 const logger = new RecordingLogger();
 
 /** Runs a script instead of the real program. */
 function run(script: string, { signal = new AbortController().signal, artifact = {} } = {}): Promise<void> {
-  const program = join(folder, 'program.mjs');
+  const program = join(directory, 'program.mjs');
   writeFileSync(program, `import { appendFileSync } from 'node:fs';\n${script}`);
   const settings = downloadSettings({ client: { ...defaultAgentConfig().client, artifact } });
   const environment = { HOME: '/home/me', SECRET: 'hidden', HTTPS_PROXY: 'http://proxy' };
   const created = new DownloadProgram({ settings, environment, clock: new SystemClock(), logger, program });
-  const request = exampleRequest(join(folder, 'alloc/web'), { source: 'x' });
-  return created.run(request, { folder: join(folder, 'alloc'), signal });
+  const request = exampleRequest(join(directory, 'alloc/web'), { source: 'x' });
+  return created.run(request, { folder: join(directory, 'alloc'), signal });
 }
 
-test('a download can only write to the folder of its allocation', async () => {
+test('a download can only write to the directory of its allocation', async () => {
   await run(`
     const write = (path) => { try { appendFileSync(path, 'x'); } catch {} };
-    write('${folder}/alloc/web/inside');
-    write('${folder}/outside');
+    write('${directory}/alloc/web/inside');
+    write('${directory}/outside');
     process.stdout.write('{}', () => process.exit());`);
-  expect(existsSync(join(folder, 'alloc/web/inside'))).toBe(true);
+  expect(existsSync(join(directory, 'alloc/web/inside'))).toBe(true);
   // Some containers and systems do not permit it, which the log then says.
   const isIsolated = logger.messages('warn').length === 0;
-  expect(existsSync(join(folder, 'outside'))).toBe(!isIsolated);
+  expect(existsSync(join(directory, 'outside'))).toBe(!isIsolated);
 });
 
 test('a download sees only the variables that the node passes on', async () => {
   const artifact = { set_environment_variables: 'HTTPS_PROXY, MISSING', disable_filesystem_isolation: true };
   const script = `
-    appendFileSync('${folder}/seen', JSON.stringify(process.env));
+    appendFileSync('${directory}/seen', JSON.stringify(process.env));
     process.stdout.write('{"problem":"no"}', () => process.exit());`;
   await expect(run(script, { artifact })).rejects.toThrow('no');
-  expect(JSON.parse(readFileSync(join(folder, 'seen'), 'utf8'))).toEqual({
+  expect(JSON.parse(readFileSync(join(directory, 'seen'), 'utf8'))).toEqual({
     PATH: '/usr/local/bin:/usr/bin:/bin',
     HOME: '/home/me',
-    TMPDIR: join(folder, 'alloc/web/tmp'),
+    TMPDIR: join(directory, 'alloc/web/tmp'),
     HTTPS_PROXY: 'http://proxy',
   });
 });
@@ -59,7 +59,7 @@ test('a download ends when the task is no longer wanted, and its failure has a r
   const artifact = { disable_filesystem_isolation: true };
   await expect(run('throw new Error("broken")', { artifact })).rejects.toThrow(/exited unexpectedly: .*broken/s);
   const wanted = new AbortController();
-  const running = run(`appendFileSync('${folder}/begun', ''); process.stdin.resume();`, {
+  const running = run(`appendFileSync('${directory}/begun', ''); process.stdin.resume();`, {
     artifact,
     signal: wanted.signal,
   });

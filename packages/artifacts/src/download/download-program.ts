@@ -20,9 +20,9 @@ export interface DownloadProgramDeps {
 }
 
 interface DownloadContext {
-  /** The only folder that the program can write to. It contains the request's temporary folder. */
+  /** The only directory that the program can write to. It contains the request's temporary directory. */
   readonly folder: string;
-  /** The folder that contains all allocations, whose secrets the program does not need to see. */
+  /** The directory that contains all allocations, whose secrets the program does not need to see. */
   readonly allocations?: string;
   readonly signal: AbortSignal;
 }

@@ -19,12 +19,12 @@ export interface DownloadRequest {
   /** Added to the query of the source. */
   readonly options: Readonly<Record<string, string>>;
   readonly headers: Readonly<Record<string, string>>;
-  /** Whether the destination is the name of the file. Otherwise it is the folder for the files. */
+  /** Whether the destination is the name of the file. Otherwise it is the directory for the files. */
   readonly isFile: boolean;
   /** Whether TLS verification is skipped. */
   readonly insecure: boolean;
   readonly destination: Destination;
-  /** An existing folder that no task can reach, preferably on the same file system as the destination. */
+  /** An existing directory that no task can reach, preferably on the same file system as the destination. */
   readonly temporaryFolder: string;
   /** Owner of the downloaded files; default: the agent's user. */
   readonly owner?: FileOwner | undefined;
@@ -35,7 +35,7 @@ export interface DownloadRequest {
 
 /** A path that must stay inside a directory, even through symlinks. */
 export interface Destination {
-  /** An existing folder. */
+  /** An existing directory. */
   readonly root: string;
   /** Path components below that directory. */
   readonly path: readonly string[];
@@ -50,6 +50,6 @@ export interface FileOwner {
 export interface DownloadReply {
   /** Why the download failed; missing if it succeeded. */
   readonly problem?: string;
-  /** The folder with the files, below the temporary one; missing if there is nothing to move to the destination. */
+  /** The directory with the files, below the temporary one; missing if there is nothing to move to the destination. */
   readonly staged?: readonly string[] | undefined;
 }

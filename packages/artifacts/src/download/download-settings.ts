@@ -9,7 +9,7 @@ export interface DownloadSettings {
   readonly allowsOutsideLinks: boolean;
   /** Whether downloads may write to the whole node. */
   readonly disableIsolation: boolean;
-  /** Other folders and files that downloads may write to. */
+  /** Other directories and files that downloads may write to. */
   readonly writable: readonly string[];
   /** Names of the agent's variables that downloads see. */
   readonly variables: readonly string[];

@@ -18,7 +18,7 @@ interface DownloadsDeps {
   readonly settings: Pick<DownloadSettings, 'limits' | 'allowsOutsideLinks'>;
 }
 
-/** Downloads artifacts into the folders of their tasks. */
+/** Downloads artifacts into the directories of their tasks. */
 export class Downloads {
   readonly #program: Pick<DownloadProgram, 'run'>;
   readonly #settings: DownloadsDeps['settings'];

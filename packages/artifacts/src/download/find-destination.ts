@@ -20,16 +20,19 @@ export function findDestination(path: string, task: Pick<TaskHookContext, 'folde
     ['/', root],
   ];
   const target = isAbsolute(path) ? onNode(normalize(path), places) : resolve(root, path);
-  for (const folder of [root, shared]) {
-    const [first, ...more] = relative(folder, target).split(sep);
-    if (first === OWN_FOLDER && folder === root) throw reservedName();
-    if (first === '') return { root: folder, path: [] };
-    if (first !== undefined && first !== '..') return { root: folder, path: [first, ...more] };
+  for (const directory of [root, shared]) {
+    const [first, ...more] = relative(directory, target).split(sep);
+    if (first === OWN_FOLDER && directory === root) throw reservedName();
+    if (first === '') return { root: directory, path: [] };
+    if (first !== undefined && first !== '..') return { root: directory, path: [first, ...more] };
   }
   throw new Error('artifact destination path escapes alloc directory');
 }
 
 function onNode(path: string, places: readonly (readonly [name: string, folder: string])[]): string {
-  const [name, folder] = places.find(([each]) => `${path}/`.startsWith(each === '/' ? each : `${each}/`)) ?? ['', '/'];
-  return join(folder, path.slice(name.length));
+  const [name, directory] = places.find(([each]) => `${path}/`.startsWith(each === '/' ? each : `${each}/`)) ?? [
+    '',
+    '/',
+  ];
+  return join(directory, path.slice(name.length));
 }

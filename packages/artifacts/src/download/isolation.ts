@@ -37,11 +37,11 @@ done
 exec setpriv --bounding-set=-all,+chown,+dac_override,+fowner --inh-caps=-all --no-new-privs -- "$@"`;
 
 export interface Isolation {
-  /** Any folder. It is used for a moment, and the command sees it unchanged. */
+  /** Any directory. It is used for a moment, and the command sees it unchanged. */
   readonly mountPoint: string;
-  /** A folder whose mounts the command does not see; may be empty. */
+  /** A directory whose mounts the command does not see; may be empty. */
   readonly withoutMounts: string;
-  /** Existing folders and files without links in their paths. */
+  /** Existing directories and files without links in their paths. */
   readonly writable: readonly string[];
 }
 

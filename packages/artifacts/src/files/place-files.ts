@@ -29,7 +29,7 @@ async function place(files: Directory, { destination, isFile, owner }: DownloadR
     throw new Error(`expected a single file: ${names.toSorted().join(', ')}`);
   }
   const name = path.at(-1);
-  if (name === undefined) throw new Error('the destination is a folder');
+  if (name === undefined) throw new Error('the destination is a directory');
   const parent = openDestination({ root, path: path.slice(0, -1) }, options);
   await using(parent, () => moveEntry(files, only, parent, name));
 }

@@ -9,8 +9,8 @@ import { exampleRequest } from '../testing/example-request.js';
 import type { ExampleServer } from '../testing/example-server.js';
 import { startServer } from '../testing/example-server.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'steppe-git-'));
-const repository = join(folder, 'repository');
+const directory = mkdtempSync(join(tmpdir(), 'steppe-git-'));
+const repository = join(directory, 'repository');
 let server: ExampleServer;
 
 const git = (...args: readonly string[]): string =>
@@ -38,13 +38,13 @@ beforeAll(async () => {
   });
 });
 afterAll(async () => {
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
   await server.stop();
 });
 
 let task: string;
 beforeEach(() => {
-  task = mkdtempSync(join(folder, 'task-'));
+  task = mkdtempSync(join(directory, 'task-'));
   mkdirSync(join(task, 'tmp'));
 });
 const get = (path: string, changes: Partial<DownloadRequest> = {}): Promise<void> =>

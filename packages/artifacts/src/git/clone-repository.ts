@@ -5,7 +5,7 @@ import { errorMessage } from '@steppe/domain';
 import type { ArtifactSource } from '../source/artifact-source.js';
 
 export interface CloneOptions {
-  /** An empty folder for the repository. */
+  /** An empty directory for the repository. */
   readonly folder: string;
   /** Path of a new file for the private key of the job. */
   readonly keyFile: string;

@@ -9,14 +9,14 @@ import { download } from './download.js';
 async function reply(line: string): Promise<DownloadReply> {
   try {
     const request = JSON.parse(line) as DownloadRequest;
-    const folder = mkdtempSync(join(request.temporaryFolder, 'download-'));
-    const cleanUp = (): void => rmSync(folder, { recursive: true, force: true });
+    const directory = mkdtempSync(join(request.temporaryFolder, 'download-'));
+    const cleanUp = (): void => rmSync(directory, { recursive: true, force: true });
     process.once('exit', cleanUp);
-    const staged = await download({ ...request, temporaryFolder: folder });
+    const staged = await download({ ...request, temporaryFolder: directory });
     if (staged === undefined) return {};
     // The agent takes the files, and removes the rest.
     process.off('exit', cleanUp);
-    return { staged: [basename(folder), ...staged] };
+    return { staged: [basename(directory), ...staged] };
   } catch (error) {
     return { problem: (error as Error).message };
   }

@@ -27,7 +27,7 @@ import { downloadAndPlace } from '../testing/download-and-place.js';
 const files = new Map<string, Buffer | string>();
 const seen: string[] = [];
 let server: ExampleServer;
-let folder: string;
+let directory: string;
 /** Where `/elsewhere` leads to. */
 let target = '';
 
@@ -47,17 +47,17 @@ beforeAll(async () => {
 });
 afterAll(() => server.stop());
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'steppe-artifact-'));
-  mkdirSync(join(folder, 'tmp'));
+  directory = mkdtempSync(join(tmpdir(), 'steppe-artifact-'));
+  mkdirSync(join(directory, 'tmp'));
   seen.length = 0;
 });
 afterEach(() => {
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 const get = (path: string, changes: Partial<DownloadRequest> = {}): Promise<void> =>
-  downloadAndPlace(exampleRequest(folder, { source: `${server.url}${path}`, ...changes }));
-const read = (...path: string[]): string => readFileSync(join(folder, ...path), 'utf8');
+  downloadAndPlace(exampleRequest(directory, { source: `${server.url}${path}`, ...changes }));
+const read = (...path: string[]): string => readFileSync(join(directory, ...path), 'utf8');
 const sha256 = (content: string | Buffer): string => createHash('sha256').update(content).digest('hex');
 
 describe('a file', () => {
@@ -66,11 +66,11 @@ describe('a file', () => {
   test('is put into the destination, or gets its name', async () => {
     await get('/app');
     expect(read('local', 'app')).toBe('hello');
-    await get('/moved', { isFile: true, destination: { root: folder, path: ['a', 'b'] } });
+    await get('/moved', { isFile: true, destination: { root: directory, path: ['a', 'b'] } });
     expect(read('a', 'b')).toBe('hello');
     await get('/app', { options: { filename: 'other' } });
-    expect(readdirSync(join(folder, 'local')).toSorted()).toEqual(['app', 'other']);
-    expect(readdirSync(join(folder, 'tmp'))).toEqual([]);
+    expect(readdirSync(join(directory, 'local')).toSorted()).toEqual(['app', 'other']);
+    expect(readdirSync(join(directory, 'tmp'))).toEqual([]);
   });
 
   test('is requested with the headers and the user of the job', async () => {
@@ -95,9 +95,9 @@ describe('a file', () => {
     await get('/app', { options: { checksum: `file:${server.url}/sums` } });
     expect(seen).toEqual(['/app', '/sums']);
     const wrong = sha256('x');
-    const refused = get('/app', { options: { checksum: wrong }, destination: { root: folder, path: ['new'] } });
+    const refused = get('/app', { options: { checksum: wrong }, destination: { root: directory, path: ['new'] } });
     await expect(refused).rejects.toThrow(`Checksums did not match for app.\nExpected: ${wrong}\nGot: ${sum}`);
-    expect(existsSync(join(folder, 'new'))).toBe(false);
+    expect(existsSync(join(directory, 'new'))).toBe(false);
   });
 
   test.each([
@@ -134,14 +134,14 @@ describe('an archive', () => {
       'app/link': { type: 'symlink', linkname: 'run' },
       'app/empty/': { type: 'directory' },
     });
-    expect(readdirSync(join(folder, 'local/app')).toSorted()).toEqual(['empty', 'link', 'old', 'run']);
+    expect(readdirSync(join(directory, 'local/app')).toSorted()).toEqual(['empty', 'link', 'old', 'run']);
     expect(read('local/app/run')).toBe('new');
-    expect(readlinkSync(join(folder, 'local/app/link'))).toBe('run');
+    expect(readlinkSync(join(directory, 'local/app/link'))).toBe('run');
   });
 
   test('stays packed if the job says so', async () => {
     await unpack({ x: 'x' }, '/app.tar.gz?archive=false');
-    expect(readdirSync(join(folder, 'local'))).toEqual(['app.tar.gz']);
+    expect(readdirSync(join(directory, 'local'))).toEqual(['app.tar.gz']);
   });
 
   test('can be used in part', async () => {
@@ -167,15 +167,15 @@ describe('an archive', () => {
     ['too much', { x: 'x'.repeat(200_000) }, 'larger than decompression_size_limit'],
   ])('with %s is refused', async (_, entries, problem) => {
     await expect(unpack(entries)).rejects.toThrow(problem);
-    expect(readdirSync(folder)).toEqual(['tmp']);
-    expect(readdirSync(join(folder, 'tmp'))).toEqual([]);
+    expect(readdirSync(directory)).toEqual(['tmp']);
+    expect(readdirSync(join(directory, 'tmp'))).toEqual([]);
   });
 
   test('may be a zip file', async () => {
     files.set('/app.zip', exampleZip({ 'a/run': 'run', 'a/link': 'run' }, { 'a/run': 0o104755, 'a/link': 0o120777 }));
     await get('/app.zip');
     expect(read('local/a/link')).toBe('run');
-    expect(lstatSync(join(folder, 'local/a/run')).mode & 0o7777).toBe(0o755);
+    expect(lstatSync(join(directory, 'local/a/run')).mode & 0o7777).toBe(0o755);
     files.set('/bad.zip', exampleZip({ '../x': 'x' }));
     await expect(get('/bad.zip')).rejects.toThrow("entry contains '..': ../x");
     files.set('/bad.zip', exampleZip({ x: '/etc' }, { x: 0o120777 }));
@@ -201,33 +201,33 @@ describe('an archive', () => {
     files.set('/app.gz', gzipSync('hello'));
     await get('/app.gz');
     expect(read('local/app')).toBe('hello');
-    await get('/app.gz', { isFile: true, destination: { root: folder, path: ['run'] } });
+    await get('/app.gz', { isFile: true, destination: { root: directory, path: ['run'] } });
     expect(read('run')).toBe('hello');
   });
 
   test('must hold one file if the destination is a file', async () => {
     files.set('/two.tar.gz', await exampleTarGz({ a: 'a', b: 'b' }));
-    const destination = { root: folder, path: ['run'] };
+    const destination = { root: directory, path: ['run'] };
     await expect(get('/two.tar.gz', { isFile: true, destination })).rejects.toThrow('expected a single file: a, b');
   });
 });
 
-test('links that a task has made do not lead a download out of its folder', async () => {
+test('links that a task has made do not lead a download out of its directory', async () => {
   files.set('/app', 'hello');
   const outside = mkdtempSync(join(tmpdir(), 'steppe-outside-'));
-  symlinkSync(outside, join(folder, 'local'));
+  symlinkSync(outside, join(directory, 'local'));
   await expect(get('/app')).rejects.toThrow('local is not a directory');
-  symlinkSync(join(outside, 'x'), join(folder, 'link'));
-  await get('/app', { isFile: true, destination: { root: folder, path: ['link'] } });
+  symlinkSync(join(outside, 'x'), join(directory, 'link'));
+  await get('/app', { isFile: true, destination: { root: directory, path: ['link'] } });
   expect(read('link')).toBe('hello');
   expect(existsSync(join(outside, 'x'))).toBe(false);
   rmSync(outside, { recursive: true });
 });
 
-test('the name of the agent is reserved in the folder of a task', async () => {
+test('the name of the agent is reserved in the directory of a task', async () => {
   files.set('/app.tar.gz', await exampleTarGz({ '.steppe/run.json': '{}' }));
-  await expect(get('/app.tar.gz', { destination: { root: folder, path: [] } })).rejects.toThrow('reserved');
-  expect(readdirSync(folder)).toEqual(['tmp']);
+  await expect(get('/app.tar.gz', { destination: { root: directory, path: [] } })).rejects.toThrow('reserved');
+  expect(readdirSync(directory)).toEqual(['tmp']);
 });
 
 test('an object in S3 is requested with the signature of the job', async () => {

@@ -6,13 +6,13 @@ import { selectPart } from '../files/select-part.js';
 import { cloneRepository } from '../git/clone-repository.js';
 import type { ArtifactSource } from '../source/artifact-source.js';
 import { parseSource } from '../source/artifact-source.js';
-import type { WorkFolders } from './fetch-file.js';
+import type { WorkDirs } from './fetch-file.js';
 import { fetchFile } from './fetch-file.js';
 import { fetchObjects } from './fetch-objects.js';
 
 /**
- * Downloads an artifact, and checks and unpacks it in a folder of its own.
- * @returns the folder with the result, below the temporary one; `undefined` if the destination already has it
+ * Downloads an artifact, and checks and unpacks it in a directory of its own.
+ * @returns the directory with the result, below the temporary one; `undefined` if the destination already has it
  */
 export async function download(request: DownloadRequest): Promise<readonly string[] | undefined> {
   const source = parseSource(request);
@@ -29,13 +29,13 @@ export async function download(request: DownloadRequest): Promise<readonly strin
 async function stage(
   source: ArtifactSource,
   request: DownloadRequest,
-  folders: WorkFolders,
+  directories: WorkDirs,
 ): Promise<string | undefined> {
-  const { files } = folders;
+  const { files } = directories;
   mkdirSync(files);
   let { folder } = source;
-  if (source.kind === 'git') folder = await fetchRepository(source, request, folders);
-  else if (!(await (source.kind === 's3' ? fetchObjects : fetchFile)(source, request, folders))) return undefined;
+  if (source.kind === 'git') folder = await fetchRepository(source, request, directories);
+  else if (!(await (source.kind === 's3' ? fetchObjects : fetchFile)(source, request, directories))) return undefined;
   if (source.kind !== 'git' || !request.allowsOutsideLinks) refuseOutsideLinks(files);
   const wanted = selectPart(files, folder);
   if (request.owner !== undefined) changeOwner(wanted, request.owner);
@@ -46,7 +46,7 @@ async function stage(
 async function fetchRepository(
   source: ArtifactSource,
   { isFile, insecure, limits }: DownloadRequest,
-  { work, files }: WorkFolders,
+  { work, files }: WorkDirs,
 ): Promise<string> {
   if (source.options['checksum'] !== undefined) throw new Error('checksum cannot be specified for directory download');
   const url = new URL(source.url);
@@ -63,9 +63,9 @@ async function fetchRepository(
 }
 
 /** Changes the owner of a directory's contents, recursively. */
-function changeOwner(folder: string, owner: FileOwner): void {
-  for (const entry of readdirSync(folder, { withFileTypes: true })) {
-    const path = join(folder, entry.name);
+function changeOwner(directory: string, owner: FileOwner): void {
+  for (const entry of readdirSync(directory, { withFileTypes: true })) {
+    const path = join(directory, entry.name);
     if (entry.isDirectory()) changeOwner(path, owner);
     lchownSync(path, owner.uid, owner.gid);
   }

@@ -5,7 +5,7 @@ import type { ArchiveKind } from '../archive/archive-kind.js';
 import { archiveKind, unpackedName } from '../archive/archive-kind.js';
 import { unpackArchive, unpackFile } from '../archive/unpack.js';
 import type { Checksum } from '../checksum/checksum.js';
-import { demandSame, findChecksum, hasChecksum, parseChecksum } from '../checksum/checksum.js';
+import { assertSame, findChecksum, hasChecksum, parseChecksum } from '../checksum/checksum.js';
 import type { DownloadLimits, DownloadRequest } from '../download/download-request.js';
 import { openDestination } from '../files/open-destination.js';
 import { downloadFile, downloadText } from '../http/http-download.js';
@@ -17,11 +17,11 @@ import { fileNameOf } from '../source/artifact-source.js';
 
 const MAX_LIST_BYTES = 10 * 1024 * 1024;
 
-/** Folders for one download. */
-export interface WorkFolders {
+/** Directories for one download. */
+export interface WorkDirs {
   /** For intermediate files. */
   readonly work: string;
-  /** An empty folder for the result. */
+  /** An empty directory for the result. */
   readonly files: string;
 }
 
@@ -32,7 +32,7 @@ export interface WorkFolders {
 export async function fetchFile(
   source: ArtifactSource,
   request: DownloadRequest,
-  { work, files }: WorkFolders,
+  { work, files }: WorkDirs,
 ): Promise<boolean> {
   const { limits } = request;
   const isS3 = source.kind === 's3';
@@ -50,7 +50,7 @@ export async function fetchFile(
   const packed = join(work, 'download');
   const timeoutMs = isS3 ? limits.s3TimeoutMs : limits.httpReadTimeoutMs;
   const sum = await downloadFile(packed, { ...http, hash: checksum?.type, timeoutMs, maxBytes: limits.httpMaxBytes });
-  if (checksum !== undefined) demandSame(checksum, sum, name);
+  if (checksum !== undefined) assertSame(checksum, sum, name);
   await unpack({ packed, name, kind }, files, limits);
   return true;
 }
@@ -93,8 +93,12 @@ interface DownloadedFile {
   readonly kind: ArchiveKind | undefined;
 }
 
-async function unpack({ packed, name, kind }: DownloadedFile, folder: string, limits: DownloadLimits): Promise<void> {
-  if (kind === undefined) renameSync(packed, join(folder, name));
-  else if (kind.container === 'file') await unpackFile(packed, kind, join(folder, unpackedName(name)), limits);
-  else await unpackArchive(packed, kind, folder, limits);
+async function unpack(
+  { packed, name, kind }: DownloadedFile,
+  directory: string,
+  limits: DownloadLimits,
+): Promise<void> {
+  if (kind === undefined) renameSync(packed, join(directory, name));
+  else if (kind.container === 'file') await unpackFile(packed, kind, join(directory, unpackedName(name)), limits);
+  else await unpackArchive(packed, kind, directory, limits);
 }

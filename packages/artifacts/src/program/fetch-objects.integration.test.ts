@@ -8,7 +8,7 @@ import { startServer } from '../testing/example-server.js';
 import { downloadAndPlace } from '../testing/download-and-place.js';
 
 const OBJECTS = ['app/', 'app/a b+c.txt', 'app/sub/d', 'apple', 'bad/../../x'];
-let folder: string;
+let directory: string;
 let server: ExampleServer;
 
 /** Answers like S3, with one object on each page. */
@@ -31,17 +31,17 @@ beforeAll(async () => {
 });
 afterAll(() => server.stop());
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'steppe-s3-'));
-  mkdirSync(join(folder, 'tmp'));
+  directory = mkdtempSync(join(tmpdir(), 'steppe-s3-'));
+  mkdirSync(join(directory, 'tmp'));
 });
 afterEach(() => {
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 const options = { aws_access_key_id: 'me', aws_access_key_secret: 'hidden' };
 const get = (key: string): Promise<void> =>
-  downloadAndPlace(exampleRequest(folder, { source: `s3::${server.url}/bucket/${key}`, options }));
-const read = (path: string): string => readFileSync(join(folder, 'local', path), 'utf8');
+  downloadAndPlace(exampleRequest(directory, { source: `s3::${server.url}/bucket/${key}`, options }));
+const read = (path: string): string => readFileSync(join(directory, 'local', path), 'utf8');
 
 test('all objects below a key are downloaded if there is no such object', async () => {
   await get('app');

@@ -7,7 +7,7 @@ import { BadResponse } from '../http/http-get.js';
 import { listObjects } from '../s3/list-objects.js';
 import { signRequest } from '../s3/sign-request.js';
 import type { ArtifactSource } from '../source/artifact-source.js';
-import type { WorkFolders } from './fetch-file.js';
+import type { WorkDirs } from './fetch-file.js';
 import { fetchFile } from './fetch-file.js';
 
 /**
@@ -17,12 +17,12 @@ import { fetchFile } from './fetch-file.js';
 export async function fetchObjects(
   source: ArtifactSource,
   request: DownloadRequest,
-  folders: WorkFolders,
+  directories: WorkDirs,
 ): Promise<boolean> {
   let missing = new BadResponse(404);
   if (!source.url.pathname.endsWith('/')) {
     try {
-      return await fetchFile(source, request, folders);
+      return await fetchFile(source, request, directories);
     } catch (error) {
       if (!(error instanceof BadResponse) || error.status !== 404 || request.isFile) throw error;
       missing = error;
@@ -34,8 +34,8 @@ export async function fetchObjects(
   const counted = new UnpackLimits(limits);
   for await (const { source: object, path } of listObjects(source, { ...http, signal: deadline })) {
     if (path.split('/').some((name) => /^\.{0,2}$/.test(name))) throw new Error(`entry contains '..': ${path}`);
-    counted.addFile('the folder');
-    const target = join(folders.files, path);
+    counted.addFile('the directory');
+    const target = join(directories.files, path);
     mkdirSync(dirname(target), { recursive: true });
     const headers = await signRequest(object, process.env);
     const { s3TimeoutMs: timeoutMs, httpMaxBytes: maxBytes } = limits;

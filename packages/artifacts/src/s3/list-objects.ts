@@ -5,7 +5,7 @@ import { signRequest } from './sign-request.js';
 
 const MAX_PAGE_BYTES = 10 * 1024 * 1024;
 
-/** An object in S3 and its path below the folder. */
+/** An object in S3 and its path below the directory. */
 export interface FoundObject {
   readonly source: ArtifactSource;
   readonly path: string;
@@ -31,7 +31,7 @@ export async function* listObjects(
     const page = await downloadText({ ...http, url, headers }, MAX_PAGE_BYTES);
     for (const [, encoded = ''] of page.matchAll(/<Key>([^<]*)<\/Key>/g)) {
       const name = decodeURIComponent(encoded.replaceAll('+', ' '));
-      // Some tools create empty objects for folders.
+      // Some tools create empty objects for directories.
       if (name.endsWith('/')) continue;
       const object = new URL(bucket);
       object.pathname = `${bucket.pathname}${name.split('/').map(encodeURIComponent).join('/')}`;

@@ -1,7 +1,7 @@
 import type { DownloadRequest } from '../download/download-request.js';
 import type { SourceKind } from './full-address.js';
 import { fullAddress } from './full-address.js';
-import { splitFolder } from './split-folder.js';
+import { splitDirectory } from './split-directory.js';
 
 /** Where an artifact comes from, without the options that are meant for the downloader. */
 export interface ArtifactSource {
@@ -24,7 +24,7 @@ const OPTIONS: Readonly<Record<SourceKind, readonly string[]>> = {
 /** @throws an `Error` for a source that cannot be downloaded */
 export function parseSource({ source, options }: Pick<DownloadRequest, 'source' | 'options'>): ArtifactSource {
   const { kind, address } = fullAddress(source);
-  const { rest, folder } = splitFolder(address);
+  const { rest, folder } = splitDirectory(address);
   if (!URL.canParse(rest)) throw new Error('the source is not a valid URL');
   const url = new URL(rest);
   for (const [name, value] of Object.entries(options)) url.searchParams.set(name, value);

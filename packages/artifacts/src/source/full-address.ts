@@ -41,9 +41,9 @@ function written(source: string): FullAddress {
   if (user !== undefined) return { kind: 'git', address: `ssh://${user}@${host}/${path?.replace(/^\/(?!\/)/, '')}` };
   const [, site, owner, name, rest = ''] = HOSTED.exec(source) ?? [];
   if (site !== undefined) {
-    // Folders may follow the name of the repository without a double slash.
-    const folder = rest.replace(/^\/(?!\/)(?=[^?])/, '//');
-    return { kind: 'git', address: `https://${site}/${owner}/${name}.git${folder}` };
+    // Directories may follow the name of the repository without a double slash.
+    const directory = rest.replace(/^\/(?!\/)(?=[^?])/, '//');
+    return { kind: 'git', address: `https://${site}/${owner}/${name}.git${directory}` };
   }
   if (/^[\w.-]+\.amazonaws\.com\//.test(source)) return { kind: 's3', address: `https://${source}` };
   return { kind: 'http', address: source };

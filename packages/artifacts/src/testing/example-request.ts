@@ -10,7 +10,7 @@ export const EXAMPLE_LIMITS: DownloadRequest['limits'] = {
   unpackedBytes: 1e5,
 };
 
-/** A download into `local` in the folder of a task. */
+/** A download into `local` in the directory of a task. */
 export const exampleRequest = (
   task: string,
   changes: Partial<DownloadRequest> & Pick<DownloadRequest, 'source'>,

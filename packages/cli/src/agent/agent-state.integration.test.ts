@@ -57,17 +57,17 @@ describe('check', () => {
 });
 
 describe('operator client-state', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'steppe-state-'));
-  afterAll(() => rmSync(folder, { recursive: true }));
+  const directory = mkdtempSync(join(tmpdir(), 'steppe-state-'));
+  afterAll(() => rmSync(directory, { recursive: true }));
 
   test.each(['', 'client', 'client/allocs'])('finds the records from %j', async (below) => {
-    mkdirSync(join(folder, 'client/allocs'), { recursive: true });
-    writeFileSync(join(folder, 'client/allocs/x.json'), '{"tasks":{}}');
-    const { out } = await runInMemory(['operator', 'client-state', join(folder, below)]);
+    mkdirSync(join(directory, 'client/allocs'), { recursive: true });
+    writeFileSync(join(directory, 'client/allocs/x.json'), '{"tasks":{}}');
+    const { out } = await runInMemory(['operator', 'client-state', join(directory, below)]);
     expect(JSON.parse(out)).toEqual([{ tasks: {} }]);
   });
 
-  test('names a folder that does not exist', async () => {
+  test('names a directory that does not exist', async () => {
     const error = 'Error reading the client state in /no/such: no such file or directory\n';
     expect(await runInMemory(['operator', 'client-state', '/no/such'])).toEqual({ code: 1, out: '', error });
   });

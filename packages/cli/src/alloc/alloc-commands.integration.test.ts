@@ -349,12 +349,18 @@ describe('alloc logs', () => {
 });
 
 describe('alloc fs', () => {
-  const folder = { Name: 'alloc', IsDir: true, Size: 4_096, FileMode: 'drwxr-xr-x', ModTime: '2026-01-02T03:04:05.7Z' };
+  const directory = {
+    Name: 'alloc',
+    IsDir: true,
+    Size: 4_096,
+    FileMode: 'drwxr-xr-x',
+    ModTime: '2026-01-02T03:04:05.7Z',
+  };
   const STREAM = `GET /v1/client/fs/stream/${ALLOC_ID}`;
-  const file = { ...folder, Name: 'x.log', IsDir: false, Size: 2_048, FileMode: '-rw-r--r--' };
+  const file = { ...directory, Name: 'x.log', IsDir: false, Size: 2_048, FileMode: '-rw-r--r--' };
   const script: Script = {
-    [`GET /v1/client/fs/stat/${ALLOC_ID}`]: ({ query }) => ({ body: query['path'] === '/' ? folder : file }),
-    [`GET /v1/client/fs/ls/${ALLOC_ID}`]: [folder, file],
+    [`GET /v1/client/fs/stat/${ALLOC_ID}`]: ({ query }) => ({ body: query['path'] === '/' ? directory : file }),
+    [`GET /v1/client/fs/ls/${ALLOC_ID}`]: [directory, file],
     [STREAM]: () => ({ body: `${frame('a\nb\n')}{}${frame('c\n')}` }),
   };
 

@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runInMemory } from '../testing/scripted-agent.js';
 
-let folder = '';
+let directory = '';
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'fmt-'));
+  directory = mkdtempSync(join(tmpdir(), 'fmt-'));
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
-const at = (name: string): string => join(folder, name);
+const at = (name: string): string => join(directory, name);
 const saved = (name: string, text: string | Uint8Array): string => {
   mkdirSync(join(at(name), '..'), { recursive: true });
   writeFileSync(at(name), text);
@@ -18,16 +18,16 @@ const saved = (name: string, text: string | Uint8Array): string => {
 };
 const fmt = async (...args: readonly string[]) => {
   const { code, out, error } = await runInMemory(['fmt', ...args]);
-  return { code, out: out.replaceAll(`${folder}/`, ''), error: error.replaceAll(`${folder}/`, '') };
+  return { code, out: out.replaceAll(`${directory}/`, ''), error: error.replaceAll(`${directory}/`, '') };
 };
 
 describe('fmt of files', () => {
-  test('formats the files of a folder, with -recursive also those of subfolders', async () => {
+  test('formats the files of a directory, with -recursive also those of subdirectories', async () => {
     for (const name of ['b.nomad', 'a.hcl', 'c.txt', 'sub/d.hcl', '.git/refs/fix.hcl']) saved(name, 'a=1');
     saved('same.hcl', 'a = 1\n');
     symlinkSync(at('nowhere'), at('.#a.hcl'));
-    expect(await fmt(folder)).toEqual({ code: 0, out: 'a.hcl\nb.nomad\n', error: '' });
-    expect(await fmt('-recursive', folder)).toEqual({ code: 0, out: 'sub/d.hcl\n', error: '' });
+    expect(await fmt(directory)).toEqual({ code: 0, out: 'a.hcl\nb.nomad\n', error: '' });
+    expect(await fmt('-recursive', directory)).toEqual({ code: 0, out: 'sub/d.hcl\n', error: '' });
     expect(readFileSync(at('sub/d.hcl'), 'utf8')).toBe('a = 1');
     expect(readFileSync(at('c.txt'), 'utf8')).toBe('a=1');
   });
@@ -76,7 +76,7 @@ describe('fmt of files', () => {
     const bigEndian = saved('big-endian.hcl', Buffer.from(before, 'utf16le').swap16());
     const utf8 = saved('utf8.hcl', before);
     chmodSync(utf8, 0o600);
-    expect(await fmt(folder)).toMatchObject({ code: 0, error: '' });
+    expect(await fmt(directory)).toMatchObject({ code: 0, error: '' });
     expect(readFileSync(utf8, 'utf8')).toBe(after);
     expect(readFileSync(utf16, 'utf16le')).toBe(after);
     expect(readFileSync(bigEndian).swap16().toString('utf16le')).toBe(after);

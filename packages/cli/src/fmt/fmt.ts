@@ -82,7 +82,7 @@ interface SearchOptions {
   readonly onError: (path: string, problem: string) => void;
 }
 
-/** The file itself, or the files of a folder, sorted by name. */
+/** The file itself, or the files of a directory, sorted by name. */
 function filesOf(path: string, finding: SearchOptions): readonly string[] {
   try {
     if (statSync(path).isDirectory()) return filesIn(path, finding);
@@ -94,11 +94,11 @@ function filesOf(path: string, finding: SearchOptions): readonly string[] {
   return [];
 }
 
-function filesIn(folder: string, finding: SearchOptions): readonly string[] {
-  return readdirSync(folder, { withFileTypes: true })
+function filesIn(directory: string, finding: SearchOptions): readonly string[] {
+  return readdirSync(directory, { withFileTypes: true })
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))
     .flatMap((entry) => {
-      const inner = folder === '.' ? entry.name : join(folder, entry.name);
+      const inner = directory === '.' ? entry.name : join(directory, entry.name);
       // Files in here are named after branches, and may end in .hcl without being HCL.
       if (entry.isDirectory()) return finding.isRecursive && entry.name !== '.git' ? filesOf(inner, finding) : [];
       return isHclFile(entry.name) && isFile(inner) ? [inner] : [];

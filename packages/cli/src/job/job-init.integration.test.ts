@@ -5,25 +5,25 @@ import { join } from 'node:path';
 import type { Script, ScriptedAgent } from '../testing/scripted-agent.js';
 import { runInMemory, startScriptedAgent } from '../testing/scripted-agent.js';
 
-let folder = '';
+let directory = '';
 let agent: ScriptedAgent | undefined;
 const start = async (script: Script): Promise<ScriptedAgent> => {
   agent = await startScriptedAgent(script);
   return agent;
 };
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'job-init-'));
+  directory = mkdtempSync(join(tmpdir(), 'job-init-'));
 });
 afterEach(async () => {
   await agent?.stop();
   agent = undefined;
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 test.each([[[]], [['-short']], [['-connect']], [['-connect', '-short']]])(
   'writes a valid and formatted example with %j, and does not overwrite it',
   async (flags) => {
-    const file = join(folder, 'x.nomad.hcl');
+    const file = join(directory, 'x.nomad.hcl');
     expect(await runInMemory(['job', 'init', ...flags, file])).toEqual({
       code: 0,
       out: `Example job file written to ${file}\n`,
@@ -49,7 +49,7 @@ test('reads templates from cluster variables', async () => {
   expect((await run('job init', ['-list-templates'])).out).toBe(
     'Use steppe job init -template=<template> with any of the following:\n  web\n  db\n',
   );
-  const file = join(folder, 'web.hcl');
+  const file = join(directory, 'web.hcl');
   expect((await run('job init', ['-template=web', file])).code).toBe(0);
   expect(readFileSync(file, 'utf8')).toBe('job "web" {}\n');
   expect((await run('job init', ['-template=db', file])).error).toContain('has no item "template"');

@@ -14,9 +14,9 @@ export const clientState = defineCommand({
   takes: '<data directory>',
   help: 'Prints what a client agent has stored about its allocations and tasks, as JSON.',
   run: ({ args, io }) => {
-    const [folder] = args;
-    if (folder === undefined) throw new UsageError('This command takes one argument: <data directory>');
-    const paths = recordsIn(folder);
+    const [directory] = args;
+    if (directory === undefined) throw new UsageError('This command takes one argument: <data directory>');
+    const paths = recordsIn(directory);
     const records = paths.flatMap((path): readonly unknown[] => {
       try {
         return [JSON.parse(readFileSync(path, 'utf8'))];
@@ -32,11 +32,11 @@ export const clientState = defineCommand({
   },
 });
 
-/** @throws an `Error` naming the folder if it is not one of a client */
-function recordsIn(folder: string): readonly string[] {
+/** @throws an `Error` naming the directory if it is not one of a client */
+function recordsIn(directory: string): readonly string[] {
   const problems: unknown[] = [];
   for (const place of PLACES) {
-    const path = join(folder, place);
+    const path = join(directory, place);
     try {
       const files = readdirSync(path).filter((name) => name.endsWith(SUFFIX));
       return files.map((name) => join(path, name));
@@ -44,5 +44,5 @@ function recordsIn(folder: string): readonly string[] {
       problems.push(error);
     }
   }
-  throw new Error(`Error reading the client state in ${folder}: ${fileProblem(folder, problems[0])}`);
+  throw new Error(`Error reading the client state in ${directory}: ${fileProblem(directory, problems[0])}`);
 }

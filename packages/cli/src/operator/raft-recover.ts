@@ -15,25 +15,26 @@ export const raftRecover = defineCommand({
   takes: '<data directory>',
   help: 'Recovers a region that has permanently lost quorum, from the data of the local server. Other servers rejoin when they start.',
   run: async ({ args, io }) => {
-    const [folder] = args;
-    if (args.length !== 1 || folder === undefined) throw new Error('This command takes one argument: <data directory>');
-    const member = [join(folder, 'server', 'etcd'), join(folder, 'etcd')].find((path) => existsSync(path));
+    const [directory] = args;
+    if (args.length !== 1 || directory === undefined)
+      throw new Error('This command takes one argument: <data directory>');
+    const member = [join(directory, 'server', 'etcd'), join(directory, 'etcd')].find((path) => existsSync(path));
     if (member === undefined) {
-      throw new Error(`${folder} is not the data_dir of a server with replicated state`);
+      throw new Error(`${directory} is not the data_dir of a server with replicated state`);
     }
-    const { refusal } = await answerTo(new RecoveryRequest(member), folder);
+    const { refusal } = await answerTo(new RecoveryRequest(member), directory);
     if (refusal !== undefined) throw new Error(`Nothing was changed: ${refusal}`);
     io.writeOut('The region was recovered from the data of this server.\n');
     return 0;
   },
 });
 
-async function answerTo(request: RecoveryRequest, folder: string): Promise<RecoveryAnswer> {
+async function answerTo(request: RecoveryRequest, directory: string): Promise<RecoveryAnswer> {
   request.make();
   await until(ACCEPT_MS, () => !request.isPending);
   if (request.isPending) {
     request.withdraw();
-    throw new Error(`No agent is running with the data_dir ${folder}: start it, and run this command again`);
+    throw new Error(`No agent is running with the data_dir ${directory}: start it, and run this command again`);
   }
   await until(RESULT_MS, () => request.answer !== undefined);
   if (request.answer === undefined) throw new Error('Timed out waiting for the agent to recover; check its log');

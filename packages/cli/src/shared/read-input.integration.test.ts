@@ -4,14 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runInMemory, startScriptedAgent } from '../testing/scripted-agent.js';
 
-let folder: string;
+let directory: string;
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'steppe-input-'));
+  directory = mkdtempSync(join(tmpdir(), 'steppe-input-'));
 });
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 const saved = (text: string, encoding: BufferEncoding): string => {
-  const path = join(folder, 'saved');
+  const path = join(directory, 'saved');
   writeFileSync(path, text, encoding);
   return path;
 };

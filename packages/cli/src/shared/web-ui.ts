@@ -22,8 +22,8 @@ export const jobPage = ({ id, namespace }: { readonly id: string; readonly names
 export function uiUrl(where: Where, ...names: readonly string[]): URL {
   const { address, region } = connectionOf(where);
   const url = new URL(address);
-  const folder = url.pathname.replace(/\/$/, '');
-  if (names.length > 0) url.pathname = [folder, 'ui', ...names.map(encodeURIComponent)].join('/');
+  const directory = url.pathname.replace(/\/$/, '');
+  if (names.length > 0) url.pathname = [directory, 'ui', ...names.map(encodeURIComponent)].join('/');
   if ((region ?? '') !== '') url.searchParams.set('region', region ?? '');
   return url;
 }

@@ -9,14 +9,14 @@ import { runInMemory } from '../testing/scripted-agent.js';
 import { signCa } from './x509.js';
 
 const before = process.cwd();
-let folder: string;
+let directory: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'steppe-tls-'));
-  process.chdir(folder);
+  directory = mkdtempSync(join(tmpdir(), 'steppe-tls-'));
+  process.chdir(directory);
 });
 afterEach(() => {
   process.chdir(before);
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 const run = (line: string) => runInMemory(line.split(' '));

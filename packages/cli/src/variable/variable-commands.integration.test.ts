@@ -15,21 +15,21 @@ const VARIABLE = {
   Items: { user: 'ann', 'max-conn': '5' },
 };
 
-let folder = '';
+let directory = '';
 let agent: ScriptedAgent | undefined;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'steppe-variable-'));
+  directory = mkdtempSync(join(tmpdir(), 'steppe-variable-'));
 });
 afterEach(async () => {
   await agent?.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 const start = async (script: Script): Promise<ScriptedAgent> => {
   agent = await startScriptedAgent(script);
   return agent;
 };
 const fileWith = (name: string, text: string): string => {
-  const path = join(folder, name);
+  const path = join(directory, name);
   writeFileSync(path, text);
   return path;
 };
@@ -171,7 +171,7 @@ test('var purge deletes a variable', async () => {
 test.each(['hcl', 'json'])(
   'var init writes an example as %s that var put reads, and overwrites nothing',
   async (out) => {
-    const file = join(folder, `x.${out}`);
+    const file = join(directory, `x.${out}`);
     const init = () => runInMemory(['var', 'init', '-out', out, file]);
     expect(await init()).toEqual({ code: 0, out: `Example variable specification written to ${file}\n`, error: '' });
     expect(await init()).toMatchObject({ code: 1, error: `File "${file}" already exists\n` });
@@ -221,7 +221,7 @@ describe('var lock', () => {
           : { body: query['lock-acquire'] === undefined ? {} : { Lock: LOCK } };
       },
     });
-    const file = join(folder, 'out');
+    const file = join(directory, 'out');
     const command = ['a', 'echo', '-n', `hi > ${file};`, 'exit 3'];
     const { code, error } = await run('var lock', ['-ttl=20s', '-backoff=1ms', ...command], '', {
       environment: { SHELL: '/bin/sh', PATH: process.env['PATH'] },

@@ -79,8 +79,8 @@ export const varList = defineCommand({
     const page = await withErrorPrefix('Error retrieving vars: ', () =>
       client.page('/v1/vars', { prefix: args[0], ...pageOf(flags) }),
     );
-    const folder = args[0] === undefined ? [] : ['path', ...args[0].split('/').filter((name) => name !== '')];
-    await openUiIfRequested({ flags, io }, 'variables', ...folder);
+    const directory = args[0] === undefined ? [] : ['path', ...args[0].split('/').filter((name) => name !== '')];
+    await openUiIfRequested({ flags, io }, 'variables', ...directory);
     const variables = page.value;
     const { nextToken } = page;
     if (format === 'json') {

@@ -19,7 +19,7 @@ const VOLUME = {
   Allocations: [],
 };
 
-const folder = mkdtempSync(join(tmpdir(), 'steppe-volume-'));
+const directory = mkdtempSync(join(tmpdir(), 'steppe-volume-'));
 let agent: ScriptedAgent | undefined;
 const start = async (script: Script): Promise<ScriptedAgent> => {
   agent = await startScriptedAgent(script);
@@ -27,11 +27,11 @@ const start = async (script: Script): Promise<ScriptedAgent> => {
 };
 afterEach(async () => {
   await agent?.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 test('creates a volume from a file, and waits until it is ready', async () => {
-  const file = join(folder, 'uploads.hcl');
+  const file = join(directory, 'uploads.hcl');
   writeFileSync(file, 'name = "uploads"\ntype = "host"\ncapacity_min = "1MiB"');
   let reads = 0;
   const { run, requests } = await start({
@@ -59,7 +59,7 @@ test('lists volumes, and shows the only one that matches', async () => {
 
 describe('a prefix of an id', () => {
   const OTHER = { ...VOLUME, ID: '5b2d0d9a-3333-4333-8333-000000000003', Name: 'logs' };
-  const file = join(folder, 'logs.hcl');
+  const file = join(directory, 'logs.hcl');
   const script = {
     'GET /v1/volumes': [{ ...VOLUME, Namespace: 'team' }, OTHER],
     [`GET /v1/volume/host/${ID}`]: VOLUME,
@@ -75,7 +75,7 @@ describe('a prefix of an id', () => {
   const argsFor = (files: readonly string[], id: string) => (files.length === 0 ? [id] : [`-id=${id}`, ...files]);
 
   test.each(commands)('%s accepts it if there is only one match', async (command, args) => {
-    mkdirSync(folder, { recursive: true });
+    mkdirSync(directory, { recursive: true });
     writeFileSync(file, 'name = "logs"\ntype = "host"');
     const { run, requests } = await start(script);
     const { code, out, error } = await run(command, argsFor(args, '5b1'));
@@ -86,7 +86,7 @@ describe('a prefix of an id', () => {
   });
 
   test.each(commands)('%s refuses it with a list if there are several', async (command, args) => {
-    mkdirSync(folder, { recursive: true });
+    mkdirSync(directory, { recursive: true });
     writeFileSync(file, 'name = "logs"\ntype = "host"');
     const { run, requests } = await start(script);
     const { code, error } = await run(command, argsFor(args, '5b'));

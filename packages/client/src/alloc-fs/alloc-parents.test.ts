@@ -3,7 +3,7 @@ import { skipUnless } from '@steppe/testing';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { DiskAllocFolders } from './alloc-folders.js';
+import { DiskAllocDirs } from './alloc-dirs.js';
 import { AllocParents } from './alloc-parents.js';
 
 const [OLD = '', NEW = '', FOREIGN = ''] = [1, 2, 3].map((n) => `5e8a1f2c-0000-4000-8000-00000000000${n}`);
@@ -14,22 +14,23 @@ beforeEach(async () => {
   data = mkdtempSync(join(tmpdir(), 'steppe-parents-'));
   [current, legacy] = [join(data, 'alloc'), join(data, 'client', 'alloc')];
   mkdirSync(join(data, 'client'), { mode: 0o700 });
-  await new DiskAllocFolders(legacy).make(OLD, ['web']);
+  await new DiskAllocDirs(legacy).make(OLD, ['web']);
 });
 afterEach(() => rmSync(data, { recursive: true }));
 
-const upgraded = (directory = current): DiskAllocFolders =>
-  new DiskAllocFolders(new AllocParents(directory, { legacy, mayHaveForeign: true }), {
+const upgraded = (directory = current): DiskAllocDirs =>
+  new DiskAllocDirs(new AllocParents(directory, { legacy, mayHaveForeign: true }), {
     above: [data, join(data, 'client')],
   });
-const listed = async (folders: DiskAllocFolders) => (await folders.list()).map(({ allocId }) => allocId).toSorted();
+const listed = async (directories: DiskAllocDirs) =>
+  (await directories.list()).map(({ allocId }) => allocId).toSorted();
 
 test('old allocations stay, hand their disks to new ones, and are removed', async () => {
   writeFileSync(join(legacy, OLD, 'web/local/kept'), '');
-  const folders = upgraded();
-  folders.disks.takeOver(OLD, NEW);
-  await folders.make(NEW, ['web']);
-  folders.disks.install(NEW, ['web']);
+  const directories = upgraded();
+  directories.disks.takeOver(OLD, NEW);
+  await directories.make(NEW, ['web']);
+  directories.disks.install(NEW, ['web']);
   const restarted = upgraded();
   expect([restarted.root(OLD), restarted.root(NEW)]).toEqual([join(legacy, OLD), join(current, NEW)]);
   expect([readdirSync(join(current, NEW, 'web/local')), restarted.disks.holderOf(OLD)]).toEqual([['kept'], NEW]);
@@ -39,9 +40,9 @@ test('old allocations stay, hand their disks to new ones, and are removed', asyn
 });
 
 test('other users can pass the new directory, but neither list it nor enter the state', async () => {
-  const folders = upgraded();
-  await folders.make(NEW, ['web']);
-  await folders.share(NEW);
+  const directories = upgraded();
+  await directories.make(NEW, ['web']);
+  await directories.share(NEW);
   const modeOf = (path: string): number => statSync(path).mode & 0o066;
   expect([modeOf(current), statSync(join(data, 'client')).mode & 0o077]).toEqual([0, 0]);
   expect(statSync(join(current, '.steppe')).mode & 0o077).toBe(0);

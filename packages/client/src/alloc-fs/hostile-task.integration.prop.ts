@@ -17,7 +17,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { Worker } from 'node:worker_threads';
-import { DiskAllocFolders } from './alloc-folders.js';
+import { DiskAllocDirs } from './alloc-dirs.js';
 import { handOver } from '../drivers/hand-over.js';
 import { RotatingFile } from '../drivers/supervisor/rotating-file.js';
 import { AllocFiles } from '../files/alloc-files.js';
@@ -65,11 +65,11 @@ parentPort.postMessage('ready');
 for (let n = 0; Atomics.load(state, 0) === 0; n += 1) try { swap(paths[order[n % order.length]], n); } catch {}
 `;
 
-let folder = '';
+let directory = '';
 beforeEach(() => {
-  folder = realpathSync(mkdtempSync(join(tmpdir(), 'steppe-hostile-')));
+  directory = realpathSync(mkdtempSync(join(tmpdir(), 'steppe-hostile-')));
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 /** Everything about a tree that the agent could change. */
 const snapshot = (root: string) =>
@@ -80,18 +80,18 @@ const snapshot = (root: string) =>
   });
 
 /** The privileged operations of an agent. Those that read return what they have found. */
-function operations(folders: DiskAllocFolders): Readonly<Record<string, () => Promise<unknown>>> {
-  const root = folders.root(ID);
-  const { logs, root: taskFolder } = folders.task(ID, 'web');
+function operations(directories: DiskAllocDirs): Readonly<Record<string, () => Promise<unknown>>> {
+  const root = directories.root(ID);
+  const { logs, root: taskDir } = directories.task(ID, 'web');
   const files = new AllocFiles(root, { tasks: ['web'] }, { clock: new SystemClock() });
   const sub = () => openBelow(root, ['web', 'local', 'sub'], { create: true, owner: USER });
   return {
-    create: () => folders.make(ID, ['web']),
-    share: () => folders.share(ID),
-    open: () => folders.open(ID, ['web'], { isPrivate: true }),
-    chown: () => folders.handOver(ID, 'web', USER),
-    'chown for raw_exec': () => handOver(taskFolder, { ...USER, groups: [] }),
-    token: () => folders.writeToken(ID, 'web', 'secrets/token', 'jwt'),
+    create: () => directories.make(ID, ['web']),
+    share: () => directories.share(ID),
+    open: () => directories.open(ID, ['web'], { isPrivate: true }),
+    chown: () => directories.handOver(ID, 'web', USER),
+    'chown for raw_exec': () => handOver(taskDir, { ...USER, groups: [] }),
+    token: () => directories.writeToken(ID, 'web', 'secrets/token', 'jwt'),
     template: async () =>
       using(sub(), (parent) => updateFile(parent, 'file', Buffer.from(SECRET.toUpperCase()), { mode: 0o777 })),
     source: async () =>
@@ -102,7 +102,7 @@ function operations(folders: DiskAllocFolders): Readonly<Record<string, () => Pr
         ),
       ),
     artifact: async () => {
-      const staged = mkdtempSync(join(folder, 'staged-'));
+      const staged = mkdtempSync(join(directory, 'staged-'));
       mkdirSync(join(staged, 'local/sub'), { recursive: true });
       for (const path of ['local/file', 'local/sub/file']) writeFileSync(join(staged, path), 'artifact');
       await using(Directory.open(staged), (from) => using(openBelow(root, ['web']), (to) => moveContents(from, to)));
@@ -120,17 +120,17 @@ function operations(folders: DiskAllocFolders): Readonly<Record<string, () => Pr
       ),
     remove: async () => using(openBelow(root, ['web', 'local']), (local) => removeTree(local, 'sub')),
     'migrated data': async () =>
-      String(await buffer(folders.disks.upload(ID, { tasks: ['web'], wasSetUp: true })))
+      String(await buffer(directories.disks.upload(ID, { tasks: ['web'], wasSetUp: true })))
         // Symlinks are sent with their targets.
         .replaceAll('/outside', ''),
     'sticky data': async () => {
-      await folders.make(NEXT, ['web']);
-      folders.disks.takeOver(ID, NEXT);
-      folders.disks.install(NEXT, ['web']);
-      await folders.open(NEXT, ['web'], { isPrivate: true });
-      await folders.handOver(NEXT, 'web', USER);
-      await folders.remove(NEXT);
-      await folders.make(ID, ['web']);
+      await directories.make(NEXT, ['web']);
+      directories.disks.takeOver(ID, NEXT);
+      directories.disks.install(NEXT, ['web']);
+      await directories.open(NEXT, ['web'], { isPrivate: true });
+      await directories.handOver(NEXT, 'web', USER);
+      await directories.remove(NEXT);
+      await directories.make(ID, ['web']);
     },
   };
 }
@@ -141,22 +141,25 @@ testOnLinux.each([1, 2, 3])(
   'nothing outside is read or changed while a task replaces its directories with links (seed %i)',
   async (seed) => {
     const random = new SeededRandom(seed);
-    const outside = join(folder, 'outside');
+    const outside = join(directory, 'outside');
     for (const path of DIRECTORIES) mkdirSync(join(outside, path), { recursive: true, mode: 0o700 });
     for (const path of FILES) {
       for (const file of [path, join(dirname(path), SECRET)])
         writeFileSync(join(outside, file), SECRET, { mode: 0o600 });
     }
     const before = snapshot(outside);
-    const folders = new DiskAllocFolders(join(folder, 'allocs'));
-    await folders.make(ID, ['web']);
+    const directories = new DiskAllocDirs(join(directory, 'allocs'));
+    await directories.make(ID, ['web']);
 
     const paths = [...DIRECTORIES, ...FILES];
     const order = Array.from({ length: 1_000 }, () => Math.floor(random.next() * paths.length));
     const state = new Int32Array(new SharedArrayBuffer(8));
-    const task = new Worker(TASK, { eval: true, workerData: { root: folders.root(ID), outside, paths, order, state } });
+    const task = new Worker(TASK, {
+      eval: true,
+      workerData: { root: directories.root(ID), outside, paths, order, state },
+    });
     await once(task, 'message');
-    const all = Object.entries(operations(folders));
+    const all = Object.entries(operations(directories));
     const succeeded = new Set<string>();
     try {
       // Goes on until every operation has also worked, so that refusing everything does not pass.
@@ -168,13 +171,13 @@ testOnLinux.each([1, 2, 3])(
         );
         expect([name, String(found)]).toEqual([name, expect.not.stringMatching(`${SECRET}|${outside}`)]);
       }
-      await folders.remove(ID).catch(() => undefined);
+      await directories.remove(ID).catch(() => undefined);
     } finally {
       Atomics.store(state, 0, 1);
       await once(task, 'exit');
     }
-    for (const id of [ID, NEXT]) await folders.remove(id);
+    for (const id of [ID, NEXT]) await directories.remove(id);
     expect(snapshot(outside)).toEqual(before);
-    expect(readdirSync(join(folder, 'allocs'), { recursive: true })).toEqual(['.steppe', '.steppe/tasks']);
+    expect(readdirSync(join(directory, 'allocs'), { recursive: true })).toEqual(['.steppe', '.steppe/tasks']);
   },
 );

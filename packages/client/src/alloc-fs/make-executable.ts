@@ -1,6 +1,6 @@
 import { basename, dirname } from 'node:path';
 import { Directory, systemError, using } from './directory.js';
-import { OWN_FOLDER, SHARED_FOLDER } from './records.js';
+import { OWN_FOLDER, SHARED_DIR } from './records.js';
 import { namesBelow, resolvePath } from './resolve-path.js';
 
 const READ = 0o444;
@@ -13,12 +13,12 @@ const PERMISSION_BITS = 0o777;
  * changes regular files without other hard links, in the task's or the shared directory. Never throws: starting the
  * command reports any problem.
  */
-export function makeExecutable(taskFolder: string, path: string): void {
-  const allocation = dirname(taskFolder);
+export function makeExecutable(taskDir: string, path: string): void {
+  const allocation = dirname(taskDir);
   const names = namesBelow(allocation, path);
   if (names === undefined) return;
   const check = ([top, second]: readonly string[]): void => {
-    const isOwn = top === SHARED_FOLDER || (top === basename(taskFolder) && second !== OWN_FOLDER);
+    const isOwn = top === SHARED_DIR || (top === basename(taskDir) && second !== OWN_FOLDER);
     if (!isOwn) throw systemError('EXDEV', `${path} is not a file of the task`);
   };
   try {

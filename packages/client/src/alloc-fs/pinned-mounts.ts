@@ -13,8 +13,8 @@ export class PinnedMounts {
   readonly #path: string;
   readonly #entries: Entry[] = [];
 
-  constructor(taskFolder: string) {
-    this.#path = join(recordsDirectory(taskFolder), 'mounts');
+  constructor(taskDir: string) {
+    this.#path = join(recordsDirectory(taskDir), 'mounts');
   }
 
   /** Takes over the handle. @returns the path that leads to the entry once it is mounted */

@@ -7,7 +7,7 @@ import { basename, dirname, join } from 'node:path';
 export const OWN_FOLDER = '.steppe';
 
 /** Name of the directory that the tasks of an allocation share. No task can have it. */
-export const SHARED_FOLDER = 'alloc';
+export const SHARED_DIR = 'alloc';
 
 /** The agent's private directory. @param allocations - the directory that contains all allocations */
 export const privateDirectory = (allocations: string): string => join(allocations, OWN_FOLDER);
@@ -19,7 +19,7 @@ export const recordsRoot = (allocations: string): string => join(privateDirector
  * Where the agent and its drivers keep their records about a task. No task can reach it, and it is removed together
  * with the allocation. Create it with mode 0700, including its parents.
  */
-export function recordsDirectory(taskFolder: string): string {
-  const allocation = dirname(taskFolder);
-  return join(recordsRoot(dirname(allocation)), basename(allocation), basename(taskFolder));
+export function recordsDirectory(taskDir: string): string {
+  const allocation = dirname(taskDir);
+  return join(recordsRoot(dirname(allocation)), basename(allocation), basename(taskDir));
 }

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, statfsSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { DiskAllocFolders } from './alloc-folders.js';
+import { DiskAllocDirs } from './alloc-dirs.js';
 import { allocId } from '../testing/example-alloc.js';
 import { mountProblem } from './mount-programs.js';
 import { SecretsMounts } from './secrets-mounts.js';
@@ -19,11 +19,11 @@ beforeEach(() => {
 });
 afterEach(() => removeDirectory(allocations));
 
-/** The folders of a newly started agent. */
+/** The directories of a newly started agent. */
 function agent({ isEnabled = true } = {}) {
   const logger = new RecordingLogger();
   const secrets = new SecretsMounts({ allocations, isEnabled }, { clock: new SimClock(), logger });
-  return { folders: new DiskAllocFolders(allocations, { secrets }), secrets, logger };
+  return { folders: new DiskAllocDirs(allocations, { secrets }), secrets, logger };
 }
 
 const secretsOf = (task: string): string => join(allocations, ID, task, 'secrets');

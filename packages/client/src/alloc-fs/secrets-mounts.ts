@@ -10,7 +10,7 @@ import { Directory, ifPresent, using } from './directory.js';
 import { mount, mountProblem, unmount } from './mount-programs.js';
 import { privateDirectory } from './records.js';
 
-export const SECRETS_FOLDER = 'secrets';
+export const SECRETS_DIR = 'secrets';
 
 export interface SecretsMountsOptions {
   /** The directory that contains all allocations. */
@@ -64,8 +64,8 @@ export class SecretsMounts {
 
   /** Creates the `secrets` directory of a task, or mounts it again after a reboot. Falls back to the disk. */
   async create(task: Directory, sizeMb: number): Promise<void> {
-    task.mkdir(SECRETS_FOLDER, MOUNT_POINT);
-    const mountPoint = ifPresent(() => task.directory(SECRETS_FOLDER));
+    task.mkdir(SECRETS_DIR, MOUNT_POINT);
+    const mountPoint = ifPresent(() => task.directory(SECRETS_DIR));
     if (mountPoint === undefined) return;
     await using(mountPoint, async () => {
       if (isMounted(task) || (mountPoint.stats.mode & 0o777) !== MOUNT_POINT) return;
@@ -79,7 +79,7 @@ export class SecretsMounts {
 
   /** Discards the secrets of a task if they are in memory. Call {@link flush} to have that done at once. */
   async discard(task: Directory): Promise<void> {
-    if (isMounted(task)) await using(task.directory(SECRETS_FOLDER), (mounted) => this.#unmounts.add(mounted));
+    if (isMounted(task)) await using(task.directory(SECRETS_DIR), (mounted) => this.#unmounts.add(mounted));
   }
 
   flush(): Promise<void> {
@@ -103,6 +103,6 @@ const fstabLine = ({ mountPoint, sizeMb }: Tmpfs): string =>
   `tmpfs ${mountPoint.pinnedPath} tmpfs nosuid,nodev,mode=700,size=${sizeMb}m,nr_inodes=${sizeMb * INODES_PER_MB} 0 0\n`;
 
 function isMounted(task: Directory): boolean {
-  const secrets = task.lstat(SECRETS_FOLDER);
+  const secrets = task.lstat(SECRETS_DIR);
   return secrets?.isDirectory() === true && secrets.dev !== task.stats.dev;
 }

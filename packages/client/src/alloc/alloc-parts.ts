@@ -14,7 +14,7 @@ import { validationHook } from '../hooks/validation-hook.js';
 import type { TextReader } from '../host/text-reader.js';
 import type { TaskDefinition } from '../task/task-runner.js';
 import { TaskRunner } from '../task/task-runner.js';
-import type { AllocFolders } from '../alloc-fs/alloc-folders.js';
+import type { AllocDirs } from '../alloc-fs/alloc-dirs.js';
 import type { NodeNetworks } from './alloc-network.js';
 import { AllocNetwork, networkProblem } from './alloc-network.js';
 import type { AllocRecord } from './alloc-record.js';
@@ -25,7 +25,7 @@ import { groupOf, TaskStarts } from './task-starts.js';
 export interface NodeDeps extends ValidationHookDeps {
   /** Contributed hooks, in order; default: none. */
   readonly hooks?: readonly AllocationHook[];
-  readonly folders: AllocFolders;
+  readonly folders: AllocDirs;
   readonly networks: NodeNetworks;
   /** Reads files of the node. */
   readonly read: TextReader;

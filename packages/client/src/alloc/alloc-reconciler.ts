@@ -1,7 +1,7 @@
 import type { Allocation, AssignedAllocation, NodeRegistration } from '@steppe/domain';
 import { errorMessage, isClientTerminal, isServerTerminal, isUuid } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
-import type { AllocFolders } from '../alloc-fs/alloc-folders.js';
+import type { AllocDirs } from '../alloc-fs/alloc-dirs.js';
 import type { TaskDriver } from '../drivers/task-driver.js';
 import type { LeftoverAction, Leftovers } from '../gc/leftovers.js';
 import type { Handovers } from '../handover/handovers.js';
@@ -20,7 +20,7 @@ export interface AllocReconcilerDeps {
   readonly reporter: AllocReporter;
   readonly leftovers: Leftovers;
   readonly handovers: Pick<Handovers, 'ended'>;
-  readonly folders: Pick<AllocFolders, 'root'>;
+  readonly folders: Pick<AllocDirs, 'root'>;
   readonly drivers: ReadonlyMap<string, TaskDriver>;
   readonly node: () => NodeRegistration;
   readonly createRunner: (assigned: AssignedAllocation, record?: AllocRecord) => AllocRunner;

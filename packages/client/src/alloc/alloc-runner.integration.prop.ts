@@ -10,7 +10,7 @@ import { EXAMPLE_NODE } from '../testing/example-node.js';
 import { hook, NO_NETWORKS } from '../testing/example-runner.js';
 import { BAD_END, GOOD_END } from '../testing/fake-task-driver.js';
 import { LifecycleInvariants } from '../testing/lifecycle-invariants.js';
-import { MemoryAllocFolders } from '../testing/memory-alloc-folders.js';
+import { MemoryAllocDirs } from '../testing/memory-alloc-dirs.js';
 import { SimulatedAgent, SimulatedHost } from '../testing/simulated-host.js';
 import { textFiles } from '../testing/text-files.js';
 import type { AllocRecord } from './alloc-record.js';
@@ -204,7 +204,7 @@ class World {
         drivers: new Map([['fake', host.driver(agent, invariants)]]),
         hooks: [invariants],
         boot: { id: `${host.boot}`, startedAtMs: 0 },
-        folders: new MemoryAllocFolders(),
+        folders: new MemoryAllocDirs(),
         handovers: { receive: (_, { signal }) => unlessAborted(agent.latency(), signal) },
         networks: { ...NO_NETWORKS, own: host.networks(agent) },
         read: textFiles({}),

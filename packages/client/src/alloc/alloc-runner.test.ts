@@ -82,7 +82,7 @@ describe('one task', () => {
     expect(runner.report.taskStates['main']?.events[2]?.displayMessage).toContain('no driver "docker"');
   });
 
-  test('gives a container its own view of the folders, and only its own variables', async () => {
+  test('gives a container its own view of the directories, and only its own variables', async () => {
     const abilities = { fileSystem: 'own', groupNetwork: true, hostname: true, environment: 'own' } as const;
     const config = { volume: '${NOMAD_TASK_DIR}/x' };
     const { driver, folders, runner, start } = create({ tasks: [exampleTask('main', { config, user: '1000' })] });
@@ -153,7 +153,7 @@ describe('one task', () => {
     expect(runner.isTerminal).toBe(true);
   });
 
-  test('fails in setup and never starts if its name leads out of the folder', async () => {
+  test('fails in setup and never starts if its name leads out of the directory', async () => {
     const { driver, events, runner, start } = create({ tasks: [exampleTask('../../etc')] });
     await start();
     expect([runner.report.clientStatus, driver.history]).toEqual(['failed', []]);
@@ -337,7 +337,7 @@ describe('the tasks of a group', () => {
 test.each([
   ['', []],
   ['nobody', [ALLOC_ID]],
-])('shares folders with other users only if a task sets a user: %j', async (user, shared) => {
+])('shares directories with other users only if a task sets a user: %j', async (user, shared) => {
   const { folders, start } = create({ tasks: [exampleTask('main'), exampleTask('other', { user })] });
   await start();
   expect(folders.shared).toEqual(shared);

@@ -1,6 +1,6 @@
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
-import type { AllocFolders } from '../alloc-fs/alloc-folders.js';
+import type { AllocDirs } from '../alloc-fs/alloc-dirs.js';
 import type { RegionGuard } from '../region/region-guard.js';
 import type { AllocRecord, AllocStore } from './alloc-record.js';
 import type { AllocReporter } from './alloc-reporter.js';
@@ -9,7 +9,7 @@ import { RecordWriter } from './record-writer.js';
 
 export interface AllocTableDeps {
   readonly store: AllocStore;
-  readonly folders: Pick<AllocFolders, 'remove'>;
+  readonly folders: Pick<AllocDirs, 'remove'>;
   readonly reporter: Pick<AllocReporter, 'digest' | 'forget'>;
   readonly region?: Pick<RegionGuard, 'release'> | undefined;
   readonly clock: Clock;

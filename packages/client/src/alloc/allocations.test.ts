@@ -10,7 +10,7 @@ import { EXAMPLE_NODE } from '../testing/example-node.js';
 import { hook, NO_NETWORKS } from '../testing/example-runner.js';
 import { BAD_END, FakeTaskDriver, GOOD_END } from '../testing/fake-task-driver.js';
 import { FixedRandom } from '../testing/fixed-random.js';
-import { MemoryAllocFolders } from '../testing/memory-alloc-folders.js';
+import { MemoryAllocDirs } from '../testing/memory-alloc-dirs.js';
 import { MemoryAllocStore } from '../testing/memory-alloc-store.js';
 import { textFiles } from '../testing/text-files.js';
 import { Allocations } from './allocations.js';
@@ -19,7 +19,7 @@ const create = ({
   clock = new SimClock(),
   driver = new FakeTaskDriver({ clock }),
   store = new MemoryAllocStore(),
-  folders = new MemoryAllocFolders(),
+  folders = new MemoryAllocDirs(),
   maxAllocs = 50,
   hooks = [] as readonly AllocationHook[],
 } = {}) => {

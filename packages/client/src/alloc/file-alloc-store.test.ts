@@ -8,11 +8,11 @@ import { allocId, exampleAlloc, exampleTask } from '../testing/example-alloc.js'
 import type { AllocRecord } from './alloc-record.js';
 import { FileAllocStore } from './file-alloc-store.js';
 
-let folder = '';
+let directory = '';
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'steppe-store-'));
+  directory = mkdtempSync(join(tmpdir(), 'steppe-store-'));
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const record = (n: number): AllocRecord => {
   const { allocation, job } = exampleAlloc({ id: allocId(n) });
@@ -20,11 +20,11 @@ const record = (n: number): AllocRecord => {
 };
 const create = async () => {
   const logger = new RecordingLogger();
-  const store = new FileAllocStore(join(folder, 'allocs'), { logger });
+  const store = new FileAllocStore(join(directory, 'allocs'), { logger });
   await store.load();
   return { logger, store };
 };
-const file = (n: number): string => join(folder, 'allocs', `${allocId(n)}.json`);
+const file = (n: number): string => join(directory, 'allocs', `${allocId(n)}.json`);
 
 test('preserves integers of any size in job settings', async () => {
   const { store } = await create();
@@ -43,7 +43,7 @@ test('loads saved records, and lets only the owner read the files', async () => 
   const plain = JSON.parse(JSON.stringify({ ...record(1), acknowledged: 'y' })) as AllocRecord;
   expect(await (await create()).store.load()).toEqual([plain]);
   expect(statSync(file(1)).mode & 0o777).toBe(0o600);
-  expect(readdirSync(join(folder, 'allocs'))).toHaveLength(1);
+  expect(readdirSync(join(directory, 'allocs'))).toHaveLength(1);
 });
 
 test('adds the fields that the job of an earlier release lacks', async () => {
@@ -79,19 +79,19 @@ test.each([
   ['with a field of another type', (text: string) => text.replace('"artifacts":[]', '"artifacts":7'), 'must be a list'],
 ])('reports a record that is %s, and keeps it when it is replaced', async (_, damage, reason) => {
   const metrics = new MetricsRegistry({ prefix: 'nomad' }, { clock: new SimClock() });
-  const store = new FileAllocStore(join(folder, 'allocs'), { logger: new RecordingLogger(), metrics });
+  const store = new FileAllocStore(join(directory, 'allocs'), { logger: new RecordingLogger(), metrics });
   await store.load();
   for (const n of [1, 2]) await store.save(record(n));
-  const damaged = damage(readFileSync(file(1), 'utf8'));
-  writeFileSync(file(1), damaged);
+  const corrupted = damage(readFileSync(file(1), 'utf8'));
+  writeFileSync(file(1), corrupted);
   await store.load();
   expect(await store.load()).toEqual([record(2)]);
   expect(store.unreadable()).toEqual([{ id: allocId(1), reason: expect.stringContaining(reason) }]);
   expect(metrics.cumulative().gauges).toMatchObject([{ name: 'nomad.client.unreadable_records', value: 1 }]);
   await store.save(record(1));
   await store.remove(allocId(1));
-  const copies = join(folder, 'allocs', 'unreadable');
-  expect(readdirSync(copies).map((name) => readFileSync(join(copies, name), 'utf8'))).toEqual([damaged]);
+  const copies = join(directory, 'allocs', 'unreadable');
+  expect(readdirSync(copies).map((name) => readFileSync(join(copies, name), 'utf8'))).toEqual([corrupted]);
 });
 
 test('ignores a partially written draft', async () => {
@@ -101,7 +101,7 @@ test('ignores a partially written draft', async () => {
   expect(await (await create()).store.load()).toHaveLength(1);
 });
 
-test('rejects an id that leads out of the folder', async () => {
+test('rejects an id that leads out of the directory', async () => {
   const { store } = await create();
   await expect(store.remove('../../x')).rejects.toThrow('invalid allocation id: "../../x"');
 });

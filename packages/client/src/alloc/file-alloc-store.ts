@@ -15,7 +15,7 @@ const flush = promisify(fsync);
 
 /** Stores each allocation in a file that only its owner may read, and replaces it atomically. */
 export class FileAllocStore implements AllocStore {
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #logger: Logger;
   readonly #metrics: Metrics | undefined;
   /** Allocations and jobs as JSON. They stay the same while the state of the tasks changes. */
@@ -25,16 +25,16 @@ export class FileAllocStore implements AllocStore {
   /** Unreadable records without a copy yet, by allocation id. */
   readonly #uncopied = new Set<string>();
 
-  constructor(folder: string, { logger, metrics }: { readonly logger: Logger; readonly metrics?: Metrics }) {
-    this.#folder = folder;
+  constructor(directory: string, { logger, metrics }: { readonly logger: Logger; readonly metrics?: Metrics }) {
+    this.#directory = directory;
     this.#logger = logger;
     this.#metrics = metrics;
   }
 
   async load(): Promise<readonly AllocRecord[]> {
-    await mkdir(this.#folder, { recursive: true, mode: 0o700 });
+    await mkdir(this.#directory, { recursive: true, mode: 0o700 });
     this.#unreadable.clear();
-    const names = await readdir(this.#folder);
+    const names = await readdir(this.#directory);
     const records = await Promise.all(names.filter((name) => name.endsWith(SUFFIX)).map((name) => this.#read(name)));
     if (this.#unreadable.size > 0) this.#metrics?.setGauge(CLIENT_METRICS.unreadableRecords, this.#unreadable.size);
     return records.filter((record) => record !== undefined);
@@ -73,7 +73,7 @@ export class FileAllocStore implements AllocStore {
   }
 
   async #read(name: string): Promise<AllocRecord | undefined> {
-    const file = join(this.#folder, name);
+    const file = join(this.#directory, name);
     const id = name.slice(0, -SUFFIX.length);
     try {
       const record = decodeAllocRecord(await readRecordFile(file));
@@ -94,14 +94,14 @@ export class FileAllocStore implements AllocStore {
   /** If this fails, for example on a full disk, saving and removing try again first. @returns the path of the copy */
   async #keepCopy(id: string): Promise<string> {
     this.#uncopied.add(id);
-    const copy = await keepUnreadable(join(this.#folder, `${id}${SUFFIX}`));
+    const copy = await keepUnreadable(join(this.#directory, `${id}${SUFFIX}`));
     this.#uncopied.delete(id);
     return copy;
   }
 
   #file(allocId: string): string {
     if (!isUuid(allocId)) throw new Error(`invalid allocation id: ${JSON.stringify(allocId)}`);
-    return join(this.#folder, `${allocId}${SUFFIX}`);
+    return join(this.#directory, `${allocId}${SUFFIX}`);
   }
 }
 

@@ -1,5 +1,5 @@
 import type { AssignedAllocation, NodeRegistration } from '@steppe/domain';
-import type { AllocFolders } from '../alloc-fs/alloc-folders.js';
+import type { AllocDirs } from '../alloc-fs/alloc-dirs.js';
 import type { AllocNetwork } from './alloc-network.js';
 import type { AllocInput } from './alloc-phase.js';
 import type { TaskStarts } from './task-starts.js';
@@ -14,7 +14,7 @@ export interface HookContextsDeps {
   readonly isRestored: boolean;
   readonly assigned: () => AssignedAllocation;
   readonly node: () => NodeRegistration;
-  readonly folders: AllocFolders;
+  readonly folders: AllocDirs;
   readonly network: AllocNetwork;
   readonly starts: TaskStarts;
   readonly tasks: readonly TaskRunner[];

@@ -8,7 +8,7 @@ import type { GroupInput } from '../interpolation/alloc-variables.js';
 import { InterpolationBudget, interpolateText } from '../interpolation/references.js';
 import { scopeOf } from '../interpolation/scope.js';
 import { taskEnvironment } from '../interpolation/task-environment.js';
-import type { AllocFolders, TaskFolders } from '../alloc-fs/alloc-folders.js';
+import type { AllocDirs, TaskFolders } from '../alloc-fs/alloc-dirs.js';
 import type { AllocNetwork } from './alloc-network.js';
 import { turnForEnvironment } from '../task/environment-turns.js';
 import { reservedCores, withCores } from './reserved-cores.js';
@@ -17,7 +17,7 @@ import { taskMounts } from '../volumes/volume-mounts.js';
 export interface TaskStartsDeps {
   readonly assigned: () => AssignedAllocation;
   readonly drivers: ReadonlyMap<string, TaskDriver>;
-  readonly folders: AllocFolders;
+  readonly folders: AllocDirs;
   readonly network: AllocNetwork;
   readonly node: () => NodeRegistration;
   /** Part of the agent's environment that tasks may see. */
@@ -28,7 +28,7 @@ export interface TaskStartsDeps {
   readonly tokens: (task: Task) => Promise<Variables>;
 }
 
-const FOLDERS_IN_CONTAINER = { shared: '/alloc', local: '/local', secrets: '/secrets' } as const;
+const DIRECTORIES_IN_CONTAINER = { shared: '/alloc', local: '/local', secrets: '/secrets' } as const;
 const TASK_RESOURCES = { ...TASK_RESOURCES_WIRE.empty, cpu: 100, memoryMb: 300 } as const;
 const DEFAULT_LOGS = { maxFiles: 10, maxFileSizeMb: 10, disabled: false } as const;
 
@@ -52,10 +52,10 @@ export class TaskStarts {
     return { allocDir: folders.root(assigned().allocation.id), parentCgroup };
   }
 
-  /** Paths of a task's folders as the task sees them. */
+  /** Paths of a task's directories as the task sees them. */
   folderNames(task: Task, allocId: string): Pick<TaskFolders, 'shared' | 'local' | 'secrets'> {
     const isContained = this.abilities(task).fileSystem === 'own';
-    return isContained ? FOLDERS_IN_CONTAINER : this.#deps.folders.task(allocId, task.name);
+    return isContained ? DIRECTORIES_IN_CONTAINER : this.#deps.folders.task(allocId, task.name);
   }
 
   abilities({ driver }: Task): DriverAbilities {
@@ -67,7 +67,7 @@ export class TaskStarts {
     const { assigned, folders: disk, host, network, node, parentCgroup, tokens } = this.#deps;
     const { allocation, job } = assigned();
     const { group, task } = taskOf(assigned(), name);
-    const folders = disk.task(allocation.id, name);
+    const directories = disk.task(allocation.id, name);
     const abilities = this.abilities(task);
     await turnForEnvironment({ job, group, task });
     const { env, config } = taskEnvironment({
@@ -95,15 +95,15 @@ export class TaskStarts {
       env,
       user: task.user,
       resources: withCores(task.resources ?? TASK_RESOURCES, allocation, name),
-      taskFolder: folders.root,
-      logFolder: folders.logs,
+      taskFolder: directories.root,
+      logFolder: directories.logs,
       logs: task.logConfig ?? DEFAULT_LOGS,
       surroundings: {
         folders: {
           allocation: disk.root(allocation.id),
-          shared: folders.shared,
-          local: folders.local,
-          secrets: folders.secrets,
+          shared: directories.shared,
+          local: directories.local,
+          secrets: directories.secrets,
         },
         canMount: disk.canMount === true,
         origin: {

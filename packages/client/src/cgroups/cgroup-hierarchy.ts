@@ -41,8 +41,8 @@ function prepareControllers(root: string, parent: string): readonly number[] {
   for (const controller of CONTROLLERS_V1) mkdirSync(join(root, controller, parent), { recursive: true });
   if (!existsSync(join(root, 'cpuset'))) return [];
   // A new cpuset has no CPUs and no memory nodes, so no process could join it.
-  for (const folder of [parent, join(parent, 'reserve'), join(parent, 'share')]) {
-    const path = join(root, 'cpuset', folder);
+  for (const directory of [parent, join(parent, 'reserve'), join(parent, 'share')]) {
+    const path = join(root, 'cpuset', directory);
     mkdirSync(path, { recursive: true });
     for (const file of ['cpuset.mems', 'cpuset.cpus']) inherit(path, file);
   }
@@ -60,11 +60,11 @@ function prepareUnified(root: string, parent: string): readonly number[] {
   const slice = join(root, `${parent}.slice`);
   const leaves = ['share.slice', 'reserve.slice'].map((name) => join(slice, name));
   let hasCores = true;
-  for (const folder of [root, slice, ...leaves]) {
-    mkdirSync(folder, { recursive: true });
-    for (const controller of CONTROLLERS_V2) writeFileSync(join(folder, 'cgroup.subtree_control'), `+${controller}`);
+  for (const directory of [root, slice, ...leaves]) {
+    mkdirSync(directory, { recursive: true });
+    for (const controller of CONTROLLERS_V2) writeFileSync(join(directory, 'cgroup.subtree_control'), `+${controller}`);
     try {
-      writeFileSync(join(folder, 'cgroup.subtree_control'), '+cpuset');
+      writeFileSync(join(directory, 'cgroup.subtree_control'), '+cpuset');
     } catch {
       // Only tasks with reserved cores need it.
       hasCores = false;

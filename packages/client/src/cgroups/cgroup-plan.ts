@@ -22,7 +22,7 @@ interface CgroupFile {
 /** How to limit one task, as plain JSON: the supervisor applies it and records it with the task. */
 export interface CgroupPlan {
   readonly version: 1 | 2;
-  /** Folders to create, parents first. Each task has its own. */
+  /** Directories to create, parents first. Each task has its own. */
   readonly folders: readonly string[];
   readonly files: readonly CgroupFile[];
   /** Directories of shared cgroups, which outlive the task; missing if there are none. */
@@ -46,7 +46,7 @@ const MAX_SHARES = 262_144;
 const MAX_WEIGHT = 10_000;
 
 /** The cgroup of all tasks without reserved cores. */
-export const sharedCoresFolder = ({ version, root, parent }: CgroupHierarchy): string =>
+export const sharedCoresDir = ({ version, root, parent }: CgroupHierarchy): string =>
   version === 1 ? join(root, 'cpuset', parent, 'share') : join(root, `${parent}.slice`, 'share.slice');
 
 /** @param name - name of the task's cgroup, `<allocation>.<task>` */
@@ -59,15 +59,20 @@ function controllerPlan(place: CgroupHierarchy, name: string, limits: TaskLimits
   const [freezer, cpu, memory] = ['freezer', 'cpu', 'memory'].map((controller) => join(root, controller, parent, name));
   const cpuset = join(root, 'cpuset', parent, 'reserve', name);
   const { limit, low } = memoryOf(limits);
-  const write = (folder: string | undefined, file: string, text: string | number, isOptional = false): CgroupFile => ({
-    path: join(folder ?? '', file),
+  const write = (
+    directory: string | undefined,
+    file: string,
+    text: string | number,
+    isOptional = false,
+  ): CgroupFile => ({
+    path: join(directory ?? '', file),
     text: `${text}`,
     ...(isOptional ? { isOptional } : {}),
   });
   const hasCores = limits.cores.length > 0;
   return {
     version: 1,
-    folders: [freezer, cpu, memory, ...(hasCores ? [cpuset] : [])].filter((folder) => folder !== undefined),
+    folders: [freezer, cpu, memory, ...(hasCores ? [cpuset] : [])].filter((directory) => directory !== undefined),
     files: [
       write(cpu, 'cpu.shares', Math.min(Math.max(limits.cpu, MIN_SHARES), MAX_SHARES)),
       write(memory, 'memory.limit_in_bytes', limit ?? -1),
@@ -75,23 +80,23 @@ function controllerPlan(place: CgroupHierarchy, name: string, limits: TaskLimits
       write(memory, 'memory.swappiness', 0, true),
       ...(hasCores ? [write(cpuset, 'cpuset.cpus', limits.cores.join(','))] : []),
     ],
-    ...(hasCores || place.cores.length === 0 ? {} : { joined: [sharedCoresFolder(place)] }),
+    ...(hasCores || place.cores.length === 0 ? {} : { joined: [sharedCoresDir(place)] }),
   };
 }
 
 function unifiedPlan({ root, parent }: CgroupHierarchy, name: string, limits: TaskLimits): CgroupPlan {
   const hasCores = limits.cores.length > 0;
-  const folder = join(root, `${parent}.slice`, hasCores ? 'reserve.slice' : 'share.slice', `${name}.scope`);
+  const directory = join(root, `${parent}.slice`, hasCores ? 'reserve.slice' : 'share.slice', `${name}.scope`);
   const { limit, low } = memoryOf(limits);
   return {
     version: 2,
-    folders: [folder],
+    folders: [directory],
     files: [
-      { path: join(folder, 'cpu.weight'), text: `${weightOf(limits.cpu)}` },
-      { path: join(folder, 'memory.max'), text: `${limit ?? 'max'}` },
-      ...(low === undefined ? [] : [{ path: join(folder, 'memory.low'), text: `${low}` }]),
-      { path: join(folder, 'memory.swap.max'), text: '0', isOptional: true },
-      ...(hasCores ? [{ path: join(folder, 'cpuset.cpus'), text: limits.cores.join(',') }] : []),
+      { path: join(directory, 'cpu.weight'), text: `${weightOf(limits.cpu)}` },
+      { path: join(directory, 'memory.max'), text: `${limit ?? 'max'}` },
+      ...(low === undefined ? [] : [{ path: join(directory, 'memory.low'), text: `${low}` }]),
+      { path: join(directory, 'memory.swap.max'), text: '0', isOptional: true },
+      ...(hasCores ? [{ path: join(directory, 'cpuset.cpus'), text: limits.cores.join(',') }] : []),
     ],
   };
 }

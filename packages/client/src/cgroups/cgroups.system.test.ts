@@ -83,7 +83,7 @@ describe('limits', () => {
 describe('a simulated system', () => {
   test('uses version 1 if both versions are mounted', () => {
     expect(cgroupVersion(root)).toBeUndefined();
-    for (const folder of ['memory', 'unified']) mkdirSync(join(root, folder));
+    for (const directory of ['memory', 'unified']) mkdirSync(join(root, directory));
     expect(cgroupVersion(root)).toBe(1);
   });
 
@@ -180,15 +180,15 @@ const testWithCores = skipUnless(test, realCores.length > 1, 'needs root and the
 
 describe('real cgroups', () => {
   const clock = new SystemClock();
-  const folders = ['cpu', 'memory', 'freezer', 'cpuset'].flatMap((name) => [
+  const directories = ['cpu', 'memory', 'freezer', 'cpuset'].flatMap((name) => [
     `${name}/${TEST_GROUP}/share`,
     `${name}/${TEST_GROUP}/reserve`,
     `${name}/${TEST_GROUP}`,
   ]);
   const slice = `${TEST_GROUP}.slice`;
   afterAll(async () => {
-    const all = [...folders, `${slice}/share.slice`, `${slice}/reserve.slice`, slice];
-    for (const folder of all) await rmdir(join('/sys/fs/cgroup', folder)).catch(() => undefined);
+    const all = [...directories, `${slice}/share.slice`, `${slice}/reserve.slice`, slice];
+    for (const directory of all) await rmdir(join('/sys/fs/cgroup', directory)).catch(() => undefined);
   });
   const run = (plan: CgroupPlan, script: string) => {
     const join = joinFiles(plan).map((file) => `echo 0 >'${file}'`);
@@ -206,7 +206,7 @@ describe('real cgroups', () => {
     const hungry = run(plan, `exec ${process.execPath} -e 'Buffer.alloc(200e6, 1)'`);
     expect([hungry.status, hungry.signal]).toContain(137);
     expect(await endCgroup(plan, clock)).toBe(true);
-    expect(plan.folders.filter((folder) => existsSync(folder))).toEqual([]);
+    expect(plan.folders.filter((directory) => existsSync(directory))).toEqual([]);
     expect(await endCgroup(plan, clock)).toBe(false);
   });
 

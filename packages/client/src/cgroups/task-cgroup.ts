@@ -10,13 +10,13 @@ const MAX_RETRIES = 200;
 
 /** Creates the cgroups of a task and sets its limits. @throws file system errors */
 export function createCgroup({ version, folders, files, joined = [] }: CgroupPlan): void {
-  for (const folder of joined) {
-    mkdirSync(folder, { recursive: true });
-    for (const file of ['cpuset.mems', 'cpuset.cpus']) inherit(folder, file);
+  for (const directory of joined) {
+    mkdirSync(directory, { recursive: true });
+    for (const file of ['cpuset.mems', 'cpuset.cpus']) inherit(directory, file);
   }
-  for (const folder of folders) {
-    mkdirSync(folder, { recursive: true });
-    if (version === 1 && existsSync(join(folder, 'cpuset.mems'))) inherit(folder, 'cpuset.mems');
+  for (const directory of folders) {
+    mkdirSync(directory, { recursive: true });
+    if (version === 1 && existsSync(join(directory, 'cpuset.mems'))) inherit(directory, 'cpuset.mems');
   }
   for (const { path, text, isOptional = false } of files) {
     try {
@@ -28,22 +28,22 @@ export function createCgroup({ version, folders, files, joined = [] }: CgroupPla
 }
 
 /** Copies a value of the parent group, unless the group already has one. */
-export function inherit(folder: string, file: string): void {
-  const own = join(folder, file);
+export function inherit(directory: string, file: string): void {
+  const own = join(directory, file);
   if (existsSync(own) && readFileSync(own, 'utf8').trim() !== '') return;
-  writeFileSync(own, readFileSync(join(folder, '..', file), 'utf8').trim());
+  writeFileSync(own, readFileSync(join(directory, '..', file), 'utf8').trim());
 }
 
 /** Files to which a process writes 0 to join the cgroups of its task. */
 export const joinFiles = ({ folders, joined = [] }: CgroupPlan): readonly string[] =>
-  [...folders, ...joined].map((folder) => join(folder, 'cgroup.procs'));
+  [...folders, ...joined].map((directory) => join(directory, 'cgroup.procs'));
 
 /**
  * Kills the remaining processes in a task's cgroups, and removes the cgroups.
  * @returns whether the task was OOM-killed
  */
 export async function endCgroup(plan: CgroupPlan, clock: Clock): Promise<boolean> {
-  const oomKilled = plan.folders.some((folder) => oomKills(folder) > 0);
+  const oomKilled = plan.folders.some((directory) => oomKills(directory) > 0);
   for (let tries = 0; tries < MAX_RETRIES; tries += 1) {
     killAll(plan);
     // The kernel removes a group only after its last process has ended.
@@ -53,8 +53,8 @@ export async function endCgroup(plan: CgroupPlan, clock: Clock): Promise<boolean
   return oomKilled;
 }
 
-function oomKills(folder: string): number {
-  const counters = textOf(join(folder, 'memory.events')) + textOf(join(folder, 'memory.oom_control'));
+function oomKills(directory: string): number {
+  const counters = textOf(join(directory, 'memory.events')) + textOf(join(directory, 'memory.oom_control'));
   return Number(/^oom_kill (\d+)$/m.exec(counters)?.[1] ?? 0);
 }
 
@@ -77,15 +77,15 @@ function killAll({ version, folders: [first = ''] }: CgroupPlan): void {
 }
 
 /** Pids in a cgroup. 0 stands for processes in another PID namespace. */
-export const processesIn = (folder: string): readonly number[] =>
-  textOf(join(folder, 'cgroup.procs'))
+export const processesIn = (directory: string): readonly number[] =>
+  textOf(join(directory, 'cgroup.procs'))
     .split('\n')
     .map(Number)
     .filter((pid) => pid > 1);
 
-function isRemoved(folder: string): boolean {
+function isRemoved(directory: string): boolean {
   try {
-    rmdirSync(folder);
+    rmdirSync(directory);
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === 'ENOENT';
   }

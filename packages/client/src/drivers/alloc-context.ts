@@ -3,14 +3,14 @@ import type { AllocatedPort, NodeResources } from '@steppe/domain';
 /** What a driver needs to know about a task's allocation if it isolates the task from the machine. */
 export interface AllocContext {
   readonly folders: {
-    /** The allocation's folder, which contains all others. */
+    /** The allocation's directory, which contains all others. */
     readonly allocation: string;
     /** Shared by the tasks of the allocation. */
     readonly shared: string;
     readonly local: string;
     readonly secrets: string;
   };
-  /** Whether the agent may create mounts in these folders; default false. */
+  /** Whether the agent may create mounts in these directories; default false. */
   readonly canMount?: boolean;
   readonly origin: TaskOrigin;
   /** Ports of the group, with the address of the node on which each was reserved. */
@@ -41,7 +41,7 @@ export interface TaskOrigin {
   readonly nodeName: string;
 }
 
-/** A folder of the node that a task sees at another path. */
+/** A directory of the node that a task sees at another path. */
 export interface TaskMount {
   /** Absolute path on the node. */
   readonly source: string;

@@ -98,7 +98,7 @@ describe('raw_exec', () => {
     }),
   );
 
-  test('runs a command in the task folder with only the task environment, and records output and exit code', async () => {
+  test('runs a command in the task directory with only the task environment, and records output and exit code', async () => {
     process.env['AGENT_SECRET'] = 'not for tasks';
     const task = await start(rawExec, shell('echo "$GREETING${AGENT_SECRET}"; pwd; echo problem >&2; exit 3'));
     expect(await task.exit).toEqual({ exitCode: 3, signal: 0, oomKilled: false, reason: '' });
@@ -215,7 +215,7 @@ describe('raw_exec', () => {
     );
   });
 
-  test('is ended when the folder of a deleted allocation is cleared', async () => {
+  test('is ended when the directory of a deleted allocation is cleared', async () => {
     const task = await start(rawExec, shell('exec sleep 100'));
     await rawExec.clear(join(folder, 'task'));
     expect(await task.exit).toMatchObject({ signal: 2 });
@@ -251,7 +251,7 @@ describe('raw_exec', () => {
     expect(log('stdout')).toBe('-p 8080 18446744073709551616 true  0.0000001 end\n');
   });
 
-  test('starts in the configured folder without denied variables', async () => {
+  test('starts in the configured directory without denied variables', async () => {
     const config = { ...shell('pwd; echo "$GREETING$NOMAD_TASK_NAME"'), work_dir: '/', denied_envvars: ['GREET*'] };
     await (await start(rawExec, config)).exit;
     expect(log('stdout')).toBe('/\nmain\n');

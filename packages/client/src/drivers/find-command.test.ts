@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { findCommand } from './find-command.js';
 
-let folder: string;
+let directory: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'steppe-commands-'));
-  for (const path of ['task/local/bin', 'own', 'machine']) mkdirSync(join(folder, path), { recursive: true });
+  directory = mkdtempSync(join(tmpdir(), 'steppe-commands-'));
+  for (const path of ['task/local/bin', 'own', 'machine']) mkdirSync(join(directory, path), { recursive: true });
   for (const file of [
     'task/local/run',
     'task/run',
@@ -18,11 +18,11 @@ beforeEach(() => {
     'machine/go',
     'own/ls',
   ]) {
-    writeFileSync(join(folder, file), '');
+    writeFileSync(join(directory, file), '');
   }
-  writeFileSync(join(folder, 'machine/ls'), '', { mode: 0o755 });
+  writeFileSync(join(directory, 'machine/ls'), '', { mode: 0o755 });
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 test.each([
   ['run', 'task/local/run'],
@@ -34,10 +34,10 @@ test.each([
   ['tool', 'own/tool'],
   ['go', 'machine/go'],
 ])('resolves %s to %s', (command, file) => {
-  const task = { taskFolder: join(folder, 'task'), env: { PATH: `relative:${join(folder, 'own')}` } };
-  expect(findCommand(command, task, join(folder, 'machine'))).toBe(join(folder, file));
+  const task = { taskFolder: join(directory, 'task'), env: { PATH: `relative:${join(directory, 'own')}` } };
+  expect(findCommand(command, task, join(directory, 'machine'))).toBe(join(directory, file));
 });
 
 test.each(['/bin/sh', 'bin', 'none', 'machine/tool'])('leaves %s unchanged', (command) => {
-  expect(findCommand(command, { taskFolder: join(folder, 'task'), env: {} }, folder)).toBe(command);
+  expect(findCommand(command, { taskFolder: join(directory, 'task'), env: {} }, directory)).toBe(command);
 });

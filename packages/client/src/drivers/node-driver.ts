@@ -8,7 +8,7 @@ import { DriverConfig } from './driver-config.js';
 import { isFile } from '../host/file-checks.js';
 import type { ModuleTask } from './node/module-task.js';
 import { startThread } from './node/thread-runner.js';
-import { demandOwnUser } from './process-user.js';
+import { requireOwnUser } from './process-user.js';
 import { driverProgram } from './program.js';
 import type { ExecContext } from './commands/exec-context.js';
 import { ProcessDriver } from './process-driver.js';
@@ -66,7 +66,7 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
 
   async start(start: TaskStart): Promise<RunningTask> {
     const config = new DriverConfig(this.name, start.config, SETTINGS);
-    demandOwnUser(start, config);
+    requireOwnUser(start, config);
     const task: ModuleTask = {
       module: moduleOf(config.text('module'), start),
       args: config.texts('args'),

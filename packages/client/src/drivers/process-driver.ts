@@ -21,8 +21,8 @@ export abstract class ProcessDriver implements Pick<TaskDriver, 'recover' | 'fin
     return this.withCommands(this.tasks.find(task), task);
   }
 
-  async clear(taskFolder: string): Promise<void> {
-    await this.tasks.clear(taskFolder);
+  async clear(taskDir: string): Promise<void> {
+    await this.tasks.clear(taskDir);
   }
 
   /** How to exec a command in a task. @param pid - of the task's shim */

@@ -29,7 +29,7 @@ function ownName(): string {
 const isOwnUser = ({ user }: Asked): boolean => ['', `${process.getuid?.()}`, ownName()].includes(user);
 
 /** For drivers whose tasks always run as the agent's user. @throws DRIVER_CONFIG_INVALID for any other user */
-export function demandOwnUser(task: Asked, config: DriverConfig): void {
+export function requireOwnUser(task: Asked, config: DriverConfig): void {
   if (isOwnUser(task)) return;
   throw config.refusedUser(`user must be the agent's user, ${ownName()}, got ${JSON.stringify(task.user)}`);
 }

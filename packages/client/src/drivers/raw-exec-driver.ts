@@ -88,7 +88,7 @@ export class RawExecDriver extends ProcessDriver implements TaskDriver {
       command: findCommand(config.text('command'), task),
       args: config.texts('args'),
       env: this.#environment(task, config),
-      folder: workFolder(config) || task.taskFolder,
+      folder: workDir(config) || task.taskFolder,
       oomScoreAdj: config.count('oom_score_adj', { max: MAX_OOM_SCORE }),
       user: await processUser(task, config, denied),
       network: task.surroundings?.network,
@@ -110,7 +110,7 @@ export class RawExecDriver extends ProcessDriver implements TaskDriver {
         ...(user === undefined ? [] : ['chroot', ...userSwitch(user)]),
       ],
       env: this.#environment(task, config),
-      folder: workFolder(config) || task.taskFolder,
+      folder: workDir(config) || task.taskFolder,
       cgroup: this.#cgroups?.planFor(task),
     };
   }
@@ -125,8 +125,8 @@ export class RawExecDriver extends ProcessDriver implements TaskDriver {
   }
 }
 
-function workFolder(config: DriverConfig): string {
-  const folder = config.text('work_dir', '');
-  if (folder === '' || isAbsolute(folder)) return folder;
+function workDir(config: DriverConfig): string {
+  const directory = config.text('work_dir', '');
+  if (directory === '' || isAbsolute(directory)) return directory;
   throw config.invalid('work_dir', 'must be an absolute path');
 }

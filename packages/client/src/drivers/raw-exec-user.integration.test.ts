@@ -28,15 +28,15 @@ const allocations = mkdtempSync(join(tmpdir(), 'steppe-raw-exec-'));
 chmodSync(allocations, 0o711);
 afterAll(() => rmSync(allocations, { recursive: true, force: true }));
 
-let folder: string;
+let directory: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(allocations, 'alloc-'));
-  chmodSync(folder, 0o711);
-  for (const name of ['task/local', 'task/secrets', 'logs']) mkdirSync(join(folder, name), { recursive: true });
-  chmodSync(join(folder, 'logs'), 0o1777);
-  writeFileSync(join(folder, 'task/secrets/token'), 'a token', { mode: 0o600 });
+  directory = mkdtempSync(join(allocations, 'alloc-'));
+  chmodSync(directory, 0o711);
+  for (const name of ['task/local', 'task/secrets', 'logs']) mkdirSync(join(directory, name), { recursive: true });
+  chmodSync(join(directory, 'logs'), 0o1777);
+  writeFileSync(join(directory, 'task/secrets/token'), 'a token', { mode: 0o600 });
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 const startOf = (user: string, script: string): TaskStart => ({
   allocId: 'a1',
@@ -45,21 +45,21 @@ const startOf = (user: string, script: string): TaskStart => ({
   env: { PATH: process.env['PATH'] ?? '' },
   user,
   resources: { cpu: 100, memoryMb: 100 } as TaskResources,
-  taskFolder: join(folder, 'task'),
-  logFolder: join(folder, 'logs'),
+  taskFolder: join(directory, 'task'),
+  logFolder: join(directory, 'logs'),
   logs: { maxFiles: 2, maxFileSizeMb: 1, disabled: false },
 });
-const output = (): string => readFileSync(join(folder, 'logs/main.stdout.0'), 'utf8');
+const output = (): string => readFileSync(join(directory, 'logs/main.stdout.0'), 'utf8');
 
 testAsRoot.each(['nobody', `${NOBODY}`])('runs as the user %s, who owns the task files', async (user) => {
-  const records = recordsDirectory(join(folder, 'task'));
+  const records = recordsDirectory(join(directory, 'task'));
   const script = `id -u; id -G; cat secrets/token; touch made local/made; ls ${records} 2>/dev/null || echo " kept"; exit 3`;
   for (let run = 1; run <= 2; run += 1) {
     const task = await driver.start(startOf(user, script));
     expect(await task.exit).toMatchObject({ exitCode: 3 });
   }
   expect(output()).toBe(`${NOBODY}\n${NOBODY}\na token kept\n`.repeat(2));
-  expect(statSync(join(folder, 'task/local/made')).uid).toBe(NOBODY);
+  expect(statSync(join(directory, 'task/local/made')).uid).toBe(NOBODY);
 });
 
 test('does not run as users and groups that the node denies', async () => {
@@ -111,7 +111,7 @@ testInNamespace(
     const surroundings = { network, cores: [] as readonly number[] } as AllocContext;
     const second = await driver.start({ ...traced, surroundings });
     await second.exit;
-    const loaded = readFileSync(join(folder, 'logs/main.stderr.0'), 'utf8').match(/(?<=initialize program: ).*/g);
+    const loaded = readFileSync(join(directory, 'logs/main.stderr.0'), 'utf8').match(/(?<=initialize program: ).*/g);
     expect(loaded ?? ['/bin/true']).toEqual(['/bin/true']);
     const missing = {
       ...start,
@@ -125,10 +125,10 @@ testInNamespace(
   },
 );
 
-testAsRoot('names the folder that the user cannot access', async () => {
-  chmodSync(folder, 0o700);
+testAsRoot('names the directory that the user cannot access', async () => {
+  chmodSync(directory, 0o700);
   await expect(driver.start(startOf('nobody', 'true'))).rejects.toThrow(
-    `failed to start /bin/sh: EACCES: permission denied, access '${join(folder, 'task')}'`,
+    `failed to start /bin/sh: EACCES: permission denied, access '${join(directory, 'task')}'`,
   );
 });
 

@@ -4,7 +4,7 @@ import type { Readable, Writable } from 'node:stream';
 import type { GroupNetworks } from './group-networks.js';
 import type { DriverAbilities, DriverNetwork, AllocContext } from './alloc-context.js';
 
-/** Start parameters of a task. All values are interpolated, and all folders exist. */
+/** Start parameters of a task. All values are interpolated, and all directories exist. */
 export interface TaskStart {
   readonly allocId: string;
   readonly taskName: string;
@@ -14,7 +14,7 @@ export interface TaskStart {
   readonly env: Readonly<Record<string, string>>;
   readonly user: string;
   readonly resources: TaskResources;
-  /** The task's own folder and default working directory. */
+  /** The task's own directory and default working directory. */
   readonly taskFolder: string;
   /** Where stdout and stderr go: `<task>.stdout.<n>` and `<task>.stderr.<n>`. */
   readonly logFolder: string;
@@ -157,5 +157,5 @@ export interface TaskDriver extends Contribution {
    */
   shareCores?(cores: readonly number[]): void;
   /** Stops a task that {@link TaskDriver.find} would find, for a directory whose allocation should no longer run. */
-  clear?(taskFolder: string): Promise<void>;
+  clear?(taskDir: string): Promise<void>;
 }

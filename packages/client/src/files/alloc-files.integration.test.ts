@@ -24,8 +24,8 @@ let root = '';
 beforeEach(() => {
   outside = mkdtempSync(join(tmpdir(), 'steppe-files-'));
   root = join(outside, 'alloc-1');
-  for (const folder of ['alloc/logs', 'alloc/data', 'web/local', 'web/secrets', 'web/.steppe']) {
-    mkdirSync(join(root, folder), { recursive: true });
+  for (const directory of ['alloc/logs', 'alloc/data', 'web/local', 'web/secrets', 'web/.steppe']) {
+    mkdirSync(join(root, directory), { recursive: true });
   }
   writeFileSync(join(outside, 'other'), 'of somebody else');
   writeFileSync(join(root, 'web/secrets/nomad_token'), 'jwt');
@@ -93,7 +93,7 @@ describe('allocation files', () => {
     await expect(textOf(files.read(path))).rejects.toMatchObject(refusal);
   });
 
-  test('report missing files and paths that are not folders', async () => {
+  test('report missing files and paths that are not directories', async () => {
     const { files } = create();
     await expect(textOf(files.read('web/nothing'))).rejects.toMatchObject({ code: 'CLIENT_FILE_NOT_FOUND' });
     await expect(files.list('web/local/page')).rejects.toMatchObject({

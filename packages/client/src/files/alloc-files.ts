@@ -10,8 +10,8 @@ import { OWN_FOLDER } from '../alloc-fs/records.js';
 import { openRegular } from '../alloc-fs/regular-file.js';
 import type { ResolvedPath } from '../alloc-fs/resolve-path.js';
 import { namesBelow, resolvePath } from '../alloc-fs/resolve-path.js';
-import { SECRETS_FOLDER } from '../alloc-fs/secrets-mounts.js';
-import { SHARED_FOLDER } from '../alloc-fs/records.js';
+import { SECRETS_DIR } from '../alloc-fs/secrets-mounts.js';
+import { SHARED_DIR } from '../alloc-fs/records.js';
 import type { ClientError } from '../errors.js';
 import { clientError, taskUnknown } from '../errors.js';
 import { BINARY, contentTypeOf, SNIFFED_BYTES } from './content-type.js';
@@ -20,7 +20,7 @@ import { eventFrame, fileFrames } from './file-frames.js';
 import { LogReader } from './log-reader.js';
 import type { LogQuery } from './log-reader.js';
 
-/** A file or folder of an allocation. */
+/** A file or directory of an allocation. */
 export interface AllocFile {
   readonly name: string;
   readonly isFolder: boolean;
@@ -55,7 +55,7 @@ const CHUNK_BYTES = 64 * 1024;
 const MAX_ENTRIES = 100_000;
 
 /**
- * Reads the files of an allocation. Paths are relative to its folder. Files outside of it, even behind symbolic links,
+ * Reads the files of an allocation. Paths are relative to its directory. Files outside of it, even behind symbolic links,
  * and task secrets cannot be read.
  */
 export class AllocFiles {
@@ -63,14 +63,14 @@ export class AllocFiles {
   readonly #tasks: readonly string[];
   readonly #clock: Clock;
 
-  /** @param root - the allocation's folder @param options - `tasks`: the names of its tasks */
+  /** @param root - the allocation's directory @param options - `tasks`: the names of its tasks */
   constructor(root: string, { tasks }: { readonly tasks: readonly string[] }, { clock }: { readonly clock: Clock }) {
     this.#root = root;
     this.#tasks = tasks;
     this.#clock = clock;
   }
 
-  /** Lists a folder, sorted by name. @throws CLIENT_FILE_REFUSED, CLIENT_FILE_NOT_FOUND */
+  /** Lists a directory, sorted by name. @throws CLIENT_FILE_REFUSED, CLIENT_FILE_NOT_FOUND */
   async list(path: string): Promise<readonly AllocFile[]> {
     return this.#inDirectory(path, async (directory) => {
       const names = await listNames(directory, MAX_ENTRIES + 1);
@@ -115,8 +115,8 @@ export class AllocFiles {
 
   /** A file's bytes, in pieces of up to 64 KiB. @throws CLIENT_FILE_REFUSED, CLIENT_FILE_NOT_FOUND, CLIENT_FILE_RANGE_INVALID */
   async *read(path: string, { offset = 0, limit = Number.MAX_SAFE_INTEGER }: ReadRange = {}): AsyncGenerator<Buffer> {
-    demandCount('offset', offset);
-    demandCount('limit', limit);
+    assertCount('offset', offset);
+    assertCount('limit', limit);
     const file = await this.#open(path);
     try {
       let position = offset;
@@ -141,7 +141,7 @@ export class AllocFiles {
     { path, offset = 0, origin = 'start', follow = true }: StreamQuery,
     { signal }: { readonly signal?: AbortSignal } = {},
   ): AsyncGenerator<FileFrame> {
-    demandCount('offset', offset);
+    assertCount('offset', offset);
     const file = await this.#open(path);
     try {
       const { size } = await file.stat();
@@ -166,9 +166,9 @@ export class AllocFiles {
    */
   logs(query: LogQuery, { signal }: { readonly signal?: AbortSignal } = {}): AsyncGenerator<FileFrame> {
     const { task, offset = 0 } = query;
-    demandCount('offset', offset);
+    assertCount('offset', offset);
     if (!this.hasTask(task)) throw taskUnknown(task);
-    const folder = join(SHARED_FOLDER, 'logs');
+    const folder = join(SHARED_DIR, 'logs');
     const reader = new LogReader(
       {
         names: async () => {
@@ -194,7 +194,7 @@ export class AllocFiles {
     const check = ([top, name]: readonly string[]): void => {
       // The file systems of macOS and Windows ignore case.
       const second = process.platform === 'linux' ? name : name?.normalize('NFKC').toLowerCase();
-      if (top !== SHARED_FOLDER && second === SECRETS_FOLDER) {
+      if (top !== SHARED_DIR && second === SECRETS_DIR) {
         throw refused(path, `Reading secret file prohibited: ${JSON.stringify(path)}`);
       }
       if (second === OWN_FOLDER) throw refused(path, `not a path: ${JSON.stringify(path)}`);
@@ -244,7 +244,7 @@ const escapes = (path: string): ClientError =>
 const refused = (path: string, message: string): ClientError =>
   clientError({ code: 'CLIENT_FILE_REFUSED', path }, message);
 
-function demandCount(field: string, value: number): void {
+function assertCount(field: string, value: number): void {
   if (Number.isSafeInteger(value) && value >= 0) return;
   throw clientError(
     { code: 'CLIENT_FILE_RANGE_INVALID', field },

@@ -4,7 +4,7 @@ import type { FileHandle } from 'node:fs/promises';
 
 /** A chunk of a file. */
 export interface FileFrame {
-  /** Path relative to the allocation's folder. */
+  /** Path relative to the allocation's directory. */
   readonly file: string;
   /** Where in the file the data begins. */
   readonly offset: number;

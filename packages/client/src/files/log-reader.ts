@@ -18,21 +18,21 @@ export interface LogQuery {
   readonly follow?: boolean;
 }
 
-/** Access to the log folder. */
-export interface LogFolder {
+/** Access to the log directory. */
+export interface LogDir {
   names(): Promise<readonly string[]>;
   open(name: string): Promise<FileHandle>;
 }
 
 /** Reads a task's log files `<task>.<type>.<n>` as one stream, in ascending order. */
 export class LogReader {
-  readonly #folder: LogFolder;
+  readonly #directory: LogDir;
   readonly #clock: Clock;
   readonly #path: string;
 
-  /** @param deps - `folder`: folder path shown in frames */
-  constructor(folder: LogFolder, { clock, folder: path }: { readonly clock: Clock; readonly folder: string }) {
-    this.#folder = folder;
+  /** @param deps - `folder`: directory path shown in frames */
+  constructor(directory: LogDir, { clock, folder: path }: { readonly clock: Clock; readonly folder: string }) {
+    this.#directory = directory;
     this.#clock = clock;
     this.#path = path;
   }
@@ -127,9 +127,9 @@ export class LogReader {
 
   async #openIfExists(name: string): Promise<FileHandle | undefined> {
     try {
-      return await this.#folder.open(name);
+      return await this.#directory.open(name);
     } catch (error) {
-      // Deleted by log rotation since the folder was read.
+      // Deleted by log rotation since the directory was read.
       if ((error as { readonly code?: string }).code === 'CLIENT_FILE_NOT_FOUND') return undefined;
       throw error;
     }
@@ -141,7 +141,7 @@ export class LogReader {
   }
 
   async #numbers(prefix: string): Promise<readonly number[]> {
-    return (await this.#folder.names())
+    return (await this.#directory.names())
       .filter((name) => name.startsWith(prefix) && /^\d{1,9}$/.test(name.slice(prefix.length)))
       .map((name) => Number(name.slice(prefix.length)))
       .toSorted((a, b) => a - b);

@@ -9,7 +9,7 @@ describe('storage', () => {
   const folder = tmpdir();
   const mebibyte = 1024 * 1024;
 
-  test('measures this machine, even for a folder that does not exist yet', async () => {
+  test('measures this machine, even for a directory that does not exist yet', async () => {
     const { bsize, blocks } = await statfs(folder, { bigint: true });
     const fingerprinter = new StorageFingerprinter({ folder: join(folder, 'not', 'yet', 'there') });
     const { attributes, resources } = await fingerprinter.fingerprint();
@@ -20,7 +20,7 @@ describe('storage', () => {
     expect(resources).toEqual({ diskMb: Math.floor(free / mebibyte) });
   });
 
-  test('uses the folder as volume name without a mount table', async () => {
+  test('uses the directory as volume name without a mount table', async () => {
     const { attributes } = await new StorageFingerprinter({ folder: '/' }, { read: textFiles({}) }).fingerprint();
     expect(attributes['unique.storage.volume']).toBe('/');
   });
@@ -37,7 +37,7 @@ describe('storage', () => {
     expect(resources).toEqual({ diskMb: freeMb });
   });
 
-  test('fails if a parent of the folder is a file', async () => {
+  test('fails if a parent of the directory is a file', async () => {
     await expect(new StorageFingerprinter({ folder: '/etc/passwd/x' }).fingerprint()).rejects.toThrow('ENOTDIR');
   });
 });

@@ -8,7 +8,7 @@ import type { TextReader } from '../host/text-reader.js';
 const MEBIBYTE = 1024n * 1024n;
 
 export interface StorageFingerprinterOptions {
-  /** Folder whose file system is measured. If it does not exist, its nearest existing parent is used. */
+  /** Directory whose file system is measured. If it does not exist, its nearest existing parent is used. */
   readonly folder: string;
   /** Mebibytes; default 0: measured. */
   readonly diskTotalMb?: number;
@@ -17,7 +17,7 @@ export interface StorageFingerprinterOptions {
 }
 
 /**
- * `unique.storage.volume` (the device if the kernel reports it, otherwise the folder), `unique.storage.bytestotal` and
+ * `unique.storage.volume` (the device if the kernel reports it, otherwise the directory), `unique.storage.bytestotal` and
  * `unique.storage.bytesfree` (space available to unprivileged processes). The node offers the free space to tasks.
  */
 export class StorageFingerprinter implements Fingerprinter {
@@ -32,14 +32,14 @@ export class StorageFingerprinter implements Fingerprinter {
 
   async fingerprint(): Promise<Fingerprint> {
     const { diskTotalMb = 0, diskFreeMb = 0 } = this.#options;
-    const folder = await nearestExisting(this.#options.folder);
-    const { bsize, blocks, bavail } = await statfs(folder, { bigint: true });
+    const directory = await nearestExisting(this.#options.folder);
+    const { bsize, blocks, bavail } = await statfs(directory, { bigint: true });
     const total = diskTotalMb > 0 ? BigInt(diskTotalMb) * MEBIBYTE : blocks * bsize;
     const measuredFree = diskFreeMb > 0 ? BigInt(diskFreeMb) * MEBIBYTE : bavail * bsize;
     const free = measuredFree < total ? measuredFree : total;
     return {
       attributes: {
-        'unique.storage.volume': (await this.#deviceOf(folder)) ?? folder,
+        'unique.storage.volume': (await this.#deviceOf(directory)) ?? directory,
         'unique.storage.bytestotal': `${total}`,
         'unique.storage.bytesfree': `${free}`,
       },
@@ -47,9 +47,9 @@ export class StorageFingerprinter implements Fingerprinter {
     };
   }
 
-  async #deviceOf(folder: string): Promise<string | undefined> {
+  async #deviceOf(directory: string): Promise<string | undefined> {
     try {
-      return mountOf(folder, parseMounts(await this.#read('/proc/self/mounts')))?.device;
+      return mountOf(directory, parseMounts(await this.#read('/proc/self/mounts')))?.device;
     } catch {
       // Only Linux has a mount table.
       return undefined;

@@ -67,7 +67,7 @@ test('logs a failed disk check and tries again', async () => {
     {
       usage: () => {
         looks += 1;
-        return Promise.reject(new Error('no such folder'));
+        return Promise.reject(new Error('no such directory'));
       },
       collectOldest: () => Promise.resolve(false),
       clock,

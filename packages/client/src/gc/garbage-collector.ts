@@ -13,7 +13,7 @@ export interface GarbageCollectorOptions {
 }
 
 export interface GarbageCollectorDeps {
-  /** Usage of the file system that holds the allocation folders. */
+  /** Usage of the file system that holds the allocation directories. */
   readonly usage: () => Promise<Pick<FileSystemUsage, 'usedPercent' | 'inodesUsedPercent'>>;
   /** Removes the allocation that ended first; resolves to whether there was one. */
   readonly collectOldest: () => Promise<boolean>;

@@ -1,11 +1,11 @@
 import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import type { TaskDriver } from '../drivers/task-driver.js';
-import type { AllocFolders } from '../alloc-fs/alloc-folders.js';
+import type { AllocDirs } from '../alloc-fs/alloc-dirs.js';
 
 export interface LeftoversDeps {
   readonly drivers: ReadonlyMap<string, TaskDriver>;
-  readonly folders: AllocFolders;
+  readonly folders: AllocDirs;
   /** Removes the networks of all allocations that have no runner, except these. */
   readonly removeNetworks: (except: readonly string[]) => Promise<void>;
   /** Whether the allocation has a runner. */

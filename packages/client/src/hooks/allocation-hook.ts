@@ -9,7 +9,7 @@ import type {
   TaskState,
 } from '@steppe/domain';
 import type { Contribution } from '@steppe/runtime';
-import type { TaskFolders } from '../alloc-fs/alloc-folders.js';
+import type { TaskFolders } from '../alloc-fs/alloc-dirs.js';
 import type { UntimedEvent } from '../task-events.js';
 import type { RunningCommand, RunningTask, TaskCommand } from '../drivers/task-driver.js';
 import type { GroupNetwork } from '../drivers/alloc-context.js';
@@ -157,9 +157,9 @@ export interface TaskHookContext {
   /** The task in the current version of the job. */
   task(): Task;
   state(): TaskState;
-  /** Folders on the node. */
+  /** Directories on the node. */
   folders(): TaskFolders;
-  /** Paths of the same folders as the task sees them. */
+  /** Paths of the same directories as the task sees them. */
   folderNames(): Pick<TaskFolders, 'shared' | 'local' | 'secrets'>;
   /** The environment that the task was started with, or last prepared with. */
   environment(): Variables;

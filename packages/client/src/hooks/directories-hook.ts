@@ -1,6 +1,6 @@
 import type { Task } from '@steppe/domain';
 import { errorMessage, wasSetUp } from '@steppe/domain';
-import type { AllocFolders } from '../alloc-fs/alloc-folders.js';
+import type { AllocDirs } from '../alloc-fs/alloc-dirs.js';
 import { TASK_EVENTS } from '../task-events.js';
 import { findUser } from '../drivers/process-user.js';
 import type { DriverAbilities } from '../drivers/alloc-context.js';
@@ -8,7 +8,7 @@ import type { AttachedHook, AllocHookContext, TaskStartContext } from './allocat
 import { hookFailure } from './hook-failure.js';
 
 export interface DirectoriesHookDeps {
-  readonly folders: AllocFolders;
+  readonly folders: AllocDirs;
   readonly abilities: (task: Task) => DriverAbilities;
 }
 

@@ -1,7 +1,7 @@
 import type { Allocation, AssignedAllocation, SignedIdentity, Task, TaskIdentity } from '@steppe/domain';
 import { errorMessage, identitiesOf, isServerTerminal } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
-import type { AllocFolders } from '../alloc-fs/alloc-folders.js';
+import type { AllocDirs } from '../alloc-fs/alloc-dirs.js';
 import { TASK_EVENTS } from '../task-events.js';
 import type { IdentityName, TaskTokensOptions } from '../identity/task-tokens.js';
 import { TaskTokens } from '../identity/task-tokens.js';
@@ -18,7 +18,7 @@ export type SignIdentities = (
 export interface IdentityHookDeps {
   readonly assigned: () => AssignedAllocation;
   readonly signIdentities: SignIdentities;
-  readonly folders: AllocFolders;
+  readonly folders: AllocDirs;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;

@@ -18,7 +18,7 @@ test('lists only the root without a mount table', async () => {
   expect(await mountedFileSystems({ read: textFiles({}) })).toMatchObject([{ device: '', mountpoint: '/' }]);
 });
 
-test('finds the file system of a folder that need not exist yet, with used and available space', async () => {
+test('finds the file system of a directory that need not exist yet, with used and available space', async () => {
   const { bsize, blocks } = await statfs('/');
   const usage = await fileSystemOf('/not/yet', { read });
   expect(usage).toMatchObject({ device: 'disk', mountpoint: '/', sizeBytes: blocks * bsize });

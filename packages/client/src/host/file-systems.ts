@@ -64,9 +64,9 @@ export async function mountedFileSystems({ read = readText }: Reading = {}): Pro
   return usages.filter((usage) => usage !== undefined && usage.sizeBytes > 0) as readonly FileSystemUsage[];
 }
 
-/** The file system of a folder, which need not exist yet. Rejects with file system errors. */
-export async function fileSystemOf(folder: string, { read = readText }: Reading = {}): Promise<FileSystemUsage> {
-  const existing = await nearestExisting(folder);
+/** The file system of a directory, which need not exist yet. Rejects with file system errors. */
+export async function fileSystemOf(directory: string, { read = readText }: Reading = {}): Promise<FileSystemUsage> {
+  const existing = await nearestExisting(directory);
   return usageOf(mountOf(existing, await mountsOf(read)) ?? { ...ROOT, mountpoint: existing });
 }
 

@@ -17,7 +17,7 @@ export interface HostUsage {
   /** Used share of the node's CPU, MHz. */
   readonly cpuTicksUsed: number;
   readonly disks: readonly FileSystemUsage[];
-  /** File system that contains the allocation folders. */
+  /** File system that contains the allocation directories. */
   readonly allocDisk: FileSystemUsage;
 }
 

@@ -11,7 +11,7 @@ const MOUNTS = [
   '',
 ].join('\n');
 
-describe('the device under a folder', () => {
+describe('the device under a directory', () => {
   test.each([
     ['/', 'overlay'],
     ['/home', 'overlay'],
@@ -21,7 +21,7 @@ describe('the device under a folder', () => {
     ['/data/steppe/alloc', '/dev/vdb1'],
     ['/data/with blank/x', '/dev/vdc1'],
     ['/mnt/x', 'late'],
-  ])('for %s is %s', (folder, device) => expect(mountOf(folder, parseMounts(MOUNTS))?.device).toBe(device));
+  ])('for %s is %s', (directory, device) => expect(mountOf(directory, parseMounts(MOUNTS))?.device).toBe(device));
 
   test('is unknown without a table', () => expect(mountOf('/', parseMounts(''))).toBeUndefined());
 });

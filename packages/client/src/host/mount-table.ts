@@ -31,12 +31,13 @@ export const parseMountInfo = (table: string): readonly MountInfo[] =>
     return [{ mountpoint: unescapeMount(mountpoint), isSlave: has('master'), isShared: has('shared') }];
   });
 
-/** Finds the mount that contains a folder: the innermost one, and the latest of several at the same mountpoint. */
-export function mountOf<T extends Pick<Mount, 'mountpoint'>>(folder: string, mounts: readonly T[]): T | undefined {
+/** Finds the mount that contains a directory: the innermost one, and the latest of several at the same mountpoint. */
+export function mountOf<T extends Pick<Mount, 'mountpoint'>>(directory: string, mounts: readonly T[]): T | undefined {
   let found: T | undefined;
   for (const mount of mounts) {
     const { mountpoint } = mount;
-    const inside = folder === mountpoint || folder.startsWith(mountpoint.endsWith('/') ? mountpoint : `${mountpoint}/`);
+    const inside =
+      directory === mountpoint || directory.startsWith(mountpoint.endsWith('/') ? mountpoint : `${mountpoint}/`);
     if (inside && mountpoint.length >= (found?.mountpoint.length ?? 0)) found = mount;
   }
   return found;

@@ -1,13 +1,13 @@
 import { realpath } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
-/** Real path of the folder, or of its nearest existing parent. */
-export async function nearestExisting(folder: string): Promise<string> {
+/** Real path of the directory, or of its nearest existing parent. */
+export async function nearestExisting(directory: string): Promise<string> {
   try {
-    return await realpath(folder);
+    return await realpath(directory);
   } catch (error) {
-    const parent = dirname(folder);
-    if (parent === folder || (error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+    const parent = dirname(directory);
+    if (parent === directory || (error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
     return nearestExisting(parent);
   }
 }

@@ -23,7 +23,7 @@ export const TOOL_PATH = [...(process.env['PATH'] ?? '').split(':').filter(isAbs
 export function toolPath(name: string, searchPath = TOOL_PATH): string {
   const path = searchPath
     .split(':')
-    .map((folder) => join(folder, name))
+    .map((directory) => join(directory, name))
     .find(isFile);
   if (path === undefined) throw new Error(`this node has no program "${name}"`);
   return path;

@@ -9,24 +9,24 @@ const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
 describe('node identity', () => {
   let root: string;
-  let folder: string;
+  let directory: string;
   beforeEach(() => {
     root = mkdtempSync(join(tmpdir(), 'steppe-identity-'));
-    folder = join(root, 'state', 'client');
+    directory = join(root, 'state', 'client');
   });
   afterEach(() => rmSync(root, { recursive: true }));
 
-  const load = (seed = 1) => loadNodeIdentity(folder, { random: new SeededRandom(seed) });
+  const load = (seed = 1) => loadNodeIdentity(directory, { random: new SeededRandom(seed) });
 
-  test('is created with its folder, readable only by the owner', () => {
+  test('is created with its directory, readable only by the owner', () => {
     const { id, secret } = load();
     expect(id).toMatch(UUID);
     expect(secret.reveal()).toMatch(UUID);
-    expect(readdirSync(folder).toSorted()).toEqual(['client-id', 'secret-id']);
-    expect(readFileSync(join(folder, 'client-id'), 'utf8')).toBe(`${id}\n`);
-    expect(readFileSync(join(folder, 'secret-id'), 'utf8')).toBe(`${secret.reveal()}\n`);
-    for (const file of ['client-id', 'secret-id']) expect(statSync(join(folder, file)).mode & 0o777).toBe(0o600);
-    expect(statSync(folder).mode & 0o777).toBe(0o700);
+    expect(readdirSync(directory).toSorted()).toEqual(['client-id', 'secret-id']);
+    expect(readFileSync(join(directory, 'client-id'), 'utf8')).toBe(`${id}\n`);
+    expect(readFileSync(join(directory, 'secret-id'), 'utf8')).toBe(`${secret.reveal()}\n`);
+    for (const file of ['client-id', 'secret-id']) expect(statSync(join(directory, file)).mode & 0o777).toBe(0o600);
+    expect(statSync(directory).mode & 0o777).toBe(0o700);
   });
 
   test('survives a restart', () => {
@@ -38,7 +38,7 @@ describe('node identity', () => {
 
   test('keeps the secret when the id is missing', () => {
     const { id, secret } = load(1);
-    rmSync(join(folder, 'client-id'));
+    rmSync(join(directory, 'client-id'));
     const again = load(2);
     expect(again.id).not.toBe(id);
     expect(again.secret.equals(secret)).toBe(true);
@@ -46,7 +46,7 @@ describe('node identity', () => {
 
   test('gets a new id if the secret is missing, because servers would reject the old id', () => {
     const { id, secret } = load(1);
-    rmSync(join(folder, 'secret-id'));
+    rmSync(join(directory, 'secret-id'));
     const again = load(2);
     expect(again.id).not.toBe(id);
     expect(again.secret.equals(secret)).toBe(false);
@@ -57,7 +57,7 @@ describe('node identity', () => {
     'rejects an invalid %s and names the file without showing its content',
     (file) => {
       load();
-      const path = join(folder, file);
+      const path = join(directory, file);
       for (const content of ['', 'hunter2', '0b7c4c3e-51a8-4a5c-8d0e-3f6f8d4b2a7']) {
         writeFileSync(path, content);
         expect(() => load()).toThrow(
@@ -71,12 +71,12 @@ describe('node identity', () => {
     },
   );
 
-  test('fails if the folder cannot be created', () => {
+  test('fails if the directory cannot be created', () => {
     writeFileSync(join(root, 'state'), '');
     expect(() => load()).toThrow(/state/);
   });
 
-  test('is new each time without a folder, with a secret that does not depend on the seed', () => {
+  test('is new each time without a directory, with a secret that does not depend on the seed', () => {
     const [first, second] = [1, 1].map((seed) => loadNodeIdentity(undefined, { random: new SeededRandom(seed) }));
     expect(first?.id).toBe(second?.id);
     expect(first?.secret.reveal()).toMatch(UUID);

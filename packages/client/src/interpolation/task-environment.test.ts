@@ -4,7 +4,7 @@ import { TASK_RESOURCES_WIRE } from '@steppe/domain';
 import { exampleAlloc, exampleTask } from '../testing/example-alloc.js';
 import type { ExampleOptions } from '../testing/example-alloc.js';
 import { EXAMPLE_NODE } from '../testing/example-node.js';
-import { DiskAllocFolders } from '../alloc-fs/alloc-folders.js';
+import { DiskAllocDirs } from '../alloc-fs/alloc-dirs.js';
 import { visibleHostEnvironment } from './host-environment.js';
 import { taskEnvironment } from './task-environment.js';
 
@@ -23,7 +23,7 @@ const environment = (
     group,
     task: canonical,
     node: EXAMPLE_NODE,
-    folders: new DiskAllocFolders('/allocs').task(allocation.id, 'main'),
+    folders: new DiskAllocDirs('/allocs').task(allocation.id, 'main'),
     groupAddress,
     tokens: token === undefined ? {} : { NOMAD_TOKEN: token },
     host: { PATH: '/bin', HOME: '/root' },
@@ -141,7 +141,7 @@ test('replaces references in the environment and nested settings, and leaves unk
   });
 });
 
-test('prevents tasks from overriding their folder variables, and keeps the token out of driver settings', () => {
+test('prevents tasks from overriding their directory variables, and keeps the token out of driver settings', () => {
   const task = { env: { NOMAD_TASK_DIR: '/etc', NOMAD_TOKEN: 'mine' }, config: { token: '${NOMAD_TOKEN}' } };
   const { env, config } = environment(task, {}, 'jwt');
   expect(env['NOMAD_TASK_DIR']).toContain('/main/local');

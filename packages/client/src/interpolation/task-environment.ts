@@ -1,6 +1,6 @@
 import type { Task } from '@steppe/domain';
 import { coresText } from '@steppe/domain';
-import type { TaskFolders } from '../alloc-fs/alloc-folders.js';
+import type { TaskFolders } from '../alloc-fs/alloc-dirs.js';
 import type { Variables } from '../hooks/allocation-hook.js';
 import type { GroupInput } from './alloc-variables.js';
 import { allocVariables, metaVariables } from './alloc-variables.js';

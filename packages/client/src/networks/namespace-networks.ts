@@ -6,10 +6,10 @@ import { portInUse } from './listening-ports.js';
 import { PortForwarding } from './port-forwarding.js';
 import type { RunProgram } from '../host/run-program.js';
 
-/** Folder in which `ip netns` keeps namespaces. */
+/** Directory in which `ip netns` keeps namespaces. */
 const NAMESPACES = '/run/netns';
 const OWNER = 'steppe';
-/** The error of `ip` for a file in that folder that is no longer a mount point. */
+/** The error of `ip` for a file in that directory that is no longer a mount point. */
 const DEAD_NAMESPACE = /setting the network namespace .* failed: Invalid argument/;
 
 /** An interface, as `ip -j link` shows it. */

@@ -438,13 +438,13 @@ describe('statistics', () => {
 });
 
 describe('identity', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'steppe-client-'));
-  afterEach(() => rmSync(folder, { recursive: true, force: true }));
+  const directory = mkdtempSync(join(tmpdir(), 'steppe-client-'));
+  afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-  test('is kept in the state folder', () => {
+  test('is kept in the state directory', () => {
     const ids = [1, 2].map((seed) => {
       const { nodeId } = new ClientRuntimeImpl(
-        { node: NODE, seeds: () => [], stateFolder: folder },
+        { node: NODE, seeds: () => [], stateFolder: directory },
         {
           link: new FakeServerLink({ clock: new SimClock() }),
           fingerprinters: [],
@@ -458,7 +458,7 @@ describe('identity', () => {
       return nodeId;
     });
     expect(ids[0]).toBe(ids[1]);
-    writeFileSync(join(folder, 'client-id'), 'damaged');
-    expect(() => create({ stateFolder: folder })).toThrow(join(folder, 'client-id'));
+    writeFileSync(join(directory, 'client-id'), 'corrupt');
+    expect(() => create({ stateFolder: directory })).toThrow(join(directory, 'client-id'));
   });
 });

@@ -33,10 +33,10 @@ afterEach(async () => {
   for (const clean of cleanups.splice(0).toReversed()) await clean();
 });
 
-const temporaryFolder = (): string => {
-  const folder = mkdtempSync(join(tmpdir(), 'steppe-client-'));
-  cleanups.push(() => removeDirectory(folder));
-  return folder;
+const temporaryDir = (): string => {
+  const directory = mkdtempSync(join(tmpdir(), 'steppe-client-'));
+  cleanups.push(() => removeDirectory(directory));
+  return directory;
 };
 
 interface Setup extends Partial<ClientRuntimeOptions> {
@@ -76,7 +76,7 @@ describe('a node in virtual time', () => {
       clock,
       allocLink,
       drivers: [driver],
-      allocFolder: temporaryFolder(),
+      allocFolder: temporaryDir(),
       ...options,
     });
     return { ...started, allocLink, clock, driver };
@@ -107,7 +107,7 @@ describe('a node in virtual time', () => {
     [true, 25_000],
     [false, 0],
   ])('with devMode %j, may take %i ms longer to stop while tasks run', async (devMode, more) => {
-    const { allocLink, client, clock, driver } = await create({ devMode, stateFolder: temporaryFolder() });
+    const { allocLink, client, clock, driver } = await create({ devMode, stateFolder: temporaryDir() });
     const before = client.stopTimeoutMs;
     const tasks = [exampleTask('main', { killTimeoutMs: 20_000 }), exampleTask('side', { killTimeoutMs: 5_000 })];
     allocLink.put(exampleAlloc({ tasks }));
@@ -130,7 +130,7 @@ describe('a node in virtual time', () => {
   test('reports all allocations again after missed heartbeats', async () => {
     const { allocLink, clock, driver, link } = await create({ devMode: true });
     allocLink.put(exampleAlloc());
-    // Allocation folders are created on a real disk.
+    // Allocation directories are created on a real disk.
     await eventually(5_000, async () => {
       await clock.advance(200);
       expect(driver.history).toHaveLength(1);
@@ -202,7 +202,7 @@ describe('a node with real processes', () => {
 
   test('keeps a program running during an agent restart, without losing output or exit code', async () => {
     const allocLink = new FakeAllocLink({ clock });
-    const stateFolder = temporaryFolder();
+    const stateFolder = temporaryDir();
     const go = join(stateFolder, 'go');
     const script = `echo one of $NOMAD_JOB_ID in \${node.datacenter}; while [ ! -e ${go} ]; do sleep 0.05; done; echo two; exit 7`;
     allocLink.put(
@@ -245,7 +245,7 @@ describe('a node with real processes', () => {
     ['is truncated', truncated],
   ])('keeps a program running whose record %s, without starting it again', async (_, damage) => {
     const allocLink = new FakeAllocLink({ clock });
-    const stateFolder = temporaryFolder();
+    const stateFolder = temporaryDir();
     const go = join(stateFolder, 'go');
     allocLink.put(
       exampleAlloc({ type: 'batch', tasks: [shell(`echo run; while [ ! -e ${go} ]; do sleep 0.05; done`)] }),
@@ -265,7 +265,7 @@ describe('a node with real processes', () => {
 
   test('ends a program without a record that the servers no longer want', async () => {
     const allocLink = new FakeAllocLink({ clock });
-    const stateFolder = temporaryFolder();
+    const stateFolder = temporaryDir();
     allocLink.put(exampleAlloc({ tasks: [shell('echo $$; exec sleep 600')] }));
     const first = await startClient({ clock, allocLink, drivers: drivers(), stateFolder });
     const pid = await eventually(10_000, async () => {
@@ -281,7 +281,7 @@ describe('a node with real processes', () => {
     expect(isAlive(pid)).toBe(false);
   });
 
-  test('ends its tasks and removes its folder when it is a development agent', async () => {
+  test('ends its tasks and removes its directory when it is a development agent', async () => {
     const allocLink = new FakeAllocLink({ clock });
     allocLink.put(exampleAlloc({ tasks: [shell('echo $$; exec sleep 600')] }));
     const { client } = await startClient({ clock, allocLink, drivers: drivers(), devMode: true });

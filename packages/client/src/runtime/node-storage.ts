@@ -2,7 +2,7 @@ import type { Clock, Logger } from '@steppe/runtime';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { DiskAllocFolders } from '../alloc-fs/alloc-folders.js';
+import { DiskAllocDirs } from '../alloc-fs/alloc-dirs.js';
 import { AllocParents } from '../alloc-fs/alloc-parents.js';
 import { SecretsMounts } from '../alloc-fs/secrets-mounts.js';
 import type { NodeIdentity } from '../identity/node-identity.js';
@@ -22,7 +22,7 @@ export class NodeStorage {
   /** Parent of the directories of new allocations. */
   readonly allocRoot: string;
   readonly volumesRoot: string;
-  readonly folders: DiskAllocFolders;
+  readonly folders: DiskAllocDirs;
   readonly #options: ClientRuntimeOptions;
   readonly #secrets: SecretsMounts;
 
@@ -37,7 +37,7 @@ export class NodeStorage {
     const isEnabled = lists['alloc_dir.mounts'] !== 'false';
     this.#secrets = new SecretsMounts({ allocations: this.allocRoot, isEnabled }, deps);
     const above = [dataFolder, stateFolder].filter((path) => path !== undefined);
-    this.folders = new DiskAllocFolders(parents, { above, secrets: this.#secrets });
+    this.folders = new DiskAllocDirs(parents, { above, secrets: this.#secrets });
   }
 
   /** Path of an entry in the state directory; `undefined` if the node is transient. */

@@ -11,18 +11,18 @@ const MAX_TTL_MS = 2 ** 31 - 1;
  */
 export function checkHeartbeatReply(server: string, reply: HeartbeatReply): HeartbeatReply {
   const { firstHeartbeatWithinMs = 0, heartbeatTtlMs, nodeCount, region, servers } = reply;
-  const demand = (field: keyof HeartbeatReply, holds: boolean): void => {
+  const check = (field: keyof HeartbeatReply, holds: boolean): void => {
     if (holds) return;
     throw clientError(
       { code: 'CLIENT_REPLY_INVALID', server, field },
       `reply of server ${server} has an invalid ${field}: ${JSON.stringify(reply[field])}`,
     );
   };
-  demand('heartbeatTtlMs', Number.isFinite(heartbeatTtlMs) && heartbeatTtlMs >= 1 && heartbeatTtlMs <= MAX_TTL_MS);
-  demand('firstHeartbeatWithinMs', firstHeartbeatWithinMs >= 0 && firstHeartbeatWithinMs <= MAX_TTL_MS);
-  demand('nodeCount', Number.isSafeInteger(nodeCount) && nodeCount >= 0);
-  demand('servers', Array.isArray(servers));
-  demand('region', region === undefined || isStamp(region));
+  check('heartbeatTtlMs', Number.isFinite(heartbeatTtlMs) && heartbeatTtlMs >= 1 && heartbeatTtlMs <= MAX_TTL_MS);
+  check('firstHeartbeatWithinMs', firstHeartbeatWithinMs >= 0 && firstHeartbeatWithinMs <= MAX_TTL_MS);
+  check('nodeCount', Number.isSafeInteger(nodeCount) && nodeCount >= 0);
+  check('servers', Array.isArray(servers));
+  check('region', region === undefined || isStamp(region));
   return { ...reply, servers: servers.filter(isAddress) };
 }
 

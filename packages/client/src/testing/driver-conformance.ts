@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunningTask, TaskDriver, TaskStart } from '../drivers/task-driver.js';
 
-/** A driver under test, and an empty folder for one task. */
+/** A driver under test, and an empty directory for one task. */
 export interface DriverPlace {
   /** Creates a new instance of the driver. Called again to simulate a restart of the agent. */
   create(): TaskDriver;
@@ -27,7 +27,7 @@ export interface DriverPlace {
 export interface DriverCase {
   /** The requirement as a sentence. */
   readonly title: string;
-  /** Rejects if the requirement is not met. Each case needs a folder of its own. */
+  /** Rejects if the requirement is not met. Each case needs a directory of its own. */
   readonly run: (place: DriverPlace) => Promise<void>;
 }
 

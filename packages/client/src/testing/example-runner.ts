@@ -10,7 +10,7 @@ import { EXAMPLE_NODE } from './example-node.js';
 import { FakeSigner } from './fake-signer.js';
 import { FakeTaskDriver } from './fake-task-driver.js';
 import { FixedRandom } from './fixed-random.js';
-import { MemoryAllocFolders } from './memory-alloc-folders.js';
+import { MemoryAllocDirs } from './memory-alloc-dirs.js';
 import { textFiles } from './text-files.js';
 
 /** A node that only offers its own network. */
@@ -39,7 +39,7 @@ export const createRunner = (
     boot?: string;
   } = {},
 ) => {
-  const folders = new MemoryAllocFolders();
+  const folders = new MemoryAllocDirs();
   const signer = new FakeSigner();
   const logger = new RecordingLogger();
   const statuses: string[] = [];

@@ -5,7 +5,7 @@ import { Deferred, silentLogger } from '@steppe/runtime';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EphemeralDisks } from '../alloc-fs/disk/ephemeral-disks.js';
-import { DiskAllocFolders } from '../alloc-fs/alloc-folders.js';
+import { DiskAllocDirs } from '../alloc-fs/alloc-dirs.js';
 import type { UntimedEvent } from '../task-events.js';
 import { TASK_EVENTS } from '../task-events.js';
 import type { DiskServers } from '../servers/disk-link.js';
@@ -136,8 +136,8 @@ export class HandoverCluster {
     this.#agents.delete(node);
   }
 
-  folders(node: string): DiskAllocFolders {
-    return new DiskAllocFolders(join(this.#base, node));
+  folders(node: string): DiskAllocDirs {
+    return new DiskAllocDirs(join(this.#base, node));
   }
 
   /** Takes the steps of a runner up to the start of its tasks. */

@@ -7,7 +7,7 @@ import type { AllocationHook } from '../hooks/allocation-hook.js';
 import type { AllocLink } from '../servers/alloc-link.js';
 import { ServerCaller } from '../servers/server-caller.js';
 import { ServerList } from '../servers/server-list.js';
-import { MemoryAllocFolders } from './memory-alloc-folders.js';
+import { MemoryAllocDirs } from './memory-alloc-dirs.js';
 import { MemoryAllocStore } from './memory-alloc-store.js';
 import { textFiles } from './text-files.js';
 
@@ -41,7 +41,7 @@ export class SimulatedNode {
       {
         ...deps,
         drivers: new Map(drivers.map((driver) => [driver.name, driver])),
-        folders: new MemoryAllocFolders(),
+        folders: new MemoryAllocDirs(),
         networks: { own: undefined, bridge: {}, hasHostNetworks: false },
         read: textFiles({}),
         store: new MemoryAllocStore(),

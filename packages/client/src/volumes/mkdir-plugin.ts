@@ -10,15 +10,15 @@ const DEFAULT_MODE = 0o700;
 export class MkdirPlugin implements VolumePlugin {
   readonly id = 'mkdir';
   readonly version = '0.0.1';
-  readonly #folder: string;
+  readonly #directory: string;
 
-  /** @param folder - contains all volumes */
-  constructor(folder: string) {
-    this.#folder = folder;
+  /** @param directory - contains all volumes */
+  constructor(directory: string) {
+    this.#directory = directory;
   }
 
   async create({ id, parameters }: StoredVolume) {
-    const path = join(this.#folder, id);
+    const path = join(this.#directory, id);
     const { mode, uid, gid } = settingsOf(parameters);
     await mkdir(path, { recursive: true });
     await chmod(path, mode);
@@ -27,7 +27,7 @@ export class MkdirPlugin implements VolumePlugin {
   }
 
   async delete({ id }: StoredVolume): Promise<void> {
-    await rm(join(this.#folder, id), { recursive: true, force: true });
+    await rm(join(this.#directory, id), { recursive: true, force: true });
   }
 }
 

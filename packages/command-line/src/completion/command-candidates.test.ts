@@ -10,7 +10,7 @@ const FLAGS = {
   level: { kind: 'string', oneOf: ['info', 'warn', 'error'], usage: '' },
   job: { kind: 'strings', value: 'job', usage: '' },
   count: { kind: 'int', usage: '' },
-  'data-dir': { kind: 'string', value: 'folder', usage: '' },
+  'data-dir': { kind: 'string', value: 'directory', usage: '' },
 } as const satisfies FlagTable;
 
 const JOBS = ['web', 'web-2', '-odd'];
@@ -63,19 +63,19 @@ describe('arguments', () => {
 });
 
 describe('paths', () => {
-  let folder: string;
+  let directory: string;
   beforeAll(() => {
-    folder = mkdtempSync(join(tmpdir(), 'steppe-paths-'));
-    for (const name of ['web.hcl', 'my job.hcl', '.hidden']) writeFileSync(join(folder, name), '');
-    mkdirSync(join(folder, 'jobs'));
-    symlinkSync('jobs', join(folder, 'linked'));
-    symlinkSync('nothing', join(folder, 'broken'));
+    directory = mkdtempSync(join(tmpdir(), 'steppe-paths-'));
+    for (const name of ['web.hcl', 'my job.hcl', '.hidden']) writeFileSync(join(directory, name), '');
+    mkdirSync(join(directory, 'jobs'));
+    symlinkSync('jobs', join(directory, 'linked'));
+    symlinkSync('nothing', join(directory, 'broken'));
   });
-  afterAll(() => rmSync(folder, { recursive: true }));
+  afterAll(() => rmSync(directory, { recursive: true }));
 
-  const inFolder = async (takes: string, ...typed: readonly string[]) =>
-    (await complete(takes, ...typed.map((word) => word.replace('DIR', folder))))
-      .map((path) => path.replace(folder, 'DIR'))
+  const inDirectory = async (takes: string, ...typed: readonly string[]) =>
+    (await complete(takes, ...typed.map((word) => word.replace('DIR', directory))))
+      .map((path) => path.replace(directory, 'DIR'))
       .toSorted();
 
   test.each([
@@ -85,6 +85,6 @@ describe('paths', () => {
     ['', ['-data-dir', 'DIR/'], ['DIR/jobs/', 'DIR/linked/']],
     ['', ['-data-dir=DIR/j'], ['-data-dir=DIR/jobs/']],
   ])('%s: %j can become %j', async (takes, typed, candidates) => {
-    expect(await inFolder(takes, ...typed)).toEqual(candidates);
+    expect(await inDirectory(takes, ...typed)).toEqual(candidates);
   });
 });

@@ -50,7 +50,7 @@ test.each([
   expect(await answer(line, {}, args)).toBe(lines.map((text) => `${text}\n`).join(''));
 });
 
-test('a single folder comes with its content in bash, which would go on to the next word otherwise', async () => {
+test('a single directory comes with its content in bash, which would go on to the next word otherwise', async () => {
   expect(await answer('steppe sh')).toBe('ship/\nship/a\n');
 });
 

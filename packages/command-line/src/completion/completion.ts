@@ -36,10 +36,10 @@ async function foundFor(
   candidates: Candidates,
 ): Promise<readonly string[]> {
   const found = await candidates(line);
-  const [folder = ''] = found;
-  if (shell !== undefined || found.length !== 1 || !folder.endsWith('/')) return found;
+  const [directory = ''] = found;
+  if (shell !== undefined || found.length !== 1 || !directory.endsWith('/')) return found;
   // Bash appends a space after a single candidate, so it also gets the entries of the directory.
-  return [folder, ...(await candidates({ ...line, word: folder }))];
+  return [directory, ...(await candidates({ ...line, word: directory }))];
 }
 
 /** @param replaced - the end of the typed word that the shell replaces, which can start after a `=` or `:` */

@@ -3,32 +3,32 @@ import type { Dirent } from 'node:fs';
 import { join } from 'node:path';
 
 /**
- * Paths that start with `start`; folders end in a slash. Hidden files only appear when their dot has been typed.
- * @param home - folder for which a leading `~/` stands
+ * Paths that start with `start`; directories end in a slash. Hidden files only appear when their dot has been typed.
+ * @param home - directory for which a leading `~/` stands
  */
 export function fileNames(
   start: string,
   { home, onlyFolders = false }: { readonly home: string; readonly onlyFolders?: boolean },
 ): readonly string[] {
   const cut = start.lastIndexOf('/') + 1;
-  const folder = start.slice(0, cut);
+  const directory = start.slice(0, cut);
   const name = start.slice(cut);
-  const path = folder.startsWith('~/') ? join(home, folder.slice(2)) : folder === '' ? '.' : folder;
+  const path = directory.startsWith('~/') ? join(home, directory.slice(2)) : directory === '' ? '.' : directory;
   return entriesOf(path)
     .filter((entry) => entry.name.startsWith(name) && (name !== '' || !entry.name.startsWith('.')))
-    .map((entry) => (isFolder(path, entry) ? `${folder}${entry.name}/` : `${folder}${entry.name}`))
+    .map((entry) => (isDirectory(path, entry) ? `${directory}${entry.name}/` : `${directory}${entry.name}`))
     .filter((found) => !onlyFolders || found.endsWith('/'));
 }
 
-function entriesOf(folder: string): readonly Dirent[] {
+function entriesOf(directory: string): readonly Dirent[] {
   try {
-    return readdirSync(folder, { withFileTypes: true });
+    return readdirSync(directory, { withFileTypes: true });
   } catch {
     return [];
   }
 }
 
-function isFolder(parent: string, entry: Dirent): boolean {
+function isDirectory(parent: string, entry: Dirent): boolean {
   if (!entry.isSymbolicLink()) return entry.isDirectory();
   return statSync(join(parent, entry.name), { throwIfNoEntry: false })?.isDirectory() ?? false;
 }

@@ -1,7 +1,7 @@
 import { errorMessage } from '@steppe/values';
 import { existsSync, mkdirSync, rmSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { InstalledProgram, Shell, UserFolders } from './shells.js';
+import type { InstalledProgram, Shell, UserDirs } from './shells.js';
 import { SHELLS } from './shells.js';
 import { addLine, hasLine, removeLines } from './start-up-file.js';
 
@@ -13,13 +13,13 @@ interface Outcome {
 }
 
 /** Changes one shell. @returns a sentence about it; `undefined` if the user does not have the shell */
-type Change = (shell: Shell, program: InstalledProgram, folders: UserFolders) => string | undefined;
+type Change = (shell: Shell, program: InstalledProgram, directories: UserDirs) => string | undefined;
 
 /** @param args - `-autocomplete-install` or `-autocomplete-uninstall` */
 export function changeCompletion(
   [flag = '', stray]: readonly string[],
   program: InstalledProgram,
-  folders: UserFolders,
+  directories: UserDirs,
 ): Outcome {
   if (stray !== undefined) return { code: 1, out: '', error: `${flag} takes no arguments, got ${stray}\n` };
   const change = flag.endsWith('-uninstall') ? uninstall : install;
@@ -27,20 +27,20 @@ export function changeCompletion(
   const failed: string[] = [];
   for (const shell of SHELLS) {
     try {
-      const sentence = change(shell, program, folders);
+      const sentence = change(shell, program, directories);
       if (sentence !== undefined) told.push(`${sentence}\n`);
     } catch (error) {
       failed.push(`${shell.name}: ${errorMessage(error)}\n`);
     }
   }
   if (told.length + failed.length === 0) {
-    failed.push(`found no startup file for ${SHELLS.map(({ name }) => name).join(', ')} in ${folders.home}\n`);
+    failed.push(`found no startup file for ${SHELLS.map(({ name }) => name).join(', ')} in ${directories.home}\n`);
   }
   return { code: failed.length === 0 ? 0 : 1, out: told.join(''), error: failed.join('') };
 }
 
-const install: Change = (shell, program, folders) => {
-  const places = shell.places(folders, program.name);
+const install: Change = (shell, program, directories) => {
+  const places = shell.places(directories, program.name);
   const place = places.find(({ sign }) => existsSync(sign));
   if (place === undefined) return undefined;
   const { file } = place;
@@ -53,8 +53,8 @@ const install: Change = (shell, program, folders) => {
   return `installed in ${file}; takes effect in new shells`;
 };
 
-const uninstall: Change = (shell, program, folders) => {
-  const places = shell.places(folders, program.name).filter(({ sign }) => existsSync(sign));
+const uninstall: Change = (shell, program, directories) => {
+  const places = shell.places(directories, program.name).filter(({ sign }) => existsSync(sign));
   const [first] = places;
   if (first === undefined) return undefined;
   const changed = places.filter(({ file }) => removeFrom(file, program));

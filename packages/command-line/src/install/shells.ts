@@ -9,12 +9,12 @@ export interface InstalledProgram {
   readonly command: readonly string[];
 }
 
-/** Folders of a user. */
-export interface UserFolders {
+/** Directories of a user. */
+export interface UserDirs {
   readonly home: string;
-  /** `XDG_CONFIG_HOME`; default `.config` in the home folder. */
+  /** `XDG_CONFIG_HOME`; default `.config` in the home directory. */
   readonly config?: string | undefined;
-  /** `ZDOTDIR`; default the home folder. */
+  /** `ZDOTDIR`; default the home directory. */
   readonly zsh?: string | undefined;
 }
 
@@ -22,7 +22,7 @@ export interface UserFolders {
 export interface Shell {
   readonly name: string;
   /** Candidate startup files. The line goes into the first one that the shell reads. */
-  readonly places: (folders: UserFolders, program: string) => readonly Place[];
+  readonly places: (directories: UserDirs, program: string) => readonly Place[];
   readonly line: (program: InstalledProgram) => string;
 }
 
@@ -33,7 +33,10 @@ interface Place {
 }
 
 const commandOf = ({ command }: InstalledProgram): string => command.map(shellWord).join(' ');
-const startUpFile = (folder: string, name: string): Place => ({ file: join(folder, name), sign: join(folder, name) });
+const startUpFile = (directory: string, name: string): Place => ({
+  file: join(directory, name),
+  sign: join(directory, name),
+});
 
 export const SHELLS: readonly Shell[] = [
   {
@@ -44,7 +47,7 @@ export const SHELLS: readonly Shell[] = [
   {
     name: 'zsh',
     places: ({ home, zsh = home }) => [startUpFile(zsh, '.zshrc')],
-    // zsh keeps the beginning of a word up to its last `/` or `=`, and quotes the candidates. No space follows a folder.
+    // zsh keeps the beginning of a word up to its last `/` or `=`, and quotes the candidates. No space follows a directory.
     line: (program) => {
       const { name } = program;
       const call = `COMP_SHELL=zsh COMP_LINE=$line ${commandOf(program)} ${name} "$PREFIX" 2>/dev/null`;

@@ -33,8 +33,12 @@ export async function answerShell(
   }
   if (!/^--?autocomplete-(un)?install$/.test(args[0] ?? '')) return undefined;
   const program = { name, command: commandOf(process) };
-  const folders = { home: homedir(), config: env['XDG_CONFIG_HOME'] || undefined, zsh: env['ZDOTDIR'] || undefined };
-  const { code, out, error } = changeCompletion(args, program, folders);
+  const directories = {
+    home: homedir(),
+    config: env['XDG_CONFIG_HOME'] || undefined,
+    zsh: env['ZDOTDIR'] || undefined,
+  };
+  const { code, out, error } = changeCompletion(args, program, directories);
   await written(stdout, out);
   await written(stderr, error);
   return code;

@@ -32,7 +32,7 @@ const VAULT_FLAGS = {
   'vault-address': { kind: 'string', usage: 'address of Vault' },
   'vault-allow-unauthenticated': { kind: 'bool', usage: 'no effect' },
   'vault-ca-file': { kind: 'string', value: 'file', usage: 'PEM file of the CA that signed Vault’s certificate' },
-  'vault-ca-path': { kind: 'string', value: 'folder', usage: 'folder of PEM files of CAs' },
+  'vault-ca-path': { kind: 'string', value: 'directory', usage: 'directory of PEM files of CAs' },
   'vault-cert-file': { kind: 'string', value: 'file', usage: 'PEM file of the certificate for Vault' },
   'vault-create-from-role': { kind: 'string', usage: 'no effect' },
   'vault-enabled': { kind: 'bool', usage: 'use Vault' },

@@ -4,23 +4,23 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { diskFiles } from './config-files.js';
 
-let folder: string;
+let directory: string;
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'steppe-config-'));
-  writeFileSync(join(folder, 'a.hcl'), 'region = "north"');
-  symlinkSync(join(folder, 'a.hcl'), join(folder, 'b.hcl'));
-  mkdirSync(join(folder, 'inner'));
+  directory = mkdtempSync(join(tmpdir(), 'steppe-config-'));
+  writeFileSync(join(directory, 'a.hcl'), 'region = "north"');
+  symlinkSync(join(directory, 'a.hcl'), join(directory, 'b.hcl'));
+  mkdirSync(join(directory, 'inner'));
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-test('lists files and links to files, but not folders', () => {
-  expect(diskFiles.listFiles(folder).toSorted()).toEqual(['a.hcl', 'b.hcl']);
-  expect(diskFiles.isFolder(folder)).toBe(true);
-  expect(diskFiles.readFile(join(folder, 'b.hcl'))).toBe('region = "north"');
+test('lists files and links to files, but not directories', () => {
+  expect(diskFiles.listFiles(directory).toSorted()).toEqual(['a.hcl', 'b.hcl']);
+  expect(diskFiles.isFolder(directory)).toBe(true);
+  expect(diskFiles.readFile(join(directory, 'b.hcl'))).toBe('region = "north"');
 });
 
 test('reads a file in any Unicode encoding and rejects others', () => {
-  const path = join(folder, 'saved.conf');
+  const path = join(directory, 'saved.conf');
   writeFileSync(path, '\ufeffname = "Zoë"\r\n', 'utf16le');
   expect(diskFiles.readFile(path)).toBe('name = "Zoë"\n');
   writeFileSync(path, 'name = "Zo\u00eb"\n', 'latin1');
@@ -29,9 +29,9 @@ test('reads a file in any Unicode encoding and rejects others', () => {
 });
 
 test('errors name the system call and the path, as in Nomad', () => {
-  const missing = join(folder, 'none');
+  const missing = join(directory, 'none');
   expect(() => diskFiles.isFolder(missing)).toThrow(`stat ${missing}: no such file or directory`);
   expect(() => diskFiles.readFile(missing)).toThrow(`open ${missing}: no such file or directory`);
   expect(() => diskFiles.isFolder('http://127.0.0.1/agent.hcl')).toThrow('this is a URL, but only files can be read');
-  expect(() => diskFiles.readFile(folder)).toThrow(`open ${folder}: is a directory`);
+  expect(() => diskFiles.readFile(directory)).toThrow(`open ${directory}: is a directory`);
 });

@@ -5,8 +5,8 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 export interface ConfigFiles {
   /** Returns the text without a byte order mark, in any Unicode encoding. */
   readFile(path: string): string;
-  /** Names of the regular files directly inside a folder. */
-  listFiles(folder: string): readonly string[];
+  /** Names of the regular files directly inside a directory. */
+  listFiles(directory: string): readonly string[];
   isFolder(path: string): boolean;
 }
 
@@ -16,9 +16,9 @@ export interface ConfigFiles {
  */
 export const diskFiles: ConfigFiles = {
   readFile: (path) => told('open', path, () => decodeText(readFileSync(path))),
-  listFiles: (folder) =>
-    told('open', folder, () =>
-      readdirSync(folder, { withFileTypes: true })
+  listFiles: (directory) =>
+    told('open', directory, () =>
+      readdirSync(directory, { withFileTypes: true })
         .filter((entry) => entry.isFile() || entry.isSymbolicLink())
         .map((entry) => entry.name),
     ),

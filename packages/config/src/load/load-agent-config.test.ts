@@ -65,7 +65,7 @@ describe('sources', () => {
     expect(config.files).toEqual(['/a.hcl', '/b.hcl']);
   });
 
-  test('reads the hcl and json files directly inside a folder in byte order, except editors’ temporary files', () => {
+  test('reads the hcl and json files directly inside a directory in byte order, except editors’ temporary files', () => {
     const files = {
       '/etc/b.hcl': 'name = "b"',
       '/etc/a.json': '{"name": "a", "region": "r"}',
@@ -82,7 +82,7 @@ describe('sources', () => {
     expect(warnings).toEqual([]);
   });
 
-  test('one invalid file in a folder fails the load; without it, the others apply', () => {
+  test('one invalid file in a directory fails the load; without it, the others apply', () => {
     const good = { '/etc/a.hcl': 'name = "a"', '/etc/c.hcl': 'region = "c"' };
     const args = ['-dev', '-config=/etc'];
     expect(() => load({ args, files: { ...good, '/etc/b.hcl': 'name = ' } })).toThrow(
@@ -91,7 +91,7 @@ describe('sources', () => {
     expect(load({ args, files: good }).config).toMatchObject({ name: 'a', region: 'c' });
   });
 
-  test('accepts any file extension; a folder without files is a warning', () => {
+  test('accepts any file extension; a directory without files is a warning', () => {
     expect(loadText('region = "x"', '/conf').config.region).toBe('x');
     expect(loadText('\ufeffregion = "y"').config.region).toBe('y');
     const { warnings } = load({ args: ['-dev', '-config=/empty'], files: { '/empty/readme.txt': '' } });

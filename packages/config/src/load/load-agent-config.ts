@@ -44,7 +44,7 @@ export function withSettings(config: AgentConfig, settings: Layer): AgentConfig 
 
 /**
  * Loads the configuration of an agent. Merges the defaults (including those of dev mode with `-dev`), the environment,
- * files and folders in order, and flags, then resolves addresses and validates the result.
+ * files and directories in order, and flags, then resolves addresses and validates the result.
  * @throws every code of this package
  */
 export function loadAgentConfig(

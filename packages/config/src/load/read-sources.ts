@@ -18,8 +18,8 @@ export interface ReadSources {
 }
 
 /**
- * Reads files and folders in the given order. From a folder, reads the `*.hcl` and `*.json` files directly inside in byte
- * order of their names, except editors' temporary files; a folder without any causes a warning.
+ * Reads files and directories in the given order. From a directory, reads the `*.hcl` and `*.json` files directly inside in byte
+ * order of their names, except editors' temporary files; a directory without any causes a warning.
  * @throws CONFIG_UNREADABLE, CONFIG_FILE_INVALID naming path and file; the cause names line and key
  */
 export function readSources(paths: readonly string[], files: ConfigFiles): ReadSources {

@@ -4,7 +4,7 @@ import type { ConfigFiles } from '../load/config-files.js';
 import type { LoadedConfig } from '../load/load-agent-config.js';
 import { loadAgentConfig } from '../load/load-agent-config.js';
 
-/** In-memory files by absolute path. A path is a folder if other paths are below it. */
+/** In-memory files by absolute path. A path is a directory if other paths are below it. */
 function memoryFiles(texts: Readonly<Record<string, string>>): ConfigFiles {
   const paths = Object.keys(texts);
   const missing = (path: string): Error => new Error(`open ${path}: no such file or directory`);
@@ -14,10 +14,10 @@ function memoryFiles(texts: Readonly<Record<string, string>>): ConfigFiles {
       if (text === undefined) throw missing(path);
       return text;
     },
-    listFiles: (folder) =>
+    listFiles: (directory) =>
       paths
-        .filter((path) => path.startsWith(`${folder}/`))
-        .map((path) => path.slice(folder.length + 1))
+        .filter((path) => path.startsWith(`${directory}/`))
+        .map((path) => path.slice(directory.length + 1))
         .filter((name) => name !== '' && !name.includes('/')),
     isFolder: (path) => {
       if (paths.some((other) => other.startsWith(`${path}/`))) return true;

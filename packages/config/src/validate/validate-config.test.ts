@@ -56,7 +56,7 @@ describe('rejects', () => {
       'Must specify "data_dir" config option or "data-dir" CLI flag',
     ],
     [
-      'a client without any folder',
+      'a client without any directory',
       () => start('client { enabled = true }'),
       'Must specify the state, alloc-dir, alloc-mounts-dir and plugin-dir if data-dir is omitted.',
     ],
@@ -146,7 +146,7 @@ describe('rejects', () => {
     expect(load_).toThrow(message);
   });
 
-  test('a client may omit data_dir if it has every other folder', () => {
+  test('a client may omit data_dir if it has every other directory', () => {
     const { config } = start(
       'client { enabled = true state_dir = "/s" alloc_dir = "/a" alloc_mounts_dir = "/m" }\nplugin_dir = "/p"',
     );

@@ -32,7 +32,7 @@ const RULES: readonly Rule[] = [
   ({ region }) => (region.includes('\0') ? ['region', 'Region contains invalid characters'] : undefined),
   ({ datacenter }) =>
     /[\0*]/.test(datacenter) ? ['datacenter', "Datacenter contains invalid characters (null or '*')"] : undefined,
-  (config) => relativeFolder(config),
+  (config) => relativeDir(config),
   ({ server, dataDir, devMode }) =>
     server.enabled && dataDir === '' && !devMode
       ? ['data_dir', 'Must specify "data_dir" config option or "data-dir" CLI flag']
@@ -149,15 +149,15 @@ export function configWarnings(config: AgentConfig): readonly string[] {
   return ofKeys === undefined ? warnings : [...warnings, ofKeys];
 }
 
-function relativeFolder({ dataDir, pluginDir, client }: AgentConfig): readonly [string, string] | undefined {
-  const folders: readonly (readonly [key: string, name: string, path: string])[] = [
+function relativeDir({ dataDir, pluginDir, client }: AgentConfig): readonly [string, string] | undefined {
+  const directories: readonly (readonly [key: string, name: string, path: string])[] = [
     ['data_dir', 'data-dir', dataDir],
     ['plugin_dir', 'plugin-dir', pluginDir],
     ['client.alloc_dir', 'alloc-dir', client.allocDir],
     ['client.alloc_mounts_dir', 'alloc-mounts-dir', client.allocMountsDir],
     ['client.state_dir', 'state-dir', client.stateDir],
   ];
-  const relative = folders.find(([, , path]) => path !== '' && !isAbsolute(path));
+  const relative = directories.find(([, , path]) => path !== '' && !isAbsolute(path));
   return relative && [relative[0], `${relative[1]} must be given as an absolute path: got ${relative[2]}`];
 }
 

@@ -38,12 +38,12 @@ export function engineEndpoint(
   { endpoint, tls }: EndpointSettings,
   { environment, fallback, readFile }: EndpointContext,
 ): EngineEndpoint {
-  const folder = environment['DOCKER_CERT_PATH'] ?? '';
+  const directory = environment['DOCKER_CERT_PATH'] ?? '';
   const isSet = endpoint !== '';
   const text = isSet ? endpoint : (environment['DOCKER_HOST'] ?? '') || fallback;
-  const isVerified = !isSet && (environment['DOCKER_TLS_VERIFY'] ?? '') !== '' && folder !== '';
+  const isVerified = !isSet && (environment['DOCKER_TLS_VERIFY'] ?? '') !== '' && directory !== '';
   const ofEnvironment = isVerified
-    ? { ca: join(folder, 'ca.pem'), cert: join(folder, 'cert.pem'), key: join(folder, 'key.pem') }
+    ? { ca: join(directory, 'ca.pem'), cert: join(directory, 'cert.pem'), key: join(directory, 'key.pem') }
     : { ca: '', cert: '', key: '' };
   const files = Object.entries(isSet ? tls : ofEnvironment).filter(([, path]) => path !== '');
   const read = ([name, path]: readonly [string, string]): readonly [string, Buffer] => {

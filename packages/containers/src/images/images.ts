@@ -84,7 +84,7 @@ export class Images {
   }
 
   /** Finds or pulls the image of pause containers. @returns its id */
-  async demandInfra(signal?: AbortSignal): Promise<string> {
+  async requireInfra(signal?: AbortSignal): Promise<string> {
     const { infraImage: image, infraImagePullTimeoutMs } = this.#plugin;
     const found = await this.#deps.engine.image(image);
     if (found !== undefined) return found;

@@ -46,7 +46,7 @@ export class EngineGroupNetworks implements GroupNetworks {
       return networkOf(existing, request);
     }
     if (request.mode === 'bridge') await this.#makeBridge(request.bridge);
-    const imageId = await this.#deps.images.demandInfra(request.signal);
+    const imageId = await this.#deps.images.requireInfra(request.signal);
     this.#deps.collector.use(imageId, name);
     this.#imagesInUse.set(name, imageId);
     const attempts = this.#plugin.containerExistsAttempts;

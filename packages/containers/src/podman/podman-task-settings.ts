@@ -4,7 +4,7 @@ import type { Fields } from '../engine/fields.js';
 import { containersError } from '../errors.js';
 import { SettingsReader } from '../settings/settings-reader.js';
 import type { TaskSettings } from '../settings/task-settings.js';
-import { demandValid, plainTaskSettings } from '../settings/task-settings.js';
+import { assertValid, plainTaskSettings } from '../settings/task-settings.js';
 
 export interface PodmanTaskContext {
   readonly allocId: string;
@@ -24,7 +24,7 @@ export function readPodmanTaskSettings(config: Fields, context: PodmanTaskContex
   const unsupported = UNSUPPORTED.find((name) => reader.has(name));
   if (unsupported !== undefined) throw invalid(`setting ${JSON.stringify(unsupported)} is not supported`);
   const settings = settingsFrom(reader, context);
-  demandValid('podman', reader.problems());
+  assertValid('podman', reader.problems());
   return settings;
 }
 

@@ -56,7 +56,7 @@ export function containerRequest(input: ContainerRequestInput): ContainerRequest
   const { task, surroundings, settings, plugin, machine, sources } = input;
   const { taskFolder, resources } = task;
   const files: FileContext = { taskFolder, folders: surroundings.folders, volumes: plugin.volumes, sources };
-  demandAllowed(settings, plugin);
+  assertAllowed(settings, plugin);
   requireHostAccess(settings, plugin);
   requireFewMounts(settings.volumes.length + settings.mounts.length + surroundings.mounts.length);
   const network = containerNetwork(settings, surroundings);
@@ -127,7 +127,7 @@ export function containerRequest(input: ContainerRequestInput): ContainerRequest
   };
 }
 
-function demandAllowed(settings: TaskSettings, plugin: PluginSettings): void {
+function assertAllowed(settings: TaskSettings, plugin: PluginSettings): void {
   const { isolation, privileged, runtime } = settings;
   if (isolation !== '') {
     const mode = JSON.stringify(isolation);

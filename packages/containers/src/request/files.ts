@@ -5,7 +5,7 @@ import { startRefused } from '../errors.js';
 import type { MountSettings, TaskSettings } from '../settings/task-settings.js';
 import type { MountSource, MountSources } from './mount-sources.js';
 
-/** Where a task's folders are, and what it may mount from the node. */
+/** Where a task's directories are, and what it may mount from the node. */
 export interface FileContext {
   readonly taskFolder: string;
   readonly folders: AllocContext['folders'];
@@ -46,7 +46,7 @@ export const bindMount = (source: string, target: string, { readOnly }: { readon
   BindOptions: { Propagation: 'private' },
 });
 
-/** The task's own folders and its `volumes`. @throws DRIVER_START_REFUSED */
+/** The task's own directories and its `volumes`. @throws DRIVER_START_REFUSED */
 export function binds(
   { volumes, volumeDriver }: Pick<TaskSettings, 'volumes' | 'volumeDriver'>,
   context: FileContext,
@@ -143,7 +143,7 @@ export const devices = (blocks: TaskSettings['devices']): readonly object[] =>
     };
   });
 
-/** Resolves a path relative to the task's folder. */
+/** Resolves a path relative to the task's directory. */
 function hostPath(source: MountSource, { taskFolder, sources, volumes }: FileContext): string {
   const path = resolve(taskFolder, source.path);
   recordMountedFile(taskFolder, path);

@@ -18,13 +18,13 @@ import { MountSources } from './mount-sources.js';
 
 const mayMount = process.getuid?.() === 0 && spawnSync('unshare', ['--mount', 'true']).status === 0;
 
-let folder = '';
+let dir = '';
 let taskFolder = '';
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'steppe-sources-'));
-  ({ taskFolder } = exampleTask(folder));
+  dir = mkdtempSync(join(tmpdir(), 'steppe-sources-'));
+  ({ taskFolder } = exampleTask(dir));
 });
-afterEach(() => removeDirectory(folder));
+afterEach(() => removeDirectory(dir));
 
 const at = (path: string): string => resolve(taskFolder, path);
 const sourceOf = (path: string, isWritable = true) => ({ path: at(path), shown: path, isWritable, create: true });
@@ -41,11 +41,11 @@ test.each(['.', '..', 'local/up', 'local/out', 'local/out/new', 'local/colon', '
   '%s cannot be mounted',
   (path) => {
     symlinkSync('..', at('local/up'));
-    symlinkSync(folder, at('local/out'));
+    symlinkSync(dir, at('local/out'));
     mkdirSync(at('local/out:/x'), { recursive: true });
     symlinkSync('out:/x', at('local/colon'));
     expect(() => withoutPins(path, false)).toThrow('volumes are not enabled; cannot mount host path');
-    expect([readdirSync(folder).length, readdirSync(at('..')).length]).toEqual([1, 2]);
+    expect([readdirSync(dir).length, readdirSync(at('..')).length]).toEqual([1, 2]);
   },
 );
 
@@ -54,7 +54,7 @@ const testOnLinux = skipUnless(test, process.platform === 'linux', 'needs Linux'
 const testWithNamespaces = skipUnless(test, mayMount, 'needs root and namespaces');
 
 describe('beside another task', () => {
-  beforeEach(() => void exampleTask(folder, {}, { taskName: 'other' }));
+  beforeEach(() => void exampleTask(dir, {}, { taskName: 'other' }));
 
   testOnLinux('a path that it can replace needs a pin', () => {
     expect(['../alloc', 'local/site'].map((path) => withoutPins(path))).toEqual([at('../alloc'), at('local/site')]);

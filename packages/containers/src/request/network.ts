@@ -35,12 +35,12 @@ export function containerNetwork(settings: TaskSettings, surroundings: AllocCont
 
 function endpointConfig(settings: TaskSettings, mode: string): object | undefined {
   const { networkAliases, ipv4Address, ipv6Address, macAddress } = settings;
-  const demand = (name: string, value: string, isValid: (text: string) => boolean): void => {
+  const check = (name: string, value: string, isValid: (text: string) => boolean): void => {
     if (value !== '' && !isValid(value)) throw startRefused(`failed to parse ${name} ${JSON.stringify(value)}`);
   };
-  demand('ipv4_address', ipv4Address, isIPv4);
-  demand('ipv6_address', ipv6Address, isIPv6);
-  demand('mac_address', macAddress, (text) => MAC.test(text));
+  check('ipv4_address', ipv4Address, isIPv4);
+  check('ipv6_address', ipv6Address, isIPv6);
+  check('mac_address', macAddress, (text) => MAC.test(text));
   if (networkAliases.length === 0 && [ipv4Address, ipv6Address, macAddress].every((text) => text === '')) {
     return undefined;
   }

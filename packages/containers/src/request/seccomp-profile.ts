@@ -8,11 +8,11 @@ import { startRefused } from '../errors.js';
 const MAX_PROFILE_BYTES = 1_024 * 1_024;
 
 /** Reads a profile from the task's allocation, or from the node. @throws DRIVER_START_REFUSED */
-export function seccompProfile(file: string, taskFolder: string): unknown {
+export function seccompProfile(file: string, taskDir: string): unknown {
   const failed = (reason: string) => startRefused(`opening seccomp profile (${file}) failed: ${reason}`);
   let text: string;
   try {
-    text = read(resolve(taskFolder, file), dirname(taskFolder)).toString();
+    text = read(resolve(taskDir, file), dirname(taskDir)).toString();
   } catch (error) {
     throw failed(errorMessage(error));
   }

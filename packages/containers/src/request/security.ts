@@ -7,7 +7,7 @@ import { seccompProfile } from './seccomp-profile.js';
 const OWN_SECCOMP = /^seccomp[=:](?!unconfined$)(.+)$/;
 
 /** @throws DRIVER_START_REFUSED for an option in another form, or an unreadable seccomp profile */
-export const securityOptions = (options: readonly string[], taskFolder: string): readonly string[] =>
+export const securityOptions = (options: readonly string[], taskDir: string): readonly string[] =>
   options.map((option) => {
     if (option !== 'no-new-privileges' && !/[=:]/.test(option)) {
       throw startRefused(`invalid security_opt: ${JSON.stringify(option)}`);
@@ -15,7 +15,7 @@ export const securityOptions = (options: readonly string[], taskFolder: string):
     const file = OWN_SECCOMP.exec(option)?.[1];
     if (file === undefined) return option;
     // Engines expect the profile itself.
-    return `seccomp=${JSON.stringify(seccompProfile(file, taskFolder))}`;
+    return `seccomp=${JSON.stringify(seccompProfile(file, taskDir))}`;
   });
 
 /**

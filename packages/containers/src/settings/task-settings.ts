@@ -11,7 +11,7 @@ export type MountSettings = TaskSettings['mounts'][number];
 export function readTaskSettings(driver: string, config: Fields): TaskSettings {
   const reader = new SettingsReader(config);
   const settings = settingsFrom(reader);
-  demandValid(driver, reader.problems());
+  assertValid(driver, reader.problems());
   return settings;
 }
 
@@ -19,7 +19,7 @@ export function readTaskSettings(driver: string, config: Fields): TaskSettings {
 export const plainTaskSettings = (image: string): TaskSettings => settingsFrom(new SettingsReader({ image }));
 
 /** @throws DRIVER_CONFIG_INVALID in the form in which Nomad reports problems */
-export function demandValid(driver: string, problems: readonly string[]): void {
+export function assertValid(driver: string, problems: readonly string[]): void {
   if (problems.length === 0) return;
   const lines = ['failed to parse config: ', ...problems].map((line) => `\t* ${line}\n`);
   throw containersError(
@@ -44,7 +44,7 @@ interface PodmanOnly {
   readonly memoryReservation: number;
   readonly memorySwap: number;
   readonly memorySwappiness: number | undefined;
-  /** Path of an archive that contains the image, relative to the task's folder; empty for a named image. */
+  /** Path of an archive that contains the image, relative to the task's directory; empty for a named image. */
   readonly archive: string;
   /** Such as `linux/arm64`; empty for the engine's own. */
   readonly platform: string;

@@ -11,14 +11,14 @@ import { EngineClient } from '../engine/engine-client.js';
 import { Engine } from '../engine/engine.js';
 import { containerCommand } from './container-command.js';
 
-let folder = '';
+let directory = '';
 let server: Server;
 /** Bodies of the calls, by path. */
 let bodies: Record<string, unknown> = {};
 /** Whether the engine switches the protocol, as new ones do. */
 let hasUpgrade = true;
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'steppe-exec-'));
+  directory = mkdtempSync(join(tmpdir(), 'steppe-exec-'));
   bodies = {};
   server = createServer((request, answer) => {
     let text = '';
@@ -38,12 +38,12 @@ beforeEach(async () => {
       echo(socket);
     });
   });
-  await new Promise<void>((resolve) => server.listen(join(folder, 'engine.sock'), resolve));
+  await new Promise<void>((resolve) => server.listen(join(directory, 'engine.sock'), resolve));
 });
 afterEach(async () => {
   server.closeAllConnections();
   await new Promise((resolve) => server.close(resolve));
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 /** Returns the input as output, and complains when it ends. */
@@ -62,7 +62,7 @@ function echo(socket: Duplex): void {
 
 async function execute(): Promise<RunningCommand> {
   const clock = new SystemClock();
-  const target = { socketPath: join(folder, 'engine.sock') };
+  const target = { socketPath: join(directory, 'engine.sock') };
   const client = new EngineClient(() => ({ text: 'test', target, apiVersion: '1.41' }), { clock });
   const engine = new Engine(client, { clock });
   return containerCommand('c1', { command: ['cat'], hasTerminal: false }, { engine, clock });

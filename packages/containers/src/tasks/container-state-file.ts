@@ -22,15 +22,15 @@ export interface ContainerRecord {
  * must know about after a crash.
  */
 export class ContainerStateFile {
-  readonly #taskFolder: string;
-  readonly #folder: string;
+  readonly #taskDir: string;
+  readonly #directory: string;
   readonly #driver: string;
   readonly #onUnreadable: ((file: string) => void) | undefined;
 
-  constructor(taskFolder: string, driver: string, onUnreadable?: (file: string) => void) {
+  constructor(taskDir: string, driver: string, onUnreadable?: (file: string) => void) {
     this.#onUnreadable = onUnreadable;
-    this.#taskFolder = taskFolder;
-    this.#folder = recordsDirectory(taskFolder);
+    this.#taskDir = taskDir;
+    this.#directory = recordsDirectory(taskDir);
     this.#driver = driver;
   }
 
@@ -44,10 +44,10 @@ export class ContainerStateFile {
    * container is looked up by name, unless the agent's own records confirm its id.
    */
   importLegacy(knownIds: readonly unknown[]): this {
-    const legacy = (name: string): unknown => readLegacyRecord(this.#taskFolder, basename(this.#path(name)));
+    const legacy = (name: string): unknown => readLegacyRecord(this.#taskDir, basename(this.#path(name)));
     const claimed = recordOf(legacy('container'));
     if (claimed === undefined || this.read() !== undefined) return this;
-    const name = containerName({ taskName: basename(this.#taskFolder), allocId: basename(dirname(this.#taskFolder)) });
+    const name = containerName({ taskName: basename(this.#taskDir), allocId: basename(dirname(this.#taskDir)) });
     const byName = claimed.exit === undefined ? '' : name;
     const logs = legacy('logs');
     if (isFields(logs)) this.#write('logs', logs);
@@ -107,12 +107,12 @@ export class ContainerStateFile {
 
   #create(): string {
     // The records of an allocation that has been removed must not come back.
-    if (existsSync(this.#taskFolder)) mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
-    return this.#folder;
+    if (existsSync(this.#taskDir)) mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
+    return this.#directory;
   }
 
   #path(name: string): string {
-    return join(this.#folder, `${this.#driver}-${name}.json`);
+    return join(this.#directory, `${this.#driver}-${name}.json`);
   }
 }
 

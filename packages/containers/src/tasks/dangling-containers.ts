@@ -12,7 +12,7 @@ export interface DanglingContainersDeps {
   readonly logger: Logger;
 }
 
-const TASK_FOLDERS = ['/alloc', '/local', '/secrets'];
+const TASK_DIRS = ['/alloc', '/local', '/secrets'];
 const UUID_LENGTH = 36;
 
 /** Removes running containers that belong to allocations of this node, but to none that the agent knows. */
@@ -54,6 +54,8 @@ export class DanglingContainers {
 function isOfTask({ labels, mounts, names }: ListedContainer, nodeId: string): boolean {
   // Another agent may use the same engine.
   if ((labels[NODE_LABEL] ?? nodeId) !== nodeId) return false;
-  const hasFolders = TASK_FOLDERS.every((folder) => mounts.includes(folder));
-  return labels[ALLOC_LABEL] !== undefined || (hasFolders && names.some((name) => isUuid(name.slice(-UUID_LENGTH))));
+  const hasDirectories = TASK_DIRS.every((directory) => mounts.includes(directory));
+  return (
+    labels[ALLOC_LABEL] !== undefined || (hasDirectories && names.some((name) => isUuid(name.slice(-UUID_LENGTH))))
+  );
 }

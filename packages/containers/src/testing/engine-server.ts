@@ -21,8 +21,8 @@ export interface EngineServer {
 
 /** Offers an engine on a socket of its own. */
 export async function serveEngine(handle: (call: ReceivedCall) => void): Promise<EngineServer> {
-  const folder = mkdtempSync(join(tmpdir(), 'steppe-engine-'));
-  const socket = join(folder, 'engine.sock');
+  const directory = mkdtempSync(join(tmpdir(), 'steppe-engine-'));
+  const socket = join(directory, 'engine.sock');
   const server = createServer((request, answer) => {
     const chunks: Buffer[] = [];
     request.on('data', (chunk: Buffer) => chunks.push(chunk));
@@ -40,7 +40,7 @@ export async function serveEngine(handle: (call: ReceivedCall) => void): Promise
     close: async () => {
       server.closeAllConnections();
       await new Promise((resolve) => server.close(resolve));
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     },
   };
 }

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 
 export const EXAMPLE_ALLOC = '5e8a1f2c-0000-4000-8000-000000000001';
 
-/** A task with existing folders below `folder`. */
-export function exampleTask(folder: string, config: object = {}, changes: Partial<TaskStart> = {}): TaskStart {
+/** A task with existing directories below `directory`. */
+export function exampleTask(directory: string, config: object = {}, changes: Partial<TaskStart> = {}): TaskStart {
   const taskName = changes.taskName ?? 'main';
-  const allocation = join(folder, EXAMPLE_ALLOC);
+  const allocation = join(directory, EXAMPLE_ALLOC);
   const taskFolder = join(allocation, taskName);
   const folders = {
     allocation,

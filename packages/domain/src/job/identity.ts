@@ -13,7 +13,7 @@ export const IDENTITY_WIRE = wireSchema('WorkloadIdentity', {
   env: always(flag('Env')),
   /** Whether the token is in a file. */
   file: always(flag('File')),
-  /** Path of that file within the task's folder; by default it is in the secrets directory. */
+  /** Path of that file within the task's directory; by default it is in the secrets directory. */
   filepath: always(text('Filepath')),
   serviceName: always(text('ServiceName')),
   /** How long a token is valid; 0 for the lifetime of its allocation. */

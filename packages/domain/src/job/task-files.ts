@@ -2,7 +2,7 @@ import type { WireOf } from '../wire/wire-schema.js';
 import { duration, flag, integer, object, optional, text, textList, textMap, wireSchema } from '../wire/wire-schema.js';
 import { always, named } from '../wire/written-form.js';
 
-/** A file or folder that is downloaded before the task starts. */
+/** A file or directory that is downloaded before the task starts. */
 export const ARTIFACT_WIRE = wireSchema('TaskArtifact', {
   source: named('source', text('GetterSource')),
   options: named('options', textMap('GetterOptions')),

@@ -58,7 +58,7 @@ export interface NodeNetwork {
   readonly mbits: number;
 }
 
-/** A folder that the node offers to jobs. */
+/** A directory that the node offers to jobs. */
 export interface HostVolume {
   readonly path: string;
   readonly readOnly: boolean;

@@ -1,6 +1,6 @@
 import { socketName } from '../supervisor/supervisor-messages.js';
 import type { MemberRecord } from './member-state-file.js';
-import { DATA_FOLDER } from './member-state-file.js';
+import { DATA_DIR } from './member-state-file.js';
 
 export interface EtcdOptions {
   /** etcd's backend quota, in bytes. */
@@ -29,7 +29,7 @@ export function etcdArguments(
   const clientUrl = `unix://${socketName(serverId, 'client')}`;
   const flags = {
     name: serverId,
-    'data-dir': DATA_FOLDER,
+    'data-dir': DATA_DIR,
     'listen-peer-urls': peerUrl(serverId),
     'initial-advertise-peer-urls': peerUrl(serverId),
     'listen-client-urls': clientUrl,

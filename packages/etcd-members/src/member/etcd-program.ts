@@ -11,7 +11,9 @@ import { isTooOld } from '../versions/upgrade-rules.js';
  * @throws an `Error` that says what to install
  */
 export async function findEtcd(program: string, path: string): Promise<Pick<EtcdCommand, 'program' | 'version'>> {
-  const candidates = isAbsolute(program) ? [program] : path.split(delimiter).map((folder) => join(folder, program));
+  const candidates = isAbsolute(program)
+    ? [program]
+    : path.split(delimiter).map((directory) => join(directory, program));
   const found = candidates.find(isExecutable);
   if (found === undefined) {
     const place = isAbsolute(program)

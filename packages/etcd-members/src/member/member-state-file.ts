@@ -39,17 +39,17 @@ export interface MemberRecord {
 
 const FILE = 'member.json';
 /** etcd's data directory, relative to the member's directory. */
-export const DATA_FOLDER = 'data';
+export const DATA_DIR = 'data';
 
 /** Reads and atomically writes `member.json`. */
 export class MemberStateFile {
-  readonly #folder: string;
+  readonly #directory: string;
   #record: MemberRecord | undefined;
 
   /** @throws an `Error` if the file cannot be read, or was written by a newer version */
-  constructor(folder: string) {
-    this.#folder = folder;
-    this.#record = readRecord(join(folder, FILE));
+  constructor(directory: string) {
+    this.#directory = directory;
+    this.#record = readRecord(join(directory, FILE));
   }
 
   /** `undefined` while the server has no member. */
@@ -58,7 +58,7 @@ export class MemberStateFile {
   }
 
   write(record: MemberRecord): void {
-    const path = join(this.#folder, FILE);
+    const path = join(this.#directory, FILE);
     writeFileSync(`${path}.new`, JSON.stringify(record), { mode: 0o600, flush: true });
     renameSync(`${path}.new`, path);
     this.#record = record;
@@ -71,8 +71,8 @@ export class MemberStateFile {
 
   /** Deletes the file, and moves etcd's data to `data.old`, replacing any earlier copy. */
   forget(): void {
-    const [data, old] = [join(this.#folder, DATA_FOLDER), join(this.#folder, `${DATA_FOLDER}.old`)];
-    rmSync(join(this.#folder, FILE), { force: true });
+    const [data, old] = [join(this.#directory, DATA_DIR), join(this.#directory, `${DATA_DIR}.old`)];
+    rmSync(join(this.#directory, FILE), { force: true });
     this.#record = undefined;
     rmSync(old, { recursive: true, force: true });
     try {

@@ -20,10 +20,10 @@ export class RecoveryRequest {
   readonly #request: string;
   readonly #answer: string;
 
-  /** @param folder - the member's directory */
-  constructor(folder: string) {
-    this.#request = join(folder, REQUEST);
-    this.#answer = join(folder, ANSWER);
+  /** @param directory - the member's directory */
+  constructor(directory: string) {
+    this.#request = join(directory, REQUEST);
+    this.#answer = join(directory, ANSWER);
   }
 
   /** Called by the CLI. */

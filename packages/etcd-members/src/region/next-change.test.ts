@@ -160,7 +160,7 @@ describe('the next change of the members', () => {
   });
 });
 
-test('random servers that come, go and fail never cost the majority, and end as members', () => {
+test('random servers that come, go and fail never cost the quorum, and end as members', () => {
   for (let seed = 1; seed <= 100; seed += 1) {
     const random = new SeededRandom(seed);
     const servers = new Map<string, ServerView>([['a', server('a')]]);

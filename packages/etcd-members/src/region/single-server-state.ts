@@ -6,17 +6,17 @@ import { existsSync, renameSync, rmSync } from 'node:fs';
 
 /** The LMDB state of a single server. */
 export class SingleServerState {
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #logger: Logger;
 
-  constructor(folder: string, { logger }: { readonly logger: Logger }) {
-    this.#folder = folder;
+  constructor(directory: string, { logger }: { readonly logger: Logger }) {
+    this.#directory = directory;
     this.#logger = logger;
   }
 
   /** Whether it has any rows. */
   async exists(): Promise<boolean> {
-    return existsSync(this.#folder) && !isEmpty(await this.#read());
+    return existsSync(this.#directory) && !isEmpty(await this.#read());
   }
 
   /** Migrates it to another storage, and keeps the original as `<directory>.old`. */
@@ -26,13 +26,13 @@ export class SingleServerState {
       // An earlier attempt may have copied it already.
       if (isEmpty(stored)) await storage.engine.replace(image);
     });
-    setAside(this.#folder);
+    setAside(this.#directory);
     this.#logger.info('migrated the local state to etcd', { index: image.index });
   }
 
   /** Replaces it with the content of another storage. */
   async takeFrom(storage: ServerState, clock: Clock): Promise<void> {
-    const next = `${this.#folder}.new`;
+    const next = `${this.#directory}.new`;
     rmSync(next, { recursive: true, force: true });
     await whileLeading(storage, clock, async (image) => {
       const engine = new LmdbEngine({ folder: next }, { logger: this.#logger });
@@ -40,13 +40,13 @@ export class SingleServerState {
       await engine.replace(image);
       await engine.close();
     });
-    setAside(this.#folder);
-    renameSync(next, this.#folder);
+    setAside(this.#directory);
+    renameSync(next, this.#directory);
     this.#logger.info('migrated the state from etcd to local storage');
   }
 
   async #read(): Promise<StateImage> {
-    const engine = new LmdbEngine({ folder: this.#folder }, { logger: this.#logger });
+    const engine = new LmdbEngine({ folder: this.#directory }, { logger: this.#logger });
     const copy = new ImageSink();
     await engine.open(copy);
     await engine.close();
@@ -95,8 +95,8 @@ async function whileLeading(
 }
 
 /** Renames a directory to `<directory>.old`, replacing any earlier copy. */
-function setAside(folder: string): void {
-  if (!existsSync(folder)) return;
-  rmSync(`${folder}.old`, { recursive: true, force: true });
-  renameSync(folder, `${folder}.old`);
+function setAside(directory: string): void {
+  if (!existsSync(directory)) return;
+  rmSync(`${directory}.old`, { recursive: true, force: true });
+  renameSync(directory, `${directory}.old`);
 }

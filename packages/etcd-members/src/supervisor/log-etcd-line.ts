@@ -2,7 +2,7 @@ import type { LogFields, Logger, RecordLevel } from '@steppe/runtime';
 
 /** Overrides for messages that etcd logs at a misleading level. Patterns match `<message>: <error>`. */
 const LEVELS: readonly (readonly [RegExp, RecordLevel])[] = [
-  // The sockets are in a private folder.
+  // The sockets are in a private directory.
   [/^serving client traffic insecurely/, 'debug'],
   [/^Running http and grpc server on single port/, 'debug'],
   [/^simple token is not cryptographically signed/, 'debug'],

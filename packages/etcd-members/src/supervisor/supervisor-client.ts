@@ -32,7 +32,7 @@ const SUPERVISOR_FLAGS = ['--max-old-space-size=128', '--max-semi-space-size=1']
 
 /** The agent's connection to the supervisor of its etcd member. Spawns a supervisor if none is running. */
 export class SupervisorClient {
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #options: SupervisorClientOptions;
   readonly #deps: SupervisorClientDeps;
   readonly #sockets: SocketFolder;
@@ -41,14 +41,14 @@ export class SupervisorClient {
   #settings: TunnelSettings | undefined;
   #isOutdated = false;
 
-  constructor(folder: string, options: SupervisorClientOptions, deps: SupervisorClientDeps) {
-    this.#folder = folder;
+  constructor(directory: string, options: SupervisorClientOptions, deps: SupervisorClientDeps) {
+    this.#directory = directory;
     this.#options = options;
     this.#deps = deps;
-    this.#sockets = new SocketFolder(folder);
+    this.#sockets = new SocketFolder(directory);
   }
 
-  /** Path of a socket in the supervisor's folder. */
+  /** Path of a socket in the supervisor's directory. */
   pathOf(name: string): string {
     return this.#sockets.pathOf(name);
   }
@@ -102,7 +102,7 @@ export class SupervisorClient {
 
   async #connect(): Promise<JsonCalls> {
     this.#settings = undefined;
-    makePrivateFolder(this.#folder);
+    makePrivateFolder(this.#directory);
     let problem = '';
     for (let launches = 0; launches <= MAX_LAUNCHES; launches += 1) {
       const socket = await connected(this.pathOf(SUPERVISOR_SOCKET));
@@ -146,7 +146,7 @@ export class SupervisorClient {
     const program =
       this.#options.supervisorProgram ??
       programFile({ packageName: '@steppe/etcd-members', name: 'etcd-keeper', from: import.meta.url });
-    const supervisor = spawn(process.execPath, [...SUPERVISOR_FLAGS, program, this.#folder], {
+    const supervisor = spawn(process.execPath, [...SUPERVISOR_FLAGS, program, this.#directory], {
       detached: true,
       stdio: ['ignore', 'pipe', 'pipe'],
       // Leaves out the agent's environment, which may contain secrets.

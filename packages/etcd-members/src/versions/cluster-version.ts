@@ -16,7 +16,7 @@ const MAX_DEPTH = 16;
  * Reads the cluster version from etcd's database without locking or changing it. etcd has no command for this that
  * works on all versions, and a search for the key could find the same string in a job.
  * @returns `undefined` if there is no database, or it has no version yet
- * @throws an `Error` if the file cannot be read or is damaged
+ * @throws an `Error` if the file cannot be read or is corrupt
  */
 export function readClusterVersion(path: string): string | undefined {
   let fd: number;

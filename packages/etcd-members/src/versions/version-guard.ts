@@ -3,7 +3,7 @@ import { errorMessage } from '@steppe/values';
 import { join } from 'node:path';
 import type { Peer } from '../member/bootstrap.js';
 import type { MemberStateFile } from '../member/member-state-file.js';
-import { DATA_FOLDER } from '../member/member-state-file.js';
+import { DATA_DIR } from '../member/member-state-file.js';
 import { readClusterVersion } from './cluster-version.js';
 import type { PeerVersion } from './upgrade-rules.js';
 import { dataRefusal, isSameMinor, isUntested, joinRefusal, peerRefusal, recordAfter } from './upgrade-rules.js';
@@ -59,7 +59,7 @@ export class VersionGuard {
     const record = stateFile.record?.etcd;
     let cluster: string | undefined;
     try {
-      cluster = readClusterVersion(join(this.#options.folder, DATA_FOLDER, 'member', 'snap', 'db'));
+      cluster = readClusterVersion(join(this.#options.folder, DATA_DIR, 'member', 'snap', 'db'));
     } catch (error) {
       if (record === undefined) {
         const problem = `cannot tell which etcd wrote the data of this server (${errorMessage(error)})`;

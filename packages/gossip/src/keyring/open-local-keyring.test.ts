@@ -8,11 +8,11 @@ import { openLocalKeyring } from './open-local-keyring.js';
 
 const key = (byte: number, size = 32): string => Buffer.alloc(size, byte).toString('base64');
 
-let folder: string;
+let directory: string;
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'steppe-keyring-'));
+  directory = mkdtempSync(join(tmpdir(), 'steppe-keyring-'));
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 describe('openLocalKeyring', () => {
   test('returns no keyring without a key and a file: encryption is off', () => {
@@ -20,7 +20,7 @@ describe('openLocalKeyring', () => {
   });
 
   test('stores the given key in a new file, which then takes precedence and records every change', () => {
-    const path = join(folder, 'serf', 'keyring');
+    const path = join(directory, 'serf', 'keyring');
     const ring = openLocalKeyring(new Secret(key(1)), new KeyringFile(path));
     expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual([key(1)]);
     expect(statSync(path).mode & 0o777).toBe(0o600);
@@ -31,7 +31,7 @@ describe('openLocalKeyring', () => {
   });
 
   test.each(['', '{}', '[]', '[1]', `["${key(1)}"`])('rejects a file that contains %p without quoting it', (text) => {
-    const path = join(folder, 'broken');
+    const path = join(directory, 'broken');
     writeFileSync(path, text);
     expect(() => openLocalKeyring(undefined, new KeyringFile(path))).toThrow(
       expect.objectContaining({
@@ -42,7 +42,7 @@ describe('openLocalKeyring', () => {
   });
 
   test('accepts a file saved by a Windows editor', () => {
-    const path = join(folder, 'edited');
+    const path = join(directory, 'edited');
     writeFileSync(path, `\ufeff["${key(3)}"]\r\n`, 'utf16le');
     expect(openLocalKeyring(undefined, new KeyringFile(path))?.toBase64()).toEqual([key(3)]);
   });

@@ -195,7 +195,7 @@ describe('rejects', () => {
   });
 });
 
-describe('damaged and malicious datagrams', () => {
+describe('corrupt and malicious datagrams', () => {
   test('a truncated datagram loses only the incomplete parts', () => {
     const whole = encodeCompound([bytesOf(1), bytesOf(2), bytesOf(3)]);
     expect(plain.decode(whole.slice(0, -1))).toEqual({

@@ -5,27 +5,27 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { evaluateText } from '../testing/evaluate-text.js';
 import { disabledFileFunctions, fileFunctions } from './file-functions.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'steppe-hcl-files-'));
-const functions = fileFunctions({ workingFolder: folder, homeFolder: join(folder, 'home') });
+const directory = mkdtempSync(join(tmpdir(), 'steppe-hcl-files-'));
+const functions = fileFunctions({ workingFolder: directory, homeFolder: join(directory, 'home') });
 const evaluate = (expression: string): unknown => evaluateText(expression, { functions });
 
 beforeAll(() => {
-  for (const name of ['home', 'conf/deep/.hidden']) mkdirSync(join(folder, name), { recursive: true });
-  writeFileSync(join(folder, 'note.txt'), 'é\n');
-  writeFileSync(join(folder, 'home/job.hcl'), 'home');
-  writeFileSync(join(folder, 'marked.txt'), '\ufeffé\r\n');
-  writeFileSync(join(folder, 'utf16.txt'), Buffer.from('\ufeffé\r\n', 'utf16le'));
-  writeFileSync(join(folder, 'utf16be.txt'), Buffer.from('\ufeffé\r\n', 'utf16le').swap16());
-  writeFileSync(join(folder, 'utf32.txt'), Buffer.from([0xff, 0xfe, 0, 0, 0x61, 0, 0, 0]));
+  for (const name of ['home', 'conf/deep/.hidden']) mkdirSync(join(directory, name), { recursive: true });
+  writeFileSync(join(directory, 'note.txt'), 'é\n');
+  writeFileSync(join(directory, 'home/job.hcl'), 'home');
+  writeFileSync(join(directory, 'marked.txt'), '\ufeffé\r\n');
+  writeFileSync(join(directory, 'utf16.txt'), Buffer.from('\ufeffé\r\n', 'utf16le'));
+  writeFileSync(join(directory, 'utf16be.txt'), Buffer.from('\ufeffé\r\n', 'utf16le').swap16());
+  writeFileSync(join(directory, 'utf32.txt'), Buffer.from([0xff, 0xfe, 0, 0, 0x61, 0, 0, 0]));
   for (const name of ['a.toml', 'b.conf', 'deep/c.toml', 'deep/.hidden/d.toml']) {
-    writeFileSync(join(folder, 'conf', name), Buffer.from([0xff]));
+    writeFileSync(join(directory, 'conf', name), Buffer.from([0xff]));
   }
-  symlinkSync('b.conf', join(folder, 'conf/link.toml'));
-  symlinkSync('nowhere', join(folder, 'conf/broken.toml'));
-  symlinkSync('circle.toml', join(folder, 'conf/circle.toml'));
-  symlinkSync('.', join(folder, 'conf/loop'));
+  symlinkSync('b.conf', join(directory, 'conf/link.toml'));
+  symlinkSync('nowhere', join(directory, 'conf/broken.toml'));
+  symlinkSync('circle.toml', join(directory, 'conf/circle.toml'));
+  symlinkSync('.', join(directory, 'conf/loop'));
 });
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 test.each<[string, unknown]>([
   ['[file("note.txt"), file("~/job.hcl"), filebase64("conf/a.toml")]', ['é\n', 'home', '/w==']],
@@ -47,10 +47,10 @@ test('decodes a file according to its byte order mark, and removes the mark', ()
   expect(evaluate('filebase64("marked.txt")')).toBe(Buffer.from('\ufeffé\r\n').toString('base64'));
 });
 
-test('resolves paths from the working folder and the home folder', () => {
+test('resolves paths from the working directory and the home directory', () => {
   expect(evaluate('[abspath("a/../b"), pathexpand("~"), pathexpand("a~")]')).toEqual([
-    join(folder, 'b'),
-    join(folder, 'home'),
+    join(directory, 'b'),
+    join(directory, 'home'),
     'a~',
   ]);
 });

@@ -13,15 +13,15 @@ import type { FunctionContext, HclFunction, Parameter } from './hcl-function.js'
 import { FunctionError } from './hcl-function.js';
 
 export interface FileFunctionOptions {
-  /** Base folder for relative paths. */
+  /** Base directory for relative paths. */
   readonly workingFolder: string;
-  /** Folder that a leading `~` stands for. */
+  /** Directory that a leading `~` stands for. */
   readonly homeFolder: string;
 }
 
 const PATH: Parameter = { name: 'path', type: TEXT };
 
-/** Functions that read files or return folders. Use them only on a user's own machine. */
+/** Functions that read files or return directories. Use them only on a user's own machine. */
 export function fileFunctions({ workingFolder, homeFolder }: FileFunctionOptions): ReadonlyMap<string, HclFunction> {
   const expand = (path: string): string => {
     if (/^~[^/]/.test(path)) throw new FunctionError('~ can only refer to the home directory of this user', 0);
@@ -56,7 +56,7 @@ export function fileFunctions({ workingFolder, homeFolder }: FileFunctionOptions
     ],
     ['abspath', pathFunction((path) => resolve(workingFolder, path))],
     ['basename', pathFunction((path) => posix.basename(path) || (path === '' ? '.' : '/'))],
-    ['dirname', pathFunction(folderOf)],
+    ['dirname', pathFunction(directoryOf)],
     ['pathexpand', pathFunction(expand)],
   ]);
 }
@@ -113,7 +113,7 @@ function decode(content: Buffer, path: string): string {
 }
 
 /** Everything before the last slash, normalized. */
-function folderOf(path: string): string {
-  const folder = posix.normalize(path.slice(0, path.lastIndexOf('/') + 1));
-  return folder === '/' ? folder : folder.replace(/\/$/, '');
+function directoryOf(path: string): string {
+  const directory = posix.normalize(path.slice(0, path.lastIndexOf('/') + 1));
+  return directory === '/' ? directory : directory.replace(/\/$/, '');
 }

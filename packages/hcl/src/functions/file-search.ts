@@ -5,19 +5,19 @@ import type { Matcher } from 'picomatch';
 import type { Budget } from '../evaluation/budget.js';
 import { loadPicomatch } from './libraries.cjs';
 
-/** Finds regular files below a folder whose relative paths match a pattern. Unreadable folders are skipped. */
+/** Finds regular files below a directory whose relative paths match a pattern. Unreadable directories are skipped. */
 export function findFiles(root: string, pattern: string, budget: Budget): readonly string[] {
   const picomatch = loadPicomatch();
   const matches: Matcher = picomatch(pattern, { dot: true, noextglob: true, nonegate: true });
-  // Only folders that may contain matches are opened.
+  // Only directories that may contain matches are opened.
   const { base } = picomatch.scan(pattern, { noext: true, nonegate: true });
   const depth = pattern.includes('**') ? Infinity : pattern.split('/').length;
   const found: string[] = [];
   const pending = [base === pattern ? '' : base];
-  for (let folder = pending.pop(); folder !== undefined; folder = pending.pop()) {
-    for (const entry of entriesOf(join(root, folder))) {
+  for (let directory = pending.pop(); directory !== undefined; directory = pending.pop()) {
+    for (const entry of entriesOf(join(root, directory))) {
       budget.takeSteps(1);
-      const name = folder === '' ? entry.name : `${folder}/${entry.name}`;
+      const name = directory === '' ? entry.name : `${directory}/${entry.name}`;
       if (entry.isDirectory()) {
         if (name.split('/').length < depth) pending.push(name);
       } else if (matches(name) && isFile(entry, join(root, name))) found.push(name);
@@ -27,9 +27,9 @@ export function findFiles(root: string, pattern: string, budget: Budget): readon
   return found;
 }
 
-function entriesOf(folder: string): readonly Dirent[] {
+function entriesOf(directory: string): readonly Dirent[] {
   try {
-    return readdirSync(folder, { withFileTypes: true });
+    return readdirSync(directory, { withFileTypes: true });
   } catch {
     return [];
   }

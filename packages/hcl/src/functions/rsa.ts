@@ -39,7 +39,7 @@ function readKey(source: string): KeyObject {
   try {
     return createPrivateKey(pem);
   } catch {
-    throw new FunctionError('failed to parse key: the key is damaged');
+    throw new FunctionError('failed to parse key: the key is corrupt');
   }
 }
 

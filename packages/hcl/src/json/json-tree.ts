@@ -31,7 +31,7 @@ const WORD = /true|false|null/y;
 export function parseJson(source: SourceText): JsonNode {
   const parser = new JsonParser(source);
   const value = parser.value();
-  parser.demandEnd();
+  parser.requireEnd();
   return value;
 }
 
@@ -65,7 +65,7 @@ class JsonParser {
     return { kind: 'number', digits, start, end: this.#at };
   }
 
-  demandEnd(): void {
+  requireEnd(): void {
     this.#take(BLANK);
     if (this.#at < this.#source.text.length) {
       throw this.#problem('Extraneous data after value', 'Extra characters appear after the JSON value.');

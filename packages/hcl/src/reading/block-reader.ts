@@ -32,7 +32,7 @@ export class BlockReader {
     const blocks = expandDynamic(body, shape, scope, this.#evaluator).flatMap(({ block, scope: inner }) =>
       this.#block(block, shape, values, inner),
     );
-    this.#demandSingle(body, blocks, shape, values);
+    this.#assertSingle(body, blocks, shape, values);
     return { values, blocks };
   }
 
@@ -137,7 +137,7 @@ export class BlockReader {
     return missing === undefined && extra === undefined;
   }
 
-  #demandSingle(
+  #assertSingle(
     { source }: Body,
     blocks: readonly GivenBlock[],
     shape: BlockShape,

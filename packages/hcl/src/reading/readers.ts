@@ -22,7 +22,7 @@ export class UnsuitableValueError extends Error {
 /** An argument of a type, returned as plain JavaScript. @param allowsNull - whether null counts as not given */
 export const ofType = (type: Type, allowsNull = true): AttributeShape => ({
   read: (value) => {
-    demandValue(value, allowsNull);
+    requireValue(value, allowsNull);
     return toPlain(convert(value, type));
   },
 });
@@ -35,7 +35,7 @@ export function integerOfBits(bits: number, allowsNull = true): AttributeShape {
   const limit = 2n ** BigInt(bits - 1);
   return {
     read: (value) => {
-      demandValue(value, allowsNull);
+      requireValue(value, allowsNull);
       const converted = convert(value, NUMBER);
       if (converted.kind !== 'number') return null;
       const integer = toInteger(converted.number);
@@ -67,6 +67,6 @@ const NANOSECONDS = integerOfBits(64);
 
 const plainInteger = (value: bigint): number | bigint => (Number.isSafeInteger(Number(value)) ? Number(value) : value);
 
-function demandValue(value: Value, allowsNull: boolean): void {
+function requireValue(value: Value, allowsNull: boolean): void {
   if (value.kind === 'null' && !allowsNull) throw new ConversionError('null value is not allowed');
 }

@@ -66,10 +66,10 @@ class BodyParser {
         const item = this.#item();
         if ('body' in item) blocks.push(item);
         else {
-          this.#demandNew(item, seen);
+          this.#assertNew(item, seen);
           attributes.push(item);
         }
-        this.#demandNewline('body' in item);
+        this.#requireNewline('body' in item);
       } catch (error) {
         if (!(error instanceof SyntaxProblem)) throw error;
         this.#report(error);
@@ -260,7 +260,7 @@ class BodyParser {
     return { name, nameEnd: item.end, value, start, end: value.end };
   }
 
-  #demandNew(attribute: Attribute, seen: Map<string, Attribute>): void {
+  #assertNew(attribute: Attribute, seen: Map<string, Attribute>): void {
     const { name } = attribute;
     const before = seen.get(name);
     if (before === undefined) {
@@ -280,7 +280,7 @@ class BodyParser {
     );
   }
 
-  #demandNewline(isBlock: boolean): void {
+  #requireNewline(isBlock: boolean): void {
     const reader = this.#reader;
     if (reader.at('newline') || reader.at('end')) return;
     if (isBlock) {

@@ -10,7 +10,7 @@ export { MountedApi } from '../hosting/mounted-api.js';
 export { HttpListener } from '../listener/http-listener.js';
 export { ParseErrors } from '../listener/parse-errors.js';
 export type { TlsSettings } from '../listener/tls-settings.js';
-export { demandUsable, loadTlsOptions } from '../listener/tls-settings.js';
+export { assertUsable, loadTlsOptions } from '../listener/tls-settings.js';
 export { HTTP_METRICS } from '../metrics.js';
 export { buildApiDocument } from '../openapi/api-document.js';
 export { ApiDispatcher } from '../pipeline/api-dispatcher.js';

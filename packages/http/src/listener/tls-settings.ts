@@ -49,12 +49,12 @@ export async function loadTlsOptions(settings: TlsSettings): Promise<TlsOptions>
     rejectUnauthorized: settings.verifyClient,
     ALPNProtocols: ['http/1.1'],
   };
-  demandUsable(options);
+  assertUsable(options);
   return options;
 }
 
 /** @throws TLS_FILES_UNUSABLE */
-export function demandUsable(options: SecureContextOptions): void {
+export function assertUsable(options: SecureContextOptions): void {
   try {
     createSecureContext(options);
   } catch (error) {

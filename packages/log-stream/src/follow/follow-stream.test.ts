@@ -126,11 +126,11 @@ describe('FollowStream', () => {
 });
 
 describe('filtering by', () => {
-  let folder: ReturnType<typeof temporaryFolder>;
+  let directory: ReturnType<typeof temporaryFolder>;
   beforeEach(() => {
-    folder = temporaryFolder();
+    directory = temporaryFolder();
   });
-  afterEach(() => folder.remove());
+  afterEach(() => directory.remove());
 
   test.each([
     ['a logger and its descendants', { loggers: ['nomad.gossip'] }, ['joined', 'probe']],
@@ -156,7 +156,7 @@ describe('filtering by', () => {
     ['all conditions at once', { loggers: ['nomad'], text: 'probe', fields: [['region', 'north']] }, ['probe']],
   ] as const)('%s, live and from the ring alike', async (_, wanted, expected) => {
     const clock = new SimClock();
-    const history = ringIn(folder.path, clock);
+    const history = ringIn(directory.path, clock);
     const hub = hubWith(clock, history);
     const queue = hub.openQueue({
       level: 'info',

@@ -113,11 +113,11 @@ test.each([
     let gaps = 0;
     await fc.assert(
       fc.asyncProperty(steps, async (script) => {
-        const folder = temporaryFolder();
+        const directory = temporaryFolder();
         const clock = new SimClock();
         const rings: LogRing[] = [];
         const begin = (): FeedSetup => {
-          const history = withRing ? ringIn(folder.path, clock) : undefined;
+          const history = withRing ? ringIn(directory.path, clock) : undefined;
           if (history !== undefined) rings.push(history);
           return { clock, history, hub: hubWith(clock, history) };
         };
@@ -163,7 +163,7 @@ test.each([
         check(reader.items, logged, first);
         gaps += reader.items.filter(({ kind }) => kind === 'gap').length;
         for (const ring of rings) await ring.close();
-        folder.remove();
+        directory.remove();
       }),
       { numRuns: 25, examples: [[LOSES_RECORDS]] },
     );

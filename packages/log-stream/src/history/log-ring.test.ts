@@ -22,20 +22,20 @@ import { LogRing as Ring } from './log-ring.js';
 const never = new AbortController().signal;
 
 describe('LogRing', () => {
-  let folder: ReturnType<typeof temporaryFolder>;
+  let directory: ReturnType<typeof temporaryFolder>;
   let clock: SimClock;
   beforeEach(() => {
-    folder = temporaryFolder();
+    directory = temporaryFolder();
     clock = new SimClock();
   });
-  afterEach(() => folder.remove());
+  afterEach(() => directory.remove());
 
   const start = (options: Partial<LogRingOptions> = {}): FeedSetup & { readonly history: LogRing } => {
-    const history = ringIn(folder.path, clock, options);
+    const history = ringIn(directory.path, clock, options);
     return { clock, history, hub: hubWith(clock, history) };
   };
-  const files = (): string[] => readdirSync(folder.path).toSorted();
-  const bytesOnDisk = (): number => files().reduce((sum, name) => sum + statSync(join(folder.path, name)).size, 0);
+  const files = (): string[] => readdirSync(directory.path).toSorted();
+  const bytesOnDisk = (): number => files().reduce((sum, name) => sum + statSync(join(directory.path, name)).size, 0);
   const logMany = (setup: FeedSetup, from: number, to: number, filler = ''): void => {
     for (let i = from; i < to; i += 1) setup.hub.logger('').info(`${i}${filler}`);
   };
@@ -49,8 +49,8 @@ describe('LogRing', () => {
 
   test('starts beside files that it cannot read, and keeps them', async () => {
     const names = ['log-0000000000000001.ndjson', 'log-0000000000000002.ndjson'] as const;
-    writeFileSync(join(folder.path, names[0]), '\0\0damaged\n');
-    mkdirSync(join(folder.path, names[1]));
+    writeFileSync(join(directory.path, names[0]), '\0\0damaged\n');
+    mkdirSync(join(directory.path, names[1]));
     const run = start({ maxAgeMs: 0 });
     logMany(run, 0, 2);
     expect(shown(await itemsOf(run)).slice(-2)).toEqual(['0', '1']);
@@ -82,7 +82,7 @@ describe('LogRing', () => {
     await clock.advance(10);
     // Simulates a crash: the ring is never closed, and its last line is cut off.
     const [name = ''] = files();
-    const path = join(folder.path, name);
+    const path = join(directory.path, name);
     truncateSync(path, readFileSync(path).indexOf('"4"'));
     const second = start();
     expect(second.history.firstSequence).toBeGreaterThan(seen);
@@ -187,11 +187,11 @@ describe('LogRing', () => {
     const first = run.hub.nextSequence - 3;
     await run.history.close();
     const [name = ''] = files();
-    const path = join(folder.path, name);
+    const path = join(directory.path, name);
     writeFileSync(path, readFileSync(path, 'utf8').replace('"1"', '"1'));
     appendFileSync(path, 'hello\n{"a":1}\n\n');
-    appendFileSync(join(folder.path, 'notes.txt'), 'mine');
-    appendFileSync(join(folder.path, 'log-0000000000000001.ndjson'), 'none of ours');
+    appendFileSync(join(directory.path, 'notes.txt'), 'mine');
+    appendFileSync(join(directory.path, 'log-0000000000000001.ndjson'), 'none of ours');
     await clock.advance(1);
     const again = start();
     expect(shown(await itemsOf(again)).slice(0, 3)).toEqual(['0', [first + 1, first + 1], '2']);
@@ -203,15 +203,15 @@ describe('LogRing', () => {
   test('oversized records and a failing disk lose only the affected records', async () => {
     let lost = 0;
     const metrics = { ...noMetrics, incrCounter: () => void (lost += 1) };
-    const history = new Ring({ path: folder.path, maxBytes: 1e6, maxAgeMs: 0 }, { clock, metrics });
+    const history = new Ring({ path: directory.path, maxBytes: 1e6, maxAgeMs: 0 }, { clock, metrics });
     const run = { clock, history, hub: hubWith(clock, history) };
     logMany(run, 0, 1);
     run.hub.logger('').info('x'.repeat(2 * 1024 * 1024));
     logMany(run, 2, 3);
     const first = run.hub.nextSequence - 3;
     expect(shown(await itemsOf(run))).toEqual(['0', [first + 1, first + 1], '2']);
-    // The folder disappears while the ring is in use.
-    rmSync(folder.path, { recursive: true });
+    // The directory disappears while the ring is in use.
+    rmSync(directory.path, { recursive: true });
     logMany(run, 3, 4);
     const all = await itemsOf(run, { start: { kind: 'sequence', sequence: first } });
     expect(shown(all)).toEqual([[first, first + 3]]);
@@ -220,24 +220,24 @@ describe('LogRing', () => {
   });
 
   test('only the agent and its group can read the files', async () => {
-    const run = start({ path: join(folder.path, 'deep', 'ring') });
+    const run = start({ path: join(directory.path, 'deep', 'ring') });
     logMany(run, 0, 1);
     await run.history.close();
     const mode = (path: string): number => statSync(path).mode & 0o777;
-    const ring = join(folder.path, 'deep', 'ring');
+    const ring = join(directory.path, 'deep', 'ring');
     expect(mode(ring)).toBe(0o700);
     expect(mode(join(ring, readdirSync(ring)[0] ?? '')) & 0o027).toBe(0);
   });
 
-  test('reports a folder that cannot be used', () => {
-    const path = join(folder.path, 'file');
+  test('reports a directory that cannot be used', () => {
+    const path = join(directory.path, 'file');
     writeFileSync(path, '');
     chmodSync(path, 0o400);
     expect(() => start({ path })).toThrow(new RegExp(`^log_ring: ${path}: EEXIST`));
   });
 
   test('keeps records below the agent’s level if configured, and all records that any reader needs', async () => {
-    const history = ringIn(folder.path, clock, { level: 'debug' });
+    const history = ringIn(directory.path, clock, { level: 'debug' });
     const hub = new LogHubImpl({ level: 'warn', zoneOffsetMinutes: () => 0 }, { clock });
     hub.addRecordSink(history);
     const lines: string[] = [];

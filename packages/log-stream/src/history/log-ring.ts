@@ -25,11 +25,11 @@ const MAX_SEGMENTS = 256;
 const WRITE_DELAY_MS = 50;
 /** Maximum amount of data buffered while the disk is stalled; further records are lost to the ring and counted. */
 const MAX_PENDING_BYTES = 8 * 1024 * 1024;
-const FOLDER_MODE = 0o700;
+const DIRECTORY_MODE = 0o700;
 const FILE_MODE = 0o640;
 
 export interface LogRingOptions {
-  /** Folder used only by the ring. */
+  /** Directory used only by the ring. */
   readonly path: string;
   /** Maximum disk usage in bytes; at least half a mebibyte is used. */
   readonly maxBytes: number;
@@ -88,7 +88,7 @@ export class LogRing implements RecordSink, LogHistory {
     if (options.level !== undefined) this.level = options.level;
     this.#segmentBytes = Math.max(MIN_SEGMENT_BYTES, Math.floor(options.maxBytes / SEGMENTS));
     try {
-      mkdirSync(options.path, { recursive: true, mode: FOLDER_MODE });
+      mkdirSync(options.path, { recursive: true, mode: DIRECTORY_MODE });
       this.#takeOver();
       // A crash may have lost records whose numbers were already seen. Starting from the current time avoids reusing them.
       const last = this.#segments.at(-1);

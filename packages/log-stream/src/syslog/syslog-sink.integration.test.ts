@@ -8,31 +8,31 @@ import { SyslogSink } from './syslog-sink.js';
 import type { SyslogOptions } from './syslog-sink.js';
 
 describe('SyslogSink', () => {
-  let folder: ReturnType<typeof temporaryFolder>;
+  let directory: ReturnType<typeof temporaryFolder>;
   let failures: string[];
   beforeEach(() => {
-    folder = temporaryFolder();
+    directory = temporaryFolder();
     failures = [];
   });
-  afterEach(() => folder.remove());
+  afterEach(() => directory.remove());
 
   /** Installs a script in place of `logger`, for example to record its arguments and input. */
   const program = (script: string): void =>
-    writeFileSync(join(folder.path, 'logger'), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+    writeFileSync(join(directory.path, 'logger'), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
   const RECORDING = (path: string): string => `echo "$@" >> ${path}\nexec cat >> ${path}`;
   const open = (options: Partial<SyslogOptions> = {}): SyslogSink =>
     new SyslogSink(
       {
         facility: 'local0',
         platform: 'linux',
-        env: { PATH: `${folder.path}:/usr/bin:/bin` },
+        env: { PATH: `${directory.path}:/usr/bin:/bin` },
         ...options,
       },
       { clock: new SystemClock(), onFailure: (reason) => failures.push(reason) },
     );
 
   test('writes each record as one line with its priority, whatever it contains', async () => {
-    const path = join(folder.path, 'out');
+    const path = join(directory.path, 'out');
     program(RECORDING(path));
     const hub = new LogHubImpl({ level: 'trace' }, { clock: new SystemClock() });
     const sink = open();
@@ -59,7 +59,7 @@ describe('SyslogSink', () => {
   });
 
   test('gives all parts of a long record the same priority', async () => {
-    const path = join(folder.path, 'out');
+    const path = join(directory.path, 'out');
     program(RECORDING(path));
     const sink = open();
     const text = 'é'.repeat(1_200);
@@ -71,7 +71,7 @@ describe('SyslogSink', () => {
   });
 
   test('reports a process that exits once, and restarts it', async () => {
-    const path = join(folder.path, 'out');
+    const path = join(directory.path, 'out');
     program(`if [ -e ${path} ]; then ${RECORDING(path).replace('\n', '; ')}; fi; touch ${path}; exit 3`);
     const sink = open();
     while (failures.length === 0) await new Promise((resolve) => setTimeout(resolve, 5));
@@ -86,7 +86,7 @@ describe('SyslogSink', () => {
   });
 
   test('reports a missing program, and closes without waiting', async () => {
-    const sink = open({ env: { PATH: folder.path } });
+    const sink = open({ env: { PATH: directory.path } });
     while (failures.length === 0) await new Promise((resolve) => setTimeout(resolve, 5));
     expect(failures).toEqual(['exec: "logger": executable file not found in $PATH']);
     await sink.close();

@@ -11,7 +11,7 @@ import type { RecordSink } from '../hub/log-hub.js';
 import { LogHubImpl } from '../hub/log-hub-impl.js';
 import type { FeedItem } from '../hub/record-queue.js';
 
-/** A temporary folder; the test must remove it. */
+/** A temporary directory; the test must remove it. */
 export function temporaryFolder(): { readonly path: string; readonly remove: () => void } {
   const path = mkdtempSync(join(tmpdir(), 'steppe-log-'));
   return { path, remove: () => rmSync(path, { recursive: true, force: true }) };

@@ -74,20 +74,20 @@ describe('SourceMap', () => {
 });
 
 test('SourceMapFiles reads the map beside a script once and ignores an invalid one', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'steppe-maps-'));
+  const directory = mkdtempSync(join(tmpdir(), 'steppe-maps-'));
   try {
-    const script = join(folder, 'a b.js');
+    const script = join(directory, 'a b.js');
     const url = pathToFileURL(script).href;
     writeFileSync(`${script}.map`, JSON.stringify({ version: 3, sources: ['a.ts'], mappings: 'AAAA' }));
-    writeFileSync(join(folder, 'bad.js.map'), 'no');
+    writeFileSync(join(directory, 'bad.js.map'), 'no');
     const files = new SourceMapFiles();
     const map = files.find(url);
-    expect(map?.findEntry(0, 0)).toMatchObject({ originalSource: pathToFileURL(join(folder, 'a.ts')).href });
+    expect(map?.findEntry(0, 0)).toMatchObject({ originalSource: pathToFileURL(join(directory, 'a.ts')).href });
     expect(files.find(url)).toBe(map);
-    for (const absent of [pathToFileURL(join(folder, 'bad.js')).href, `${url}x`, 'node:fs', 'file://host/x.js']) {
+    for (const absent of [pathToFileURL(join(directory, 'bad.js')).href, `${url}x`, 'node:fs', 'file://host/x.js']) {
       expect(files.find(absent)).toBeUndefined();
     }
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 });

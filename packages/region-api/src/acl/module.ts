@@ -1,5 +1,5 @@
 import { AgentIdentity } from '@steppe/agent-core/di';
-import { isAuthoritative, serverFolder } from '@steppe/agent-core/internal';
+import { isAuthoritative, serverDir } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { msToNanoseconds } from '@steppe/domain';
 import { MountedRoutes } from '@steppe/http';
@@ -41,8 +41,8 @@ export const aclModule = new ContainerModule(({ bind }) => {
     bind(AclBootstrap),
     { config: AgentConfig, state: StateStore, clock: Clock, logger: namedLogger('nomad.acl') },
     ({ config, ...deps }) => {
-      const folder = serverFolder(config);
-      const resetFile = folder === undefined ? undefined : join(folder, 'acl-bootstrap-reset');
+      const directory = serverDir(config);
+      const resetFile = directory === undefined ? undefined : join(directory, 'acl-bootstrap-reset');
       return new AclBootstrap({ resetFile }, deps);
     },
   );

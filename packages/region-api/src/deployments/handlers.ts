@@ -17,7 +17,7 @@ import { TableList } from '../shared/table-list.js';
 import type { DeploymentAction } from './capabilities.js';
 import { capabilitiesFor } from './capabilities.js';
 import type { DEPLOYMENTS_API } from './contract.js';
-import { decodeHealth, decodePause, decodePromote, demandUnblock } from './deployment-requests.js';
+import { decodeHealth, decodePause, decodePromote, assertUnblock } from './deployment-requests.js';
 
 const READ_JOB = 'read-job';
 const ORDER = creationOrder<Deployment>('created');
@@ -107,7 +107,7 @@ export class DeploymentHandlers implements HandlersOf<typeof DEPLOYMENTS_API> {
   }
 
   async unblock(request: ApiRequest): Promise<Reply> {
-    demandUnblock(await request.body(), idOf(request));
+    assertUnblock(await request.body(), idOf(request));
     return this.#write(request, 'unblock', async (id) => {
       const deployment = this.#deps.state.snapshot().get(DEPLOYMENTS, id);
       if (deployment !== undefined && isActiveDeployment(deployment)) return NOTHING_WRITTEN;

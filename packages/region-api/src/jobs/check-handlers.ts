@@ -17,7 +17,7 @@ import type { StateStore } from '@steppe/state';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
 import { authorizedJob, largeBody } from './authorized-job.js';
 import type { CHECK_ROUTES } from './check-contract.js';
-import { decodeParse, demandPlannedId } from './job-requests.js';
+import { decodeParse, requirePlannedId } from './job-requests.js';
 
 interface CheckHandlersDeps {
   readonly settings: JobSettings;
@@ -51,7 +51,7 @@ export const checkHandlers = ({
   },
 
   plan: async (request) => {
-    const check = (given: Job): void => demandPlannedId(given, request.path['id']);
+    const check = (given: Job): void => requirePlannedId(given, request.path['id']);
     const { job, diff, warnings } = await authorizedJob(request, { capabilities: PLAN_CAPABILITIES, check });
     const plan = await plans.plan(job, { diff, signal: request.signal });
     const encoded = plan.diff && (await encodeDiff(plan.diff, new TimeSlicer(clock)));

@@ -10,7 +10,7 @@ import { TableList } from '../shared/table-list.js';
 import { authorizedJob } from './authorized-job.js';
 import type { COLLECTION_ROUTES } from './collection-contract.js';
 import { asAuthor } from './job-author.js';
-import { demandJobId } from './job-requests.js';
+import { requireJobId } from './job-requests.js';
 import { jobStub, jobWritten } from './job-shapes.js';
 
 interface CollectionHandlersDeps {
@@ -29,7 +29,7 @@ export function collectionHandlers({ reads, jobs }: CollectionHandlersDeps): Rou
   const counted = new TableList({ waitsFor: [JOBS], operation: 'list-jobs' }, { reads });
 
   async function register(request: ApiRequest, id: string | undefined): Promise<Reply> {
-    const check = (given: Job): void => demandJobId(given, id);
+    const check = (given: Job): void => requireJobId(given, id);
     const { job, ...options } = await authorizedJob(request, { capabilities: REGISTER_CAPABILITIES, check });
     return jobWritten(await asAuthor(request, (author) => jobs.register(job, { ...options, ...author })));
   }

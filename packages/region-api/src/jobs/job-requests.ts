@@ -94,13 +94,13 @@ export function decodeRegister(
 }
 
 /** @param id - the id in the path; `undefined` if the path has none. @throws JOB_ID_MISSING, JOB_ID_MISMATCH */
-export function demandJobId(job: Job, id: string | undefined): void {
+export function requireJobId(job: Job, id: string | undefined): void {
   if (job.id === '') throw jobError('JOB_ID_MISSING');
   if (id !== undefined && job.id !== id) throw jobError('JOB_ID_MISMATCH');
 }
 
 /** Checks the id of a planned job, with the error texts of plans. @throws JOB_PLAN_ID_MISSING, JOB_PLAN_ID_MISMATCH */
-export function demandPlannedId(job: Job, id: string | undefined): void {
+export function requirePlannedId(job: Job, id: string | undefined): void {
   if (job.id === '') throw jobError('JOB_PLAN_ID_MISSING');
   if (job.id !== id) throw jobError('JOB_PLAN_ID_MISMATCH');
 }
@@ -109,7 +109,7 @@ export function demandPlannedId(job: Job, id: string | undefined): void {
 export function decodeEvaluate(body: Buffer, id: string): { readonly forceReschedule: boolean } {
   if (body.length === 0) return { forceReschedule: false };
   const { jobId, options } = EVALUATE_WIRE.decode(jsonBody(body), 'Request');
-  demandSame(jobId, id);
+  assertSame(jobId, id);
   return { forceReschedule: options?.forceReschedule ?? false };
 }
 
@@ -119,7 +119,7 @@ const MAX_EVENT_BYTES = 16 * 1_024;
 /** Decodes the body of `/v1/job/:id/scale`. @throws JOB_REQUEST_INVALID naming the missing or conflicting field */
 export function decodeScale(body: Buffer, { namespace, id }: JobKey): Omit<ScaleRequest, 'isManagement'> {
   const { count, target, jobModifyIndex, ...event } = SCALE_WIRE.decode(jsonBody(body), 'Request');
-  if (target['Job'] !== undefined) demandSame(target['Job'], id);
+  if (target['Job'] !== undefined) assertSame(target['Job'], id);
   if ((target['Namespace'] || namespace) !== namespace) {
     throw apiError('JOB_REQUEST_INVALID', 'namespace in payload did not match header');
   }
@@ -140,14 +140,14 @@ export function decodeScale(body: Buffer, { namespace, id }: JobKey): Omit<Scale
 export function decodeRevert(body: Buffer, id: string) {
   const { jobId, ...rest } = REVERT_WIRE.decode(jsonBody(body), 'Request');
   // Differs from Nomad: earlier versions of Steppe did not ask for the id.
-  if (jobId !== '') demandNamed(jobId, id);
+  if (jobId !== '') assertNamed(jobId, id);
   return rest;
 }
 
 /** Decodes the body of `/v1/job/:id/stable`. */
 export function decodeStable(body: Buffer, id: string) {
   const { jobId, ...rest } = STABLE_WIRE.decode(jsonBody(body), 'Request');
-  demandNamed(jobId, id);
+  assertNamed(jobId, id);
   return rest;
 }
 
@@ -173,13 +173,13 @@ export function decodeParse(body: Buffer): Omit<ParseRequest, 'isPretty'> {
 }
 
 /** The body must repeat the id of the path. */
-function demandNamed(named: string, id: string): void {
+function assertNamed(named: string, id: string): void {
   if (named === '') throw apiError('JOB_REQUEST_INVALID', 'JobID must be specified');
   if (named !== id) throw apiError('JOB_REQUEST_INVALID', 'Job ID does not match');
 }
 
 /** Nomad: a job id in the body is optional, but must match the path. */
-function demandSame(named: string, id: string): void {
+function assertSame(named: string, id: string): void {
   if (named !== '' && named !== id) throw jobError('JOB_ID_MISMATCH');
 }
 

@@ -23,7 +23,7 @@ export interface StateServer {
   readonly id: string | undefined;
   readonly name: string | undefined;
   readonly isLeader: boolean;
-  /** Whether it counts for the majority; default true. */
+  /** Whether it counts towards the quorum; default true. */
   readonly isVoter?: boolean;
 }
 

@@ -1,4 +1,4 @@
-import { serverFolder } from '@steppe/agent-core/internal';
+import { serverDir } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { StateBackups } from '@steppe/region';
 import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
@@ -20,9 +20,9 @@ export const snapshotsModule = new ContainerModule(({ bind }) => {
     },
     ({ config, state, leadership, clock, logger }) => {
       const { intervalMs, keep } = config.server.state.backups;
-      const folder = serverFolder(config);
+      const directory = serverDir(config);
       return new StateBackups(
-        { folder: join(folder ?? '', 'backups'), keep, intervalMs: folder === undefined ? 0 : intervalMs },
+        { folder: join(directory ?? '', 'backups'), keep, intervalMs: directory === undefined ? 0 : intervalMs },
         { state, leadership, clock, logger },
       );
     },

@@ -63,7 +63,7 @@ export class VariableHandlers implements HandlersOf<typeof VARIABLES_API> {
 
   async read(request: ApiRequest): Promise<Reply> {
     const variable = keyOf(request);
-    await demand(request, variable, 'read');
+    await check(request, variable, 'read');
     const key = variableKey(variable);
     const read = await this.#deps.reads.read({ table: VARIABLES, key }, blockingReadOptions(request), (snapshot) => ({
       index: snapshot.get(VARIABLES, key)?.modifyIndex ?? Math.max(1, writtenIndex(snapshot, VARIABLES)),
@@ -82,7 +82,7 @@ export class VariableHandlers implements HandlersOf<typeof VARIABLES_API> {
   async write(request: ApiRequest<WriteParameters>): Promise<Reply> {
     const given = VARIABLE_WIRE.decode(jsonBody(await request.body()) ?? {}, 'Variable');
     const variable = { ...keyOf(request), ...(given.namespace === '' ? {} : { namespace: given.namespace }) };
-    await demand(request, variable, 'write');
+    await check(request, variable, 'write');
     const { checkIndex, lockOperation } = request.parameters;
     if (lockOperation === 'lock-renew') {
       return json(encodeVariable(this.#deps.locks.renew(variable, given.lock?.id ?? '')));
@@ -113,7 +113,7 @@ export class VariableHandlers implements HandlersOf<typeof VARIABLES_API> {
 
   async delete(request: ApiRequest<WriteParameters>): Promise<Reply> {
     const variable = keyOf(request);
-    await demand(request, variable, 'destroy');
+    await check(request, variable, 'destroy');
     const body = await request.body();
     // The holder of a lock names it, as in a write.
     const { lock = NO_LOCK } = body.length === 0 ? {} : VARIABLE_WIRE.decode(jsonBody(body) ?? {}, 'Variable');
@@ -142,7 +142,7 @@ const keyOf = ({ query, path }: ApiRequest): VariableKey => ({
 });
 
 /** @throws PERMISSION_DENIED, TOKEN_REFUSED */
-async function demand(request: ApiRequest, variable: VariableKey, operation: Operation): Promise<void> {
+async function check(request: ApiRequest, variable: VariableKey, operation: Operation): Promise<void> {
   const { workload } = await request.caller();
   // Tasks may read the variables of their own job.
   const claim = operation === 'read' ? workload : undefined;

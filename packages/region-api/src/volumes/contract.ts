@@ -58,7 +58,7 @@ export const VOLUMES_API = defineResource({
       acl: checkedByHandler('NsOpAnyOf(namespace of the claim, host-volume-delete)'),
     }),
     create: writeContract('create', 'Create a volume on a node.'),
-    register: writeContract('register', 'Offer a folder of a node as a volume.'),
+    register: writeContract('register', 'Offer a directory of a node as a volume.'),
     read: defineContract({
       ...COMMON,
       path: '/v1/volume/host/:id',

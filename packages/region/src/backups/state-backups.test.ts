@@ -68,7 +68,7 @@ test('saves the state when it has changed, and keeps the newest snapshots', asyn
   expect(files()).toHaveLength(2);
 });
 
-test('reports that the folder cannot be used, and tries again', async () => {
+test('reports that the directory cannot be used, and tries again', async () => {
   await write('one');
   writeFileSync(folder, 'a file');
   await backups.start();

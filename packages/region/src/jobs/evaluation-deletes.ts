@@ -29,7 +29,7 @@ export class EvaluationDeletes {
    */
   async byId(ids: readonly string[]): Promise<Indexed<number>> {
     const snapshot = this.#state.snapshot();
-    demandPaused(snapshot);
+    assertPaused(snapshot);
     if (ids.some((id) => snapshot.get(EVALUATIONS, id) === undefined)) throw regionError('EVAL_NOT_FOUND');
     return this.#delete(ids);
   }
@@ -41,7 +41,7 @@ export class EvaluationDeletes {
   async byFilter(expression: string): Promise<Indexed<number>> {
     const filter = compileFilter(expression);
     const snapshot = this.#state.snapshot();
-    demandPaused(snapshot);
+    assertPaused(snapshot);
     const found = snapshot.rows(EVALUATIONS).filter((row) => filter.matches(EVALUATION_WIRE.encode(row)));
     return this.#delete(found.map(({ id }) => id));
   }
@@ -51,7 +51,7 @@ export class EvaluationDeletes {
     for (let from = 0; from < ids.length; from += MAX_DELETED) {
       index = await inBatches(ids.slice(from, from + MAX_DELETED), async (part) => {
         const deleted = await this.#state.transact((tx) => {
-          demandPaused(tx);
+          assertPaused(tx);
           remove(tx, part);
         });
         return deleted.index;
@@ -62,7 +62,7 @@ export class EvaluationDeletes {
 }
 
 /** A running broker would still hand out deleted evaluations. */
-function demandPaused(reader: StateReader): void {
+function assertPaused(reader: StateReader): void {
   const settings = reader.get(SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY);
   if (settings?.pauseEvalBroker !== true) throw regionError('EVALS_BROKER_RUNNING');
 }

@@ -126,14 +126,14 @@ export class JobRegistry {
    */
   async register(given: Job, options: RegisterOptions): Promise<JobWrite> {
     const { evalPriority, enforceIndex, submission } = options;
-    this.#demandPriority(evalPriority);
-    demandScalable(given);
+    this.#requirePriority(evalPriority);
+    assertScalable(given);
     const sourceWarnings = this.#sourceWarnings(submission);
     return this.#write((tx, stamp) => {
       requireRegistration(tx, options);
       const { job: admitted, warnings } = admitSubmittedJob(tx, given, this.#settings);
       const existing = readJob(tx, admitted);
-      demandIndex(existing, enforceIndex);
+      requireIndex(existing, enforceIndex);
       const job = withPreserved(admitted, existing, options);
       const source = submission === undefined ? sourceOf(tx, existing) : undefined;
       const jobModifyIndex = this.#put(tx, job, existing, { author: options, nowMs: stamp.nowMs, source });
@@ -150,7 +150,7 @@ export class JobRegistry {
   /** Stops or purges a job; does nothing if the job does not exist. @throws what a transaction throws */
   async deregister(key: JobKey, options: DeregisterOptions): Promise<JobWrite> {
     const { purge, evalPriority, noShutdownDelay } = options;
-    this.#demandPriority(evalPriority);
+    this.#requirePriority(evalPriority);
     // Nomad: has no effect on a purge.
     if (noShutdownDelay && !purge && readJob(this.#deps.state.snapshot(), key) !== undefined) {
       await this.#setDesiredTransition(key, { noShutdownDelay: true }, (each) => !isTerminalAllocation(each));
@@ -188,7 +188,7 @@ export class JobRegistry {
    * @throws JOB_NOT_FOUND, JOB_ONLY_LAUNCHED, and what a transaction throws
    */
   async evaluate(key: JobKey, { forceReschedule }: { readonly forceReschedule: boolean }): Promise<JobWrite> {
-    const existing = demandJob(this.#deps.state.snapshot(), key);
+    const existing = requireJob(this.#deps.state.snapshot(), key);
     if (isLaunchedOnly(existing)) {
       throw regionError('JOB_ONLY_LAUNCHED', existing.periodic === undefined ? 'parameterized' : 'periodic');
     }
@@ -196,7 +196,7 @@ export class JobRegistry {
       await this.#setDesiredTransition(key, { forceReschedule: true }, ({ clientStatus }) => clientStatus === 'failed');
     }
     return this.#write((tx, stamp) => {
-      const job = demandJob(tx, key);
+      const job = requireJob(tx, key);
       return { jobModifyIndex: job.jobModifyIndex, evaluation: newEvaluation(job, stamp.of('job-register')) };
     });
   }
@@ -210,8 +210,8 @@ export class JobRegistry {
     const details = 'told' in options ? options.told : options.event;
     return this.#write((tx, stamp) => {
       requireRegistration(tx, options);
-      const existing = demandJob(tx, key);
-      demandIndex(existing, options.enforceIndex);
+      const existing = requireJob(tx, key);
+      requireIndex(existing, options.enforceIndex);
       const scaled = existing.taskGroups.find((group) => group.name === name);
       if (scaled === undefined) {
         throw regionError(
@@ -246,7 +246,7 @@ export class JobRegistry {
     const { version, enforcePriorVersion } = options;
     return this.#write((tx, stamp) => {
       requireRegistration(tx, options);
-      const existing = demandJob(tx, key);
+      const existing = requireJob(tx, key);
       if (enforcePriorVersion !== undefined && enforcePriorVersion !== existing.version) {
         throw regionError(
           'JOB_REVERT_REFUSED',
@@ -367,7 +367,7 @@ export class JobRegistry {
     ];
   }
 
-  #demandPriority(priority: number): void {
+  #requirePriority(priority: number): void {
     const { maxPriority } = this.#settings;
     if (priority >= 0 && priority <= maxPriority) return;
     throw regionError('JOB_REQUEST_INVALID', `Eval priority must be between 1 and ${maxPriority} inclusively`);
@@ -395,7 +395,7 @@ function completeEvaluations(tx: StateTransaction, key: JobKey, nowMs: number): 
 }
 
 /** @throws JOB_REQUEST_INVALID for a system job with a scaling block */
-function demandScalable(job: Job): void {
+function assertScalable(job: Job): void {
   const problem = scalingProblem(job);
   if (problem !== undefined) throw regionError('JOB_REQUEST_INVALID', problem);
 }
@@ -414,13 +414,13 @@ interface Stamp {
   of(triggeredBy: NewEvaluation['triggeredBy']): NewEvaluation;
 }
 
-function demandJob(reader: StateReader, key: JobKey): Job {
+function requireJob(reader: StateReader, key: JobKey): Job {
   const job = readJob(reader, key);
   if (job === undefined) throw regionError('JOB_NOT_FOUND');
   return job;
 }
 
-function demandIndex(existing: Job | undefined, enforced: number | undefined): void {
+function requireIndex(existing: Job | undefined, enforced: number | undefined): void {
   if (enforced === undefined || enforced === (existing?.jobModifyIndex ?? 0)) return;
   const conflict =
     existing === undefined

@@ -63,7 +63,7 @@ export class PeriodicJobs {
     const evalId = random.uuid();
     const nowMs = clock.now();
     const { index } = await state.transact((tx) => {
-      this.#launch(tx, demandLaunchable(tx, key), { author, launchMs: nowMs, nowMs, evalId });
+      this.#launch(tx, assertLaunchable(tx, key), { author, launchMs: nowMs, nowMs, evalId });
     });
     return { evalId, evalCreateIndex: index, index };
   }
@@ -113,7 +113,7 @@ export class PeriodicJobs {
 const isDueAgain = ({ periodic }: Job, { dueMs, nowMs }: { readonly dueMs: number; readonly nowMs: number }): boolean =>
   periodic !== undefined && (nextLaunch(periodic, dueMs) ?? Infinity) <= nowMs;
 
-function demandLaunchable(reader: StateReader, key: JobKey): Job {
+function assertLaunchable(reader: StateReader, key: JobKey): Job {
   const job = readJob(reader, key);
   if (job === undefined) throw regionError('JOB_NOT_FOUND');
   if (job.periodic === undefined) throw regionError('JOB_REQUEST_INVALID', "can't force launch non-periodic job");

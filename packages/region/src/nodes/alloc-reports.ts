@@ -24,7 +24,7 @@ import { jobOfAllocation, jobVersion, readJob } from '../scheduling/job-rows.js'
 import { putEvaluations, putReportedAllocations } from '../scheduling/region-writes.js';
 import { permittedServices } from '../services/permitted-services.js';
 import { putServices } from '../services/service-writes.js';
-import { demandNodeSecret } from './node-registry.js';
+import { requireNodeSecret } from './node-registry.js';
 
 export interface AllocReportsDeps {
   readonly state: StateStore;
@@ -66,7 +66,7 @@ export class AllocReports {
     if (node.id === '') throw invalid('missing node ID');
     const known = state.snapshot().get(NODES, node.id);
     if (known === undefined) throw invalid(`node ${node.id} not found`);
-    demandNodeSecret(state.snapshot(), node.id, node.secret);
+    requireNodeSecret(state.snapshot(), node.id, node.secret);
     requireEpoch(state.snapshot(), epoch);
     if (known.status === 'down' || known.status === 'disconnected') {
       throw invalid(`node ${node.id} is not allowed to update allocs while in status ${known.status}`);

@@ -14,7 +14,7 @@ import type { StateStore } from '@steppe/state';
 import { ALLOCATIONS, NODES } from '@steppe/state';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
 import { diskDemandOf } from './disk-needs.js';
-import { demandNodeSecret } from './node-registry.js';
+import { requireNodeSecret } from './node-registry.js';
 import { predecessorsOf } from './predecessors.js';
 
 const MAX_WAIT_MS = 300_000;
@@ -90,7 +90,7 @@ export class DiskHandovers {
    */
   demands(node: NodeCredentials, ids: readonly string[]): Readonly<Record<string, DiskDemand>> {
     const snapshot = this.#deps.state.snapshot();
-    demandNodeSecret(snapshot, node.id, node.secret);
+    requireNodeSecret(snapshot, node.id, node.secret);
     const nowMs = this.#deps.clock.now();
     const demands = [...new Set(ids)].flatMap((id) => {
       const source = snapshot.get(ALLOCATIONS, id);
@@ -106,7 +106,7 @@ export class DiskHandovers {
     { allocId, minIndex, signal }: { readonly allocId: string; readonly minIndex: number } & Cancellable,
   ): Promise<Allocation> {
     const { state, clock } = this.#deps;
-    demandNodeSecret(state.snapshot(), node.id, node.secret);
+    requireNodeSecret(state.snapshot(), node.id, node.secret);
     await awaitIndex(minIndex, () => state.index, { timeoutMs: STATE_TIMEOUT_MS, signal, clock });
     const allocation = state.snapshot().get(ALLOCATIONS, allocId);
     // Does not reveal whether another node has the allocation.

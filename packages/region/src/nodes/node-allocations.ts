@@ -17,7 +17,7 @@ import { requireOneMessage } from '../jobs/job-delivery.js';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
 import { unreadableIn } from '../unreadable/unreadable-rows.js';
 import type { WorkloadTokens } from '../workload/workload-tokens.js';
-import { demandNodeSecret } from './node-registry.js';
+import { requireNodeSecret } from './node-registry.js';
 
 /** Maximum duration of a blocking query, milliseconds; the node then polls again. */
 const MAX_WAIT_MS = 300_000;
@@ -54,7 +54,7 @@ export class NodeAllocations {
     node: NodeCredentials,
     { minIndex, maxWaitMs, count, epoch, signal }: AllocationsQuery & { readonly signal: AbortSignal },
   ): Promise<AllocationIndexes> {
-    demandNodeSecret(this.#state.snapshot(), node.id, node.secret);
+    requireNodeSecret(this.#state.snapshot(), node.id, node.secret);
     const deadline = this.#clock.monotonic() + Math.min(maxWaitMs, MAX_WAIT_MS);
     const isRolledBack = epoch !== undefined && minIndex > this.#index && (await this.#isBehind(minIndex));
     const before = this.#read(node.id);
@@ -79,7 +79,7 @@ export class NodeAllocations {
     node: NodeCredentials,
     { ids, minIndex, signal }: { ids: readonly string[]; minIndex: number; signal: AbortSignal },
   ): Promise<readonly AssignedAllocation[]> {
-    demandNodeSecret(this.#state.snapshot(), node.id, node.secret);
+    requireNodeSecret(this.#state.snapshot(), node.id, node.secret);
     const options = { timeoutMs: STATE_TIMEOUT_MS, signal, clock: this.#clock };
     await awaitIndex(minIndex, () => this.#state.index, options);
     requireOneMessage(ids.flatMap((id) => ofNode(this.#state.snapshot(), node.id, id)?.job ?? []));
@@ -102,7 +102,7 @@ export class NodeAllocations {
     node: NodeCredentials,
     { allocId, names, minIndex, signal }: IdentityQuery & { readonly signal: AbortSignal },
   ): Promise<readonly SignedIdentity[]> {
-    demandNodeSecret(this.#state.snapshot(), node.id, node.secret);
+    requireNodeSecret(this.#state.snapshot(), node.id, node.secret);
     const options = { timeoutMs: STATE_TIMEOUT_MS, signal, clock: this.#clock };
     await awaitIndex(minIndex, () => this.#state.index, options);
     const found = ofNode(this.#state.snapshot(), node.id, allocId);

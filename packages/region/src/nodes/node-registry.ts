@@ -90,7 +90,7 @@ export class NodeRegistry implements Startable {
 
   /** @throws NODE_REGISTRATION_INVALID, NODE_SECRET_MISMATCH, NO_LEADER, HEARTBEAT_NOT_RESET, and what a transaction throws */
   async register(registration: NodeRegistration, secret: Secret): Promise<HeartbeatReply> {
-    this.#demandLeader();
+    this.#requireLeader();
     validate(registration, secret);
     const { state, clock } = this.#deps;
     let isNew = false;
@@ -124,14 +124,14 @@ export class NodeRegistry implements Startable {
    *   transaction throws
    */
   async updateStatus(nodeId: string, secret: Secret, status: string, description = ''): Promise<HeartbeatReply> {
-    this.#demandLeader();
+    this.#requireLeader();
     if (nodeId === '') throw invalid('NODE_STATUS_INVALID', 'missing node ID for client status update');
     if (!isNodeStatus(status)) throw invalid('NODE_STATUS_INVALID', 'invalid status for node');
     const { state } = this.#deps;
     const node = state.snapshot().get(NODES, nodeId);
     if (node === undefined) throw invalid('NODE_NOT_FOUND', 'node not found');
     // Differs from Nomad: the node's id alone is not enough to send its heartbeat.
-    demandNodeSecret(state.snapshot(), nodeId, secret);
+    requireNodeSecret(state.snapshot(), nodeId, secret);
     // Most heartbeats change nothing and need no write.
     const isSame = nextStatus(state.snapshot(), node, status) === node.status && description === node.statusDescription;
     if (isSame && regionIdentity(state.snapshot()) !== undefined) return this.#resetHeartbeat(nodeId, 0);
@@ -286,7 +286,7 @@ export class NodeRegistry implements Startable {
     return { trigger: 'node-update', nowMs: clock.now(), random };
   }
 
-  #demandLeader(): void {
+  #requireLeader(): void {
     if (!this.#deps.leadership.isLeader) throw invalid('NO_LEADER', 'No cluster leader');
   }
 }
@@ -295,15 +295,15 @@ export class NodeRegistry implements Startable {
 function bindSecret(tx: StateTransaction, nodeId: string, secret: Secret): void {
   const known = tx.get(NODE_SECRETS, nodeId)?.digest;
   if (known === undefined) tx.put(NODE_SECRETS, { nodeId, digest: secretDigest(secret) });
-  else demandSecret(known, secret, 'node secret ID does not match. Not registering node.');
+  else requireSecret(known, secret, 'node secret ID does not match. Not registering node.');
 }
 
 /** @throws NODE_SECRET_MISMATCH */
-export function demandNodeSecret(reader: StateReader, nodeId: string, secret: Secret): void {
-  demandSecret(reader.get(NODE_SECRETS, nodeId)?.digest, secret, 'node secret ID does not match');
+export function requireNodeSecret(reader: StateReader, nodeId: string, secret: Secret): void {
+  requireSecret(reader.get(NODE_SECRETS, nodeId)?.digest, secret, 'node secret ID does not match');
 }
 
-function demandSecret(known: string | undefined, secret: Secret, message: string): void {
+function requireSecret(known: string | undefined, secret: Secret, message: string): void {
   if (known === undefined || !isSameDigest(known, secretDigest(secret))) {
     throw invalid('NODE_SECRET_MISMATCH', message);
   }

@@ -7,7 +7,7 @@ import { regionError } from '../errors.js';
 import type { DrainSpec } from './node-availability.js';
 import { draining } from './node-availability.js';
 import { putNode } from './node-events.js';
-import { demandNodeSecret } from './node-registry.js';
+import { requireNodeSecret } from './node-registry.js';
 
 /** Drains that nodes request for themselves before they shut down. */
 export class SelfDrains {
@@ -47,7 +47,7 @@ export class SelfDrains {
 function ownNode(reader: StateReader, { id, secret }: NodeCredentials): Node {
   const node = reader.get(NODES, id);
   if (node === undefined) throw regionError('NODE_NOT_FOUND');
-  demandNodeSecret(reader, id, secret);
+  requireNodeSecret(reader, id, secret);
   return node;
 }
 

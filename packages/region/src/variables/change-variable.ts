@@ -4,7 +4,7 @@ import type { Clock } from '@steppe/runtime';
 import type { Indexed, StateReader, StateStore, VariableRow } from '@steppe/state';
 import { NAMESPACES, SIGNING_KEYS, variableKey, VARIABLES } from '@steppe/state';
 import { regionError } from '../errors.js';
-import { activeKey, demandKey } from '../workload/active-key.js';
+import { activeKey, requireKey } from '../workload/active-key.js';
 import { openItems, sealItems } from './items-cipher.js';
 
 /** Why a conditional write was rejected. */
@@ -44,7 +44,7 @@ export async function changeVariable(
   if (problem !== undefined) throw refused(problem);
   await firstKey(state);
   const { index, value } = await state.transact((tx) => {
-    demandNamespace(tx, variable);
+    requireNamespace(tx, variable);
     const current = tx.get(VARIABLES, variableKey(variable));
     const change = decide(current, tx);
     if ('kind' in change) return change;
@@ -61,7 +61,7 @@ export async function changeVariable(
       modifyTimeMs: isNew ? nowMs : current.modifyTimeMs,
       ...(lock === undefined ? {} : { lock }),
     };
-    tx.put(VARIABLES, { ...written, ...sealItems(demandKey(tx), items), delayedUntilMs, valueIndex: 0 });
+    tx.put(VARIABLES, { ...written, ...sealItems(requireKey(tx), items), delayedUntilMs, valueIndex: 0 });
     return { ...written, items, createIndex: current?.createIndex ?? 0 };
   });
   if ('kind' in value) return value;
@@ -89,7 +89,7 @@ async function firstKey(state: StateStore): Promise<void> {
 }
 
 /** @throws VARIABLE_REFUSED */
-function demandNamespace(reader: StateReader, { namespace, path }: VariableKey): void {
+function requireNamespace(reader: StateReader, { namespace, path }: VariableKey): void {
   if (namespace === '*') throw refused('can not target wildcard ("*")namespace');
   if (namespace === DEFAULT_NAMESPACE || reader.get(NAMESPACES, namespace) !== undefined) return;
   throw refused(`variable ${goQuote(path)} is in nonexistent namespace ${goQuote(namespace)}`);

@@ -43,6 +43,6 @@ export function openItems(reader: StateReader, { path, keyId, sealed }: Variable
     return JSON.parse(text.toString()) as VariableItems;
   } catch {
     // The cause would add nothing: the authentication tag does not match.
-    throw regionError('VARIABLE_UNREADABLE', path, 'its content is damaged');
+    throw regionError('VARIABLE_UNREADABLE', path, 'its content is corrupt');
   }
 }

@@ -2,7 +2,7 @@ import type { Clock } from '@steppe/runtime';
 import { TimeSlicer } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
 import { variableKey, VARIABLES } from '@steppe/state';
-import { demandKey } from '../workload/active-key.js';
+import { requireKey } from '../workload/active-key.js';
 import { openItems, sealItems } from './items-cipher.js';
 
 /** Concurrent writes; the store batches as many into one commit as fit. */
@@ -22,7 +22,7 @@ export async function rekeyVariables(
         const current = tx.get(VARIABLES, variableKey(row));
         // It may have been written or deleted in the meantime.
         if (current?.keyId !== keyId) return;
-        tx.put(VARIABLES, { ...current, ...sealItems(demandKey(tx), openItems(tx, current)) });
+        tx.put(VARIABLES, { ...current, ...sealItems(requireKey(tx), openItems(tx, current)) });
       }),
     );
     for (const each of await Promise.allSettled(written)) if (each.status === 'rejected') errors.push(each.reason);

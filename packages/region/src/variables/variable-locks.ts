@@ -102,7 +102,7 @@ export class VariableLocks implements Startable {
     if (!leadership.isLeader) throw regionError('NO_LEADER');
     const key = variableKey(variable);
     const row = state.snapshot().get(VARIABLES, key);
-    if (demandLock(row, lockId).id !== lockId) throw regionError('VARIABLE_LOCKED');
+    if (requireLock(row, lockId).id !== lockId) throw regionError('VARIABLE_LOCKED');
     // The lock's expiry may already be in flight, and this renewal would not stop it.
     if (this.#hasExpired(row as VariableRow)) throw regionError('VARIABLE_NOT_LOCKED');
     this.#renew(key, lockId);
@@ -115,7 +115,7 @@ export class VariableLocks implements Startable {
    */
   release(variable: VariableKey, lockId: string): Promise<VariableOutcome<Variable>> {
     return changeVariable(this.#deps, variable, (current) =>
-      demandLock(current, lockId).id === lockId ? { items: undefined, lock: undefined } : { kind: 'locked' },
+      requireLock(current, lockId).id === lockId ? { items: undefined, lock: undefined } : { kind: 'locked' },
     );
   }
 
@@ -161,7 +161,7 @@ export class VariableLocks implements Startable {
 }
 
 /** The lock of a variable. @throws VARIABLE_REFUSED, VARIABLE_MISSING, VARIABLE_NOT_LOCKED */
-function demandLock(row: VariableRow | undefined, lockId: string): VariableLock {
+function requireLock(row: VariableRow | undefined, lockId: string): VariableLock {
   if (lockId === '') throw refused('missing lock ID');
   if (row === undefined) throw regionError('VARIABLE_MISSING');
   if (row.lock === undefined) throw regionError('VARIABLE_NOT_LOCKED');

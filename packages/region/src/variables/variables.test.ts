@@ -50,7 +50,7 @@ test('encrypts the same items differently each time, and notices changes of the 
   const bytes = Buffer.from(row.sealed, 'base64');
   bytes[15] = (bytes[15] ?? 0) ^ 1;
   await region.state.transact((tx) => tx.put(VARIABLES, { ...row, sealed: bytes.toString('base64') }));
-  expect(() => read('a')).toThrow('variable "a" cannot be decrypted: its content is damaged');
+  expect(() => read('a')).toThrow('variable "a" cannot be decrypted: its content is corrupt');
 });
 
 test('writes only if the variable has the expected index', async () => {

@@ -33,7 +33,7 @@ export class HostVolumes {
   }
 
   /**
-   * Creates a volume, or changes the one with the same id. Resolves when its node has created the folder.
+   * Creates a volume, or changes the one with the same id. Resolves when its node has created the directory.
    * @throws VOLUME_REFUSED, and what a transaction throws
    */
   create(volume: DynamicVolume, options: WriteOptions): Promise<Indexed<DynamicVolume>> {
@@ -111,7 +111,7 @@ export class HostVolumes {
       if (volume.namespace !== DEFAULT_NAMESPACE && tx.get(NAMESPACES, volume.namespace) === undefined) {
         throw refused(`volume ${goQuote(volume.name)} is in nonexistent namespace ${goQuote(volume.namespace)}`);
       }
-      if (known !== undefined) demandUpdate(tx, known, volume);
+      if (known !== undefined) requireUpdate(tx, known, volume);
       const { nodeId, nodePool } = known ?? nodeForVolume(tx, volume);
       const row = {
         ...volume,
@@ -183,7 +183,7 @@ export const usersOf = (reader: StateReader, volume: DynamicVolume): readonly Al
     );
   });
 
-function demandUpdate(reader: StateReader, before: StoredVolume, after: DynamicVolume): void {
+function requireUpdate(reader: StateReader, before: StoredVolume, after: DynamicVolume): void {
   const problem = updateProblem(before, after);
   if (problem !== undefined) throw refused(problem);
   const users = usersOf(reader, before).map(({ id }) => id);

@@ -2,7 +2,7 @@ import type { NodeCredentials, NodeVolumes as NodeVolumesAnswer, VolumeReport, V
 import type { Clock } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
 import { HOST_VOLUMES } from '@steppe/state';
-import { demandNodeSecret } from '../nodes/node-registry.js';
+import { requireNodeSecret } from '../nodes/node-registry.js';
 import { deleteVolume } from './volume-claims.js';
 
 /** Maximum duration of a blocking query, milliseconds; the node then polls again. */
@@ -23,7 +23,7 @@ export class NodeVolumes {
     node: NodeCredentials,
     { minIndex, maxWaitMs, signal }: VolumesQuery & { readonly signal: AbortSignal },
   ): Promise<NodeVolumesAnswer> {
-    demandNodeSecret(this.#state.snapshot(), node.id, node.secret);
+    requireNodeSecret(this.#state.snapshot(), node.id, node.secret);
     if (minIndex > 0) {
       const timeoutMs = Math.min(maxWaitMs, MAX_WAIT_MS);
       const deadline = this.#clock.monotonic() + timeoutMs;
@@ -40,7 +40,7 @@ export class NodeVolumes {
 
   /** @throws NODE_SECRET_MISMATCH, and what a transaction throws */
   async report(node: NodeCredentials, reports: readonly VolumeReport[]): Promise<void> {
-    demandNodeSecret(this.#state.snapshot(), node.id, node.secret);
+    requireNodeSecret(this.#state.snapshot(), node.id, node.secret);
     await this.#state.transact((tx) => {
       for (const { id, step, problem, hostPath, capacityBytes } of reports) {
         const volume = tx.get(HOST_VOLUMES, id);

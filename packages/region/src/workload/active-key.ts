@@ -9,7 +9,7 @@ export function activeKey(reader: StateReader): SigningKey | undefined {
 }
 
 /** @throws SIGNING_KEY_MISSING */
-export function demandKey(reader: StateReader): SigningKey {
+export function requireKey(reader: StateReader): SigningKey {
   const key = activeKey(reader);
   if (key === undefined) throw regionError('SIGNING_KEY_MISSING');
   return key;

@@ -8,7 +8,7 @@ import type { SigningKey, StateStore } from '@steppe/state';
 import { ALLOCATIONS, SIGNING_KEYS } from '@steppe/state';
 import type { JWTPayload } from 'jose';
 import { decodeProtectedHeader, errors, importJWK, importPKCS8, jwtVerify, SignJWT } from 'jose';
-import { demandKey } from './active-key.js';
+import { requireKey } from './active-key.js';
 
 export interface WorkloadTokensOptions {
   readonly region: string;
@@ -98,7 +98,7 @@ export class WorkloadTokens implements WorkloadVerifier {
     // Launches of a periodic or parameterized job share its identity, because their own ids cannot be predicted.
     const jobId = job.parentId || allocation.jobId;
     const { state, clock, random } = this.#deps;
-    const key = demandKey(state.snapshot());
+    const key = requireKey(state.snapshot());
     const { region, issuer } = this.#options;
     const { audience, name, ttlMs } = identity;
     const nowMs = clock.now();

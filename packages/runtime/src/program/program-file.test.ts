@@ -6,18 +6,18 @@ import { pathToFileURL } from 'node:url';
 import { programFile } from './program-file.js';
 
 const IN_PACKAGE = 'node_modules/@acme/parts/programs/parser.js';
-let folder = '';
+let directory = '';
 beforeEach(() => {
-  folder = realpathSync(mkdtempSync(join(tmpdir(), 'steppe-programs-')));
+  directory = realpathSync(mkdtempSync(join(tmpdir(), 'steppe-programs-')));
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 const write = (file: string): void => {
-  mkdirSync(dirname(join(folder, file)), { recursive: true });
-  writeFileSync(join(folder, file), '');
+  mkdirSync(dirname(join(directory, file)), { recursive: true });
+  writeFileSync(join(directory, file), '');
 };
 const find = (): string =>
-  programFile({ packageName: '@acme/parts', name: 'parser', from: pathToFileURL(join(folder, 'app.mjs')).href });
+  programFile({ packageName: '@acme/parts', name: 'parser', from: pathToFileURL(join(directory, 'app.mjs')).href });
 
 test.each([
   [['parser.mjs', IN_PACKAGE], 'parser.mjs'],
@@ -25,11 +25,11 @@ test.each([
   [['parser.js'], 'parser.js'],
 ])('among %j, the program is %s', (files, found) => {
   files.forEach(write);
-  expect(find()).toBe(join(folder, found));
+  expect(find()).toBe(join(directory, found));
 });
 
 test('names the entry point if the program is missing', () => {
   expect(find).toThrow(
-    `the program ${join(folder, 'parser.mjs')} is missing: bundle it from the entry point @acme/parts/programs/parser`,
+    `the program ${join(directory, 'parser.mjs')} is missing: bundle it from the entry point @acme/parts/programs/parser`,
   );
 });

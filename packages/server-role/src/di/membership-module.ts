@@ -1,6 +1,6 @@
 import { BUILD, memberName } from '@steppe/agent-core';
 import { AgentAddresses, AgentIdentity, StatsSection } from '@steppe/agent-core/di';
-import { FatalErrors, LocalMember, serverFolder } from '@steppe/agent-core/internal';
+import { FatalErrors, LocalMember, serverDir } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { RetryJoiner, serverTags } from '@steppe/gossip';
 import { GossipPoolOptions, MemberGuard, Membership } from '@steppe/gossip/di';
@@ -20,7 +20,7 @@ export const membershipModule = new ContainerModule(({ bind }) => {
     { config: AgentConfig, identity: AgentIdentity, addresses: AgentAddresses },
     ({ config, identity, addresses }) => {
       const { server, ports } = config;
-      const folder = serverFolder(config);
+      const directory = serverDir(config);
       return {
         name: memberName(identity),
         host: config.addresses.serf,
@@ -40,9 +40,9 @@ export const membershipModule = new ContainerModule(({ bind }) => {
         timing: gossipTiming(server.gossipProfile),
         rejoinAfterLeave: server.rejoinAfterLeave,
         ...(server.encrypt.isEmpty ? {} : { encryptKey: server.encrypt }),
-        ...(folder === undefined
+        ...(directory === undefined
           ? {}
-          : { keyringFile: join(folder, 'serf.keyring'), snapshotFile: join(folder, 'serf', 'snapshot') }),
+          : { keyringFile: join(directory, 'serf.keyring'), snapshotFile: join(directory, 'serf', 'snapshot') }),
       };
     },
   );

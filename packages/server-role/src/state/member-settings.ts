@@ -1,7 +1,7 @@
 import type { AgentIdentity } from '@steppe/agent-core';
 import { memberName } from '@steppe/agent-core';
 import type { RpcCertificates } from '@steppe/agent-core/internal';
-import { serverFolder } from '@steppe/agent-core/internal';
+import { serverDir } from '@steppe/agent-core/internal';
 import type { AgentConfig } from '@steppe/config';
 import { Secret } from '@steppe/domain';
 import type { KnownServer, TunnelTls } from '@steppe/etcd-members';
@@ -31,10 +31,10 @@ const NO_KEY = new Secret('insecure');
 /** Whether a server runs an etcd member itself, or did in its previous run and may have to migrate its state back. */
 export function runsMember(config: AgentConfig): boolean {
   const { state, bootstrapExpect } = config.server;
-  const folder = serverFolder(config);
-  if (folder === undefined) return false;
+  const directory = serverDir(config);
+  if (directory === undefined) return false;
   if (state.engine === 'etcd') return state.etcd.addresses.length === 0;
-  return state.engine === '' && (bootstrapExpect > 1 || existsSync(join(memberFolder(folder), 'member.json')));
+  return state.engine === '' && (bootstrapExpect > 1 || existsSync(join(memberDir(directory), 'member.json')));
 }
 
 /** Whether the state is stored on this server only, so that the region cannot have other servers. */
@@ -42,22 +42,22 @@ export function isEmbedded(config: AgentConfig): boolean {
   return config.server.state.engine !== 'etcd' && !runsMember(config);
 }
 
-/** Folder of a server's etcd member, within its data folder. */
-const memberFolder = (folder: string): string => join(folder, 'etcd');
+/** Directory of a server's etcd member, within its data directory. */
+const memberDir = (directory: string): string => join(directory, 'etcd');
 
 /** Settings for a server that stores the state together with the others, in etcd members that they run. */
 export function memberSettings(config: AgentConfig, sources: MemberSources): StateOptions {
   const { region, addresses, server } = config;
   const { etcd, engine } = server.state;
-  const folder = serverFolder(config) ?? '';
+  const directory = serverDir(config) ?? '';
   const { identity, membership, rules, searchPath } = sources;
   return {
     engine: 'other',
     create: (single, deps) =>
       createMemberState(
         {
-          folder: memberFolder(folder),
-          singleFolder: join(folder, 'state'),
+          folder: memberDir(directory),
+          singleFolder: join(directory, 'state'),
           staysInEtcd: engine === 'etcd',
           region,
           host: addresses.rpc,

@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stateSettings } from './state-settings.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'steppe-state-settings-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), 'steppe-state-settings-'));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 test('reloads etcd certificates for each connection, and keeps the previous ones if a file is missing', () => {
-  const caFile = join(folder, 'ca.pem');
+  const caFile = join(directory, 'ca.pem');
   writeFileSync(caFile, 'first');
   const etcd = { addresses: ['10.0.0.1:2379'], caFile };
   const settings = stateSettings(withSettings(defaultAgentConfig(), { server: { state: { engine: 'etcd', etcd } } }));
@@ -22,7 +22,7 @@ test('reloads etcd certificates for each connection, and keeps the previous ones
 });
 
 test('reads the secret that encrypts root keys, and refuses a short one', () => {
-  const secretFile = join(folder, 'secret');
+  const secretFile = join(directory, 'secret');
   const settings = () => stateSettings(withSettings(defaultAgentConfig(), { server: { state: { secretFile } } }));
   expect(settings).toThrow(`server.state.secret_file: cannot read ${secretFile}`);
   writeFileSync(secretFile, 'short\n');

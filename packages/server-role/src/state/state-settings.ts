@@ -1,4 +1,4 @@
-import { serverFolder } from '@steppe/agent-core/internal';
+import { serverDir } from '@steppe/agent-core/internal';
 import type { AgentConfig } from '@steppe/config';
 import { decodeAsciiText, Secret, SteppeError } from '@steppe/domain';
 import type { StateOptions } from '@steppe/state';
@@ -34,18 +34,18 @@ function secretOf(path: string): Secret {
 
 function storageOf(config: AgentConfig): StateOptions {
   const { state } = config.server;
-  const folder = serverFolder(config);
+  const directory = serverDir(config);
   switch (state.engine) {
     case 'etcd':
       return etcdSettings(config);
     case 'memory':
       return { engine: 'memory' };
     case 'lmdb':
-      if (folder === undefined)
+      if (directory === undefined)
         throw invalid('server.state.engine', 'lmdb requires a data_dir, which -dev does not use');
-      return { engine: 'lmdb', folder: join(folder, 'state') };
+      return { engine: 'lmdb', folder: join(directory, 'state') };
     default:
-      return folder === undefined ? { engine: 'memory' } : { engine: 'lmdb', folder: join(folder, 'state') };
+      return directory === undefined ? { engine: 'memory' } : { engine: 'lmdb', folder: join(directory, 'state') };
   }
 }
 

@@ -54,10 +54,13 @@ describe('with TLS', () => {
 });
 
 test('Consul can listen on a socket', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'steppe-consul-'));
+  const directory = mkdtempSync(join(tmpdir(), 'steppe-consul-'));
   const consul = new FakeConsul();
-  open.push(consul, { close: () => rmSync(folder, { recursive: true }) });
-  const client = clientOf({ address: await consul.listen(join(folder, 'consul.sock')), token: new Secret('canary') });
+  open.push(consul, { close: () => rmSync(directory, { recursive: true }) });
+  const client = clientOf({
+    address: await consul.listen(join(directory, 'consul.sock')),
+    token: new Secret('canary'),
+  });
   expect(await client.read('/v1/agent/services')).toEqual({});
   expect([...consul.tokens]).toEqual(['canary']);
 });

@@ -90,7 +90,7 @@ function checkedHeader(content: object, known: number): SnapshotHeader {
     isTableName(table?.name ?? '') && isIndex(table?.index) && isIndex(table?.rows);
   const isMade = [term, createdMs].every((each) => each === undefined || isIndex(each));
   if (!isMade || !isIndex(index) || !Array.isArray(tables) || !tables.every(isTable)) {
-    throw snapshotInvalid('the header is damaged');
+    throw snapshotInvalid('the header is corrupt');
   }
   return { format, version, index, term, createdMs, tables: tables as SnapshotHeader['tables'] };
 }
@@ -101,7 +101,7 @@ function checkedRow(record: object): [table: number, row: StoredRow] {
     : [];
   const hasTexts = typeof key === 'string' && typeof value === 'string';
   if (!hasTexts || !isKey(key) || !isIndex(table) || !isIndex(createIndex) || !isIndex(modifyIndex)) {
-    throw snapshotInvalid('a row is damaged');
+    throw snapshotInvalid('a row is corrupt');
   }
   return [table, { key, value, createIndex, modifyIndex, ...(isUnreadable === true ? { isUnreadable } : {}) }];
 }

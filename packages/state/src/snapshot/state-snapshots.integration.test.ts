@@ -264,13 +264,13 @@ describe('a snapshot', () => {
       altered(({ state }) => ({ state: replaced(state, '"version":2', '"version":3') })),
       'its version is 3',
     ],
-    ['has a damaged row', altered(({ state }) => ({ state: replaced(state, '[0,"l3",', '[0,"l3"-') })), 'corrupt'],
+    ['has a corrupt row', altered(({ state }) => ({ state: replaced(state, '[0,"l3",', '[0,"l3"-') })), 'corrupt'],
     [
-      'has a damaged header',
+      'has a corrupt header',
       altered(({ state }) => ({ state: replaced(state, '"left"', '"LEFT"') })),
-      'the header is damaged',
+      'the header is corrupt',
     ],
-    ['has a row without a key', altered(({ state }) => ({ state: replaced(state, '"l3"', '""  ') })), 'damaged'],
+    ['has a row without a key', altered(({ state }) => ({ state: replaced(state, '"l3"', '""  ') })), 'corrupt'],
     ['is something else', () => Buffer.from('hello\n'), 'not a Steppe snapshot'],
     ['is empty', () => Buffer.alloc(0), 'it is truncated'],
   ])('is refused if it %s, and nothing is changed', async (_, alter, reason) => {
@@ -325,7 +325,7 @@ describe('a snapshot in the first format', () => {
     ['was altered', (text: string) => text.replace('"raw_exec', '"xaw_exec'), 'the checksum does not match'],
     ['has lost a row', (text: string) => text.replace(/\n\[.*\n/, '\n'), 'the checksum does not match'],
     ['has something added', (text: string) => `${text}[]\n`, 'there is data after the checksum'],
-    ['has a damaged row', (text: string) => text.replace(/\[0,("[^"]+"),\d+/, '[0,$1,-1'), 'a row is damaged'],
+    ['has a corrupt row', (text: string) => text.replace(/\[0,("[^"]+"),\d+/, '[0,$1,-1'), 'a row is corrupt'],
   ])('is refused if it %s', async (_, alter, reason) => {
     await expect(inspectState(streamOf(Buffer.from(alter(first))))).rejects.toMatchObject({
       code: 'STATE_SNAPSHOT_INVALID',

@@ -51,7 +51,7 @@ export class GroupDraft {
 }
 
 /** @throws STATE_TRANSACTION_TOO_LARGE */
-export function demandWithin({ mutations, bytes }: StateDraft, limits: EngineLimits): void {
+export function assertWithin({ mutations, bytes }: StateDraft, limits: EngineLimits): void {
   for (const [unit, size] of [['mutations', mutations.length] as const, ['bytes', bytes] as const]) {
     const limit = limits[unit];
     if (size <= limit) continue;

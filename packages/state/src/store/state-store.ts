@@ -6,7 +6,7 @@ import { stateError } from '../errors.js';
 import type { Leadership } from '../leadership/leadership.js';
 import { STATE_METRICS } from '../metrics.js';
 import type { Table } from '../table/table.js';
-import { GroupDraft, demandWithin } from './group-draft.js';
+import { GroupDraft, assertWithin } from './group-draft.js';
 import { Projection } from './projection.js';
 import type { StateTransaction } from './state-draft.js';
 import type { StateSnapshot } from './state-snapshot.js';
@@ -213,7 +213,7 @@ export class EngineStateStore implements StateStore, Startable {
     // Validates the rows before the current state is discarded.
     await this.#projection.verify(image);
     return this.#exclusively(async () => {
-      await this.#demandWritable();
+      await this.#assertWritable();
       return this.#deps.engine.replace(image);
     });
   }
@@ -259,7 +259,7 @@ export class EngineStateStore implements StateStore, Startable {
       this.#queue.unshift(...taken);
       taken = [];
       try {
-        await this.#demandWritable();
+        await this.#assertWritable();
         const group = this.#evaluate();
         taken = group.evaluated.map(({ waiting }) => waiting);
         if (taken.length === 0) return;
@@ -284,7 +284,7 @@ export class EngineStateStore implements StateStore, Startable {
     }
   }
 
-  async #demandWritable(): Promise<void> {
+  async #assertWritable(): Promise<void> {
     const { engine, leadership } = this.#deps;
     if (!engine.isWritable || leadership?.isLeader === false)
       throw stateError({ code: 'STATE_NOT_LEADER' }, 'No cluster leader');
@@ -310,7 +310,7 @@ export class EngineStateStore implements StateStore, Startable {
       try {
         const value = waiting.work(draft);
         if (value instanceof Promise) throw new TypeError('a transaction callback must be synchronous');
-        demandWithin(draft, limits);
+        assertWithin(draft, limits);
         if (!group.take(draft)) break;
         evaluated.push({ waiting, value });
       } catch (error) {

@@ -93,7 +93,7 @@ describe('an unreadable row', () => {
     expect(JSON.stringify(errors())).not.toContain('hunter2');
   });
 
-  test('in LMDB leaves the other rows readable, as does a damaged log entry', async () => {
+  test('in LMDB leaves the other rows readable, as does a corrupt log entry', async () => {
     const folder = join(directory, 'lmdb');
     const first = await open((logger) => new LmdbEngine({ folder }, { logger }));
     for (const id of ['a', 'b', 'c']) await first.store.transact((tx) => tx.put(JOBS, job(id)));

@@ -130,14 +130,14 @@ export class TableData<Row extends RowIndexes = RowIndexes> {
       for (const { key, row } of changes) {
         if (row === undefined) continue;
         for (const { position, value } of positions(definition, key, row)) {
-          if (definition.unique === true) this.#demandFree(name, value, taken, changes);
+          if (definition.unique === true) this.#assertFree(name, value, taken, changes);
           set(position, row);
         }
       }
     });
   }
 
-  #demandFree(name: string, value: string, taken: Set<string>, changes: readonly RowChange<Row>[]): void {
+  #assertFree(name: string, value: string, taken: Set<string>, changes: readonly RowChange<Row>[]): void {
     const holder = this.#index(name).get(value);
     const heldBack = holder !== undefined && !changes.some(({ key }) => this.#rows.get(key) === holder);
     if (heldBack || taken.has(value)) {

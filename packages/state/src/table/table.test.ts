@@ -28,11 +28,11 @@ describe('a stored row', () => {
     });
   });
 
-  test('is named by table and key if it is damaged, without quoting its text', () => {
-    const [secret, damaged] = ['hunter2', '{"id":"hunter2'];
+  test('is named by table and key if it is corrupt, without quoting its text', () => {
+    const [secret, corrupted] = ['hunter2', '{"id":"hunter2'];
     let failure: unknown;
     try {
-      readRow(things, stored(damaged));
+      readRow(things, stored(corrupted));
     } catch (error) {
       failure = error;
     }

@@ -10,7 +10,7 @@ export const HAS_ETCD = spawnSync('etcd', ['--version']).status === 0;
 
 /** Real etcd members for a test, on loopback addresses of their own. */
 export class EtcdCluster {
-  readonly #folder = mkdtempSync(join(tmpdir(), 'steppe-etcd-'));
+  readonly #directory = mkdtempSync(join(tmpdir(), 'steppe-etcd-'));
   readonly #members: (ChildProcess | undefined)[];
   readonly #hosts: string[];
   readonly #network: string;
@@ -62,7 +62,7 @@ export class EtcdCluster {
     const host = this.#hosts[i] as string;
     const args = {
       name: `m${i}`,
-      'data-dir': join(this.#folder, `m${i}`),
+      'data-dir': join(this.#directory, `m${i}`),
       'listen-client-urls': `${this.#scheme}://${host}:2379`,
       'advertise-client-urls': `${this.#scheme}://${host}:2379`,
       'listen-peer-urls': `http://${host}:2380`,
@@ -78,25 +78,25 @@ export class EtcdCluster {
   }
 
   /** Stops a member and starts it again. @param change - runs in between, for example to change the member's data */
-  async restartMember(i: number, change: (folder: string) => void = () => undefined): Promise<void> {
+  async restartMember(i: number, change: (directory: string) => void = () => undefined): Promise<void> {
     const member = this.#members[i];
     const ended = new Promise((resolve) => member?.once('exit', resolve));
     member?.kill('SIGKILL');
     await ended;
-    change(join(this.#folder, `m${i}`));
+    change(join(this.#directory, `m${i}`));
     this.startMember(i);
     await answers(this.#hosts[i] as string);
   }
 
   /** Copies the data of the only member. {@link restore} brings it back, as an administrator does with a backup. */
   backUp(): Promise<void> {
-    return this.restartMember(0, (folder) => cpSync(folder, `${folder}.backup`, { recursive: true }));
+    return this.restartMember(0, (directory) => cpSync(directory, `${directory}.backup`, { recursive: true }));
   }
 
   restore(): Promise<void> {
-    return this.restartMember(0, (folder) => {
-      rmSync(folder, { recursive: true });
-      cpSync(`${folder}.backup`, folder, { recursive: true });
+    return this.restartMember(0, (directory) => {
+      rmSync(directory, { recursive: true });
+      cpSync(`${directory}.backup`, directory, { recursive: true });
     });
   }
 
@@ -115,7 +115,7 @@ export class EtcdCluster {
     );
     for (const member of this.#members) member?.kill('SIGKILL');
     await Promise.all(ended);
-    rmSync(this.#folder, { recursive: true, force: true });
+    rmSync(this.#directory, { recursive: true, force: true });
   }
 }
 

@@ -14,7 +14,7 @@ import { join } from 'node:path';
 import { readTaskFile, writeTaskFile } from './task-file.js';
 import { taskPath } from './task-path.js';
 
-const folders = {
+const directories = {
   root: '/allocs/a/web',
   local: '/allocs/a/web/local',
   secrets: '/allocs/a/web/secrets',
@@ -22,10 +22,10 @@ const folders = {
   logs: '/allocs/a/alloc/logs',
 };
 const isolated = {
-  folders: () => folders,
+  folders: () => directories,
   folderNames: () => ({ shared: '/alloc', local: '/local', secrets: '/secrets' }),
 };
-const plain = { folders: () => folders, folderNames: () => folders };
+const plain = { folders: () => directories, folderNames: () => directories };
 
 describe('a path in a job', () => {
   test.each([
@@ -40,9 +40,9 @@ describe('a path in a job', () => {
     expect(taskPath(path, isolated, 'below')).toEqual({ root: `/allocs/a/${root}`, path: expected });
   });
 
-  test('may use the folders of the node for tasks that see them', () => {
-    expect(taskPath(`${folders.local}/a`, plain, 'refused')).toEqual({ root: folders.root, path: 'local/a' });
-    expect(taskPath(`${folders.shared}/a`, plain, 'refused')).toEqual({ root: folders.shared, path: 'a' });
+  test('may use the directories of the node for tasks that see them', () => {
+    expect(taskPath(`${directories.local}/a`, plain, 'refused')).toEqual({ root: directories.root, path: 'local/a' });
+    expect(taskPath(`${directories.shared}/a`, plain, 'refused')).toEqual({ root: directories.shared, path: 'a' });
   });
 
   test.each(['../../x', '../other/local/a', 'local/../../../x', '..', '.steppe/run.json'])('%s leads out', (path) => {
@@ -80,7 +80,7 @@ describe('a file of a task', () => {
     expect(await writeTaskFile({ root, path: 'huge' }, Buffer.from('small'), { mode: 0o644 })).toBe(true);
   });
 
-  test('never leads out of its folder, whatever links the task makes', async () => {
+  test('never leads out of its directory, whatever links the task makes', async () => {
     const outside = mkdtempSync(join(tmpdir(), 'steppe-outside-'));
     mkdirSync(join(root, 'local'));
     writeFileSync(join(outside, 'secret'), 'secret');

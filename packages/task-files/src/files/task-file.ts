@@ -23,7 +23,7 @@ export async function writeTaskFile(
   owner?: FileOwner,
 ): Promise<boolean> {
   const { name } = splitTaskPath(place);
-  if (name === '') throw new Error('the destination is a folder');
+  if (name === '') throw new Error('the destination is a directory');
   const attributes = { ...rest, uid: uid ?? owner?.uid, gid: gid ?? owner?.gid };
   return using(openParent(place, { create: true, owner }), (parent) => updateFile(parent, name, content, attributes));
 }

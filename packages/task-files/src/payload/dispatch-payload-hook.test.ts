@@ -19,7 +19,7 @@ async function prepare(File: string | undefined, Payload: string | undefined): P
   const job = JOB_WIRE.decode({ Payload, TaskGroups: [{ Tasks: [{ Name: 'main', DispatchPayload }] }] }, 'Job');
   const [group] = job.taskGroups;
   const [task] = group?.tasks ?? [];
-  const folders = {
+  const directories = {
     root: join(root, 'main'),
     local: join(root, 'main/local'),
     secrets: join(root, 'main/secrets'),
@@ -28,8 +28,8 @@ async function prepare(File: string | undefined, Payload: string | undefined): P
   const allocation = { current: () => ({ job, group }) } as unknown as AllocHookContext;
   const context = {
     task: () => task,
-    folders: () => folders,
-    folderNames: () => folders,
+    folders: () => directories,
+    folderNames: () => directories,
   } as unknown as TaskHookContext;
   const hook = new DispatchPayloadHook().attach(allocation)?.forTask?.(context);
   await hook?.prepare?.({ env: {}, signal: new AbortController().signal });

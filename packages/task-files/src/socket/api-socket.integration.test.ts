@@ -12,25 +12,25 @@ import { SocketShares } from './socket-shares.js';
 const GET = 'GET / HTTP/1.1\r\nHost: api\r\n\r\n';
 const limited = (perJob: number) => new SocketShares({ perJob, busy: 100, guaranteed: 0, perNode: 100 });
 
-let folder = '';
+let directory = '';
 let socket: ApiSocket | undefined;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'steppe-socket-'));
+  directory = mkdtempSync(join(tmpdir(), 'steppe-socket-'));
 });
 afterEach(() => {
   socket?.close();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 test('pipelined requests count towards the share of their job, until their connection closes', async () => {
   const [connections, requests] = [limited(2), limited(3)];
   let blocked = 0;
-  socket = await ApiSocket.open(folder, {
+  socket = await ApiSocket.open(directory, {
     api: { handle: () => void (blocked += 1) },
     takeConnection: () => connections.take('job'),
     takeRequest: () => requests.take('job'),
   });
-  const open = () => connect(join(folder, 'api.sock')).on('error', () => undefined);
+  const open = () => connect(join(directory, 'api.sock')).on('error', () => undefined);
   const greedy = open();
   greedy.write(GET.repeat(10));
   await eventually(10_000, () => expect(blocked).toBe(3));

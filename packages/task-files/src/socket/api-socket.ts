@@ -18,7 +18,7 @@ export interface ApiSocketDeps {
   readonly takeRequest: () => (() => void) | undefined;
 }
 
-/** A unix socket in a folder of a task, on which the task reaches the HTTP API. */
+/** A unix socket in a directory of a task, on which the task reaches the HTTP API. */
 export class ApiSocket {
   readonly #server: Server;
   /** Stays open, because the path of the socket begins with it. */
@@ -29,7 +29,7 @@ export class ApiSocket {
     this.#directory = directory;
   }
 
-  /** @param secrets - the folder for the socket @throws system errors */
+  /** @param secrets - the directory for the socket @throws system errors */
   static async open(secrets: string, deps: ApiSocketDeps): Promise<ApiSocket> {
     // Through the open directory, the path is short enough for a socket, wherever the data of the agent is.
     const directory = openBelow(dirname(secrets), [basename(secrets)]);

@@ -13,7 +13,7 @@ import { TemplateShares } from '../templates/shares/template-shares.js';
 import { TaskTemplates } from '../templates/task-templates.js';
 import { ExampleApi } from './example-api.js';
 
-/** A task with templates in API format, whose files are in a temporary folder. */
+/** A task with templates in API format, whose files are in a temporary directory. */
 export class TemplatedTask {
   readonly clock = new SimClock();
   readonly api = new ExampleApi();
@@ -144,7 +144,7 @@ export class TemplatedTask {
     const { events } = this;
     const [task] = this.#job.taskGroups[0]?.tasks ?? [];
     if (task === undefined) throw new Error('there is no task');
-    const folders = {
+    const directories = {
       root: join(this.#root, 'web'),
       local: join(this.#root, 'web/local'),
       secrets: join(this.#root, 'web/secrets'),
@@ -156,8 +156,8 @@ export class TemplatedTask {
       name: 'web',
       task: () => task,
       state: () => ({ ...TASK_STATE_WIRE.empty, state: 'running' }),
-      folders: () => folders,
-      folderNames: () => folders,
+      folders: () => directories,
+      folderNames: () => directories,
       environment: () => ({}),
       interpolate: (text) => text,
       token: () => this.token,

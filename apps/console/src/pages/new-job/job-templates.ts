@@ -3,7 +3,7 @@ import { client } from '../../data/client.js';
 import type { Live } from '../../data/use-live.js';
 import { useWatch } from '../../data/use-live.js';
 
-/** Templates are variables in this folder, as in Nomad's web interface. */
+/** Templates are variables in this directory, as in Nomad's web interface. */
 export const FOLDER = 'nomad/job-templates/';
 const MAX_TEMPLATES = 200;
 

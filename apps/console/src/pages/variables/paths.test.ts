@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { pathProblem } from './path-problem.js';
 import { readersOf } from './readers.js';
-import { folderAt, folderLink, foldersAround, variableAt, variableLink } from './variable-address.js';
+import { directoryAt, directoryLink, directoriesAround, variableAt, variableLink } from './variable-address.js';
 
 test.each([
   'shop/db',
@@ -42,10 +42,10 @@ test('addresses are those of Nomad', () => {
   expect(variableAt('a/b/c%40apps/edit')).toEqual({ ...key, isEdited: true });
   expect(variableAt('a/edit')).toEqual({ Path: 'a/edit', Namespace: 'default', isEdited: false });
   expect(variableAt('100%')).toMatchObject({ Path: '100%' });
-  expect(folderLink('a/b/')).toBe('/variables/path/a/b');
-  expect(folderLink('', 'apps')).toBe('/variables?namespace=apps');
-  expect([folderAt(''), folderAt('a/b'), folderAt('a/b/')]).toEqual(['', 'a/b/', 'a/b/']);
-  expect(foldersAround('a/b/c')).toEqual([
+  expect(directoryLink('a/b/')).toBe('/variables/path/a/b');
+  expect(directoryLink('', 'apps')).toBe('/variables?namespace=apps');
+  expect([directoryAt(''), directoryAt('a/b'), directoryAt('a/b/')]).toEqual(['', 'a/b/', 'a/b/']);
+  expect(directoriesAround('a/b/c')).toEqual([
     { name: 'a', folder: 'a/' },
     { name: 'b', folder: 'a/b/' },
   ]);

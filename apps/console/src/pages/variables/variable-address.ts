@@ -7,10 +7,10 @@ export type VariableKey = Pick<VariableMetadata, 'Path' | 'Namespace'>;
 export const variableLink = ({ Path, Namespace }: VariableKey): string =>
   `/variables/var/${Path}@${encodeURIComponent(Namespace)}`;
 
-/** The address of a folder of variables. @param folder - ends with a slash, unless it is empty */
-export function folderLink(folder: string, namespace = '*'): string {
+/** The address of a directory of variables. @param directory - ends with a slash, unless it is empty */
+export function directoryLink(directory: string, namespace = '*'): string {
   const query = namespace === '*' ? '' : `?${new URLSearchParams({ namespace }).toString()}`;
-  return `${folder === '' ? '/variables' : `/variables/path/${folder.slice(0, -1)}`}${query}`;
+  return `${directory === '' ? '/variables' : `/variables/path/${directory.slice(0, -1)}`}${query}`;
 }
 
 /** The variable that the end of an address names, such as `shop/db@default`, or `shop/db@default/edit` to change it. */
@@ -20,11 +20,12 @@ export function variableAt(address: string): VariableKey & { readonly isEdited: 
   return { Path, Namespace, isEdited: edit !== undefined };
 }
 
-/** The folder that the end of an address names: `shop/` for `shop`. */
-export const folderAt = (address: string): string => (address === '' ? '' : `${decoded(address).replace(/\/$/, '')}/`);
+/** The directory that the end of an address names: `shop/` for `shop`. */
+export const directoryAt = (address: string): string =>
+  address === '' ? '' : `${decoded(address).replace(/\/$/, '')}/`;
 
-/** The folder that contains a variable, and those around it. */
-export function foldersAround(path: string): readonly { readonly name: string; readonly folder: string }[] {
+/** The directory that contains a variable, and those around it. */
+export function directoriesAround(path: string): readonly { readonly name: string; readonly folder: string }[] {
   const names = path.split('/').slice(0, -1);
   return names.map((name, index) => ({ name, folder: `${names.slice(0, index + 1).join('/')}/` }));
 }

@@ -12,7 +12,7 @@ const FORM = {
 };
 const RequestedCapabilities = [{ AccessMode: 'single-node-writer', AttachmentMode: 'file-system' }];
 
-test('describes a new folder on a node that meets conditions', () => {
+test('describes a new directory on a node that meets conditions', () => {
   const constraints = '\n${attr.cpu.arch} = arm64\n${attr.kernel.name} is_set\n${meta.rack} regexp ^a b$';
   expect(volumeOf({ ...FORM, place: 'pool:a:b', constraints })).toEqual({
     Name: 'data',
@@ -29,7 +29,7 @@ test('describes a new folder on a node that meets conditions', () => {
   expect(() => volumeOf({ ...FORM, constraints: 'linux' })).toThrow('"linux" is not a valid constraint.');
 });
 
-test('describes a folder that a node has', () => {
+test('describes a directory that a node has', () => {
   expect(volumeOf({ ...FORM, place: 'node:n1', folder: '/srv/data' })).toEqual({
     Name: 'data',
     Namespace: 'apps',

@@ -1,6 +1,6 @@
 import type { ConstraintInput, HostVolumeInput } from '@steppe/api';
 
-/** How jobs can use volumes. Nodes have folders, not block devices. */
+/** How jobs can use volumes. Nodes have directories, not block devices. */
 export const ACCESS_MODES = [
   'single-node-writer',
   'single-node-reader-only',
@@ -13,14 +13,14 @@ const ATTACHMENT_MODE = 'file-system';
 export interface VolumeForm {
   readonly name: string;
   readonly namespace: string;
-  /** Folder that exists; empty to create one. */
+  /** Directory that exists; empty to create one. */
   readonly folder: string;
   /** `node:ID`, `pool:NAME`, or empty for any node. */
   readonly place: string;
   /** Node constraints, one per line. */
   readonly constraints: string;
   readonly modes: readonly string[];
-  /** Settings of the new folder: its mode, uid and gid. */
+  /** Settings of the new directory: its mode, uid and gid. */
   readonly parameters: Readonly<Record<string, string>>;
 }
 

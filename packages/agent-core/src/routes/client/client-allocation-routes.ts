@@ -6,7 +6,7 @@ import { checkedByHandler, defineRoute, json } from '@steppe/http';
 import { FLAG, INTEGER, mapOf, objectOf, TEXT, writtenSparsely } from '@steppe/http/schema';
 import { ALLOCATION_USAGE } from '../schemas/allocation-usage.js';
 import { decodeRestart, decodeSignal } from './allocation-requests.js';
-import { demandAllocation } from './demand-allocation.js';
+import { requireAllocation } from './require-allocation.js';
 
 interface AllocationTarget {
   readonly id: string;
@@ -45,7 +45,7 @@ export class ClientAllocationRoutes implements HttpRouteContribution {
         parameters: (query, path) => ({ ...allocationTarget(path), task: query.get('task') }),
         handle: async (request) => {
           const { task } = request.parameters;
-          const { id } = await demandAllocation(client(), request, ['read-job']);
+          const { id } = await requireAllocation(client(), request, ['read-job']);
           const { atMs, tasks: all } = await client().usage(id);
           const loads = Object.entries(all).filter(([name]) => task === '' || name === task);
           const timestamp = atMs * 1_000_000;
@@ -69,7 +69,7 @@ export class ClientAllocationRoutes implements HttpRouteContribution {
           describes: { reply: mapOf(writtenSparsely(CHECK_RESULT_WIRE)) },
           acl: READ_JOB,
           handle: async (request) => {
-            const { id } = await demandAllocation(client(), request, ['read-job']);
+            const { id } = await requireAllocation(client(), request, ['read-job']);
             const results = client().checks(id);
             return json(Object.fromEntries(results.map((result) => [result.id, encodeCheck(result)])));
           },
@@ -85,7 +85,7 @@ export class ClientAllocationRoutes implements HttpRouteContribution {
         describes: { reply: objectOf({}) },
         acl: COLLECT,
         handle: async (request) => {
-          const { id } = await demandAllocation(client(), request, COLLECTING);
+          const { id } = await requireAllocation(client(), request, COLLECTING);
           await client().collect(id);
           // Nomad's clients require a body.
           return json({});
@@ -103,7 +103,7 @@ export class ClientAllocationRoutes implements HttpRouteContribution {
         },
         acl: LIFECYCLE,
         handle: async (request) => {
-          const { id } = await demandAllocation(client(), request, ['alloc-lifecycle']);
+          const { id } = await requireAllocation(client(), request, ['alloc-lifecycle']);
           await client().restart(id, decodeRestart(await request.body()));
           return json(NOTHING_WRITTEN);
         },
@@ -119,7 +119,7 @@ export class ClientAllocationRoutes implements HttpRouteContribution {
         },
         acl: LIFECYCLE,
         handle: async (request) => {
-          const { id } = await demandAllocation(client(), request, ['alloc-lifecycle']);
+          const { id } = await requireAllocation(client(), request, ['alloc-lifecycle']);
           await client().signal(id, decodeSignal(await request.body()));
           return json(NOTHING_WRITTEN);
         },

@@ -7,7 +7,7 @@ import type { Clock } from '@steppe/runtime';
 import { agentError } from '../errors.js';
 import { FILE_INFO } from '../schemas/allocation-usage.js';
 import { FRAMES_OR_TEXT } from '../schemas/streams.js';
-import { demandAllocation } from './demand-allocation.js';
+import { requireAllocation } from './require-allocation.js';
 import { byteStream, followed } from './file-stream.js';
 
 export interface ClientFilesRoutesDeps {
@@ -67,7 +67,7 @@ export class ClientFilesRoutes implements HttpRouteContribution {
         parameters: (query, path) => ({ ...allocationTarget(path), ...logParameters(query) }),
         handle: async (request) => {
           const { id: _, plain, ...wanted } = request.parameters;
-          const files = await this.#demand(request, ['read-fs', 'read-logs']);
+          const files = await this.#require(request, ['read-fs', 'read-logs']);
           // Must be checked before the reply begins.
           if (!files.hasTask(wanted.task)) throw agentError('ALLOC_LOG_TASK_UNKNOWN', wanted.task);
           return followed((signal) => files.logs(wanted, { signal }), { plain, clock });
@@ -91,8 +91,8 @@ export class ClientFilesRoutes implements HttpRouteContribution {
         }),
         handle: async (request) => {
           const { id: _, plain, ...wanted } = request.parameters;
-          const files = await this.#demand(request, ['read-fs']);
-          await demandFile(files, wanted.path).catch((error: unknown) => {
+          const files = await this.#require(request, ['read-fs']);
+          await requireFile(files, wanted.path).catch((error: unknown) => {
             // Only this route responds with 400, as in Nomad.
             throw isSteppeError(error, 'CLIENT_FILE_NOT_FOUND')
               ? agentError('ALLOC_FILE_MISSING', error.message)
@@ -109,9 +109,9 @@ export class ClientFilesRoutes implements HttpRouteContribution {
         acl: READ_FS,
         parameters: (query, path) => ({ ...allocationTarget(path), path: pathParameter(query) }),
         handle: async (request) => {
-          const files = await this.#demand(request, ['read-fs']);
+          const files = await this.#require(request, ['read-fs']);
           const { path } = request.parameters;
-          await demandFile(files, path);
+          await requireFile(files, path);
           return byteStream(() => files.read(path));
         },
       }),
@@ -135,9 +135,9 @@ export class ClientFilesRoutes implements HttpRouteContribution {
           ...limitParameter(query),
         }),
         handle: async (request) => {
-          const files = await this.#demand(request, ['read-fs']);
+          const files = await this.#require(request, ['read-fs']);
           const { path, ...range } = request.parameters;
-          await demandFile(files, path);
+          await requireFile(files, path);
           return byteStream(() => files.read(path, range));
         },
       }),
@@ -149,33 +149,33 @@ export class ClientFilesRoutes implements HttpRouteContribution {
         acl: READ_FS,
         parameters: (query, path) => ({ ...allocationTarget(path), path: pathParameter(query) }),
         handle: async (request) => {
-          const files = await this.#demand(request, ['read-fs']);
+          const files = await this.#require(request, ['read-fs']);
           return json(encodeInfo(await files.stat(request.parameters.path)));
         },
       }),
       defineRoute({
         ...common,
         path: '/v1/client/fs/ls/:id',
-        summary: 'List the files in a folder of an allocation.',
+        summary: 'List the files in a directory of an allocation.',
         describes: { query: { path: { ...TEXT, description: 'Default: `/`.' } }, reply: listOf(FILE_INFO) },
         acl: READ_FS,
         parameters: (query, path) => ({ ...allocationTarget(path), path: query.get('path') || '/' }),
         handle: async (request) => {
-          const files = await this.#demand(request, ['read-fs']);
+          const files = await this.#require(request, ['read-fs']);
           return json((await files.list(request.parameters.path)).map(encodeInfo));
         },
       }),
     ];
   }
 
-  async #demand(request: ApiRequest<AllocationTarget>, capabilities: readonly string[]): Promise<AllocFiles> {
-    const { id } = await demandAllocation(this.#deps.client(), request, capabilities);
+  async #require(request: ApiRequest<AllocationTarget>, capabilities: readonly string[]): Promise<AllocFiles> {
+    const { id } = await requireAllocation(this.#deps.client(), request, capabilities);
     return this.#deps.client().files(id);
   }
 }
 
 /** Must be checked before the first byte is sent, because errors can only interrupt the reply afterwards. */
-async function demandFile(files: AllocFiles, path: string): Promise<void> {
+async function requireFile(files: AllocFiles, path: string): Promise<void> {
   if ((await files.stat(path)).isFolder) throw agentError('ALLOC_FILE_IS_FOLDER', path);
 }
 

@@ -23,7 +23,7 @@ export class ClientNodeRoutes implements HttpRouteContribution {
 
   /** @param client - `undefined` without the client role */
   constructor(client: ClientRuntime | undefined) {
-    const demandClient = (): ClientRuntime => {
+    const requireClient = (): ClientRuntime => {
       if (client === undefined) throw apiError('NODE_ID_MISSING');
       return client;
     };
@@ -38,7 +38,7 @@ export class ClientNodeRoutes implements HttpRouteContribution {
         acl: NODE_READ,
         parameters,
         answeredBy: TARGET_NODE,
-        handle: async () => json(encodeHost(await demandClient().hostUsage())),
+        handle: async () => json(encodeHost(await requireClient().hostUsage())),
       }),
       defineRoute({
         path: '/v1/client/metadata',
@@ -52,7 +52,7 @@ export class ClientNodeRoutes implements HttpRouteContribution {
         parameters,
         answeredBy: TARGET_NODE,
         handle: async () => {
-          const configured = redactEnvironment(demandClient().metadata());
+          const configured = redactEnvironment(requireClient().metadata());
           // Steppe cannot change the metadata of a running node.
           return json({ Dynamic: {}, Meta: configured, Static: configured });
         },
@@ -69,7 +69,7 @@ export class ClientNodeRoutes implements HttpRouteContribution {
         parameters,
         answeredBy: TARGET_NODE,
         handle: async () => {
-          await demandClient().collectAll();
+          await requireClient().collectAll();
           return empty();
         },
       }),
@@ -82,7 +82,7 @@ export class ClientNodeRoutes implements HttpRouteContribution {
         acl: NODE_WRITE,
         parameters,
         answeredBy: TARGET_NODE,
-        handle: async () => json({ Changed: (await demandClient().region?.accept()) ?? false }),
+        handle: async () => json({ Changed: (await requireClient().region?.accept()) ?? false }),
       }),
     ];
   }

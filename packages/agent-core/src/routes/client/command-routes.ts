@@ -9,7 +9,7 @@ import type { Logger } from '@steppe/runtime';
 import { agentError } from '../errors.js';
 import { COMMAND_INPUT, COMMAND_OUTPUT } from '../schemas/streams.js';
 import { CommandSession } from './command-session.js';
-import { demandAllocation } from './demand-allocation.js';
+import { requireAllocation } from './require-allocation.js';
 
 export interface CommandRoutesDeps {
   readonly client: () => ClientRuntime;
@@ -90,7 +90,7 @@ export class CommandRoutes implements HttpRouteContribution {
   async #run(request: ApiRequest<ExecTarget>, commandFor: (task: Task) => readonly string[]): Promise<Reply> {
     const client = this.#deps.client();
     const { hasTerminal, jobId, task: name } = request.parameters;
-    const { id, namespace, jobId: ownJobId } = await demandAllocation(client, request, ['alloc-exec']);
+    const { id, namespace, jobId: ownJobId } = await requireAllocation(client, request, ['alloc-exec']);
     if (this.#deps.isDisabled === true) throw agentError('REMOTE_EXEC_DISABLED');
     if (jobId !== undefined && jobId !== ownJobId) {
       throw agentError('COMMAND_INVALID', `job ${jobId} does not have allocation ${id}`);

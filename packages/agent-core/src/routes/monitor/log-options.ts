@@ -50,7 +50,7 @@ export function parseExport(query: Query) {
   if (onDisk && serviceName !== '') throw agentError('EXPORT_SOURCES_CONFLICT');
   if (!onDisk && serviceName === '') throw agentError('EXPORT_SOURCE_MISSING');
   if (onDisk && follow) throw agentError('EXPORT_FOLLOW_FILE');
-  if (!onDisk) demandServiceName(serviceName);
+  if (!onDisk) requireServiceName(serviceName);
   return {
     source: onDisk ? 'on_disk' : 'service_name',
     request: { serviceName, sinceNanoseconds, follow },
@@ -101,7 +101,7 @@ function parseSince(text: string): bigint {
   }
 }
 
-function demandServiceName(name: string): void {
+function requireServiceName(name: string): void {
   try {
     validateServiceName(name);
   } catch (error) {

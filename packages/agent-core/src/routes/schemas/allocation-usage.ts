@@ -55,7 +55,7 @@ export const ALLOCATION_USAGE = named(
   }),
 );
 
-/** A file or folder of an allocation. */
+/** A file or directory of an allocation. */
 export const FILE_INFO = named(
   'AllocFileInfo',
   objectOf(

@@ -2,7 +2,7 @@ import type { RequestParameters } from '@steppe/api';
 import { jsonField } from '../../shared/json-field.js';
 import type { DebugSession } from './debug-session.js';
 import type { DebugTarget, DebugTargets } from './debug-targets.js';
-import { folderName } from './debug-targets.js';
+import { directoryName } from './debug-targets.js';
 
 const CSI: RequestParameters = { type: 'csi' };
 
@@ -46,23 +46,23 @@ export async function captureHost(session: DebugSession, { id, folder, query }: 
 
 /** Captures the current state of the cluster. */
 export async function captureState(session: DebugSession, round: string): Promise<void> {
-  const folder = `interval/${round}`;
-  for (const [file, path, query = {}] of STATE) await session.json(path, query, `${folder}/${file}.json`);
-  await captureEach(session, folder, { list: '/v1/plugins', each: '/v1/plugin/csi/{id}', file: 'csi-plugins' });
-  await captureEach(session, folder, { list: '/v1/volumes', each: '/v1/volume/csi/{id}', file: 'csi-volumes' });
+  const directory = `interval/${round}`;
+  for (const [file, path, query = {}] of STATE) await session.json(path, query, `${directory}/${file}.json`);
+  await captureEach(session, directory, { list: '/v1/plugins', each: '/v1/plugin/csi/{id}', file: 'csi-plugins' });
+  await captureEach(session, directory, { list: '/v1/volumes', each: '/v1/volume/csi/{id}', file: 'csi-volumes' });
 }
 
 /** Captures a list and each of its items. */
 async function captureEach(
   session: DebugSession,
-  folder: string,
+  directory: string,
   { list, each, file }: { readonly list: string; readonly each: string; readonly file: string },
 ): Promise<void> {
-  const found = await session.json(list, CSI, `${folder}/${file}.json`);
+  const found = await session.json(list, CSI, `${directory}/${file}.json`);
   if (!Array.isArray(found)) return;
   for (const id of found.map((item) => jsonField(item, 'ID'))) {
     if (typeof id !== 'string') continue;
-    await session.json(each, { id }, `${folder}/${file.slice(0, -1)}-${folderName(id)}.json`);
+    await session.json(each, { id }, `${directory}/${file.slice(0, -1)}-${directoryName(id)}.json`);
   }
 }
 

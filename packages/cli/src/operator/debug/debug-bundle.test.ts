@@ -4,19 +4,19 @@ import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DebugBundle } from './debug-bundle.js';
-import { folderName } from './debug-targets.js';
+import { directoryName } from './debug-targets.js';
 import { Redactor } from './redactor.js';
 
 const SECRET = 'not-for-anybody';
-let folder: string;
+let directory: string;
 let bundle: DebugBundle;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'steppe-bundle-'));
-  bundle = new DebugBundle(folder, new Redactor([SECRET]));
+  directory = mkdtempSync(join(tmpdir(), 'steppe-bundle-'));
+  bundle = new DebugBundle(directory, new Redactor([SECRET]));
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
-const read = (path: string): string => readFileSync(join(folder, path), 'utf8');
+const read = (path: string): string => readFileSync(join(directory, path), 'utf8');
 
 describe('DebugBundle', () => {
   test('writes an index with checksums, failures and redactions', async () => {
@@ -39,7 +39,7 @@ describe('DebugBundle', () => {
     expect(read('SHA256SUMS')).toContain(`${digest}  cluster/members.json\n`);
     expect(read('index.html')).toContain('<li>the &lt;rest&gt;: no &lt;redacted&gt;');
     expect(bundle.paths).toEqual(['SHA256SUMS', 'cluster/members.json', 'index.html', 'index.json', 'redactions.json']);
-    for (const path of bundle.paths) expect(statSync(join(folder, path)).mode & 0o777).toBe(0o600);
+    for (const path of bundle.paths) expect(statSync(join(directory, path)).mode & 0o777).toBe(0o600);
   });
 
   test('redacts a growing text line by line, however it is split', async () => {
@@ -53,14 +53,14 @@ describe('DebugBundle', () => {
   test('splits a line that does not end', async () => {
     const file = await bundle.openText('long.log');
     await file.write(Buffer.alloc(70_000, 'x'));
-    expect(statSync(join(folder, 'long.log')).size).toBe(70_000);
+    expect(statSync(join(directory, 'long.log')).size).toBe(70_000);
     await file.close();
   });
 
   test('drops binary data with a known secret and keeps other data unchanged', async () => {
     const bytes = Buffer.from([1, 2, 255]);
     await bundle.writeBytes('ok.prof', bytes, { isText: false });
-    expect(readFileSync(join(folder, 'ok.prof'))).toEqual(bytes);
+    expect(readFileSync(join(directory, 'ok.prof'))).toEqual(bytes);
     await expect(bundle.writeBytes('bad.prof', Buffer.from(SECRET), { isText: false })).rejects.toThrow('dropped');
     expect(bundle.paths).toEqual(['ok.prof']);
   });
@@ -72,6 +72,6 @@ test.each([
   ['', /^-[0-9a-f]{8}$/],
   ['a/b', /^a_b-[0-9a-f]{8}$/],
   ['x'.repeat(200), /^x{80}-[0-9a-f]{8}$/],
-])('folder name for %s', (id, name) => {
-  expect(folderName(id)).toMatch(name);
+])('directory name for %s', (id, name) => {
+  expect(directoryName(id)).toMatch(name);
 });

@@ -21,16 +21,16 @@ interface IndexedFile {
   readonly SHA256: string;
 }
 
-/** Folder with the captured files, free of secrets, and an index of them. */
+/** Directory with the captured files, free of secrets, and an index of them. */
 export class DebugBundle {
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #redactor: Redactor;
   readonly #paths = new Set<string>();
   readonly #failures: Failure[] = [];
 
-  /** @param folder - must exist and be empty */
-  constructor(folder: string, redactor: Redactor) {
-    this.#folder = folder;
+  /** @param directory - must exist and be empty */
+  constructor(directory: string, redactor: Redactor) {
+    this.#directory = directory;
     this.#redactor = redactor;
   }
 
@@ -81,7 +81,7 @@ export class DebugBundle {
   }
 
   async #indexed(path: string): Promise<IndexedFile> {
-    const file = join(this.#folder, path);
+    const file = join(this.#directory, path);
     const hash = createHash('sha256');
     for await (const chunk of createReadStream(file)) hash.update(chunk as Buffer);
     return { Path: path, Bytes: (await stat(file)).size, SHA256: hash.digest('hex') };
@@ -92,7 +92,7 @@ export class DebugBundle {
   }
 
   async #place(path: string): Promise<string> {
-    const file = join(this.#folder, path);
+    const file = join(this.#directory, path);
     await mkdir(dirname(file), { recursive: true, mode: 0o700 });
     this.#paths.add(path);
     return file;

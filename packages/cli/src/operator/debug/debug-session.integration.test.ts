@@ -9,15 +9,15 @@ import { DebugBundle } from './debug-bundle.js';
 import { DebugSession } from './debug-session.js';
 import { Redactor } from './redactor.js';
 
-let folder: string;
+let directory: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'steppe-session-'));
+  directory = mkdtempSync(join(tmpdir(), 'steppe-session-'));
 });
 let agent: ScriptedAgent | undefined;
 afterEach(async () => {
   await agent?.stop();
   agent = undefined;
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 test('a report about something unhealthy is kept as it is, and an error as a text', async () => {
@@ -25,13 +25,13 @@ test('a report about something unhealthy is kept as it is, and an error as a tex
     'GET /v1/operator/autopilot/health': () => ({ status: 429, body: { Healthy: false } }),
     'GET /v1/jobs': () => ({ status: 500, body: 'No cluster leader' }),
   });
-  const bundle = new DebugBundle(folder, new Redactor([]));
+  const bundle = new DebugBundle(directory, new Redactor([]));
   const client = createClient({ address: agent.address, retries: 0 }, {});
   const signal = new AbortController().signal;
   const session = new DebugSession({ client, bundle, signal, query: {}, show: () => undefined });
   await session.json('/v1/operator/autopilot/health', {}, 'health.json');
   await session.json('/v1/jobs', {}, 'jobs.json');
-  const read = (name: string): unknown => JSON.parse(readFileSync(join(folder, name), 'utf8'));
+  const read = (name: string): unknown => JSON.parse(readFileSync(join(directory, name), 'utf8'));
   expect(read('health.json')).toEqual({ Healthy: false });
   expect(read('jobs.json')).toEqual({ Error: 'Unexpected response code: 500 (No cluster leader)' });
   expect(bundle.failures.map(({ what }) => what)).toEqual(['jobs.json']);
@@ -41,7 +41,7 @@ test('numbers its rounds, and repeats them until the capture ends', async () => 
   const end = new AbortController();
   const session = new DebugSession({
     client: createClient({}, {}),
-    bundle: new DebugBundle(folder, new Redactor([])),
+    bundle: new DebugBundle(directory, new Redactor([])),
     signal: end.signal,
     query: {},
     show: () => undefined,

@@ -8,7 +8,7 @@ import type { DebugBundle } from './debug-bundle.js';
 /** Larger responses are not kept. */
 const MAX_RESPONSE_BYTES = 128 * 1_024 * 1_024;
 
-/** State that all parts of a capture share: API client, output folder and end. */
+/** State that all parts of a capture share: API client, output directory and end. */
 export class DebugSession {
   readonly client: ApiClient;
   readonly bundle: DebugBundle;

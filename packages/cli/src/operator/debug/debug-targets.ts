@@ -8,7 +8,7 @@ export interface DebugTarget {
   /** Node ID or server name. */
   readonly id: string;
   readonly version: string;
-  /** Folder for its files. */
+  /** Directory for its files. */
   readonly folder: string;
   /** Parameters that select the agent; the other one is empty. */
   readonly query: { readonly node_id: string; readonly server_id: string };
@@ -39,7 +39,7 @@ export interface TargetChoice {
   readonly query: RequestParameters;
 }
 
-const MAX_FOLDER_NAME = 80;
+const MAX_DIR_NAME = 80;
 
 /** Finds the agents to capture, with the same requests as Nomad. @throws an `Error` for the user */
 export async function debugTargets(client: ApiClient, choice: TargetChoice): Promise<DebugTargets> {
@@ -119,14 +119,14 @@ const targetOf = (kind: 'client' | 'server', id: string, version: string) => ({
   kind,
   id,
   version,
-  folder: `${kind}/${folderName(id)}`,
+  folder: `${kind}/${directoryName(id)}`,
 });
 
-/** A folder name for an ID. It cannot escape the parent folder, and different IDs get different names. */
-export function folderName(id: string): string {
+/** A directory name for an ID. It cannot escape the parent directory, and different IDs get different names. */
+export function directoryName(id: string): string {
   const plain = id
     .replace(/[^A-Za-z0-9._-]/g, '_')
     .replace(/^\.+/, '_')
-    .slice(0, MAX_FOLDER_NAME);
+    .slice(0, MAX_DIR_NAME);
   return plain === id && id !== '' ? id : `${plain}-${createHash('sha256').update(id).digest('hex').slice(0, 8)}`;
 }

@@ -15,7 +15,7 @@ import { SHOWN_LEVELS } from '../../shared/log-levels.js';
 import { Redactor } from './redactor.js';
 import { writeTarGz } from './tar-archive.js';
 
-/** Exit code if the folder or the archive cannot be written. */
+/** Exit code if the directory or the archive cannot be written. */
 const NOT_WRITTEN = 2;
 
 export const operatorDebug = defineCommand({
@@ -73,7 +73,7 @@ export const operatorDebug = defineCommand({
     const name = `steppe-debug-${stamp()}`;
     let folder: string;
     try {
-      folder = await newFolder(flags.output, name);
+      folder = await newDir(flags.output, name);
     } catch (error) {
       io.writeError(`Failed to create the output directory: ${errorMessage(error)}\n`);
       return NOT_WRITTEN;
@@ -251,11 +251,11 @@ function stamp(): string {
   return `${date}-${time.slice(0, 8).replaceAll(':', '')}Z`;
 }
 
-/** Creates the output folder. @throws the file system's error, for example if the folder already exists */
-async function newFolder(output: string | undefined, name: string): Promise<string> {
+/** Creates the output directory. @throws the file system's error, for example if the directory already exists */
+async function newDir(output: string | undefined, name: string): Promise<string> {
   if (output === undefined) return mkdtemp(join(tmpdir(), `${name}-`));
   await mkdir(output, { recursive: true });
-  const folder = join(output, name);
-  await mkdir(folder, { mode: 0o700 });
-  return folder;
+  const directory = join(output, name);
+  await mkdir(directory, { mode: 0o700 });
+  return directory;
 }

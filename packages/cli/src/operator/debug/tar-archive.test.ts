@@ -6,33 +6,33 @@ import { join } from 'node:path';
 
 import { writeTarGz } from './tar-archive.js';
 
-let folder: string;
+let directory: string;
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'steppe-tar-'));
+  directory = mkdtempSync(join(tmpdir(), 'steppe-tar-'));
 });
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 describe('writeTarGz', () => {
-  test('packs all files into one folder, readable only by the owner', async () => {
+  test('packs all files into one directory, readable only by the owner', async () => {
     const long = `server/${'s'.repeat(90)}`;
-    mkdirSync(join(folder, 'in', long), { recursive: true });
+    mkdirSync(join(directory, 'in', long), { recursive: true });
     const files: Readonly<Record<string, string>> = {
       'empty.txt': '',
       [`${'n'.repeat(120)}.json`]: '{}',
       'full.txt': 'x'.repeat(512),
       [`${long}/goroutine-debug1_0000.txt`]: 'ä\n'.repeat(400),
     };
-    for (const [path, text] of Object.entries(files)) writeFileSync(join(folder, 'in', path), text);
-    const file = join(folder, 'out.tar.gz');
-    const options = { folder: join(folder, 'in'), paths: Object.keys(files), root: 'steppe-debug', file };
+    for (const [path, text] of Object.entries(files)) writeFileSync(join(directory, 'in', path), text);
+    const file = join(directory, 'out.tar.gz');
+    const options = { folder: join(directory, 'in'), paths: Object.keys(files), root: 'steppe-debug', file };
     await writeTarGz(options);
     expect(execFileSync('tar', ['-tzf', file], { encoding: 'utf8' })).toBe(
       options.paths.map((path) => `steppe-debug/${path}\n`).join(''),
     );
-    execFileSync('tar', ['-xzf', file, '-C', folder]);
+    execFileSync('tar', ['-xzf', file, '-C', directory]);
     for (const [path, content] of Object.entries(files)) {
-      expect(readFileSync(join(folder, 'steppe-debug', path), 'utf8')).toBe(content);
-      expect(statSync(join(folder, 'steppe-debug', path)).mode & 0o777).toBe(0o600);
+      expect(readFileSync(join(directory, 'steppe-debug', path), 'utf8')).toBe(content);
+      expect(statSync(join(directory, 'steppe-debug', path)).mode & 0o777).toBe(0o600);
     }
     expect(statSync(file).mode & 0o777).toBe(0o600);
     await expect(writeTarGz(options)).rejects.toThrow('EEXIST');

@@ -8,11 +8,11 @@ import { createGzip } from 'node:zlib';
 const OWNERSHIP = { mode: 0o600, uid: 0, gid: 0, uname: '', gname: '' } as const;
 
 export interface TarOptions {
-  /** Base folder of the paths. */
+  /** Base directory of the paths. */
   readonly folder: string;
   /** Relative paths with `/`, in archive order. */
   readonly paths: readonly string[];
-  /** Folder inside the archive that contains all files. */
+  /** Directory inside the archive that contains all files. */
   readonly root: string;
   /** Archive to create; only its owner can read it. */
   readonly file: string;

@@ -5,7 +5,7 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { DiskAllocFolders } from '../alloc-folders.js';
+import { DiskAllocDirs } from '../alloc-dirs.js';
 import { allocId } from '../../testing/example-alloc.js';
 import type { ArchiveEntry } from './archive-format.js';
 import { encodeEntry, encodeNumber, encodeRecord, MAX_DEPTH, RecordType } from './archive-format.js';
@@ -24,8 +24,8 @@ let receiver: EphemeralDisks;
 
 beforeEach(async () => {
   base = fs.mkdtempSync(join(tmpdir(), 'steppe-disks-'));
-  await new DiskAllocFolders(join(base, 'a')).make(OLD, TASKS);
-  await new DiskAllocFolders(join(base, 'b')).make(NEW, TASKS);
+  await new DiskAllocDirs(join(base, 'a')).make(OLD, TASKS);
+  await new DiskAllocDirs(join(base, 'b')).make(NEW, TASKS);
   sender = new EphemeralDisks(join(base, 'a'));
   receiver = new EphemeralDisks(join(base, 'b'), async () => undefined);
   data = join(base, 'a', OLD, 'alloc', 'data');

@@ -2,7 +2,7 @@ import { isUuid } from '@steppe/domain';
 import { join } from 'node:path';
 import { runProgram } from '../../host/run-program.js';
 import { Directory, ifPresent, openBelow, using } from '../directory.js';
-import { recordsRoot, SHARED_FOLDER } from '../records.js';
+import { recordsRoot, SHARED_DIR } from '../records.js';
 import { removeTree } from '../remove-tree.js';
 import { encodeRecord, invalidArchive, RecordReader, RecordType } from './archive-format.js';
 import { pack } from './pack.js';
@@ -130,7 +130,7 @@ export class EphemeralDisks {
         await discardDownload(staging);
         const summary = await using(staging.descend([DOWNLOAD], { create: true }), (target) =>
           using(staging.descend([LINKS], { create: true }), (links) =>
-            unpack(records, { target, links, roots: [SHARED_FOLDER, ...tasks], space: SpaceGuard.of(target), signal }),
+            unpack(records, { target, links, roots: [SHARED_DIR, ...tasks], space: SpaceGuard.of(target), signal }),
           ),
         );
         await removeTree(staging, LINKS);
@@ -152,7 +152,7 @@ export class EphemeralDisks {
     this.#inStaging(allocId, (staging) => {
       if (staging.lstat(RECEIVED) === undefined) return;
       using(staging.directory(RECEIVED), (received) => {
-        for (const owner of [SHARED_FOLDER, ...tasks]) {
+        for (const owner of [SHARED_DIR, ...tasks]) {
           if (received.lstat(owner) === undefined) continue;
           using(openBelow(this.#root(allocId), [owner]), (parent) => {
             // An earlier run of the allocation may have left a link there.
@@ -183,7 +183,7 @@ export class EphemeralDisks {
     }
     const roots = new Map<string, Directory>();
     try {
-      for (const owner of new Set([SHARED_FOLDER, ...tasks])) {
+      for (const owner of new Set([SHARED_DIR, ...tasks])) {
         this.#withPart(allocId, owner, (parent, name) => roots.set(owner, parent.directory(name)));
       }
       yield* pack(roots, () => {
@@ -248,11 +248,11 @@ export class EphemeralDisks {
 
   /** Next to the task records, under the one name that no task can have. */
   #staging(allocId: string): string {
-    return join(recordsRoot(this.#parentOf(allocId)), requireUuid(allocId), SHARED_FOLDER);
+    return join(recordsRoot(this.#parentOf(allocId)), requireUuid(allocId), SHARED_DIR);
   }
 }
 
-const partOf = (owner: string): string => (owner === SHARED_FOLDER ? 'data' : 'local');
+const partOf = (owner: string): string => (owner === SHARED_DIR ? 'data' : 'local');
 
 const namesIn = (directory: Directory): readonly string[] => [...directory.names()].map(String);
 

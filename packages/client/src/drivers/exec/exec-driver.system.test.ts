@@ -127,7 +127,7 @@ if (detected) {
   );
 
   describe('an isolated task', () => {
-    test('sees its own folders and processes, and the programs of the node', async () => {
+    test('sees its own directories and processes, and the programs of the node', async () => {
       writeFileSync(join(allocation, 'volume', 'hello'), 'from the node');
       const mounts = [
         { source: join(allocation, 'volume'), target: '/data', readOnly: true, propagation: 'private' } as const,

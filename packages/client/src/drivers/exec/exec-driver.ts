@@ -34,8 +34,8 @@ import {
   enterRoot,
   ISOLATION_TOOLS,
 } from './isolated-command.js';
-import type { TaskBind } from './root-folder.js';
-import { ownBinds, rootFolderScript, unsafeTarget, volumeBinds } from './root-folder.js';
+import type { TaskBind } from './root-dir.js';
+import { ownBinds, rootDirScript, unsafeTarget, volumeBinds } from './root-dir.js';
 import { SystemView } from './system-view.js';
 import { firstIsolatedPid, isolatedShell } from './waiting-shell.js';
 
@@ -102,7 +102,7 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
     const { surroundings, taskFolder } = task;
     if (surroundings === undefined) throw refused('the allocation directories are unknown');
     const binds = bindsOf(taskFolder, surroundings, system);
-    const rootScript = rootFolderScript({
+    const rootScript = rootDirScript({
       mountPoint: join(recordsDirectory(taskFolder), 'root'),
       system,
       binds,
@@ -204,7 +204,7 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
 const refused = (message: string): Error => clientError({ code: 'DRIVER_START_REFUSED' }, message);
 
 /** The task's directories and volumes. @throws DRIVER_START_REFUSED for one that cannot be mounted safely */
-function bindsOf(taskFolder: string, surroundings: AllocContext, system: SystemView): readonly TaskBind[] {
+function bindsOf(taskDir: string, surroundings: AllocContext, system: SystemView): readonly TaskBind[] {
   const { folders, mounts } = surroundings;
   if (mounts.some(({ propagation }) => propagation === 'bidirectional')) {
     throw refused('the propagation mode "bidirectional" needs a container');
@@ -213,9 +213,9 @@ function bindsOf(taskFolder: string, surroundings: AllocContext, system: SystemV
   const volumes = volumeBinds(mounts, system);
   const unsafe = unsafeTarget(volumes);
   if (unsafe !== undefined) {
-    throw refused(`a volume cannot be mounted at ${unsafe}, below a folder of the task, /proc or /dev`);
+    throw refused(`a volume cannot be mounted at ${unsafe}, below a directory of the task, /proc or /dev`);
   }
-  const own = ownBinds(taskFolder, surroundings);
+  const own = ownBinds(taskDir, surroundings);
   // Only the agent can write to their parents, so they are still directories when `mount` follows their paths.
   for (const { source } of own) {
     openBelow(folders.allocation, namesBelow(folders.allocation, source) ?? [], { create: true }).close();
@@ -224,9 +224,9 @@ function bindsOf(taskFolder: string, surroundings: AllocContext, system: SystemV
 }
 
 /** Writes the name servers of the group to a file. @returns its path; empty if the group uses those of the node */
-async function resolverFile(taskFolder: string, { dns }: AllocContext): Promise<string> {
+async function resolverFile(taskDir: string, { dns }: AllocContext): Promise<string> {
   if (dns === undefined) return '';
-  const path = recordsDirectory(taskFolder);
+  const path = recordsDirectory(taskDir);
   await using(Directory.open(path, { createWithMode: 0o700 }), (records) =>
     replaceFile(records, 'resolv.conf', Buffer.from(resolverText(dns)), { mode: 0o644 }),
   );

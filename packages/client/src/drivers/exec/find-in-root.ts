@@ -5,7 +5,7 @@ import { clientError } from '../../errors.js';
 import type { Bind, SystemView } from './system-view.js';
 import { isAtOrBelow, isLeaf } from './system-view.js';
 
-const PROGRAM_FOLDERS = ['/usr/local/bin', '/usr/bin', '/bin'];
+const PROGRAM_DIRS = ['/usr/local/bin', '/usr/bin', '/bin'];
 /** The command is looked for in every volume. */
 const MAX_STEPS = 64;
 
@@ -17,7 +17,7 @@ export interface FoundCommand {
 }
 
 /**
- * Finds the file of a command in the root folder of a task. As in Nomad, `local` comes first, even for an absolute path.
+ * Finds the file of a command in the root directory of a task. As in Nomad, `local` comes first, even for an absolute path.
  * @throws DRIVER_START_FAILED if there is none
  */
 export function findInRoot(
@@ -28,7 +28,7 @@ export function findInRoot(
   const ofTask = ['/local', '/', ...binds.map(({ target }) => target)];
   const candidates = isAbsolute(command)
     ? [posix.join('/local', posix.resolve(command)), posix.resolve(command)]
-    : [...ofTask, ...(command.includes('/') ? [] : PROGRAM_FOLDERS)].map((folder) => posix.join(folder, command));
+    : [...ofTask, ...(command.includes('/') ? [] : PROGRAM_DIRS)].map((directory) => posix.join(directory, command));
   for (const candidate of candidates) {
     const path = system.resolve(candidate);
     const bind = binds.findLast(({ target }) => isAtOrBelow(target, path));

@@ -6,7 +6,7 @@ import { hasCapability } from './capabilities.js';
 import type { NamespaceMode } from './exec-options.js';
 
 export interface Isolation {
-  /** Builds the root folder of the task, see {@link rootFolderScript}. */
+  /** Builds the root directory of the task, see {@link rootDirScript}. */
   readonly rootScript: string;
   readonly pidMode: NamespaceMode;
   readonly ipcMode: NamespaceMode;

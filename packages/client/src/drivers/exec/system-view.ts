@@ -4,8 +4,8 @@ import { namesBelow } from '../../alloc-fs/resolve-path.js';
 import { clientError } from '../../errors.js';
 
 /** Directories of the node with programs and libraries. */
-const PROGRAM_FOLDERS = ['/usr', '/bin', '/sbin', '/lib', '/lib32', '/lib64'];
-const DEFAULT_FOLDERS = [...PROGRAM_FOLDERS, '/etc', '/run/resolvconf', '/run/systemd/resolve'];
+const PROGRAM_DIRS = ['/usr', '/bin', '/sbin', '/lib', '/lib32', '/lib64'];
+const DEFAULT_DIRS = [...PROGRAM_DIRS, '/etc', '/run/resolvconf', '/run/systemd/resolve'];
 /** Directories that the driver mounts itself. */
 const OWN_DIRECTORY = /^\/(alloc|local|secrets|tmp|proc|dev|sys)(\/|$)/;
 /** Levels and symlinks in one path. All paths of a task are looked up in one turn of the event loop. */
@@ -34,14 +34,14 @@ export class SystemView {
 
   /** Only the programs and libraries. */
   static ofPrograms(): SystemView {
-    return SystemView.#of(PROGRAM_FOLDERS);
+    return SystemView.#of(PROGRAM_DIRS);
   }
 
   /**
    * @param chrootEnv - maps host paths to paths in the task, skipping missing ones; default: the system's directories
    */
   static ofTask(chrootEnv: Readonly<Record<string, string>> | undefined): SystemView {
-    if (chrootEnv === undefined) return SystemView.#of(DEFAULT_FOLDERS);
+    if (chrootEnv === undefined) return SystemView.#of(DEFAULT_DIRS);
     const given = Object.entries(chrootEnv).flatMap(([path, target]) =>
       realPaths([path]).map((source) => ({ source, target: posix.resolve('/', target) })),
     );
@@ -117,8 +117,8 @@ function spreadOverRoot(bind: Bind): readonly Bind[] {
 }
 
 /** For absolute, normalized paths. */
-export const isAtOrBelow = (folder: string, path: string): boolean =>
-  folder === '/' || path === folder || path.startsWith(`${folder}/`);
+export const isAtOrBelow = (directory: string, path: string): boolean =>
+  directory === '/' || path === directory || path.startsWith(`${directory}/`);
 
 const refused = (message: string): Error => clientError({ code: 'DRIVER_START_REFUSED' }, message);
 

@@ -3,7 +3,7 @@ import { PROCESSES, sleep } from '@steppe/runtime';
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { childOf } from '../supervisor/process-group.js';
-import { SCAFFOLDING } from './root-folder.js';
+import { SCAFFOLDING } from './root-dir.js';
 
 const POLL_MS = 20;
 const ATTEMPTS = 1_500;

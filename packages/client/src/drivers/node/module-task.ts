@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 export interface ModuleTask {
   readonly module: string;
   readonly args: readonly string[];
-  /** Base folder for relative modules and packages. */
+  /** Base directory for relative modules and packages. */
   readonly from: string;
   readonly heartbeatMs: number;
 }

@@ -8,8 +8,8 @@ import { fileURLToPath } from 'node:url';
 import { startThread } from './thread-runner.js';
 
 test('a task that is killed before its thread runs has started and ended', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'steppe-thread-'));
-  const module = join(folder, 'blocked.mjs');
+  const directory = mkdtempSync(join(tmpdir(), 'steppe-thread-'));
+  const module = join(directory, 'blocked.mjs');
   writeFileSync(module, 'for (;;);');
   const clock = new SimClock();
   const starting = startThread(
@@ -20,15 +20,15 @@ test('a task that is killed before its thread runs has started and ended', async
       env: {},
       user: '',
       resources: { cpu: 100, memoryMb: 100, memoryMaxMb: 0, diskMb: 0 } as TaskResources,
-      taskFolder: folder,
-      logFolder: folder,
+      taskFolder: directory,
+      logFolder: directory,
       logs: { maxFiles: 1, maxFileSizeMb: 1, disabled: true },
     },
-    { module, args: [], from: folder, heartbeatMs: 300 },
+    { module, args: [], from: directory, heartbeatMs: 300 },
     { clock, program: fileURLToPath(new URL('../../../dist/drivers/node/thread-task.js', import.meta.url)) },
   );
   await clock.advance(1_000);
   const task = await starting;
   expect(await task.exit).toMatchObject({ reason: 'no heartbeat for 300 ms' });
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });

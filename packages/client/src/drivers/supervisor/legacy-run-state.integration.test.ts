@@ -13,17 +13,17 @@ import { RunStateFile } from './run-state-file.js';
 const testOnLinux = skipUnless(test, process.platform === 'linux', 'needs Linux');
 const OWN_CGROUP = '/sys/fs/cgroup/memory/nomad/a1.web';
 
-let folder = '';
+let directory = '';
 let legacy = '';
 let child: ChildProcess | undefined;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'steppe-legacy-'));
-  legacy = join(folder, 'a1/web/.steppe');
+  directory = mkdtempSync(join(tmpdir(), 'steppe-legacy-'));
+  legacy = join(directory, 'a1/web/.steppe');
   mkdirSync(legacy, { recursive: true });
 });
 afterEach(() => {
   child?.kill('SIGKILL');
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 /** Starts a process that holds a file as shims hold the one for their exit status. */
@@ -36,7 +36,7 @@ function holding(file: string) {
 
 function imported(record: object): RunStateFile {
   writeFileSync(join(legacy, 'run.json'), JSON.stringify({ run: 'r1', ...record }));
-  const taskFolder = join(folder, 'a1/web');
+  const taskFolder = join(directory, 'a1/web');
   const stateFile = new RunStateFile(recordsDirectory(taskFolder));
   importLegacyRunState({ taskFolder }, stateFile);
   return stateFile;
@@ -58,12 +58,17 @@ testOnLinux('a shim is adopted if it holds the exit file of the task', () => {
 });
 
 testOnLinux('notes that the job has forged name no process, cgroup or log directory of others', () => {
-  const bystander = holding(join(folder, 'other'));
-  symlinkSync(join(folder, 'other'), join(legacy, 'exit'));
-  const folders = ['/sys/fs/cgroup/memory', `${OWN_CGROUP}/..`, join(folder, 'a1.web'), '/sys/fs/cgroup/../../a1.web'];
+  const bystander = holding(join(directory, 'other'));
+  symlinkSync(join(directory, 'other'), join(legacy, 'exit'));
+  const folders = [
+    '/sys/fs/cgroup/memory',
+    `${OWN_CGROUP}/..`,
+    join(directory, 'a1.web'),
+    '/sys/fs/cgroup/../../a1.web',
+  ];
   const logs = { folder: '/etc', task: '../passwd' };
   const record = imported({ ...bystander, supervisor: bystander, logs, cgroup: { version: 1, folders } }).read();
   expect([record?.pid, record?.supervisor.pid]).not.toContain(bystander.pid);
   expect(record?.cgroup).toBeUndefined();
-  expect(record?.logs).toMatchObject({ folder: join(folder, 'a1/alloc/logs'), task: 'web' });
+  expect(record?.logs).toMatchObject({ folder: join(directory, 'a1/alloc/logs'), task: 'web' });
 });

@@ -7,7 +7,7 @@ import { privateDirectory } from '../../alloc-fs/records.js';
 import type { CgroupPlan } from '../../cgroups/cgroup-plan.js';
 import type { TaskExit } from '../task-driver.js';
 import { SHIM_EXIT } from './shim.js';
-import { holdsFile, supervisorFolderOf } from './own-processes.js';
+import { holdsFile, supervisorDirOf } from './own-processes.js';
 import type { RunStateFile } from './run-state-file.js';
 import { EXIT, SHIM_EXIT_FILE, RECORD } from './run-state-file.js';
 import type { RunRecord } from './supervised-command.js';
@@ -48,7 +48,7 @@ export function importLegacyRunState(task: LegacyTask, stateFile: RunStateFile):
   // Other systems cannot confirm anything, but have no driver that isolates processes either.
   const isConfirmed = (check: () => boolean): boolean => process.platform !== 'linux' || check();
   const isShim = isConfirmed(() => exitFile?.isFile() === true && holdsFile(shim.pid, SHIM_EXIT, exitFile));
-  const isSupervisor = isConfirmed(() => supervisorFolderOf(supervisor.pid) === privateDirectory(dirname(allocation)));
+  const isSupervisor = isConfirmed(() => supervisorDirOf(supervisor.pid) === privateDirectory(dirname(allocation)));
   const exit = legacyExit(task.taskFolder);
   if (exit !== undefined) stateFile.writeExit(exit);
   stateFile.write({
@@ -64,8 +64,8 @@ export function importLegacyRunState(task: LegacyTask, stateFile: RunStateFile):
 }
 
 /** The exit status that a supervisor of an earlier release has recorded. */
-export function legacyExit(taskFolder: string): TaskExit | undefined {
-  const { exitCode, signal, oomKilled, reason } = fieldsOf(readLegacyRecord(taskFolder, EXIT));
+export function legacyExit(taskDir: string): TaskExit | undefined {
+  const { exitCode, signal, oomKilled, reason } = fieldsOf(readLegacyRecord(taskDir, EXIT));
   if (!Number.isSafeInteger(exitCode)) return undefined;
   return {
     exitCode: Number(exitCode),
@@ -104,11 +104,11 @@ function userOf(user: Fields): RunRecord['user'] {
 
 /** The supervisor kills every process in these cgroups, so they must be named after the task. */
 function cgroupOf({ version, folders }: Fields, name: string): CgroupPlan | undefined {
-  const isOwn = (folder: unknown): folder is string =>
-    typeof folder === 'string' &&
-    folder === normalize(folder) &&
-    folder.startsWith(CGROUPS) &&
-    [name, `${name}.scope`].includes(basename(folder));
+  const isOwn = (directory: unknown): directory is string =>
+    typeof directory === 'string' &&
+    directory === normalize(directory) &&
+    directory.startsWith(CGROUPS) &&
+    [name, `${name}.scope`].includes(basename(directory));
   const own = Array.isArray(folders) ? folders.filter(isOwn) : [];
   return (version === 1 || version === 2) && own.length > 0 ? { version, folders: own, files: [] } : undefined;
 }

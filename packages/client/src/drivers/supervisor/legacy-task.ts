@@ -5,7 +5,7 @@ import { constants } from 'node:os';
 import type { TaskExit, TaskStart } from '../task-driver.js';
 import { killGroup } from './process-group.js';
 import { legacyExit } from './legacy-run-state.js';
-import { supervisorFolderOf } from './own-processes.js';
+import { supervisorDirOf } from './own-processes.js';
 
 /** A task started by an earlier version of the agent, with its own supervisor. */
 export interface LegacyRun extends ProcessId {
@@ -44,14 +44,14 @@ export function findLegacyRuns(): ReadonlyMap<string, LegacyRun> {
   const pids = processes();
   const supervisors = new Map<number, string>();
   for (const pid of pids) {
-    const folder = supervisorFolderOf(pid);
-    if (folder !== undefined) supervisors.set(pid, folder);
+    const directory = supervisorDirOf(pid);
+    if (directory !== undefined) supervisors.set(pid, directory);
   }
   const found = new Map<string, LegacyRun>();
   for (const pid of pids) {
     const parent = Number(statOf(pid)?.[PARENT]);
-    const folder = supervisors.get(parent);
-    if (folder !== undefined) found.set(folder, { ...processId(pid), supervisor: processId(parent) });
+    const directory = supervisors.get(parent);
+    if (directory !== undefined) found.set(directory, { ...processId(pid), supervisor: processId(parent) });
   }
   return found;
 }

@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { CgroupPlan } from '../../cgroups/cgroup-plan.js';
 import { createCgroup, endCgroup } from '../../cgroups/task-cgroup.js';
 import type { TaskExit } from '../task-driver.js';
-import { demandStartable, SHIM_HEARTBEAT, SHIM_STDERR, SHIM_STDOUT, runShim, startShim } from './shim.js';
+import { assertStartable, SHIM_HEARTBEAT, SHIM_STDERR, SHIM_STDOUT, runShim, startShim } from './shim.js';
 import type { Pipe, PipeStore } from './pipe-store.js';
 import { pipeOf } from './pipe-store.js';
 import { killGroup } from './process-group.js';
@@ -69,14 +69,14 @@ export class NodeSupervisor {
       if (isSameProcess(known)) killGroup(known.pid, 'SIGKILL');
       if (hasCgroup(known)) await endLimits(known, KILLED, this.#deps.clock);
     }
-    demandStartable(command, this.#deps.tools);
+    assertStartable(command, this.#deps.tools);
     return this.#launch(command, stateFile);
   }
 
   /** Resolves with the exit status of a run when it has ended. */
-  async exit(folder: string, run: string): Promise<TaskExit> {
-    const stateFile = new RunStateFile(folder);
-    const known = this.#runs.get(folder);
+  async exit(directory: string, run: string): Promise<TaskExit> {
+    const stateFile = new RunStateFile(directory);
+    const known = this.#runs.get(directory);
     if (known?.record.run === run) return known.exit;
     const record = stateFile.read();
     if (record?.run !== run) return UNKNOWN;
@@ -178,7 +178,8 @@ export class NodeSupervisor {
 const KILLED = exitOfSignal(constants.signals.SIGKILL);
 const UNKNOWN: TaskExit = { exitCode: -1, signal: 0, oomKilled: false, reason: 'exit status unknown' };
 
-const hasCgroup = ({ cgroup }: RunRecord): boolean => cgroup?.folders.some((folder) => existsSync(folder)) === true;
+const hasCgroup = ({ cgroup }: RunRecord): boolean =>
+  cgroup?.folders.some((directory) => existsSync(directory)) === true;
 
 function limit(cgroup: CgroupPlan): void {
   try {

@@ -9,7 +9,7 @@ const PROGRAM = /task-supervisor\.m?js$/;
  * The directory that a supervisor was started for; `undefined` for other processes. A task can spoof its command line,
  * so only processes that an agent may have started count.
  */
-export function supervisorFolderOf(pid: number): string | undefined {
+export function supervisorDirOf(pid: number): string | undefined {
   if (!isBesideAgent(pid) || statOf(pid, '.')?.uid !== process.getuid?.()) return undefined;
   const [, ...args] = attempt(() => readFileSync(join(PROCESSES, `${pid}`, 'cmdline'), 'utf8').split('\0')) ?? [];
   const program = args.findIndex((argument) => PROGRAM.test(argument));

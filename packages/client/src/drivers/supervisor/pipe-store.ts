@@ -21,12 +21,12 @@ const PREFIX = 'pipe-';
  * without a reader the task blocks, and a new reader continues where the last one stopped.
  */
 export class PipeStore {
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #names: string[] = [];
 
-  /** @param folder - where pipes briefly have file names */
-  constructor(folder: string) {
-    this.#folder = resolve(folder);
+  /** @param directory - where pipes briefly have file names */
+  constructor(directory: string) {
+    this.#directory = resolve(directory);
   }
 
   /** @param owner - user who may open the pipe by path, such as `/dev/stdout` */
@@ -46,8 +46,8 @@ export class PipeStore {
 
   /** Removes the pipes of a supervisor that was killed. */
   removeStale(): void {
-    for (const name of readdirSync(this.#folder)) {
-      if (name.startsWith(PREFIX)) rmSync(join(this.#folder, name), { force: true });
+    for (const name of readdirSync(this.#directory)) {
+      if (name.startsWith(PREFIX)) rmSync(join(this.#directory, name), { force: true });
     }
   }
 
@@ -59,7 +59,7 @@ export class PipeStore {
   #make(): string {
     // Not named after the pid, which repeats after a reboot.
     const batch = randomUUID();
-    const names = Array.from({ length: BATCH }, (_, i) => join(this.#folder, `${PREFIX}${batch}-${i}`));
+    const names = Array.from({ length: BATCH }, (_, i) => join(this.#directory, `${PREFIX}${batch}-${i}`));
     const { status, stderr, error } = spawnSync('mkfifo', ['-m', '600', ...names], {
       env: { PATH: TOOL_PATH },
       encoding: 'utf8',

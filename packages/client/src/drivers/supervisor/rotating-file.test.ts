@@ -43,7 +43,7 @@ test('rotates later without losing data if the next file could not be created', 
   const file = open();
   file.write(Buffer.from('aaaa'));
   rmSync(folder, { recursive: true });
-  // No file can be created in this folder.
+  // No file can be created in this directory.
   writeFileSync(folder, '');
   for (let i = 0; i < 5; i += 1) file.write(Buffer.from('lost'));
   rmSync(folder);

@@ -85,10 +85,10 @@ export class RotatingFile {
 
   /** Tasks can replace the log directory, and with a mount of their allocation also its parent `alloc`. */
   #directory({ create = false } = {}): Directory {
-    const folder = resolve(this.#options.folder);
-    const parent = dirname(folder);
+    const directory = resolve(this.#options.folder);
+    const parent = dirname(directory);
     const [trusted, ...names] =
-      basename(parent) === 'alloc' ? [dirname(parent), 'alloc', basename(folder)] : [parent, basename(folder)];
+      basename(parent) === 'alloc' ? [dirname(parent), 'alloc', basename(directory)] : [parent, basename(directory)];
     const root = Directory.open(trusted, create ? { createWithMode: 0o777 } : {});
     return using(root, () => root.descend(names, { create }));
   }

@@ -25,9 +25,9 @@ export class RunStateFile {
   readonly folder: string;
   readonly #onUnreadable: ((file: string) => void) | undefined;
 
-  /** @param folder - see `recordsDirectory` */
-  constructor(folder: string, onUnreadable?: (file: string) => void) {
-    this.folder = folder;
+  /** @param directory - see `recordsDirectory` */
+  constructor(directory: string, onUnreadable?: (file: string) => void) {
+    this.folder = directory;
     this.#onUnreadable = onUnreadable;
   }
 

@@ -70,9 +70,9 @@ export function startShim(command: SupervisedCommand, files: ShimFiles, tools: S
   const isSwitched = user !== undefined && tools.hasUserSwitch;
   const launcher = [...(isSwitched ? ['chroot', ...userSwitch(user)] : []), ...(isolated?.launcher ?? [])];
   const { command: program, args } = isolated ?? command;
-  const entersFolder = isolated === undefined || isolated.entersFolder === true;
+  const entersDir = isolated === undefined || isolated.entersFolder === true;
   const { env, words, cwd } = launchOf(
-    { launcher, command: [program, ...args], env: command.env, folder: entersFolder ? folder : undefined },
+    { launcher, command: [program, ...args], env: command.env, folder: entersDir ? folder : undefined },
     tools,
   );
   return spawn('/bin/sh', ['-c', script(command), SHIM_NAME, ...words], {
@@ -117,7 +117,7 @@ while :; do sleep 60; done`;
  * Checks that the command can be started.
  * @throws an `Error` with the message that `spawn` would report
  */
-export function demandStartable({ command, isolated, folder, user }: SupervisedCommand, tools: SystemTools): void {
+export function assertStartable({ command, isolated, folder, user }: SupervisedCommand, tools: SystemTools): void {
   accessSync(folder, constants.X_OK);
   // Only its launcher can find the command.
   if (isolated !== undefined) return;

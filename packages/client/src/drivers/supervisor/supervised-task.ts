@@ -35,7 +35,7 @@ export interface TaskCommand {
   readonly cgroup?: SupervisedCommand['cgroup'];
   /** Command prefix that isolates the command, whose path is then resolved inside the isolation. */
   readonly launcher?: readonly string[];
-  /** Working directory; default: the task's folder. */
+  /** Working directory; default: the task's directory. */
   readonly folder?: string;
   /** See {@link RunningTask}. */
   readonly notes?: readonly string[];
@@ -158,7 +158,7 @@ export class SupervisedTasks {
     return new SupervisedTask(handle, { clock, exit: exitOfLegacyRun(handle, task, { clock }) });
   }
 
-  /** All allocations in the same allocation folder share one supervisor. */
+  /** All allocations in the same allocation directory share one supervisor. */
   #supervisorOf({ taskFolder }: TaskLocation): SupervisorClient {
     return this.#supervisors.at(privateDirectory(dirname(dirname(taskFolder))));
   }

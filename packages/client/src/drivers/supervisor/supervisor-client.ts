@@ -34,7 +34,7 @@ const RETRY_MS = 1_000;
 /** Enough memory for the output of thousands of tasks, but little when idle. */
 const SUPERVISOR_FLAGS = ['--max-old-space-size=256', '--max-semi-space-size=1'];
 
-/** The supervisors that an agent uses: one per allocation folder. */
+/** The supervisors that an agent uses: one per allocation directory. */
 export class Supervisors {
   readonly #deps: SupervisorDeps;
   readonly #clients = new Map<string, SupervisorClient>();
@@ -47,12 +47,12 @@ export class Supervisors {
     return this.#deps.clock;
   }
 
-  /** @param folder - the supervisor's folder */
-  at(folder: string): SupervisorClient {
-    const known = this.#clients.get(folder);
+  /** @param directory - the supervisor's directory */
+  at(directory: string): SupervisorClient {
+    const known = this.#clients.get(directory);
     if (known !== undefined) return known;
-    const client = new SupervisorClient(folder, this.#deps);
-    this.#clients.set(folder, client);
+    const client = new SupervisorClient(directory, this.#deps);
+    this.#clients.set(directory, client);
     return client;
   }
 }
@@ -62,17 +62,17 @@ export class Supervisors {
  * sent to the next one. All requests are idempotent.
  */
 export class SupervisorClient {
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #deps: SupervisorDeps;
   readonly #sockets: SocketFolder;
   readonly #pending = new Map<number, Pending>();
   #connection: Promise<Socket> | undefined;
   #ids = 0;
 
-  constructor(folder: string, deps: SupervisorDeps) {
-    this.#folder = folder;
+  constructor(directory: string, deps: SupervisorDeps) {
+    this.#directory = directory;
     this.#deps = deps;
-    this.#sockets = new SocketFolder(folder);
+    this.#sockets = new SocketFolder(directory);
   }
 
   /** @throws an `Error` with the reason why the command cannot be started */
@@ -128,7 +128,7 @@ export class SupervisorClient {
   }
 
   async #connect(): Promise<Socket> {
-    makePrivateFolder(this.#folder);
+    makePrivateFolder(this.#directory);
     let problem = '';
     for (let launches = 0; ; launches += 1) {
       const socket = await connected(this.#sockets.pathOf(SOCKET_NAME));
@@ -159,8 +159,8 @@ export class SupervisorClient {
    * still fails
    */
   #launch(): Promise<string> {
-    // The folder also identifies the supervisor in process lists.
-    const supervisor = spawn(process.execPath, [...SUPERVISOR_FLAGS, this.#deps.program(), this.#folder], {
+    // The directory also identifies the supervisor in process lists.
+    const supervisor = spawn(process.execPath, [...SUPERVISOR_FLAGS, this.#deps.program(), this.#directory], {
       detached: true,
       stdio: ['ignore', 'pipe', 'ignore'],
       // Leaves out the agent's environment, which may contain secrets.

@@ -1,4 +1,4 @@
-// Process that runs the tasks of a node separately from the agent, so that they survive it. Its argument is the folder
+// Process that runs the tasks of a node separately from the agent, so that they survive it. Its argument is the directory
 // of its socket.
 import { jsonLine, jsonLines, SystemClock } from '@steppe/runtime';
 import { rmSync } from 'node:fs';
@@ -29,7 +29,7 @@ function endWhenUnused(): void {
   try {
     pipes.removeAll();
   } catch {
-    // The folder was removed together with its agent.
+    // The directory was removed together with its agent.
   }
   process.exit(0);
 }

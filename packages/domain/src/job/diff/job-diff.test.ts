@@ -19,18 +19,18 @@ const webOf = (changes: object = {}, group: object = {}, task: object = {}): Job
 
 const field = (Type: string, Name: string, Old: string, New: string) => ({ Type, Name, Old, New, Annotations: null });
 
-/** A recorded change, see the README in its folder. */
+/** A recorded change, see the README in its directory. */
 interface Recorded {
   readonly before: object;
   readonly after: object;
   readonly diff: JobDiff;
 }
 
-const FOLDER = new URL('../../../test/job-diff/', import.meta.url);
-const recorded = readdirSync(FOLDER)
+const DIRECTORY = new URL('../../../test/job-diff/', import.meta.url);
+const recorded = readdirSync(DIRECTORY)
   .filter((file) => file.endsWith('.json'))
   .flatMap((file) => {
-    const changes = JSON.parse(readFileSync(new URL(file, FOLDER), 'utf8')) as readonly Recorded[];
+    const changes = JSON.parse(readFileSync(new URL(file, DIRECTORY), 'utf8')) as readonly Recorded[];
     return changes.map((change, index) => [`${file.replace('.json', '')} ${index + 1}`, change] as const);
   });
 

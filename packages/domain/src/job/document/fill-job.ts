@@ -5,7 +5,7 @@ import type { DocumentBlock, JobDocument } from './job-document.js';
 import { blockIn, isAbsent, merged, textIn, withBlock, withEach } from './job-document.js';
 
 /**
- * Fills in all defaults of a job. Most of them are in the schemas. The files in this folder add those that depend on
+ * Fills in all defaults of a job. Most of them are in the schemas. The files in this directory add those that depend on
  * the type of the job or on other blocks. Idempotent.
  */
 export function fillJob(document: JobDocument): JobDocument {

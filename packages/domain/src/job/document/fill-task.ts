@@ -12,7 +12,7 @@ export interface InheritedDefaults {
 }
 
 /** Default destination of artifacts. */
-const ARTIFACTS_FOLDER = 'local/';
+const ARTIFACTS_DIR = 'local/';
 
 /** Defaults of a task that are not in its schema. */
 export function fillTask(given: DocumentBlock, { restart, names, vaultNamespace }: InheritedDefaults): DocumentBlock {
@@ -35,7 +35,7 @@ export function fillTask(given: DocumentBlock, { restart, names, vaultNamespace 
 function fillArtifact(artifact: DocumentBlock): DocumentBlock {
   const isFile = textIn(artifact, 'GetterMode') === 'file';
   const name = isFile ? textIn(artifact, 'GetterSource').split('/').at(-1) : '';
-  return merged({ RelativeDest: `${ARTIFACTS_FOLDER}${name}` }, artifact);
+  return merged({ RelativeDest: `${ARTIFACTS_DIR}${name}` }, artifact);
 }
 
 function fillTemplate(template: DocumentBlock): DocumentBlock {

@@ -16,18 +16,18 @@ const MAX_DEPTH = 100;
  * @throws FIELD_INVALID with the path of the field and the expected type
  */
 export function readJobDocument(json: unknown, path = 'Job'): JobDocument {
-  demandDepth(json, path, MAX_DEPTH);
+  assertDepth(json, path, MAX_DEPTH);
   return readBlock(JOB_WIRE, json, path);
 }
 
 /** Limits the depth of the parsed JSON, because later steps process it recursively. */
-function demandDepth(json: unknown, path: string, levels: number): void {
+function assertDepth(json: unknown, path: string, levels: number): void {
   if (typeof json !== 'object' || json === null) return;
   if (levels === 0) {
     throw new SteppeError({ code: 'FIELD_INVALID', path }, `${path} is nested more than ${MAX_DEPTH} levels deep`);
   }
   for (const [key, item] of Object.entries(json)) {
-    demandDepth(item, Array.isArray(json) ? `${path}[${key}]` : `${path}.${key}`, levels - 1);
+    assertDepth(item, Array.isArray(json) ? `${path}[${key}]` : `${path}.${key}`, levels - 1);
   }
 }
 

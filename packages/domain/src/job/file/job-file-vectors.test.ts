@@ -1,12 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
 import { fileFunctions } from '@steppe/hcl';
 import type { JobVector } from '../testing/job-vectors.js';
-import { VECTOR_FOLDER, vectorsWith } from '../testing/job-vectors.js';
+import { VECTOR_DIR, vectorsWith } from '../testing/job-vectors.js';
 import { withoutNulls } from '../testing/recorded-jobs.js';
 import type { JobFile } from './parse-job-file.js';
 import { parseJobFile } from './parse-job-file.js';
 
-const functions = fileFunctions({ workingFolder: VECTOR_FOLDER, homeFolder: '/home/operator' });
+const functions = fileFunctions({ workingFolder: VECTOR_DIR, homeFolder: '/home/operator' });
 
 const parse = ({ file, source, variables }: JobVector): JobFile =>
   parseJobFile(source, { name: file, functions, variables });

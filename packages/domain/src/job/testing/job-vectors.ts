@@ -2,10 +2,10 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { VariableSources } from '../file/variable-values.js';
 
-/** Folder of the recorded jobs, to which their paths are relative. */
-export const VECTOR_FOLDER = fileURLToPath(new URL('../../../test/job-language/', import.meta.url));
+/** Directory of the recorded jobs, to which their paths are relative. */
+export const VECTOR_DIR = fileURLToPath(new URL('../../../test/job-language/', import.meta.url));
 
-/** A recorded job with the command that read it, see the README of that folder. */
+/** A recorded job with the command that read it, see the README of that directory. */
 export interface JobVector {
   readonly name: string;
   /** File name of the source. */
@@ -20,7 +20,7 @@ export interface JobVector {
 
 /** All jobs with a recorded result of one kind, such as `json` or `error.txt`. */
 export function vectorsWith(result: string): readonly JobVector[] {
-  return readdirSync(VECTOR_FOLDER)
+  return readdirSync(VECTOR_DIR)
     .filter((file) => /\.(hcl|job)$/.test(file))
     .toSorted()
     .map(vectorOf)
@@ -48,7 +48,7 @@ function vectorOf(file: string): JobVector {
 }
 
 const contentOf = (path: string): string | undefined =>
-  existsSync(VECTOR_FOLDER + path) ? readFileSync(VECTOR_FOLDER + path, 'utf8') : undefined;
+  existsSync(VECTOR_DIR + path) ? readFileSync(VECTOR_DIR + path, 'utf8') : undefined;
 
 const linesOf = (text = ''): readonly string[] => text.split('\n').filter((line) => line !== '');
 

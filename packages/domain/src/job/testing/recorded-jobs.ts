@@ -2,16 +2,16 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import type { JobDocument } from '../document/job-document.js';
 import { parseJobFile } from '../file/parse-job-file.js';
 
-const FOLDER = new URL('../../../test/job-language/', import.meta.url);
+const DIRECTORY = new URL('../../../test/job-language/', import.meta.url);
 
 /** Names of all recorded jobs with a file of one kind, such as `canonical.json`. */
 export const vectorNames = (kind: string): readonly string[] =>
-  readdirSync(FOLDER)
+  readdirSync(DIRECTORY)
     .filter((file) => file.endsWith(`.${kind}`) && !file.slice(0, -kind.length - 1).includes('.'))
     .map((file) => file.slice(0, -kind.length - 1));
 
 export const vectorText = (name: string, kind: string): string =>
-  readFileSync(new URL(`${name}.${kind}`, FOLDER), 'utf8');
+  readFileSync(new URL(`${name}.${kind}`, DIRECTORY), 'utf8');
 
 /** Removes `null` values, which the recordings omit. Free-form maps stay unchanged. */
 export function withoutNulls(value: unknown): unknown {
@@ -30,7 +30,7 @@ const plainNumbers = (value: unknown): unknown =>
 
 /** The job of a record, as its author wrote it. */
 export function writtenJob(name: string): JobDocument {
-  if (existsSync(new URL(`${name}.json`, FOLDER))) {
+  if (existsSync(new URL(`${name}.json`, DIRECTORY))) {
     return (JSON.parse(vectorText(name, 'json')) as { readonly Job: JobDocument }).Job;
   }
   const { job, error } = parseJobFile(vectorText(name, 'hcl'));

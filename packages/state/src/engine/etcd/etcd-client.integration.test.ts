@@ -103,9 +103,9 @@ describeWithEtcd('etcd with users', () => {
 const describeWithTls = skipUnless(describe, HAS_ETCD && hasOpenssl, 'needs etcd and openssl');
 
 describeWithTls('etcd with TLS', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'steppe-etcd-tls-'));
+  const directory = mkdtempSync(join(tmpdir(), 'steppe-etcd-tls-'));
   const host = '127.91.5.1';
-  const openssl = (...args: string[]) => expect(spawnSync('openssl', args, { cwd: folder }).status).toBe(0);
+  const openssl = (...args: string[]) => expect(spawnSync('openssl', args, { cwd: directory }).status).toBe(0);
   const certificate = (name: string, extra: readonly string[]) =>
     openssl(
       'req',
@@ -125,15 +125,15 @@ describeWithTls('etcd with TLS', () => {
       `${name}.pem`,
       ...extra,
     ); // prettier-ignore
-  const pem = (name: string) => readFileSync(join(folder, name), 'utf8');
+  const pem = (name: string) => readFileSync(join(directory, name), 'utf8');
   let cluster: EtcdCluster | undefined;
   beforeAll(async () => {
     certificate('server', ['-addext', `subjectAltName=IP:${host}`]);
     certificate('client', []);
     const flags = [
-      `--cert-file=${join(folder, 'server.pem')}`,
-      `--key-file=${join(folder, 'server.key')}`,
-      `--trusted-ca-file=${join(folder, 'client.pem')}`,
+      `--cert-file=${join(directory, 'server.pem')}`,
+      `--key-file=${join(directory, 'server.key')}`,
+      `--trusted-ca-file=${join(directory, 'client.pem')}`,
       '--client-cert-auth',
     ];
     cluster = new EtcdCluster({ network: '127.91.5', scheme: 'https', flags });
@@ -141,7 +141,7 @@ describeWithTls('etcd with TLS', () => {
   });
   afterAll(async () => {
     await cluster?.stop();
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
 
   test('accepts a client with a certificate, and refuses one without', async () => {

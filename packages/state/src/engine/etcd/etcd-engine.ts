@@ -136,7 +136,7 @@ export class EtcdEngine implements StateEngine {
   }
 
   async append(mutations: readonly Mutation[]): Promise<number> {
-    this.#demandOpen();
+    this.#assertOpen();
     const { revision: known, ...before } = this.#head;
     const touched = Object.fromEntries(mutations.map(({ table }) => [table, 0]));
     const head: EtcdHead = { ...before, id: this.#deps.random.uuid(), tables: { ...before.tables, ...touched } };
@@ -157,7 +157,7 @@ export class EtcdEngine implements StateEngine {
    */
   async replace(image: StateImage): Promise<number> {
     for (let conflicts = 1; ; conflicts += 1) {
-      this.#demandOpen();
+      this.#assertOpen();
       try {
         return await this.#replace(image);
       } catch (error) {
@@ -188,7 +188,7 @@ export class EtcdEngine implements StateEngine {
   }
 
   async catchUp(): Promise<void> {
-    this.#demandOpen();
+    this.#assertOpen();
     const target = await this.#newest();
     await this.#revisionWaiter.until(() => this.#has(target));
   }
@@ -207,7 +207,7 @@ export class EtcdEngine implements StateEngine {
     this.#deps.client.close();
   }
 
-  #demandOpen(): void {
+  #assertOpen(): void {
     if (this.#sink === undefined) throw stateError({ code: 'STATE_CLOSED' }, 'the state is not open');
   }
 
@@ -256,7 +256,7 @@ export class EtcdEngine implements StateEngine {
 
   /** Reads the whole state, and follows changes from there. */
   async #read(options?: CallOptions): Promise<void> {
-    await this.#demandFormat(options);
+    await this.#requireFormat(options);
     const { client, keys } = this.#deps;
     const reader = {
       client,
@@ -310,7 +310,7 @@ export class EtcdEngine implements StateEngine {
     void this.#readUntilDone();
   }
 
-  async #demandFormat(options?: CallOptions): Promise<void> {
+  async #requireFormat(options?: CallOptions): Promise<void> {
     const { client, keys } = this.#deps;
     const read = { range: { key: keys.format } };
     // Reads first, because a full etcd rejects any transaction that might write.

@@ -32,7 +32,7 @@ export function parseHead({ key, value }: KeyValue): EtcdHead {
   try {
     return JSON.parse(value.toString('utf8')) as EtcdHead;
   } catch (error) {
-    throw stateError({ code: 'STATE_STORAGE_FAILED' }, `etcd's key ${key.toString('utf8')} is damaged`, error);
+    throw stateError({ code: 'STATE_STORAGE_FAILED' }, `etcd's key ${key.toString('utf8')} is corrupt`, error);
   }
 }
 

@@ -85,7 +85,7 @@ export class EtcdWriter {
   /** Generations are never reused, so a late attempt deletes nothing that is in use. */
   async #clear(generation: number): Promise<void> {
     const { keys, onDeposed } = this.#deps;
-    const fence = this.#demandFence();
+    const fence = this.#requireFence();
     const rows = keys.rows(generation);
     const success = [{ deleteRange: { key: rows, rangeEnd: rangeEnd(rows) } }];
     const { succeeded } = await this.#txn({ compare: [fenceCompare(fence)], success, failure: [] });
@@ -96,7 +96,7 @@ export class EtcdWriter {
 
   async #write(known: number, changes: Changes, headId: string | undefined): Promise<number> {
     const { keys, onDeposed } = this.#deps;
-    const fence = this.#demandFence();
+    const fence = this.#requireFence();
     const { attempts, ...reply } = await this.#txn({
       compare: [fenceCompare(fence), { target: COMPARE_MOD_REVISION, key: keys.head, modRevision: known }],
       success: changes,
@@ -115,7 +115,7 @@ export class EtcdWriter {
     throw deposed();
   }
 
-  #demandFence(): Fence {
+  #requireFence(): Fence {
     const fence = this.#deps.fence();
     if (fence === undefined) throw stateError({ code: 'STATE_NOT_LEADER' }, 'No cluster leader');
     return fence;

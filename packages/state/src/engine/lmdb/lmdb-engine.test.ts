@@ -11,7 +11,7 @@ import { LmdbEngine } from './lmdb-engine.js';
 
 const root = mkdtempSync(join(tmpdir(), 'steppe-lmdb-'));
 let places = 0;
-const newFolder = () => join(root, `${(places += 1)}`);
+const newDir = () => join(root, `${(places += 1)}`);
 const engineIn = (folder: string, logger = silentLogger) => new LmdbEngine({ folder }, { logger });
 const put = (key: string, value = '1'): Mutation => ({ op: 'put', table: 't', key, value, createIndex: 0 });
 
@@ -28,20 +28,20 @@ afterAll(() => rmSync(root, { recursive: true, force: true }));
 
 describe('LmdbEngine conforms', () => {
   test.each(ENGINE_CONFORMANCE)('$title', async (conformance) => {
-    const folder = newFolder();
-    await conformance.run({ create: () => engineIn(folder), isDurable: true, clock: new SystemClock() });
+    const directory = newDir();
+    await conformance.run({ create: () => engineIn(directory), isDurable: true, clock: new SystemClock() });
   });
 });
 
 describe('LmdbEngine', () => {
   test('keeps the end of the log across restarts, within its limits', async () => {
-    const folder = newFolder();
-    const engine = engineIn(folder);
+    const directory = newDir();
+    const engine = engineIn(directory);
     await opened(engine);
     const large = 'x'.repeat(1_000_000);
     for (let i = 0; i < 12; i += 1) await engine.append([put(`k${i}`, large)]);
     await engine.close();
-    const again = engineIn(folder);
+    const again = engineIn(directory);
     await opened(again);
     expect(again.tail(12)).toEqual([{ index: 13, mutations: [put('k11', large)] }]);
     expect(again.tail(6)?.map(({ index }) => index)).toEqual([7, 8, 9, 10, 11, 12, 13]);
@@ -49,10 +49,10 @@ describe('LmdbEngine', () => {
     await again.close();
   });
 
-  test('detects a second process that writes to the same folder, before it does harm', async () => {
-    const folder = newFolder();
-    const first = engineIn(folder);
-    const second = engineIn(folder);
+  test('detects a second process that writes to the same directory, before it does harm', async () => {
+    const directory = newDir();
+    const first = engineIn(directory);
+    const second = engineIn(directory);
     await opened(first);
     const told = await opened(second);
     await first.append([put('a')]);
@@ -65,7 +65,7 @@ describe('LmdbEngine', () => {
   });
 
   test('compacts a mostly unused file when opening it, and keeps all live data', async () => {
-    const folder = newFolder();
+    const folder = newDir();
     const engine = engineIn(folder);
     await opened(engine);
     const large = 'x'.repeat(100_000);
@@ -86,16 +86,16 @@ describe('LmdbEngine', () => {
   });
 
   test('refuses a newer format and a foreign database with advice, and leaves them unchanged', async () => {
-    const newer = newFolder();
+    const newer = newDir();
     mkdirSync(newer);
     const database = open({ path: join(newer, 'state.mdb'), noSubdir: true, maxDbs: 4, encoding: 'string' });
     await database.openDB({ name: 'meta', encoding: 'string' }).put('format', 'steppe-state 2');
     await database.close();
     await expect(opened(engineIn(newer))).rejects.toThrow(
-      `${newer}/state.mdb holds "steppe-state 2"; a newer version of Steppe has written it: upgrade, or restore a snapshot into an empty folder`,
+      `${newer}/state.mdb holds "steppe-state 2"; a newer version of Steppe has written it: upgrade, or restore a snapshot into an empty directory`,
     );
 
-    const other = newFolder();
+    const other = newDir();
     mkdirSync(other);
     const foreign = open({ path: join(other, 'state.mdb'), noSubdir: true, encoding: 'string' });
     await foreign.put('somebody', 'else');
@@ -106,10 +106,10 @@ describe('LmdbEngine', () => {
   });
 
   test('refuses a file that is not a database, and leaves it unchanged', async () => {
-    const folder = newFolder();
-    mkdirSync(folder);
-    writeFileSync(join(folder, 'state.mdb'), 'hello '.repeat(10_000));
-    await expect(opened(engineIn(folder))).rejects.toMatchObject({ code: 'STATE_FORMAT_UNSUPPORTED' });
-    expect(statSync(join(folder, 'state.mdb')).size).toBe(60_000);
+    const directory = newDir();
+    mkdirSync(directory);
+    writeFileSync(join(directory, 'state.mdb'), 'hello '.repeat(10_000));
+    await expect(opened(engineIn(directory))).rejects.toMatchObject({ code: 'STATE_FORMAT_UNSUPPORTED' });
+    expect(statSync(join(directory, 'state.mdb')).size).toBe(60_000);
   });
 });

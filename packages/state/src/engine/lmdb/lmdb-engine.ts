@@ -15,7 +15,7 @@ import type { LmdbStorage } from './lmdb-storage.js';
 import { commitFailure, compactLmdb, diskFull, isFull, lmdbFileBytes, openLmdb } from './lmdb-storage.js';
 
 export interface LmdbEngineOptions {
-  /** Folder of the database, created if missing. Only one server at a time may use it. */
+  /** Directory of the database, created if missing. Only one server at a time may use it. */
   readonly folder: string;
   /** A file of at least this size that is mostly unused is compacted when it is opened. Bytes, default 64 MiB. */
   readonly compactFromBytes?: number;

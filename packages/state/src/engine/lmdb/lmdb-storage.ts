@@ -29,15 +29,15 @@ export interface LmdbStorage {
 }
 
 /**
- * Opens the storage in a folder, or creates it.
+ * Opens the storage in a directory, or creates it.
  * @throws STATE_FORMAT_UNSUPPORTED, STATE_STORAGE_FAILED, STATE_ENGINE_UNAVAILABLE
  */
-export async function openLmdb(folder: string): Promise<LmdbStorage> {
-  const file = join(folder, FILE);
+export async function openLmdb(directory: string): Promise<LmdbStorage> {
+  const file = join(directory, FILE);
   const { open } = await loadLmdb();
-  await mkdir(folder, { recursive: true, mode: 0o700 });
-  await rm(compactedFile(folder), { force: true });
-  await demandLmdbFile(file);
+  await mkdir(directory, { recursive: true, mode: 0o700 });
+  await rm(compactedFile(directory), { force: true });
+  await requireLmdbFile(file);
   let root: RootDatabase<string, string>;
   try {
     // All writes are transactions. LMDB would reject its implicit batches along with them, as unhandled rejections.
@@ -71,7 +71,7 @@ export async function openLmdb(folder: string): Promise<LmdbStorage> {
  * Checks the magic number first, because LMDB crashes the process on a file of another format.
  * @throws STATE_FORMAT_UNSUPPORTED
  */
-async function demandLmdbFile(file: string): Promise<void> {
+async function requireLmdbFile(file: string): Promise<void> {
   let handle: FileHandle;
   try {
     handle = await openFile(file, 'r');
@@ -90,8 +90,8 @@ async function demandLmdbFile(file: string): Promise<void> {
 }
 
 /** Size of the database file in bytes. */
-export async function lmdbFileBytes(folder: string): Promise<number> {
-  return (await stat(join(folder, FILE))).size;
+export async function lmdbFileBytes(directory: string): Promise<number> {
+  return (await stat(join(directory, FILE))).size;
 }
 
 /**
@@ -100,8 +100,8 @@ export async function lmdbFileBytes(folder: string): Promise<number> {
  * written, for example for lack of space, returns the error and leaves the storage as it was.
  * @throws STATE_STORAGE_FAILED and what {@link openLmdb} throws; the storage is then closed
  */
-export async function compactLmdb(folder: string, storage: LmdbStorage): Promise<LmdbStorage | Error> {
-  const compacted = compactedFile(folder);
+export async function compactLmdb(directory: string, storage: LmdbStorage): Promise<LmdbStorage | Error> {
+  const compacted = compactedFile(directory);
   try {
     await storage.root.backup(compacted, true);
     await sync(compacted);
@@ -110,18 +110,18 @@ export async function compactLmdb(folder: string, storage: LmdbStorage): Promise
     return error instanceof Error ? error : new Error(String(error));
   }
   await storage.root.close();
-  await rename(compacted, join(folder, FILE));
-  await sync(folder);
-  return openLmdb(folder);
+  await rename(compacted, join(directory, FILE));
+  await sync(directory);
+  return openLmdb(directory);
 }
 
 /** Finds the cause that LMDB hides behind a failed commit. */
-export async function commitFailure(folder: string, error: unknown): Promise<Error> {
+export async function commitFailure(directory: string, error: unknown): Promise<Error> {
   const cause = await causeOf(error);
   // LMDB reports an I/O error when the disk is full.
-  const message = isFull(folder)
-    ? diskFull(folder)
-    : `${errorMessage(cause)}, with ${Math.floor(freeBytes(folder) / 2 ** 20)} MiB free for ${folder}`;
+  const message = isFull(directory)
+    ? diskFull(directory)
+    : `${errorMessage(cause)}, with ${Math.floor(freeBytes(directory) / 2 ** 20)} MiB free for ${directory}`;
   return stateError({ code: 'STATE_STORAGE_FAILED' }, `state storage: ${message}`, error);
 }
 
@@ -137,17 +137,17 @@ async function causeOf(failure: unknown): Promise<unknown> {
   }
 }
 
-export const diskFull = (folder: string): string => `the disk of ${folder} is full`;
+export const diskFull = (directory: string): string => `the disk of ${directory} is full`;
 
 /** Whether the disk lacks space for a commit. */
-export const isFull = (folder: string): boolean => freeBytes(folder) < MIN_FREE_BYTES;
+export const isFull = (directory: string): boolean => freeBytes(directory) < MIN_FREE_BYTES;
 
-function freeBytes(folder: string): number {
-  const { bavail, bsize } = statfsSync(folder);
+function freeBytes(directory: string): number {
+  const { bavail, bsize } = statfsSync(directory);
   return bavail * bsize;
 }
 
-const compactedFile = (folder: string): string => join(folder, 'compacted.mdb');
+const compactedFile = (directory: string): string => join(directory, 'compacted.mdb');
 
 async function sync(path: string): Promise<void> {
   const handle = await openFile(path, 'r');
@@ -160,7 +160,7 @@ async function sync(path: string): Promise<void> {
 
 function unsupported(file: string, found: string) {
   const advice = found.startsWith('steppe-state ')
-    ? 'a newer version of Steppe has written it: upgrade, or restore a snapshot into an empty folder'
+    ? 'a newer version of Steppe has written it: upgrade, or restore a snapshot into an empty directory'
     : 'it is not the state of a Steppe server: move it away, or set another data_dir';
   return stateError({ code: 'STATE_FORMAT_UNSUPPORTED', found, place: file }, `${file} holds "${found}"; ${advice}`);
 }

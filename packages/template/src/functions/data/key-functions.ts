@@ -34,7 +34,7 @@ export function keyFunctions(data: TemplateData): GoFunctions {
         pairs.filter(({ fields }) => typeof fields['Key'] === 'string' && isShown(fields['Key'])),
       );
     });
-  // Keys that end with a slash are folders.
+  // Keys that end with a slash are directories.
   const isBelow = (key: string): boolean => key !== '' && !key.endsWith('/');
   const isDirectlyBelow = (key: string): boolean => key !== '' && !key.includes('/');
   return {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 
-/** Bundles a program of this folder into one file. @returns its path */
+/** Bundles a program of this directory into one file. @returns its path */
 export function bundleProgram(name: string): string {
   // Within the package, so that the native module is found.
   const file = join(process.cwd(), `.cache/crash/${name}.mjs`);

@@ -10,7 +10,7 @@ import { HALVES, PAIRS_KEPT } from './pairs.js';
 export interface CrashRoundsOptions {
   /** Path of the bundled `crash-writer`. */
   readonly writer: string;
-  /** Folder that keeps the state between rounds. */
+  /** Directory that keeps the state between rounds. */
   readonly folder: string;
   readonly rounds: number;
 }

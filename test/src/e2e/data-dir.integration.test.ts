@@ -6,32 +6,32 @@ import { join } from 'node:path';
 import { finished, steppe } from './built-agent.js';
 
 const STARTED = '==> Steppe agent started!';
-let folder = '';
+let directory = '';
 
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'steppe-data-'));
+  directory = mkdtempSync(join(tmpdir(), 'steppe-data-'));
 });
 
-afterAll(() => removeDirectory(folder));
+afterAll(() => removeDirectory(directory));
 
 function startServer() {
-  const config = join(folder, 'server.hcl');
+  const config = join(directory, 'server.hcl');
   const host = ownLoopbackHost();
   writeFileSync(
     config,
-    `data_dir = "${join(folder, 'data')}"
+    `data_dir = "${join(directory, 'data')}"
      advertise { http = "${host}" rpc = "${host}" serf = "${host}" }
      server { enabled = true\n bootstrap_expect = 1 }`,
   );
   return { host, program: steppe('agent', `-config=${config}`, `-bind=${host}`) };
 }
 
-test('only one agent at a time uses a data folder, and the next one may start after a crash', async () => {
+test('only one agent at a time uses a data directory, and the next one may start after a crash', async () => {
   const first = startServer();
   await first.program.waitFor(STARTED);
   const { code, text } = await finished(startServer().program);
   expect(code).toBe(1);
-  expect(text).toContain(`uses ${join(folder, 'data', 'server')}: give each agent its own data_dir`);
+  expect(text).toContain(`uses ${join(directory, 'data', 'server')}: give each agent its own data_dir`);
   first.program.kill('SIGKILL');
   await first.program.exit;
   const next = startServer();
@@ -43,7 +43,7 @@ test('only one agent at a time uses a data folder, and the next one may start af
 test('a plan names the allocations that registering the job would create', async () => {
   const { host, program } = startServer();
   await program.waitFor(STARTED);
-  const job = join(folder, 'sleep.hcl');
+  const job = join(directory, 'sleep.hcl');
   writeFileSync(
     job,
     'job "sleep" {\n group "g" {\n  count = 4\n  task "t" {\n   driver = "raw_exec"\n   config { command = "sleep" }\n  }\n }\n}',

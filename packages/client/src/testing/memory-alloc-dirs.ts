@@ -1,15 +1,15 @@
-import type { AllocFolders, AllocDirectoryEntry, TaskFolders } from '../alloc-fs/alloc-folders.js';
-import { DiskAllocFolders } from '../alloc-fs/alloc-folders.js';
+import type { AllocDirs, AllocDirectoryEntry, TaskFolders } from '../alloc-fs/alloc-dirs.js';
+import { DiskAllocDirs } from '../alloc-fs/alloc-dirs.js';
 
-/** Records which folders would be created. */
-export class MemoryAllocFolders implements AllocFolders {
+/** Records which directories would be created. */
+export class MemoryAllocDirs implements AllocDirs {
   readonly folders = new Set<string>();
   readonly tokens = new Map<string, string>();
   /** Error message for token writes; `undefined` lets them succeed. */
   tokenFailure: string | undefined;
   readonly shared: string[] = [];
   readonly opened: string[] = [];
-  readonly #paths = new DiskAllocFolders('/allocs');
+  readonly #paths = new DiskAllocDirs('/allocs');
 
   root(allocId: string): string {
     return this.#paths.root(allocId);

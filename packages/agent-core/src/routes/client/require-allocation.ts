@@ -7,7 +7,7 @@ import { anyOf, apiError } from '@steppe/http';
  * Returns an allocation of this node if the caller has one of the capabilities in its namespace.
  * @throws PERMISSION_DENIED, ALLOC_UNKNOWN
  */
-export async function demandAllocation(
+export async function requireAllocation(
   client: ClientRuntime,
   request: ApiRequest<{ readonly id: string }>,
   capabilities: readonly string[],

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Page, VariableMetadata } from '@steppe/api';
-import { readFolder } from './read-folder.js';
+import { readDirectory } from './read-directory.js';
 
 const PAGE_SIZE = 6;
 
@@ -14,10 +14,10 @@ class Variables {
   }
 
   readonly page =
-    (folder: string) =>
+    (directory: string) =>
     (from = ''): Promise<Page<readonly VariableMetadata[]>> => {
       this.requests += 1;
-      const found = this.#keys.filter((key) => key >= from && key.slice(key.indexOf('/') + 1).startsWith(folder));
+      const found = this.#keys.filter((key) => key >= from && key.slice(key.indexOf('/') + 1).startsWith(directory));
       const value = found.slice(0, PAGE_SIZE).map((key) => {
         const [Namespace = ''] = key.split('/');
         const none = { CreateIndex: 1, CreateTime: 0, ModifyIndex: 1, ModifyTime: 0 };
@@ -28,24 +28,24 @@ class Variables {
     };
 }
 
-const summary = async (keys: readonly string[], folder = '') => {
-  const { value } = await readFolder(folder, new Variables(keys).page(folder));
+const summary = async (keys: readonly string[], directory = '') => {
+  const { value } = await readDirectory(directory, new Variables(keys).page(directory));
   return {
     folders: value.folders.map(({ name, count, hasMore }) => `${name} ${count}${hasMore ? '+' : ''}`),
     variables: value.variables.map(({ Namespace, Path }) => `${Namespace} ${Path}`),
   };
 };
 
-test('separates what is directly in a folder from what is below', async () => {
+test('separates what is directly in a directory from what is below', async () => {
   const keys = ['a/shop', 'a/shop/db', 'a/shop/eu/db', 'a/shop/eu/mail', 'b/shop/eu/db', 'b/shopping'];
   expect(await summary(keys)).toEqual({ folders: ['shop 4'], variables: ['a shop', 'b shopping'] });
   expect(await summary(keys, 'shop/')).toEqual({ folders: ['eu 3'], variables: ['a shop/db'] });
 });
 
-test('continues behind a folder with many variables', async () => {
+test('continues behind a directory with many variables', async () => {
   const many = Array.from({ length: 100 }, (_, index) => `a/big/${index}`);
   const variables = new Variables([...many, 'a/big-one', 'a/big0', 'a/small/1', 'b/big/1']);
-  const { value, index } = await readFolder('', variables.page(''));
+  const { value, index } = await readDirectory('', variables.page(''));
   expect(value.folders).toEqual([
     { name: 'big', count: 6, hasMore: true },
     { name: 'small', count: 1, hasMore: false },
@@ -56,7 +56,7 @@ test('continues behind a folder with many variables', async () => {
   expect(index).toBe(1);
 });
 
-test('shows variables with an empty name as such, not as folders', async () => {
+test('shows variables with an empty name as such, not as directories', async () => {
   expect(await summary(['a//top', 'a/end/', 'a//b/c', 'a/x//'])).toEqual({
     folders: ['/b 1', 'x 1'],
     variables: ['a /top', 'a end/'],

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { claimFolders } from './folder-claims.js';
+import { claimDirs } from './directory-claims.js';
 
 const onLinux = skipUnless(test, process.platform === 'linux', 'needs Linux');
 let data = '';
@@ -16,22 +16,22 @@ beforeEach(() => {
 
 afterEach(() => rmSync(data, { recursive: true }));
 
-onLinux('claims folders that do not exist yet, until it is released', () => {
-  const folders = [join(data, 'new', 'server'), join(data, 'client/')];
-  const release = claimFolders(folders);
+onLinux('claims directories that do not exist yet, until it is released', () => {
+  const directories = [join(data, 'new', 'server'), join(data, 'client/')];
+  const release = claimDirs(directories);
   expect([readdirSync(data), existsSync(join(data, 'new'))]).toEqual([['client.claim', 'new'], true]);
   release();
   release();
   expect(readdirSync(data)).toEqual(['new']);
 });
 
-onLinux('refuses folders that another running process claims, and keeps none of the others', async () => {
+onLinux('refuses directories that another running process claims, and keeps none of the others', async () => {
   const other = spawn('sleep', ['60']);
   await once(other, 'spawn');
   const stat = readFileSync(`/proc/${other.pid}/stat`, 'utf8').split(' ');
   const boot = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').slice(0, 8);
   symlinkSync(`${other.pid}-${stat[21]}-${boot}`, join(data, 'client.claim'));
-  const claim = () => claimFolders([join(data, 'server'), join(data, 'client')]);
+  const claim = () => claimDirs([join(data, 'server'), join(data, 'client')]);
   expect(claim).toThrow(`another agent, process ${other.pid}, uses ${join(data, 'client')}`);
   expect(readdirSync(data)).toEqual(['client.claim']);
   other.kill('SIGKILL');
@@ -44,13 +44,13 @@ onLinux.each(['', '1-1-00000000', `${process.pid}-1-00000000`, 'anything else'])
   'takes over the claim %j of a process that has ended',
   (owner) => {
     if (owner !== '') symlinkSync(owner, join(data, 'server.claim'));
-    claimFolders([join(data, 'server')])();
+    claimDirs([join(data, 'server')])();
     expect(readdirSync(data)).toEqual([]);
   },
 );
 
-onLinux('leaves it to the agent to name the problem of a folder that cannot be claimed', () => {
+onLinux('leaves it to the agent to name the problem of a directory that cannot be claimed', () => {
   writeFileSync(join(data, 'file'), '');
-  claimFolders([join(data, 'file', 'server')])();
+  claimDirs([join(data, 'file', 'server')])();
   expect(readdirSync(data)).toEqual(['file']);
 });

@@ -2,14 +2,14 @@ import { mkdirSync, readFileSync, readlinkSync, symlinkSync, unlinkSync } from '
 import { dirname } from 'node:path';
 
 /**
- * Claims the folders in which an agent keeps its state, because two agents would overwrite each other's state. A claim
- * is a symlink next to the folder whose target identifies the process; it also works on a full disk. Stale claims of
+ * Claims the directories in which an agent keeps its state, because two agents would overwrite each other's state. A claim
+ * is a symlink next to the directory whose target identifies the process; it also works on a full disk. Stale claims of
  * processes that have exited are ignored. Only Linux can tell whether a process still runs, so elsewhere nothing is
  * claimed.
  * @returns a function that releases the claims
- * @throws an error that names the folder and the process that uses it
+ * @throws an error that names the directory and the process that uses it
  */
-export function claimFolders(folders: readonly string[]): () => void {
+export function claimDirs(directories: readonly string[]): () => void {
   const self = runningProcess('self');
   if (self === undefined) return () => undefined;
   const claims: string[] = [];
@@ -17,7 +17,7 @@ export function claimFolders(folders: readonly string[]): () => void {
     for (const each of claims) remove(each);
   };
   try {
-    for (const folder of folders) if (claim(folder, self)) claims.push(claimOf(folder));
+    for (const directory of directories) if (claim(directory, self)) claims.push(claimOf(directory));
   } catch (error) {
     release();
     throw error;
@@ -25,11 +25,11 @@ export function claimFolders(folders: readonly string[]): () => void {
   return release;
 }
 
-const claimOf = (folder: string): string => `${folder.replace(/\/+$/, '')}.claim`;
+const claimOf = (directory: string): string => `${directory.replace(/\/+$/, '')}.claim`;
 
-/** @returns whether the folder could be claimed; on an I/O error, the startup will fail with a better message */
-function claim(folder: string, self: string): boolean {
-  const link = claimOf(folder);
+/** @returns whether the directory could be claimed; on an I/O error, the startup will fail with a better message */
+function claim(directory: string, self: string): boolean {
+  const link = claimOf(directory);
   for (let attempt = 0; attempt < 2; attempt += 1) {
     try {
       mkdirSync(dirname(link), { recursive: true });
@@ -41,7 +41,7 @@ function claim(folder: string, self: string): boolean {
     const owner = ownerOf(link);
     const [pid = ''] = owner.split('-');
     if (owner !== '' && owner !== self && runningProcess(pid) === owner) {
-      throw new Error(`another agent, process ${pid}, uses ${folder}: give each agent its own data_dir`);
+      throw new Error(`another agent, process ${pid}, uses ${directory}: give each agent its own data_dir`);
     }
     remove(link);
   }

@@ -16,7 +16,7 @@ export interface TaskBind extends Bind {
   readonly isShared?: boolean;
 }
 
-export interface RootFolderOptions {
+export interface RootDirOptions {
   /** A directory of the node on which the root is built. */
   readonly mountPoint: string;
   readonly system: SystemView;
@@ -28,11 +28,11 @@ export interface RootFolderOptions {
 }
 
 /** The task's own directories. */
-export const ownBinds = (taskFolder: string, { folders }: AllocContext): readonly TaskBind[] => [
+export const ownBinds = (taskDir: string, { folders }: AllocContext): readonly TaskBind[] => [
   { source: folders.shared, target: '/alloc' },
   { source: folders.local, target: '/local' },
   { source: folders.secrets, target: '/secrets' },
-  { source: posix.join(taskFolder, 'tmp'), target: '/tmp' },
+  { source: posix.join(taskDir, 'tmp'), target: '/tmp' },
 ];
 
 export const volumeBinds = (mounts: readonly TaskMount[], system: SystemView): readonly TaskBind[] =>
@@ -50,9 +50,9 @@ export const volumeBinds = (mounts: readonly TaskMount[], system: SystemView): r
 export function unsafeTarget(volumes: readonly Pick<Bind, 'target'>[]): string | undefined {
   const targets = volumes.map(({ target }) => posix.resolve('/', target));
   const untrusted = ['/alloc', '/local', '/secrets', '/tmp', '/proc', '/dev', ...targets];
-  const isBelow = (target: string, folder: string): boolean =>
-    target.startsWith(`${folder}/`) && !(target === '/dev/shm' && !targets.includes(folder));
-  return targets.find((target) => target === '/' || untrusted.some((folder) => isBelow(target, folder)));
+  const isBelow = (target: string, directory: string): boolean =>
+    target.startsWith(`${directory}/`) && !(target === '/dev/shm' && !targets.includes(directory));
+  return targets.find((target) => target === '/' || untrusted.some((directory) => isBelow(target, directory)));
 }
 
 /**
@@ -64,7 +64,7 @@ export function unsafeTarget(volumes: readonly Pick<Bind, 'target'>[]): string |
  *
  * Nothing can be a device except the files in `/dev`, so that a task with `mknod` cannot reach the node's disks.
  */
-export function rootFolderScript({ mountPoint, system, binds, hiddenPaths, resolverFile }: RootFolderOptions): string {
+export function rootDirScript({ mountPoint, system, binds, hiddenPaths, resolverFile }: RootDirOptions): string {
   const root = shellWord(mountPoint);
   return `
 set -e

@@ -6,19 +6,19 @@ import type { FileOwner } from './directory.js';
 import { Directory, hasCode, ifPresent, openBelow, using } from './directory.js';
 import { EphemeralDisks } from './disk/ephemeral-disks.js';
 import { PinnedMounts } from './pinned-mounts.js';
-import { OWN_FOLDER, privateDirectory, recordsRoot, SHARED_FOLDER } from './records.js';
+import { OWN_FOLDER, privateDirectory, recordsRoot, SHARED_DIR } from './records.js';
 import { replaceFile } from './regular-file.js';
 import { removeTree } from './remove-tree.js';
 import { namesBelow } from './resolve-path.js';
 import type { SecretsMounts } from './secrets-mounts.js';
-import { SECRETS_FOLDER } from './secrets-mounts.js';
+import { SECRETS_DIR } from './secrets-mounts.js';
 import { taskOwner } from './task-owner.js';
 import { clientError } from '../errors.js';
-import { isOnlyUser } from './folder-users.js';
+import { isOnlyUser } from './directory-users.js';
 
-/** Folders that a task uses. */
+/** Directories that a task uses. */
 export interface TaskFolders {
-  /** The task's own folder and its working directory. */
+  /** The task's own directory and its working directory. */
   readonly root: string;
   readonly local: string;
   readonly secrets: string;
@@ -27,49 +27,49 @@ export interface TaskFolders {
   readonly logs: string;
 }
 
-/** Manages the allocation folders on disk. */
-export interface AllocFolders {
+/** Manages the allocation directories on disk. */
+export interface AllocDirs {
   /** Whether the agent may create mounts in them. */
   readonly canMount?: boolean;
   /** Moves the data of allocations to their replacements. */
   readonly disks?: EphemeralDisks;
-  /** Path of the allocation's folder. @throws CLIENT_ALLOC_NAME_INVALID */
+  /** Path of the allocation's directory. @throws CLIENT_ALLOC_NAME_INVALID */
   root(allocId: string): string;
-  /** @throws CLIENT_ALLOC_NAME_INVALID for names that cannot be used as folder names */
+  /** @throws CLIENT_ALLOC_NAME_INVALID for names that cannot be used as directory names */
   task(allocId: string, task: string): TaskFolders;
   /**
-   * Creates all missing folders. @param secretsMb - size of each task's `secrets`, in the order of the tasks; default 1
+   * Creates all missing directories. @param secretsMb - size of each task's `secrets`, in the order of the tasks; default 1
    * @throws CLIENT_ALLOC_NAME_INVALID, and file system errors
    */
   make(allocId: string, tasks: readonly string[], secretsMb?: readonly number[]): Promise<void>;
-  /** Lets tasks that run as other users reach their own folders and write to the allocation's shared folder. */
+  /** Lets tasks that run as other users reach their own directories and write to the allocation's shared directory. */
   share(allocId: string): Promise<void>;
   /**
-   * Lets every user inside the containers of these tasks write to their folders. @param options - `isPrivate`: keeps
-   * other users of the machine out of the allocation's folder
+   * Lets every user inside the containers of these tasks write to their directories. @param options - `isPrivate`: keeps
+   * other users of the machine out of the allocation's directory
    */
   open(allocId: string, tasks: readonly string[], options: { readonly isPrivate: boolean }): Promise<void>;
   /** Makes the user of an isolated task the owner of its files. */
   handOver?(allocId: string, task: string, owner: FileOwner): Promise<void>;
   /**
    * Writes an identity token of the task, readable only by its owner. @param path - token file, relative to the task's
-   * folder
-   * @throws CLIENT_FILE_REFUSED when the path leads out of that folder, and file system errors
+   * directory
+   * @throws CLIENT_FILE_REFUSED when the path leads out of that directory, and file system errors
    */
   writeToken(allocId: string, task: string, path: string, token: string): Promise<void>;
   /** Frees the memory that holds the secrets of an allocation that has ended. */
   discardSecrets?(allocId: string): Promise<void>;
   remove(allocId: string): Promise<void>;
   /**
-   * Lists all allocation folders, whichever agent created them; empty if another running agent also uses this folder.
+   * Lists all allocation directories, whichever agent created them; empty if another running agent also uses this directory.
    */
   list(): Promise<readonly AllocDirectoryEntry[]>;
 }
 
-/** Folders of one allocation found on disk. */
+/** Directories of one allocation found on disk. */
 export interface AllocDirectoryEntry {
   readonly allocId: string;
-  /** Paths of the task folders. */
+  /** Paths of the task directories. */
   readonly tasks: readonly string[];
 }
 
@@ -79,7 +79,7 @@ const OTHERS_READ = 0o004;
 
 const DEFAULT_SECRETS_MB = 1;
 
-export interface DiskAllocFoldersOptions {
+export interface DiskAllocDirsOptions {
   /** Directories of the agent that may contain this one, and that other users may have to traverse. */
   readonly above?: readonly string[];
   /** Without it, secrets are stored on disk. */
@@ -87,17 +87,17 @@ export interface DiskAllocFoldersOptions {
 }
 
 /**
- * `<folder>/<allocation>/alloc/{logs,data,tmp}` and `<folder>/<allocation>/<task>/{local,secrets,tmp}`, the same layout
- * as Nomad's. Ids and names come from servers, so any that would lead out of the folder are refused.
+ * `<directory>/<allocation>/alloc/{logs,data,tmp}` and `<directory>/<allocation>/<task>/{local,secrets,tmp}`, the same layout
+ * as Nomad's. Ids and names come from servers, so any that would lead out of the directory are refused.
  */
-export class DiskAllocFolders implements AllocFolders {
+export class DiskAllocDirs implements AllocDirs {
   readonly disks: EphemeralDisks;
   readonly #parents: AllocParents;
   readonly #above: readonly string[];
   readonly #secrets: SecretsMounts | undefined;
 
-  constructor(folder: string | AllocParents, { above = [], secrets }: DiskAllocFoldersOptions = {}) {
-    this.#parents = typeof folder === 'string' ? new AllocParents(folder) : folder;
+  constructor(directory: string | AllocParents, { above = [], secrets }: DiskAllocDirsOptions = {}) {
+    this.#parents = typeof directory === 'string' ? new AllocParents(directory) : directory;
     this.disks = new EphemeralDisks((allocId) => this.#parents.of(allocId));
     this.#above = above;
     this.#secrets = secrets;
@@ -113,15 +113,15 @@ export class DiskAllocFolders implements AllocFolders {
   }
 
   task(allocId: string, task: string): TaskFolders {
-    if (!/^[^/\\\0]+$/.test(task) || task === '.' || task === '..' || task === SHARED_FOLDER) {
+    if (!/^[^/\\\0]+$/.test(task) || task === '.' || task === '..' || task === SHARED_DIR) {
       throw nameInvalid('task name', task);
     }
     const own = join(this.root(allocId), task);
-    const shared = join(this.root(allocId), SHARED_FOLDER);
+    const shared = join(this.root(allocId), SHARED_DIR);
     return {
       root: own,
       local: join(own, 'local'),
-      secrets: join(own, SECRETS_FOLDER),
+      secrets: join(own, SECRETS_DIR),
       shared,
       logs: join(shared, 'logs'),
     };
@@ -132,13 +132,13 @@ export class DiskAllocFolders implements AllocFolders {
     const root = this.root(allocId);
     this.#parents.claim(allocId);
     await using(Directory.open(root, { createWithMode: 0o777 }), async (allocation) => {
-      using(allocation.descend([SHARED_FOLDER], { create: true }), (shared) => {
+      using(allocation.descend([SHARED_DIR], { create: true }), (shared) => {
         for (const name of ['logs', 'data', 'tmp']) shared.mkdir(name);
       });
       const made = tasks.map(async (name, i) =>
         using(allocation.descend([name], { create: true }), async (task) => {
           for (const inner of ['local', 'tmp']) task.mkdir(inner);
-          if (this.#secrets === undefined) task.mkdir(SECRETS_FOLDER, 0o700);
+          if (this.#secrets === undefined) task.mkdir(SECRETS_DIR, 0o700);
           else await this.#secrets.create(task, secretsMb[i] || DEFAULT_SECRETS_MB);
         }),
       );
@@ -147,18 +147,18 @@ export class DiskAllocFolders implements AllocFolders {
   }
 
   async share(allocId: string): Promise<void> {
-    // Only an agent running as root starts tasks as other users; any other may not even own all these folders.
+    // Only an agent running as root starts tasks as other users; any other may not even own all these directories.
     if (process.getuid?.() !== 0) return;
     const parent = this.#parents.of(allocId);
-    for (const folder of [...this.#above.filter((each) => namesBelow(each, parent) !== undefined), parent]) {
-      using(Directory.open(folder), (directory) => {
+    for (const dir of [...this.#above.filter((each) => namesBelow(each, parent) !== undefined), parent]) {
+      using(Directory.open(dir), (directory) => {
         const { mode } = directory.stats;
         // Adds only traverse permission; who can list the directory stays the same.
         if ((mode & PASS) !== PASS) directory.chmod(mode | PASS);
       });
     }
     this.#chmod(allocId, [], 0o755);
-    using(openBelow(this.root(allocId), [SHARED_FOLDER]), (shared) => shared.chmod(shared.stats.mode | 0o755));
+    using(openBelow(this.root(allocId), [SHARED_DIR]), (shared) => shared.chmod(shared.stats.mode | 0o755));
     this.#shareData(allocId);
   }
 
@@ -167,16 +167,16 @@ export class DiskAllocFolders implements AllocFolders {
     if (isPrivate) this.#chmod(allocId, [], 0o700);
     for (const task of tasks) {
       this.#chmod(allocId, [task], 0o700);
-      for (const name of ['local', SECRETS_FOLDER]) this.#chmod(allocId, [task, name], 0o777);
+      for (const name of ['local', SECRETS_DIR]) this.#chmod(allocId, [task, name], 0o777);
       this.#chmod(allocId, [task, 'tmp'], 0o1777);
     }
-    this.#chmod(allocId, [SHARED_FOLDER], 0o777);
+    this.#chmod(allocId, [SHARED_DIR], 0o777);
     this.#shareData(allocId);
   }
 
   async handOver(allocId: string, task: string, owner: FileOwner): Promise<void> {
     await using(openBelow(this.root(allocId), [task]), async (directory) => {
-      for (const name of ['local', SECRETS_FOLDER]) await chownTree(directory, name, owner);
+      for (const name of ['local', SECRETS_DIR]) await chownTree(directory, name, owner);
     });
   }
 
@@ -186,8 +186,8 @@ export class DiskAllocFolders implements AllocFolders {
     const name = names.at(-1);
     if (name === undefined || names[0] === OWN_FOLDER) throw tokenRefused(path);
     const owner = taskOwner(root);
-    const secrets = using(openBelow(this.root(allocId), [task]), (directory) => directory.lstat(SECRETS_FOLDER));
-    // Containers may run as any user, and nobody else can reach their folders.
+    const secrets = using(openBelow(this.root(allocId), [task]), (directory) => directory.lstat(SECRETS_DIR));
+    // Containers may run as any user, and nobody else can reach their directories.
     const mode = secrets?.isDirectory() === true && (secrets.mode & OTHERS_READ) !== 0 ? 0o644 : 0o600;
     try {
       const parent = openBelow(this.root(allocId), [task, ...names.slice(0, -1)], { create: true, owner });
@@ -226,12 +226,12 @@ export class DiskAllocFolders implements AllocFolders {
     return this.#parents.ids().map((allocId) => {
       const root = this.root(allocId);
       const names = new Set([root, this.#records(allocId)].flatMap(directoriesIn));
-      names.delete(SHARED_FOLDER);
+      names.delete(SHARED_DIR);
       return { allocId, tasks: [...names].map((name) => join(root, name)) };
     });
   }
 
-  /** Removes the folders of all allocations. */
+  /** Removes the directories of all allocations. */
   async removeAll(): Promise<void> {
     await Promise.all(this.#parents.ids().map((allocId) => this.remove(allocId)));
     await removePath(this.#parents.current);
@@ -242,9 +242,9 @@ export class DiskAllocFolders implements AllocFolders {
   }
 
   #shareData(allocId: string): void {
-    this.#chmod(allocId, [SHARED_FOLDER, 'data'], 0o777);
+    this.#chmod(allocId, [SHARED_DIR, 'data'], 0o777);
     // The sticky bit lets each task remove only its own files.
-    for (const name of ['logs', 'tmp']) this.#chmod(allocId, [SHARED_FOLDER, name], 0o1777);
+    for (const name of ['logs', 'tmp']) this.#chmod(allocId, [SHARED_DIR, name], 0o1777);
   }
 
   /** Skips a directory that a task has removed or replaced, which concerns only that task. */

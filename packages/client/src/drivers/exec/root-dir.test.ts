@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { unsafeTarget } from './root-folder.js';
+import { unsafeTarget } from './root-dir.js';
 
 test.each([
   [['/data', '/srv/data', '/database'], undefined],

@@ -1,5 +1,5 @@
-/** Splits `https://host/archive.zip//folder?x=y` into the address of the archive and the folder in it. */
-export function splitFolder(source: string): { readonly rest: string; readonly folder: string } {
+/** Splits `https://host/archive.zip//folder?x=y` into the address of the archive and the directory in it. */
+export function splitDirectory(source: string): { readonly rest: string; readonly folder: string } {
   const [path = '', ...query] = source.split('?');
   const scheme = path.indexOf('://');
   const place = path.indexOf('//', scheme === -1 ? 0 : scheme + 3);
