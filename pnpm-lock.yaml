@@ -57,9 +57,6 @@ importers:
 
   apps/server:
     devDependencies:
-      '@steppe/acl':
-        specifier: workspace:*
-        version: link:../../packages/acl
       '@steppe/agent':
         specifier: workspace:*
         version: link:../../packages/agent
@@ -87,18 +84,9 @@ importers:
       '@steppe/gossip':
         specifier: workspace:*
         version: link:../../packages/gossip
-      '@steppe/log-stream':
-        specifier: workspace:*
-        version: link:../../packages/log-stream
-      '@steppe/profiling':
-        specifier: workspace:*
-        version: link:../../packages/profiling
       '@steppe/rpc':
         specifier: workspace:*
         version: link:../../packages/rpc
-      '@steppe/runtime':
-        specifier: workspace:*
-        version: link:../../packages/runtime
       '@steppe/scheduler':
         specifier: workspace:*
         version: link:../../packages/scheduler

@@ -113,7 +113,7 @@ export type { FuzzyMatch, FuzzySearchOptions } from './search/fuzzy-search.js';
 export { prefixSearch } from './search/prefix-search.js';
 export type { Found } from './search/prefix-search.js';
 export { searchContexts } from './search/search-contexts.js';
-export type { SearchContext } from './search/search-contexts.js';
+export type { SearchContext } from './search/search-context.js';
 export { SearchScope } from './search/search-scope.js';
 export { readVariable, variableMetadata } from './variables/change-variable.js';
 export type { VariableObstacle } from './variables/change-variable.js';

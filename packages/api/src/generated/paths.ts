@@ -933,7 +933,7 @@ export interface Events {
 }
 
 export interface ExecStreamingInput {
-  /** Bytes of output that the caller has shown since the start. If it tells them, output that is far ahead waits. */
+  /** Total bytes of output that the caller has displayed. If sent, the agent uses it for flow control. */
   shown?: number;
   stdin?: { close?: boolean; data?: string } | null;
   tty_size?: { height?: number; width?: number } | null;
@@ -3645,7 +3645,7 @@ export interface Paths {
         /** Lowest level. Default: `info`. */ log_level?: 'trace' | 'debug' | 'info' | 'warn' | 'error' | 'off';
         /** Whether lines are JSON objects. */
         log_json?: boolean;
-        /** Whether lines name the place in the source. */
+        /** Whether lines include their source location. */
         log_include_location?: boolean;
         /** Whether to send the log as text, without frames. */
         plain?: boolean;
@@ -3657,7 +3657,7 @@ export interface Paths {
         follow?: boolean;
         /** Returns only records of these loggers, and of those below them. */
         logger?: readonly string[];
-        /** Returns only lines with this text, or that match this regular expression. */
+        /** Returns only lines that contain this string or match this regular expression. */
         grep?: string;
         /** Returns only records with these values, each given as `field.<key>`. */
         fields?: Readonly<Record<string, string>>;
@@ -3715,7 +3715,7 @@ export interface Paths {
         gc?: number;
         /** Default: `pprof`. */
         format?: 'pprof' | 'collapsed' | 'cpuprofile' | 'html' | 'speedscope';
-        /** Returns the CPU profile of the past, such as `5m`, instead of a new one. */
+        /** Returns the recorded CPU profile of this period, such as `5m`, instead of a new one. */
         since?: string;
         /** Node that answers. */
         node_id?: string;
@@ -3896,14 +3896,14 @@ export interface Paths {
     };
   };
   '/v1/client/allocation/{id}/exec': {
-    /** Run a command beside a task. */
+    /** Execute a command in a task. */
     get: {
       parameters: {
         id: string;
         /** The program and its arguments as a JSON list. */
         command: string;
         task: string;
-        /** Whether the command gets a terminal. */
+        /** Whether to allocate a pseudo-terminal. */
         tty?: boolean;
         /** Region that answers. Default: that of the agent. */
         region?: string;
@@ -4407,14 +4407,14 @@ export interface Paths {
     };
   };
   '/v1/job/{id}/action': {
-    /** Run an action of a job beside one of its tasks. */
+    /** Run an action of a job in one of its tasks. */
     get: {
       parameters: {
         id: string;
         allocID: string;
         action: string;
         task: string;
-        /** Whether the command gets a terminal. */
+        /** Whether to allocate a pseudo-terminal. */
         tty?: boolean;
         /** Region that answers. Default: that of the agent. */
         region?: string;

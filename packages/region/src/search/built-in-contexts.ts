@@ -11,9 +11,9 @@ import {
   SCALING_POLICIES,
   VARIABLES,
 } from '@steppe/state';
-import type { SearchScope } from './search-scope.js';
-import type { SearchContext } from './search-contexts.js';
+import type { SearchContext } from './search-context.js';
 import { NAMES } from './search-names.js';
+import type { SearchScope } from './search-scope.js';
 
 function* jobIds(reader: StateReader, prefix: string, scope: SearchScope): Iterable<string> {
   const { namespace } = scope;

@@ -1,7 +1,7 @@
 import type { StateReader } from '@steppe/state';
 import type { Found } from './prefix-search.js';
 import { firstOf } from './prefix-search.js';
-import type { NamedMatch, SearchContext } from './search-contexts.js';
+import type { NamedMatch, SearchContext } from './search-context.js';
 import type { SearchScope } from './search-scope.js';
 
 export interface FuzzySearchOptions {

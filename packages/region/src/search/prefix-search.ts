@@ -1,5 +1,5 @@
 import type { StateReader } from '@steppe/state';
-import type { SearchContext } from './search-contexts.js';
+import type { SearchContext } from './search-context.js';
 import type { SearchScope } from './search-scope.js';
 
 /** Search results by kind, and whether a kind has more. */

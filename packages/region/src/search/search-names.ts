@@ -1,7 +1,7 @@
 import type { Job } from '@steppe/domain';
 import { ALLOCATIONS, JOBS, NODES } from '@steppe/state';
 import { jobOfRow } from '../scheduling/job-rows.js';
-import type { NamedMatch, SearchContext } from './search-contexts.js';
+import type { NamedMatch, SearchContext } from './search-context.js';
 
 type NamedContext = 'jobs' | 'allocs' | 'nodes' | 'vars' | 'namespaces' | 'node_pools';
 
