@@ -120,6 +120,8 @@ describe('var put', () => {
   test.each([
     [[], 'Not enough arguments (expected >1, got 0)'],
     [['a'], 'Must supply data'],
+    [['/a', 'k=v'], 'variable path "/a" has a leading or double slash'],
+    [['a//b', 'k=v'], 'has a leading or double slash'],
     [['a', 'b'], 'invalid key/value pair "b": format must be key=value'],
     [['a', 'x=-', 'y=-'], 'invalid key/value pair "y": stdin already consumed'],
     [['a', '@x.yaml'], 'Unable to determine format of x.yaml'],

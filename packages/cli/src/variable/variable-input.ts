@@ -16,9 +16,11 @@ export function inputFormat(given: string | undefined): SpecificationFormat | un
   throw new UsageError(`Invalid value for "-in"; valid values are [${SPECIFICATION_FORMATS.join(', ')}]`);
 }
 
-/** @throws UsageError if neither the arguments nor the specification had a path */
+/** @throws UsageError if neither the arguments nor the specification had a path, or it has a leading or double slash */
 export function requirePath(path: string): string {
   if (path === '') throw new UsageError('missing variable path');
+  // The API would store `/a` apart from `a`, where neither jobs nor policies expect it.
+  if (/^\/|\/\//.test(path)) throw new UsageError(`variable path "${path}" has a leading or double slash`);
   return path;
 }
 
