@@ -141,13 +141,20 @@ export class HttpApi implements Startable, Reloadable {
   }
 
   async start(): Promise<void> {
-    await this.#listener?.start();
+    // Before the listener, which accepts requests as soon as its first address is bound.
     this.#routes.start();
+    try {
+      await this.#listener?.start();
+    } catch (error) {
+      await this.#routes.stop();
+      throw error;
+    }
     this.mounted.start();
   }
 
   async stop(): Promise<void> {
-    await Promise.all([this.#listener?.stop(), this.#routes.stop(), this.mounted.stop()]);
+    await Promise.all([this.#listener?.stop(), this.mounted.stop()]);
+    await this.#routes.stop();
   }
 
   /** @throws if the certificates are unusable */
