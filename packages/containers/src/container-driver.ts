@@ -115,7 +115,7 @@ export class ContainerDriver implements TaskDriver {
     const found = task.before === undefined ? undefined : await this.#find(task, stateFile);
     if (found !== undefined) return found;
     const report = task.report ?? (() => undefined);
-    const imageId = await this.#images.demand({
+    const imageId = await this.#images.require({
       settings: asked,
       taskFolder: task.taskFolder,
       report,

@@ -241,12 +241,12 @@ export class Engine {
 
   /** @returns the image's id; `undefined` if the engine does not have it */
   async image(name: string): Promise<string | undefined> {
-    const answer = await this.#unlessMissing(() => this.demandImage(name));
+    const answer = await this.#unlessMissing(() => this.requireImage(name));
     return answer === undefined ? undefined : answer;
   }
 
   /** @returns the image's id. Rejects if the engine does not have it. */
-  async demandImage(name: string): Promise<string> {
+  async requireImage(name: string): Promise<string> {
     return textAt(await this.#client.json({ path: `/images/${name}/json` }), 'Id');
   }
 

@@ -69,10 +69,10 @@ export class Images {
    * Finds, loads or pulls the image of a task. @returns its id. Rejects with IMAGE_UNAVAILABLE, and with
    * DRIVER_START_REFUSED for an invalid name. Rejects with the reason of the signal if it aborts during a pull
    */
-  async demand(user: ImageUser): Promise<string> {
+  async require(user: ImageUser): Promise<string> {
     const { engine } = this.#deps;
     const { archive, image, forcePull, load } = user.settings;
-    if (archive !== '') return engine.demandImage(await this.#load(archive, user));
+    if (archive !== '') return engine.requireImage(await this.#load(archive, user));
     const name = imageName(image);
     // The `latest` tag may have moved.
     const isFixed = !forcePull && !name.isLatest;
@@ -80,7 +80,7 @@ export class Images {
     if (found !== undefined) return found;
     if (load === '') await this.#pull(name, user);
     else await this.#load(join('local', load), user);
-    return engine.demandImage(image);
+    return engine.requireImage(image);
   }
 
   /** Finds or pulls the image of pause containers. @returns its id */
@@ -89,7 +89,7 @@ export class Images {
     const found = await this.#deps.engine.image(image);
     if (found !== undefined) return found;
     const settings = { ...PLAIN_IMAGE, image, imagePullTimeout: `${infraImagePullTimeoutMs}ms` };
-    return this.demand({ settings, taskFolder: '', report: () => undefined, signal });
+    return this.require({ settings, taskFolder: '', report: () => undefined, signal });
   }
 
   async #load(file: string, { taskFolder }: ImageUser): Promise<string> {

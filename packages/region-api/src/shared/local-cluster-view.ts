@@ -61,7 +61,7 @@ export class LocalClusterView implements ClusterView {
   }
 
   async peers(options: ReadOptions): Promise<readonly string[]> {
-    await this.#deps.reads.demandLeader(options);
+    await this.#deps.reads.requireLeader(options);
     return this.#deps.leadership.peers();
   }
 
@@ -81,7 +81,7 @@ export class LocalClusterView implements ClusterView {
   }
 
   async stateServers(options: ReadOptions): Promise<Indexed<readonly StateServer[]>> {
-    await this.#deps.reads.demandLeader(options);
+    await this.#deps.reads.requireLeader(options);
     const { servers, state } = this.#deps;
     return { index: state.index, value: await servers.list() };
   }

@@ -51,7 +51,7 @@ export class StateReads {
     options: BlockingReadOptions,
     read: (snapshot: StateSnapshot) => Indexed<T>,
   ): Promise<StateRead<T>> {
-    await this.demandLeader(options);
+    await this.requireLeader(options);
     if (options.index > 0) {
       requireEpoch(this.#deps.state.snapshot(), options.epoch);
       const limits = { timeoutMs: this.#waitMs(options), signal: options.signal };
@@ -68,11 +68,16 @@ export class StateReads {
   }
 
   /** @throws NO_LEADER, unless the read may be stale */
-  async demandLeader(options: ReadOptions): Promise<void> {
+  async requireLeader(options: ReadOptions): Promise<void> {
     const { leadership, clock } = this.#deps;
     // The signal of a request is created on first use, which most reads do not need.
     if (this.#mayRead(options)) return;
     await awaitLeader(leadership, { clock, timeoutMs: RPC_HOLD_MS, signal: options.signal });
+  }
+
+  /** @deprecated Use `requireLeader`. */
+  demandLeader(options: ReadOptions): Promise<void> {
+    return this.requireLeader(options);
   }
 
   #mayRead({ stale }: ReadOptions): boolean {

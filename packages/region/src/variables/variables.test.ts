@@ -136,9 +136,9 @@ describe('root keys', () => {
   test('can be published before they are used', async () => {
     const { state, leadership, clock, random, logger } = region;
     const options = { rotationThresholdMs: 86_400_000, gcThresholdMs: 3_600_000, intervalMs: 1_000 };
-    const keeper = new SigningKeys(options, { state, leadership, clock, random, logger });
-    await keeper.start();
-    const { value: next } = await keeper.rotate({ publishTimeMs: clock.now() + 5_000 });
+    const signingKeys = new SigningKeys(options, { state, leadership, clock, random, logger });
+    await signingKeys.start();
+    const { value: next } = await signingKeys.rotate({ publishTimeMs: clock.now() + 5_000 });
     const stateOf = () => keys().find(({ id }) => id === next.id)?.state;
     await region.settle(4_000);
     expect(stateOf()).toBe('prepublished');
@@ -149,8 +149,10 @@ describe('root keys', () => {
         .map(({ state: each }) => each)
         .toSorted(),
     ).toEqual(['active', 'inactive']);
-    await expect(keeper.rotate({ full: true, publishTimeMs: 1 })).rejects.toMatchObject({ code: 'ROOT_KEY_REFUSED' });
-    await keeper.stop();
+    await expect(signingKeys.rotate({ full: true, publishTimeMs: 1 })).rejects.toMatchObject({
+      code: 'ROOT_KEY_REFUSED',
+    });
+    await signingKeys.stop();
   });
 
   test('are created before the first variable of a new region is written', async () => {

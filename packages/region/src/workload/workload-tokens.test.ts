@@ -187,15 +187,15 @@ test('refuses tokens without a task, and expired ones', async () => {
 
 test('keeps an old key while an allocation has a token signed with it', async () => {
   const { state, leadership, clock, random, logger } = region;
-  const keeper = new SigningKeys(
+  const signingKeys = new SigningKeys(
     { rotationThresholdMs: 86_400_000, gcThresholdMs: 2_000, intervalMs: 1_000 },
     { state, leadership, clock, random, logger },
   );
-  await keeper.rotate();
+  await signingKeys.rotate();
   const { allocation, token } = await running();
   const old = keys()[0]?.id ?? '';
-  await keeper.rotate();
-  await keeper.start();
+  await signingKeys.rotate();
+  await signingKeys.start();
   await region.settle(4_000);
   expect(
     keys()
@@ -206,20 +206,20 @@ test('keeps an old key while an allocation has a token signed with it', async ()
   await region.report(allocation, 'complete');
   await region.settle(4_000);
   expect(keys().map(({ id }) => id)).not.toContain(old);
-  await keeper.stop();
+  await signingKeys.stop();
 });
 
 test('deletes an old key once its expiring tokens are invalid, even if the allocation still runs', async () => {
   const { state, leadership, clock, random, logger } = region;
-  const keeper = new SigningKeys(
+  const signingKeys = new SigningKeys(
     { rotationThresholdMs: 86_400_000, gcThresholdMs: 2_000, intervalMs: 1_000 },
     { state, leadership, clock, random, logger },
   );
-  await keeper.rotate();
+  await signingKeys.rotate();
   const old = keys()[0]?.id ?? '';
   const { allocation, token } = await running({ Identity: { TTL: 30e9 } });
-  await keeper.rotate();
-  await keeper.start();
+  await signingKeys.rotate();
+  await signingKeys.start();
   await pass(20_000);
   expect((await verify(token)).allocationId).toBe(allocation.id);
   const [fresh] = await renewed(allocation.id);
@@ -229,23 +229,23 @@ test('deletes an old key once its expiring tokens are invalid, even if the alloc
   await pass(15_000);
   expect(keys().map(({ id }) => id)).not.toContain(old);
   expect((await verify(fresh?.token ?? '')).allocationId).toBe(allocation.id);
-  await keeper.stop();
+  await signingKeys.stop();
 });
 
 test('rotates a key after the rotation threshold', async () => {
   const { state, leadership, clock, random, logger } = region;
-  const keeper = new SigningKeys(
+  const signingKeys = new SigningKeys(
     { rotationThresholdMs: 5_000, gcThresholdMs: 60_000, intervalMs: 1_000 },
     { state, leadership, clock, random, logger },
   );
-  await keeper.rotate();
+  await signingKeys.rotate();
   const [first] = keys();
-  await keeper.start();
+  await signingKeys.start();
   await region.settle(4_000);
   expect(keys()).toHaveLength(1);
   const changed = state.waitBeyond({ table: SIGNING_KEYS }, first?.modifyIndex ?? 0, { timeoutMs: 10_000 });
   await region.settle(1_000);
   expect(await changed).toBe(true);
   expect(keys().find(({ id }) => id === first?.id)?.state).toBe('inactive');
-  await keeper.stop();
+  await signingKeys.stop();
 });

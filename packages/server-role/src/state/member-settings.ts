@@ -95,8 +95,8 @@ function otherServers(membership: Membership, { region, serverId }: AgentIdentit
     if (server?.region !== region || server.id === serverId || !isSteppeServer(server)) continue;
     const status = member.status === 'alive' || member.status === 'failed' ? member.status : 'left';
     if (servers.get(server.id)?.status === 'alive') continue;
-    const keeper = server.etcdAddress === undefined ? {} : { supervisorAddress: server.etcdAddress };
-    servers.set(server.id, { id: server.id, name: member.name, status, ...keeper });
+    const supervisor = server.etcdAddress === undefined ? {} : { supervisorAddress: server.etcdAddress };
+    servers.set(server.id, { id: server.id, name: member.name, status, ...supervisor });
   }
   return [...servers.values()];
 }
