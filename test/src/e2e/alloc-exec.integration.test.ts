@@ -48,6 +48,7 @@ test('a terminal leads to a shell on another machine', () => {
     input: 'stty size; exit 5\n',
     encoding: 'utf8',
   });
-  expect(stdout).toMatch(/^21 97\r?$/m);
+  // The prompt may precede the output, because the input is typed ahead.
+  expect(stdout).toMatch(/\b21 97\r?$/m);
   expect(status).toBe(5);
 });

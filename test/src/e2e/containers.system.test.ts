@@ -109,7 +109,7 @@ function suite(engine: ContainerEngine): void {
     const command = `stty cols 97 rows 21; ${exec.join(' ')}`;
     const input = 'stty size; exit 5\n';
     const terminal = spawnSync('script', ['-qec', command, '/dev/null'], { input, encoding: 'utf8' });
-    expect(terminal.stdout).toMatch(/^21 97\r?$/m);
+    expect(terminal.stdout).toMatch(/\b21 97\r?$/m);
     expect(terminal.status).toBe(5);
     await request(`${agent.url}/v1/job/shell`, { method: 'DELETE' });
     await allocOf('shell', 'complete');
