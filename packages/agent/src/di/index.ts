@@ -23,7 +23,7 @@ export {
 } from '@steppe/agent-core/di';
 export { ClusterView, EventSource, SearchContext, ServerHost as AgentHost } from '@steppe/region-api/di';
 export { contractsModule } from '@steppe/region-api/contracts';
-export { serverRoleModule } from '@steppe/server-role/di';
+export { serverRoleModule } from '@steppe/server-role';
 export {
   aclRoutesModule,
   aclServerModule,

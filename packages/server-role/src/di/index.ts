@@ -1,1 +1,0 @@
-export { serverRoleModule } from './server-role-module.js';
