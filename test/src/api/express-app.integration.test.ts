@@ -139,6 +139,30 @@ test.each([
   expect(await started.request('/third')).toMatchObject({ status: 404, text: '' });
 });
 
+test('errors of routes and middleware reach neither the caller nor the log with a stack or a body', async () => {
+  const parser = new ContainerModule(({ bind }) => {
+    bind(ExpressContribution).toConstantValue({ order: -1, mount: (app) => void app.use(express.json()) });
+  });
+  const started = await stoppedAfterTest(startServerAgent({ modules: [parser], settings: { logLevel: 'DEBUG' } }));
+  const invalid = { method: 'PUT', headers: { 'Content-Type': 'application/json' }, body: '{"password":hunter2}' };
+  expect(await started.request('/v1/var/a', invalid)).toMatchObject({ status: 400, text: 'Bad Request' });
+  started.agent.app.get('/fails', () => Promise.reject(new Error('the disk is full')));
+  expect(await started.request('/fails')).toMatchObject({ status: 500, text: 'Internal Server Error' });
+  expect(started.log.join('')).toContain('the disk is full');
+  expect(started.log.join('')).not.toContain('hunter2');
+
+  const own: express.ErrorRequestHandler = (_error, _request, response, _next) => void response.sendStatus(418);
+  started.agent.app.use(own);
+  expect((await started.request('/fails')).status).toBe(418);
+});
+
+test('Express answers OPTIONS for the routes of the app', async () => {
+  const started = await stoppedAfterTest(startServerAgent());
+  started.agent.app.get('/hello', teapot);
+  expect((await started.request('/hello', { method: 'OPTIONS' })).headers.get('allow')).toBe('GET, HEAD');
+  expect(await started.request('/nothing', { method: 'OPTIONS' })).toMatchObject({ status: 404, text: '' });
+});
+
 test('another app can mount it, and gets the requests without a route', async () => {
   const started = await stoppedAfterTest(startServerAgent());
   const url = await serve(express().use('/cluster', started.agent.app).use(teapot));

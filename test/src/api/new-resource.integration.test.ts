@@ -69,6 +69,13 @@ test('a worker that only has the contract forwards requests, and their errors co
   expect((await worker.request('/v1/rack/r1')).status).toBe(403);
 });
 
+test('a server without its handlers does not start', async () => {
+  await expect(startServerAgent({ modules: [contractsModule([RACKS_API])] })).rejects.toMatchObject({
+    code: 'AGENT_WIRING_INVALID',
+    message: expect.stringContaining('the resource "racks" has no handlers'),
+  });
+});
+
 test('search finds its objects, for those who may read them', async () => {
   const search = async (token: string): Promise<object> => {
     const reply = await server.request('/v1/search', { method: 'POST', token, body: '{"Prefix":"r","Context":"all"}' });

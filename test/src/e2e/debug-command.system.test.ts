@@ -77,6 +77,7 @@ describe('steppe operator debug', () => {
     rmSync(join(directory, archive));
     expect(text).toMatch(/ Servers: \(1\/1\) \[alder\.global\]\n +Clients: \(1\/1\) \[[0-9a-f-]{36}\]\n/);
     expect(text).toContain('Capture interval 0000\n');
+    expect(json('interval/0000/license.json')).toBeNull();
     const files = filesOf(captured());
     const [node = ''] = readdirSync(join(captured(), 'client'));
     for (const target of [`client/${node}`, 'server/alder.global']) {

@@ -35,7 +35,7 @@ describe('steppe profile', () => {
     expect(durationMs).toBeGreaterThanOrEqual(1_000);
     const files = samples.flatMap(({ stack }) => stack).map((frame) => frame.file);
     expect(files.filter((each) => each.includes('dist/bundle'))).toEqual([]);
-    expect(files.filter((each) => /^packages\/agent\/src\/\S+\.ts$/.test(each)).length).toBeGreaterThan(0);
+    expect(files.filter((each) => /^packages\/[\w-]+\/src\/\S+\.ts$/.test(each)).length).toBeGreaterThan(0);
   });
 
   test('takes each kind of snapshot, and a trace', async () => {

@@ -47,7 +47,7 @@ describeWith(GO_WITH_PPROF, 'needs STEPPE_TEST_GO=1 and Go')('go tool pprof', ()
     expect(raw).toMatch(/^samples\/count cpu\/nanoseconds\n/m);
     expect(raw).toMatch(/^Period: 10000000$/m);
     expect(raw).toMatch(/thread:\[main\]/);
-    expect(raw).toMatch(/ packages\/agent\/src\/http\/\S+\.ts:\d+/);
+    expect(raw).toMatch(/ packages\/http\/src\/\S+\.ts:\d+/);
     expect(raw).not.toContain('dist/bundle');
     // Both decoders must return the same total.
     const ours = decodePprof(readFileSync(file)).samples.reduce((sum, { values }) => sum + (values[1] ?? 0), 0);

@@ -105,6 +105,7 @@ export class HttpApi implements Startable, Reloadable {
       contributions: deps.express,
       routes: this.#routes.handler,
       shortcut: (request, response) => dispatcher.handleRoute(request, response),
+      logger,
     });
     const { handler } = this.#host;
     this.mounted = guarded(handler);

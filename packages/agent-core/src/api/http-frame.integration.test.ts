@@ -308,6 +308,7 @@ async function startFrame(options: FrameOptions = {}) {
         contributions: options.contributions ?? [],
         routes: (request, response, next) => void (dispatcher.handle(request, response) || next?.()),
         shortcut: (request, response) => dispatcher.handleRoute(request, response),
+        logger,
       }).handler,
       onParseError: parseErrors.respond,
       onStop: () => dispatcher.stop(),

@@ -3872,7 +3872,7 @@ export interface Paths {
     };
   };
   '/v1/client/accept-region': {
-    /** Make a node follow servers that do not have the state of its region. */
+    /** Make a node accept servers whose state is not the one that it registered with. */
     put: {
       parameters: {
         /** Default: the node that receives the request. */ node_id?: string;
@@ -5157,7 +5157,7 @@ export interface Paths {
     /** Describe the API. */ get: { parameters: {}; reply: Readonly<Record<string, unknown>> };
   };
   '/v1/operator/autopilot/configuration': {
-    /** Read the settings for the servers of the region. */
+    /** Read the autopilot configuration. */
     get: {
       parameters: {
         /** Region that answers. Default: that of the agent. */ region?: string;
@@ -5170,7 +5170,7 @@ export interface Paths {
       };
       reply: AutopilotConfiguration;
     };
-    /** Replace the settings for the servers of the region. */
+    /** Replace the autopilot configuration. */
     put: {
       parameters: {
         /** Writes only if the object still has this index. */ cas?: number;
@@ -5235,7 +5235,7 @@ export interface Paths {
     };
   };
   '/v1/operator/raft/transfer-leadership': {
-    /** Let another server lead the region. */
+    /** Transfer leadership to another server. */
     put: {
       parameters: {
         /** The next leader. */ id?: string;

@@ -7,8 +7,8 @@ import { nodeIdOf, ownNodeId } from './node-lookup.js';
 /** Flags of commands that enable or disable something on one node. */
 export const NODE_SWITCH_FLAGS = {
   ...CLIENT_FLAGS,
-  enable: { kind: 'bool', usage: 'enable it' },
-  disable: { kind: 'bool', usage: 'disable it' },
+  enable: { kind: 'bool', usage: 'turn on the drain or the eligibility' },
+  disable: { kind: 'bool', usage: 'turn off the drain or the eligibility' },
   self: { kind: 'bool', usage: 'use the local node of the agent' },
 } as const satisfies FlagTable;
 

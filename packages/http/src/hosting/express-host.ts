@@ -1,7 +1,9 @@
-import type { Contribution } from '@steppe/runtime';
+import { errorMessage } from '@steppe/domain';
+import type { Contribution, Logger } from '@steppe/runtime';
 import { inOrder } from '@steppe/runtime';
-import type { Express } from 'express';
+import type { ErrorRequestHandler, Express } from 'express';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { STATUS_CODES } from 'node:http';
 import loadExpress from './load-express.cjs';
 import type { RequestHandler } from './request-handler.js';
 
@@ -23,6 +25,7 @@ export interface ExpressHostDeps {
   readonly routes: RequestHandler;
   /** Handles a request without Express. @returns false, with no side effect, if none matches */
   readonly shortcut: (request: IncomingMessage, response: ServerResponse) => boolean;
+  readonly logger: Logger;
 }
 
 /** An Express app that adds no headers of its own to the responses of the API. */
@@ -31,7 +34,7 @@ export function createExpressApp(): Express {
 }
 
 /**
- * Mounts the routes, the contributions and the 404 on an Express app. While no middleware precedes the routes, requests
+ * Mounts the routes, the contributions, the 404 and an error handler on an Express app. While no middleware precedes the routes, requests
  * for `/v1` bypass the app: Express changes the prototype of each request and response, which costs several times as
  * much as the rest of the processing.
  */
@@ -55,12 +58,13 @@ export class ExpressHost {
   readonly handler: RequestHandler = (request, response, next) => {
     const { shortcut, routes } = this.#deps;
     if (this.#hasShortcut && request.url?.startsWith('/v1/') === true && shortcut(request, response)) return;
+    const fallThrough = next ?? ((): void => notFound(response));
     if (this.#app === undefined) {
-      routes(request, response, next ?? (() => notFound(response)));
+      routes(request, response, fallThrough);
       return;
     }
     this.#hasNext.set(response, next !== undefined);
-    handleAsSubApp(this.#app, request, response, next);
+    handleAsSubApp(this.#app, request, response, fallThrough);
   };
 
   #mount(app: Express): Express {
@@ -70,27 +74,49 @@ export class ExpressHost {
     this.#hasShortcut = app.router.stack.length === 0;
     app.use(this.#deps.routes);
     for (const contribution of ordered.slice(inFront.length)) contribution.mount(app);
-    this.#mountNotFound(app);
+    this.#mountFallbacks(app);
     return app;
   }
 
   /**
-   * Programs can add routes to the app at any time. The 404 handler then calls `next`, and is mounted again after them.
+   * Mounts the 404 and the error handler. Programs can add layers to the app at any time; both handlers then yield to
+   * them, and are mounted again at the end.
    */
-  #mountNotFound(app: Express): void {
+  #mountFallbacks(app: Express): void {
     const { stack } = app.router;
-    const end = stack.length + 1;
+    const end = stack.length + 2;
     let isSuperseded = false;
-    app.use((_request, response, next) => {
+    const shouldYield = (response: ServerResponse): boolean => {
       if (!isSuperseded && stack.length > end) {
         isSuperseded = true;
-        this.#mountNotFound(app);
+        this.#mountFallbacks(app);
       }
       // Express sets `parent` on an app that another one mounts.
-      if (isSuperseded || (this.#hasNext.get(response) ?? 'parent' in app)) next();
+      return isSuperseded || (this.#hasNext.get(response) ?? 'parent' in app);
+    };
+    app.use((request, response, next) => {
+      // Express answers OPTIONS for its own routes once no layer is left.
+      if (shouldYield(response) || request.method === 'OPTIONS') next();
       else notFound(response);
     });
+    const onError: ErrorRequestHandler = (error, _request, response, next) => {
+      if (shouldYield(response)) next(error);
+      else sendError(response, error, this.#deps.logger);
+    };
+    app.use(onError);
   }
+}
+
+/** Replaces the default of Express, which sends the stack to any caller and prints the error with the request body. */
+function sendError(response: ServerResponse, error: unknown, logger: Logger): void {
+  const { status } = Object(error) as { readonly status?: unknown };
+  const code = typeof status === 'number' && Number.isInteger(status) && status >= 400 && status < 600 ? status : 500;
+  // The messages of body parsers quote the body.
+  if (code < 500) logger.debug('request rejected by middleware', { code });
+  else logger.error('request failed', { error: errorMessage(error), code });
+  if (response.headersSent) return void response.destroy();
+  for (const name of ['Content-Encoding', 'Content-Length']) response.removeHeader(name);
+  response.writeHead(code, { 'Content-Type': 'text/plain; charset=utf-8' }).end(STATUS_CODES[code]);
 }
 
 function notFound(response: ServerResponse): void {
@@ -99,11 +125,7 @@ function notFound(response: ServerResponse): void {
 }
 
 /** Runs an Express app. Before a request falls through to the host application, its prototypes are restored. */
-function handleAsSubApp(app: RequestHandler, ...[request, response, next]: Parameters<RequestHandler>): void {
-  if (next === undefined) {
-    app(request, response);
-    return;
-  }
+function handleAsSubApp(app: RequestHandler, ...[request, response, next]: Required<Parameters<RequestHandler>>): void {
   const before = [request, response].map((message) => ({ message, prototype: prototypeOf(message) }));
   app(request, response, (error) => {
     for (const { message, prototype } of before) Object.setPrototypeOf(message, prototype);

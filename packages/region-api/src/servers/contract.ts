@@ -80,7 +80,7 @@ export const SERVERS_API = defineResource({
     transferLeadership: defineContract({
       path: '/v1/operator/raft/transfer-leadership',
       methods: ['PUT', 'POST'],
-      summary: 'Let another server lead the region.',
+      summary: 'Transfer leadership to another server.',
       describes: {
         query: {
           id: { ...TEXT, description: 'The next leader.' },
@@ -97,7 +97,7 @@ export const SERVERS_API = defineResource({
     readAutopilot: defineContract({
       path: '/v1/operator/autopilot/configuration',
       methods: ['GET'],
-      summary: 'Read the settings for the servers of the region.',
+      summary: 'Read the autopilot configuration.',
       describes: { blocks: true, reply: written(AUTOPILOT_CONFIGURATION_WIRE) },
       commonParameters: true,
       answeredBy: LEADER_OF_REGION,
@@ -106,7 +106,7 @@ export const SERVERS_API = defineResource({
     writeAutopilot: defineContract({
       path: '/v1/operator/autopilot/configuration',
       methods: ['PUT', 'POST'],
-      summary: 'Replace the settings for the servers of the region.',
+      summary: 'Replace the autopilot configuration.',
       describes: { query: CAS, body: accepted(AUTOPILOT_CONFIGURATION_WIRE), reply: FLAG },
       commonParameters: true,
       answeredBy: ONLY_LEADER_OF_REGION,

@@ -76,7 +76,7 @@ export class ClientNodeRoutes implements HttpRouteContribution {
       defineRoute({
         path: '/v1/client/accept-region',
         methods: ['PUT', 'POST'],
-        summary: 'Make a node follow servers that do not have the state of its region.',
+        summary: 'Make a node accept servers whose state is not the one that it registered with.',
         describes: { query: NODE_ID, reply: REGION_ACCEPTED },
         commonParameters: true,
         acl: NODE_WRITE,

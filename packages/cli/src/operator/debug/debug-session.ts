@@ -55,7 +55,8 @@ export class DebugSession {
   async json(path: string, query: RequestParameters, file: string): Promise<unknown> {
     try {
       const value = await this.bytes(path, query).then(
-        (bytes) => JSON.parse(bytes.toString('utf8')) as unknown,
+        // Routes such as that of the license answer 204.
+        (bytes): unknown => (bytes.length === 0 ? null : JSON.parse(bytes.toString('utf8'))),
         reportIn,
       );
       await this.bundle.writeJson(file, value);
