@@ -36,6 +36,20 @@ const loadedLater = {
       return { path: `./${path}.cjs`, external: true };
     }),
 };
+/** Express imports these tables of encodings and media types, which take half of its load time, and the API never reads. */
+const tablesOnFirstUse = {
+  name: 'tables on first use',
+  setup: ({ onResolve, onLoad }) => {
+    onResolve({ filter: /^(iconv-lite|mime-types)$/ }, ({ path, resolveDir }) => {
+      if (!later.has(path)) later.set(path, resolveDir);
+      return { path, namespace: 'lazy' };
+    });
+    onResolve({ filter: /\.cjs$/, namespace: 'lazy' }, () => ({ external: true }));
+    onLoad({ filter: /./, namespace: 'lazy' }, ({ path }) => ({
+      contents: `module.exports = new Proxy({}, { get: (_, name) => require('./${path}.cjs')[name] });`,
+    }));
+  },
+};
 /** V8 keeps the source of all loaded modules in memory. Line numbers in stack traces still lead to the place. */
 const compact = { minifyWhitespace: true, lineLimit: 120 };
 const inputs = { conditions: ['@steppe/source'], plugins: [loadedLater, lmdbBinary] };
@@ -84,6 +98,7 @@ for (const [name, directory] of later) {
   const library = await build({
     stdin: { contents: `module.exports = require('${name}');`, resolveDir: directory },
     outfile: `${OUT}/${name}.cjs`,
+    plugins: name === 'express' ? [tablesOnFirstUse] : [],
     ...compact,
     bundle: true,
     format: 'cjs',

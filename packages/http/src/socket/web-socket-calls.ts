@@ -1,8 +1,7 @@
 import { errorMessage, Secret } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { randomUUID } from 'node:crypto';
-import type { RawData, WebSocket } from 'ws';
-import { WebSocketServer } from 'ws';
+import type { RawData, WebSocket, WebSocketServer } from 'ws';
 import type { RequestPipeline } from '../pipeline/request-pipeline.js';
 import type { BrowserRequest, OriginGuard } from '../access/origin-guard.js';
 import { encodeReply } from '../reply/encode-reply.js';
@@ -15,6 +14,7 @@ import type { PathMatch, RouteTable } from '../routing/route-table.js';
 import { routeFor } from '../routing/route-table.js';
 import { MessageQueue } from './message-queue.js';
 import type { UpgradeHandler } from './upgrade-handler.js';
+import loadWs from './load-ws.cjs';
 
 export interface WebSocketCallsDeps {
   readonly table: RouteTable;
@@ -40,14 +40,7 @@ const [NORMAL_CLOSURE, POLICY_VIOLATION, INTERNAL_ERROR] = [1_000, 1_008, 1_011]
  */
 export class WebSocketCalls {
   readonly #deps: WebSocketCallsDeps;
-  readonly #server = new WebSocketServer({
-    noServer: true,
-    maxPayload: MAX_MESSAGE,
-    perMessageDeflate: false,
-    // Any page can open a WebSocket to any host, and an agent without ACLs would let it run commands.
-    verifyClient: ({ origin, req }, decide) =>
-      decide(isSameOrigin(origin, req.headers.host), 403, 'cross-origin WebSocket connections are not allowed'),
-  });
+  #server: WebSocketServer | undefined;
   readonly #open = new Set<AbortController>();
 
   constructor(deps: WebSocketCallsDeps) {
@@ -65,6 +58,7 @@ export class WebSocketCalls {
       if (url === undefined || match === undefined || !isWebSocket) return false;
       if (match.entry.routes.every(({ webSocket = false }) => !webSocket)) return false;
       const upgrade = { url, method: 'GET', headers: request.headers, socket: request.socket };
+      this.#server ??= createServer();
       this.#server.handleUpgrade(request, socket, head, (client) => void this.#serve(upgrade, match, client));
       return true;
     };
@@ -190,4 +184,15 @@ function close(client: WebSocket, code: number, reason: string): void {
   let text = reason.slice(0, MAX_REASON);
   while (Buffer.byteLength(text) > MAX_REASON) text = text.slice(0, -1);
   if (client.readyState === client.OPEN) client.close(code, text);
+}
+
+function createServer(): WebSocketServer {
+  return new (loadWs().WebSocketServer)({
+    noServer: true,
+    maxPayload: MAX_MESSAGE,
+    perMessageDeflate: false,
+    // Any page can open a WebSocket to any host, and an agent without ACLs would let it run commands.
+    verifyClient: ({ origin, req }, decide) =>
+      decide(isSameOrigin(origin, req.headers.host), 403, 'cross-origin WebSocket connections are not allowed'),
+  });
 }
