@@ -6,8 +6,9 @@ const bundle = new URL('../../../apps/server/dist/bundle/', import.meta.url).hre
 
 const PROGRAM = `
 import { createRequire } from 'node:module';
-import { createServerAgent, defaultAgentConfig, resolveAddresses, withSettings } from '${bundle}index.mjs';
 
+const entry = new URL('index.mjs', '${bundle}');
+const { createServerAgent, defaultAgentConfig, resolveAddresses, withSettings } = await import(entry);
 const require = createRequire('${bundle}');
 const loaded = () => ['express', 'iconv-lite', 'mime-types'].filter((name) => require.resolve('./' + name + '.cjs') in require.cache);
 const settings = { bindAddr: '127.0.0.1', logLevel: 'off', server: { enabled: true, bootstrapExpect: 1 } };
