@@ -1,5 +1,5 @@
 // Bundles the app in the current directory from its sources: one start-up file, and one chunk per command that is loaded on demand.
-import { readFileSync, rmSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { build } from 'esbuild';
 import { COMMONJS } from './packaging/commonjs.mjs';
@@ -27,14 +27,25 @@ const PROGRAMS = {
 };
 /** Libraries that CommonJS modules load on first use, with the modules that require them. Not loaded at startup. */
 const later = new Map();
+/**
+ * Requires them through `libraries.cjs`. A bundler that takes this bundle as its input follows a `require` in a CommonJS file,
+ * but not the one that `createRequire` gives an ES module.
+ */
 const loadedLater = {
   name: 'loaded later',
-  setup: ({ onResolve }) =>
+  setup: ({ onResolve, onLoad }) => {
     onResolve({ filter: /^[^.]/ }, ({ path, importer, resolveDir }) => {
       if (!/[\\/]packages[\\/]\w[\w-]*[\\/]src[\\/].*\.cts$/.test(importer)) return undefined;
       later.set(path, resolveDir);
-      return { path: `./${path}.cjs`, external: true };
-    }),
+      return { path, namespace: 'library' };
+    });
+    onLoad({ filter: /./, namespace: 'library' }, ({ path }) => ({
+      contents: `module.exports = require('loaders').default['${path}']();`,
+    }));
+    onResolve({ filter: /./, namespace: 'library' }, ({ path }) => ({ path, namespace: 'loaders' }));
+    onLoad({ filter: /./, namespace: 'loaders' }, () => ({ contents: "export { default } from './libraries.cjs';" }));
+    onResolve({ filter: /./, namespace: 'loaders' }, () => ({ external: true }));
+  },
 };
 /** Express imports these tables of encodings and media types, which take half of its load time, and the API never reads. */
 const tablesOnFirstUse = {
@@ -109,5 +120,7 @@ for (const [name, directory] of later) {
   });
   metafiles.push(library.metafile);
 }
+const loaders = Array.from(later.keys(), (name) => `exports['${name}'] = () => require('./${name}.cjs');\n`);
+writeFileSync(`${OUT}/libraries.cjs`, loaders.toSorted().join(''));
 if (isServer) metafiles.push(await bundleConsole(`${OUT}/console`));
 writeLicenses(metafiles, `${OUT}/LICENSES.txt`);
