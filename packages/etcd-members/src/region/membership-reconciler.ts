@@ -1,5 +1,5 @@
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
-import { WakeableSleep } from '@steppe/runtime';
+import { sleep, WakeableSleep } from '@steppe/runtime';
 import type { EtcdMember, EtcdMemberStatus, StoragePeer, StoragePeers } from '@steppe/state';
 import { EtcdMembership, storagePeerNeeded } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
@@ -24,6 +24,9 @@ const CHECK_MS = 2_000;
 const SMALL_BYTES = 64 * 2 ** 20;
 /** Backoff after a failed change, in milliseconds. */
 const REFUSED_MS = 3_000;
+/** etcd removes a running member only once the others have been connected for five seconds. */
+const REMOVE_ATTEMPTS = 7;
+const REMOVE_RETRY_MS = 1_000;
 
 const fragmentationOf = (status: EtcdMemberStatus | undefined): number =>
   status === undefined || status.dbSize < SMALL_BYTES ? 0 : 1 - status.dbSizeInUse / status.dbSize;
@@ -69,7 +72,14 @@ export class MembershipReconciler implements StoragePeers {
     if (!member.isLearner && !hasQuorumWithout(members, member)) {
       throw storagePeerNeeded('the other servers would lose quorum without it');
     }
-    await this.#remove(member, members);
+    for (let attempt = 1; ; attempt += 1) {
+      try {
+        return await this.#remove(member, members);
+      } catch (error) {
+        if (attempt === REMOVE_ATTEMPTS || !errorMessage(error).includes('etcdserver: unhealthy cluster')) throw error;
+        await sleep(this.#deps.clock, REMOVE_RETRY_MS);
+      }
+    }
   }
 
   async close(): Promise<void> {
