@@ -71,7 +71,8 @@ export class TableErrorMapper implements HttpErrorMapper {
     const text = errorMessage(error);
     if (isSteppeError(error)) {
       const row = this.#rows.get(error.code);
-      if (row !== undefined) return { status: row.status, text };
+      if (row !== undefined)
+        return { status: 'status' in error.detail ? (error.detail.status as number) : row.status, text };
       const status = STATUS_BY_CODE[error.code];
       if (status !== undefined) return { status, text };
       // For a client this is the same as asking a server that is not the leader: nothing was written, and it retries.
