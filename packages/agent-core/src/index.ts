@@ -1,5 +1,5 @@
 /**
- * What every agent has, whatever its roles.
+ * The services of every agent, whatever its roles.
  * @packageDocumentation
  */
 export type { AgentHost } from './lifecycle/agent-host.js';

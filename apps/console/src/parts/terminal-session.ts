@@ -7,7 +7,7 @@ const HEARTBEAT_MS = 10_000;
 /** Agents limit the size of messages, which a long pasted text exceeds. */
 const MAX_PIECE = 64 * 1_024;
 
-/** What to execute in a task: a command with its arguments, or an action that the job describes. */
+/** A command with its arguments, or an action of the job, to execute in a task. */
 export type Program = {
   /** Id of the allocation. */
   readonly id: string;

@@ -1,7 +1,7 @@
 import type { Command } from './command.js';
 import type { ObjectKind } from './object-kind.js';
 
-/** What one directory contributes to the CLI. Every invocation loads all groups, so a group imports its commands on demand. */
+/** The commands of one directory. Every invocation loads all groups, so a group imports its commands on demand. */
 export interface CommandGroup {
   /** Synopses of its parent commands, such as `acl` and `acl token`. */
   readonly synopses?: Readonly<Record<string, string>>;

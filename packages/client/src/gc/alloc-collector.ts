@@ -4,7 +4,7 @@ import type { Handovers } from '../handover/handovers.js';
 import type { LocalAllocation } from '../handover/local-allocation.js';
 import type { Leftovers } from './leftovers.js';
 
-/** What the collector needs of an allocation's runner. */
+/** The part of an allocation's runner that the collector uses. */
 export interface Collectable extends LocalAllocation {
   readonly endedAtMs: number;
   readonly isInPoststop: boolean;

@@ -13,7 +13,7 @@ export interface LeftoversDeps {
   readonly logger: Logger;
 }
 
-/** What to do with an allocation without a record: leave it alone, stop its tasks, or also remove its data. */
+/** The action for an allocation without a record: leave it alone, stop its tasks, or also remove its data. */
 export type LeftoverAction = 'keep' | 'stop' | 'remove';
 
 /** Directories of allocations without a record: the record was lost, or the agent was killed before writing one. */

@@ -2,7 +2,7 @@ import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import { copyFile, readFile, rename, writeFile } from 'node:fs/promises';
 
-/** What a node stores about its region. */
+/** A node's stored record of its region. */
 export interface RegionRecord {
   /** Empty, like `epoch`, until the node has met a server that has one. */
   readonly id: string;
