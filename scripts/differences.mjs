@@ -1,11 +1,11 @@
-// Generates docs/differences.md from docs/differences.json. With --check, only reports whether the page is up to date.
+// Generates docs/reference/differences.md from docs/reference/differences.json. With --check, only reports whether the page is up to date.
 import { readFileSync, writeFileSync } from 'node:fs';
 
-const docs = new URL('../docs/', import.meta.url);
+const docs = new URL('../docs/reference/', import.meta.url);
 const differences = JSON.parse(readFileSync(new URL('differences.json', docs), 'utf8'));
 const rows = differences.map(
   ({ endpoint, nomad, steppe, reason, test }) =>
-    `| ${endpoint} | ${nomad} | ${steppe} | ${reason} | [${test.name}](../${test.file}) |`,
+    `| ${endpoint} | ${nomad} | ${steppe} | ${reason} | [${test.name}](../../${test.file}) |`,
 );
 const text = `# Deliberate differences from Nomad
 
@@ -18,6 +18,8 @@ ${rows.join('\n')}
 const target = new URL('differences.md', docs);
 if (!process.argv.includes('--check')) writeFileSync(target, text);
 else if (readFileSync(target, 'utf8') !== text) {
-  process.stderr.write('docs/differences.md does not match docs/differences.json: run node scripts/differences.mjs\n');
+  process.stderr.write(
+    'docs/reference/differences.md does not match docs/reference/differences.json: run node scripts/differences.mjs\n',
+  );
   process.exitCode = 1;
 }

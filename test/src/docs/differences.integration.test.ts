@@ -10,7 +10,9 @@ interface Difference {
   readonly test: { readonly file: string; readonly name: string };
 }
 
-const differences = JSON.parse(readFileSync(new URL('docs/differences.json', root), 'utf8')) as readonly Difference[];
+const differences = JSON.parse(
+  readFileSync(new URL('docs/reference/differences.json', root), 'utf8'),
+) as readonly Difference[];
 
 test.each(differences)('$endpoint: the test of the difference exists', ({ test: { file, name } }) => {
   expect(readFileSync(new URL(file, root), 'utf8')).toContain(`'${name}'`);

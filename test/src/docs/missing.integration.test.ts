@@ -5,7 +5,7 @@ import type { TestAgent } from '../api/test-agent.js';
 import { startDevAgent } from '../api/test-agent.js';
 import { isPlaceholder, MISSING_FUNCTIONS, missingTables } from './missing.js';
 
-const FILE = new URL('../../../docs/missing.md', import.meta.url);
+const FILE = new URL('../../../docs/reference/missing.md', import.meta.url);
 const TABLE = /^\|.*(?:\n\|.*)+/gm;
 
 let started: TestAgent;
@@ -15,7 +15,7 @@ beforeAll(async () => {
 afterAll(() => started.stop());
 
 /** `UPDATE_DOCS=1` writes the tables before it compares them. */
-test('docs/missing.md has the unsupported settings, template functions and routes', () => {
+test('docs/reference/missing.md has the unsupported settings, template functions and routes', () => {
   const tables = missingTables(started.agent.routes);
   if (process.env['UPDATE_DOCS'] === '1') {
     const left = [...tables];

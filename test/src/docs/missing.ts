@@ -66,7 +66,7 @@ function routeTable(routes: readonly Route[]): string {
 
 const isAgentKey = (key: string): boolean => key.startsWith('agent.');
 
-/** The tables of `docs/missing.md`, in their order. */
+/** The tables of `docs/reference/missing.md`, in their order. */
 export const missingTables = (routes: readonly Route[]): readonly string[] => [
   settingsTable(isJobKey),
   table(

@@ -3,10 +3,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { startDevAgent } from '../api/test-agent.js';
 import { permissionTable } from './permissions.js';
 
-const FILE = new URL('../../../docs/permissions.md', import.meta.url);
+const FILE = new URL('../../../docs/reference/permissions.md', import.meta.url);
 
 /** `UPDATE_DOCS=1` writes the table instead of comparing it. */
-test('docs/permissions.md has the permissions that the routes require', async () => {
+test('docs/reference/permissions.md has the permissions that the routes require', async () => {
   const started = await startDevAgent();
   await started.stop();
   const documented = readFileSync(FILE, 'utf8');

@@ -19,7 +19,7 @@ const answeredBy = ({ answeredBy: rule, role }: AnyHttpRoute): string => {
   return role === undefined ? text : `${text}, which must be a ${role.needs}`;
 };
 
-/** The table of routes and the permissions that they require, as in docs/permissions.md. */
+/** The table of routes and the permissions that they require, as in docs/reference/permissions.md. */
 export function permissionTable(routes: readonly AnyHttpRoute[]): string {
   const rows = routes
     .map(

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
-/** Paraphrases, each with the term of docs/glossary.md that replaces it. */
+/** Paraphrases, each with the term of docs/concepts/glossary.md that replaces it. */
 const BANNED: readonly (readonly [term: string, paraphrase: RegExp])[] = [
   ['directory', /(?<![\w$#@/.-])(?<!@param )(?:[Ss]ubf|[Ff])olders?(?![\w=(-]|[./]\w)/],
   ['corrupt', /(?<![\w/.-])[Dd]amaged(?![\w=(-]|[./]\w)/],

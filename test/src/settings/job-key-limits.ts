@@ -4,7 +4,7 @@ import type { UnsupportedSettings } from './setting-row.js';
 
 /** A use of a supported key that has no effect, or that keeps allocations from running. */
 export interface KeyLimit {
-  /** For `docs/missing.md`. */
+  /** For `docs/reference/missing.md`. */
   readonly use: string;
   readonly outcome: Exclude<UnsupportedSettings['outcome'], 'refused'> | 'fails on the node' | 'ends at once';
   readonly example: JobParts;

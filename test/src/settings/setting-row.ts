@@ -18,7 +18,7 @@ export interface EffectiveSettings extends Keys {
 export interface UnsupportedSettings extends Keys {
   /** `ignored`: everything else works; `not placed`: the group gets no new allocations; `refused`: an error. */
   readonly outcome: 'ignored' | 'not placed' | 'refused';
-  /** The limit or the reason, for `docs/missing.md`. */
+  /** The limit or the reason, for `docs/reference/missing.md`. */
   readonly note: string;
 }
 

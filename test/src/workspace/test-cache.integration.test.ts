@@ -72,7 +72,7 @@ test('a source file invalidates the suites that depend on its package, and no ot
 
 test.each([
   'README.md',
-  'docs/differences.json',
+  'docs/reference/differences.json',
   'tooling/layers.json',
   'test/compatibility/released.json',
   'examples/shop/start.mjs',
