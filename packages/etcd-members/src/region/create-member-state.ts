@@ -1,3 +1,4 @@
+import { WakeableSleep } from '@steppe/runtime';
 import type {
   EtcdStateOptions,
   ServerState,
@@ -7,7 +8,6 @@ import type {
   StoragePeers,
 } from '@steppe/state';
 import { createEtcdState, LmdbEngine, SingleServerLeadership, storagePeerNeeded } from '@steppe/state';
-import { errorMessage } from '@steppe/values';
 import type { TunnelTls } from '../supervisor/supervisor-messages.js';
 import type { LocalMemberOptions } from '../member/local-member.js';
 import { LocalMember } from '../member/local-member.js';
@@ -47,6 +47,8 @@ const LEASE_SECONDS = 3;
 const ATTEMPT_MS = 500;
 /** How long startup waits for the existing state, in milliseconds. */
 const OPEN_MS = 1_500;
+/** Interval between requests for the member list at startup, in milliseconds. */
+const RETRY_MS = 200;
 
 /** Creates state that is replicated across the servers of a region, each of which runs an etcd member. */
 export function createMemberState(
@@ -102,6 +104,8 @@ export function createMemberState(
   });
 
   let isSingle = false;
+  let isClosed = false;
+  const retry = new WakeableSleep(deps);
   const prepare = async (): Promise<ServerState> => {
     member.start();
     await member.joined;
@@ -120,15 +124,19 @@ export function createMemberState(
     return state;
   };
   const isAlone = async (): Promise<boolean> => {
-    try {
-      const { length } = await changes.list();
-      if (length > 1)
-        logger.warn('the cluster has other members, so server.bootstrap_expect has no effect', { servers: length });
-      return length === 1;
-    } catch (error) {
-      logger.warn('the etcd cluster has no quorum', { error: errorMessage(error) });
-      return false;
+    // etcd may still be starting. Until a member answers there is no state to open, and `trouble` says why.
+    while (!isClosed) {
+      const peers = await changes.list().catch(() => undefined);
+      if (peers?.length === 1) return true;
+      if (peers !== undefined) {
+        logger.warn('the cluster has other members, so server.bootstrap_expect has no effect', {
+          servers: peers.length,
+        });
+        break;
+      }
+      await retry.wait(RETRY_MS);
     }
+    return false;
   };
 
   const { engine, leadership } = new DeferredState(
@@ -143,6 +151,8 @@ export function createMemberState(
       prepare,
       trouble: () => member.trouble,
       close: async () => {
+        isClosed = true;
+        retry.wake();
         await changes.close();
         await member.stop();
       },
