@@ -80,7 +80,7 @@ describe('signals and exit codes', () => {
     expect(program.output).not.toContain('log level changed');
     copyFileSync(fixture('stranger-key'), key);
     program.kill('SIGHUP');
-    await program.waitFor('log level changed');
+    await program.waitFor('configuration reloaded');
     const socket = connectTls({ host, port: 4646, rejectUnauthorized: false });
     await once(socket, 'secureConnect');
     expect(socket.getPeerCertificate().subject.CN).toBe('stranger');
