@@ -38,6 +38,7 @@ export const REGION_ERRORS = {
   SCHEDULER_ALGORITHM_INVALID: (name: string) => `invalid scheduler algorithm: ${name}`,
   SEARCH_CONTEXT_UNKNOWN: (known: readonly string[], name: string) =>
     `context must be one of [${known.join(' ')}] or "all" for all contexts; got ${goQuote(name)}`,
+  PLAN_PREDATES_REPAIR: 'plan was made before an unreadable row was repaired',
   ROW_REQUEST_REFUSED: (reason: string) => reason,
   ROW_UNREADABLE: (table: string, key: string) => `stored row ${goQuote(key)} of ${table} cannot be read`,
   SIGNING_KEY_MISSING: 'the region has no root key yet',

@@ -181,12 +181,7 @@ test('writing an object again repairs it, and an allocation ends only when its r
     });
   expect((await discard('jobs', 'default/nothing')).status).toBe(400);
   expect((await discard('job_versions', 'default/version 00000000000000')).text).toContain('submit or purge the job');
-  // As the manual advises: a plan that was made while the job was unreadable would stop its allocations.
-  const pauseBroker = (PauseEvalBroker: boolean) =>
-    region.put('/v1/operator/scheduler/configuration', { SchedulerAlgorithm: 'binpack', PauseEvalBroker });
-  await pauseBroker(true);
   await Promise.all(['job', 'version'].map(submit));
-  await pauseBroker(false);
   expect(await region.get('/v1/job/version')).toMatchObject({ Version: 1, TaskGroups: [{ Name: 'g' }] });
   expectUntouched('allocation');
   expect((await discard('allocations', idOf('allocation'))).status).toBe(200);

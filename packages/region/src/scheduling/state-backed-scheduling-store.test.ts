@@ -1,10 +1,13 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { NODES } from '@steppe/state';
+import { TimeSlicer } from '@steppe/runtime';
+import { JOBS, MemoryEngine, NODES } from '@steppe/state';
 import { RegionFixture } from '../testing/region-fixture.js';
 
+let engine: MemoryEngine;
 let region: RegionFixture;
 beforeEach(async () => {
-  region = new RegionFixture();
+  engine = new MemoryEngine();
+  region = new RegionFixture({ engine });
   await region.start();
 });
 afterEach(() => region.stop());
@@ -31,4 +34,31 @@ test('deletes nodes that are down, but none that has returned since it was chose
       .rows(NODES)
       .map(({ id }) => id),
   ).toEqual(['back']);
+});
+
+test('refuses a plan that was made while its job was unreadable, also after the repair', async () => {
+  await region.addNode('n');
+  await region.run();
+  await region.settle();
+  const [allocation] = region.live();
+  const snapshotIndex = await engine.append([
+    { op: 'put', table: JOBS.name, key: 'default/web', value: '{', createIndex: 0 },
+  ]);
+  const changes = {
+    nodeUpdate: { n: [{ allocationId: allocation?.id ?? '', desiredDescription: 'its job is gone' }] },
+    nodeAllocation: {},
+  };
+  const job = { namespace: 'default', id: 'web' };
+  const write = (index: number) =>
+    region.store.write(
+      { evalId: 'e', evalToken: 't', priority: 50, allAtOnce: false, job, snapshotIndex: index, ...changes },
+      { rejectedNodes: [], refreshIndex: 0, allocIndex: 0, ...changes },
+      new TimeSlicer(region.clock),
+    );
+  await expect(write(snapshotIndex)).rejects.toThrow('cannot be read');
+  await region.run();
+  await expect(write(snapshotIndex)).rejects.toThrow('before an unreadable row was repaired');
+  expect(region.live().map(({ id }) => id)).toContain(allocation?.id);
+  await write(region.state.index);
+  expect(region.live().map(({ id }) => id)).not.toContain(allocation?.id);
 });

@@ -24,7 +24,7 @@ import {
   prepareRow,
 } from '@steppe/state';
 import { putDeployments } from '../deployments/deployment-rows.js';
-import { requireReadableJob } from '../unreadable/readable-job.js';
+import { requireReadableInputs } from '../unreadable/readable-job.js';
 import { claimVolumes, deleteVolume } from '../volumes/volume-claims.js';
 import { inBatches } from './in-batches.js';
 import { deleteJob, deletePurgedVersions, evaluationsOfJob, readJob } from './job-rows.js';
@@ -100,7 +100,7 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
     const evaluationId = (allocationId: string): string => evaluationIds.get(allocationId) ?? '';
     return inBatches(stepsOf(result), async (steps) => {
       const { index, value: isWritten } = await this.#state.transact((tx) => {
-        requireReadableJob(tx, plan.job);
+        requireReadableInputs(tx, plan);
         const view = new SchedulingStateView(tx);
         const part = resultOf(steps);
         // A volume may have been deleted since the plan was checked, by a write in the same commit.

@@ -1,4 +1,4 @@
-import type { JobKey } from '@steppe/domain';
+import type { JobKey, Plan } from '@steppe/domain';
 import { isTerminalAllocation } from '@steppe/domain';
 import type { StateReader } from '@steppe/state';
 import {
@@ -11,15 +11,22 @@ import {
   NODES,
   VOLUME_CLAIMS,
 } from '@steppe/state';
+import { regionError } from '../errors.js';
 import { allocationsOfJob, readJob } from '../scheduling/job-rows.js';
 import { requireReadable, rowUnreadable, unreadableIn } from './unreadable-rows.js';
 
 /**
  * Checks that a scheduler has seen all rows about a job. It treats an unreadable row as deleted, and would stop or
  * duplicate allocations.
- * @throws ROW_UNREADABLE
+ * @throws ROW_UNREADABLE, PLAN_PREDATES_REPAIR
  */
-export function requireReadableJob(reader: StateReader, key: JobKey): void {
+export function requireReadableInputs(reader: StateReader, { job, snapshotIndex }: Plan): void {
+  // The row was still unreadable in the scheduler's snapshot.
+  if ((reader.repairIndex?.() ?? 0) > snapshotIndex) throw regionError('PLAN_PREDATES_REPAIR');
+  requireReadableJob(reader, job);
+}
+
+function requireReadableJob(reader: StateReader, key: JobKey): void {
   requireReadable(reader, JOBS, jobKey(key));
   const job = readJob(reader, key);
   if (job === undefined || job.stop) return;

@@ -130,6 +130,10 @@ export class StateDraft implements StateTransaction {
     return known.size === 0 ? known : this.#settled(table).unreadable(table);
   }
 
+  repairIndex(): number {
+    return this.#tables.get(DISCARDED_ROWS.name)?.index ?? 0;
+  }
+
   /** Copies an unreadable row that is about to be overwritten or deleted. @returns the row, if it is unreadable */
   #discard(table: Table, key: string): UnreadableRow | undefined {
     const row = this.unreadable(table).get(key);

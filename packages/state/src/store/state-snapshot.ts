@@ -3,6 +3,7 @@ import type { RangeOptions } from '../table/ordered-map.js';
 import type { RowIndexes, Table } from '../table/table.js';
 import { isSameTable } from '../table/table.js';
 import type { TableData } from '../table/table-data.js';
+import { DISCARDED_ROWS } from './discarded-rows.js';
 
 /** Reads an unchanging state. Rows are frozen. */
 export interface StateReader {
@@ -22,6 +23,8 @@ export interface StateReader {
   count(table: Table): number;
   /** Stored rows that cannot be decoded, by key. The other methods omit them, or return their placeholders. */
   unreadable?(table: Table): ReadonlyMap<string, UnreadableRow>;
+  /** Index of the last write that replaced or deleted an unreadable row; 0 if there was none. */
+  repairIndex?(): number;
 }
 
 /** The tables at one index. Immutable, and free to take. */
@@ -72,6 +75,10 @@ export class StateSnapshot implements StateReader {
 
   unreadable(table: Table): ReadonlyMap<string, UnreadableRow> {
     return this.#data(table).unreadable;
+  }
+
+  repairIndex(): number {
+    return this.#tables.get(DISCARDED_ROWS.name)?.index ?? 0;
   }
 
   /** The declaration of a table that the store was given. */
