@@ -27,5 +27,7 @@ for (const name of names.filter((candidate) => wanted.length === 0 || wanted.inc
   results.set(name, result);
 }
 const machine = `${cpus().length} × ${cpus()[0]?.model.trim()}, ${Math.round(totalmem() / 2 ** 30)} GiB, Node ${process.version}`;
-const note = readFileSync(`${here}README.md`, 'utf8').split('\n')[2];
+const note =
+  'Compare the ratios, because absolute values depend on the machine. Each baseline was measured in the same run, ' +
+  "and [the benchmarks' README](../bench/README.md) describes each method. Missed budgets are marked in bold.";
 writeFileSync(page, updatedPage(readFileSync(page, 'utf8'), results, names, { machine, note }));

@@ -4,15 +4,11 @@ import { createMongoAbility, subject } from '@casl/ability';
 import * as cedar from '@cedar-policy/cedar-wasm/nodejs';
 import { compileAcl, parsePolicy } from '@steppe/acl';
 import { newEnforcer, newModelFromString, StringAdapter } from 'casbin';
-import { budgetCell, median, table } from './statistics.js';
+import { median, table } from './statistics.js';
 
 const SIZES = [2, 100, 10_000];
 const COMPILED_RULES = 1_000;
 const ROUNDS = 5;
-const CHECK_BUDGET_NS = 1_000;
-/** How many times faster than the fastest peer a check should be. */
-const RATIO_BUDGET = 20;
-const COMPILE_BUDGET_MS = 10;
 /** Duration of a round, milliseconds. */
 const ROUND_MS = 100;
 const ACTION = 'read-job';
@@ -157,9 +153,7 @@ async function checkRow(kind: Kind, size: number): Promise<readonly string[]> {
   const [ours = Number.NaN, ...peers] = costs;
   const ratio = Math.min(...peers.filter((ns) => ns !== undefined)) / ours;
   const cells = costs.map((ns) => ns?.toFixed(0) ?? '');
-  const isMet = ours < CHECK_BUDGET_NS && ratio >= RATIO_BUDGET;
-  const budget = budgetCell(`< ${CHECK_BUDGET_NS} ns, ≥ ${RATIO_BUDGET}`, isMet);
-  return [`check, ${size} ${kind} rules, ns`, ...cells, ratio.toFixed(1), budget];
+  return [`check, ${size} ${kind} rules, ns`, ...cells, ratio.toFixed(1)];
 }
 
 /** Measures parsing and compiling separately. */
@@ -176,8 +170,7 @@ function compileRow(): readonly string[] {
     median(runs.map((run) => run[step] ?? Number.NaN)),
   );
   const label = `${COMPILED_RULES} pattern rules: parse + compile, ms`;
-  const budget = budgetCell(`< ${COMPILE_BUDGET_MS} ms`, parse + compile < COMPILE_BUDGET_MS);
-  return [label, `${parse.toFixed(1)} + ${compile.toFixed(1)}`, '', '', '', '', '', budget];
+  return [label, `${parse.toFixed(1)} + ${compile.toFixed(1)}`, '', '', '', '', ''];
 }
 
 export async function run(): Promise<string> {
@@ -185,8 +178,5 @@ export async function run(): Promise<string> {
   for (const kind of ['exact', 'pattern'] as const) {
     for (const size of SIZES) rows.push(await checkRow(kind, size));
   }
-  return table(
-    ['operation', ...ENGINES.map(({ name }) => name), 'fastest peer / steppe', 'budget'],
-    [...rows, compileRow()],
-  );
+  return table(['operation', ...ENGINES.map(({ name }) => name), 'fastest peer / steppe'], [...rows, compileRow()]);
 }

@@ -28,6 +28,8 @@ export interface ComparedAgentOptions {
   readonly driverConfig: string;
   /** `main.mjs` of another build of Steppe; default: this one. */
   readonly main?: string;
+  /** Whether to pass `-dev`. */
+  readonly isDev?: boolean;
   /** For regions with several nodes. With the host of a `server`, the agent is only a client. */
   readonly node?: { readonly name: string; readonly allocations: string; readonly server?: string };
 }
@@ -42,7 +44,7 @@ export async function startComparedAgent(product: Product, options: ComparedAgen
   mkdirSync(folder);
   const file = join(folder, 'agent.hcl');
   writeFileSync(file, configuration(host, { ...options, folder }));
-  const args = ['agent', `-config=${file}`];
+  const args = ['agent', `-config=${file}`, ...(options.isDev === true ? ['-dev'] : [])];
   const program =
     product === 'Steppe'
       ? new Program(options.main ?? MAIN, args)
@@ -73,7 +75,7 @@ interface NodeStub {
 }
 
 /** Switches off everything that would look for programs and services outside of the benchmark. */
-const configuration = (host: string, { folder, driver, driverConfig, node }: ComparedAgentOptions): string => `
+const configuration = (host: string, { folder, driver, driverConfig, node, isDev }: ComparedAgentOptions): string => `
   ${node === undefined ? '' : `name = "${node.name}"`}
   bind_addr = "${host}"
   advertise {
@@ -81,7 +83,7 @@ const configuration = (host: string, { folder, driver, driverConfig, node }: Com
     rpc = "${host}"
     serf = "${host}"
   }
-  data_dir = "${folder}/data"
+  ${isDev === true ? '' : `data_dir = "${folder}/data"`}
   disable_update_check = true
   server {
     enabled = ${node?.server === undefined}

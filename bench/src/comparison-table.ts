@@ -7,8 +7,8 @@ export interface ComparedValue<Timings> {
   readonly name: string;
   readonly valueOf: (timings: Timings) => number;
   readonly text: (value: number) => string;
-  /** Budget for the ratio of Steppe's value to Nomad's. */
-  readonly ratio: Limit;
+  /** Budget for the ratio of Steppe's value to Nomad's; default: none. */
+  readonly ratio?: Limit;
   /** Budget for Steppe's value; default: none. */
   readonly value?: Limit;
 }
@@ -26,7 +26,7 @@ export function comparisonTable<Timings>(
     const them = theirs === undefined ? undefined : valueOf(theirs);
     const budgets = [
       ...(value === undefined ? [] : [{ text: `${value[0]} ${text(value[1])}`, isMet: isWithin(value, us) }]),
-      ...(them === undefined
+      ...(them === undefined || ratio === undefined
         ? []
         : [{ text: `${ratio[0]} ${ratio[1].toFixed(2)}`, isMet: isWithin(ratio, us / them) }]),
     ];

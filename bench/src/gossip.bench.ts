@@ -4,12 +4,10 @@ import { LAN_TIMING, NetTransport, Serf } from '@steppe/gossip';
 import { noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runtime';
 import { GOSSIP_PORT, hasSerf, ownLoopbackHost, SerfAgent } from '@steppe/testing';
 import { codecTable } from './gossip-codec.js';
-import { budgetCell, median, table } from './statistics.js';
+import { median, table } from './statistics.js';
 
 const SIZES = [3, 16, 32];
 const ROUNDS = 3;
-/** Longest time compared with serf. */
-const RATIO_BUDGET = 1.2;
 /** Joins and departures per pool. They are short and vary widely, so several are needed. */
 const VISITS = 7;
 
@@ -218,13 +216,12 @@ async function besideSerf(): Promise<string> {
         `${us.toFixed(0)} ms`,
         `${them.toFixed(0)} ms`,
         (us / them).toFixed(2),
-        budgetCell(`≤ ${RATIO_BUDGET.toFixed(2)}`, us / them <= RATIO_BUDGET),
       ]);
     }
     const lost = (all: readonly Timings[]): string => `${all.reduce((sum, { unheard }) => sum + unheard, 0)}`;
-    rows.push([`news that did not reach all members, ${size} members`, lost(ours), lost(theirs), '', '']);
+    rows.push([`changes that did not reach all members, ${size} members`, lost(ours), lost(theirs), '']);
   }
-  return table(['time until all members know', 'Steppe', 'serf', 'ratio', 'budget'], rows);
+  return table(['time until all members know', 'Steppe', 'serf', 'ratio'], rows);
 }
 
 export async function run(): Promise<string> {

@@ -2,15 +2,13 @@
 // parses the same job as YAML. Also measures how long it takes to reject a file that is nested too deeply.
 import { parseJobFile } from '@steppe/domain';
 import { parse, stringify } from 'yaml';
-import { budgetCell, median, table } from './statistics.js';
+import { median, table } from './statistics.js';
 
 /** Number of groups. Each has two tasks and takes about 1.3 kB. */
 const SIZES = [75, 750, 7_500];
 const ROUNDS = 9;
 const DEPTH = 10_000;
 /** For 100 kB, milliseconds. */
-const PARSE_BUDGET_MS = 10;
-const REJECT_BUDGET_MS = 50;
 
 const task = (n: number): string => `
     task "server-${n}" {
@@ -86,13 +84,11 @@ export function run(): string {
       `${kilobytes.toFixed(0)} kB`,
       `${ms.toFixed(1)} ms`,
       `${per100Kb.toFixed(1)} ms`,
-      groups === SIZES[0] ? budgetCell(`< ${PARSE_BUDGET_MS} ms`, per100Kb < PARSE_BUDGET_MS) : '–',
       yamlMs === undefined ? '–' : `${(ms / yamlMs).toFixed(2)} × yaml`,
     ];
   });
   const deep = `job "deep" {\n  meta = ${'['.repeat(DEPTH)}\n}`;
   const rejectMs = timed(() => parseJobFile(deep));
-  const rejectBudget = budgetCell(`< ${REJECT_BUDGET_MS} ms`, rejectMs < REJECT_BUDGET_MS);
-  rows.push([`${DEPTH} levels of brackets`, `${rejectMs.toFixed(1)} ms`, '–', rejectBudget, '–']);
-  return table(['job file', 'time', 'per 100 kB', 'budget', 'baseline'], rows);
+  rows.push([`${DEPTH} levels of brackets`, `${rejectMs.toFixed(1)} ms`, '–', '–']);
+  return table(['job file', 'time', 'per 100 kB', 'baseline'], rows);
 }

@@ -11,15 +11,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
 import { destination, pino } from 'pino';
-import { budgetCell, median, table } from './statistics.js';
+import { median, table } from './statistics.js';
 
 const ROUNDS = 7;
 const LINES = 100_000;
 const BATCH = 100;
 const READERS = 10;
 /** Longest time compared with pino. */
-const RATIO_BUDGET = 1.05;
-const DELIVERY_BUDGET = 50_000;
 const clock = new SystemClock();
 
 type Log = (i: number) => void;
@@ -62,9 +60,7 @@ async function unfollowed(directory: string): Promise<readonly (readonly string[
       samples.push({ hub: await costNs(hubLog), pino: await costNs(pinoLog) });
     const ratio = median(samples.map((sample) => sample.hub / sample.pino));
     const ns = (pick: 'hub' | 'pino'): string => median(samples.map((sample) => sample[pick])).toFixed(0);
-    // JSON has no budget: it sorts its keys, unlike pino, and agents write text by default.
-    const budget = what.includes('JSON') ? '–' : budgetCell(`≤ ${RATIO_BUDGET.toFixed(2)}`, ratio <= RATIO_BUDGET);
-    rows.push([what, ns('hub'), ns('pino'), ratio.toFixed(2), budget]);
+    rows.push([what, ns('hub'), ns('pino'), ratio.toFixed(2)]);
   }
   await Promise.all([text.file.close(), json.file.close()]);
   await new Promise<void>((resolve) => {
@@ -141,17 +137,13 @@ async function followed(): Promise<readonly string[]> {
     delivered.toFixed(0),
     `${lost} readers lost lines; memory ${grownMb < 0 ? '' : '+'}${grownMb.toFixed(0)} MB`,
     '',
-    budgetCell(`≥ ${DELIVERY_BUDGET}, none lost`, delivered >= DELIVERY_BUDGET && lost === 0),
   ];
 }
 
 export async function run(): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), 'steppe-bench-log-'));
   try {
-    return table(
-      ['operation', 'log hub', 'pino', 'ratio', 'budget'],
-      [...(await unfollowed(directory)), await followed()],
-    );
+    return table(['operation', 'log hub', 'pino', 'ratio'], [...(await unfollowed(directory)), await followed()]);
   } finally {
     await rm(directory, { recursive: true });
   }

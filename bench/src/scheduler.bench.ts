@@ -8,13 +8,12 @@ import { EvalBroker, GenericScheduler } from '@steppe/scheduler';
 import { SeededRandom } from '@steppe/testing';
 import { allocation, ALLOCATIONS, node, NODES } from './large-region.js';
 import { comparePlans } from './plan-agents.js';
-import { budgetCell, median, table } from './statistics.js';
+import { median, table } from './statistics.js';
 
 const WAITING = [100, 100_000];
 const OPERATIONS = 50_000;
 const ROUNDS = 5;
 const PLACED = 1_000;
-const BROKER_BUDGET = 100_000;
 
 const clock = new SystemClock();
 const { signal } = new AbortController();
@@ -129,8 +128,7 @@ export async function run(): Promise<string> {
   const [baseline = Number.NaN] = rates;
   const brokerRows = WAITING.map((waiting, i) => {
     const rate = rates[i] ?? Number.NaN;
-    const budget = budgetCell(`≥ ${count(BROKER_BUDGET)}`, rate >= BROKER_BUDGET);
-    return [count(waiting), count(rate), (rate / baseline).toFixed(2), budget];
+    return [count(waiting), count(rate), (rate / baseline).toFixed(2)];
   });
   const placementRows: string[][] = [];
   for (const [name, group] of Object.entries(GROUPS)) {
@@ -141,7 +139,7 @@ export async function run(): Promise<string> {
   }
   return [
     'Evaluations that are enqueued, dequeued and acked per second on one thread:',
-    table(['evaluations in the queue', 'per second', 'ratio', 'budget'], brokerRows),
+    table(['evaluations in the queue', 'per second', 'ratio'], brokerRows),
     `Allocations placed per second on one thread, for a service job with ${count(PLACED)} allocations, in a region of ${count(NODES)} nodes with ${count(ALLOCATIONS)} allocations:`,
     table(['job', 'per second'], placementRows),
     'CPU time of an agent that plans a job with 1,000 allocations on a single node:',

@@ -1,90 +1,73 @@
-// Measures the time from the start of the process until it is healthy, compared with a bare Node.js process, and the idle memory.
+// Measures the start and the idle memory of a development agent, and the time of a command, compared with Nomad.
+import { programOnPath, removeDirectory } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { programOnPath } from '@steppe/testing';
-import { MAIN, startAgent } from './agent-process.js';
-import { budgetCell, median, table } from './statistics.js';
+import { mkdtempSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { MAIN } from './agent-process.js';
+import type { Product } from './compared-agents.js';
+import { hasNomad, NO_NOMAD, startComparedAgent } from './compared-agents.js';
+import type { ComparedValue } from './comparison-table.js';
+import { comparisonTable } from './comparison-table.js';
+import { median } from './statistics.js';
 
 const ROUNDS = 5;
-const START_BUDGET_MS = 1_000;
-const MEMORY_BUDGET_MB = 100;
 /** Wait before the memory is measured, so that start-up work has finished. */
 const REST_MS = 5_000;
 
-function bareNodeMs(): number {
+interface Sample {
+  readonly readyMs: number;
+  readonly residentMib: number;
+  readonly commandMs: number;
+}
+
+function commandMs(product: Product, address: string): number {
+  const args = ['node', 'status', `-address=${address}`];
   const begun = performance.now();
-  spawnSync(process.execPath, ['-e', '0']);
+  if (product === 'Steppe') spawnSync(process.execPath, [MAIN, ...args]);
+  else spawnSync(programOnPath('nomad') ?? '', args);
   return performance.now() - begun;
 }
 
-async function healthyAfterMs(): Promise<{ readonly ms: number; readonly residentMb: number }> {
+async function measure(product: Product): Promise<Sample> {
+  const folder = mkdtempSync(join(tmpdir(), 'steppe-start-'));
   const begun = performance.now();
-  const agent = await startAgent();
-  for (;;) {
-    const { status } = await fetch(`${agent.url}/v1/agent/health`);
-    if (status === 200) break;
+  const agent = await startComparedAgent(product, {
+    folder,
+    driver: 'raw_exec',
+    driverConfig: 'enabled = true',
+    isDev: true,
+  });
+  try {
+    const readyMs = performance.now() - begun;
+    await sleep(REST_MS);
+    const residentKib = /VmRSS:\s+(\d+) kB/.exec(readFileSync(`/proc/${agent.pid}/status`, 'utf8'))?.[1];
+    return { readyMs, residentMib: Number(residentKib) / 1024, commandMs: commandMs(product, agent.url) };
+  } finally {
+    await agent.stop();
+    removeDirectory(folder);
   }
-  const ms = performance.now() - begun;
-  await new Promise((resolve) => setTimeout(resolve, REST_MS));
-  const resident = /VmRSS:\s+(\d+) kB/.exec(readFileSync(`/proc/${agent.pid}/status`, 'utf8'))?.[1];
-  await agent.stop();
-  return { ms, residentMb: Number(resident) / 1024 };
 }
 
-const COMMAND = ['node', 'status'];
+const row = (name: string, key: keyof Sample, unit: string): ComparedValue<readonly Sample[]> => ({
+  name,
+  valueOf: (samples) => median(samples.map((sample) => sample[key])),
+  text: (value) => `${value.toFixed(0)} ${unit}`,
+});
 
-/** Time of a command that asks an agent, milliseconds. */
-function commandMs(program: string, args: readonly string[], address: string): number {
-  const begun = performance.now();
-  spawnSync(program, [...args, ...COMMAND, `-address=${address}`]);
-  return performance.now() - begun;
-}
-
-/** The row of `steppe node status`. */
-async function commandRow(bareMs: number): Promise<readonly string[]> {
-  const agent = await startAgent();
-  const nomad = programOnPath('nomad');
-  const [ours, theirs]: [number[], number[]] = [[], []];
-  for (let round = 0; round < ROUNDS * 2; round += 1) {
-    ours.push(commandMs(process.execPath, [MAIN], agent.url));
-    if (nomad !== undefined) theirs.push(commandMs(nomad, [], agent.url));
-  }
-  await agent.stop();
-  const ms = median(ours);
-  const peer = nomad === undefined ? '' : `; Nomad: ${median(theirs).toFixed(0)} ms`;
-  return [
-    `\`steppe ${COMMAND.join(' ')}\``,
-    `${ms.toFixed(0)} ms`,
-    '–',
-    `${(ms / bareMs).toFixed(1)} × \`node -e 0\`${peer}`,
-  ];
-}
+const VALUES: readonly ComparedValue<readonly Sample[]>[] = [
+  { ...row('time until the node of `agent -dev` is ready', 'readyMs', 'ms'), ratio: ['≤', 1] },
+  { ...row('idle resident memory', 'residentMib', 'MiB'), ratio: ['≤', 1] },
+  row('time of `node status`', 'commandMs', 'ms'),
+];
 
 export async function run(): Promise<string> {
-  const agents: Awaited<ReturnType<typeof healthyAfterMs>>[] = [];
-  const bare: number[] = [];
+  const [ours, theirs]: [Sample[], Sample[]] = [[], []];
   for (let round = 0; round < ROUNDS; round += 1) {
-    bare.push(bareNodeMs());
-    agents.push(await healthyAfterMs());
+    ours.push(await measure('Steppe'));
+    if (hasNomad) theirs.push(await measure('Nomad'));
   }
-  const ms = median(agents.map((sample) => sample.ms));
-  const resident = median(agents.map((sample) => sample.residentMb));
-  return table(
-    ['measurement', 'value', 'budget', 'baseline'],
-    [
-      [
-        'time until `steppe agent -dev` is healthy',
-        `${ms.toFixed(0)} ms`,
-        budgetCell(`< ${START_BUDGET_MS} ms`, ms < START_BUDGET_MS),
-        `${(ms / median(bare)).toFixed(1)} × \`node -e 0\` (${median(bare).toFixed(0)} ms)`,
-      ],
-      [
-        'idle resident memory',
-        `${resident.toFixed(0)} MB`,
-        budgetCell(`< ${MEMORY_BUDGET_MB} MB`, resident < MEMORY_BUDGET_MB),
-        '–',
-      ],
-      await commandRow(median(bare)),
-    ],
-  );
+  const note = hasNomad ? `Medians of ${ROUNDS} starts, with \`raw_exec\` as the only driver.` : NO_NOMAD;
+  return `${comparisonTable(VALUES, ours, hasNomad ? theirs : undefined)}\n\n${note}`;
 }

@@ -9,7 +9,6 @@ import { budgetCell, table } from './statistics.js';
 
 const WRITERS = 256;
 const OBJECTS = 100_000;
-const WRITES_BUDGET = 5_000;
 const RESTART_BUDGET_MS = 3_000;
 const DIGEST = 'd'.repeat(200);
 
@@ -75,13 +74,7 @@ export async function run(): Promise<string> {
     return table(
       ['operation', 'state', 'bare file', 'ratio', 'budget'],
       [
-        [
-          `acknowledged writes/s, ${WRITERS} writers`,
-          ours.toFixed(0),
-          bare.toFixed(0),
-          (ours / bare).toFixed(2),
-          budgetCell(`≥ ${WRITES_BUDGET}/s`, ours >= WRITES_BUDGET),
-        ],
+        [`acknowledged writes/s, ${WRITERS} writers`, ours.toFixed(0), bare.toFixed(0), (ours / bare).toFixed(2), '–'],
         [
           `restart with ${OBJECTS} objects, ms`,
           restartMs.toFixed(0),

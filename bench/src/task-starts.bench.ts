@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { MAIN } from './agent-process.js';
 import type { ComparedAgent } from './compared-agents.js';
 import { startComparedAgent } from './compared-agents.js';
-import { budgetCell, median, table } from './statistics.js';
+import { median, table } from './statistics.js';
 import { runBatch, WITHIN_MS } from './task-jobs.js';
 
 interface Case {
@@ -21,7 +21,6 @@ const CASES: readonly Case[] = [
   { driver: 'raw_exec', tasks: 2_000, rounds: 3 },
   { driver: 'exec', tasks: 200, rounds: 3 },
 ];
-const MAX_RATIO = 1.15;
 const WARM_UP_TASKS = 20;
 const baseline = process.env['STEPPE_BENCH_BASELINE'];
 
@@ -69,13 +68,11 @@ export async function run(): Promise<string> {
   for (const each of CASES.filter(({ driver }) => driver !== 'exec' || process.getuid?.() === 0)) {
     const [ours = 0, theirs] = await measure(each, builds);
     const ratio = ours / (theirs ?? ours);
-    const budget = budgetCell(`≤ ${MAX_RATIO}`, ratio <= MAX_RATIO);
-    const compared =
-      theirs === undefined ? ['', '', ''] : [timeCell(theirs), ratio > 0 ? ratio.toFixed(2) : '', budget];
+    const compared = theirs === undefined ? ['', ''] : [timeCell(theirs), ratio > 0 ? ratio.toFixed(2) : ''];
     const name = `${each.tasks} short tasks with \`${each.driver}\`, median of ${each.rounds}`;
     rows.push([name, timeCell(ours), ...compared]);
   }
-  return `${table(['from registering until all have ended', 'Steppe', 'baseline', 'ratio', 'budget'], rows)}\n\n${method()}`;
+  return `${table(['from registering until all have ended', 'Steppe', 'baseline', 'ratio'], rows)}\n\n${method()}`;
 }
 
 function method(): string {

@@ -141,8 +141,7 @@ const VALUES: readonly ComparedValue<Timings>[] = [
     name: `a job with ${TASKS} short tasks: tasks finished`,
     valueOf: ({ tasks }) => median(tasks.map(({ finishedPerSecond }) => finishedPerSecond)),
     text: perSecond,
-    ratio: ['≥', 1],
-    value: ['≥', 50],
+    ratio: ['≥', 5],
   },
   {
     name: `a job with ${TASKS} short tasks: CPU time per task`,
