@@ -1,25 +1,33 @@
 import { expect, test } from '@jest/globals';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { root, workspaceDirs } from '../workspace/workspace-dirs.js';
+import type { Document } from './documents.js';
+import { DOCUMENTS } from './documents.js';
 
-const SKIPPED = new Set(['node_modules', 'dist', '.git', '.cache', '.turbo']);
+const localLinks = ({ path, links }: Document) =>
+  links
+    .filter((link) => !/^[a-z]+:/.test(link))
+    .map((link) => {
+      const [file = '', anchor] = link.split('#');
+      return { link, anchor, target: file === '' ? path : join(dirname(path), file) };
+    });
 
-const documents = (directory: string): readonly string[] =>
-  readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
-    if (entry.isDirectory()) return SKIPPED.has(entry.name) ? [] : documents(join(directory, entry.name));
-    return entry.name.endsWith('.md') ? [join(directory, entry.name)] : [];
+test.each(DOCUMENTS)('every link in $path points to an existing file and heading', (document) => {
+  const broken = localLinks(document).filter(({ target, anchor }) => {
+    if (anchor === undefined) return !existsSync(join(root, target));
+    return DOCUMENTS.find(({ path }) => path === target)?.anchors.has(anchor) !== true;
   });
+  expect(broken.map(({ link }) => link)).toEqual([]);
+});
 
-test.each(documents(root).map((path) => [relative(root, path)]))(
-  'every link in %s points to an existing file',
-  (name) => {
-    const path = join(root, name);
-    const targets = [...readFileSync(path, 'utf8').matchAll(/\]\(([^)\s]+)\)/g)].map((match) => match[1] ?? '');
-    const local = targets.filter((target) => !/^(https?:|#)/.test(target)).map((target) => target.replace(/#.*/, ''));
-    expect(local.filter((target) => !existsSync(join(dirname(path), target)))).toEqual([]);
-  },
-);
+test('the index lists every page of the manual', () => {
+  const [index, ...pages] = DOCUMENTS.filter(({ path }) => path.startsWith('docs/')).toSorted(
+    (a, b) => Number(b.path === 'docs/README.md') - Number(a.path === 'docs/README.md'),
+  );
+  const listed = new Set(localLinks(index as Document).map(({ target }) => target));
+  expect(pages.map(({ path }) => path).filter((path) => !listed.has(path))).toEqual([]);
+});
 
 test('every package, app and example directory has a description', () => {
   const without = workspaceDirs.filter((directory) => !existsSync(join(root, directory, 'README.md')));
