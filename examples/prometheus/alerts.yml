@@ -1,0 +1,99 @@
+# Alerts for one region, with the job names of prometheus.yml.
+groups:
+  - name: steppe-servers
+    rules:
+      # Only the leader reports this metric.
+      - alert: SteppeNoLeader
+        expr: absent(nomad_nomad_autopilot_healthy)
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: No server reports that it is the leader.
+
+      - alert: SteppeQuorumAtRisk
+        expr: nomad_nomad_autopilot_failure_tolerance == 0 and nomad_raft_peers > 1
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: The region loses its quorum if one more server fails.
+
+      - alert: SteppeUnreadableState
+        expr: nomad_state_unreadable_rows > 0
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} cannot decode {{ $value }} rows of the state.'
+
+  - name: steppe-nodes
+    rules:
+      - alert: SteppeAgentDown
+        expr: up{job=~"steppe-servers|steppe-clients"} == 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: Prometheus cannot scrape {{ $labels.instance }}.
+
+      - alert: SteppeNodeDown
+        expr: count(up{job="steppe-clients"}) - max(nomad_nomad_heartbeat_active and nomad_nomad_autopilot_healthy) > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: The leader gets no heartbeats from {{ $value }} of the clients.
+
+      # Needs telemetry.publish_node_metrics.
+      - alert: SteppeNodeDiskFull
+        expr: nomad_client_host_disk_used_percent > 90
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.disk }} of {{ $labels.instance }} is more than 90% full.'
+
+  - name: steppe-jobs
+    rules:
+      - alert: SteppeEvaluationsBlocked
+        expr: max(nomad_nomad_blocked_evals_total_blocked) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $value }} evaluations have allocations that no node can take.'
+
+      # The metric is a gauge that moves with the leader, so increase() does not apply. A new job is compared with 0.
+      - alert: SteppeAllocationsFailing
+        expr: |
+          max without (instance, host) (nomad_nomad_job_summary_failed)
+          > (
+            max without (instance, host) (nomad_nomad_job_summary_failed offset 15m)
+            or 0 * max without (instance, host) (nomad_nomad_job_summary_failed)
+          )
+        labels: { severity: warning }
+        annotations:
+          summary: Allocations of {{ $labels.namespace }}/{{ $labels.exported_job }} failed in the last 15 minutes.
+
+  # These need the blackbox exporter.
+  - name: steppe-health
+    rules:
+      - alert: SteppeAgentUnhealthy
+        expr: probe_http_status_code{job="steppe-health"} == 500
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} is unhealthy. Its /v1/agent/health says why.'
+
+      - alert: SteppeEtcdNearlyFull
+        expr: probe_failed_due_to_regex{job="steppe-health"} == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The etcd of {{ $labels.instance }} uses more than 80% of its quota.
+
+      - alert: SteppeCertificateExpiring
+        expr: probe_ssl_last_chain_expiry_timestamp_seconds{job="steppe-health"} - time() < 30 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: The certificate of {{ $labels.instance }}, or its CA, expires in {{ $value | humanizeDuration }}.
+
+      - alert: SteppeProbesDown
+        expr: max(up{job="steppe-health"}) == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The blackbox exporter is down, so health, certificates and etcd's quota are not watched.

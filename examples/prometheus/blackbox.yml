@@ -1,0 +1,21 @@
+# Modules of the Prometheus blackbox exporter for /v1/agent/health.
+modules:
+  steppe_server:
+    prober: http
+    http:
+      # A server reports this with status 200, because it still accepts writes.
+      fail_if_body_matches_regexp: ['etcd is nearly full']
+      tls_config:
+        ca_file: /etc/prometheus/nomad-agent-ca.pem
+        cert_file: /etc/prometheus/global-cli-nomad.pem
+        key_file: /etc/prometheus/global-cli-nomad-key.pem
+        server_name: server.global.nomad
+
+  steppe_client:
+    prober: http
+    http:
+      tls_config:
+        ca_file: /etc/prometheus/nomad-agent-ca.pem
+        cert_file: /etc/prometheus/global-cli-nomad.pem
+        key_file: /etc/prometheus/global-cli-nomad-key.pem
+        server_name: client.global.nomad
