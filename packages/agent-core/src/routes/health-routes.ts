@@ -21,7 +21,9 @@ export class HealthRoutes implements HttpRouteContribution {
         methods: ['GET'],
         summary: 'Check the health of the enabled roles: 200 if all are healthy, else 500.',
         describes: {
-          query: { type: { ...listOf(oneOf('client', 'server')), description: 'Default: the enabled roles.' } },
+          query: {
+            type: { ...listOf(oneOf('client', 'server')), description: 'Role to check. Default: the enabled roles.' },
+          },
           reply: AGENT_HEALTH,
         },
         commonParameters: true,

@@ -23,7 +23,7 @@ export class PprofRoutes implements HttpRouteContribution {
           path: { '*': oneOf('cmdline', 'profile', 'trace', ...profiler.names) },
           query: {
             ...PROFILE_QUERY,
-            format: { ...oneOf(...PROFILE_FORMATS), description: 'Default: `pprof`.' },
+            format: { ...oneOf(...PROFILE_FORMATS), description: 'File format. Default: `pprof`.' },
             since: {
               ...TEXT,
               description: 'Returns the recorded CPU profile of this period, such as `5m`, instead of a new one.',

@@ -32,7 +32,9 @@ export class ServersRoutes implements HttpRouteContribution {
         path: '/v1/agent/servers',
         methods: ['PUT', 'POST'],
         summary: 'Replace the servers that this client uses with the given ones that answer.',
-        describes: { query: { address: { ...listOf(TEXT), isRequired: true } } },
+        describes: {
+          query: { address: { ...listOf(TEXT), isRequired: true, description: 'RPC address of a server.' } },
+        },
         role: CLIENT_ROLE,
         acl: AGENT_WRITE,
         // Nomad: a missing address is reported before the token is checked.

@@ -211,8 +211,9 @@ export interface AgentHealthResponse {
 }
 
 export interface AgentLogLevelRequest {
-  /** Default: the level of the agent applies again. */ Level?: 'trace' | 'debug' | 'info' | 'warn' | 'error' | 'off';
-  /** Default: all loggers. */
+  /** New level. Without it, the level of the agent applies again. */
+  Level?: 'trace' | 'debug' | 'info' | 'warn' | 'error' | 'off';
+  /** Name of the logger. Default: all loggers. */
   Logger?: string;
   /** How long the level applies, up to `24h`. Default: `10m`. */
   TTL?: string;
@@ -238,7 +239,8 @@ export interface AgentMember {
 }
 
 export interface AgentSchedulerWorkerConfigRequest {
-  enabled_schedulers: readonly string[];
+  /** Job types that the workers schedule. Must include `_core`. */ enabled_schedulers: readonly string[];
+  /** Number of workers, up to the number of CPUs. Default: 0. */
   num_schedulers?: number;
 }
 
@@ -1645,7 +1647,7 @@ export interface JoinResponse {
 }
 
 export interface KeyringRequest {
-  Key?: string;
+  /** A key of 16, 24 or 32 bytes, in base64. */ Key?: string;
 }
 
 export interface KeyringResponse {
@@ -3216,7 +3218,7 @@ export interface Paths {
           | 'heap'
           | 'mutex'
           | 'threadcreate';
-        /** Duration of a profile or trace. */
+        /** Duration of a CPU profile or trace. */
         seconds?: number;
         /** Returns text instead of a file, unless it is 0. */
         debug?: number;
@@ -3537,7 +3539,7 @@ export interface Paths {
     /** Mark a failed member as left, or remove it from the pool. */
     put: {
       parameters: {
-        node: string;
+        /** Name of the member, such as `server-2.global`. */ node: string;
         /** Whether to remove the member. */
         prune?: boolean;
       };
@@ -3556,7 +3558,7 @@ export interface Paths {
     /** Check the health of the enabled roles: 200 if all are healthy, else 500. */
     get: {
       parameters: {
-        /** Default: the enabled roles. */ type?: readonly ('client' | 'server')[];
+        /** Role to check. Default: the enabled roles. */ type?: readonly ('client' | 'server')[];
         /** Region that answers. Default: that of the agent. */
         region?: string;
         /** Whether any server may answer, not only the leader. */
@@ -3584,7 +3586,12 @@ export interface Paths {
   };
   '/v1/agent/join': {
     /** Join the gossip pools at the given addresses. */
-    put: { parameters: { address: readonly string[] }; reply: JoinResponse };
+    put: {
+      parameters: {
+        /** Gossip address of a server. */ address: readonly string[];
+      };
+      reply: JoinResponse;
+    };
   };
   '/v1/agent/keyring/{rest}': {
     /** List, install, use or remove a gossip encryption key, or rotate to a new one. */
@@ -3651,7 +3658,7 @@ export interface Paths {
         plain?: boolean;
         /** Starts with past records: a duration such as `5m`, a time, or `seq:` and a number. */
         since?: string;
-        /** Maximum number of past records. */
+        /** Starts with this many past records, at most 100,000. */
         tail?: number;
         /** Whether to wait for new records. Default: `true`. */
         follow?: boolean;
@@ -3707,13 +3714,13 @@ export interface Paths {
     get: {
       parameters: {
         rest: 'cmdline' | 'profile' | 'trace' | 'allocs' | 'block' | 'goroutine' | 'heap' | 'mutex' | 'threadcreate';
-        /** Duration of a profile or trace. */
+        /** Duration of a CPU profile or trace. */
         seconds?: number;
         /** Returns text instead of a file, unless it is 0. */
         debug?: number;
         /** Collects garbage before a heap profile, unless it is 0. */
         gc?: number;
-        /** Default: `pprof`. */
+        /** File format. Default: `pprof`. */
         format?: 'pprof' | 'collapsed' | 'cpuprofile' | 'html' | 'speedscope';
         /** Returns the recorded CPU profile of this period, such as `5m`, instead of a new one. */
         since?: string;
@@ -3796,7 +3803,11 @@ export interface Paths {
     /** List the RPC addresses of the servers that this client uses. */
     get: { parameters: {}; reply: readonly string[] };
     /** Replace the servers that this client uses with the given ones that answer. */
-    put: { parameters: { address: readonly string[] } };
+    put: {
+      parameters: {
+        /** RPC address of a server. */ address: readonly string[];
+      };
+    };
   };
   '/v1/allocation/{id}': {
     /** Read an allocation with its job version. */

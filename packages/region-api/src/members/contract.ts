@@ -27,7 +27,10 @@ export const MEMBERS_API = defineResource({
       path: '/v1/agent/join',
       methods: ['PUT', 'POST'],
       summary: 'Join the gossip pools at the given addresses.',
-      describes: { query: { address: { ...listOf(TEXT), isRequired: true } }, reply: JOINED },
+      describes: {
+        query: { address: { ...listOf(TEXT), isRequired: true, description: 'Gossip address of a server.' } },
+        reply: JOINED,
+      },
       role: SERVER_ROLE,
       // Differs from Nomad: joining requires write permission, because a new server can control the whole cluster.
       acl: server.allowAnonymousJoin ? undefined : AGENT_WRITE,
@@ -43,7 +46,7 @@ export const MEMBERS_API = defineResource({
       summary: 'Mark a failed member as left, or remove it from the pool.',
       describes: {
         query: {
-          node: { ...TEXT, isRequired: true },
+          node: { ...TEXT, isRequired: true, description: 'Name of the member, such as `server-2.global`.' },
           prune: { ...FLAG, description: 'Whether to remove the member.' },
         },
       },

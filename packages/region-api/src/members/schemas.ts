@@ -40,5 +40,8 @@ export const KEYRING = named(
 );
 export const KEYRING_REQUEST = named(
   'KeyringRequest',
-  objectOf({}, { Key: { type: 'string', contentEncoding: 'base64' } }),
+  objectOf(
+    {},
+    { Key: { type: 'string', contentEncoding: 'base64', description: 'A key of 16, 24 or 32 bytes, in base64.' } },
+  ),
 );

@@ -35,7 +35,15 @@ export const WORKER_CONFIGURATION = named(
 );
 export const WORKER_CONFIGURATION_REQUEST = named(
   'AgentSchedulerWorkerConfigRequest',
-  objectOf({ enabled_schedulers: listOf(TEXT) }, { num_schedulers: INTEGER }),
+  objectOf(
+    {
+      enabled_schedulers: {
+        ...listOf(TEXT),
+        description: 'Job types that the workers schedule. Must include `_core`.',
+      },
+    },
+    { num_schedulers: { ...INTEGER, description: 'Number of workers, up to the number of CPUs. Default: 0.' } },
+  ),
 );
 
 export const CONFIGURATION = named(

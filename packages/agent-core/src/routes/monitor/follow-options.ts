@@ -24,7 +24,7 @@ const METACHARACTER = /[\\^$.|?*+()[\]{}]/;
 /** What {@link parseFollow} reads. */
 export const FOLLOW_QUERY = {
   since: { ...TEXT, description: 'Starts with past records: a duration such as `5m`, a time, or `seq:` and a number.' },
-  tail: { type: 'integer', minimum: 0, description: 'Maximum number of past records.' },
+  tail: { type: 'integer', minimum: 0, description: 'Starts with this many past records, at most 100,000.' },
   follow: { ...FLAG, description: 'Whether to wait for new records. Default: `true`.' },
   logger: { ...listOf(TEXT), description: 'Returns only records of these loggers, and of those below them.' },
   grep: { ...TEXT, description: 'Returns only lines that contain this string or match this regular expression.' },

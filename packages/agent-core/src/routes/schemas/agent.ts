@@ -68,8 +68,8 @@ export const LOG_LEVEL_REQUEST = named(
   objectOf(
     {},
     {
-      Level: { ...LOG_LEVEL, description: 'Default: the level of the agent applies again.' },
-      Logger: { type: 'string', description: 'Default: all loggers.' },
+      Level: { ...LOG_LEVEL, description: 'New level. Without it, the level of the agent applies again.' },
+      Logger: { type: 'string', description: 'Name of the logger. Default: all loggers.' },
       TTL: { type: 'string', description: 'How long the level applies, up to `24h`. Default: `10m`.' },
     },
   ),
