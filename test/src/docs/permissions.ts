@@ -1,9 +1,9 @@
 import type { AnyHttpRoute } from '@steppe/agent';
 import { permissionsOf } from '@steppe/agent';
 
-const methodsOf = ({ methods }: AnyHttpRoute): string => (methods === 'any' ? 'any' : methods.join(', '));
+export const methodsOf = ({ methods }: AnyHttpRoute): string => (methods === 'any' ? 'any' : methods.join(', '));
 
-const answeredBy = ({ answeredBy: rule, role }: AnyHttpRoute): string => {
+export const answeredBy = ({ answeredBy: rule, role }: AnyHttpRoute): string => {
   const texts = {
     'this-agent': 'the receiving agent',
     server: 'any server',

@@ -1,0 +1,112 @@
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import type { AnyHttpRoute } from '@steppe/agent';
+import { Secret } from '@steppe/domain';
+import { deriveClientKey } from '@steppe/rpc';
+import { eventually } from '@steppe/testing';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { TestAgent } from '../api/test-agent.js';
+import { secretOf, startServerAgent, startWorkerAgent } from '../api/test-agent.js';
+import { endpointTables } from './agent-api-tables.js';
+import { curlSamples } from './curl-samples.js';
+import { sampleMismatch } from './sample-mismatch.js';
+
+const FILE = new URL('../../../docs/reference/agent-api.md', import.meta.url);
+const GENERATED = /(?<=<!-- generated: (\S+) -->\n)[^]*?(?=<!-- end -->)/g;
+const PATIENCE_MS = 60_000;
+/** The gossip key in the samples. */
+const KEY = new Secret('cg8StVXbQJ0gPvMd9o7yrg==');
+
+const page = readFileSync(FILE, 'utf8');
+const samples = curlSamples(page);
+const directory = mkdtempSync(join(tmpdir(), 'steppe-agent-api-'));
+const agents: TestAgent[] = [];
+let routes: readonly AnyHttpRoute[];
+/** Variables and addresses in the samples, with their values in this test. */
+let values: Readonly<Record<string, string>>;
+
+beforeAll(async () => {
+  const server = await startServer('server-1', 'global');
+  const south = await startServer('server-2', 'south');
+  const rpcAddress = `127.0.0.1:${(await memberOf(server)).Tags.port}`;
+  const client = await startWorkerAgent({
+    tokens: {},
+    environment: { DB_PASSWORD: 'secret', LANG: 'C.UTF-8' },
+    settings: { client: { servers: [rpcAddress], key: deriveClientKey(KEY) } },
+  });
+  agents.push(client);
+  const nodeId = await eventually(PATIENCE_MS, async () => {
+    const [node] = (await server.request('/v1/nodes', { token: 'root' })).json() as { readonly ID: string }[];
+    if (node === undefined) throw new Error('the client has not registered');
+    return node.ID;
+  });
+  routes = server.agent.routes.filter(({ path }) => path.startsWith('/v1/agent/'));
+  values = {
+    $SERVER: server.url,
+    $CLIENT: client.url,
+    $NODE_ID: nodeId,
+    $AUTH: `X-Nomad-Token: ${secretOf('root')}`,
+    '10.0.0.11:4647': rpcAddress,
+    '10.0.1.11:4648': `127.0.0.1:${(await memberOf(south)).Port}`,
+  };
+});
+
+afterAll(async () => {
+  for (const agent of agents.toReversed()) await agent.stop();
+  rmSync(directory, { recursive: true });
+});
+
+/** `UPDATE_DOCS=1` writes the tables instead of comparing them. */
+test('the page has the methods, permissions and parameters of every route', () => {
+  const documented = [...page.matchAll(GENERATED)].map(([, path]) => path);
+  expect(new Set(documented)).toEqual(new Set(routes.map(({ path }) => path)));
+  const current = page.replaceAll(GENERATED, (_, path) => endpointTables(routes.filter((each) => each.path === path)));
+  if (process.env['UPDATE_DOCS'] === '1') writeFileSync(FILE, current);
+  else expect(page).toBe(current);
+});
+
+test('every route has a sample of a successful request', () => {
+  const hasSample = ({ path, methods }: AnyHttpRoute): boolean =>
+    samples.some(
+      ({ url, method, response }) =>
+        response.status === 200 &&
+        new RegExp(`^\\$\\w+${path.replace('*', '\\w+')}(?:\\?|$)`).test(url) &&
+        (methods === 'any' || methods.some((each) => each === method)),
+    );
+  expect(routes.filter((route) => !hasSample(route)).map(({ path }) => path)).toEqual([]);
+});
+
+// The samples run in the order of the page. Each can be repeated until the agents are ready for it.
+test.each(samples.map((sample) => [sample.command, sample] as const))('%s', async (_, sample) => {
+  const { method, body = null, response: shown } = sample;
+  const url = expand(sample.url);
+  // An address that was not replaced would be contacted.
+  expect(url).not.toMatch(/[/=]10\./);
+  const headers = sample.headers.map((line) => expand(line).split(': ') as [string, string]);
+  await eventually(PATIENCE_MS, async () => {
+    const real = await fetch(url, { method, headers, body });
+    const text = await real.text();
+    expect({ status: real.status, text }).toMatchObject({ status: shown.status });
+    const names = shown.headers.map((line) => line.replace(/: .*/, ''));
+    expect(names.map((name) => `${name}: ${real.headers.get(name)}`)).toEqual(shown.headers);
+    if (shown.status !== 200) expect(text).toBe(shown.body);
+    else if (!sample.command.includes(' -o ')) expect(sampleMismatch(shown.body, text)).toBeUndefined();
+  });
+});
+
+const expand = (text: string): string =>
+  Object.entries(values).reduce((result, [name, value]) => result.replaceAll(name, value), text);
+
+async function startServer(name: string, region: string): Promise<TestAgent> {
+  const server = { encrypt: KEY, gossipProfile: 'local', numSchedulers: 1 };
+  const logFile = join(directory, `${name}.log`);
+  const agent = await startServerAgent({ tokens: {}, settings: { name, region, logFile, server } });
+  agents.push(agent);
+  return agent;
+}
+
+async function memberOf(server: TestAgent): Promise<{ Port: number; Tags: { port: string } }> {
+  const { member } = (await server.request('/v1/agent/self', { token: 'root' })).json();
+  return member;
+}
