@@ -293,6 +293,9 @@ importers:
       '@steppe/domain':
         specifier: workspace:*
         version: link:../../packages/domain
+      '@steppe/etcd-members':
+        specifier: workspace:*
+        version: link:../../packages/etcd-members
       '@steppe/log-stream':
         specifier: workspace:*
         version: link:../../packages/log-stream

@@ -8,6 +8,7 @@ export async function bundleProgram(main: string, folder: string): Promise<void>
       // The agent looks for these names next to its own file.
       'scheduler-thread': '@steppe/region/programs/scheduler-thread',
       'parser-thread': '@steppe/region/programs/parser-thread',
+      'etcd-keeper': '@steppe/etcd-members/programs/etcd-keeper',
       'task-supervisor': '@steppe/client/programs/task-supervisor',
       'node-task': '@steppe/client/programs/node-task',
       'thread-task': '@steppe/client/programs/thread-task',
