@@ -1,17 +1,14 @@
-import {
-  encodeJson,
-  formatGoDuration,
-  parseByteSize,
-  parseGoDuration,
-  redactUrlCredentials,
-  Secret,
-} from '@steppe/domain';
+import { canonicalJob, diffJobs, jobProblems, parseJobFile, parseJobHcl } from '@steppe/domain';
 
-console.log(formatGoDuration(parseGoDuration('1h30m') * 2n), parseByteSize('2M'));
+const text = `job "web" {
+  group "app" {
+    count = 2
+    task "server" { driver = "node" }
+  }
+}`;
+const read = (source: string) => canonicalJob(parseJobHcl(source), { region: 'global', priority: 50 });
 
-const token = new Secret('hunter2');
-console.log(String(token), JSON.stringify({ token }), token.reveal().length);
-console.log(redactUrlCredentials('postgres://app:hunter2@db/orders'));
-
-// Keys in byte order, integers of any size, bytes as base64: the JSON of the API.
-console.log(encodeJson({ Name: 'srv-a', Index: 2n ** 63n, Key: new Uint8Array([1, 2, 3]), Addr: null }));
+console.log(jobProblems(read(text), { maxPriority: 100 }));
+console.log(jobProblems(read(text), { maxPriority: 100, maxCount: 1 }));
+console.log(diffJobs(read(text), read(text.replace('2', '3'))).TaskGroups?.[0]?.Fields);
+console.log(parseJobFile(text.replace('count', 'cuont'), { name: 'web.hcl' }).error);

@@ -29,7 +29,7 @@ console.log('joined', (await birch.join([{ host: address, port }])).joined);
 console.log(birch.members().map(({ name, status, tags }) => ({ name, status, ...tags })));
 
 const { responses } = await birch.query('temperature', Buffer.from(''), {
-  timeoutMs: 500,
+  timeoutMs: 2_000,
   filters: [{ type: 'node', names: ['alder'] }],
 }).done;
 console.log([...responses].map(([name, payload]) => `${name}: ${Buffer.from(payload).toString()}`));

@@ -1,16 +1,26 @@
 import { expect, test } from '@jest/globals';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root, workspaceDirs } from '../workspace/workspace-dirs.js';
+import { root } from '../workspace/workspace-dirs.js';
+import { README_EXAMPLES } from './readme-examples.js';
 
-const readmes = workspaceDirs.filter(
-  (directory) => directory.startsWith('packages') && directory !== 'packages/testing',
+const ALL = './tarballs/*.tgz';
+
+/** A package and all packages of Steppe that it needs. npm would look for a missing one in the registry. */
+function withDependencies(name: string): readonly string[] {
+  const manifest = readFileSync(join(root, 'packages', name, 'package.json'), 'utf8');
+  const { dependencies = {} } = JSON.parse(manifest) as { readonly dependencies?: object };
+  const ours = Object.keys(dependencies).filter((dependency) => dependency.startsWith('@steppe/'));
+  return [name, ...ours.flatMap((dependency) => withDependencies(dependency.slice('@steppe/'.length)))];
+}
+
+test.each(README_EXAMPLES.filter(({ name }) => name !== 'testing'))(
+  'the README of $name installs the tarballs that its example needs',
+  ({ name, installs, imports, program }) => {
+    // Programs that need most packages run an agent, and therefore the container.
+    if (installs.includes(ALL)) return expect(installs).toEqual([ALL, 'inversify']);
+    const needed = [...new Set([name, ...imports].flatMap(withDependencies))].toSorted();
+    expect(installs).toEqual([`./tarballs/steppe-${needed.length === 1 ? name : `{${needed.join(',')}}`}-0.*.tgz`]);
+    expect(program).not.toContain('inversify');
+  },
 );
-
-test.each(readmes)('the README of %s says which packages its example needs', (directory) => {
-  const readme = readFileSync(join(root, directory, 'README.md'), 'utf8');
-  const installed = /\$ npm install (.+)/.exec(readme)?.[1]?.split(' ');
-  const example = /## Smallest example[^]*?```ts\n([^]*?)```/.exec(readme)?.[1] ?? '';
-  const imported = [...example.matchAll(/from '(@steppe\/[\w-]+|inversify)/g)].map((match) => match[1]);
-  expect(new Set(installed)).toEqual(new Set(imported));
-});

@@ -1,0 +1,64 @@
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { ownLoopbackHost, Program, programOnPath, removeDirectory, skipUnless } from '@steppe/testing';
+import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { root } from '../workspace/workspace-dirs.js';
+import type { ReadmeExample } from './readme-examples.js';
+import { README_EXAMPLES } from './readme-examples.js';
+
+const TIMEOUT_MS = 180_000;
+const COMPILER_OPTIONS = { strict: true, skipLibCheck: true, target: 'ES2023', module: 'NodeNext', types: ['node'] };
+
+const project = mkdtempSync(join(tmpdir(), 'steppe-readmes-'));
+const programs: Program[] = [];
+let compiler: Program;
+
+/** Replaces times, which differ between runs. */
+const withoutTimes = (text: string): string => text.replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, 'TIME');
+
+beforeAll(async () => {
+  mkdirSync(join(project, 'node_modules/@steppe'), { recursive: true });
+  for (const name of ['inversify', '@types']) {
+    symlinkSync(join(root, 'node_modules', name), join(project, 'node_modules', name));
+  }
+  for (const { name, directory, program } of README_EXAMPLES) {
+    symlinkSync(join(root, directory), join(project, 'node_modules/@steppe', name));
+    // The only example with a fixed port.
+    const source = name === 'etcd-members' ? program.replaceAll('127.0.0.1', ownLoopbackHost()) : program;
+    writeFileSync(join(project, `${name}.mts`), source);
+  }
+  writeFileSync(join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions: COMPILER_OPTIONS }));
+  compiler = new Program(join(root, 'node_modules/.bin/tsc'), ['-p', project], { runner: [] });
+  programs.push(compiler);
+  await compiler.exit;
+}, TIMEOUT_MS);
+
+afterAll(() => {
+  for (const program of programs) program.kill('SIGKILL');
+  removeDirectory(project);
+});
+
+async function expectOutput({ name, output }: ReadmeExample): Promise<void> {
+  // No example may reach the container engine of the machine.
+  const environment = { DOCKER_HOST: `unix://${project}/no-engine.sock`, FORCE_COLOR: undefined };
+  const program = new Program(`${name}.mjs`, [], { cwd: project, environment });
+  programs.push(program);
+  expect([await program.exit, program.stderr]).toEqual([0, '']);
+  expect(output).not.toBe('');
+  expect(withoutTimes(program.stdout)).toBe(withoutTimes(output));
+}
+
+test('the examples of all READMEs compile in strict mode', async () => {
+  expect([await compiler.exit, compiler.output]).toEqual([0, '']);
+});
+
+// The example of `api` needs an agent, so interop/api-client runs it.
+for (const example of README_EXAMPLES.filter(({ name }) => name !== 'api')) {
+  const canRun = example.name !== 'etcd-members' || programOnPath('etcd') !== undefined;
+  skipUnless(test, canRun, 'etcd is not installed')(
+    `the example of ${example.name} prints what its README shows`,
+    () => expectOutput(example),
+    TIMEOUT_MS,
+  );
+}
