@@ -3,6 +3,17 @@ import { consulSettings } from '../schema/consul-settings.js';
 import type { LoadSetting } from '../testing/load.js';
 import { load, loadText } from '../testing/load.js';
 
+test('zero turns off backups, compaction and the limit on counts', () => {
+  const { server } = loadText(`server {
+    job_max_count = 0
+    state {
+      backups { interval = "0s" }
+      etcd { compact_after = "0s" }
+    }
+  }`).config;
+  expect([server.state.backups.intervalMs, server.state.etcd.compactAfterMs, server.jobMaxCount]).toEqual([0, 0, 0]);
+});
+
 describe('defaults', () => {
   test.each([
     ['name', ''],

@@ -50,7 +50,7 @@ const state = {
   /** Its content encrypts the region's root keys in the state. */
   secret_file: string(),
   /** Snapshots that every server saves below its data directory. */
-  backups: block({ interval: duration('1h'), keep: int(3, { min: 1 }) }),
+  backups: block({ interval: duration('1h', { zeroCounts: true }), keep: int(3, { min: 1 }) }),
   etcd: block({
     /** Addresses of an external etcd. Without them, each server runs an etcd member itself. */
     addresses: strings('replace'),
@@ -69,7 +69,7 @@ const state = {
     key_file: string(),
     lease_ttl: duration('4s'),
     /** How much history watches can replay; 0 leaves compaction to etcd. */
-    compact_after: duration('1m'),
+    compact_after: duration('1m', { zeroCounts: true }),
     /** The value of etcd's `--quota-backend-bytes`. */
     quota: size('2GiB'),
   }),
@@ -121,7 +121,7 @@ const server = {
   ),
   job_default_priority: int(50, { min: 1, max: 32_766, nullByDefault: true }),
   job_max_priority: int(100, { min: 100, max: 32_766, nullByDefault: true }),
-  job_max_count: int(50_000, { nullByDefault: true }),
+  job_max_count: int(50_000, { nullByDefault: true, zeroCounts: true }),
   job_max_source_size: size('1M'),
   job_tracked_versions: int(6),
   deploy_query_rate_limit: int(100, { ...FRACTIONAL, wire: 'DeploymentQueryRateLimit' }),
