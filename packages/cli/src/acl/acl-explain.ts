@@ -28,7 +28,7 @@ type ExplainedCheck = ACLExplanation['Checks'][number];
 export const aclExplain = defineCommand({
   flags: FLAGS,
   takes: '[<check> [<argument>...]]',
-  help: 'Explains why a token, a role or policies allow or deny an operation: which rule decides, and what would change the result.',
+  help: 'Explains why a token, a role or policies allow or deny an operation: which rule decides, and what would change the result. Exits with 2 if it is denied.',
   run: async ({ flags, args, io }) => {
     if (flags.batch === true) {
       if (args.length > 0) throw new UsageError('-batch takes no arguments');

@@ -42,7 +42,7 @@ const SIGNAL_FLAGS = {
 export const allocSignal = defineCommand({
   flags: SIGNAL_FLAGS,
   takes: '<allocation id or prefix> [<task>]',
-  help: 'Sends a signal to the running tasks of an allocation, or to one of them.',
+  help: 'Sends a signal to the running tasks of an allocation, or to one of them. A task in a thread accepts only signals that end it.',
   run: async (invocation) => {
     const Signal = invocation.flags.s ?? 'SIGKILL';
     const { client, alloc, task } = await selectTask(invocation);

@@ -14,7 +14,7 @@ const MODE = 0o660;
 const FLAGS = {
   ...CLIENT_FLAGS,
   short: { kind: 'bool', usage: 'write an example without comments' },
-  connect: { kind: 'bool', usage: 'write an example with a service mesh' },
+  connect: { kind: 'bool', usage: 'write an example with a service mesh, which Steppe cannot run' },
   template: { kind: 'string', usage: `write the template of this name, from the variable ${TEMPLATES}NAME` },
   'list-templates': { kind: 'bool', usage: 'print the names of all templates' },
 } as const satisfies FlagTable;

@@ -41,7 +41,7 @@ export const JOB_FILE_FLAGS = {
     usage: 'file with values of variables; may be repeated, later files take precedence',
   },
   'hcl2-strict': { kind: 'bool', usage: 'reject values for undeclared variables; default true' },
-  'vault-namespace': { kind: 'string', usage: 'Vault namespace of the job' },
+  'vault-namespace': { kind: 'string', usage: 'Vault namespace to store in the job; Steppe does not use it' },
 } as const satisfies FlagTable;
 
 interface ReadOptions {

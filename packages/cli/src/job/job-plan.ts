@@ -20,7 +20,7 @@ const FLAGS = {
   diff: { kind: 'bool', usage: 'show the differences from the registered job; default true' },
   'json-output': { kind: 'bool', usage: 'print the plan as JSON' },
   t: { kind: 'string', usage: 'format the plan with a Go template' },
-  'policy-override': { kind: 'bool', usage: 'plan as if soft-mandatory policies were overridden' },
+  'policy-override': { kind: 'bool', usage: 'no effect' },
   verbose: {
     kind: 'bool',
     usage: 'show the content of added and removed parts, and the changes of each group by kind',

@@ -24,8 +24,8 @@ const FLAGS = {
   'eval-priority': { kind: 'int', usage: 'priority of the evaluation; default the job’s' },
   'preserve-counts': { kind: 'bool', usage: 'keep the current counts of the groups' },
   'preserve-resources': { kind: 'bool', usage: 'keep the current resources of the tasks' },
-  'policy-override': { kind: 'bool', usage: 'override soft-mandatory policies' },
-  'consul-namespace': { kind: 'string', usage: 'Consul namespace of the job' },
+  'policy-override': { kind: 'bool', usage: 'no effect' },
+  'consul-namespace': { kind: 'string', usage: 'Consul namespace of the job; Steppe supports only default' },
   ...UI_FLAG,
 } as const satisfies FlagTable;
 

@@ -21,7 +21,7 @@ interface GroupEvent extends ScalingEvent {
 export const jobScalingEvents = defineCommand({
   flags: FLAGS,
   takes: '<job>',
-  help: 'Lists the scaling events of a job, newest first.',
+  help: 'Lists the last 20 scaling events of each group of a job, newest first.',
   run: async ({ flags, args, io }) => {
     const client = clientOf({ flags, io });
     const job = await findJob(client, requireJobId(args));

@@ -12,7 +12,7 @@ const FLAGS = {
   ...CLIENT_FLAGS,
   ...MONITOR_FLAGS,
   purge: { kind: 'bool', usage: 'delete the job' },
-  global: { kind: 'bool', usage: 'stop a multi-region job in all its regions' },
+  global: { kind: 'bool', usage: 'no effect' },
   'no-shutdown-delay': { kind: 'bool', usage: 'skip the shutdown delays of groups and tasks' },
   'eval-priority': { kind: 'int', usage: 'priority of the evaluation; default the job’s' },
   yes: { kind: 'bool', usage: 'do not ask for confirmation when a job is given by a prefix' },

@@ -18,7 +18,7 @@ const FLAGS = {
 export const nodeMetaRead = defineCommand({
   flags: FLAGS,
   takes: '',
-  help: 'Shows the metadata of a node, both static and dynamic.',
+  help: 'Shows the metadata of a node.',
   run: async ({ flags, io }) => {
     const client = clientOf({ flags, io });
     const id = await nodeIdOf(client, flags['node-id'] ?? '');

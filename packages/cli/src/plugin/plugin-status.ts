@@ -20,7 +20,7 @@ const field = (plugin: unknown, name: string): string => String(jsonField(plugin
 export const pluginStatus = defineCommand({
   flags: FLAGS,
   takes: '[<plugin>]',
-  help: 'Lists CSI plugins, or shows one.',
+  help: 'Lists CSI plugins, or shows one. Steppe has none.',
   run: async ({ flags, args, io }) => {
     const [prefix = ''] = args;
     if (flags.type !== undefined && flags.type !== 'csi') {

@@ -48,7 +48,7 @@ export const varLock = defineCommand({
       value: 'duration',
       usage: 'time between attempts to acquire the lock; default 1.1 times the TTL',
     },
-    shell: { kind: 'bool', usage: 'run the command in the shell that SHELL names; default true' },
+    shell: { kind: 'bool', usage: 'join the arguments and run them in the shell that SHELL names; default true' },
     verbose: { kind: 'bool', usage: 'log progress to standard error' },
   },
   takes: '<variable path, or @<specification>> <command>...',

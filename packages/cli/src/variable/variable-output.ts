@@ -10,7 +10,7 @@ export const VARIABLE_OUTPUT_FLAGS = {
   out: {
     kind: 'string',
     oneOf: ['go-template', 'hcl', 'json', 'none', 'table'],
-    usage: 'format of the output; default: a table in a terminal, otherwise json',
+    usage: 'format of the output, such as table, json or go-template; default: a table in a terminal, otherwise json',
   },
   template: { kind: 'string', usage: 'Go template for -out=go-template' },
 } as const satisfies FlagTable;

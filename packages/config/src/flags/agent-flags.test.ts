@@ -1,6 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
 import { load } from '../testing/load.js';
-import { AGENT_FLAGS, parseAgentFlags } from './agent-flags.js';
+import { ignoredSettings } from '../validate/ignored-settings.js';
+import { AGENT_FLAGS, flagsLayer, parseAgentFlags } from './agent-flags.js';
+
+test.each(Object.entries(AGENT_FLAGS))('the help of -%s says whether it has no effect', (name, { kind, usage }) => {
+  const given = kind === 'strings' ? ['a=b'] : { bool: true, int: 3, string: '1s' }[kind];
+  const isIgnored = ignoredSettings(flagsLayer({ [name]: given })).length > 0;
+  expect(usage === 'no effect').toBe(isIgnored);
+});
 
 describe('flags accept the syntax of Go programs', () => {
   test.each([

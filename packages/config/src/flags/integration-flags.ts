@@ -29,18 +29,18 @@ const CONSUL_FLAGS = {
 
 /** Flags for Vault, which set the keys of the same names in the block `vault`. */
 const VAULT_FLAGS = {
-  'vault-address': { kind: 'string', usage: 'address of Vault' },
+  'vault-address': { kind: 'string', usage: 'no effect' },
   'vault-allow-unauthenticated': { kind: 'bool', usage: 'no effect' },
-  'vault-ca-file': { kind: 'string', value: 'file', usage: 'PEM file of the CA that signed Vault’s certificate' },
-  'vault-ca-path': { kind: 'string', value: 'directory', usage: 'directory of PEM files of CAs' },
-  'vault-cert-file': { kind: 'string', value: 'file', usage: 'PEM file of the certificate for Vault' },
+  'vault-ca-file': { kind: 'string', value: 'file', usage: 'no effect' },
+  'vault-ca-path': { kind: 'string', value: 'directory', usage: 'no effect' },
+  'vault-cert-file': { kind: 'string', value: 'file', usage: 'no effect' },
   'vault-create-from-role': { kind: 'string', usage: 'no effect' },
-  'vault-enabled': { kind: 'bool', usage: 'use Vault' },
-  'vault-key-file': { kind: 'string', value: 'file', usage: 'PEM file of that certificate’s key' },
-  'vault-namespace': { kind: 'string', usage: 'namespace in Vault' },
-  'vault-tls-server-name': { kind: 'string', usage: 'server name expected in Vault’s certificate' },
-  'vault-tls-skip-verify': { kind: 'bool', usage: 'do not verify Vault’s certificate' },
-  'vault-token': { kind: 'string', usage: 'token for Vault' },
+  'vault-enabled': { kind: 'bool', usage: 'no effect' },
+  'vault-key-file': { kind: 'string', value: 'file', usage: 'no effect' },
+  'vault-namespace': { kind: 'string', usage: 'no effect' },
+  'vault-tls-server-name': { kind: 'string', usage: 'no effect' },
+  'vault-tls-skip-verify': { kind: 'bool', usage: 'no effect' },
+  'vault-token': { kind: 'string', usage: 'no effect' },
 } as const satisfies FlagTable;
 
 /** Flags for the integrations, Consul and Vault. */

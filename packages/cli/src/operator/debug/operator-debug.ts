@@ -52,7 +52,7 @@ export const operatorDebug = defineCommand({
     verbose: { kind: 'bool', usage: 'list failed captures' },
   },
   takes: '',
-  help: 'Captures logs, profiles and the state of a cluster in one archive, without secrets.',
+  help: 'Captures logs, profiles and the state of a cluster in one archive, without secrets. Exits with 2 if it cannot write.',
   run: async ({ flags, io }) => {
     const plan = planOf(flags);
     const client = clientOf({ flags, io });
