@@ -44,7 +44,7 @@ export function podmanDriver(
 }
 
 /** Translates the plugin's settings into those of the `docker` driver. */
-function readPodmanPlugin(config: unknown) {
+export function readPodmanPlugin(config: unknown) {
   const reader = new SettingsReader(blockOf(config));
   const socket = reader.text('socket_path');
   const timeout = reader.text('client_http_timeout');

@@ -1,0 +1,25 @@
+/** The environment variables that agents read, and their effects. */
+export const ENVIRONMENT: readonly (readonly [names: string, effect: string])[] = [
+  ['CONSUL_HTTP_ADDR CONSUL_HTTP_TOKEN', '`consul.address` and `consul.token`, unless a file or a flag sets them.'],
+  ['DOCKER_HOST DOCKER_API_VERSION', 'Address and API version of the engine, if `plugin "docker"` has no `endpoint`.'],
+  [
+    'DOCKER_TLS_VERIFY DOCKER_CERT_PATH',
+    'With both set, that engine is reached with `ca.pem`, `cert.pem` and `key.pem` of this directory.',
+  ],
+  ['CONTAINER_HOST', 'Address of Podman, if `plugin "podman"` has no `socket_path`.'],
+  ['HTTPS_PROXY NO_PROXY', 'HTTP proxy for connections to etcd, and the hosts that bypass it; loopback always does.'],
+  ['PATH', 'Where the agent looks for etcd, system tools and the commands of tasks.'],
+  ['HOME', 'Where artifact downloads look for `.netrc` and `.aws/credentials`.'],
+  [
+    'NETRC SSL_CERT_FILE AWS_REGION AWS_PROFILE AWS_SHARED_CREDENTIALS_FILE',
+    'Reach artifact downloads, like proxy variables and AWS keys, only if `client.artifact.set_environment_variables` names them.',
+  ],
+  [
+    'NOTIFY_SOCKET',
+    'Set by [systemd](../operating/systemd.md); the agent then reports when it is ready, reloading or stopping.',
+  ],
+  [
+    'NOMAD_LICENSE NOMAD_LICENSE_PATH NOMAD_CLIENT_INTRO_TOKEN VAULT_NAMESPACE',
+    'Set keys that have no effect. `STEPPE_` may replace `NOMAD_`.',
+  ],
+];
