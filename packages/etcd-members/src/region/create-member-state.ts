@@ -104,7 +104,7 @@ export function createMemberState(
   });
 
   let isSingle = false;
-  let isClosed = false;
+  const closed = new AbortController();
   const retry = new WakeableSleep(deps);
   const prepare = async (): Promise<ServerState> => {
     member.start();
@@ -125,7 +125,7 @@ export function createMemberState(
   };
   const isAlone = async (): Promise<boolean> => {
     // etcd may still be starting. Until a member answers there is no state to open, and `trouble` says why.
-    while (!isClosed) {
+    while (!closed.signal.aborted) {
       const peers = await changes.list().catch(() => undefined);
       if (peers?.length === 1) return true;
       if (peers !== undefined) {
@@ -151,7 +151,7 @@ export function createMemberState(
       prepare,
       trouble: () => member.trouble,
       close: async () => {
-        isClosed = true;
+        closed.abort();
         retry.wake();
         await changes.close();
         await member.stop();
