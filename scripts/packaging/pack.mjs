@@ -1,8 +1,9 @@
 // Writes tarballs of the published packages and apps.
 import { spawnSync } from 'node:child_process';
-import { copyFileSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { publishedManifest } from './manifest.mjs';
+import { publishedReadme } from './readme.mjs';
 import { stageApp } from './stage-app.mjs';
 import { stagePackage } from './stage-package.mjs';
 import { publishedPackages, readJson } from './workspace.mjs';
@@ -31,7 +32,9 @@ export async function pack(root, output) {
       const changes = await (candidate.isApp ? stageApp(candidate, target) : stagePackage(candidate, target));
       const manifest = publishedManifest(candidate.manifest, changes, versions);
       writeFileSync(join(target, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
-      copyFileSync(join(candidate.folder, 'README.md'), join(target, 'README.md'));
+      const readme = readFileSync(join(candidate.folder, 'README.md'), 'utf8');
+      const directory = `${candidate.isApp ? 'apps' : 'packages'}/${basename(candidate.folder)}`;
+      writeFileSync(join(target, 'README.md'), publishedReadme(readme, directory));
       copyFileSync(join(root, 'LICENSE'), join(target, 'LICENSE'));
       return target;
     }),

@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { root } from '../workspace/workspace-dirs.js';
+import { DOCUMENTS } from './documents.js';
 import type { ReadmeExample } from './readme-examples.js';
 import { README_EXAMPLES } from './readme-examples.js';
 
@@ -27,6 +28,10 @@ beforeAll(async () => {
     // The only example with a fixed port.
     const source = name === 'etcd-members' ? program.replaceAll('127.0.0.1', ownLoopbackHost()) : program;
     writeFileSync(join(project, `${name}.mts`), source);
+  }
+  const samples = DOCUMENTS.find(({ path }) => path === 'README.md')?.samples ?? [];
+  for (const [n, { text }] of samples.filter(({ language }) => language === 'ts').entries()) {
+    writeFileSync(join(project, `root-${n}.mts`), text);
   }
   writeFileSync(join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions: COMPILER_OPTIONS }));
   compiler = new Program(join(root, 'node_modules/.bin/tsc'), ['-p', project], { runner: [] });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { parsePolicy } from '@steppe/acl';
 import { readSources } from '@steppe/config';
-import { canonicalJob, jobProblems, parseJobHcl } from '@steppe/domain';
+import { canonicalJob, jobProblems, parseHcl, parseJobHcl } from '@steppe/domain';
 import { parseBody, SourceText } from '@steppe/hcl';
 import { DOCUMENTS } from './documents.js';
 
@@ -21,7 +21,9 @@ describe('samples in HCL', () => {
   const files = samples.filter(({ text }) => fileOf(text) !== undefined && !isJob(text));
 
   test.each(samples)('parse: $name', ({ text }) => {
-    expect(parseBody(new SourceText('sample', text)).diagnostics.map(({ summary }) => summary)).toEqual([]);
+    // Configuration and policy files are HCL 1, which also allows quoted keys.
+    const isHcl2 = parseBody(new SourceText('sample', text)).diagnostics.length === 0;
+    expect(() => isHcl2 || parseHcl(text)).not.toThrow();
   });
 
   test.each(samples.filter(({ text }) => isJob(text)))('are valid jobs: $name', ({ text }) => {

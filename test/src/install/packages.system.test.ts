@@ -48,6 +48,13 @@ describe('the tarballs of all packages, installed with npm', () => {
   beforeAll(() => install(...tarballs(), 'reflect-metadata', 'inversify@8.0.0', ...ofExamples), INSTALL_TIMEOUT_MS);
   afterAll(() => project.delete());
 
+  test('READMEs name the files of the repository instead of linking to them', () => {
+    const readme = (name: string): string =>
+      readFileSync(join(project.folder, 'node_modules/@steppe', name, 'README.md'), 'utf8');
+    expect(names.filter((name) => readme(name).includes('](../'))).toEqual([]);
+    expect(readme('acl')).toContain('the tarballs (`docs/alone/README.md#install` in the repository)');
+  });
+
   test(
     'jest loads every entry with its default settings',
     async () => {
