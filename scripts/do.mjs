@@ -59,6 +59,7 @@ const tasks = {
   chaos,
   compare,
   pack: () => {
+    run(process.execPath, join(root, 'scripts/version.mjs'), '--check');
     // turbo leaves the files of earlier builds in place when it restores one from its cache.
     for (const app of ['server', 'worker'])
       rmSync(join(root, 'apps', app, 'dist/bundle'), { recursive: true, force: true });

@@ -4,18 +4,15 @@ const OURS = new Set(['private', 'scripts', 'devDependencies', 'files']);
 /**
  * The manifest of a package as its users install it.
  * @param changes - fields that differ in the published package
- * @param versions - versions of the workspace packages by name, which replace `workspace:*`
+ * @param version - shared by all packages, so it also replaces `workspace:*`
  */
-export function publishedManifest(manifest, changes, versions) {
+export function publishedManifest(manifest, changes, version) {
   const kept = Object.fromEntries(Object.entries(manifest).filter(([field]) => !OURS.has(field)));
-  const published = { ...kept, ...withoutExports(changes.exports), ...changes };
+  const published = { name: manifest.name, version, ...kept, ...withoutExports(changes.exports), ...changes };
   for (const field of ['dependencies', 'peerDependencies']) {
     if (published[field] === undefined) continue;
     published[field] = Object.fromEntries(
-      Object.entries(published[field]).map(([name, range]) => [
-        name,
-        range === 'workspace:*' ? versions.get(name) : range,
-      ]),
+      Object.entries(published[field]).map(([name, range]) => [name, range === 'workspace:*' ? version : range]),
     );
   }
   return published;

@@ -21,7 +21,7 @@ export function packedIn(directory) {
  */
 export async function pack(root, output) {
   const packages = publishedPackages(root);
-  const versions = new Map(packages.map(({ manifest }) => [manifest.name, manifest.version]));
+  const { version: released } = readJson(join(root, 'package.json'));
   const staging = join(root, '.cache/pack');
   rmSync(staging, { recursive: true, force: true });
   const directories = await Promise.all(
@@ -29,7 +29,7 @@ export async function pack(root, output) {
       const target = join(staging, basename(candidate.folder));
       mkdirSync(target, { recursive: true });
       const changes = await (candidate.isApp ? stageApp(candidate, target) : stagePackage(candidate, target));
-      const manifest = publishedManifest(candidate.manifest, changes, versions);
+      const manifest = publishedManifest(candidate.manifest, changes, released);
       writeFileSync(join(target, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
       copyFileSync(join(candidate.folder, 'README.md'), join(target, 'README.md'));
       copyFileSync(join(root, 'LICENSE'), join(target, 'LICENSE'));

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { eventually, ownLoopbackHost } from '@steppe/testing';
 import { readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
+import { version } from '../workspace/version.js';
 import { root } from '../workspace/workspace-dirs.js';
 import { INSTALL_TIMEOUT_MS, Project, tarballs } from './project.js';
 
@@ -115,7 +116,7 @@ test(
     try {
       const output = await project.run(join(root, 'node_modules/.bin/pnpm'), 'add', ...tarballs('server'));
       expect(output).not.toMatch(/warn|ignored/i);
-      expect(await project.run('node_modules/.bin/steppe', 'version')).toContain('Steppe v');
+      expect(await project.run('node_modules/.bin/steppe', 'version')).toContain(`Steppe v${version}\n`);
     } finally {
       await project.delete();
     }

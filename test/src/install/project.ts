@@ -2,6 +2,7 @@ import { Program } from '@steppe/testing';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { version } from '../workspace/version.js';
 import { root } from '../workspace/workspace-dirs.js';
 
 /** Package managers download packages, which can take long. */
@@ -14,7 +15,7 @@ export const TARBALLS = join(root, 'test', '.cache', 'tarballs');
 export function tarballs(...names: readonly string[]): readonly string[] {
   return readdirSync(TARBALLS)
     .filter((file) => file.endsWith('.tgz'))
-    .filter((file) => names.length === 0 || names.some((name) => file.startsWith(`steppe-${name}-0`)))
+    .filter((file) => names.length === 0 || names.some((name) => file === `steppe-${name}-${version}.tgz`))
     .map((file) => join(TARBALLS, file));
 }
 

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { copyFileSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { version } from '../workspace/version.js';
 import { root } from '../workspace/workspace-dirs.js';
 import { LocalRegistry } from './local-registry.js';
 import { INSTALL_TIMEOUT_MS, Project, TARBALLS, tarballs } from './project.js';
@@ -32,7 +33,7 @@ test(
     const first = ['@steppe/values', '@steppe/hcl'];
     await release(...first);
     const output = await release('@steppe/acl', '@steppe/domain', '@steppe/runtime', ...first);
-    expect(output).toContain('@steppe/hcl 0.1.0 is already published');
+    expect(output).toContain(`@steppe/hcl ${version} is already published`);
     expect(registry.published.toSorted()).toEqual(
       [...first, '@steppe/acl', '@steppe/domain', '@steppe/runtime'].toSorted(),
     );
