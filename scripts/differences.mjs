@@ -2,19 +2,28 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 
 const docs = new URL('../docs/reference/', import.meta.url);
-const differences = JSON.parse(readFileSync(new URL('differences.json', docs), 'utf8'));
-const rows = differences.map(
-  ({ endpoint, nomad, steppe, reason, test }) =>
-    `| ${endpoint} | ${nomad} | ${steppe} | ${reason} | [${test.name}](../../${test.file}) |`,
-);
-const text = `# Deliberate differences from Nomad
+const topics = Object.entries(JSON.parse(readFileSync(new URL('differences.json', docs), 'utf8')));
 
-Apart from these differences and the [missing features](missing.md), clients of Nomad should notice no difference. A test covers each row.
+const anchor = (topic) => topic.toLowerCase().replaceAll(',', '').replaceAll(' ', '-');
+// The subject is the link text, because the names of parameterized tests contain placeholders.
+const row = ({ subject, nomad, steppe, reason, test }) =>
+  `| [${subject}](../../${test.file}) | ${nomad} | ${steppe} *${reason}* |`;
+const section = ([topic, differences]) => `## ${topic}
 
-| Where | Nomad | Steppe | Why | Test |
-|---|---|---|---|---|
-${rows.join('\n')}
+| Subject | Nomad | Steppe, *and why* |
+|---|---|---|
+${differences.map(row).join('\n')}
 `;
+const text = `<!-- Generated from differences.json by scripts/differences.mjs. -->
+
+# Differences from Nomad
+
+Steppe deliberately differs from Nomad in these cases. Apart from them and the [missing features](missing.md), Nomad's API clients
+should notice no difference. Each subject links to the file of its test, which [differences.json](differences.json) names.
+
+${topics.map(([topic]) => `[${topic}](#${anchor(topic)})`).join(' ·\n')}
+
+${topics.map(section).join('\n')}`;
 const target = new URL('differences.md', docs);
 if (!process.argv.includes('--check')) writeFileSync(target, text);
 else if (readFileSync(target, 'utf8') !== text) {
