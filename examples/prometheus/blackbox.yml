@@ -6,7 +6,7 @@ modules:
       # A server reports this with status 200, because it still accepts writes.
       fail_if_body_matches_regexp: ['etcd is nearly full']
       tls_config:
-        ca_file: /etc/prometheus/nomad-agent-ca.pem
+        ca_file: /etc/prometheus/ca.pem
         cert_file: /etc/prometheus/global-cli-nomad.pem
         key_file: /etc/prometheus/global-cli-nomad-key.pem
         server_name: server.global.nomad
@@ -15,7 +15,7 @@ modules:
     prober: http
     http:
       tls_config:
-        ca_file: /etc/prometheus/nomad-agent-ca.pem
+        ca_file: /etc/prometheus/ca.pem
         cert_file: /etc/prometheus/global-cli-nomad.pem
         key_file: /etc/prometheus/global-cli-nomad-key.pem
         server_name: client.global.nomad

@@ -13,7 +13,7 @@ scrape_configs:
     params:
       format: [prometheus]
     tls_config:
-      ca_file: nomad-agent-ca.pem
+      ca_file: ca.pem
       cert_file: global-cli-nomad.pem
       key_file: global-cli-nomad-key.pem
       server_name: server.global.nomad
@@ -26,7 +26,7 @@ scrape_configs:
     params:
       format: [prometheus]
     tls_config:
-      ca_file: nomad-agent-ca.pem
+      ca_file: ca.pem
       cert_file: global-cli-nomad.pem
       key_file: global-cli-nomad-key.pem
       server_name: client.global.nomad
