@@ -10,6 +10,12 @@ const page = fileURLToPath(new URL('../docs/benchmarks.md', import.meta.url));
 const { status } = spawnSync('tsc', ['-b'], { cwd: here, stdio: 'inherit' });
 if (status !== 0) process.exit(status ?? 1);
 
+/** Names the peer below results that have a column for it. */
+function withNomadVersion(result) {
+  const version = /^Nomad v(\S+)/.exec(spawnSync('nomad', ['version'], { encoding: 'utf8' }).stdout ?? '')?.[1];
+  return version !== undefined && result.includes('| Nomad') ? `${result}\n\nNomad's version is ${version}.` : result;
+}
+
 const names = readdirSync(`${here}src`)
   .filter((name) => name.endsWith('.bench.ts'))
   .map((name) => name.replace('.bench.ts', ''));
@@ -22,7 +28,7 @@ if (unknown !== undefined) {
 const results = new Map();
 for (const name of names.filter((candidate) => wanted.length === 0 || wanted.includes(candidate))) {
   const { run } = await import(`./dist/${name}.bench.js`);
-  const result = await run();
+  const result = withNomadVersion(await run());
   process.stdout.write(`## ${name}\n\n${result}\n\n`);
   results.set(name, result);
 }
