@@ -182,7 +182,7 @@ export class Http2RpcClient implements RpcClient, Startable {
         timeoutMs === undefined
           ? undefined
           : this.#deps.clock.setTimer(timeoutMs, () => {
-              const sentence = `rpc: ${method} at ${address} took longer than ${timeoutMs} ms`;
+              const sentence = `rpc: ${method} at ${address} took longer than ${Math.round(timeoutMs)} ms`;
               reject(rpcError({ code: 'RPC_DEADLINE_EXCEEDED', method }, sentence));
             });
       signal?.addEventListener('abort', onAbort, { once: true });

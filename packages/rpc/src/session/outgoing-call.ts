@@ -150,7 +150,7 @@ export class OutgoingCall {
     this.stop(
       rpcError(
         { code: 'RPC_DEADLINE_EXCEEDED', method },
-        `rpc: ${method} at ${target} took longer than ${timeoutMs} ms`,
+        `rpc: ${method} at ${target} took longer than ${Math.round(timeoutMs ?? 0)} ms`,
       ),
     );
   };

@@ -64,7 +64,7 @@ beforeEach(() => {
     nodes: { updateStatus: beat } as unknown as NodeRegistry,
     allocations: {} as NodeAllocations,
     reports: {} as AllocReports,
-    volumes: {} as NodeVolumes,
+    volumes: { list: () => Promise.resolve({ index: 7, volumes: [] }) } as unknown as NodeVolumes,
     connections: {} as NodeConnections,
     rpc: { call } as unknown as RpcClient,
   }));
@@ -158,4 +158,16 @@ test('a forwarded call neither waits nor is forwarded again', async () => {
   await heartbeat({ from: 'third' });
   // The calls are handled here; the node registry would reject them, because this server is not the leader.
   expect([handled, passedOn]).toEqual([['n', 'n'], []]);
+});
+
+test.each([
+  ['answers a blocking query for volumes itself', 7, []],
+  ['asks the leader for the first list of volumes', 0, [OTHER.rpcAddress]],
+  ['asks the leader for volumes if it is behind the node', 8, [OTHER.rpcAddress]],
+])('a follower %s', async (_, minIndex, asked) => {
+  leads(OTHER);
+  const endpoint = endpoints.find(({ method }) => method.name === 'Node.GetVolumes') as RpcUnaryEndpoint;
+  const context = { peer: { role: 'client', id: 'n' }, signal: new AbortController().signal } as RpcCallContext;
+  await endpoint.handle({ nodeId: 'n', secretId: 's', minIndex, maxWaitMs: 300_000 }, context);
+  expect(passedOn).toEqual(asked);
 });

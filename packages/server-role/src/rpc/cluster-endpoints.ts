@@ -65,6 +65,9 @@ export class ClusterEndpoints implements RpcContribution {
     const leaderAllocs = onLeader(NodeGetClientAllocs, (request, { signal }) =>
       allocations.indexes(credentials(request), { ...request, signal }),
     );
+    const leaderVolumes = onLeader(NodeGetVolumes, (request, { signal }) =>
+      volumes.list(credentials(request), { ...request, signal }),
+    );
     this.endpoints = [
       rpcEndpoint(StatusPing, async () => ({ pong: true, resolvesTokenReferences: true }) as const),
       rpcEndpoint(StatusHasNodeConnection, async ({ nodeId }) => ({
@@ -99,10 +102,15 @@ export class ClusterEndpoints implements RpcContribution {
           return null;
         }),
       ),
-      rpcEndpoint(
-        NodeGetVolumes,
-        onLeader(NodeGetVolumes, (request, { signal }) => volumes.list(credentials(request), { ...request, signal })),
-      ),
+      rpcEndpoint(NodeGetVolumes, async (request, context) => {
+        // A blocking query would outlast the deadline of a forwarded call, so it waits here.
+        if (request.minIndex > 0) {
+          const local = await volumes.list(credentials(request), { ...request, signal: context.signal });
+          if (local.index >= request.minIndex) return local;
+        }
+        // The first list, or this server is behind the node.
+        return leaderVolumes({ ...request, minIndex: 0 }, context);
+      }),
       rpcEndpoint(
         NodeUpdateVolumes,
         onLeader(NodeUpdateVolumes, async ({ reports: received, ...proof }) => {
