@@ -21,11 +21,27 @@ export function startBanner(agent: Agent, config: AgentConfig): string {
   ];
   const width = Math.max(...rows.map(([label]) => label.length));
   const table = rows.map(([label, value]) => `    ${label.padStart(width)}: ${value}`).join('\n');
-  return `==> Steppe agent configuration:\n\n${table}\n\n${exampleCommands(http[0])}==> Steppe agent started! Log data will stream in below:\n\n`;
+  return `==> Steppe agent configuration:\n\n${table}\n\n${firstSteps(agent, config)}==> Steppe agent started! Log data will stream in below:\n\n`;
 }
 
-function exampleCommands(url: string | undefined): string {
-  if (url === undefined) return '';
+const LOOPBACK_OF_WILDCARD: Readonly<Record<string, string>> = { '0.0.0.0': '127.0.0.1', '::': '::1' };
+
+function firstSteps({ httpAddresses: [first], identity }: Agent, { tls, acl }: AgentConfig): string {
+  if (first === undefined) return '';
+  const url = urlOf(tls.http, LOOPBACK_OF_WILDCARD[first.host] ?? first.host, first.port);
+  if (!tls.http && !acl.enabled) return exampleCommands(url);
+  const serverName = `${identity.roles.server ? 'server' : 'client'}.${identity.region}.nomad`;
+  const variables = [
+    `NOMAD_ADDR=${url}`,
+    ...(tls.http && tls.caFile !== '' ? [`NOMAD_CACERT=${tls.caFile}`] : []),
+    ...(tls.http && tls.rpc ? [`NOMAD_TLS_SERVER_NAME=${serverName}`] : []),
+    ...(tls.http && tls.verifyHttpsClient ? ['NOMAD_CLIENT_CERT=<file>', 'NOMAD_CLIENT_KEY=<file>'] : []),
+    ...(acl.enabled ? ['NOMAD_TOKEN=<token>   # "steppe acl bootstrap" creates the first one'] : []),
+  ];
+  return `==> To reach this agent with the command line, set:\n\n${variables.map((line) => `    ${line}\n`).join('')}\n`;
+}
+
+function exampleCommands(url: string): string {
   return [
     '==> Three things to try in another terminal:',
     '',
