@@ -6,7 +6,7 @@ import { root } from '../workspace/workspace-dirs.js';
 
 const SKIPPED = new Set(['node_modules', 'dist', '.git', '.cache', '.turbo', 'tarballs']);
 
-export interface Sample {
+interface Sample {
   readonly language: string;
   readonly text: string;
 }

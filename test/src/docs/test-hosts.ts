@@ -115,7 +115,7 @@ export class TestHosts {
 
   async remove(): Promise<void> {
     await Promise.all([...this.all.map((host) => host.remove()), release(this.#bridge)]);
-    if (this.#shared !== undefined) await removeDirectory(this.#shared);
+    if (this.#shared !== undefined) removeDirectory(this.#shared);
   }
 }
 

@@ -1,5 +1,5 @@
 /** The effect of a key. The second element says what applies while a key whose default is empty or zero is not set. */
-export type Description = string | readonly [effect: string, unset: string];
+type Description = string | readonly [effect: string, unset: string];
 
 /** A heading of `docs/reference/configuration.md` and its table. */
 export interface Section {
