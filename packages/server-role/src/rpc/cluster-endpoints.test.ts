@@ -168,6 +168,6 @@ test.each([
   leads(OTHER);
   const endpoint = endpoints.find(({ method }) => method.name === 'Node.GetVolumes') as RpcUnaryEndpoint;
   const context = { peer: { role: 'client', id: 'n' }, signal: new AbortController().signal } as RpcCallContext;
-  await endpoint.handle({ nodeId: 'n', secretId: 's', minIndex, maxWaitMs: 300_000 }, context);
+  await endpoint.handle({ nodeId: 'n', secretId: 's', minIndex, maxWaitMs: 300_000 } as never, context);
   expect(passedOn).toEqual(asked);
 });
