@@ -296,6 +296,9 @@ importers:
       '@steppe/etcd-members':
         specifier: workspace:*
         version: link:../../packages/etcd-members
+      '@steppe/extension':
+        specifier: workspace:*
+        version: link:../../packages/extension
       '@steppe/log-stream':
         specifier: workspace:*
         version: link:../../packages/log-stream
@@ -361,6 +364,9 @@ importers:
       '@steppe/domain':
         specifier: workspace:*
         version: link:../domain
+      '@steppe/extension':
+        specifier: workspace:*
+        version: link:../extension
       '@steppe/gossip':
         specifier: workspace:*
         version: link:../gossip
@@ -398,6 +404,9 @@ importers:
       '@steppe/domain':
         specifier: workspace:*
         version: link:../domain
+      '@steppe/extension':
+        specifier: workspace:*
+        version: link:../extension
       '@steppe/http':
         specifier: workspace:*
         version: link:../http
@@ -532,6 +541,9 @@ importers:
       '@steppe/etcd-members':
         specifier: workspace:*
         version: link:../etcd-members
+      '@steppe/extension':
+        specifier: workspace:*
+        version: link:../extension
       '@steppe/gossip':
         specifier: workspace:*
         version: link:../gossip
@@ -672,6 +684,31 @@ importers:
         specifier: workspace:*
         version: link:../testing
 
+  packages/extension:
+    dependencies:
+      '@steppe/acl':
+        specifier: workspace:*
+        version: link:../acl
+      '@steppe/domain':
+        specifier: workspace:*
+        version: link:../domain
+      '@steppe/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@steppe/scheduler':
+        specifier: workspace:*
+        version: link:../scheduler
+    devDependencies:
+      '@steppe/testing':
+        specifier: workspace:*
+        version: link:../testing
+      inversify:
+        specifier: 8.2.3
+        version: 8.2.3(reflect-metadata@0.2.2)
+      reflect-metadata:
+        specifier: 0.2.2
+        version: 0.2.2
+
   packages/gossip:
     dependencies:
       '@steppe/domain':
@@ -798,6 +835,9 @@ importers:
       '@steppe/domain':
         specifier: workspace:*
         version: link:../domain
+      '@steppe/extension':
+        specifier: workspace:*
+        version: link:../extension
       '@steppe/region-client':
         specifier: workspace:*
         version: link:../region-client
@@ -835,6 +875,9 @@ importers:
       '@steppe/domain':
         specifier: workspace:*
         version: link:../domain
+      '@steppe/extension':
+        specifier: workspace:*
+        version: link:../extension
       '@steppe/gossip':
         specifier: workspace:*
         version: link:../gossip
@@ -955,6 +998,9 @@ importers:
       '@steppe/etcd-members':
         specifier: workspace:*
         version: link:../etcd-members
+      '@steppe/extension':
+        specifier: workspace:*
+        version: link:../extension
       '@steppe/gossip':
         specifier: workspace:*
         version: link:../gossip
@@ -1076,6 +1122,9 @@ importers:
       '@steppe/domain':
         specifier: workspace:*
         version: link:../domain
+      '@steppe/extension':
+        specifier: workspace:*
+        version: link:../extension
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime
@@ -1137,6 +1186,9 @@ importers:
       '@steppe/domain':
         specifier: workspace:*
         version: link:../packages/domain
+      '@steppe/extension':
+        specifier: workspace:*
+        version: link:../packages/extension
       '@steppe/gossip':
         specifier: workspace:*
         version: link:../packages/gossip

@@ -75,6 +75,7 @@ export function createServerAgent({ config, modules = [], host, httpListener = t
     ...(config.server.enabled ? SERVER_MODULES : [clientOnlyModule]),
     ...(config.client.enabled ? CLIENT_MODULES : []),
     contractsModule(),
+    ...(fullHost.extensions ?? []).flatMap((extension) => extension.modules),
     ...(modules.length === 0 ? [requireSchemasModule] : modules),
   ]);
 }

@@ -53,6 +53,7 @@ export function createWorkerAgent({ config, modules = [], host, httpListener = t
     reverseLinkModule,
     clientRoleModule,
     contractsModule(),
+    ...(host?.extensions ?? []).flatMap((extension) => extension.modules),
     ...modules,
   ]);
 }

@@ -1,4 +1,5 @@
 import type { AgentConfig } from '@steppe/config';
+import type { LoadedExtension } from '@steppe/extension';
 import type { ProcessFacts } from '@steppe/profiling';
 
 /**
@@ -16,6 +17,8 @@ export interface AgentHost {
   readonly installFolder?: string;
   /** Directory of the built web console. Without it, there is none. */
   readonly consoleFolder?: string;
+  /** The extensions of the configuration. */
+  readonly extensions?: readonly LoadedExtension[];
   /** Destination of the agent's log lines, besides a configured file. */
   readonly writeLog: (line: string) => void;
   /** Reads all configuration sources again; rejects if they are invalid. */

@@ -1,6 +1,7 @@
 import type { AgentConfig, LoadedConfig } from '@steppe/config';
 import { diskFiles, loadAgentConfig, machineInterfaces, parseAgentFlags } from '@steppe/config';
 import { errorMessage } from '@steppe/domain';
+import { loadExtensions } from '@steppe/extension/internal';
 import { availableParallelism } from 'node:os';
 import { stateDirs } from '../identity/create-identity.js';
 import type { Agent } from '../lifecycle/agent.js';
@@ -42,7 +43,12 @@ export async function runAgentCommand(
     return config;
   };
   warnAbout(loaded);
-  const host = nodeHost(process, async () => warnAbout(load()));
+  const { extension, server, client } = loaded.config;
+  const extensions = await loadExtensions(
+    extension.map(({ name, module, config }) => ({ name, module, config: (config ?? {}) as Record<string, unknown> })),
+    { runsIn: 'agent', roles: { server: server.enabled, client: client.enabled } },
+  );
+  const host = { ...nodeHost(process, async () => warnAbout(load())), extensions };
   let release: () => void;
   try {
     release = claimDirs(stateDirs(loaded.config));

@@ -456,6 +456,8 @@ export const AGENT_SCHEMA = {
     { args: noEffect(strings('replace')), config: free() },
     { ...OPEN, wire: 'Plugins', contents: DRIVER_SETTINGS, aliases: { 'nomad-driver-podman': 'podman' } },
   ),
+  /** Steppe only: modules that the agent loads. */
+  extension: namedBlocks({ module: string(), config: free() }, { wire: false }),
   keyring: noEffect(
     namedBlocks(
       { active: bool(), config: free({ wire: false }) },

@@ -1,0 +1,18 @@
+import { defineRoute, json } from '@steppe/agent';
+import { HttpRouteContribution } from '@steppe/agent/di';
+import { defineExtension } from '@steppe/extension';
+import { ContainerModule } from 'inversify';
+
+export default defineExtension({
+  setup: ({ config }) =>
+    new ContainerModule(({ bind }) => {
+      const route = defineRoute({
+        path: '/v1/acme/hello',
+        methods: ['GET'],
+        summary: 'Greets the caller.',
+        acl: { requires: ['AgentRead'], tokenErrors: 'plain' },
+        handle: () => json({ Greeting: config['greeting'] }),
+      });
+      bind(HttpRouteContribution).toConstantValue({ routes: [route] });
+    }),
+});

@@ -1,0 +1,2 @@
+export { defineExtension } from './extension.js';
+export type { Extension, ExtensionContext, LoadedExtension } from './extension.js';

@@ -1,0 +1,10 @@
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { ExtendedCluster } from './extended-cluster.js';
+
+const cluster = new ExtendedCluster({ examples: { 'greeting-extension': 'greeting = "Servus"' }, withAcls: true });
+beforeAll(() => cluster.start(), 120_000);
+afterAll(() => cluster.stop());
+
+test.each(['server', 'worker'] as const)('the %s loads an extension with its settings', async (via) => {
+  expect(await cluster.json('/v1/acme/hello', { via })).toEqual({ Greeting: 'Servus' });
+});
