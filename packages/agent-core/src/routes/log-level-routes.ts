@@ -45,6 +45,7 @@ export class LogLevelRoutes implements HttpRouteContribution {
         ...common,
         methods: ['PUT', 'POST'],
         summary: 'Set a temporary log level for a logger and those below it.',
+        validatesOwnBody: true,
         describes: { query: AGENT, body: LOG_LEVEL_REQUEST, reply: LOG_SETTINGS },
         acl: AGENT_WRITE,
         handle: async (request) => {

@@ -28,6 +28,8 @@ export const HTTP_ERRORS = {
   },
   BODY_EMPTY: { status: 400, text: 'Request body is empty' },
   BODY_INVALID: { status: 400, text: (reason: string) => reason },
+  /** For routes of extensions. */
+  BAD_REQUEST: { status: 400, text: (reason: string) => reason },
   BODY_TOO_LARGE: {
     status: 413,
     text: (limit: number) => `request body too large: the limit is ${inMib(limit)}`,

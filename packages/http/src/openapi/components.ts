@@ -9,6 +9,12 @@ export class Components {
   readonly schemas: Record<string, PlainSchema> = {};
   /** The source of each named schema, to detect name collisions. */
   readonly #sources = new Map<string, string | object>();
+  readonly #location: string;
+
+  /** @param location - where the caller puts `schemas`, as the start of a `$ref` */
+  constructor(location = '#/components/schemas/') {
+    this.#location = location;
+  }
 
   /** @returns the schema, with named schemas replaced by `$ref`s. @throws an `Error` if two schemas share a name */
   plain(shape: Shape): PlainSchema {
@@ -25,7 +31,7 @@ export class Components {
     } else if (known !== source && !isSame(this.schemas[title], this.#inside(unnamed))) {
       throw new Error(`the OpenAPI document has two different schemas named ${title}`);
     }
-    return { $ref: `#/components/schemas/${title}` };
+    return { $ref: this.#location + title };
   }
 
   #inside(schema: JsonSchema): PlainSchema {

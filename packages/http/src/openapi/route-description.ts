@@ -25,7 +25,10 @@ export interface RouteDescription {
   readonly blocks?: boolean;
   /** Whether the reply is a list that supports filtering and pagination. */
   readonly isPaged?: boolean;
-  /** JSON body, or another kind of body. For a WebSocket, each message of the client. */
+  /**
+   * JSON body, or another kind of body. For a WebSocket, each message of the client. A JSON body that does not match is
+   * refused with 400 before the handler runs.
+   */
   readonly body?: Shape | OtherContent;
   /** Whether the body may be missing. */
   readonly bodyIsOptional?: boolean;

@@ -15,6 +15,7 @@ import type { Reply } from '../reply/reply.js';
 import { plainText } from '../reply/reply.js';
 import type { ApiCall } from '../request/api-call.js';
 import { ApiRequest } from '../request/api-request.js';
+import { validateBody } from '../request/body-validation.js';
 import type { CommonParameters } from '../request/common-parameters.js';
 import { parseCommonParameters } from '../request/common-parameters.js';
 import { Query } from '../request/query.js';
@@ -194,9 +195,11 @@ export class RequestPipeline {
     const { route, request, call } = exchange;
     const named = agentId === '' ? request : request.as(agentId);
     const { acl } = route;
-    if (acl === undefined) return route.handle(named);
+    const respond = (): Reply | Promise<Reply> =>
+      validateBody(route, named)?.then(() => route.handle(named)) ?? route.handle(named);
+    if (acl === undefined) return respond();
     const handle = (): Reply | Promise<Reply> =>
-      whenReady(route.handle(named), (reply) => whileAllowed(assertChecked(reply, exchange), named, call));
+      whenReady(respond(), (reply) => whileAllowed(assertChecked(reply, exchange), named, call));
     const requires = acl.askedWhereAnswered;
     return requires === undefined
       ? handle()

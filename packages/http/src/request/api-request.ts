@@ -4,6 +4,7 @@ import type { Requirement } from '../access/acl-rule.js';
 import type { ApiCall, ForwardedHeader } from './api-call.js';
 import type { BodyLimits } from './body.js';
 import type { CommonParameters } from './common-parameters.js';
+import { jsonBody } from './json-body.js';
 import type { PathParameters } from './path-parameters.js';
 import type { Query } from './query.js';
 
@@ -121,6 +122,14 @@ export class ApiRequest<Parameters = unknown> {
   /** Reads the complete body. @throws BODY_TOO_LARGE */
   body(): Promise<Buffer> {
     return this.#call.body();
+  }
+
+  /**
+   * Reads the body as JSON. `Body` is not checked here; the pipeline has checked `describes.body` of the route.
+   * @throws BODY_EMPTY, BODY_INVALID, BODY_TOO_LARGE
+   */
+  async json<Body = unknown>(): Promise<Body> {
+    return jsonBody(await this.body()) as Body;
   }
 
   /**

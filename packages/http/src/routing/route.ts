@@ -47,8 +47,10 @@ export interface RouteContract<Parameters = unknown> {
   readonly webSocket?: boolean;
   /** One line of documentation. */
   readonly summary: string;
-  /** Parameters, body and reply, for the OpenAPI document. Without it, they can be anything. */
+  /** Parameters, body and reply, for the OpenAPI document and to validate the body. Without it, they can be anything. */
   readonly describes?: RouteDescription;
+  /** Whether the handler validates the body itself, for example to match keys in any case as Nomad does. Default false. */
+  readonly validatesOwnBody?: boolean;
   readonly role?: RoleRule;
   /** Whether to parse the common query parameters. They are ignored by default. */
   readonly commonParameters?: boolean;

@@ -26,7 +26,9 @@ export function contractsModule(contracts: readonly AnyResourceContract[] = RESO
               `the resource "${contract.name}" has no handlers: a server must load the module that binds them`,
             );
           }
-          return { routes: routesOf(routes, handlers as RouteHandlers<RouteContracts> | undefined) };
+          const joined = routesOf(routes, handlers as RouteHandlers<RouteContracts> | undefined);
+          // The handlers decode as leniently as Nomad, and answer with its messages.
+          return { routes: joined.map((route) => ({ validatesOwnBody: true, ...route })) };
         },
       );
     }

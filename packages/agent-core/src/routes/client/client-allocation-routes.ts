@@ -96,6 +96,7 @@ export class ClientAllocationRoutes implements HttpRouteContribution {
         path: '/v1/client/allocation/:id/restart',
         methods: ['PUT', 'POST'],
         summary: 'Restart tasks of an allocation.',
+        validatesOwnBody: true,
         describes: {
           body: objectOf({}, { AllTasks: FLAG, TaskName: { ...TEXT, description: 'Default: all running tasks.' } }),
           bodyIsOptional: true,
@@ -113,6 +114,7 @@ export class ClientAllocationRoutes implements HttpRouteContribution {
         path: '/v1/client/allocation/:id/signal',
         methods: ['PUT', 'POST'],
         summary: 'Send a signal to tasks of an allocation.',
+        validatesOwnBody: true,
         describes: {
           body: objectOf({ Signal: TEXT }, { Task: { ...TEXT, description: 'Default: all running tasks.' } }),
           reply: WRITTEN,
