@@ -2,6 +2,7 @@ import { errorMessage, SteppeError } from '@steppe/domain';
 import { Container } from 'inversify';
 import type { ContainerModule } from 'inversify';
 import type { Agent as AgentType } from '../lifecycle/agent.js';
+import { completeWrappers } from './complete-wrappers.js';
 import { Agent } from './tokens.js';
 
 /**
@@ -13,6 +14,7 @@ export function composeAgent(modules: readonly ContainerModule[]): AgentType {
   const container = new Container({ defaultScope: 'Singleton' });
   try {
     for (const module of modules) container.load(module);
+    completeWrappers(container);
     return container.get(Agent);
   } catch (error) {
     throw new SteppeError({ code: 'AGENT_WIRING_INVALID' }, `cannot compose the agent: ${wiringProblem(error)}`, {

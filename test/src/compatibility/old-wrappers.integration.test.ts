@@ -1,0 +1,29 @@
+import { expect, test } from '@jest/globals';
+import { ClientRuntime, DefaultClientRuntime } from '@steppe/client/di';
+import { provide } from '@steppe/runtime/di';
+import { ContainerModule } from 'inversify';
+import { startDevAgent } from '../api/test-agent.js';
+
+/** The methods of `ClientRuntime` in the first release. */
+const METHODS = ['servers', 'setServers', 'allocations', 'files', 'usage', 'restart', 'signal', 'hostUsage'] as const;
+
+const wrap = (inner: ClientRuntime) =>
+  Object.freeze({
+    ...Object.fromEntries(METHODS.map((name) => [name, inner[name].bind(inner)])),
+    nodeId: inner.nodeId,
+    nodeSecret: inner.nodeSecret,
+    stats: () => ({ ...inner.stats(), wrapped: 'yes' }),
+  }) as unknown as ClientRuntime;
+
+test('a wrapper keeps its own methods, and inherits those that were added after it was written', async () => {
+  const module = new ContainerModule(({ rebind }) => {
+    provide(rebind(ClientRuntime), { inner: DefaultClientRuntime }, ({ inner }) => wrap(inner));
+  });
+  const agent = await startDevAgent({ modules: [module], settings: { client: { meta: { rack: 'r1' } } } });
+  try {
+    expect((await agent.request('/v1/agent/self')).json()).toMatchObject({ stats: { client: { wrapped: 'yes' } } });
+    expect((await agent.request('/v1/client/metadata')).json()).toMatchObject({ Meta: { rack: 'r1' } });
+  } finally {
+    await agent.stop();
+  }
+});
