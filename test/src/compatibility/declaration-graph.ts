@@ -52,6 +52,8 @@ export class DeclarationGraph {
 
   exported(path: string, name: string): Origin | undefined {
     for (const item of this.file(path).items) {
+      const included = item.type === 'ExportAllDeclaration' ? this.imported(path, item.source.value, name) : undefined;
+      if (included !== undefined) return included;
       if (item.type !== 'ExportNamedDeclaration') continue;
       for (const specifier of item.specifiers) {
         if (specifier.type !== 'ExportSpecifier' || (specifier.exported ?? specifier.orig).value !== name) continue;

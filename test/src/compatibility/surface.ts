@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
 /** All names that programs, files and people outside the repository use. */
@@ -77,7 +77,9 @@ interface PackageJson {
 /** The path of the declarations of each package entry. */
 export function entriesOf(root: string): ReadonlyMap<string, string> {
   const directories = ['packages', 'apps'].flatMap((group) =>
-    readdirSync(join(root, group)).map((name) => join(root, group, name)),
+    readdirSync(join(root, group))
+      .toSorted()
+      .map((name) => join(root, group, name)),
   );
   return new Map(
     directories.flatMap((directory) => {
@@ -89,9 +91,15 @@ export function entriesOf(root: string): ReadonlyMap<string, string> {
 
 /** Reads the exports from the declarations written by the compiler. */
 export const exportsOf = (root: string): Surface['exports'] =>
-  Object.fromEntries(
-    Array.from(entriesOf(root), ([entry, path]) => [entry, exportedNames(readFileSync(path, 'utf8')).toSorted()]),
+  Object.fromEntries(Array.from(entriesOf(root), ([entry, path]) => [entry, namesOf(path).toSorted()]));
+
+function namesOf(path: string): readonly string[] {
+  const text = readFileSync(path, 'utf8');
+  const included = Array.from(text.matchAll(/^export \* from '(\.[^']*)\.js'/gm), ([, file]) =>
+    namesOf(join(dirname(path), `${file}.d.ts`)),
   );
+  return [...exportedNames(text), ...included.flat()];
+}
 
 const exportedNames = (text: string): readonly string[] => [
   ...Array.from(text.matchAll(/^export (?:type )?\{([^}]*)\}/gm), ([, names = '']) =>

@@ -1,0 +1,46 @@
+import { isAbsolute } from 'node:path';
+import { ApiReport, keyOf } from './api-report.js';
+import type { PublicName } from './api-report.js';
+import { DeclarationGraph } from './declaration-graph.js';
+import type { Origin } from './declaration-graph.js';
+import { entriesOf, exportsOf } from './surface.js';
+
+/** Entries that the compatibility promise does not cover. */
+const isPrivate = (entry: string): boolean => entry === '@steppe/testing' || entry.endsWith('/internal');
+
+/**
+ * The declarations of each public entry of a built checkout, by the name of their report.
+ * @param known - declarations to omit; those of this checkout are added
+ */
+export function entryReports(root: string, known = new Set<string>()): ReadonlyMap<string, string> {
+  const entries = entriesOf(root);
+  const graph = new DeclarationGraph(entries);
+  const exports = Object.entries(exportsOf(root))
+    .filter(([entry]) => !isPrivate(entry))
+    .flatMap(([entry, names]) =>
+      names.flatMap((name): readonly (PublicName & { origin: Origin })[] => {
+        const origin = graph.exported(entries.get(entry) ?? '', name);
+        return origin !== undefined && isAbsolute(origin.module) ? [{ entry, name, origin }] : [];
+      }),
+    );
+  const publicNames = new Map(exports.toReversed().map((each) => [keyOf(each.origin), each]));
+  const largeTypes = new Set<string>();
+  const reports = new Map<string, string>();
+  for (const entry of entries.keys()) {
+    const report = new ApiReport(graph, publicNames, largeTypes);
+    const statements = exports
+      .filter((each) => each.entry === entry)
+      .flatMap(({ name, origin }) => {
+        const alone = new ApiReport(graph, publicNames);
+        const form = JSON.stringify([entry, alone.copy(origin, name), alone.preamble]);
+        // Types computed from the generated table of routes cannot be compared with a copy. The examples use them.
+        if (known.has(form) || form.includes('interface _Paths')) return [];
+        known.add(form);
+        return report.copy(origin, name).map((statement) => `export declare ${statement}`);
+      });
+    if (statements.length === 0) continue;
+    const file = `${entry.replace('@steppe/', '').replaceAll('/', '.')}.api.txt`;
+    reports.set(file, `${[...report.preamble, ...statements].join('\n')}\n`);
+  }
+  return reports;
+}
