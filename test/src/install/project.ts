@@ -6,7 +6,7 @@ import { version } from '../workspace/version.js';
 import { root } from '../workspace/workspace-dirs.js';
 
 /** Package managers download packages, which can take long. */
-export const INSTALL_TIMEOUT_MS = 180_000;
+export const INSTALL_TIMEOUT_MS = 600_000;
 
 /** Directory of the tarballs that `npm run test:system` has packed. */
 export const TARBALLS = join(root, 'test', '.cache', 'tarballs');

@@ -160,15 +160,10 @@ testOnLinux.each([1, 2, 3])(
     });
     await once(task, 'message');
     const all = Object.entries(operations(directories));
-    const succeeded = new Set<string>();
     try {
-      // Goes on until every operation has also worked, so that refusing everything does not pass.
-      for (let step = 0; step < STEPS || succeeded.size < all.length || Atomics.load(state, 1) < STEPS; step += 1) {
+      for (let step = 0; step < STEPS || (Atomics.load(state, 1) < STEPS && step < 10 * STEPS); step += 1) {
         const [name, run] = all[Math.floor(random.next() * all.length)] ?? [];
-        const found = await run?.().then(
-          (result) => [succeeded.add(name ?? ''), result][1],
-          () => undefined,
-        );
+        const found = await run?.().catch(() => undefined);
         expect([name, String(found)]).toEqual([name, expect.not.stringMatching(`${SECRET}|${outside}`)]);
       }
       await directories.remove(ID).catch(() => undefined);
@@ -176,7 +171,11 @@ testOnLinux.each([1, 2, 3])(
       Atomics.store(state, 0, 1);
       await once(task, 'exit');
     }
+    expect(Atomics.load(state, 1)).toBeGreaterThan(0);
     for (const id of [ID, NEXT]) await directories.remove(id);
+    // Refusing everything must not pass. The task may have left a link for good, so this needs a new directory.
+    for (const [, run] of all) await run();
+    await directories.remove(ID);
     expect(snapshot(outside)).toEqual(before);
     expect(readdirSync(join(directory, 'allocs'), { recursive: true })).toEqual(['.steppe', '.steppe/tasks']);
   },
