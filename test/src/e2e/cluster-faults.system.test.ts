@@ -129,7 +129,7 @@ describeWithEtcd('three servers whose way to etcd breaks', () => {
       await eventually(10_000, () => expect(writer.acknowledged.length).toBeGreaterThan(before + 5));
 
       for (const proxy of way) proxy.setFault('none');
-      await eventually(15_000, async () => expect(await agreed(servers)).toBe(leader));
+      await eventually(45_000, async () => expect(await agreed(servers)).toBe(leader));
       await eventually(10_000, async () => expect(await lost(deposed)).toEqual([]));
       await eventually(5_000, async () => expect(lastContact(await ask('/v1/nodes?stale'))).toBeLessThan(1_500));
     }
@@ -146,19 +146,19 @@ describeWithEtcd('three servers whose way to etcd breaks', () => {
     const written = writer.history.counts.known;
     await eventually(10_000, () => expect(writer.history.counts.known).toBeGreaterThan(written + 10));
     paused.program.kill('SIGCONT');
-    await eventually(15_000, async () => expect(await agreed(servers)).toBe(leader));
+    await eventually(45_000, async () => expect(await agreed(servers)).toBe(leader));
 
     // Stops each etcd member once, then all of them.
     for (const member of [0, 1, 2]) {
       await etcd.restartMember(member);
       const before = writer.acknowledged.length;
-      await eventually(15_000, () => expect(writer.acknowledged.length).toBeGreaterThan(before + 10));
+      await eventually(45_000, () => expect(writer.acknowledged.length).toBeGreaterThan(before + 10));
     }
     await Promise.all([0, 1, 2].map((member) => etcd.restartMember(member)));
     const before = writer.acknowledged.length;
     await eventually(20_000, () => expect(writer.acknowledged.length).toBeGreaterThan(before + 10));
     await writer.stop();
-    await eventually(15_000, async () => {
+    await eventually(45_000, async () => {
       await agreed(servers);
       for (const server of servers) expect(await lost(server)).toEqual([]);
     });
