@@ -228,4 +228,15 @@ describe('resolution on a client agent', () => {
     expect(first.acl.allowNamespaceOperation('dev', 'read-job')).toBe(true);
     expect(servers.asked).toEqual(['workload aaa.bbb.ccc', 'workload aaa.bbb.ccc']);
   });
+
+  test.each(['company.jwt.signature', 'company_key'])(
+    'the token %s of another issuer is cached, and its case matters',
+    async (text) => {
+      servers.workload = () => Promise.reject(permissionDenied());
+      servers.whoAmI = async (secret) => (secret.reveal() === text ? servers.source.tokens[0] : undefined);
+      await resolver.resolve(new Secret(text));
+      expect(resolver.resolve(new Secret(text))).toMatchObject({ name: 'ci' });
+      await expect(resolver.resolve(new Secret(text.toUpperCase()))).rejects.toThrow('ACL token not found');
+    },
+  );
 });

@@ -1,6 +1,7 @@
 import type { AclPolicy, AclRole, AclToken, Secret } from '@steppe/domain';
-import { isSteppeError, msToNanoseconds } from '@steppe/domain';
+import { isSteppeError, isUuid, msToNanoseconds } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
+import { hash } from 'node:crypto';
 import type { Aged } from '../cache/aging-cache.js';
 import { AgingCache } from '../cache/aging-cache.js';
 import { MANAGEMENT_ACL } from '../decision/special-acls.js';
@@ -107,14 +108,18 @@ export class ClientTokenResolver implements TokenResolver {
     const isAnonymous = secret === undefined || secret.isEmpty;
     if (!isAnonymous && TokenReference.matches(secret.reveal()) && !(secret instanceof TokenReference))
       throw notAToken();
-    // Not cached: a signed token is valid while its allocation is alive, which only the servers know.
-    if (!isAnonymous && isSignedToken(secret.reveal())) return this.#ofSigned(secret);
-    const digest = isAnonymous ? '' : secretDigest(secret);
+    const digest = isAnonymous ? '' : cacheKey(secret);
     const request = {
       secret: isAnonymous ? undefined : secret,
       digest,
       maxAgeMs: options.maxAgeMs ?? Number.POSITIVE_INFINITY,
     };
+    const mayBeWorkload = !isAnonymous && isSignedToken(secret.reveal()) && this.#tokens.get(digest) === undefined;
+    return mayBeWorkload ? this.#ofSigned(secret, request) : this.#ofToken(request);
+  }
+
+  #ofToken(request: Request): ResolvedCaller | Promise<ResolvedCaller> {
+    const { digest } = request;
     const known = this.#fromCaches(request);
     if (known !== undefined) return known;
     const running = this.#inFlight.get(digest);
@@ -124,9 +129,16 @@ export class ClientTokenResolver implements TokenResolver {
     return asked;
   }
 
-  async #ofSigned(token: Secret): Promise<ResolvedCaller> {
-    const { workload, policies } = await this.#deps.remote.workload(token);
-    return callerOfWorkload(workload, this.#compiler.compile(workload, policies));
+  /** Workloads are not cached: their tokens are valid while the allocation is alive, which only the servers know. */
+  async #ofSigned(token: Secret, request: Request): Promise<ResolvedCaller> {
+    try {
+      const { workload, policies } = await this.#deps.remote.workload(token);
+      return callerOfWorkload(workload, this.#compiler.compile(workload, policies));
+    } catch (error) {
+      // Servers deny a valid token that is not a workload's, such as the JWT of another issuer.
+      if (isSteppeError(error, 'ACL_PERMISSION_DENIED')) return this.#ofToken(request);
+      throw error;
+    }
   }
 
   /** The result, if it is fully cached. */
@@ -273,6 +285,10 @@ export class ClientTokenResolver implements TokenResolver {
     this.#deps.logger.warn('servers unreachable, using cached ACL data', { what, error });
   }
 }
+
+/** Case matters in all secrets but UUIDs. */
+const cacheKey = (secret: Secret): string =>
+  isUuid(secret.reveal()) ? secretDigest(secret) : hash('sha256', secret.reveal(), 'hex');
 
 const roleIds = ({ roles }: AclToken): readonly string[] => [...new Set(roles.map(({ id }) => id))];
 

@@ -51,6 +51,11 @@ export interface ServerTokenResolverDeps {
   readonly source: AclSource;
   /** Verifies signed tokens; without it, they are all rejected. */
   readonly workloads?: WorkloadVerifier;
+  /**
+   * Describes the holder of a credential from another issuer as a token. It is asked first, and returns or resolves to
+   * `undefined` for a credential that it does not know.
+   */
+  readonly foreignToken?: ((secret: Secret) => AclToken | undefined | Promise<AclToken | undefined>) | undefined;
 }
 
 /** Maximum number of compiled policy sets in the cache. */
@@ -78,14 +83,18 @@ export class ServerTokenResolver implements TokenResolver {
   resolve(secret: Secret | undefined): ResolvedCaller | Promise<ResolvedCaller> {
     if (!this.#options.aclEnabled) return DISABLED_CALLER;
     if (secret === undefined || secret.isEmpty) return this.#ofToken(ANONYMOUS_TOKEN);
+    const foreign = this.#deps.foreignToken?.(secret);
+    if (foreign === undefined) return this.#ofOwn(secret);
+    if (!('then' in foreign)) return this.#ofUnexpired(foreign);
+    return foreign.then((token) => (token === undefined ? this.#ofOwn(secret) : this.#ofUnexpired(token)));
+  }
+
+  #ofOwn(secret: Secret): ResolvedCaller | Promise<ResolvedCaller> {
     const isReference = secret instanceof TokenReference;
     if (!isReference && !isUuid(secret.reveal())) return this.#ofSigned(secret);
     const digest = isReference ? secret.digest : secretDigest(secret);
     const token = this.#deps.source.tokenBySecret(digest);
-    if (token !== undefined && isSameDigest(this.#digestOf(token), digest)) {
-      if (isExpired(token, msToNanoseconds(this.#deps.clock.now()))) throw tokenExpired();
-      return this.#ofToken(token);
-    }
+    if (token !== undefined && isSameDigest(this.#digestOf(token), digest)) return this.#ofUnexpired(token);
     if (isReference) throw permissionDenied();
     if (this.#isLeader(digest)) return callerOfToken(LEADER_TOKEN, MANAGEMENT_ACL);
     return this.#ofNode(digest);
@@ -98,6 +107,11 @@ export class ServerTokenResolver implements TokenResolver {
       const policies = policiesOfWorkload(workload, this.#deps.source.allPolicies());
       return callerOfWorkload(workload, this.#compiler.compile(workload, policies));
     });
+  }
+
+  #ofUnexpired(token: AclToken): ResolvedCaller {
+    if (isExpired(token, msToNanoseconds(this.#deps.clock.now()))) throw tokenExpired();
+    return this.#ofToken(token);
   }
 
   #ofToken(token: AclToken): ResolvedCaller {

@@ -1,1 +1,2 @@
-export {};
+export { Authenticator } from './authenticator.js';
+export type { Authentication, Principal } from './authenticator.js';

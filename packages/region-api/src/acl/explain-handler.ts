@@ -1,5 +1,6 @@
 import type { AclCheck, Explanation, NamedPolicy, RuleReference } from '@steppe/acl';
 import { explain, parseCheck } from '@steppe/acl';
+import type { AclToken } from '@steppe/domain';
 import type { ApiRequest, MountedRoutes, Reply, Requirement } from '@steppe/http';
 import { decodeJsonObject, json, Query, requirementOf } from '@steppe/http';
 import { roleByName } from '@steppe/region';
@@ -39,13 +40,13 @@ export class ExplainHandler {
 
   async handle(request: ApiRequest): Promise<Reply> {
     const fields = decodeJsonObject(await request.body());
-    const { accessorId } = await request.caller();
+    const { accessorId, token } = await request.caller();
     if (!isOwnToken(accessorId, fields)) await request.authorize('Mgmt');
-    return this.#explain(fields);
+    return this.#explain(fields, token);
   }
 
-  #explain(fields: Fields): Reply {
-    const subject = subjectOf(fields, this.#deps.state.snapshot());
+  #explain(fields: Fields, own: AclToken | undefined): Reply {
+    const subject = subjectOf(fields, this.#deps.state.snapshot(), own);
     const { checks, later } = this.#checksOf(fields);
     const answers = checks.map((check) => ({ check, ...explanationOf(subject, check) }));
     return json({
@@ -100,7 +101,7 @@ export class ExplainHandler {
 const isOwnToken = (accessorId: string, fields: Fields): boolean =>
   stringField(fields, 'Role') === '' &&
   fields.get('policies') === undefined &&
-  (stringField(fields, 'Token').toLowerCase() || 'anonymous') === accessorId;
+  (stringField(fields, 'Token').toLowerCase() || 'anonymous') === accessorId.toLowerCase();
 
 function explanationOf(subject: Subject, check: AclCheck): Explanation {
   if (!subject.isManagement) return explain(subject.policies, check);
@@ -115,11 +116,11 @@ function explanationOf(subject: Subject, check: AclCheck): Explanation {
   };
 }
 
-function subjectOf(fields: Fields, reader: StateReader): Subject {
+function subjectOf(fields: Fields, reader: StateReader, own: AclToken | undefined): Subject {
   const [token, role, policies] = [stringField(fields, 'Token'), stringField(fields, 'Role'), fields.get('policies')];
   const given = [token !== '', role !== '', policies !== undefined].filter(Boolean).length;
   if (given > 1) throw invalid('only one of Token, Role and Policies may be given');
-  if (token !== '') return tokenSubject(token, reader);
+  if (token !== '') return tokenSubject(token, reader, own);
   if (role !== '') {
     const known = reader.get(ACL_ROLES, role) ?? roleByName(reader, role);
     if (known === undefined) throw invalid(`role ${role} not found`);
@@ -130,8 +131,10 @@ function subjectOf(fields: Fields, reader: StateReader): Subject {
   return { isManagement: false, policies: inlinePolicies(policies) };
 }
 
-function tokenSubject(accessorId: string, reader: StateReader): Subject {
-  const token = reader.get(ACL_TOKENS, accessorId.toLowerCase());
+function tokenSubject(accessorId: string, reader: StateReader, own: AclToken | undefined): Subject {
+  // The token of an authenticator's principal is not stored.
+  const isOwnPrincipal = accessorId.includes(':') && accessorId === own?.accessorId;
+  const token = isOwnPrincipal ? own : reader.get(ACL_TOKENS, accessorId.toLowerCase());
   if (token === undefined) throw invalid(`token with accessor ${accessorId} not found`);
   const ofRoles = token.roles.flatMap(({ id }) => reader.get(ACL_ROLES, id)?.policies ?? []);
   return {

@@ -33,9 +33,12 @@ export class PolicyHandlers implements RouteHandlers<ReturnType<typeof policyCon
   }
 
   async listOwnPolicies(request: ApiRequest): Promise<Reply> {
-    // Nomad: a credential that is not a UUID belongs to a workload, which has no policies here.
-    if (request.token === undefined || !isUuid(request.token.reveal())) throw apiError('PERMISSION_DENIED');
-    if (!this.#deps.aclEnabled) throw aclError('ACL_DISABLED');
+    if (request.token === undefined) throw apiError('PERMISSION_DENIED');
+    if (!this.#deps.aclEnabled) {
+      throw isUuid(request.token.reveal()) ? aclError('ACL_DISABLED') : apiError('PERMISSION_DENIED');
+    }
+    // Nomad: a workload has no policies here.
+    if ((await knownCaller(request)).token === undefined) throw apiError('PERMISSION_DENIED');
     return this.#list(request, null);
   }
 

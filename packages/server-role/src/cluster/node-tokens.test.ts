@@ -7,6 +7,8 @@ import { SimClock } from '@steppe/testing';
 import { NodeTokens } from './node-tokens.js';
 
 const SECRET = new Secret('5e884898-da28-4047-9519-7b5b0c7d6a11');
+const FOREIGN = new Secret('token of a company');
+const SEALED = new TokenReference('sealed');
 
 /** @param answers - of the other servers to a ping; `undefined` for an unreachable one */
 function nodeTokens(answers: readonly (object | undefined)[], clock = new SimClock()): NodeTokens {
@@ -19,6 +21,7 @@ function nodeTokens(answers: readonly (object | undefined)[], clock = new SimClo
     servers: () => Object.keys(answers),
     rpc: { call } as unknown as RpcClient,
     clock,
+    foreign: { referenceTo: (secret) => (secret === FOREIGN ? SEALED : undefined) },
   });
 }
 
@@ -30,6 +33,10 @@ test('a node gets the secret of a token only until the last server of an earlier
   answers[2] = { resolvesTokenReferences: true };
   await clock.advance(10_000);
   expect((await tokens.substitute(SECRET)).reveal()).toBe(TokenReference.of(SECRET).reveal());
+});
+
+test('a node never gets the token of another issuer', async () => {
+  expect(await nodeTokens([{}]).substitute(FOREIGN)).toBe(SEALED);
 });
 
 test('other credentials pass unchanged, except references', async () => {

@@ -6,6 +6,7 @@ import type { RpcClient } from '@steppe/rpc';
 import type { Clock } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
 import { ACL_TOKENS } from '@steppe/state';
+import type { ForeignTokens } from '../authentication/foreign-tokens.js';
 
 export interface NodeTokensDeps {
   readonly state: StateStore;
@@ -13,6 +14,7 @@ export interface NodeTokensDeps {
   readonly servers: () => readonly string[];
   readonly rpc: Pick<RpcClient, 'call'>;
   readonly clock: Clock;
+  readonly foreign?: Pick<ForeignTokens, 'referenceTo'>;
 }
 
 const PING_TIMEOUT_MS = 1_000;
@@ -32,6 +34,8 @@ export class NodeTokens {
   async substitute(credential: Secret): Promise<Secret> {
     // Nodes trust references from servers, so one that a node has captured must not be forwarded.
     if (TokenReference.matches(credential.reveal())) throw apiError('PERMISSION_DENIED');
+    const sealed = this.#deps.foreign?.referenceTo(credential);
+    if (sealed !== undefined) return sealed;
     const reference = TokenReference.of(credential);
     const [token] = this.#deps.state.snapshot().find(ACL_TOKENS, 'secret', reference.digest);
     return token !== undefined && (await this.#allServersResolveReferences()) ? reference : credential;

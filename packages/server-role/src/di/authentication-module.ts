@@ -2,11 +2,13 @@ import { ServerTokenResolver } from '@steppe/acl';
 import { DefaultTokenResolver, TokenResolver, TokenResolverOptions } from '@steppe/acl/di';
 import { AgentIdentity } from '@steppe/agent-core/di';
 import { AgentConfig } from '@steppe/config/di';
+import { Authenticator } from '@steppe/extension';
 import { AclEndpoints, FreshTokenResolver, StateAclSource, WorkloadTokens } from '@steppe/region';
 import { RpcContribution } from '@steppe/rpc/di';
-import { Clock, provide, Random } from '@steppe/runtime/di';
+import { Clock, many, namedLogger, provide, Random } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
+import { ForeignTokens } from '../authentication/foreign-tokens.js';
 
 /** Resolves tokens from the region's state, for this server and for client agents. */
 export const authenticationModule = new ContainerModule(({ bind, rebind }) => {
@@ -17,12 +19,23 @@ export const authenticationModule = new ContainerModule(({ bind, rebind }) => {
       state: StateStore,
       leadership: Leadership,
       workloads: WorkloadTokens,
+      foreign: ForeignTokens,
       clock: Clock,
     },
-    ({ options, state, leadership, workloads, clock }) => {
-      const resolver = new ServerTokenResolver(options, { clock, source: new StateAclSource(state), workloads });
+    ({ options, state, leadership, workloads, foreign, clock }) => {
+      const resolver = new ServerTokenResolver(options, {
+        clock,
+        source: new StateAclSource(state),
+        workloads,
+        foreignToken: (secret) => foreign.tokenOf(secret),
+      });
       return new FreshTokenResolver({ resolver, state, leadership });
     },
+  );
+  provide(
+    bind(ForeignTokens),
+    { authenticators: many(Authenticator), state: StateStore, clock: Clock, logger: namedLogger('nomad.acl') },
+    (deps) => new ForeignTokens(deps),
   );
   provide(
     bind(WorkloadTokens),

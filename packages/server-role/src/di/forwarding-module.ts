@@ -7,6 +7,7 @@ import { Clock, namedLogger, optional, provide, Random } from '@steppe/runtime/d
 import { ALLOCATIONS, NODES } from '@steppe/state';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
+import { ForeignTokens } from '../authentication/foreign-tokens.js';
 import { LeaderRetry } from '../cluster/leader-retry.js';
 import { NodeTokens } from '../cluster/node-tokens.js';
 import { ServerPeers } from '../cluster/server-peers.js';
@@ -29,9 +30,16 @@ export const forwardingModule = new ContainerModule(({ bind }) => {
   );
   provide(
     bind(NodeTokens),
-    { identity: AgentIdentity, state: StateStore, peers: ServerPeers, rpc: RpcClient, clock: Clock },
-    ({ identity: { region }, state, peers, rpc, clock }) =>
-      new NodeTokens({ state, rpc, clock, servers: () => peers.alive(region).map(({ peerAddress }) => peerAddress) }),
+    {
+      identity: AgentIdentity,
+      state: StateStore,
+      peers: ServerPeers,
+      foreign: ForeignTokens,
+      rpc: RpcClient,
+      clock: Clock,
+    },
+    ({ identity: { region }, peers, ...deps }) =>
+      new NodeTokens({ ...deps, servers: () => peers.alive(region).map(({ peerAddress }) => peerAddress) }),
   );
   provide(
     bind(TargetResolver),

@@ -1,0 +1,68 @@
+import { signedTokenInvalid } from '@steppe/acl';
+import type { Clock } from '@steppe/runtime';
+import { hash } from 'node:crypto';
+import type { Authenticated, AuthenticatorChain } from './authenticator-chain.js';
+
+export interface AuthenticationCacheDeps {
+  readonly chain: Pick<AuthenticatorChain, 'authenticate'>;
+  readonly clock: Clock;
+}
+
+const ACCEPTED = { size: 4_096, ttlMs: 30_000 } as const;
+const REJECTED = { size: 1_024, ttlMs: 1_000 } as const;
+const MAX_PENDING = 256;
+
+type Entries<T> = Map<string, { readonly value: T; readonly untilMs: number }>;
+
+/** Caches the results of authenticators by the digest of the token. Concurrent requests share a call. */
+export class AuthenticationCache {
+  readonly #deps: AuthenticationCacheDeps;
+  readonly #accepted: Entries<Authenticated> = new Map();
+  /** Separate, so that a flood of invalid tokens does not evict the valid ones. */
+  readonly #rejected: Entries<Promise<Authenticated | undefined>> = new Map();
+  readonly #pending = new Map<string, Promise<Authenticated | undefined>>();
+
+  constructor(deps: AuthenticationCacheDeps) {
+    this.#deps = deps;
+  }
+
+  /** Returns a cached principal synchronously. @throws ACL_TOKEN_MALFORMED */
+  authenticate(token: string): Authenticated | Promise<Authenticated | undefined> {
+    const key = hash('sha256', token, 'hex');
+    const known = this.#fresh(this.#accepted, key) ?? this.#fresh(this.#rejected, key) ?? this.#pending.get(key);
+    if (known !== undefined) return known;
+    if (this.#pending.size >= MAX_PENDING) throw signedTokenInvalid('too many tokens are being verified; try again');
+    const result = this.#deps.chain.authenticate(token);
+    this.#pending.set(key, result);
+    const settle = (accepted?: Authenticated): void => {
+      this.#pending.delete(key);
+      if (accepted === undefined) this.#store(this.#rejected, key, result, REJECTED);
+      else this.#store(this.#accepted, key, accepted, { ...ACCEPTED, ttlMs: this.#ttlOf(accepted) });
+    };
+    result.then(settle, () => settle());
+    return result;
+  }
+
+  /** The authenticator is asked again at the expiry, because it may have extended the session. */
+  #ttlOf({ principal: { expiresAtMs = Number.POSITIVE_INFINITY } }: Authenticated): number {
+    const leftMs = expiresAtMs - this.#deps.clock.now();
+    return leftMs > 0 ? Math.min(leftMs, ACCEPTED.ttlMs) : REJECTED.ttlMs;
+  }
+
+  #fresh<T>(entries: Entries<T>, key: string): T | undefined {
+    const entry = entries.get(key);
+    return entry !== undefined && this.#deps.clock.monotonic() < entry.untilMs ? entry.value : undefined;
+  }
+
+  #store<T>(
+    entries: Entries<T>,
+    key: string,
+    value: T,
+    limits: { readonly size: number; readonly ttlMs: number },
+  ): void {
+    entries.delete(key);
+    const [oldest] = entries.keys();
+    if (oldest !== undefined && entries.size >= limits.size) entries.delete(oldest);
+    entries.set(key, { value, untilMs: this.#deps.clock.monotonic() + limits.ttlMs });
+  }
+}

@@ -1,0 +1,120 @@
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { eventually } from '@steppe/testing';
+import { generateKeyPairSync, sign } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { finished, steppe } from '../e2e/built-agent.js';
+import { ExtendedCluster, WITHIN_MS } from './extended-cluster.js';
+
+jest.setTimeout(3 * WITHIN_MS);
+
+const { publicKey, privateKey } = generateKeyPairSync('ed25519');
+const cluster = new ExtendedCluster({
+  examples: { 'company-tokens': `key = "${publicKey.export({ format: 'jwk' }).x}"\naudience = "steppe"` },
+  withAcls: true,
+});
+const ROLES = ['server', 'worker'] as const;
+
+function jwt(claims: object = {}, key = privateKey): string {
+  const all = { sub: 'Ada', aud: 'steppe', exp: Date.now() / 1_000 + 3_600, groups: ['developers'], ...claims };
+  const signed = [{ alg: 'EdDSA' }, all]
+    .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
+    .join('.');
+  return `${signed}.${sign(null, Buffer.from(signed), key).toString('base64url')}`;
+}
+const token = jwt();
+let allocId = '';
+
+const asAda = (via: (typeof ROLES)[number], name: string, ...args: readonly string[]) =>
+  finished(steppe(...name.split(' '), `-address=${cluster.urlOf(via)}`, `-token=${token}`, ...args));
+
+beforeAll(async () => {
+  await cluster.start();
+  const Rules = `namespace "default" {
+    policy = "write"
+    capabilities = ["alloc-node-exec"]
+  }
+  agent { policy = "read" }`;
+  await cluster.json('/v1/acl/policy/develop', { method: 'PUT', body: { Name: 'develop', Rules } });
+  await cluster.json('/v1/acl/role', { method: 'PUT', body: { Name: 'developers', Policies: [{ Name: 'develop' }] } });
+  const file = join(cluster.directory, 'job.hcl');
+  writeFileSync(
+    file,
+    `job "web" {
+      group "web" {
+        task "web" {
+          driver = "raw_exec"
+          config {
+            command = "/bin/sh"
+            args = ["-c", "echo serving; exec sleep 600"]
+          }
+        }
+      }
+    }`,
+  );
+  await asAda('worker', 'job run', '-detach', file);
+  await eventually(WITHIN_MS, async () => {
+    const allocations = await cluster.json<readonly { readonly ID: string }[]>('/v1/allocations');
+    expect(allocations).toMatchObject([{ ClientStatus: 'running' }]);
+    allocId = allocations[0]?.ID ?? '';
+  });
+});
+afterAll(async () => {
+  await cluster.request('/v1/job/web', { method: 'DELETE' });
+  await eventually(WITHIN_MS, async () =>
+    expect(await cluster.json('/v1/allocations')).not.toMatchObject([{ ClientStatus: 'running' }]),
+  );
+});
+afterAll(() => cluster.stop());
+
+test.each(ROLES)('a principal has the rights of its roles, and no others, on the %s', async (via) => {
+  const statusOf = async (path: string): Promise<number> => (await cluster.request(path, { token, via })).status;
+  const paths = ['/v1/jobs', '/v1/agent/self', '/v1/nodes', '/v1/acl/tokens'];
+  expect(await Promise.all(paths.map(statusOf))).toEqual([200, 200, 403, 403]);
+  const bearer = await fetch(`${cluster.urlOf(via)}/v1/acl/token/self`, {
+    headers: { Authorization: `Bearer ${token}` },
+  });
+  expect(await bearer.json()).toMatchObject({ AccessorID: 'company:Ada', Name: 'Ada', Type: 'client', SecretID: '' });
+});
+
+test.each(ROLES)('forged, foreign and expired tokens are refused on the %s', async (via) => {
+  const replyTo = (bad: string) => cluster.request('/v1/agent/self', { token: bad, via });
+  const forged = jwt({}, generateKeyPairSync('ed25519').privateKey);
+  for (const bad of [forged, token.toLowerCase(), 'nonsense', jwt({ exp: 1 }), jwt({ groups: 'developers' })]) {
+    expect(await replyTo(bad)).toMatchObject({ status: 403 });
+  }
+  expect((await replyTo(jwt({ aud: 'wiki' }))).text).toContain(
+    '"company" refused the token: it was issued for another',
+  );
+});
+
+test.each(ROLES)('logs and exec sockets of a node work through the %s', async (via) => {
+  await eventually(WITHIN_MS, async () => expect((await asAda(via, 'alloc logs', allocId)).text).toContain('serving'));
+  const exec = await asAda(via, 'alloc exec', '-i=false', '-t=false', allocId, 'expr', '1200', '+', '34');
+  expect(exec.text).toContain('1234');
+});
+
+test('the commands show the principal', async () => {
+  expect((await asAda('worker', 'acl token self')).text).toMatch(/company:Ada.*developers/s);
+  expect((await asAda('worker', 'acl policy self')).text).toContain('develop');
+  expect((await asAda('server', 'acl explain', '-accessor=company:Ada', 'AgentRead')).text).toContain('develop');
+});
+
+test('streams and blocking queries end when the token expires', async () => {
+  const logs = (): string => `/v1/client/fs/logs/${allocId}?task=web&type=stdout&follow=true&plain=true`;
+  // The lifetime doubles until the machine is fast enough to open the streams within it.
+  let seconds = 2;
+  await eventually(2 * WITHIN_MS, async () => {
+    seconds *= 2;
+    const headers = { 'X-Nomad-Token': jwt({ exp: Date.now() / 1_000 + seconds }) };
+    const blocked = fetch(`${cluster.urlOf('worker')}/v1/jobs?index=999999&wait=10m`, { headers });
+    const streams = await Promise.all(ROLES.map((via) => fetch(cluster.urlOf(via) + logs(), { headers })));
+    await Promise.allSettled(streams.map((stream) => stream.text()));
+    expect([...streams, await blocked].map(({ status }) => status)).toEqual([200, 200, 403]);
+  });
+});
+
+test('logs name the principal, and never contain its token', () => {
+  expect(cluster.outputOf('server')).toContain('token:company:Ada');
+  for (const role of ROLES) expect(cluster.outputOf(role)).not.toContain(token.split('.')[2]);
+});
