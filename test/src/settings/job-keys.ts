@@ -190,14 +190,14 @@ const TASKS: readonly SettingRow[] = [
     'an action of the job runs beside its task',
     at(`${TASK}.action`, 'command args'),
   ),
+  testedIn('extensions/secrets.system')(
+    'secret blocks fill the environment and the driver settings',
+    at(inside('secret', JOB, GROUP, TASK), 'provider path config env'),
+  ),
 ];
 
 const UNSUPPORTED: readonly SettingRow[] = [
   notPlaced("Consul's service mesh: sidecars, gateways and native services", at(GROUP, 'service.connect.*')),
-  notPlaced(
-    'secrets of any provider. The other groups of the job are not placed either',
-    at([JOB, GROUP, TASK], 'secret.*'),
-  ),
   notPlaced(
     'namespaces of Consul, except `default`',
     at([GROUP, TASK], 'consul.namespace'),

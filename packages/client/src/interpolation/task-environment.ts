@@ -18,6 +18,8 @@ export interface TaskEnvironmentInput extends GroupInput {
   readonly host: Readonly<Record<string, string>>;
   /** Variables that replace those of the job, such as the ones from templates; default: none. */
   readonly added?: Readonly<Record<string, string>>;
+  /** Values that only `env` and the driver settings can refer to, such as secrets; default: none. */
+  readonly references?: Variables;
 }
 
 export interface TaskEnvironment {
@@ -35,7 +37,7 @@ export const TOKEN_VARIABLE = 'NOMAD_TOKEN';
  * (which also see the variables of templates).
  */
 export function taskEnvironment(input: TaskEnvironmentInput): TaskEnvironment {
-  const { job, group, task, folders, tokens, host, added = {} } = input;
+  const { job, group, task, folders, tokens, host, added = {}, references } = input;
   const budget = new InterpolationBudget();
   const builtIn = { ...allocVariables(input, task.name), ...taskVariables(input) };
   const written = {
@@ -47,12 +49,12 @@ export function taskEnvironment(input: TaskEnvironmentInput): TaskEnvironment {
   };
   const known = { ...host, ...processVariables(written) };
   // Labels such as `a-b` and `a_b` share a name in the process, but not in references.
-  const scope = scopeOf(input, { ...known, ...written, ...tokens });
+  const scope = scopeOf(input, { ...known, ...written, ...tokens, ...references });
   const own = Object.entries(task.env).map(([name, value]) => [name, interpolateText(value, scope, budget)] as const);
   const env = { ...known, ...Object.fromEntries(own), ...added, ...tokens, ...directoryVariables(folders) };
   // A token in driver settings would show up in logs and process lists.
   const open = Object.entries(env).filter(([name]) => name !== TOKEN_VARIABLE && !Object.hasOwn(tokens, name));
-  const config = interpolateConfig(task.config, scopeOf(input, Object.fromEntries(open)), budget);
+  const config = interpolateConfig(task.config, scopeOf(input, { ...Object.fromEntries(open), ...references }), budget);
   return { env, config: config as TaskEnvironment['config'] };
 }
 

@@ -35,7 +35,6 @@ const ESSENTIAL: readonly Part<TaskGroup>[] = [
       [services, ...tasks.map((task) => task.services)].flat().some(({ connect }) => connect !== undefined),
   ],
   ['vault', ({ tasks }) => tasks.some(({ vault }) => vault !== undefined)],
-  ['secret', ({ tasks }) => tasks.some(({ secrets }) => secrets.length > 0)],
   [
     'consul namespace',
     (group, { consulNamespace }) =>

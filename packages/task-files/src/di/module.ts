@@ -1,15 +1,20 @@
-import { AllocationHook, ConsulApi, TaskApi } from '@steppe/client/di';
+import { AllocationHook, ConsulApi, Fingerprinter, TaskApi } from '@steppe/client/di';
 import { machineInterfaces, templateSettings } from '@steppe/config';
 import { AgentConfig } from '@steppe/config/di';
-import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
+import { SecretProvider, TemplateFunction } from '@steppe/extension';
+import { Clock, many, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
+import { pluginsFingerprinter } from '../calls/plugins-fingerprinter.js';
+import { SecretProviders } from '../secrets/secret-providers.js';
+import { SecretsHook } from '../secrets/secrets-hook.js';
+import { variablesProvider } from '../secrets/variables-provider.js';
 import { ApiSocketHook } from '../socket/api-socket-hook.js';
 import { DispatchPayloadHook } from '../payload/dispatch-payload-hook.js';
 import { TemplatesHook } from '../templates/templates-hook.js';
 
 /**
- * Binds the templates of tasks, with the settings of `client { template }`, the payloads of dispatched jobs, and the
- * sockets for the API.
+ * Binds the templates of tasks, with the settings of `client { template }`, their secrets, the payloads of dispatched
+ * jobs, and the sockets for the API.
  */
 export const taskFilesModule = new ContainerModule(({ bind }) => {
   provide(
@@ -18,6 +23,8 @@ export const taskFilesModule = new ContainerModule(({ bind }) => {
       config: AgentConfig,
       api: TaskApi,
       consul: ConsulApi,
+      secretProviders: many(SecretProvider),
+      templateFunctions: many(TemplateFunction),
       clock: Clock,
       random: Random,
       logger: namedLogger('client'),
@@ -36,6 +43,17 @@ export const taskFilesModule = new ContainerModule(({ bind }) => {
       start: async () => undefined,
       stop: async () => hook.stop(),
     }),
+  );
+  provide(bind(SecretProvider), { api: TaskApi }, ({ api }) => variablesProvider(api));
+  provide(
+    bind(AllocationHook),
+    { providers: many(SecretProvider), clock: Clock, random: Random },
+    ({ providers, ...deps }) => new SecretsHook({ ...deps, providers: new SecretProviders(providers) }),
+  );
+  provide(
+    bind(Fingerprinter),
+    { providers: many(SecretProvider), functions: many(TemplateFunction) },
+    pluginsFingerprinter,
   );
   bind(AllocationHook).toConstantValue(new DispatchPayloadHook());
   provide(bind(ApiSocketHook), { api: TaskApi }, ({ api }) => new ApiSocketHook(api));

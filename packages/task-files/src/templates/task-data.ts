@@ -2,16 +2,19 @@ import type { TaskHookContext } from '@steppe/client';
 import { errorMessage } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { Deferred, sleep } from '@steppe/runtime';
-import type { DataAnswer, DataReplies, DataRequest, VariablePlace } from '@steppe/template';
+import type { DataAnswer, DataReplies, VariablePlace } from '@steppe/template';
 import { requestName } from '@steppe/template';
 import { readTaskFile } from '../files/task-file.js';
 import { taskPath } from '../files/task-path.js';
+import type { CallResult } from './agent-functions.js';
+import { callName } from './agent-functions.js';
 import type { ApiSource } from './api-source.js';
 import { apiSource } from './api-source.js';
 import { consulSource } from './consul-source.js';
-import type { EncodedData, RenderRequest } from './render/render-messages.js';
-import { requestKey } from './render/render-messages.js';
+import type { CallRequest, Dependency, EncodedData, RenderRequest } from './render/render-messages.js';
+import { MAX_CALLS, requestKey } from './render/render-messages.js';
 import type { AllocationShare } from './shares/template-shares.js';
+import { watchCall } from './watched-call.js';
 import type { WatchedSourceDeps } from './watched-source.js';
 import { watchSource } from './watched-source.js';
 
@@ -21,6 +24,7 @@ export interface TaskDataDeps<Reader> extends WatchedSourceDeps {
   readonly namespace: string;
   /** The API of Consul with the token for the task; `undefined` if the node has no Consul. */
   readonly consul: Pick<WatchedSourceDeps, 'api' | 'token'> | undefined;
+  readonly call: (request: CallRequest, signal: AbortSignal) => Promise<CallResult>;
   /** Whether files must belong to the task. */
   readonly sandbox: 'on' | 'off';
   /** Called when data has arrived or changed. @param readers - who uses it */
@@ -38,7 +42,7 @@ export interface DataFailure {
 
 interface Followed<Reader> {
   readonly key: string;
-  readonly kind: DataRequest['kind'];
+  readonly kind: Dependency['kind'];
   readonly readers: Set<Reader>;
   readonly end: AbortController;
   /** `undefined` while it has not arrived, or does not exist yet. */
@@ -62,6 +66,7 @@ export class TaskData<Reader> {
   /** What each reader uses. */
   readonly #used = new Map<Reader, Set<Followed<Reader>>>();
   readonly #failures = new Map<Followed<Reader>, DataFailure>();
+  readonly #calls = new Set<Followed<Reader>>();
   #changed = new Deferred<void>();
 
   constructor(deps: TaskDataDeps<Reader>) {
@@ -78,7 +83,7 @@ export class TaskData<Reader> {
   }
 
   /** Adds a reader to requested data that has already arrived for others. @returns whether there is any */
-  join(reader: Reader, requests: readonly DataRequest[]): boolean {
+  join(reader: Reader, requests: readonly Dependency[]): boolean {
     const arrived = requests
       .flatMap((request) => this.#followed.get(requestKey(request)) ?? [])
       .filter(({ data, readers }) => data !== undefined && !readers.has(reader));
@@ -90,7 +95,7 @@ export class TaskData<Reader> {
    * Watches what a reader uses now, and drops what only this reader used before.
    * @throws an `Error` that names the exceeded limit
    */
-  follow(reader: Reader, requests: readonly DataRequest[]): void {
+  follow(reader: Reader, requests: readonly Dependency[]): void {
     const wanted = new Map(requests.map((request) => [requestKey(request), request]));
     for (const followed of this.#used.get(reader) ?? []) if (!wanted.has(followed.key)) this.#leave(followed, reader);
     for (const [key, request] of wanted) this.#use(this.#followed.get(key) ?? this.#start(key, request), reader);
@@ -107,7 +112,7 @@ export class TaskData<Reader> {
     return false;
   }
 
-  has(request: DataRequest): boolean {
+  has(request: Dependency): boolean {
     return this.#followed.get(requestKey(request))?.data !== undefined;
   }
 
@@ -143,12 +148,16 @@ export class TaskData<Reader> {
     if (followed.readers.size > 0) return;
     followed.end.abort(UNUSED);
     this.#followed.delete(followed.key);
+    this.#calls.delete(followed);
     this.#failures.delete(followed);
     const { bytes, dependencies } = this.#deps.share.quotas;
     for (const quota of [bytes, dependencies]) quota.set(followed, 0);
   }
 
-  #start(key: string, request: DataRequest): Followed<Reader> {
+  #start(key: string, request: Dependency): Followed<Reader> {
+    if (request.kind === 'call' && this.#calls.size === MAX_CALLS) {
+      throw new Error(`the templates of the task make more than ${MAX_CALLS} calls to secret providers and extensions`);
+    }
     const followed: Followed<Reader> = {
       key,
       kind: request.kind,
@@ -159,6 +168,11 @@ export class TaskData<Reader> {
     };
     this.#deps.share.quotas.dependencies.set(followed, 1);
     this.#followed.set(key, followed);
+    if (request.kind === 'call') {
+      this.#calls.add(followed);
+      void this.#followCall(request, followed);
+      return followed;
+    }
     const { consul, namespace } = this.#deps;
     const ofConsul = consul === undefined ? undefined : consulSource(request);
     const source = apiSource(request, namespace);
@@ -171,12 +185,18 @@ export class TaskData<Reader> {
   #followApi(source: ApiSource, followed: Followed<Reader>, from?: TaskDataDeps<Reader>['consul']): Promise<void> {
     const listener = {
       answered: (body: unknown) => this.#take(followed, encoded(source.convert(body))),
-      failed: (reason: string, attempts: number) => {
-        this.#fail(followed, { reason, attempts });
-        this.#deps.onFailure({ reason, attempts });
-      },
+      failed: (reason: string, attempts: number) => this.#report(followed, { reason, attempts }),
     };
     return watchSource(source.url, listener, { ...this.#deps, ...from, signal: followed.end.signal });
+  }
+
+  #followCall(request: CallRequest, followed: Followed<Reader>): Promise<void> {
+    const { signal } = followed.end;
+    const listener = {
+      answered: (json: string) => this.#take(followed, json),
+      failed: (reason: string, attempts: number) => this.#report(followed, { reason, attempts }),
+    };
+    return watchCall(() => this.#deps.call(request, signal), listener, { ...this.#deps, signal });
   }
 
   async #followFile(path: string, followed: Followed<Reader>): Promise<void> {
@@ -210,6 +230,11 @@ export class TaskData<Reader> {
     this.#failures.delete(followed);
     this.#changed.resolve();
     if (isChanged) this.#deps.onChange(followed.readers);
+  }
+
+  #report(followed: Followed<Reader>, failure: DataFailure): void {
+    this.#fail(followed, failure);
+    this.#deps.onFailure(failure);
   }
 
   #fail(followed: Followed<Reader>, failure: DataFailure): void {
@@ -255,8 +280,10 @@ const SHOWN_MISSING = 3;
  * @param home - namespace and region of the task
  * @param failure - why it cannot be read
  */
-export function missingText(missing: readonly DataRequest[], home: VariablePlace, failure?: DataFailure): string {
-  const names = [...new Set(missing.map((request) => requestName(request, home)))].toSorted();
+export function missingText(missing: readonly Dependency[], home: VariablePlace, failure?: DataFailure): string {
+  const nameOf = (request: Dependency): string =>
+    request.kind === 'call' ? callName(request) : requestName(request, home);
+  const names = [...new Set(missing.map(nameOf))].toSorted();
   const more = names.length - SHOWN_MISSING;
   const reason = failure === undefined ? '' : ` (${failure.reason})`;
   return `Missing: ${names.slice(0, SHOWN_MISSING).join(', ')}${more > 0 ? `, and ${more} more` : ''}${reason}`;

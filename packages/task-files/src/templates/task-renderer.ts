@@ -1,9 +1,8 @@
 import type { TaskHookContext, Variables } from '@steppe/client';
 import type { Interfaces, TemplateSettings } from '@steppe/config';
 import type { Clock } from '@steppe/runtime';
-import type { DataRequest } from '@steppe/template';
 import { bytesFromText } from '@steppe/template';
-import type { RenderReply, RenderRequest } from './render/render-messages.js';
+import type { Dependency, RenderReply, RenderRequest } from './render/render-messages.js';
 import type { AllocationShare } from './shares/template-shares.js';
 import type { TaskData } from './task-data.js';
 import type { TemplateFile } from './template-file.js';
@@ -14,6 +13,7 @@ export interface TaskRendererDeps {
   readonly share: AllocationShare;
   readonly settings: TemplateSettings;
   readonly hasConsul: boolean;
+  readonly agentFunctions: readonly string[];
   readonly interfaces: Interfaces;
   readonly clock: Clock;
   /** The variables that templates can read. */
@@ -62,7 +62,7 @@ export class TaskRenderer {
    * @param onStart - called when the data is taken, so that later changes can be told from earlier ones
    * @returns the data that is missing
    */
-  async render(file: TemplateFile, signal: AbortSignal, onStart?: () => void): Promise<readonly DataRequest[]> {
+  async render(file: TemplateFile, signal: AbortSignal, onStart?: () => void): Promise<readonly Dependency[]> {
     const { data, share, task } = this.#deps;
     signal.throwIfAborted();
     if (isStatic(file)) {
@@ -85,7 +85,7 @@ export class TaskRenderer {
   }
 
   #request(file: TemplateFile): RenderRequest {
-    const { clock, data, env, hasConsul, interfaces, settings, task } = this.#deps;
+    const { agentFunctions, clock, data, env, hasConsul, interfaces, settings, task } = this.#deps;
     const { block, source } = file;
     const { local, root, secrets, shared } = task.folders();
     const names = task.folderNames();
@@ -97,6 +97,7 @@ export class TaskRenderer {
       missingKey: block.errorOnMissingKey ? 'error' : 'zero',
       env: env(),
       hasConsul,
+      agentFunctions,
       nowMs: clock.now(),
       // Listing the interfaces of a node with many containers takes longer than most templates.
       interfaces: typeof source === 'string' && !source.includes('sockaddr') ? [] : interfaces(),

@@ -12,12 +12,15 @@ import type { Interfaces, TemplateSettings } from '@steppe/config';
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
-import type { DataRequest, VariablePlace } from '@steppe/template';
+import type { VariablePlace } from '@steppe/template';
 import { parseEnvFile, textFromBytes } from '@steppe/template';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { TaskCaller } from '../calls/task-caller.js';
+import type { AgentFunctions } from './agent-functions.js';
 import { runChangeScript } from './change-modes.js';
 import { ChangeNotices } from './change-notices.js';
 import { CollectedChanges, waitOf } from './collected-changes.js';
+import type { Dependency } from './render/render-messages.js';
 import type { AllocationShare } from './shares/template-shares.js';
 import type { DataFailure } from './task-data.js';
 import { missingText, TaskData, tokenOf } from './task-data.js';
@@ -38,8 +41,9 @@ export interface TaskTemplatesDeps extends Pick<WatchedSourceDeps, 'api'> {
 }
 
 /** What templates need to know about the allocation. */
-interface TemplatedAllocation extends Pick<AllocHookContext, 'isRestored' | 'recall' | 'references' | 'remember'> {
-  current(): Pick<CurrentAllocation, 'job'>;
+interface TemplatedAllocation
+  extends Pick<AllocHookContext, 'id' | 'isRestored' | 'recall' | 'references' | 'remember'> {
+  current(): Pick<CurrentAllocation, 'job'> & { readonly group: { readonly name: string } };
 }
 
 /**
@@ -82,17 +86,18 @@ export class TaskTemplates implements TaskHook {
   constructor(
     allocation: TemplatedAllocation,
     task: TaskHookContext,
-    deps: TaskTemplatesDeps & { readonly share: AllocationShare },
+    deps: TaskTemplatesDeps & { readonly share: AllocationShare; readonly functions: AgentFunctions },
   ) {
     this.#task = task;
     this.#deps = deps;
-    const { job } = allocation.current();
+    const { job, group } = allocation.current();
     const { namespace, region } = job;
     this.#home = { namespace, region };
     this.#sandbox = deps.settings.disableFileSandbox ? 'off' : 'on';
     this.#allocation = allocation;
     this.#isRestored = allocation.isRestored;
-    const { consul } = deps;
+    const { clock, consul, functions } = deps;
+    const caller = new TaskCaller({ job, group: group.name, allocationId: allocation.id }, { task, clock });
     this.#data = new TaskData({
       ...deps,
       consul: consul && {
@@ -102,6 +107,7 @@ export class TaskTemplates implements TaskHook {
       },
       task,
       namespace,
+      call: (request, signal) => functions.call(request, caller, signal),
       sandbox: this.#sandbox,
       retry: deps.settings.nomadRetry,
       waitMs: deps.settings.blockQueryWaitTimeMs,
@@ -114,6 +120,7 @@ export class TaskTemplates implements TaskHook {
       task,
       data: this.#data,
       hasConsul: consul !== undefined,
+      agentFunctions: functions.names,
       env: () => this.#env,
     });
     this.#notices = new ChangeNotices({ ...deps, task, memory: allocation });
@@ -229,7 +236,7 @@ export class TaskTemplates implements TaskHook {
   /** Renders until no data is missing. Rejects with CLIENT_HOOK_FAILED, or when the signal is aborted. */
   async #renderAll(signal: AbortSignal): Promise<void> {
     const { clock } = this.#deps;
-    const missing = new Map<TemplateFile, readonly DataRequest[]>();
+    const missing = new Map<TemplateFile, readonly Dependency[]>();
     let files = this.#files;
     let told = '';
     let tellMs = clock.monotonic() + MISSING_AFTER_MS;
@@ -274,7 +281,7 @@ export class TaskTemplates implements TaskHook {
   }
 
   /** Renders a template with the available data. @returns the data that is missing */
-  #render(file: TemplateFile, signal: AbortSignal): Promise<readonly DataRequest[]> {
+  #render(file: TemplateFile, signal: AbortSignal): Promise<readonly Dependency[]> {
     return this.#attributeFailure(
       file,
       () => this.#renderer.render(file, signal, () => this.#dirty.delete(file)),

@@ -1,6 +1,9 @@
 import type { AllocationHook, AttachedHook, AllocHookContext } from '@steppe/client';
 import { HOOK_ORDER } from '@steppe/client';
+import type { SecretProvider, TemplateFunction } from '@steppe/extension';
 import { silentLogger } from '@steppe/runtime';
+import { SecretProviders } from '../secrets/secret-providers.js';
+import { AgentFunctions } from './agent-functions.js';
 import { RenderPool } from './render/render-pool.js';
 import { renderSimple } from './render/render-simple.js';
 import { TemplateShares } from './shares/template-shares.js';
@@ -12,11 +15,22 @@ export class TemplatesHook implements AllocationHook {
   readonly name = 'template';
   readonly order = HOOK_ORDER.templates;
   readonly #deps: TaskTemplatesDeps;
+  readonly #functions: AgentFunctions;
   readonly #pool: RenderPool;
   readonly #shares: TemplateShares;
 
-  constructor(deps: TaskTemplatesDeps) {
-    const { clock, logger = silentLogger } = deps;
+  /** @throws an `Error` if the name of a provider or a function is invalid or taken */
+  constructor(
+    deps: TaskTemplatesDeps & {
+      readonly secretProviders?: readonly SecretProvider[];
+      readonly templateFunctions?: readonly TemplateFunction[];
+    },
+  ) {
+    const { clock, logger = silentLogger, secretProviders = [], templateFunctions = [] } = deps;
+    this.#functions = new AgentFunctions({
+      functions: templateFunctions,
+      providers: new SecretProviders(secretProviders),
+    });
     this.#deps = deps;
     this.#pool = new RenderPool({ clock, logger });
     this.#shares = new TemplateShares({ renderer: this.#pool, renderSimple, clock });
@@ -28,7 +42,9 @@ export class TemplatesHook implements AllocationHook {
     const share = this.#shares.forAllocation(allocation.id, job);
     return {
       forTask: (task) =>
-        task.task().templates.length === 0 ? undefined : new TaskTemplates(allocation, task, { ...this.#deps, share }),
+        task.task().templates.length === 0
+          ? undefined
+          : new TaskTemplates(allocation, task, { ...this.#deps, share, functions: this.#functions }),
     };
   }
 

@@ -2,11 +2,14 @@ import type { TaskHookContext, UntimedEvent } from '@steppe/client';
 import { templateSettings } from '@steppe/config';
 import type { Job } from '@steppe/domain';
 import { JOB_WIRE, TASK_STATE_WIRE } from '@steppe/domain';
+import type { SecretProvider, TemplateFunction } from '@steppe/extension';
 import { eventually, SeededRandom, SimClock } from '@steppe/testing';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
+import { SecretProviders } from '../secrets/secret-providers.js';
+import { AgentFunctions } from '../templates/agent-functions.js';
 import type { RenderReply, RenderRequest } from '../templates/render/render-messages.js';
 import { renderTemplate } from '../templates/render/render-template.js';
 import { TemplateShares } from '../templates/shares/template-shares.js';
@@ -31,6 +34,7 @@ export class TemplatedTask {
   #end = new AbortController();
   #hook: TaskTemplates;
   #memory: unknown;
+  #functions = new AgentFunctions({ functions: [], providers: new SecretProviders([]) });
 
   /**
    * @param templates - with a `splay` of 0 by default
@@ -58,6 +62,13 @@ export class TemplatedTask {
     this.#settings = templateSettings(settings);
     mkdirSync(join(this.#root, 'web'));
     this.#hook = this.#create();
+  }
+
+  /** Adds the contributions of extensions, before the task starts. */
+  extend(functions: readonly TemplateFunction[], providers: readonly SecretProvider[] = []): this {
+    this.#functions = new AgentFunctions({ functions, providers: new SecretProviders(providers) });
+    this.#hook = this.#create();
+    return this;
   }
 
   /** The agent starts again. */
@@ -117,7 +128,8 @@ export class TemplatedTask {
   #create({ isRestored = false } = {}): TaskTemplates {
     const { api, clock } = this;
     const allocation = {
-      current: () => ({ job: this.#job }),
+      id: 'alloc',
+      current: () => ({ job: this.#job, group: { name: 'front' } }),
       references: () => ({}),
       isRestored,
       recall: () => this.#memory,
@@ -130,6 +142,7 @@ export class TemplatedTask {
     };
     return new TaskTemplates(allocation, this.#context(), {
       share: new TemplateShares({ renderer: { render }, clock }).forAllocation('alloc', this.#job),
+      functions: this.#functions,
       settings: this.#settings,
       interfaces: () => [],
       api,

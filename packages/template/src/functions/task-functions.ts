@@ -1,6 +1,8 @@
 import type { TemplateData } from '../data/data-request.js';
+import { jsonText } from '../formats/json-text.js';
 import type { GoFunction, GoFunctions } from '../values/go-function.js';
 import { goVariadic } from '../values/go-function.js';
+import { fromJson } from '../values/json-value.js';
 import { consulServiceFunctions } from './data/consul-service-functions.js';
 import { keyFunctions } from './data/key-functions.js';
 import { nomadServiceFunctions } from './data/nomad-service-functions.js';
@@ -54,9 +56,20 @@ export function taskFunctions(context: TemplateContext): GoFunctions {
     ...dataFunctions(context.data),
     ...scratchFunctions(),
   };
-  for (const name of deniedNames(context.deniedFunctions ?? DENIED, functions)) functions[name] = disabled;
+  const { deniedFunctions = DENIED, jsonFunctions = {} } = context;
+  for (const name of deniedNames(deniedFunctions, functions)) functions[name] = disabled;
+  let isDenied: ((name: string) => boolean) | undefined;
+  for (const [name, call] of Object.entries(jsonFunctions)) {
+    isDenied ??= matcher(deniedFunctions);
+    functions[name] = isDenied(name) ? disabled : jsonFunction(call);
+  }
   return functions;
 }
+
+const jsonFunction = (call: (args: readonly unknown[]) => unknown): GoFunction =>
+  goVariadic([], 'interface {}', (...args) =>
+    fromJson(call(args.map((arg) => JSON.parse(jsonText(arg)) as unknown)) ?? null, { integers: true }),
+  );
 
 /** Cache of the names that patterns deny, which are the same for all renders on a node. */
 const denied = new WeakMap<readonly string[], readonly string[]>();

@@ -21,4 +21,6 @@ export interface TemplateContext {
    * Functions that templates may not call; `*` is a wildcard. Default: `executeTemplate`, `plugin` and `writeToFile`.
    */
   readonly deniedFunctions?: readonly string[];
+  /** Further functions, whose arguments and results are JSON values; default: none. */
+  readonly jsonFunctions?: Readonly<Record<string, (args: readonly unknown[]) => unknown>>;
 }

@@ -4,6 +4,16 @@ import type { DataRequest, TemplateContext } from '@steppe/template';
 /** The content of a file, or the JSON of a known value. Only renderers decode it, so that the agent does not pay for that. */
 export type EncodedData = Uint8Array | string;
 
+/** A call of a function that runs in the agent. */
+export interface CallRequest {
+  readonly kind: 'call';
+  readonly name: string;
+  readonly args: readonly unknown[];
+}
+
+/** What a template needs from the agent. */
+export type Dependency = DataRequest | CallRequest;
+
 /** Everything that one rendering depends on. */
 export interface RenderRequest extends Pick<TemplateContext, 'env'> {
   /** The embedded template, or the content of its source file. */
@@ -19,13 +29,15 @@ export interface RenderRequest extends Pick<TemplateContext, 'env'> {
   readonly interfaces: ReturnType<Interfaces>;
   readonly files: NonNullable<TemplateContext['files']>;
   readonly deniedFunctions: readonly string[];
+  /** Names of the functions that run in the agent; default: none. */
+  readonly agentFunctions?: readonly string[];
 }
 
 export interface Rendered {
   /** `undefined` while data is missing. */
   readonly content: Uint8Array | undefined;
-  readonly requests: readonly DataRequest[];
-  readonly missing: readonly DataRequest[];
+  readonly requests: readonly Dependency[];
+  readonly missing: readonly Dependency[];
 }
 
 export type RenderReply = Rendered | { readonly error: string };
@@ -36,7 +48,10 @@ export interface Renderer {
 }
 
 /** The same for equal requests. */
-export const requestKey = (request: DataRequest): string => JSON.stringify(request);
+export const requestKey = (request: Dependency): string => JSON.stringify(request);
 
 /** Maximum number of variables, services, keys and files that the templates of an allocation read. */
 export const MAX_DEPENDENCIES = 5_000;
+
+/** Maximum number of distinct calls that the templates of a task make to the agent. */
+export const MAX_CALLS = 100;

@@ -1,15 +1,9 @@
 import { decodeText, errorMessage } from '@steppe/domain';
 import type { DataAnswer, DataReplies, DataRequest, TemplateData } from '@steppe/template';
-import {
-  bytesFromText,
-  isTaskFunction,
-  renderWithData,
-  taskFunctions,
-  Template,
-  textFromBytes,
-} from '@steppe/template';
-import type { EncodedData, Rendered, RenderReply, RenderRequest } from './render-messages.js';
-import { MAX_DEPENDENCIES, requestKey } from './render-messages.js';
+import { bytesFromText, isTaskFunction, taskFunctions, Template, textFromBytes } from '@steppe/template';
+import { stringsIn } from '../../calls/task-caller.js';
+import type { CallRequest, Dependency, EncodedData, Rendered, RenderReply, RenderRequest } from './render-messages.js';
+import { MAX_CALLS, MAX_DEPENDENCIES, requestKey } from './render-messages.js';
 
 /** Maximum length of a request for data, which is little more than a path or a name. */
 const MAX_REQUEST_LENGTH = 4_200;
@@ -19,8 +13,9 @@ const MAX_ERROR_LENGTH = 2_000;
 /** Parses and renders a template. A template decides how long that takes, so agents call it in a separate process. */
 export function renderTemplate(request: RenderRequest): RenderReply {
   try {
-    const { delimiters, source } = request;
-    return renderParsed(new Template(textOf(source), { delimiters, hasFunction: isTaskFunction }), request);
+    const { agentFunctions = [], delimiters, source } = request;
+    const hasFunction = (name: string): boolean => isTaskFunction(name) || agentFunctions.includes(name);
+    return renderParsed(new Template(textOf(source), { delimiters, hasFunction }), request);
   } catch (error) {
     const secrets = [...request.data, ...request.otherData].flatMap(([key, data]) => secretsIn(key, data));
     const message = withoutSecrets(errorMessage(error), secrets);
@@ -30,17 +25,23 @@ export function renderTemplate(request: RenderRequest): RenderReply {
 
 /** @throws the error of the template, which may quote secrets */
 export function renderParsed(template: Template, request: RenderRequest): Rendered {
-  const { deniedFunctions, env, files, interfaces, missingKey, nowMs } = request;
-  const received = new ReceivedData(request);
-  const { text, requests, missing } = renderWithData(template, {
-    data: received,
-    functions: (data) =>
-      taskFunctions({ data, env, files, deniedFunctions, interfaces: () => interfaces, now: () => nowMs }),
-    missingKey,
-  });
-  // Errors are ignored while data is missing, but this one would not go away.
-  if (received.exceeded !== undefined) throw received.exceeded;
-  return { content: text === undefined ? undefined : bytesFromText(text), requests, missing };
+  const { agentFunctions = [], deniedFunctions, env, files, interfaces, missingKey, nowMs } = request;
+  const data = new ReceivedData(request);
+  const jsonFunctions = Object.fromEntries(
+    agentFunctions.map((name) => [name, (args: readonly unknown[]) => data.call({ kind: 'call', name, args })]),
+  );
+  const context = { data, env, files, deniedFunctions, jsonFunctions, interfaces: () => interfaces, now: () => nowMs };
+  const { missing, requests } = data;
+  let text = '';
+  try {
+    text = template.render({ functions: taskFunctions(context), missingKey });
+  } catch (error) {
+    // While data is missing, the template runs with empty values only to find out what else it needs.
+    if (missing.length === 0) throw error;
+  }
+  // Unlike other errors, this one would not go away.
+  if (data.exceeded !== undefined) throw data.exceeded;
+  return { content: missing.length === 0 ? bytesFromText(text) : undefined, requests, missing };
 }
 
 function textOf(source: RenderRequest['source']): string {
@@ -54,7 +55,11 @@ function textOf(source: RenderRequest['source']): string {
 class ReceivedData implements TemplateData {
   /** The limit that the requests have exceeded. */
   exceeded: Error | undefined;
+  /** The distinct requests, in order of first use. */
+  readonly requests: Dependency[] = [];
+  readonly missing: Dependency[] = [];
   readonly #request: RenderRequest;
+  readonly #results = new Map<string, unknown>();
   readonly #answers = new Map<string, DataAnswer<keyof DataReplies>>();
 
   constructor(request: RenderRequest) {
@@ -63,10 +68,37 @@ class ReceivedData implements TemplateData {
 
   read<R extends DataRequest>(request: R): DataAnswer<R['kind']> {
     const key = requestKey(request);
-    const answer = this.#answers.get(key) ?? this.#decode(request, key);
-    this.#answers.set(key, answer);
+    let answer = this.#answers.get(key);
+    if (answer === undefined) {
+      answer = this.#decode(request, key);
+      this.#answers.set(key, answer);
+      this.#record(request, answer.state === 'pending');
+    }
     // Each request is answered with the type that belongs to its kind.
     return answer as DataAnswer<R['kind']>;
+  }
+
+  /** @returns `undefined` until the result has arrived */
+  call(request: CallRequest): unknown {
+    const key = requestKey(request);
+    if (this.#results.has(key)) return this.#results.get(key);
+    const encoded = this.#request.data.get(key);
+    // The arguments may stand in for data that is missing, and an extension must not be called with those.
+    if (encoded === undefined && this.missing.length > 0) return undefined;
+    if (this.#results.size === MAX_CALLS) {
+      this.exceeded = new Error(`template makes more than ${MAX_CALLS} calls to secret providers and extensions`);
+    } else if (key.length > MAX_REQUEST_LENGTH) {
+      this.exceeded = new Error(`the arguments of ${request.name} are longer than about 4 KiB`);
+    }
+    if (this.exceeded !== undefined) throw this.exceeded;
+    this.#results.set(key, encoded === undefined ? undefined : decoded(encoded));
+    this.#record(request, encoded === undefined);
+    return this.#results.get(key);
+  }
+
+  #record(request: Dependency, isMissing: boolean): void {
+    this.requests.push(request);
+    if (isMissing) this.missing.push(request);
   }
 
   #decode(request: DataRequest, key: string): DataAnswer<keyof DataReplies> {
@@ -106,9 +138,10 @@ function problemOf(request: DataRequest, { hasConsul }: { readonly hasConsul: bo
 const withoutConsul = (key: string): string =>
   `key ${JSON.stringify(key)} needs Consul, which this node has not configured`;
 
-/** The values of variables and keys. */
+/** The values of variables and keys, and the results of calls. */
 function secretsIn(key: string, data: EncodedData): readonly string[] {
-  const { kind } = JSON.parse(key) as DataRequest;
+  const { kind } = JSON.parse(key) as Dependency;
+  if (kind === 'call') return stringsIn(decoded(data));
   if (kind === 'variable') return Object.values((decoded(data) as DataReplies['variable'])?.items ?? {});
   if (kind === 'keys') return (decoded(data) as DataReplies['keys']).map(({ value }) => value);
   return kind === 'key' ? [(decoded(data) as DataReplies['key']) ?? ''] : [];

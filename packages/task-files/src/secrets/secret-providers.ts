@@ -1,0 +1,44 @@
+import type { ProvidedSecret, SecretProvider, SecretRequest, TaskCall } from '@steppe/extension';
+import { collectByKey } from '@steppe/runtime';
+import type { TaskCaller } from '../calls/task-caller.js';
+import { boundedTtl, encodeResult, InvalidCall } from '../calls/task-caller.js';
+
+const NAME = /^[\w-]{1,64}$/;
+
+/** The secret providers of a node. */
+export class SecretProviders {
+  readonly #providers: ReadonlyMap<string, SecretProvider>;
+
+  /** @throws an `Error` if a name is invalid or taken */
+  constructor(providers: readonly SecretProvider[]) {
+    for (const { name } of providers) {
+      if (typeof name !== 'string' || !NAME.test(name)) {
+        throw new Error(`the name of secret provider ${JSON.stringify(name)} must match ${NAME.source}`);
+      }
+    }
+    this.#providers = collectByKey('SecretProvider', providers, ({ name }) => name);
+  }
+
+  /** Rejects with an error that names provider and path, also if there is no such secret. */
+  async read(name: string, request: SecretRequest, caller: TaskCaller, signal: AbortSignal): Promise<ProvidedSecret> {
+    const label = `provider ${JSON.stringify(name)}, path ${JSON.stringify(request.path)}`;
+    const provider = this.#providers.get(name);
+    if (provider === undefined) throw new InvalidCall(`${label}: this node has no such provider`);
+    const read = async (call: TaskCall): Promise<ProvidedSecret> => checked(await provider.read(request, call));
+    return caller.call(read, { label, secrets: Object.values(request.parameters), signal });
+  }
+}
+
+/** Copies a result, which the provider may change later. @throws an `Error` that quotes nothing of it */
+function checked(secret: Partial<Record<keyof ProvidedSecret, unknown>> | null | undefined): ProvidedSecret {
+  if (secret === undefined) throw new Error('not found');
+  const values: unknown = JSON.parse(encodeResult(secret?.values ?? null));
+  if (!isStringMap(values)) throw new Error('the result must have "values", an object of strings');
+  return { values, ttlMs: boundedTtl(secret?.ttlMs) };
+}
+
+const isStringMap = (value: unknown): value is Readonly<Record<string, string>> =>
+  typeof value === 'object' &&
+  value !== null &&
+  !Array.isArray(value) &&
+  Object.values(value).every((item) => typeof item === 'string');

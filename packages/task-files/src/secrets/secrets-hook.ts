@@ -1,0 +1,42 @@
+import type { AllocationHook, AllocHookContext, AttachedHook } from '@steppe/client';
+import { HOOK_ORDER } from '@steppe/client';
+import { FairSemaphore } from '@steppe/runtime';
+import { TaskCaller } from '../calls/task-caller.js';
+import type { TaskSecretsDeps } from './task-secrets.js';
+import { TaskSecrets } from './task-secrets.js';
+
+type SecretsHookDeps = Pick<TaskSecretsDeps, 'providers' | 'clock' | 'random'>;
+
+/** Concurrent reads of the node, of a namespace and of a job. */
+const MAX_READS = [128, 96, 32];
+
+/** Reads the `secret` blocks of tasks. */
+export class SecretsHook implements AllocationHook {
+  readonly name = 'secrets';
+  /** Before all hooks that read the environment of a task. */
+  readonly order = HOOK_ORDER.runTimeLimit - 10;
+  readonly #deps: SecretsHookDeps;
+  readonly #reads = new FairSemaphore(MAX_READS);
+
+  constructor(deps: SecretsHookDeps) {
+    this.#deps = deps;
+  }
+
+  attach(allocation: AllocHookContext): AttachedHook | undefined {
+    const { group, job } = allocation.current();
+    if (group.tasks.every(({ secrets }) => secrets.length === 0)) return undefined;
+    const identity = { job, group: group.name, allocationId: allocation.id };
+    return {
+      forTask: (task) =>
+        task.task().secrets.length === 0
+          ? undefined
+          : new TaskSecrets({
+              ...this.#deps,
+              allocation,
+              task,
+              caller: new TaskCaller(identity, { task, clock: this.#deps.clock }),
+              inTurn: (read, signal) => this.#reads.run([job.namespace, job.parentId || job.id], read, signal),
+            }),
+    };
+  }
+}

@@ -1,0 +1,156 @@
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { eventually } from '@steppe/testing';
+import { createHmac } from 'node:crypto';
+import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { ExtendedCluster, WITHIN_MS } from './extended-cluster.js';
+
+jest.setTimeout(3 * WITHIN_MS);
+
+const SEED = 'a seed for the tests';
+const store = mkdtempSync(join(tmpdir(), 'steppe-secrets-'));
+const cluster = new ExtendedCluster({
+  examples: { 'file-secrets': `directory = "${store}"\nttl_ms = 1000`, 'derived-keys': `seed = "${SEED}"` },
+  withAcls: true,
+});
+
+interface Allocation {
+  readonly ID: string;
+  readonly ClientStatus: string;
+  readonly TaskStates: Readonly<
+    Record<string, { readonly Events: readonly { readonly DisplayMessage: string }[] }>
+  > | null;
+}
+
+function setSecret(path: string, values: object): void {
+  writeFileSync(join(store, 'next'), JSON.stringify(values));
+  renameSync(join(store, 'next'), join(store, 'default', `${path}.json`));
+}
+
+/** Runs a job whose task prints `text` and then stays. @returns the output of the command */
+async function run(id: string, text: string, { job = '', group = '', task = '' }): Promise<string> {
+  const file = join(cluster.directory, `${id}.hcl`);
+  writeFileSync(
+    file,
+    `job "${id}" {
+      ${job}
+      group "main" {
+        ${group}
+        task "main" {
+          driver = "raw_exec"
+          config {
+            command = "/bin/sh"
+            args = ["-c", "echo ${text}; exec sleep 600"]
+          }
+          resources {
+            cpu = 10
+            memory = 32
+          }
+          ${task}
+        }
+      }
+    }`,
+  );
+  return (await cluster.command('job run', '-detach', file)).text;
+}
+
+const secretBlock = (name: string, provider: string, path: string, rest = ''): string =>
+  `secret "${name}" {\nprovider = "${provider}"\npath = "${path}"\n${rest}\n}\n`;
+
+const allocationOf = async (job: string): Promise<Allocation | undefined> =>
+  (await cluster.json<readonly Allocation[]>(`/v1/job/${job}/allocations`))[0];
+
+const eventsOf = async (job: string): Promise<string> =>
+  (await allocationOf(job))?.TaskStates?.['main']?.Events.map(({ DisplayMessage }) => DisplayMessage).join('\n') ?? '';
+
+const prints = (job: string, text: string): Promise<void> =>
+  eventually(WITHIN_MS, async () => {
+    const path = `/v1/client/fs/logs/${(await allocationOf(job))?.ID}?task=main&type=stdout&plain=true`;
+    expect((await cluster.request(path)).text).toContain(text);
+  });
+
+beforeAll(async () => {
+  mkdirSync(join(store, 'default'));
+  await cluster.start();
+});
+afterAll(async () => {
+  for (const { ID } of await cluster.json<readonly { readonly ID: string }[]>('/v1/jobs')) {
+    await cluster.request(`/v1/job/${ID}`, { method: 'DELETE' });
+  }
+  await eventually(WITHIN_MS, async () => {
+    const allocations = await cluster.json<readonly Allocation[]>('/v1/allocations');
+    expect(allocations.filter(({ ClientStatus }) => ['pending', 'running'].includes(ClientStatus))).toEqual([]);
+  });
+});
+afterAll(async () => {
+  await cluster.stop();
+  rmSync(store, { recursive: true });
+});
+
+test('secret blocks fill the environment and the driver settings', async () => {
+  setSecret('db', { password: 'from-a-file' });
+  await cluster.json('/v1/var/nomad/jobs/blocks', { method: 'PUT', body: { Items: { 'api-key': 'from-a-variable' } } });
+  const output = await run('blocks', '$PASSWORD ${secret.own.api-key} ${secret.again.password}', {
+    job: secretBlock('own', 'nomad', 'nomad/jobs/${NOMAD_JOB_ID}', 'config { namespace = "default" }'),
+    group: secretBlock('again', 'files', 'db'),
+    task: `${secretBlock('db', 'files', 'db', 'env { region = "eu" }')}env { PASSWORD = "\${secret.db.password}" }`,
+  });
+  expect(output).not.toMatch(/warning/i);
+  await prints('blocks', 'from-a-file from-a-variable from-a-file');
+  const id = (await allocationOf('blocks'))?.ID ?? '';
+  expect((await cluster.request(`/v1/allocation/${id}`)).text).not.toContain('from-a-');
+
+  rmSync(join(store, 'default/db.json'));
+  await cluster.restart('worker');
+  await eventually(WITHIN_MS, async () => {
+    const { text: variable } = await cluster.command('alloc exec', '-i=false', '-t=false', id, 'printenv', 'PASSWORD');
+    expect(variable).toContain('from-a-file');
+  });
+});
+
+test('a task waits for its secret, and cannot read the variables of another job', async () => {
+  await run('late', '${secret.db.password}', { task: secretBlock('db', 'files', 'late') });
+  await run('nosy', 'started', { task: secretBlock('other', 'nomad', 'nomad/jobs/blocks') });
+  await eventually(WITHIN_MS, async () => {
+    expect(await eventsOf('late')).toContain('Waiting for secret "db": provider "files", path "late": ENOENT');
+    expect(await eventsOf('nosy')).toContain('provider "nomad", path "nomad/jobs/blocks": Permission denied');
+  });
+  setSecret('late', { password: 'at-last' });
+  await prints('late', 'at-last');
+});
+
+test('a job is not placed on a node without its provider', async () => {
+  await run('elsewhere', 'started', { task: secretBlock('db', 'other', 'db') });
+  await eventually(WITHIN_MS, async () => {
+    const { text } = await cluster.request('/v1/job/elsewhere/evaluations');
+    expect(text).toContain('${attr.plugins.secrets.other.version} is_set');
+  });
+  expect(await allocationOf('elsewhere')).toBeUndefined();
+});
+
+test('templates call functions of extensions, and follow secrets that change', async () => {
+  setSecret('rotating', { password: 'first-password' });
+  const output = await run('rendered', '$PASSWORD $KEY', {
+    job: 'constraint {\nattribute = "${attr.plugins.template_functions.derivedKey}"\noperator = "is_set"\n}',
+    task: `template {
+      data = <<-EOT
+        PASSWORD={{ (secretFrom "files" "rotating").password }}
+        KEY={{ derivedKey "cookies" }}
+      EOT
+      destination = "secrets/env"
+      env = true
+      splay = "0s"
+      wait {
+        min = "1s"
+        max = "1s"
+      }
+    }`,
+  });
+  expect(output).not.toMatch(/warning/i);
+  const key = createHmac('sha256', SEED).update('["default","rendered","cookies"]').digest('hex');
+  await prints('rendered', `first-password ${key}`);
+  setSecret('rotating', { password: 'second-password' });
+  await prints('rendered', `second-password ${key}`);
+  expect((await eventsOf('rendered')) + cluster.outputOf('worker')).not.toContain('-password');
+});
