@@ -1025,6 +1025,9 @@ importers:
       '@steppe/state':
         specifier: workspace:*
         version: link:../state
+      valibot:
+        specifier: 1.6.0
+        version: 1.6.0(typescript@7.0.2)
     devDependencies:
       '@steppe/testing':
         specifier: workspace:*

@@ -119,7 +119,7 @@ export class AllocParts {
         driver: drivers.get(task.driver),
         definition: () => this.#definitions.get(name) ?? first,
         hooks: () => this.hooks.forTask(name),
-        build: (added) => this.starts.build(name, added),
+        build: (added, references) => this.starts.build(name, added, references),
       },
     );
   }

@@ -63,7 +63,7 @@ export class TaskStarts {
   }
 
   /** @param added - variables that replace those of the job */
-  async build(name: string, added: Variables = {}): Promise<TaskStart> {
+  async build(name: string, added: Variables = {}, references: Variables = {}): Promise<TaskStart> {
     const { assigned, folders: disk, host, network, node, parentCgroup, tokens } = this.#deps;
     const { allocation, job } = assigned();
     const { group, task } = taskOf(assigned(), name);
@@ -82,6 +82,7 @@ export class TaskStarts {
       parentCgroup,
       tokens: await tokens(task),
       added,
+      references,
     });
     this.#environments.set(name, env);
     const scope = scopeOf({ job, node: node() }, env);

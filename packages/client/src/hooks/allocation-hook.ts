@@ -83,6 +83,11 @@ export interface TaskHook {
   /** Like `prepare`, but before the environment is built: for checks, and for what the environment describes. */
   setUp?(options: Pick<TaskStartContext, 'signal'>): Promise<void>;
   /**
+   * Values for `${…}` in the task's `env` and driver settings, as of the latest `setUp`. They are not variables of the
+   * task.
+   */
+  references?(): Variables;
+  /**
    * Called before each start. Rejects with {@link hookFailure}, or with any error to end the task without another
    * attempt. Must settle soon after `start.signal` is aborted.
    * @returns variables for the task, which replace those of the job

@@ -52,6 +52,10 @@ export class TaskHooks {
     return this.#queue.run(() => this.#untilFailure(signal, async (hook) => hook.setUp?.({ signal })));
   }
 
+  references(): Variables {
+    return Object.fromEntries(this.#slots.flatMap(({ hook }) => Object.entries(hook?.references?.() ?? {})));
+  }
+
   /** Prepares a start. Rejects with CLIENT_HOOK_FAILED. @returns variables for the task */
   prepare(start: TaskStartContext): Promise<Variables> {
     return this.#queue.run(async () => {

@@ -13,7 +13,7 @@ export interface TaskLauncherDeps {
   readonly driver: TaskDriver | undefined;
   readonly hooks: () => TaskHooks;
   /** Builds the start parameters from the current allocation. @param added - variables of the hooks */
-  readonly build: (added?: Variables) => Promise<TaskStart>;
+  readonly build: (added?: Variables, references?: Variables) => Promise<TaskStart>;
   readonly logger: Logger;
 }
 
@@ -43,9 +43,10 @@ export class TaskLauncher {
     const { build } = this.#deps;
     const hooks = this.#deps.hooks();
     await hooks.setUp({ signal });
-    const start = await build();
+    const references = hooks.references();
+    const start = await build({}, references);
     // Built again, also because downloads may have taken long enough for the tokens to be renewed.
-    return hooks.prepares ? build(await hooks.prepare({ env: start.env, signal })) : start;
+    return hooks.prepares ? build(await hooks.prepare({ env: start.env, signal }), references) : start;
   }
 
   /** Rejects with CLIENT_HOOK_FAILED, or with the reason of `start.signal`. */

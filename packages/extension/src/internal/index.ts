@@ -1,2 +1,4 @@
 export type { ExtensionSource } from '../definition/extension.js';
 export { loadExtensions } from '../loading/load-extensions.js';
+export { withDeadline } from '../calls/with-deadline.js';
+export { describeFailure, withoutSecrets } from '../calls/without-secrets.js';
