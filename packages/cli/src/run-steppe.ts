@@ -13,7 +13,7 @@ export async function runSteppe(options: CliOptions): Promise<number> {
       name: 'steppe',
       candidates: async (line) => {
         const { steppeCandidates } = await import('./completion/steppe-candidates.js');
-        return steppeCandidates(line, { environment: process.env });
+        return steppeCandidates(line, { environment: process.env }, options.commands);
       },
     },
     process,

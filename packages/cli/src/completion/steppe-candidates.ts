@@ -1,15 +1,19 @@
 import type { TypedLine } from '@steppe/command-line';
 import { commandCandidates, PROGRAM_FLAGS } from '@steppe/command-line';
+import type { CliCommand } from '@steppe/extension';
 import type { CliIo } from '../shared/cli-io.js';
-import { findCommand, wordsAfter } from '../dispatch/find-command.js';
+import { commandsFor } from '../dispatch/commands-for.js';
 
 /** Completions for the word at the cursor of a `steppe` command line. */
 export async function steppeCandidates(
   { words, word }: Pick<TypedLine, 'words' | 'word'>,
   io: Pick<CliIo, 'environment'>,
+  own: readonly CliCommand[] = [],
 ): Promise<readonly string[]> {
-  const commands = [...wordsAfter(words)].filter((next) => next.startsWith(word));
-  const found = findCommand(words);
+  // Problems with extensions are not printed, because the user is typing.
+  const { table } = await commandsFor(words, io.environment, own);
+  const commands = [...table.wordsAfter(words)].filter((next) => next.startsWith(word));
+  const found = table.find(words);
   if (found !== undefined) {
     // Loaded on demand, because most completed words are names of commands.
     const { argumentCandidates } = await import('./argument-candidates.js');

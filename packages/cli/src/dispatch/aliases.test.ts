@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { runInMemory } from '../testing/scripted-agent.js';
-import { ALIASES } from './find-command.js';
+import { ALIASES } from './command-table.js';
 
 test.each([...ALIASES])('%s is short for %s', async (shortName, name) => {
   const short = await runInMemory([shortName, '-help']);

@@ -1,9 +1,11 @@
 import { flagHelp, PROGRAM_FLAGS } from '@steppe/command-line';
+import type { CliCommand } from '@steppe/extension';
 import type { CommandEntry } from '../shared/command-group.js';
 import { invoke } from './invoke.js';
 import { unsupportedMessage } from './unsupported-commands.js';
 import type { CliIo } from '../shared/cli-io.js';
-import { findCommand, wordsAfter } from './find-command.js';
+import type { CommandTable } from './command-table.js';
+import { commandsFor } from './commands-for.js';
 import { withPrintableText } from '../format/control-characters.js';
 import { overview } from './overview.js';
 import { unknownCommand } from './unknown-command.js';
@@ -11,41 +13,47 @@ import { unknownCommand } from './unknown-command.js';
 /** Exit code for an unknown command, as in shells. */
 const NOT_FOUND = 127;
 
-/** Runs `steppe <argv>`. @returns the exit code */
-export async function runCli(argv: readonly string[], streams: CliIo): Promise<number> {
+/** Runs `steppe <argv>`. @param own - further commands. @returns the exit code */
+export async function runCli(
+  argv: readonly string[],
+  streams: CliIo,
+  own: readonly CliCommand[] = [],
+): Promise<number> {
   const [first = ''] = argv;
   if (/^(-v|--?version)$/.test(first)) return runCli(['version', ...argv.slice(1)], streams);
   const io = withPrintableText(streams);
-  const found = findCommand(argv);
+  const { table, problems } = await commandsFor(argv, io.environment, own);
+  for (const problem of problems) io.writeError(`WARNING: ${problem}\n`);
+  const found = table.find(argv);
   if (found?.entry.name === 'agent') return runAgent(found.entry, found.rest, io);
   if (found !== undefined) return invoke(found.entry, found.rest, io);
-  return runParent(argv, io);
+  return runParent(table, argv, io);
 }
 
 /** Handles a command line that names a parent command, or no known command. */
-function runParent(argv: readonly string[], io: CliIo): number {
-  const unsupported = unsupportedMessage(argv);
+function runParent(table: CommandTable, argv: readonly string[], io: CliIo): number {
+  const known = knownWords(table, argv);
+  const unsupported = unsupportedMessage(argv, known);
   if (unsupported !== undefined) {
     io.writeError(unsupported);
     return 1;
   }
-  const known = knownWords(argv);
   const group = argv.slice(0, known);
   const next = argv[known];
   if (next === undefined || isHelp(next)) {
     const options = known === 0 ? `\n${flagHelp(PROGRAM_FLAGS)}` : '';
-    io.writeOut(`${overview(group)}${options}`);
+    io.writeOut(`${overview(table, group)}${options}`);
     if (next !== undefined) return 0;
   } else {
-    io.writeError(unknownCommand(argv, known));
+    io.writeError(unknownCommand(table, argv, known));
   }
   return known === 0 ? NOT_FOUND : 1;
 }
 
 /** Number of leading words that at least one command begins with. */
-function knownWords(argv: readonly string[]): number {
+function knownWords(table: CommandTable, argv: readonly string[]): number {
   let known = 0;
-  while (known < argv.length && wordsAfter(argv.slice(0, known + 1)).size > 0) known += 1;
+  while (known < argv.length && table.wordsAfter(argv.slice(0, known + 1)).size > 0) known += 1;
   return known;
 }
 

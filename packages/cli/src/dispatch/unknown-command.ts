@@ -1,5 +1,5 @@
 import { shorten, similarWord } from '@steppe/values';
-import { wordsAfter } from './find-command.js';
+import type { CommandTable } from './command-table.js';
 
 /** Flags of the program itself. */
 const OWN_FLAGS = ['-autocomplete-install', '-autocomplete-uninstall', '-help', '-version'];
@@ -8,7 +8,7 @@ const OWN_FLAGS = ['-autocomplete-install', '-autocomplete-uninstall', '-help', 
  * Error text for an unknown command, with a suggestion if a similar one exists.
  * @param known - number of leading words of `argv` that match a command
  */
-export function unknownCommand(argv: readonly string[], known: number): string {
+export function unknownCommand(table: CommandTable, argv: readonly string[], known: number): string {
   const wrong = argv[known] ?? '';
   const group = argv.slice(0, known);
   const unknown = `unknown command: ${[...group, shorten(wrong)].join(' ')}`;
@@ -17,7 +17,7 @@ export function unknownCommand(argv: readonly string[], known: number): string {
     const flag = known === 0 ? similarWord(wrong, OWN_FLAGS) : undefined;
     return `${unknown}; ${flag === undefined ? 'flags go after the command name' : `did you mean ${flag}?`}\n${help}`;
   }
-  const similar = similarWord(wrong, wordsAfter(group));
+  const similar = similarWord(wrong, table.wordsAfter(group));
   const suggestion = similar === undefined ? '' : `; did you mean "steppe ${[...group, similar].join(' ')}"?`;
   return `${unknown}${suggestion}\n${help}`;
 }

@@ -28,9 +28,12 @@ const UNSUPPORTED: ReadonlyMap<string, string> = new Map([
   ['volume snapshot', notYet('CSI volumes')],
 ]);
 
-/** Why Steppe lacks the command that a command line names; `undefined` if Nomad does not have it either. */
-export function unsupportedMessage(argv: readonly string[]): string | undefined {
-  for (let words = argv.length; words > 0; words -= 1) {
+/**
+ * Why Steppe lacks the command that a command line names; `undefined` if Nomad does not have it either.
+ * @param known - number of leading words that name a group, which an extension may have added
+ */
+export function unsupportedMessage(argv: readonly string[], known: number): string | undefined {
+  for (let words = argv.length; words > known; words -= 1) {
     const name = argv.slice(0, words).join(' ');
     const reason = UNSUPPORTED.get(name);
     if (reason !== undefined) return `steppe ${name}: ${reason}\n`;

@@ -1,7 +1,7 @@
 import type { ExecFileSyncOptions } from 'node:child_process';
 import { execFileSync } from 'node:child_process';
 import { isatty } from 'node:tty';
-import type { UserTerminal } from '../shared/cli-io.js';
+import type { CliIo, UserTerminal } from '../shared/cli-io.js';
 import type { CliOptions } from '../cli-options.js';
 import { runCli } from '../dispatch/main-command.js';
 
@@ -10,7 +10,7 @@ const INTERRUPTS = ['SIGINT', 'SIGTERM'] as const;
 let restoreTerminal: (() => void) | undefined;
 
 /** Runs the command in the arguments of this process, with its streams, signals and environment. @returns the exit code */
-export async function runInProcess({ loadAgentFactory }: CliOptions): Promise<number> {
+export async function runInProcess({ loadAgentFactory, commands }: CliOptions): Promise<number> {
   let isAgent = false;
   for (const out of [process.stdout, process.stderr]) {
     out.on('error', (error: NodeJS.ErrnoException) => {
@@ -23,7 +23,7 @@ export async function runInProcess({ loadAgentFactory }: CliOptions): Promise<nu
     });
   }
 
-  const exitCode = await runCli(process.argv.slice(2), {
+  const io: CliIo = {
     writeOut: (text) => void process.stdout.write(text),
     isTerminal: process.stdout.isTTY,
     isInputTerminal: isatty(0),
@@ -35,6 +35,7 @@ export async function runInProcess({ loadAgentFactory }: CliOptions): Promise<nu
         for (const signal of INTERRUPTS) process.off(signal, callback);
       };
     },
+    onIdle: (callback) => void process.once('beforeExit', callback),
     input: () => process.stdin,
     ...(isatty(0) && process.stdout.isTTY ? { terminal: terminalOf(process) } : {}),
     openPage: async (url) => (await import('./open-page.js')).openPage(url),
@@ -44,7 +45,8 @@ export async function runInProcess({ loadAgentFactory }: CliOptions): Promise<nu
       const [{ runAgentCommand }, createAgent] = await Promise.all([import('@steppe/agent'), loadAgentFactory()]);
       return runAgentCommand(args, process, createAgent);
     },
-  });
+  };
+  const exitCode = await runCli(process.argv.slice(2), io, commands);
   // Exiting would discard output that pipes have not accepted yet.
   await written();
   return exitCode;

@@ -20,6 +20,8 @@ export interface CliIo {
   readonly written: () => Promise<void>;
   /** Handles interrupts with a callback instead of ending the process. @returns a function that restores the default */
   readonly onInterrupt: (callback: () => void) => () => void;
+  /** Calls back if the process is about to end because nothing is left to wait for. */
+  readonly onIdle?: (callback: () => void) => void;
   /** Standard input; can only be read once. */
   readonly input: () => AsyncIterable<Uint8Array>;
   /** Present if both input and output are a terminal. */

@@ -1,3 +1,4 @@
+import type { CliCommand } from '@steppe/extension';
 import { createServer } from 'node:http';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -38,6 +39,8 @@ interface CliResult {
 interface Where {
   readonly isTerminal?: boolean;
   readonly environment?: CliIo['environment'];
+  /** Commands besides the built-in ones. */
+  readonly commands?: readonly CliCommand[];
 }
 
 export interface ScriptedAgent {
@@ -105,12 +108,12 @@ async function seenRequest(request: IncomingMessage): Promise<SeenRequest> {
 export async function runInMemory(
   argv: readonly string[],
   input = '',
-  { isTerminal = false, environment = {} }: Where = {},
+  { isTerminal = false, environment = {}, commands = [] }: Where = {},
 ): Promise<CliResult> {
   const out: Buffer[] = [];
   const pages: string[] = [];
   let error = '';
-  const code = await runCli(argv, {
+  const io: CliIo = {
     writeOut: (text) => void out.push(Buffer.from(text)),
     isTerminal,
     isInputTerminal: isTerminal,
@@ -128,7 +131,8 @@ export async function runInMemory(
     },
     environment,
     runAgentCommand: () => Promise.reject(new Error('this test must not start an agent')),
-  });
+  };
+  const code = await runCli(argv, io, commands);
   const opened = pages.length === 0 ? {} : { pages };
   return { code, out: Buffer.concat(out).toString(), error, ...opened };
 }

@@ -1,1 +1,2 @@
-export {};
+export { CliCommand, defineCommand } from './cli-command.js';
+export type { CliInvocation } from './cli-command.js';

@@ -1,0 +1,62 @@
+import { COMMANDS, PARENT_SYNOPSES } from '../commands.js';
+import type { CommandEntry } from '../shared/command-group.js';
+
+/** Full command names by alias. */
+export const ALIASES: ReadonlyMap<string, string> = new Map(
+  COMMANDS.flatMap(({ alias, name }) => (alias === undefined ? [] : [[alias, name]])),
+);
+
+interface FoundCommand {
+  readonly entry: CommandEntry;
+  /** Words after the name of the command. */
+  readonly rest: readonly string[];
+}
+
+/** The built-in commands, and any that were added to them. */
+export class CommandTable {
+  readonly #entries: readonly CommandEntry[];
+  readonly #synopses: ReadonlyMap<string, string>;
+
+  /** @param synopses - of the parents of the added commands; built-in groups keep theirs */
+  constructor(added: readonly CommandEntry[] = [], synopses: ReadonlyMap<string, string> = new Map()) {
+    this.#entries = [...COMMANDS, ...added];
+    this.#synopses = new Map([...synopses, ...PARENT_SYNOPSES]);
+  }
+
+  /** The command that a command line names in full or by an alias. */
+  find(argv: readonly string[]): FoundCommand | undefined {
+    const words = inFull(argv);
+    // `monitor export` is another command than `monitor`.
+    const [entry] = this.#entries
+      .filter(({ name }) => startsWith(words, name.split(' ')))
+      .toSorted((a, b) => b.name.length - a.name.length);
+    return entry === undefined ? undefined : { entry, rest: words.slice(entry.name.split(' ').length) };
+  }
+
+  /** Words that can follow the first words of a command. */
+  wordsAfter(group: readonly string[]): ReadonlySet<string> {
+    const names = this.#entries.map(({ name }) => name.split(' ')).filter((words) => startsWith(words, group));
+    const next = names.flatMap((words) => words[group.length] ?? []);
+    return new Set(group.length === 0 ? [...next, ...ALIASES.keys()] : next);
+  }
+
+  /** One line about a command or a group. */
+  synopsis(words: readonly string[]): string {
+    return (
+      this.#synopses.get(words.join(' ')) ??
+      this.find(words)?.entry.synopsis ??
+      [...this.wordsAfter(words)].toSorted().join(', ')
+    );
+  }
+}
+
+export const BUILT_IN = new CommandTable();
+
+function inFull(argv: readonly string[]): readonly string[] {
+  const [first = '', ...others] = argv;
+  const name = COMMANDS.find(({ alias, legacyAlias }) => alias === first || legacyAlias === first)?.name;
+  return name === undefined ? argv : [...name.split(' '), ...others];
+}
+
+const startsWith = (words: readonly string[], start: readonly string[]): boolean =>
+  start.every((word, index) => words[index] === word);
