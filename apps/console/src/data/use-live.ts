@@ -100,14 +100,13 @@ async function follow<T>(
       index = page.index ?? 0;
     } catch (error) {
       if (signal.aborted) return;
-      const status = error instanceof UnexpectedResponse ? error.status : undefined;
+      const failure = failureOf(error);
       show(({ value }) => ({
         // The last state of a deleted object is of no use.
-        value: status === 404 ? undefined : value,
-        problem: problemOf(error),
-        ...(status === undefined ? {} : { status }),
+        value: failure.status === 404 ? undefined : value,
+        ...failure,
       }));
-      if (status === NOT_IMPLEMENTED) return;
+      if (failure.status === NOT_IMPLEMENTED) return;
       index = 0;
       await pause(PAUSE_MS, signal);
     } finally {
@@ -126,6 +125,12 @@ const KNOWN: Readonly<Record<string, string>> = {
   RPC_UNREACHABLE: 'The request could not be forwarded: the target agent is unreachable.',
   REGION_UNKNOWN: 'No server of this region can be reached.',
 };
+
+/** Why a read failed. */
+export const failureOf = (error: unknown): Pick<Live<never>, 'problem' | 'status'> => ({
+  problem: problemOf(error),
+  ...(error instanceof UnexpectedResponse ? { status: error.status } : {}),
+});
 
 /** A message for users, for any error. */
 export function problemOf(error: unknown): string {

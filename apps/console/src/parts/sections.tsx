@@ -1,57 +1,37 @@
 import { Link, useLocation } from 'wouter-preact';
-
-/** The sections of the console, grouped by topic. */
-const GROUPS = [
-  [
-    'Cluster',
-    [
-      ['/', 'Overview'],
-      ['/clients', 'Nodes'],
-      ['/topology', 'Capacity'],
-      ['/servers', 'Servers'],
-      ['/agent', 'Agent'],
-    ],
-  ],
-  [
-    'Work',
-    [
-      ['/jobs', 'Jobs'],
-      ['/services', 'Services'],
-      ['/evaluations', 'Evaluations'],
-    ],
-  ],
-  [
-    'Data',
-    [
-      ['/variables', 'Variables'],
-      ['/storage', 'Volumes'],
-    ],
-  ],
-  [
-    'Users',
-    [
-      ['/namespaces', 'Namespaces'],
-      ['/access', 'Access'],
-    ],
-  ],
-] as const;
+import { useEntries } from '../data/use-entries.js';
+import type { Section } from '../navigation.js';
+import { BUILT_IN, sectionOf } from '../navigation.js';
 
 const isHere = (path: string, section: string): boolean =>
   path === section || (section !== '/' && path.startsWith(`${section}/`));
 
-/** Links to all sections. */
+function SectionLink({ section: { title, href, page }, path }: { readonly section: Section; readonly path: string }) {
+  return page === undefined ? (
+    <a href={href} target="_blank" rel="noopener noreferrer">
+      {title}
+    </a>
+  ) : (
+    <Link href={href} aria-current={isHere(path, href) ? 'page' : undefined}>
+      {title}
+    </Link>
+  );
+}
+
+/** Links to all sections, grouped by topic. */
 export function Sections() {
   const [path] = useLocation();
+  const sections = [...BUILT_IN, ...(useEntries(path).value ?? []).map(sectionOf)];
   return (
     <nav aria-label="Sections">
-      {GROUPS.map(([group, sections]) => (
+      {Array.from(new Set(sections.map(({ group }) => group)), (group) => (
         <div key={group} role="group" aria-label={group}>
           <span aria-hidden="true">{group}</span>
-          {sections.map(([target, name]) => (
-            <Link key={target} href={target} aria-current={isHere(path, target) ? 'page' : undefined}>
-              {name}
-            </Link>
-          ))}
+          {sections
+            .filter((section) => section.group === group)
+            .map((section) => (
+              <SectionLink key={section.title + section.href} section={section} path={path} />
+            ))}
         </div>
       ))}
     </nav>

@@ -4,6 +4,7 @@ import { apiError, bytes, defineRoute } from '@steppe/http';
 import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { extname, join } from 'node:path';
+import type { ConsoleEntries } from '../console/console-entries.js';
 
 const HTML = 'text/html; charset=utf-8';
 const NO_UI = '<html><p>Nomad UI is disabled</p></html>';
@@ -46,6 +47,8 @@ export interface ConsoleOptions {
   readonly aclEnabled?: boolean;
   /** Region of the agent. */
   readonly region?: string;
+  /** Contributed links and pages. */
+  readonly entries?: ConsoleEntries;
 }
 
 /**
@@ -81,7 +84,7 @@ export class UiRoutes implements HttpRouteContribution {
     if (this.#directory === undefined) return bytes(NO_UI, { 'Content-Type': HTML });
     this.#files ??= filesIn(this.#directory);
     const type = TYPES[extname(path)];
-    const file = type === undefined ? undefined : this.#files.get(path);
+    const file = type === undefined ? undefined : (this.#files.get(path) ?? this.#options.entries?.module(path));
     if (file !== undefined && type !== undefined) {
       // These files have a content hash in their names.
       const headers = {
@@ -104,10 +107,11 @@ export class UiRoutes implements HttpRouteContribution {
     const known = this.#pages.get(depth);
     if (known !== undefined) return known;
     const text = Buffer.from(this.#files?.get(PAGE) ?? '').toString('utf8');
-    const { aclEnabled = false, region = '' } = this.#options;
+    const { aclEnabled = false, region = '', entries } = this.#options;
     const page = text
       .replace('BASE', depth === 0 ? './' : '../'.repeat(depth))
       .replace('ACL', aclEnabled ? 'on' : 'off')
+      .replace('ENTRIES', (entries?.all.length ?? 0) > 0 ? 'on' : 'off')
       .replace('REGION', () => escapeHtml(region));
     // Bounds the cache: the console's own links are only a few segments deep.
     if (depth <= MAX_DEPTH) this.#pages.set(depth, page);

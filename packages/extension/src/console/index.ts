@@ -1,1 +1,2 @@
-export {};
+export { ConsoleEntry } from './console-entry.js';
+export type { ConsolePageContext } from './console-page-context.js';

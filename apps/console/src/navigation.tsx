@@ -1,0 +1,139 @@
+import type { ConsoleEntry } from '@steppe/api';
+import type { ComponentType } from 'preact';
+import { lazy } from 'preact/compat';
+import { Jobs } from './pages/jobs.js';
+import { Overview } from './pages/overview.js';
+
+/** An entry of the navigation, built in or contributed. */
+export interface Section {
+  readonly group: string;
+  readonly title: string;
+  /** A path of the console; without a page, the URL of another site. */
+  readonly href: string;
+  readonly page?: ComponentType;
+  /** Its other pages by their address; the first match wins. */
+  readonly more?: Readonly<Record<string, ComponentType>>;
+}
+
+/** Fallback for a page that failed to load, for example because the agent was upgraded and its chunk is gone. */
+const Missing = () => (
+  <p class="problem" role="alert">
+    This page could not be loaded. <button onClick={() => location.reload()}>Try again</button>
+  </p>
+);
+
+/** Pages that are loaded lazily. */
+const later = (load: () => Promise<ComponentType>) =>
+  lazy(async () => ({ default: await load().catch(() => Missing) }));
+
+const Variables = later(async () => (await import('./pages/variables.js')).Variables);
+const Volumes = later(async () => (await import('./pages/volumes.js')).Volumes);
+const Extension = later(async () => (await import('./pages/extension.js')).Extension);
+
+/** The paths are those of Nomad's web interface, so that its links work here. */
+export const BUILT_IN: readonly Section[] = [
+  { group: 'Cluster', title: 'Overview', href: '/', page: Overview },
+  {
+    group: 'Cluster',
+    title: 'Nodes',
+    href: '/clients',
+    page: later(async () => (await import('./pages/nodes.js')).Nodes),
+    more: {
+      '/clients/:id': later(async () => (await import('./pages/node.js')).Node),
+    },
+  },
+  {
+    group: 'Cluster',
+    title: 'Capacity',
+    href: '/topology',
+    page: later(async () => (await import('./pages/topology.js')).Topology),
+  },
+  {
+    group: 'Cluster',
+    title: 'Servers',
+    href: '/servers',
+    page: later(async () => (await import('./pages/servers.js')).Servers),
+  },
+  {
+    group: 'Cluster',
+    title: 'Agent',
+    href: '/agent',
+    page: later(async () => (await import('./pages/agent.js')).Agent),
+  },
+  {
+    group: 'Work',
+    title: 'Jobs',
+    href: '/jobs',
+    page: Jobs,
+    more: {
+      '/jobs/run': later(async () => (await import('./pages/new-job.js')).NewJob),
+      '/jobs/:id': later(async () => (await import('./pages/job.js')).Job),
+      '/allocations/:id': later(async () => (await import('./pages/allocation.js')).Allocation),
+    },
+  },
+  {
+    group: 'Work',
+    title: 'Services',
+    href: '/services',
+    page: later(async () => (await import('./pages/services.js')).Services),
+    more: {
+      '/services/:id': later(async () => (await import('./pages/service.js')).Service),
+    },
+  },
+  {
+    group: 'Work',
+    title: 'Evaluations',
+    href: '/evaluations',
+    page: later(async () => (await import('./pages/evaluations.js')).Evaluations),
+    more: {
+      '/evaluations/:id': later(async () => (await import('./pages/evaluation.js')).Evaluation),
+    },
+  },
+  {
+    group: 'Data',
+    title: 'Variables',
+    href: '/variables',
+    page: Variables,
+    more: {
+      '/variables/new': later(async () => (await import('./pages/new-variable.js')).NewVariable),
+      '/variables/path/*': Variables,
+      '/variables/var/*': later(async () => (await import('./pages/variable.js')).Variable),
+    },
+  },
+  {
+    group: 'Data',
+    title: 'Volumes',
+    href: '/storage',
+    page: Volumes,
+    more: {
+      '/storage/volumes': Volumes,
+      '/storage/volumes/new': later(async () => (await import('./pages/new-volume.js')).NewVolume),
+      '/storage/volumes/dynamic/:id': later(async () => (await import('./pages/volume.js')).Volume),
+    },
+  },
+  {
+    group: 'Users',
+    title: 'Namespaces',
+    href: '/namespaces',
+    page: later(async () => (await import('./pages/namespaces.js')).Namespaces),
+  },
+  {
+    group: 'Users',
+    title: 'Access',
+    href: '/access',
+    page: later(async () => (await import('./pages/access.js')).Access),
+  },
+];
+
+/** A contributed link or page. */
+export const sectionOf = ({ Name, Title, Group, URL }: ConsoleEntry): Section => ({
+  group: Group,
+  title: Title,
+  ...(URL === '' ? { href: `/extensions/${Name}`, page: Extension } : { href: URL }),
+});
+
+/** All pages by their address. Contributed ones share a route, so that a deep link need not wait for their list. */
+export const PAGES: readonly (readonly [path: string, page: ComponentType])[] = [
+  ...BUILT_IN.flatMap(({ href, page, more }) => Object.entries(page === undefined ? {} : { [href]: page, ...more })),
+  ['/extensions/:name/*?', Extension],
+];
