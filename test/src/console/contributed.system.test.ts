@@ -95,7 +95,6 @@ describeWith(CHROMIUM, 'chromium is not installed')('contributed pages of the co
         }
         await page.getByRole('link', { name: 'The tour page' }).click();
         await page.getByText('at "" in global').waitFor();
-        if (process.env['SHOT']) await page.screenshot({ path: '/tmp/ui-shot3.png' });
         expect(await page.getByRole('alert').count()).toBe(0);
       },
       { expected: /TrustedHTML|v1\/job\/none/ },
