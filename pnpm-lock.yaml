@@ -580,6 +580,10 @@ importers:
       reflect-metadata:
         specifier: 0.2.2
         version: 0.2.2
+    devDependencies:
+      inversify:
+        specifier: 8.2.3
+        version: 8.2.3(reflect-metadata@0.2.2)
 
   packages/client:
     dependencies:
@@ -689,6 +693,9 @@ importers:
       '@steppe/acl':
         specifier: workspace:*
         version: link:../acl
+      '@steppe/api':
+        specifier: workspace:*
+        version: link:../api
       '@steppe/domain':
         specifier: workspace:*
         version: link:../domain
@@ -698,6 +705,9 @@ importers:
       '@steppe/scheduler':
         specifier: workspace:*
         version: link:../scheduler
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
     devDependencies:
       '@steppe/testing':
         specifier: workspace:*

@@ -1,6 +1,8 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { AnyHttpRoute } from '@steppe/agent';
+import { ConsoleEntry } from '@steppe/extension';
 import { eventually } from '@steppe/testing';
+import { ContainerModule } from 'inversify';
 import { realTasksModule, runJob, shellTask } from './running-job.js';
 import { jobOf, uuidOf } from './scheduling-agent.js';
 import type { TestAgent } from './test-agent.js';
@@ -14,6 +16,10 @@ const everythingIn = (name: string): string => `
   }
   node_pool "${name}*" { policy = "write" }`;
 const TOKENS = { owner: everythingIn('default'), stranger: everythingIn('team') };
+const linkModule = new ContainerModule(({ bind }) => {
+  const requires = { check: 'NsOp', namespace: 'default', operation: 'read-job' } as const;
+  bind(ConsoleEntry).toConstantValue({ name: 'shop', title: 'Shop', url: 'https://shop.example/', requires });
+});
 
 /** A request for something of `owner`. */
 interface Case {
@@ -29,7 +35,7 @@ let agent: TestAgent;
 let alloc: string;
 let deployment: string;
 beforeAll(async () => {
-  agent = await startDevAgent({ modules: [realTasksModule], tokens: TOKENS });
+  agent = await startDevAgent({ modules: [realTasksModule, linkModule], tokens: TOKENS, consoleFolder: 'unread' });
   const service = { Name: 'shop-front', Provider: 'nomad' };
   const group = { Services: [service], Update: { HealthCheck: 'manual' } };
   alloc = (await runJob(agent, 'shop', [shellTask('main', 'exec sleep 600')], group)).ID;
@@ -54,6 +60,7 @@ function cases(): Readonly<Record<string, Case>> {
   const accessor = secretOf('accessor of owner');
   return {
     'PUT /v1/acl/explain': { url: '/v1/acl/explain', body: { Token: accessor, Method: 'GET', Path: '/v1/jobs' } },
+    'GET /v1/agent/console': { url: '/v1/agent/console', hides: 'shop' },
     'PUT /v1/jobs': { url: '/v1/jobs', body: job },
     'PUT /v1/job/:id+': { url: '/v1/job/other', body: job },
     'PUT /v1/job/:id+/plan': { url: '/v1/job/other/plan', body: job },

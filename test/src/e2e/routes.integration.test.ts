@@ -93,6 +93,7 @@ const rows: readonly Row[] = [
     type: JSON_TYPE,
     shows: { num_schedulers: 1, enabled_schedulers: ['_core', 'batch'] },
   },
+  { path: '/v1/agent/console', shows: '[]' },
   { method: 'PUT', path: '/v1/agent/reload', shows: '' },
   { path: '/v1/agent/keyring/list', status: 500, type: TEXT, shows: '1/1 nodes reported failure' },
   { path: '/v1/status/leader', type: JSON_TYPE, shows: /^"127\.\d+\.\d+\.\d+:4647"$/ },

@@ -132,6 +132,17 @@ test.each([true, false])('ui { enabled = %s } decides whether the console is ser
   expect((await ask('/ui/')).text.includes('the console')).toBe(isOn);
 });
 
+test('the console links to the ui_url of Consul and Vault', async () => {
+  const links = 'consul { ui_url = "https://consul.example/ui" } vault { ui_url = "https://vault.example/ui" }';
+  const { ask } = await agents.server(`ui { enabled = true ${links} }`, {
+    machine: { consoleFolder: agents.directory },
+  });
+  expect(JSON.parse((await ask('/v1/agent/console')).text)).toMatchObject([
+    { Title: 'Consul', URL: 'https://consul.example/ui' },
+    { Title: 'Vault', URL: 'https://vault.example/ui' },
+  ]);
+});
+
 test('profiling limits captures to max_duration, and logs stalls above stall_threshold', async () => {
   const { ask, log } = await agents.server(
     'enable_debug = true log_level = "debug" profiling { max_duration = "1s" stall_threshold = "20ms" }',

@@ -1,13 +1,17 @@
 import { AgentConfig } from '@steppe/config/di';
+import { ConsoleEntry } from '@steppe/extension';
 import { MountedRoutes } from '@steppe/http';
 import { LogExporter, LogHub } from '@steppe/log-stream/di';
 import { Profiler } from '@steppe/profiling/di';
 import { Clock, many, namedLogger, optional, provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
+import { ConsoleEntries } from '../console/console-entries.js';
+import { serviceLinks } from '../console/service-links.js';
 import { HealthMonitor } from '../health/health-monitor.js';
 import { readHostData } from '../host/host-data.js';
 import { LogOutput } from '../lifecycle/log-output.js';
 import { Reloader } from '../reload/reloader.js';
+import { ConsoleRoutes } from '../routes/console-routes.js';
 import { DebugPprofRoutes } from '../routes/debug-pprof-routes.js';
 import { HealthRoutes } from '../routes/health-routes.js';
 import { HostRoutes } from '../routes/host-routes.js';
@@ -63,10 +67,22 @@ export const agentRoutesModule = new ContainerModule(({ bind }) => {
   provide(bind(ReloadRoutes), { reloader: Reloader }, ({ reloader }) => new ReloadRoutes(reloader));
   bind(HttpRouteContribution).toService(ReloadRoutes);
   provide(
+    bind(ConsoleEntries),
+    { config: AgentConfig, host: AgentHost, entries: many(ConsoleEntry), logger: namedLogger('agent') },
+    ({ config: { ui }, host: { consoleFolder }, entries, logger }) =>
+      new ConsoleEntries(ui.enabled && consoleFolder !== undefined ? [...entries, ...serviceLinks(ui, logger)] : []),
+  );
+  provide(
+    bind(ConsoleRoutes),
+    { entries: ConsoleEntries, logger: namedLogger('http') },
+    (deps) => new ConsoleRoutes(deps),
+  );
+  bind(HttpRouteContribution).toService(ConsoleRoutes);
+  provide(
     bind(UiRoutes),
-    { config: AgentConfig, host: AgentHost },
-    ({ config: { acl, region, ui }, host: { consoleFolder } }) =>
-      new UiRoutes(ui.enabled ? consoleFolder : undefined, { aclEnabled: acl.enabled, region }),
+    { config: AgentConfig, host: AgentHost, entries: ConsoleEntries },
+    ({ config: { acl, region, ui }, host: { consoleFolder }, entries }) =>
+      new UiRoutes(ui.enabled ? consoleFolder : undefined, { aclEnabled: acl.enabled, region, entries }),
   );
   bind(HttpRouteContribution).toService(UiRoutes);
 });

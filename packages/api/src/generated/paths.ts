@@ -620,6 +620,16 @@ export interface ConnectUpstreamInput {
   MeshGateway?: { Mode?: string | null } | null;
 }
 
+export interface ConsoleEntry {
+  Group: string;
+  /** The ES module of a page, relative to `/ui/`; empty for a link. */
+  Module: string;
+  Name: string;
+  Title: string;
+  /** The target of a link; empty for a page. */
+  URL: string;
+}
+
 export interface Constraint {
   LTarget: string;
   Operand: string;
@@ -3534,6 +3544,10 @@ export interface Paths {
       };
       reply: readonly ACLTokenListStub[];
     };
+  };
+  '/v1/agent/console': {
+    /** List the links and pages that were added to the web console. */
+    get: { parameters: {}; reply: readonly ConsoleEntry[] };
   };
   '/v1/agent/force-leave': {
     /** Mark a failed member as left, or remove it from the pool. */

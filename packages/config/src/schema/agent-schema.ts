@@ -343,8 +343,8 @@ const UI = {
   // The CLI prints no links to the console.
   show_cli_hints: noEffect(nullableBool(false, { wire: 'ShowCLIHints' })),
   content_security_policy: noEffect(free({ shown: CONTENT_SECURITY_POLICY })),
-  consul: noEffect(block({ ui_url: string('', { wire: 'BaseUIURL' }) })),
-  vault: noEffect(block({ ui_url: string('', { wire: 'BaseUIURL' }) })),
+  consul: block({ ui_url: string('', { wire: 'BaseUIURL' }) }),
+  vault: block({ ui_url: string('', { wire: 'BaseUIURL' }) }),
   label: noEffect(block({ text: string(), background_color: string(), text_color: string() })),
 };
 
