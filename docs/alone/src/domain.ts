@@ -1,14 +1,14 @@
-import { canonicalJob, diffJobs, jobProblems, parseJobFile, parseJobHcl } from '@steppe/domain';
+import { checkJob } from '@steppe/domain';
 
-const text = `job "web" {
-  group "app" {
-    count = 2
-    task "server" { driver = "node" }
-  }
-}`;
-const read = (source: string) => canonicalJob(parseJobHcl(source), { region: 'global', priority: 50 });
+// In CI: the result of readFileSync(name) for each job file.
+const files = {
+  'web.hcl': 'job "web" {\n  group "app" {\n    cuont = 2\n  }\n}',
+  'db.hcl': 'job "db" {\n  group "db" {\n    task "postgres" {}\n  }\n}',
+  'api.json': '{"ID": "api", "Priorty": 70, "TaskGroups": [{"Name": "a", "Tasks": [{"Name": "a", "Driver": "exec"}]}]}',
+};
 
-console.log(jobProblems(read(text), { maxPriority: 100 }));
-console.log(jobProblems(read(text), { maxPriority: 100, maxCount: 1 }));
-console.log(diffJobs(read(text), read(text.replace('2', '3'))).TaskGroups?.[0]?.Fields);
-console.log(parseJobFile(text.replace('count', 'cuont'), { name: 'web.hcl' }).error);
+for (const [name, source] of Object.entries(files)) {
+  const { errors, warnings } = checkJob(source, { name });
+  for (const { line, column, message } of [...errors, ...warnings]) console.log(`${name}:${line}:${column} ${message}`);
+  console.log(name, errors.length === 0 ? 'is valid' : 'is invalid');
+}

@@ -1,5 +1,5 @@
 /**
- * Data types and pure rules of the cluster. No I/O, no clock, no dependencies, so it is easy to use in scripts.
+ * Data types and pure rules of the cluster. No I/O and no clock, so it is easy to use in scripts.
  * @packageDocumentation
  */
 export {
@@ -22,6 +22,7 @@ export {
   parseGoInt,
   parseRfc3339,
   patternOrProblem,
+  Secret,
   shareClass,
   shorten,
   shortenQuoted,
@@ -41,17 +42,17 @@ export type {
 } from '@steppe/hcl';
 export type { DomainError, DomainErrorDetail } from './errors/errors.js';
 
-export { escapeHtml } from './values/escape-html.js';
+export { escapeHtml, REDACTED } from '@steppe/values/internal';
 export { parseByteSize } from './values/byte-size.js';
 export { isSecretName, redactUrlCredentials } from './values/redaction.js';
 export { isUuid } from './values/uuid.js';
 export { parseVersion, parseVersionRange } from './values/version.js';
 export type { VersionRange } from './values/version.js';
-export { Secret, REDACTED } from './values/secret.js';
 export { isSameDigest, secretDigest } from './values/secret-digest.js';
 
 export { encodeMember, ZERO_MEMBER } from './member/member.js';
-export type { Member, MemberStatus, MemberWire, ProtocolRange } from './member/member.js';
+export type { MemberWire } from './member/member.js';
+export type { Member, MemberStatus, ProtocolRange } from '@steppe/values/internal';
 
 export { coresText, parseCores } from './node/core-list.js';
 export { drainDeadlineMs, isDrainForced } from './node/node.js';
@@ -188,6 +189,9 @@ export type {
   TaskDiff,
   TaskGroupDiff,
 } from './job/diff/diff-shapes.js';
+export { checkJob } from './job/source-check/check-job.js';
+export type { CheckedJob, CheckJobOptions } from './job/source-check/check-job.js';
+export type { JobFinding } from './job/source-check/job-finding.js';
 export { parseJobHcl } from './job/file/parse-job-hcl.js';
 export { parseJobFile } from './job/file/parse-job-file.js';
 export type { JobFile, JobFileOptions } from './job/file/parse-job-file.js';

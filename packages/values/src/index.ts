@@ -5,6 +5,7 @@
 export { SteppeError, isSteppeError, errorMessage } from './errors/steppe-error.js';
 export type { ErrorDetail } from './errors/steppe-error.js';
 export { shareClass } from './types/share-class.js';
+export { Secret } from './secret/secret.js';
 export type { ValuesErrorDetail } from './errors/errors.js';
 export { cleanText, decodeAsciiText, decodeText, decodeTextStream } from './text/decode-text.js';
 export { isUtf32, markedEncoding } from './text/text-encoding.js';

@@ -1,9 +1,9 @@
+import type { Secret } from '@steppe/values';
 import type { Allocation, ClientStatus, NetworkStatus } from '../allocation/allocation.js';
 import type { TaskState } from '../allocation/task-state.js';
 import type { Job } from '../job/job.js';
 import type { SignedIdentity } from '../job/task-identities.js';
 import type { ReportedService } from '../service/service-registration.js';
-import type { Secret } from '../values/secret.js';
 import type { NodeStatus, SchedulingEligibility } from './node.js';
 
 /** The id of a client node, and the secret with which it proves its identity to servers. */

@@ -1,4 +1,4 @@
-import { REDACTED } from './secret.js';
+import { REDACTED } from '@steppe/values/internal';
 
 /**
  * Whether a name suggests a secret value: it contains token, secret, password, passphrase, credential or private key in

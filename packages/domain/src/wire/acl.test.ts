@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
+import { Secret } from '@steppe/values';
 import { decodeAclPolicy, encodeAclPolicy, encodeAclPolicyStub } from '../acl/acl-policy.js';
 import { decodeAclRole, encodeAclRole } from '../acl/acl-role.js';
 import {
@@ -9,7 +10,6 @@ import {
   encodeAclTokenStub,
   encodeOneTimeToken,
 } from '../acl/acl-token.js';
-import { Secret } from '../values/secret.js';
 
 const SAMPLE = {
   ExpirationTTL: '8h0m0s',

@@ -5,9 +5,9 @@ import {
   formatRfc3339,
   parseGoDuration,
   parseRfc3339,
+  Secret,
   ZERO_TIME_NS,
 } from '@steppe/values';
-import { Secret } from '../values/secret.js';
 import { isBase64 } from './base64.js';
 import { readBool, readIndex, readList, readString, WireFields, wireInvalid } from './wire-fields.js';
 import type { AnyWireField, WireField, WireSchema, WireType } from './wire-schema.js';

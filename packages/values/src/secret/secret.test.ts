@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { inspect } from 'node:util';
-import { encodeJson } from '@steppe/values';
+import { encodeJson } from '../json/json.js';
 import { Secret } from './secret.js';
 
 const canary = 'canary-3fae';

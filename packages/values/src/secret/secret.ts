@@ -1,5 +1,5 @@
-import { shareClass } from '@steppe/values';
 import { inspect } from 'node:util';
+import { shareClass } from '../types/share-class.js';
 
 /** Replaces secrets in all output. */
 export const REDACTED = '<redacted>';
@@ -42,4 +42,5 @@ export class Secret {
   }
 }
 
+// Copies in other releases have this id.
 shareClass(Secret, '@steppe/domain/Secret');

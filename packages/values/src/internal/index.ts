@@ -1,0 +1,7 @@
+/**
+ * What `@steppe/domain` exports, for packages that do not need the rest of it. Not a public API.
+ * @packageDocumentation
+ */
+export type { Member, MemberStatus, ProtocolRange } from '../member/member.js';
+export { REDACTED } from '../secret/secret.js';
+export { escapeHtml } from '../text/escape-html.js';
