@@ -1,23 +1,15 @@
-import { LogHubImpl, MonitorStream } from '@steppe/log-stream';
-import { SystemClock } from '@steppe/runtime';
+import { createLogStream } from '@steppe/log-stream';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 
-const clock = new SystemClock();
-const hub = new LogHubImpl({ level: 'info' }, { clock });
-hub.addSink({ write: (line) => process.stdout.write(`agent:  ${line}`) });
+const log = createLogStream({ name: 'shop', output: false });
+const server = createServer(log.handler()).listen(0, '127.0.0.1');
+await once(server, 'listening');
+log.logger.info('order placed', { id: 7 });
+log.logger.warn('stock is low', { item: 'tea', left: 2 });
 
-// A live stream with its own level. It writes to any sink that supports backpressure.
-const leave = new AbortController();
-const sink = {
-  write: (bytes: Uint8Array) => {
-    const text = Buffer.from(bytes).toString();
-    if (text.includes('member joined')) leave.abort();
-    return process.stdout.write(text.replaceAll(/^(?=.)/gm, 'stream: '));
-  },
-  onDrain: (callback: () => void) => void process.stdout.once('drain', callback),
-};
-const stream = new MonitorStream({ level: 'debug', plain: true }, { hub, clock }).run(sink, { signal: leave.signal });
-
-const log = hub.logger('nomad').named('gossip').with({ region: 'north' });
-log.debug('probe sent', { to: 'birch.north' });
-log.info('member joined', { name: 'birch.north', members: 3 });
-await stream;
+const { port } = server.address() as AddressInfo;
+process.stdout.write(await (await fetch(`http://127.0.0.1:${port}/?level=warn&follow=false`)).text());
+await log.close();
+server.close();

@@ -1,18 +1,13 @@
-import { factsOf, ProfilerImpl, SourcePositions } from '@steppe/profiling';
-import { SystemClock } from '@steppe/runtime';
-import { gunzipSync } from 'node:zlib';
+import { createProfiler } from '@steppe/profiling';
 
-const deps = { clock: new SystemClock(), process: factsOf(process), positions: new SourcePositions(), profiles: [] };
-const profiler = new ProfilerImpl({}, deps);
-
-function sortNumbers(): void {
+function sortPrices(): void {
   Array.from({ length: 20_000 }, (_, i) => (i * 7919) % 20_011).sort((a, b) => a - b);
 }
 
-const work = setInterval(sortNumbers, 1);
-const { bytes } = await profiler.profile({ seconds: 1 });
+const profiler = createProfiler();
+const work = setInterval(sortPrices, 1);
+const { bytes } = await profiler.profile({ seconds: 1, format: 'collapsed' });
 clearInterval(work);
-
-// `go tool pprof -top` can read this profile. Its string table contains the names of all functions.
-const profile = gunzipSync(bytes).toString('latin1');
-console.log(profile.includes('sortNumbers'), profile.includes('nanoseconds'));
+console.log('busy in sortPrices:', Buffer.from(bytes).includes('sortPrices'));
+console.log('other profiles:', profiler.names);
+await profiler.close();

@@ -3,6 +3,10 @@
  * stream frames, log files and exports.
  * @packageDocumentation
  */
+export { createLogStream } from './create-log-stream.js';
+export type { LogStream, LogStreamOptions } from './create-log-stream.js';
+export type { HttpHandler, HttpHandlerOptions } from '@steppe/runtime/internal';
+
 export type { LogHub, LogHubOptions, LogSink, RecordSink } from './hub/log-hub.js';
 export type { LineStyle, PublishedRecord } from './hub/published-record.js';
 export { BoundSinks } from './hub/bound-sinks.js';

@@ -2,6 +2,10 @@
  * Time-limited captures of a running process in the formats of Go's pprof: CPU, heap, tasks and threads, and a trace.
  * @packageDocumentation
  */
+export { createProfiler } from './create-profiler.js';
+export type { CreateProfilerOptions, StandaloneProfiler } from './create-profiler.js';
+export type { HttpHandler, HttpHandlerOptions } from '@steppe/runtime/internal';
+
 export type {
   CaptureOptions,
   CpuCaptureRequest,

@@ -19,7 +19,7 @@ describe('pinoDestination', () => {
     ['{"level":35,"time":1,"name":"db","msg":"m"}\n', '[INFO]  app.db: m'],
     [
       '{"level":40,"err":{"type":"Error","message":"it failed","stack":"…"},"msg":"m"}\n',
-      '[WARN]  app: m: error="it failed"',
+      '[WARN]  app: m: error="it failed" error.stack="…"',
     ],
     ['{"level":60,"msg":"m"}\n', '[ERROR] app: m'],
     ['{"level":"fatal","msg":"m"}\n', '[ERROR] app: m'],

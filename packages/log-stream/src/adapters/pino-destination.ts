@@ -1,4 +1,7 @@
 import type { Logger, RecordLevel } from '@steppe/runtime';
+import { textValue } from '../format/text-value.js';
+import type { HubLogger } from '../hub/hub-logger.js';
+import type { LogField } from '../record/log-record.js';
 
 /** A destination for pino: the second argument of `pino(options, destination)`. */
 export interface PinoDestination {
@@ -7,6 +10,8 @@ export interface PinoDestination {
 
 /** Keys of every pino line that the hub sets itself. */
 const OWN_KEYS = new Set(['level', 'time', 'msg', 'name', 'pid', 'hostname', 'v']);
+/** Later than the year 5000 as Unix seconds, and in 1973 as milliseconds. */
+const MAX_SECONDS = 1e11;
 /** Lowest pino level number for each record level. */
 const LEVELS: readonly (readonly [from: number, level: RecordLevel])[] = [
   [50, 'error'],
@@ -17,8 +22,9 @@ const LEVELS: readonly (readonly [from: number, level: RecordLevel])[] = [
 
 /**
  * Creates a destination that adds the log of a pino application to the agent's. Pino levels are mapped (fatal becomes
- * error), `name` becomes a logger below `logger`, `err` its message, and all other keys become fields. A line that is not a
- * JSON object becomes an info record. Pino drops records below its own `level` first.
+ * error), `name` becomes a logger below `logger`, and all other keys become fields. `err` becomes `error` with its message,
+ * `error.stack` with its causes, and a field such as `error.code` for each property. The logger of a hub keeps pino's time.
+ * A line that is not a JSON object becomes an info record. Pino drops records below its own `level` first.
  */
 export function pinoDestination(logger: Logger): PinoDestination {
   return {
@@ -30,7 +36,10 @@ export function pinoDestination(logger: Logger): PinoDestination {
       }
       const { level, msg, name } = record;
       const named = typeof name === 'string' && name !== '' ? logger.named(name) : logger;
-      named[levelOf(level)](typeof msg === 'string' ? msg : '', fieldsOf(record));
+      const message = typeof msg === 'string' ? msg : '';
+      const time = timeOf(record['time']);
+      if (time !== undefined && takesTime(named)) named.logAt(time, levelOf(level), message, fieldsOf(record));
+      else named[levelOf(level)](message, fieldsOf(record));
     },
   };
 }
@@ -38,9 +47,7 @@ export function pinoDestination(logger: Logger): PinoDestination {
 function parsed(line: string): Readonly<Record<string, unknown>> | undefined {
   try {
     const value: unknown = JSON.parse(line);
-    return typeof value === 'object' && value !== null && !Array.isArray(value)
-      ? (value as Record<string, unknown>)
-      : undefined;
+    return isObject(value) ? value : undefined;
   } catch {
     // Applications may write other text to their log.
     return undefined;
@@ -58,9 +65,38 @@ const fieldsOf = (record: Readonly<Record<string, unknown>>): Readonly<Record<st
   Object.fromEntries(
     Object.entries(record)
       .filter(([key]) => !OWN_KEYS.has(key))
-      .map(([key, value]) => (key === 'err' ? ['error', messageOf(value)] : [key, value])),
+      .flatMap(([key, value]) => (key === 'err' ? errorFields(value) : [[key, value]])),
   );
 
 /** Pino serializes errors as objects. */
-const messageOf = (error: unknown): unknown =>
-  typeof error === 'object' && error !== null && 'message' in error ? error.message : error;
+function errorFields(error: unknown): readonly LogField[] {
+  if (!isObject(error) || !('message' in error)) return [['error', error]];
+  const { message, type: _type, stack: _stack, cause: _cause, ...properties } = error;
+  const stack = stackOf(error);
+  const details = { ...properties, ...(stack === '' ? {} : { stack }) };
+  return [['error', message], ...Object.entries(details).map(([key, value]): LogField => [`error.${key}`, value])];
+}
+
+/** Pino's default serializer appends the causes to the stack in this form; `errWithCause` nests them instead. */
+function stackOf(error: Readonly<Record<string, unknown>>): string {
+  const stacks = [typeof error['stack'] === 'string' ? error['stack'] : ''];
+  for (let { cause } = error; cause !== undefined; cause = isObject(cause) ? cause['cause'] : undefined) {
+    const shown = isObject(cause) ? (cause['stack'] ?? cause['message'] ?? cause) : cause;
+    stacks.push(`caused by: ${textValue(shown)}`);
+  }
+  return stacks.join('\n').trim();
+}
+
+/** Pino writes Unix milliseconds, Unix seconds or ISO 8601. */
+function timeOf(time: unknown): number | undefined {
+  let ms = Number.NaN;
+  if (typeof time === 'number') ms = time < MAX_SECONDS ? time * 1_000 : time;
+  else if (typeof time === 'string' && /^\d{4}-\d\d-\d\dT/.test(time)) ms = Date.parse(time);
+  return ms > 0 && ms < MAX_SECONDS * 1_000 ? ms : undefined;
+}
+
+/** Not `instanceof`, because the logger may come from another copy of this package. */
+const takesTime = (logger: Logger): logger is Logger & Pick<HubLogger, 'logAt'> => 'logAt' in logger;
+
+const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);

@@ -1,4 +1,4 @@
-import { errorMessage, formatGoDuration } from '@steppe/domain';
+import { errorMessage, formatGoDuration } from '@steppe/values';
 import { spawn } from 'node:child_process';
 import type { ChildProcessByStdio } from 'node:child_process';
 import { once } from 'node:events';

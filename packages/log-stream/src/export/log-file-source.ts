@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import { open } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { logStreamError } from '../errors.js';

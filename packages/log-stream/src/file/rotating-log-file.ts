@@ -1,4 +1,4 @@
-import { errorMessage, msToNanoseconds } from '@steppe/domain';
+import { errorMessage, msToNanoseconds } from '@steppe/values';
 import type { Clock, Metrics } from '@steppe/runtime';
 import { noMetrics } from '@steppe/runtime';
 import { existsSync, fstatSync, mkdirSync, openSync, readdirSync, renameSync, unlinkSync } from 'node:fs';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { compilePattern } from '@steppe/domain';
+import { compilePattern } from '@steppe/values';
 import { SimClock } from '@steppe/testing';
 import { hubWith, itemsOf, ringIn, shown, temporaryFolder } from '../testing/feed-tools.js';
 import { MemorySink } from '../testing/memory-sink.js';

@@ -1,4 +1,4 @@
-import type { TextPattern } from '@steppe/domain';
+import type { TextPattern } from '@steppe/values';
 import type { Clock } from '@steppe/runtime';
 import { textValue } from '../format/text-value.js';
 import type { PublishedRecord } from '../hub/published-record.js';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
+import { Secret } from '@steppe/values';
 import type { LogFields } from '@steppe/runtime';
 import { LogDuration } from '../record/log-duration.js';
 import type { LogRecord } from '../record/log-record.js';

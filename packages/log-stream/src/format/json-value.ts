@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import { types } from 'node:util';
 import { isLogDuration } from '../record/log-duration.js';
 import { RenderedValue } from './rendered-value.js';

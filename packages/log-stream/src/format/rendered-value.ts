@@ -1,4 +1,4 @@
-import { shareClass } from '@steppe/domain';
+import { shareClass } from '@steppe/values';
 
 /** The printed form of a value that is not a string, number or boolean, kept in place of the original object. */
 export class RenderedValue {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
+import { Secret } from '@steppe/values';
 import type { LogFields, RecordLevel } from '@steppe/runtime';
 import { fieldsFromPairs } from '../record/fields-from-pairs.js';
 import { LogDuration } from '../record/log-duration.js';

@@ -1,4 +1,4 @@
-import { errorMessage, goQuote } from '@steppe/domain';
+import { errorMessage, goQuote } from '@steppe/values';
 import { isLogDuration } from '../record/log-duration.js';
 import { RenderedValue } from './rendered-value.js';
 import { encodeJsonValue, isError, nonFiniteText, representative } from './json-value.js';

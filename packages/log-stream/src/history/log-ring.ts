@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import type { Clock, LogLevel, Metrics, Timer } from '@steppe/runtime';
 import { noMetrics, TimeSlicer } from '@steppe/runtime';
 import { mkdirSync, readdirSync, renameSync, unlinkSync, writeFileSync } from 'node:fs';
@@ -287,7 +287,8 @@ export class LogRing implements RecordSink, LogHistory {
     const segment = (this.#current ??= this.#newSegment(first.sequence));
     await (await this.#fileOf(segment)).appendFile(batch.map(({ line }) => line).join(''));
     segment.last = last.sequence;
-    segment.lastTime = last.time;
+    // A record from an adapter has its own time, which must not make the segment expire early.
+    segment.lastTime = Math.max(segment.lastTime, last.time);
     segment.bytes += bytes;
   }
 

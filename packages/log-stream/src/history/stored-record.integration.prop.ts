@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
+import { Secret } from '@steppe/values';
 import { LOG_LEVELS } from '@steppe/runtime';
 import type { RecordLevel } from '@steppe/runtime';
 import fc from 'fast-check';

@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import type { Clock, LogFields, Logger, Metrics, RecordLevel } from '@steppe/runtime';
 import { LOG_METRICS } from '../metrics.js';
 import type { LogHub, LogSink, RecordSink } from './log-hub.js';

@@ -8,7 +8,7 @@ export interface RecordIntake {
   /** Records below this rank have no reader. */
   readonly lowestRank: number;
   /** Must be called directly by a log method, because its caller is the location of the record. */
-  accept(source: RecordSource, level: RecordLevel, message: string, fields: LogFields): void;
+  accept(source: RecordSource, level: RecordLevel, message: string, fields: LogFields, time?: number): void;
 }
 
 /** Data shared by all records of one logger. */
@@ -56,6 +56,11 @@ export class HubLogger implements Logger, RecordSource {
 
   error(message: string, fields: LogFields = NO_FIELDS): void {
     if (ERROR >= this.#hub.lowestRank) this.#hub.accept(this, 'error', message, fields);
+  }
+
+  /** Logs a record that another logging library has created at `time`, in Unix milliseconds. */
+  logAt(time: number, level: RecordLevel, message: string, fields: LogFields): void {
+    if (this.isEnabled(level)) this.#hub.accept(this, level, message, fields, time);
   }
 
   /** Uses the lowest level of the agent and all open streams, so that records behind this check reach the streams too. */

@@ -163,7 +163,7 @@ export class LogHubImpl implements LogHub, RecordIntake {
     return subscription;
   }
 
-  accept(source: RecordSource, level: RecordLevel, message: string, fields: LogFields): void {
+  accept(source: RecordSource, level: RecordLevel, message: string, fields: LogFields, time?: number): void {
     // An output that logs would recurse forever, so its records are discarded.
     if (this.#publishing) return;
     const rank = rankOf(level);
@@ -176,7 +176,7 @@ export class LogHubImpl implements LogHub, RecordIntake {
         this.#nextSequence,
         {
           level,
-          time: this.#clock.now(),
+          time: time ?? this.#clock.now(),
           name: source.name,
           message,
           implied: source.implied,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
+import { Secret } from '@steppe/values';
 import type { LogLevel } from '@steppe/runtime';
 import { SimClock } from '@steppe/testing';
 import { textFormat } from '../format/text-line.js';

@@ -1,4 +1,4 @@
-import { formatGoDuration, msToNanoseconds } from '@steppe/domain';
+import { formatGoDuration, msToNanoseconds } from '@steppe/values';
 
 const BRAND = Symbol.for('@steppe/log-stream/LogDuration');
 

@@ -1,4 +1,4 @@
-import { escapeHtml } from '@steppe/domain';
+import { escapeHtml } from '@steppe/values/internal';
 import { scaledTo } from '../compare/profile-difference.js';
 import type { StackProfile } from '../stack/stack-profile.js';
 import { FLAME_GRAPH_SCRIPT, FLAME_GRAPH_STYLE } from './flame-graph-assets.js';

@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
 import type { Session } from 'node:inspector/promises';
 import { openSession } from '../inspector/inspector-session.js';

@@ -1,5 +1,5 @@
 import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import { captureCpu } from '../cpu/cpu-capture.js';
 import { cpuProfile } from '../cpu/cpu-profile.js';
 import { profilingError } from '../errors.js';

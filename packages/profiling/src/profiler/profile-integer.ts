@@ -1,4 +1,4 @@
-import { parseGoInt } from '@steppe/domain';
+import { parseGoInt } from '@steppe/values';
 
 /**
  * Parses a query parameter of the profiling routes (`seconds`, `debug`, `gc`) like Go's `Atoi`. Anything other than an

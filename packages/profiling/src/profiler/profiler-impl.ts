@@ -16,6 +16,8 @@ import type { ProfileContribution } from './profile-contribution.js';
 import { captureMs } from './profile-integer.js';
 import type { CaptureOptions, CpuCaptureRequest, LookupOptions, ProfileResult, Profiler } from './profiler.js';
 
+export const MAX_SECONDS = 600;
+
 export interface ProfilerOptions {
   /** Maximum length of a capture in seconds; default 600. Differs from Nomad, which has no limit. */
   readonly maxSeconds?: number;
@@ -44,7 +46,7 @@ export class ProfilerImpl implements Profiler {
   #tracing = false;
 
   constructor(options: ProfilerOptions, deps: ProfilerDeps) {
-    this.#maxSeconds = options.maxSeconds ?? 600;
+    this.#maxSeconds = options.maxSeconds ?? MAX_SECONDS;
     this.#maxTraceBytes = options.maxTraceBytes ?? 64 * 1024 * 1024;
     this.#deps = deps;
     this.#profiles = collectByKey('ProfileContribution', deps.profiles, (profile) => profile.name);

@@ -1,4 +1,4 @@
-import { errorMessage, nanosecondsToMs } from '@steppe/domain';
+import { errorMessage, nanosecondsToMs } from '@steppe/values';
 import { gunzipSync } from 'node:zlib';
 import { Profile } from 'pprof-format';
 import { profilingError } from '../errors.js';

@@ -1,4 +1,4 @@
-import { msToNanoseconds } from '@steppe/domain';
+import { msToNanoseconds } from '@steppe/values';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import {

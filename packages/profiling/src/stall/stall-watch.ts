@@ -1,5 +1,5 @@
 import type { Clock, Logger, Phase, Startable, Timer } from '@steppe/runtime';
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import { Worker } from 'node:worker_threads';
 import type { Contentions } from '../contention/contention-profile.js';
 import { MAIN_THREAD } from '../cpu/cpu-capture.js';

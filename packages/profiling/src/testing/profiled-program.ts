@@ -1,5 +1,5 @@
 // A standalone program for the bundle test: profiles itself and prints the result as one line of JSON.
-import { errorMessage, isSteppeError } from '@steppe/domain';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import { keepBusy, newTestProfiler } from './test-profiler.js';
 
 const { profiler, sampler, logger, close } = newTestProfiler();

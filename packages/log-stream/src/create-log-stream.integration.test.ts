@@ -1,0 +1,127 @@
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { eventually } from '@steppe/testing';
+import express from 'express';
+import { once } from 'node:events';
+import type { IncomingMessage, RequestListener, Server } from 'node:http';
+import { createServer, get } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import type { LogStream, LogStreamOptions } from './create-log-stream.js';
+import { createLogStream } from './create-log-stream.js';
+
+jest.setTimeout(120_000);
+const WITHIN_MS = 60_000;
+
+const servers: Server[] = [];
+
+async function serve(listener: RequestListener): Promise<string> {
+  const server = createServer(listener).listen(0, '127.0.0.1');
+  servers.push(server);
+  await once(server, 'listening');
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+let log: LogStream;
+let url: string;
+beforeEach(async () => {
+  log = createLogStream({ name: 'shop', output: false, historyBytes: 100_000 });
+  url = `${await serve(express().use('/ops/logs', log.handler()))}/ops/logs`;
+});
+afterEach(async () => {
+  await log.close();
+  for (const server of servers.splice(0)) server.close().closeAllConnections();
+});
+
+/** A reader that takes nothing until `read` is called. */
+async function open(query: string, headers: Readonly<Record<string, string>> = {}) {
+  const [response] = (await once(get(`${url}?${query}`, { headers }), 'response')) as [IncomingMessage];
+  response.on('error', () => undefined);
+  const reader = {
+    response,
+    text: '',
+    read: () => void response.setEncoding('utf8').on('data', (chunk: string) => (reader.text += chunk)),
+  };
+  return reader;
+}
+
+test('each reader has its own level and format, and is removed when it leaves', async () => {
+  const [text, objects] = [await open(''), await open('level=debug', { accept: 'application/x-ndjson' })];
+  for (const reader of [text, objects]) reader.read();
+  log.logger.debug('cart read');
+  log.logger.info('order placed', { id: 7 });
+  await eventually(WITHIN_MS, () => expect(text.text).toMatch(/^\S+ \[INFO\] {2}shop: order placed: id=7\n$/));
+  await eventually(WITHIN_MS, () =>
+    expect(objects.text).toMatch(/"cart read".*\n(\{\}\n)*.*"order placed".*"@seq":\d+/),
+  );
+  for (const { response } of [text, objects]) response.destroy();
+  await eventually(WITHIN_MS, () => expect(log.hub.subscribers).toBe(0));
+});
+
+test('server-sent events resume after Last-Event-ID', async () => {
+  const first = log.hub.nextSequence;
+  for (const message of ['one', 'two']) log.logger.info(message);
+  const reader = await open('format=events&tail=5', { 'last-event-id': `${first}` });
+  reader.read();
+  log.logger.info('three');
+  await eventually(WITHIN_MS, () => expect(reader.text.match(/(?<=shop: )\w+/g)).toEqual(['two', 'three']));
+  expect(reader.text).toContain(`id: ${first + 1}\n`);
+  expect(reader.response.headers['content-type']).toBe('text/event-stream; charset=utf-8');
+});
+
+test('the history can be filtered', async () => {
+  for (const id of [1, 2, 3, 4]) log.logger.named('db').info('query', { id, odd: id % 2 === 1 });
+  const response = await fetch(`${url}?follow=false&logger=shop.db&field.odd=true&grep=qu.ry&tail=1&json=true`);
+  expect(await response.json()).toMatchObject({ '@module': 'shop.db', id: 3 });
+});
+
+const flood = (): void => {
+  for (let i = 0; i < 20_000; i += 1) log.logger.info('x'.repeat(1_000));
+};
+
+test('a slow reader is told what it has lost', async () => {
+  const reader = await open('format=ndjson');
+  flood();
+  log.logger.info('last');
+  reader.read();
+  await eventually(WITHIN_MS, () => expect(reader.text.includes('"last"')).toBe(true));
+  const lost = Array.from(reader.text.matchAll(/"lost":(\d+)/g), ([, count]) => Number(count));
+  expect(lost).not.toEqual([]);
+  expect(lost.reduce((sum, count) => sum + count, reader.text.match(/"@seq"/g)?.length ?? 0)).toBe(20_001);
+});
+
+test('close ends the streams, also that of a stalled reader, and refuses new ones', async () => {
+  const [idle] = [await open('level=error'), await open('format=ndjson')];
+  idle.read();
+  const ended = once(idle.response, 'end');
+  flood();
+  await new Promise(setImmediate);
+  await log.close();
+  await ended;
+  expect([log.hub.subscribers, (await fetch(url)).status]).toEqual([0, 503]);
+  await new Promise((resolve) => servers[0]?.close(resolve));
+});
+
+test.each([
+  ['level=loud', 'invalid level: it must be one of trace, debug, info, warn, error, off, got "loud"'],
+  ['format=xml', 'invalid format: it must be one of text, ndjson, events, got "xml"'],
+  ['follow=perhaps', 'invalid follow:'],
+  ['tail=-1', 'invalid tail:'],
+  ['since=yesterday', 'invalid since:'],
+  ['grep=(', 'invalid grep:'],
+])('%s gets 400', async (query, text) => {
+  const response = await fetch(`${url}?${query}`);
+  expect([response.status, await response.text()]).toEqual([400, expect.stringContaining(text)]);
+});
+
+test('authorize decides before anything is sent', async () => {
+  log.logger.info('private');
+  const guarded = await serve(log.handler({ authorize: ({ headers }) => headers['x-role'] === 'admin' }));
+  const textFor = async (role: string) => (await fetch(`${guarded}?follow=0`, { headers: { 'x-role': role } })).text();
+  expect([await textFor('guest'), await textFor('admin')]).toEqual([
+    'permission denied\n',
+    expect.stringContaining('private'),
+  ]);
+});
+
+test.each([{ level: 'loud' }, { historyLevel: 'INFO' }, { historyBytes: -1 }])('%j is refused', (options) => {
+  expect(() => createLogStream(options as LogStreamOptions)).toThrow(`${Object.keys(options).join()} must be`);
+});

@@ -1,0 +1,81 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { Logger } from '../logger/logger.js';
+
+/** A request listener for `node:http`, which is also middleware for Express. It answers every request that it gets. */
+export type HttpHandler<Request extends IncomingMessage = IncomingMessage> = (
+  request: Request,
+  response: ServerResponse,
+) => void;
+
+export interface HttpHandlerOptions<Request extends IncomingMessage = IncomingMessage> {
+  /**
+   * Called first for each request. Any result but `true` is answered with 403, and an error with 500. Default: allows
+   * everyone who can reach the handler.
+   */
+  readonly authorize?: (request: Request) => boolean | Promise<boolean>;
+}
+
+/** An authorized GET request. */
+export interface HttpExchange {
+  readonly request: IncomingMessage;
+  readonly response: ServerResponse;
+  /** Below the mount point in Express, otherwise the whole path. Not decoded. */
+  readonly path: string;
+  readonly query: URLSearchParams;
+  /** Aborts when the client disconnects. */
+  readonly signal: AbortSignal;
+}
+
+/** An error whose message may be shown to the client. */
+export class HttpRefusal extends Error {
+  readonly status: number;
+
+  constructor(status: number, message: string) {
+    super(message);
+    this.status = status;
+  }
+}
+
+interface HttpHandlerDeps {
+  /** Writes the response, or throws an {@link HttpRefusal}. Other errors are logged and answered with 500. */
+  readonly serve: (exchange: HttpExchange) => Promise<void>;
+  readonly logger: Logger;
+}
+
+/** Creates a handler for GET requests that checks access and never throws. */
+export function httpHandler<Request extends IncomingMessage>(
+  { authorize }: HttpHandlerOptions<Request>,
+  { serve, logger }: HttpHandlerDeps,
+): HttpHandler<Request> {
+  const answer = async (request: Request, response: ServerResponse): Promise<void> => {
+    const gone = new AbortController();
+    response.once('close', () => gone.abort());
+    try {
+      const verdict: unknown = authorize === undefined ? true : await authorize(request);
+      if (verdict !== true) throw new HttpRefusal(403, 'permission denied');
+      if (request.method !== 'GET') throw new HttpRefusal(405, 'only GET is allowed');
+      // The client may have left before this handler was called, during the middleware in front of it.
+      if (request.socket.destroyed) return;
+      const [, path = '', search] = /^([^?]*)(.*)$/s.exec(request.url ?? '') ?? [];
+      await serve({ request, response, path, query: new URLSearchParams(search), signal: gone.signal });
+    } catch (error) {
+      if (gone.signal.aborted) return;
+      if (!(error instanceof HttpRefusal)) logger.error('request failed', { error });
+      refuse(response, error instanceof HttpRefusal ? error : new HttpRefusal(500, 'internal error'));
+    }
+  };
+  return (request, response) => void answer(request, response);
+}
+
+function refuse(response: ServerResponse, { status, message }: HttpRefusal): void {
+  if (response.headersSent) {
+    response.destroy();
+    return;
+  }
+  response.writeHead(status, {
+    'Content-Type': 'text/plain; charset=utf-8',
+    'X-Content-Type-Options': 'nosniff',
+    ...(status === 405 ? { Allow: 'GET' } : {}),
+  });
+  response.end(`${message}\n`);
+}

@@ -1,0 +1,7 @@
+/**
+ * Shared by the packages that offer handlers for HTTP servers. Not a public API.
+ * @packageDocumentation
+ */
+export { httpHandler, HttpRefusal } from '../http/http-handler.js';
+export type { HttpExchange, HttpHandler, HttpHandlerOptions } from '../http/http-handler.js';
+export { Operations } from '../waiting/operations.js';
