@@ -2,6 +2,11 @@
  * Cluster membership: the members of the gossip pool, and its encryption keys.
  * @packageDocumentation
  */
+export { createMember } from './create-member.js';
+export type { CreateMemberOptions } from './create-member.js';
+export type { PoolMember } from './membership/pool-member.js';
+export type { Member } from '@steppe/values/internal';
+
 export type { JoinResult, Membership } from './membership/membership.js';
 export { GossipPool } from './membership/gossip-pool.js';
 export type { GossipPoolDeps, GossipPoolOptions } from './membership/gossip-pool.js';
@@ -74,7 +79,7 @@ export type { MemberGuard } from './serf/serf-delegate.js';
 export { NOMAD_SERF_TIMING, SERF_TIMING } from './serf/options.js';
 export type { SerfOptions, SerfTiming } from './serf/options.js';
 export type { CoalesceTiming } from './serf/coalescer.js';
-export type { MemberEvent, MemberEventType, QueryEvent, SerfEvent, UserEvent } from './serf/serf-event.js';
+export type { EventLoss, MemberEvent, MemberEventType, QueryEvent, SerfEvent, UserEvent } from './serf/serf-event.js';
 export { defaultQueryTimeoutMs } from './serf/queries.js';
 export type { QueryOptions } from './serf/queries.js';
 export type { Query, QueryAnswer, QuerySummary } from './serf/query-collector.js';

@@ -60,6 +60,20 @@ describeWithSerf('events and queries with real serf agents', () => {
     expect(late.userEvents()).not.toContain('deploy');
   });
 
+  test('serf accepts a push/pull with fingerprints, and a member that joins through serf is told of lost events', async () => {
+    const [a, s, late] = [await SerfAgent.start('r1'), await SteppeMember.start('s'), await SteppeMember.start('late')];
+    for (const member of [a, s, late]) started.add(member);
+    for (let i = 1; i <= 600; i += 1) s.serf.userEvent(`e${i}`, bytes(''));
+    await s.join(a.host);
+    // Gossip sends the newest events first, so this one comes with the push/pull.
+    await eventually(SPREAD_MS, () => expect(receivedBy(a, 'e100')).toBe(1));
+    expect(a.program.output).not.toContain('Failed to decode');
+    let missed = 0;
+    late.serf.onMissedEvents(({ count }) => (missed += count));
+    await late.join(a.host);
+    await eventually(SPREAD_MS, () => expect(missed).toBe(600 - 512));
+  });
+
   test('queries are acknowledged and answered in both directions', async () => {
     const { a, s } = await pool({ zone: 'east' });
     const asked = JSON.parse(await a.run('query', '-format=json', '-timeout=3s', 'load', 'now')) as {

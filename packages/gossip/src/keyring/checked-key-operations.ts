@@ -1,4 +1,4 @@
-import type { Secret } from '@steppe/domain';
+import type { Secret } from '@steppe/values';
 import type { Logger } from '@steppe/runtime';
 import type { KeyQueries, PoolKeyReply } from '../serf/key-queries.js';
 import type { KeyOperations, KeyringReply } from './key-operations.js';

@@ -1,4 +1,4 @@
-import type { Secret } from '@steppe/domain';
+import type { Secret } from '@steppe/values';
 
 /** The pool's response to a key operation. */
 export interface KeyringReply {

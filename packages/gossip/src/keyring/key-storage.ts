@@ -1,4 +1,4 @@
-import { decodeAsciiText } from '@steppe/domain';
+import { decodeAsciiText } from '@steppe/values';
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { gossipError } from '../errors.js';

@@ -1,4 +1,4 @@
-import type { Secret } from '@steppe/domain';
+import type { Secret } from '@steppe/values';
 import { LocalKeyring } from './local-keyring.js';
 import type { KeyStorage } from './key-storage.js';
 

@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import type { Logger } from '@steppe/runtime';
 import type { GossipNode, MemberlistDelegate } from './delegate.js';
 

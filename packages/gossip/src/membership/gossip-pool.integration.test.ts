@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
+import { Secret } from '@steppe/values';
 import { noMetrics, SystemClock, SystemRandom } from '@steppe/runtime';
 import { closedPort, ownLoopbackHost, RecordingLogger } from '@steppe/testing';
 import { createSocket } from 'node:dgram';

@@ -1,5 +1,5 @@
-import type { Member } from '@steppe/domain';
-import { errorMessage, Secret } from '@steppe/domain';
+import type { Member } from '@steppe/values/internal';
+import { Secret } from '@steppe/values';
 import type { Clock, Logger, Metrics, Phase, Random, Startable } from '@steppe/runtime';
 import { KeyringFile, noKeyStorage } from '../keyring/key-storage.js';
 import type { KeyOperations } from '../keyring/key-operations.js';
@@ -13,12 +13,10 @@ import { Serf } from '../serf/serf.js';
 import type { MemberGuard } from '../serf/serf-delegate.js';
 import { FileSnapshotStore } from '../snapshot/file-snapshot-store.js';
 import { NetTransport } from '../transport/net-transport.js';
-import type { GossipAddress } from '../transport/transport.js';
-import { formatAddress, parseJoinAddress } from './join-address.js';
+import { joinHosts } from './join-hosts.js';
 import type { JoinResult, Membership } from './membership.js';
 import { LoopLag } from './loop-lag.js';
 import type { Resolver } from './resolver.js';
-import { systemResolver } from './resolver.js';
 
 export interface GossipPoolOptions {
   /** Member name; for servers `<node name>.<region>`. */
@@ -138,15 +136,7 @@ export class GossipPool implements Membership, Startable {
   }
 
   async join(addresses: readonly string[], { signal }: { readonly signal: AbortSignal }): Promise<JoinResult> {
-    const serf = this.#running();
-    const errors: string[] = [];
-    const found = await Promise.all(addresses.map((address) => this.#resolve(address, errors)));
-    const { joined, failures } = await serf.join(found.flat(), { ignoreOldEvents: true, signal });
-    for (const { address, error } of failures) {
-      const hint = address.port === RPC_PORT ? ' (4647 is the RPC port of servers; gossip listens on 4648)' : '';
-      errors.push(`failed to join ${formatAddress(address.host, address.port)}: ${errorMessage(error)}${hint}`);
-    }
-    return { joined, errors };
+    return joinHosts(this.#running(), addresses, { ignoreOldEvents: true, signal }, this.#deps.resolver);
   }
 
   async forceLeave(name: string, { prune }: { readonly prune: boolean }): Promise<void> {
@@ -188,25 +178,10 @@ export class GossipPool implements Membership, Startable {
     for (const listener of this.#listeners) listener();
   }
 
-  async #resolve(text: string, errors: string[]): Promise<readonly GossipAddress[]> {
-    // The default is this agent's own gossip port, because the members of a pool usually use the same one.
-    const address = parseJoinAddress(text, this.port);
-    try {
-      if (typeof address === 'string') throw new Error(address);
-      const hosts = await (this.#deps.resolver ?? systemResolver)(address.host);
-      return hosts.map((host) => ({ host, port: address.port }));
-    } catch (error) {
-      errors.push(`failed to resolve ${text}: ${errorMessage(error)}`);
-      return [];
-    }
-  }
-
   #running(): Serf {
     if (this.#serf === undefined) throw new Error('the gossip pool has not started');
     return this.#serf;
   }
 }
 
-/** Often given by mistake. */
-const RPC_PORT = 4647;
 const NOBODY: readonly Member[] = Object.freeze([]);

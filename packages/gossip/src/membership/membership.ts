@@ -1,4 +1,5 @@
-import type { Member, Secret } from '@steppe/domain';
+import type { Secret } from '@steppe/values';
+import type { Member } from '@steppe/values/internal';
 import type { KeyOperations } from '../keyring/key-operations.js';
 import type { SuspicionRecord } from '../memberlist/suspicion.js';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Member } from '@steppe/domain';
+import type { Member } from '@steppe/values/internal';
 import { RecordingLogger, SeededRandom, SimClock } from '@steppe/testing';
 import type { RetryJoinerOptions } from './retry-joiner.js';
 import { RetryJoiner } from './retry-joiner.js';

@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import type { Clock, Logger, Phase, Random, Startable, Timer } from '@steppe/runtime';
 import { Backoff } from '@steppe/runtime';
 import { gossipError } from '../errors.js';

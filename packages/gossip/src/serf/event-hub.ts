@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import type { Clock, Logger } from '@steppe/runtime';
 import type { CoalesceTiming } from './coalescer.js';
 import { Coalescer } from './coalescer.js';

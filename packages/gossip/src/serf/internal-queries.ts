@@ -1,5 +1,5 @@
-import type { Member, MemberStatus } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
+import type { Member, MemberStatus } from '@steppe/values/internal';
+import { errorMessage } from '@steppe/values';
 import type { Logger } from '@steppe/runtime';
 import type { LocalKeyring, KeyChangeResult } from '../keyring/local-keyring.js';
 import { addressOf } from '../memberlist/ip-address.js';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Member, MemberStatus } from '@steppe/domain';
-import { Secret } from '@steppe/domain';
+import type { Member, MemberStatus } from '@steppe/values/internal';
+import { Secret } from '@steppe/values';
 import { silentLogger } from '@steppe/runtime';
 import { LocalKeyring } from '../keyring/local-keyring.js';
 import { INTERNAL_QUERY, InternalQueries } from './internal-queries.js';

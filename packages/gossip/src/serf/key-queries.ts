@@ -1,5 +1,6 @@
 import type { Logger } from '@steppe/runtime';
-import type { Member, Secret } from '@steppe/domain';
+import type { Secret } from '@steppe/values';
+import type { Member } from '@steppe/values/internal';
 import type { GossipError } from '../errors.js';
 import { gossipError } from '../errors.js';
 import type { KeyringReply } from '../keyring/key-operations.js';

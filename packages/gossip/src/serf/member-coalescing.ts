@@ -1,4 +1,4 @@
-import type { Member } from '@steppe/domain';
+import type { Member } from '@steppe/values/internal';
 import type { CoalesceStrategy } from './coalescer.js';
 import type { MemberEvent, MemberEventType } from './serf-event.js';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { MemberStatus } from '@steppe/domain';
+import type { MemberStatus } from '@steppe/values/internal';
 import { SimClock } from '@steppe/testing';
 import type { MemberEventType } from './serf-event.js';
 import { MemberTable } from './member-table.js';

@@ -1,4 +1,4 @@
-import type { Member, MemberStatus } from '@steppe/domain';
+import type { Member, MemberStatus } from '@steppe/values/internal';
 import type { Clock } from '@steppe/runtime';
 import type { LamportTime } from '../wire/serf-message.js';
 import { ExpiringMap } from './expiring-map.js';

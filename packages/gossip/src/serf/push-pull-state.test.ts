@@ -34,6 +34,7 @@ function newState() {
       ...common,
       lamport: eventClock,
       broadcast: (bytes) => void sent.push(bytes),
+      onMissed: () => undefined,
       emit: ({ name }) => void heard.push(name),
     },
   );

@@ -62,6 +62,7 @@ export class PushPullState {
       statusLTimes,
       leftMembers,
       events: userEvents.recent(),
+      expiredEvents: userEvents.expired(),
     });
     if (bytes.length > WARN_BYTES)
       this.#deps.logger.warn('push/pull state is close to the size limit of peers', { bytes: bytes.length });
@@ -86,7 +87,7 @@ export class PushPullState {
       else intents.mergeMember(name, lTime);
     }
     if (join && this.#ignoringOld > 0) userEvents.ignoreBefore(state.eventLTime);
-    userEvents.replay(state.events);
+    userEvents.replay(state.events, state.expiredEvents);
   }
 
   /** The transmitted clocks are one above the last time used. */

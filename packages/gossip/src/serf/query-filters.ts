@@ -1,4 +1,4 @@
-import { compilePattern } from '@steppe/domain';
+import { compilePattern } from '@steppe/values';
 import type { QueryFilter } from '../wire/serf-message.js';
 
 /** No honest query has more filters. */

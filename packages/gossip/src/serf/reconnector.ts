@@ -1,5 +1,5 @@
 import type { Logger, Random } from '@steppe/runtime';
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import type { GossipAddress } from '../transport/transport.js';
 import type { MemberTable } from './member-table.js';
 

@@ -1,4 +1,4 @@
-import type { Member } from '@steppe/domain';
+import type { Member } from '@steppe/values/internal';
 import type { Logger, Metrics } from '@steppe/runtime';
 import type { NodeCoordinates } from '../coordinate/node-coordinates.js';
 import type { GossipNode, MemberlistDelegate } from '../memberlist/delegate.js';

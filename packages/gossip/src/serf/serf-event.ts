@@ -1,4 +1,4 @@
-import type { Member } from '@steppe/domain';
+import type { Member } from '@steppe/values/internal';
 import type { LamportTime } from '../wire/serf-message.js';
 
 export type MemberEventType = 'member-join' | 'member-leave' | 'member-failed' | 'member-update' | 'member-reap';
@@ -35,6 +35,12 @@ export interface QueryEvent {
    * @throws QUERY_RESPONSE_TOO_LARGE; QUERY_RESPONSE_REFUSED after the deadline or a previous response
    */
   respond(payload: Uint8Array): void;
+}
+
+/** A report of lost user events. */
+export interface EventLoss {
+  /** Number of events that are known to be lost since the last report; 0 if a loss is only possible. */
+  readonly count: number;
 }
 
 export type SerfEvent = MemberEvent | UserEvent | QueryEvent;

@@ -1,16 +1,19 @@
 import type { Clock, Logger, Metrics, Random } from '@steppe/runtime';
 import { NodeCoordinates } from '../coordinate/node-coordinates.js';
 import type { LocalKeyring } from '../keyring/local-keyring.js';
+import type { BroadcastOutcome } from '../memberlist/broadcast-queue.js';
 import { Memberlist } from '../memberlist/memberlist.js';
 import { SnapshotFile } from '../snapshot/snapshot-file.js';
 import type { SnapshotStore } from '../snapshot/snapshot-store.js';
 import type { Transport } from '../transport/transport.js';
 import type { PacketCodec } from '../wire/packet-codec.js';
+import { Absences } from './absences.js';
 import { EventHub } from './event-hub.js';
 import { Intents } from './intents.js';
 import { InternalQueries } from './internal-queries.js';
 import { KeyQueries } from './key-queries.js';
 import { LamportClock } from './lamport-clock.js';
+import { LossReports } from './loss-reports.js';
 import { MemberTable } from './member-table.js';
 import { NameConflict } from './name-conflict.js';
 import type { SerfOptions, SerfTiming } from './options.js';
@@ -54,6 +57,8 @@ export interface SerfParts {
   readonly broadcasts: SerfBroadcasts;
   readonly intents: Intents;
   readonly userEvents: UserEvents;
+  readonly missedEvents: LossReports;
+  readonly droppedEvents: LossReports;
   readonly queries: Queries;
   readonly queryHandler: QueryHandler;
   readonly pushPull: PushPullState;
@@ -108,7 +113,15 @@ export function assembleSerf(options: SerfOptions, deps: SerfDeps, hooks: SerfHo
       },
     );
 
+  const missedEvents = new LossReports(shared);
+  const droppedEvents = new LossReports(shared);
+  const absences = new Absences({ eventClock, onLongAbsence: () => missedEvents.add(0) });
+  const countDropped = (outcome: BroadcastOutcome): void => {
+    if (outcome === 'dropped') droppedEvents.add(1);
+  };
+
   const emit = (event: MemberEvent): void => {
+    absences.observe(event);
     for (const { name: member, address, port } of event.members) {
       if (event.type === 'member-join') snapshot?.memberAlive(member, { host: address, port });
       else if (event.type === 'member-leave' || event.type === 'member-failed') snapshot?.memberGone(member);
@@ -127,7 +140,8 @@ export function assembleSerf(options: SerfOptions, deps: SerfDeps, hooks: SerfHo
       ...shared,
       lamport: eventClock,
       emit: (event) => hub.emit(event),
-      broadcast: (bytes) => broadcasts.enqueue('event', bytes),
+      broadcast: (bytes, origin) => broadcasts.enqueue('event', bytes, origin === 'own' ? countDropped : undefined),
+      onMissed: (count) => missedEvents.add(count),
     },
   );
   const replies = new QueryReplies({
@@ -202,6 +216,8 @@ export function assembleSerf(options: SerfOptions, deps: SerfDeps, hooks: SerfHo
     broadcasts,
     intents,
     userEvents,
+    missedEvents,
+    droppedEvents,
     queries,
     queryHandler,
     pushPull,

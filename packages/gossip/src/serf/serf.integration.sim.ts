@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { Secret } from '@steppe/domain';
+import { Secret } from '@steppe/values';
 import { LocalKeyring } from '../keyring/local-keyring.js';
 import { MemorySnapshotStore } from '../snapshot/memory-snapshot-store.js';
 import { SIM_PORT, simHost } from '../simulation/sim-cluster.js';

@@ -1,4 +1,4 @@
-import type { Member } from '@steppe/domain';
+import type { Member } from '@steppe/values/internal';
 import { Deferred, sleep } from '@steppe/runtime';
 import type { Coordinate } from '../coordinate/coordinate.js';
 import { gossipError } from '../errors.js';
@@ -14,7 +14,7 @@ import { Periodic } from './periodic.js';
 import type { QueryOptions } from './queries.js';
 import type { Query } from './query-collector.js';
 import { Reconnector } from './reconnector.js';
-import type { SerfEvent } from './serf-event.js';
+import type { EventLoss, SerfEvent } from './serf-event.js';
 import type { SerfDeps, SerfParts } from './serf-parts.js';
 import { assembleSerf } from './serf-parts.js';
 
@@ -100,11 +100,13 @@ export class Serf {
   async stop(): Promise<void> {
     if (this.#state === 'stopped') return;
     this.#state = 'stopped';
-    const { queries, intents, broadcasts, hub, memberlist, snapshot } = this.#parts;
+    const { queries, intents, broadcasts, hub, memberlist, snapshot, missedEvents, droppedEvents } = this.#parts;
     this.#stopping.abort(notRunning());
     this.#periodic.stop();
     queries.stop();
     intents.stop();
+    missedEvents.stop();
+    droppedEvents.stop();
     broadcasts.clear();
     await memberlist.stop();
     hub.flush();
@@ -212,6 +214,24 @@ export class Serf {
   /** Subscribes to every event. Exceptions of the listener are logged. @returns a function that unsubscribes it */
   onEvent(listener: (event: SerfEvent) => void): () => void {
     return this.#parts.hub.onEvent(listener);
+  }
+
+  /**
+   * Subscribes to reports that user events will never reach this member, so that what depends on them can be reloaded.
+   * Called at most once a second.
+   * @returns a function that unsubscribes it
+   */
+  onMissedEvents(listener: (loss: EventLoss) => void): () => void {
+    return this.#parts.missedEvents.subscribe(listener);
+  }
+
+  /**
+   * Subscribes to reports that this member's own user events were dropped from its queue before they were sent often
+   * enough. Called at most once a second.
+   * @returns a function that unsubscribes it
+   */
+  onDroppedEvents(listener: (loss: EventLoss) => void): () => void {
+    return this.#parts.droppedEvents.subscribe(listener);
   }
 
   /** Lists and changes the encryption keys of all members. */

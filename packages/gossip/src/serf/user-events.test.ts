@@ -16,6 +16,7 @@ function newUserEvents(maxBytes = 512) {
     {
       lamport,
       broadcast: (bytes) => void sent.push(bytes),
+      onMissed: () => undefined,
       emit: (event) => void heard.push(event),
       logger: new RecordingLogger(),
       metrics: noMetrics,

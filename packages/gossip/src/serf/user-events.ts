@@ -2,7 +2,8 @@ import type { Logger, Metrics } from '@steppe/runtime';
 import { gossipError } from '../errors.js';
 import { GOSSIP_METRICS } from '../metrics.js';
 import { encodeSerfMessage } from '../wire/serf-codec.js';
-import type { EventSlot, LamportTime, UserEventMessage } from '../wire/serf-message.js';
+import type { EventFingerprint, EventSlot, LamportTime, UserEventMessage } from '../wire/serf-message.js';
+import { EventLedger, fingerprintOf } from './event-ledger.js';
 import type { LamportClock } from './lamport-clock.js';
 import { LamportWindow } from './lamport-window.js';
 import type { UserEvent } from './serf-event.js';
@@ -22,7 +23,9 @@ export interface UserEventsOptions {
 export interface UserEventsDeps {
   /** The Lamport clock of user events. */
   readonly lamport: LamportClock;
-  readonly broadcast: (event: Uint8Array) => void;
+  readonly broadcast: (event: Uint8Array, origin: 'own' | 'forwarded') => void;
+  /** Called with the number of events that will never be delivered, or 0 if there may be some. */
+  readonly onMissed: (count: number) => void;
   readonly emit: (event: UserEvent) => void;
   readonly logger: Logger;
   readonly metrics: Metrics;
@@ -33,6 +36,7 @@ export class UserEvents {
   readonly #options: UserEventsOptions;
   readonly #deps: UserEventsDeps;
   readonly #seen = new LamportWindow<EventItem>({ size: SLOTS, maxPerTime: MAX_PER_TIME, same: sameEvent });
+  readonly #ledger: EventLedger;
 
   /** @throws RangeError for a limit beyond 9216 bytes */
   constructor(options: UserEventsOptions, deps: UserEventsDeps) {
@@ -43,6 +47,7 @@ export class UserEvents {
     }
     this.#options = options;
     this.#deps = deps;
+    this.#ledger = new EventLedger(deps);
   }
 
   /**
@@ -57,29 +62,42 @@ export class UserEvents {
     this.#check('encoded message', bytes.length);
     lamport.next();
     this.#accept(event);
-    broadcast(bytes);
+    broadcast(bytes, 'own');
   }
 
   /** Handles an event from the pool. New events are forwarded unchanged. */
   receive(event: UserEventMessage, bytes: Uint8Array): void {
-    if (this.#accept(event)) this.#deps.broadcast(bytes);
+    if (this.#accept(event)) this.#deps.broadcast(bytes, 'forwarded');
+    else if (this.#ledger.hasForgotten(event.lTime)) this.#deps.onMissed(0);
   }
 
   /** Handles the events in a peer's push/pull. Every member receives them that way, so they are not forwarded. */
-  replay(slots: readonly EventSlot[]): void {
+  replay(slots: readonly EventSlot[], expired: readonly EventFingerprint[] = []): void {
     for (const { lTime, events } of slots) {
       for (const event of events) this.#accept({ type: 'user-event', lTime, ...event, coalesce: false });
     }
+    this.#expire();
+    this.#ledger.compare(expired);
   }
 
   /** Ignores events from before `time`. */
   ignoreBefore(time: LamportTime): void {
     this.#seen.raiseMinimum(time);
+    this.#ledger.ignoreBefore(time);
   }
 
   /** The remembered events, for a push/pull. */
   recent(): readonly EventSlot[] {
     return this.#seen.slots().map(({ lTime, items }) => ({ lTime, events: items }));
+  }
+
+  /** The events before the {@link recent} ones, for a push/pull. */
+  expired(): readonly EventFingerprint[] {
+    return this.#ledger.fingerprints();
+  }
+
+  #expire(): void {
+    this.#ledger.expireBefore(this.#deps.lamport.time - SLOTS);
   }
 
   #accept({ lTime, name, payload, coalesce }: UserEventMessage): boolean {
@@ -89,7 +107,13 @@ export class UserEvents {
       logger.warn('refusing an event with a Lamport time too far ahead', { lTime });
       return false;
     }
-    if (!this.#seen.admit(lTime, { name, payload }, lamport.time)) return false;
+    this.#expire();
+    const fingerprint = fingerprintOf(lTime, name, payload);
+    if (!this.#seen.admit(lTime, { name, payload }, lamport.time)) {
+      this.#ledger.undeliverable(fingerprint);
+      return false;
+    }
+    this.#ledger.delivered(fingerprint);
     metrics.incrCounter(GOSSIP_METRICS.userEvents);
     emit({ type: 'user', lTime, name, payload, coalesce });
     return true;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Member } from '@steppe/domain';
+import type { Member } from '@steppe/values/internal';
 import { parseServerMember, refuseNonServer } from './server-member.js';
 
 const TAGS = { role: 'nomad', region: 'north', dc: 'n1', build: '2.0.6-dev', port: '4647', rpc_addr: '10.1.0.9' };

@@ -1,4 +1,4 @@
-import type { Member } from '@steppe/domain';
+import type { Member } from '@steppe/values/internal';
 
 /** A server, as described by its member's tags. */
 export interface ServerMember {

@@ -1,6 +1,6 @@
 import { noMetrics, silentLogger } from '@steppe/runtime';
 import type { Logger, Metrics } from '@steppe/runtime';
-import type { Member, MemberStatus } from '@steppe/domain';
+import type { Member, MemberStatus } from '@steppe/values/internal';
 import { SeededRandom, SimClock } from '@steppe/runtime/simulation';
 import type { LocalKeyring } from '../keyring/local-keyring.js';
 import type { GossipNode } from '../memberlist/delegate.js';

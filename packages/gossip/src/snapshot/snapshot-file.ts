@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import type { Clock, Logger, Metrics, Timer } from '@steppe/runtime';
 import { GOSSIP_METRICS } from '../metrics.js';
 import type { GossipAddress } from '../transport/transport.js';

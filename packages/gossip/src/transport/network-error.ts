@@ -1,4 +1,4 @@
-import { errorMessage } from '@steppe/domain';
+import { errorMessage } from '@steppe/values';
 import { gossipError } from '../errors.js';
 import type { GossipError } from '../errors.js';
 import { formatAddress } from '../membership/join-address.js';

@@ -6,6 +6,7 @@ import { FLAG_ACK, readQuery, writeQuery } from './query-codec.js';
 import type {
   ConflictMember,
   CoordinateBlock,
+  EventFingerprint,
   EventSlot,
   JoinIntent,
   KeyResponse,
@@ -79,6 +80,7 @@ const QUERY_L_TIME = fieldName('QueryLTime');
 const RESULT = fieldName('Result');
 const STATUS = fieldName('Status');
 const STATUS_L_TIMES = fieldName('StatusLTimes');
+const STEPPE_EXPIRED_EVENTS = fieldName('SteppeExpiredEvents');
 const TAGS = fieldName('Tags');
 const VEC = fieldName('Vec');
 const ZONE = fieldName('Zone');
@@ -131,13 +133,28 @@ export function encodeSerfMessage(message: SerfMessage): Uint8Array {
 }
 
 function writePushPull(message: SerfPushPull): void {
-  writer.byte(SERF_TYPE.pushPull).map(6).raw(EVENT_L_TIME).uint(message.eventLTime);
+  const { expiredEvents = [] } = message;
+  writer.byte(SERF_TYPE.pushPull).map(expiredEvents.length > 0 ? 7 : 6);
+  writer.raw(EVENT_L_TIME).uint(message.eventLTime);
   writer.raw(EVENTS).array(message.events.length);
   for (const slot of message.events) writeEventSlot(slot);
   writer.raw(L_TIME).uint(message.lTime).raw(LEFT_MEMBERS).array(message.leftMembers.length);
   for (const name of message.leftMembers) writer.text(name);
   writer.raw(QUERY_L_TIME).uint(message.queryLTime).raw(STATUS_L_TIMES).map(message.statusLTimes.size);
   for (const [name, lTime] of message.statusLTimes) writer.text(name).uint(lTime);
+  if (expiredEvents.length === 0) return;
+  writer.raw(STEPPE_EXPIRED_EVENTS).array(2 * expiredEvents.length);
+  for (const { lTime, hash } of expiredEvents) writer.uint(lTime).uint(hash);
+}
+
+/** Times and hashes alternate in one list. */
+function readFingerprints(reader: MsgpackReader): readonly EventFingerprint[] {
+  const numbers = readList(reader, () => reader.uint53());
+  if (numbers.length % 2 !== 0) reader.fail('malformed');
+  return Array.from({ length: numbers.length >> 1 }, (_, i) => ({
+    lTime: numbers[2 * i] as number,
+    hash: numbers[2 * i + 1] as number,
+  }));
 }
 
 function writeEventSlot(slot: EventSlot): void {
@@ -186,6 +203,7 @@ const pushPullReader = new StructReader<Draft<SerfPushPull>>(
     EventLTime: (draft, reader) => (draft.eventLTime = reader.uint53()),
     Events: (draft, reader) => (draft.events = readEventSlots(reader)),
     QueryLTime: (draft, reader) => (draft.queryLTime = reader.uint53()),
+    SteppeExpiredEvents: (draft, reader) => (draft.expiredEvents = readFingerprints(reader)),
   },
 );
 

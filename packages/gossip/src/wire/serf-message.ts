@@ -31,6 +31,15 @@ export interface SerfPushPull {
   readonly leftMembers: readonly string[];
   /** Without the empty slots of the sender's ring. */
   readonly events: readonly EventSlot[];
+  /** Events that are too old for `events`. Only Steppe sends this field, and only if there are any; others skip it. */
+  readonly expiredEvents?: readonly EventFingerprint[];
+}
+
+/** Identifies a user event without its content. */
+export interface EventFingerprint {
+  readonly lTime: LamportTime;
+  /** 32 bits. */
+  readonly hash: number;
 }
 
 export interface UserEventMessage {

@@ -1,4 +1,4 @@
-import type { Member } from '@steppe/domain';
+import type { Member } from '@steppe/values/internal';
 
 /** Creates a member for tests, with default values for all other fields. */
 export function memberOf(name: string, fields: Partial<Member> = {}): Member {

@@ -1,0 +1,86 @@
+import type { Clock, Logger, Metrics, Random } from '@steppe/runtime';
+import { noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runtime';
+import type { Secret } from '@steppe/values';
+import { decodeBase64 } from '@steppe/values';
+import { hostname } from 'node:os';
+import { gossipError } from './errors.js';
+import { LocalKeyring } from './keyring/local-keyring.js';
+import type { MemberlistTiming } from './memberlist/options.js';
+import { LAN_TIMING } from './memberlist/options.js';
+import type { PoolMember } from './membership/pool-member.js';
+import { PoolMemberImpl } from './membership/pool-member.js';
+import { Serf } from './serf/serf.js';
+import { NetTransport } from './transport/net-transport.js';
+
+export interface CreateMemberOptions {
+  /** Unique in the pool. Default: the host name with a random suffix. */
+  readonly name?: string;
+  /** IP address to bind. Default: `127.0.0.1`, which other machines cannot reach. */
+  readonly host?: string;
+  /** For UDP and TCP. Default: a free port. */
+  readonly port?: number;
+  /** IP address that other members should use. Default: `host`, so it is required with `0.0.0.0`. */
+  readonly advertiseHost?: string;
+  /** Members to join, each as `host` or `host:port`. Default: none, which starts a new pool. */
+  readonly join?: readonly string[];
+  /** The key of the pool: 16, 24 or 32 bytes in base64. Without it, anyone who can reach the port can join. */
+  readonly encryptKey?: string | Secret;
+  /** At most 512 bytes encoded. */
+  readonly tags?: Readonly<Record<string, string>>;
+  /** Changes to {@link LAN_TIMING}. */
+  readonly timing?: Partial<MemberlistTiming>;
+  /** Default: real time. */
+  readonly clock?: Clock;
+  /** Default: the system's. */
+  readonly random?: Random;
+  /** Default: silent. */
+  readonly logger?: Logger;
+  /** Default: none. */
+  readonly metrics?: Metrics;
+}
+
+/**
+ * Starts a member on real sockets and joins its pool. It keeps the process alive until it leaves or stops.
+ * @throws GOSSIP_LISTEN_FAILED, GOSSIP_JOIN_FAILED, GOSSIP_TAGS_TOO_LARGE, KEYRING_KEY_INVALID; nothing stays open
+ */
+export async function createMember(options: CreateMemberOptions = {}): Promise<PoolMember> {
+  const {
+    clock = new SystemClock(),
+    random = new SystemRandom(),
+    logger = silentLogger,
+    metrics = noMetrics,
+  } = options;
+  const { name = randomName(random), host = '127.0.0.1', port = 0, advertiseHost, tags = {}, join = [] } = options;
+  const deps = { clock, random, logger, metrics };
+  const timing = { ...LAN_TIMING, ...options.timing };
+  const serf = new Serf(
+    {
+      memberlist: { ...timing, name, ...(advertiseHost === undefined ? {} : { advertise: { host: advertiseHost } }) },
+      tags,
+    },
+    {
+      ...deps,
+      transport: new NetTransport({ host, port, streamIdleMs: timing.tcpTimeoutMs }, deps),
+      ...(options.encryptKey === undefined ? {} : { keyring: keyringOf(options.encryptKey) }),
+    },
+  );
+  await serf.start();
+  const member = new PoolMemberImpl(serf, { clock });
+  try {
+    if (join.length > 0) await member.join(join);
+  } catch (error) {
+    await member.stop();
+    throw error;
+  }
+  return member;
+}
+
+/** A name has at most 128 bytes. */
+const randomName = (random: Random): string =>
+  `${hostname().slice(0, 64)}-${Math.floor(random.next() * 2 ** 40).toString(36)}`;
+
+function keyringOf(key: string | Secret): LocalKeyring {
+  const bytes = decodeBase64((typeof key === 'string' ? key : key.reveal()).trim());
+  if (bytes !== undefined && [16, 24, 32].includes(bytes.length)) return new LocalKeyring([bytes]);
+  throw gossipError({ code: 'KEYRING_KEY_INVALID' }, 'encryptKey must be 16, 24 or 32 bytes in base64');
+}

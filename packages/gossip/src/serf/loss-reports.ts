@@ -1,0 +1,61 @@
+import type { Clock, Logger, Timer } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
+import type { EventLoss } from './serf-event.js';
+
+/** Minimum time between two reports, so that a cache is not flushed for each lost event. */
+const INTERVAL_MS = 1_000;
+
+export interface LossReportsDeps {
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** Tells listeners about lost events: the first loss at once, later ones in sums. */
+export class LossReports {
+  readonly #deps: LossReportsDeps;
+  readonly #listeners = new Set<(loss: EventLoss) => void>();
+  #count = 0;
+  #timer: Timer | undefined;
+  #reportedAt = Number.NEGATIVE_INFINITY;
+  #isStopped = false;
+
+  constructor(deps: LossReportsDeps) {
+    this.#deps = deps;
+  }
+
+  subscribe(listener: (loss: EventLoss) => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  /** @param count - 0 if events may have been lost, but none is known */
+  add(count: number): void {
+    if (this.#isStopped || this.#listeners.size === 0) return;
+    const { clock } = this.#deps;
+    this.#count += count;
+    this.#timer ??= clock.setTimer(Math.max(0, this.#reportedAt + INTERVAL_MS - clock.monotonic()), () =>
+      this.#report(),
+    );
+  }
+
+  /** Reports what is pending, and ignores later losses. */
+  stop(): void {
+    this.#isStopped = true;
+    if (this.#timer !== undefined) this.#report();
+  }
+
+  #report(): void {
+    const loss = { count: this.#count };
+    this.#timer?.cancel();
+    this.#timer = undefined;
+    this.#count = 0;
+    this.#reportedAt = this.#deps.clock.monotonic();
+    for (const listener of this.#listeners) {
+      try {
+        listener(loss);
+      } catch (error) {
+        this.#deps.logger.error('listener for lost events failed', { error: errorMessage(error) });
+      }
+    }
+  }
+}
