@@ -1,0 +1,46 @@
+import { expect, test } from '@jest/globals';
+import { execFileSync } from 'node:child_process';
+import { readFileSync, realpathSync } from 'node:fs';
+import { join } from 'node:path';
+import { root } from '../workspace/workspace-dirs.js';
+
+const BASE = ['@steppe/runtime', '@steppe/values', 're2js'];
+const HCL = ['@steppe/hcl', '@steppe/values', 'bcryptjs', 'ipaddr.js', 'picomatch', 're2js', 'yaml'];
+
+/** What installing a package installs besides. A new entry costs every user of that package. */
+const INSTALLED: Readonly<Record<string, readonly string[]>> = {
+  acl: [...BASE, ...HCL, '@steppe/domain', '@noble/hashes'],
+  domain: HCL,
+  gossip: [...BASE, 'ipaddr.js'],
+  'log-stream': [...BASE, 'sonic-boom', 'atomic-sleep'],
+  profiling: [...BASE, '@jridgewell/sourcemap-codec', 'pprof-format'],
+  scheduler: [...BASE, ...HCL, '@steppe/domain'],
+};
+const TIMEOUT_MS = 120_000;
+
+function dependenciesOf(directory: string): readonly string[] {
+  const manifest = readFileSync(join(directory, 'package.json'), 'utf8');
+  const { dependencies = {} } = JSON.parse(manifest) as { readonly dependencies?: object };
+  // pnpm puts the dependencies of a library beside it.
+  const modules = /^.*\/node_modules(?=\/)/.exec(directory.slice(root.length))?.[0];
+  const base = modules === undefined ? join(directory, 'node_modules') : join(root, modules);
+  return Object.keys(dependencies).flatMap((name) => [name, ...dependenciesOf(realpathSync(join(base, name)))]);
+}
+
+test.each(Object.entries(INSTALLED))('%s installs only the expected packages', (name, expected) => {
+  expect(new Set(dependenciesOf(join(root, 'packages', name)))).toEqual(new Set(expected));
+});
+
+test.each(Object.entries(INSTALLED))(
+  'importing %s loads no parser or library that it may never need',
+  (name, installed) => {
+    const script = join(root, 'scripts/loaded-files.mjs');
+    const options = { cwd: join(root, 'packages', name), encoding: 'utf8' } as const;
+    const files = execFileSync(process.execPath, [script, `@steppe/${name}`], options).split('\n');
+    const loads = (pattern: RegExp): readonly string[] => files.filter((file) => pattern.test(file));
+    expect(loads(new RegExp(`/packages/${name}/dist/index.js$`))).toHaveLength(1);
+    expect(loads(/\/node_modules\/(re2js|yaml|bcryptjs|picomatch|inversify)\//)).toEqual([]);
+    if (!installed.includes('@steppe/hcl')) expect(loads(/\/packages\/(domain|hcl)\/dist\//)).toEqual([]);
+  },
+  TIMEOUT_MS,
+);
