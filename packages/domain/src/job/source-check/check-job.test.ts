@@ -56,6 +56,7 @@ test.each<[string, string | Uint8Array, number, string]>([
   ['a legacy code page', Buffer.from(HCL.replace('app', 'caf\u00e9'), 'latin1'), 2, 'save it as UTF-8'],
   ['a wrong type in JSON', JSON_TEXT.replace('2', '"2"'), 7, 'Job.TaskGroups[0].Count must be an integer, got "2"'],
   ['a trailing comma', JSON_TEXT.replace('"exec"', '"exec",'), 12, 'invalid JSON: JSON allows no comma'],
+  ['a comment before JSON', `// web\r\n${JSON_TEXT}`, 1, 'JSON allows no comments'],
   ['a broken rule in JSON', JSON_TEXT.replace('exec', ''), 9, 'Missing task driver'],
 ])('%s is reported with its line', (_, source, line, message) => {
   expect(checkJob(source).errors).toMatchObject([{ line, message: expect.stringContaining(message) }]);

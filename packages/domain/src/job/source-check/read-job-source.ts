@@ -56,6 +56,10 @@ function readText(given: string, options: ReadOptions): ReadSource {
     });
   }
   const text = given.replace(/^\ufeff/, '');
+  // The HCL parser would not name the cause.
+  if (/^\s*(?:(?:\/\/|#).*\r?\n\s*)+\{/.test(text)) {
+    return failed(findingAt('invalid JSON: JSON allows no comments', options.name, { line: 1, column: 1 }));
+  }
   if (!/^\s*\{/.test(text)) return readFile(text, options, hclPositions(text));
   let json: Readonly<Record<string, unknown>>;
   try {
