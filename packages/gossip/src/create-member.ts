@@ -39,9 +39,12 @@ export interface CreateMemberOptions {
   readonly metrics?: Metrics;
 }
 
+const MAX_NAME_BYTES = 128;
+
 /**
  * Starts a member on real sockets and joins its pool. It keeps the process alive until it leaves or stops.
- * @throws GOSSIP_LISTEN_FAILED, GOSSIP_JOIN_FAILED, GOSSIP_TAGS_TOO_LARGE, KEYRING_KEY_INVALID; nothing stays open
+ * @throws GOSSIP_LISTEN_FAILED, GOSSIP_JOIN_FAILED, GOSSIP_TAGS_TOO_LARGE, KEYRING_KEY_INVALID; RangeError or TypeError
+ * for other invalid options. Nothing stays open then.
  */
 export async function createMember(options: CreateMemberOptions = {}): Promise<PoolMember> {
   const {
@@ -51,6 +54,7 @@ export async function createMember(options: CreateMemberOptions = {}): Promise<P
     metrics = noMetrics,
   } = options;
   const { name = randomName(random), host = '127.0.0.1', port = 0, advertiseHost, tags = {}, join = [] } = options;
+  checkOptions({ name, tags, join });
   const deps = { clock, random, logger, metrics };
   const timing = { ...LAN_TIMING, ...options.timing };
   const serf = new Serf(
@@ -75,7 +79,15 @@ export async function createMember(options: CreateMemberOptions = {}): Promise<P
   return member;
 }
 
-/** A name has at most 128 bytes. */
+function checkOptions({ name, tags, join }: Required<Pick<CreateMemberOptions, 'name' | 'tags' | 'join'>>): void {
+  if (name === '' || Buffer.byteLength(name) > MAX_NAME_BYTES) {
+    throw new RangeError(`name must have 1 to ${MAX_NAME_BYTES} bytes`);
+  }
+  const [key] = Object.entries(tags).find(([, value]) => typeof value !== 'string') ?? [];
+  if (key !== undefined) throw new TypeError(`the tag ${key} must be a string`);
+  if (!Array.isArray(join)) throw new TypeError('join must be a list of addresses');
+}
+
 const randomName = (random: Random): string =>
   `${hostname().slice(0, 64)}-${Math.floor(random.next() * 2 ** 40).toString(36)}`;
 
