@@ -711,12 +711,12 @@ importers:
 
   packages/gossip:
     dependencies:
-      '@steppe/domain':
-        specifier: workspace:*
-        version: link:../domain
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
       ipaddr.js:
         specifier: 2.5.0
         version: 2.5.0
@@ -782,12 +782,12 @@ importers:
 
   packages/log-stream:
     dependencies:
-      '@steppe/domain':
-        specifier: workspace:*
-        version: link:../domain
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
       sonic-boom:
         specifier: 5.0.2
         version: 5.0.2
@@ -795,9 +795,18 @@ importers:
       '@steppe/testing':
         specifier: workspace:*
         version: link:../testing
+      '@types/express':
+        specifier: 5.0.6
+        version: 5.0.6
+      express:
+        specifier: 5.3.0
+        version: 5.3.0(supports-color@8.1.1)
       inversify:
         specifier: 8.2.3
         version: 8.2.3(reflect-metadata@0.2.2)
+      pino:
+        specifier: 10.4.0
+        version: 10.4.0
       reflect-metadata:
         specifier: 0.2.2
         version: 0.2.2
@@ -807,12 +816,12 @@ importers:
       '@jridgewell/sourcemap-codec':
         specifier: 1.6.0
         version: 1.6.0
-      '@steppe/domain':
-        specifier: workspace:*
-        version: link:../domain
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
       pprof-format:
         specifier: 2.3.2
         version: 2.3.2
@@ -820,6 +829,12 @@ importers:
       '@steppe/testing':
         specifier: workspace:*
         version: link:../testing
+      '@types/express':
+        specifier: 5.0.6
+        version: 5.0.6
+      express:
+        specifier: 5.3.0
+        version: 5.3.0(supports-color@8.1.1)
       inversify:
         specifier: 8.2.3
         version: 8.2.3(reflect-metadata@0.2.2)

@@ -12,6 +12,7 @@ import {
   sameSpecification,
   supportWarnings,
 } from '@steppe/domain';
+import { scalingProblem } from '@steppe/domain/internal';
 import type { StateReader } from '@steppe/state';
 import { regionError } from '../errors.js';
 import { readJob } from '../scheduling/job-rows.js';
@@ -105,11 +106,7 @@ function changeProblemOf(reader: StateReader, job: Job): string | undefined {
   return job.dispatched ? "job can't be submitted with 'Dispatched' set" : undefined;
 }
 
-/** Why the job's `scaling` blocks are invalid; `undefined` if they are valid. */
-export const scalingProblem = ({ type, taskGroups }: Job): string | undefined =>
-  type === 'system' && taskGroups.some(({ scaling }) => scaling !== undefined)
-    ? 'Task groups with job type system do not support scaling blocks'
-    : undefined;
+export { scalingProblem };
 
 /** Whether a job is the same as the existing one. */
 export const isUnchanged = (existing: Job, job: Job): boolean =>
