@@ -1,1 +1,3 @@
-export {};
+export { EventSubscriber } from './event-subscriber.js';
+export type { EventGap } from './event-subscriber.js';
+export type { RegionEvent, RegionTopic } from './region-event.js';

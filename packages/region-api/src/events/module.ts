@@ -1,8 +1,10 @@
 import { AgentConfig } from '@steppe/config/di';
+import { EventSubscriber } from '@steppe/extension';
 import { StreamSlots } from '@steppe/http';
 import { StateEvents } from '@steppe/region';
-import { Clock, many, provide, Startable } from '@steppe/runtime/di';
-import { StateStore } from '@steppe/state/di';
+import { EVENT_CURSORS, EventSubscriptions } from '@steppe/region/internal';
+import { Clock, many, Metrics, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
+import { Leadership, StateStore, StateTable } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { EventSource } from '../shared/tokens.js';
 import { EVENTS_API } from './contract.js';
@@ -15,6 +17,22 @@ export const eventsModule = new ContainerModule(({ bind }) => {
     ({ state, sources }) => new StateEvents(state, sources),
   );
   bind(Startable).toService(StateEvents);
+  bind(StateTable).toConstantValue(EVENT_CURSORS);
+  provide(
+    bind(EventSubscriptions),
+    {
+      subscribers: many(EventSubscriber),
+      state: StateStore,
+      leadership: Leadership,
+      events: StateEvents,
+      clock: Clock,
+      random: Random,
+      logger: namedLogger('nomad.event_subscriber'),
+      metrics: Metrics,
+    },
+    (deps) => new EventSubscriptions(deps),
+  );
+  bind(Startable).toService(EventSubscriptions);
   provide(
     bind(EVENTS_API.handlers),
     { config: AgentConfig, state: StateStore, events: StateEvents, clock: Clock },

@@ -165,7 +165,7 @@ export class EventStream {
 }
 
 /** The earliest position after which the log is complete. */
-function oldestPosition(state: Pick<StateStore, 'index' | 'commitsAfter'>): number {
+export function oldestPosition(state: Pick<StateStore, 'index' | 'commitsAfter'>): number {
   let [missing, complete] = [-1, state.index];
   while (complete - missing > 1) {
     const middle = Math.floor((missing + complete) / 2);

@@ -29,6 +29,8 @@ export class StateEvents<Topic extends string = EventTopic> implements Startable
   /** Nodes as they were before a commit. */
   readonly #nodes = new WeakMap<Mutation, Node>();
   readonly #deleted = new WeakMap<Mutation, StateEvent<EventTopic | Topic>>();
+  /** Commits up to this index happened before the start. */
+  #startIndex = 0;
   #unlisten: (() => void) | undefined;
 
   constructor(
@@ -41,6 +43,7 @@ export class StateEvents<Topic extends string = EventTopic> implements Startable
 
   async start(): Promise<void> {
     let before = this.#state.snapshot();
+    this.#startIndex = before.index;
     this.#unlisten = this.#state.onDidCommit((commit) => {
       const after = this.#state.snapshot();
       for (const mutation of commit?.mutations ?? []) this.#capture(mutation, before, after);
@@ -60,6 +63,15 @@ export class StateEvents<Topic extends string = EventTopic> implements Startable
     const [oldest] = this.#events.keys();
     if (this.#events.size > MAX_RESULTS && oldest !== undefined) this.#events.delete(oldest);
     return events;
+  }
+
+  /** Whether {@link of} has all events of a commit in these tables, which may not be so for one from before the start. */
+  isComplete(commit: Commit, tables: ReadonlySet<string>): boolean {
+    if (commit.index > this.#startIndex) return true;
+    const mutations = commit.mutations.filter(({ table }) => tables.has(table));
+    const deletes = mutations.filter(({ op }) => op === 'delete');
+    if (deletes.some(({ table }) => this.#sources.some((source) => source.table === table))) return false;
+    return writtenRows(JOBS, { ...commit, mutations }).every(({ row }) => this.#jobOf(row, commit) !== undefined);
   }
 
   #capture(mutation: Mutation, before: StateReader, after: StateReader): void {
