@@ -11,6 +11,10 @@ export const REGION_ERRORS = {
   EPOCH_MISMATCH: 'epoch mismatch: the state of the servers has been replaced or restored',
   EVALS_BROKER_RUNNING: 'eval broker is enabled; eval broker must be paused to delete evals',
   EVAL_NOT_FOUND: 'eval not found',
+  JOB_ADMISSION_CONFLICT: (id: string) =>
+    `job ${goQuote(id)} kept changing while the admission rules checked it: try again`,
+  JOB_ADMISSION_FAILED: (reason: string) => reason,
+  JOB_ADMISSION_REFUSED: (reasons: string) => reasons,
   JOB_INDEX_ENFORCED: (index: number, conflict: string) => `Enforcing job modify index ${index}: ${conflict}`,
   JOB_INVALID: (reason: string) => reason,
   JOB_NOT_FOUND: 'job not found',

@@ -1,1 +1,2 @@
-export {};
+export { JobAdmission } from './job-admission.js';
+export type { AdmissionOperation, AdmissionRequest, AdmissionResult } from './job-admission.js';

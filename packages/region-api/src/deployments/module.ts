@@ -6,6 +6,7 @@ import {
   StateBackedDeploymentStore,
   StateReads,
 } from '@steppe/region';
+import { JobAdmissions } from '@steppe/region/internal';
 import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { DeploymentWatcher } from '@steppe/scheduler';
 import { Leadership, StateStore } from '@steppe/state/di';
@@ -17,12 +18,12 @@ import { DeploymentHandlers } from './handlers.js';
 export const deploymentsModule = new ContainerModule(({ bind }) => {
   provide(
     bind(Deployments),
-    { settings: JobSettings, state: StateStore, clock: Clock, random: Random },
+    { settings: JobSettings, state: StateStore, admissions: JobAdmissions, clock: Clock, random: Random },
     ({ settings, ...deps }) => new Deployments(settings, deps),
   );
   provide(
     bind(StateBackedDeploymentStore),
-    { settings: JobSettings, state: StateStore, clock: Clock, random: Random },
+    { settings: JobSettings, state: StateStore, admissions: JobAdmissions, clock: Clock, random: Random },
     ({ settings, ...deps }) => new StateBackedDeploymentStore(settings, deps),
   );
   provide(

@@ -10,18 +10,22 @@ import {
 import type { ApiRequest, Reply, RouteHandlers } from '@steppe/http';
 import { anyOf, bytes, json, JSON_HEADERS, namespaceOf } from '@steppe/http';
 import type { ExaminedJob, JobParser, JobPlan, JobPlans, JobSettings } from '@steppe/region';
-import { examineJob, regionError } from '@steppe/region';
+import { regionError } from '@steppe/region';
+import type { JobAdmissions } from '@steppe/region/internal';
+import { examineWithRules } from '@steppe/region/internal';
 import type { Clock } from '@steppe/runtime';
 import { TimeSlicer } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
 import { authorizedJob, largeBody } from './authorized-job.js';
 import type { CHECK_ROUTES } from './check-contract.js';
+import { admissionCaller } from './job-author.js';
 import { decodeParse, requirePlannedId } from './job-requests.js';
 
 interface CheckHandlersDeps {
   readonly settings: JobSettings;
   readonly state: StateStore;
+  readonly admissions: JobAdmissions;
   readonly plans: JobPlans;
   readonly parser: JobParser;
   readonly clock: Clock;
@@ -33,11 +37,15 @@ const SIZE_ERRORS: ReadonlySet<string> = new Set(['JOB_TOO_LARGE', 'JOB_GROUPS_T
 export const checkHandlers = ({
   settings,
   state,
+  admissions,
   plans,
   parser,
   clock,
 }: CheckHandlersDeps): RouteHandlers<typeof CHECK_ROUTES> => ({
-  validate: (request) => validate(request, (job) => examineJob(state.snapshot(), job, settings)),
+  validate: (request) =>
+    validate(request, async (job) =>
+      examineWithRules(job, { caller: await admissionCaller(request) }, { settings, state, admissions }),
+    ),
 
   parse: async (request) => {
     const parse = decodeParse(await largeBody(request));
@@ -53,17 +61,17 @@ export const checkHandlers = ({
   plan: async (request) => {
     const check = (given: Job): void => requirePlannedId(given, request.path['id']);
     const { job, diff, warnings } = await authorizedJob(request, { capabilities: PLAN_CAPABILITIES, check });
-    const plan = await plans.plan(job, { diff, signal: request.signal });
+    const plan = await plans.plan(job, { diff, signal: request.signal, caller: await admissionCaller(request) });
     const encoded = plan.diff && (await encodeDiff(plan.diff, new TimeSlicer(clock)));
     return planReply({ ...plan, warnings: [...plan.warnings, ...warnings] }, encoded);
   },
 });
 
-async function validate(request: ApiRequest, examine: (job: Job) => ExaminedJob): Promise<Reply> {
+async function validate(request: ApiRequest, examine: (job: Job) => Promise<ExaminedJob>): Promise<Reply> {
   try {
     // Nomad: its command line sends the namespace of its environment, even if the job names another one.
     const { job, warnings } = await authorizedJob(request, { capabilities: ['read-job'], prefersJobNamespace: true });
-    const examined = examine(job);
+    const examined = await examine(job);
     return validationReply({ ...examined, warnings: [...examined.warnings, ...warnings] });
   } catch (error) {
     if (!isSteppeError(error) || !SIZE_ERRORS.has(error.code)) throw error;

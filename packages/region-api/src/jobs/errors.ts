@@ -17,6 +17,9 @@ export const JOB_ERRORS = {
   JOB_PLAN_ID_MISSING: { status: 400, text: 'Job must have a valid ID' },
   JOB_PLAN_ID_MISMATCH: { status: 400, text: 'Job ID does not match' },
   JOB_INVALID: { status: 500 },
+  JOB_ADMISSION_REFUSED: { status: 400 },
+  JOB_ADMISSION_FAILED: { status: 500 },
+  JOB_ADMISSION_CONFLICT: { status: 409 },
   JOB_ONLY_LAUNCHED: { status: 500 },
   JOB_SOURCE_EMPTY: { status: 400, text: 'Job spec is empty' },
   JOB_SOURCE_TOO_LARGE: {

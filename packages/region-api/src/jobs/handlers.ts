@@ -7,6 +7,7 @@ import type {
   PeriodicJobs,
   StateReads,
 } from '@steppe/region';
+import type { JobAdmissions } from '@steppe/region/internal';
 import type { Clock } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';
@@ -23,6 +24,7 @@ interface JobsHandlersDeps {
   readonly settings: JobSettings;
   readonly state: StateStore;
   readonly reads: StateReads;
+  readonly admissions: JobAdmissions;
   readonly jobs: JobRegistry;
   readonly plans: JobPlans;
   readonly parser: JobParser;

@@ -15,19 +15,26 @@ class MissingCapability extends Error {
   }
 }
 
+/** The caller as admission rules see it: without its token, which contains the secret. */
+export async function admissionCaller(request: ApiRequest): Promise<NonNullable<JobAuthor['caller']>> {
+  const { accessorId, name, acl, workload } = await request.caller();
+  return Object.freeze({ accessorId, name, acl, workload });
+}
+
 /**
  * Runs a write that may store a job on behalf of the caller. The job is checked inside the transaction, because only
  * there is it certain which version is stored.
  * @throws PERMISSION_DENIED, and what the write throws
  */
 export async function asAuthor<T>(request: ApiRequest, write: (author: JobAuthor) => Promise<T>): Promise<T> {
-  const { acl } = await request.caller();
+  const caller = await admissionCaller(request);
+  const { acl } = caller;
   const authorize = (job: Job): void => {
     const missing = volumeChecks(job, acl).find((check) => !allows(acl, check));
     if (missing !== undefined) throw new MissingCapability(missing);
   };
   try {
-    return await write({ isManagement: acl.isManagement(), authorize });
+    return await write({ isManagement: acl.isManagement(), authorize, caller });
   } catch (error) {
     if (!(error instanceof MissingCapability)) throw error;
     // Logs the denial like any other.

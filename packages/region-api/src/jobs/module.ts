@@ -1,5 +1,6 @@
 import { AgentIdentity } from '@steppe/agent-core/di';
 import { AgentConfig } from '@steppe/config/di';
+import { JobAdmission } from '@steppe/extension';
 import {
   JobDispatches,
   JobParser,
@@ -10,6 +11,7 @@ import {
   SEARCH_CONTEXTS,
   StateReads,
 } from '@steppe/region';
+import { JobAdmissions } from '@steppe/region/internal';
 import { Clock, many, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { SchedulerContribution } from '@steppe/scheduler/di';
 import { Leadership, StateStore } from '@steppe/state/di';
@@ -38,23 +40,42 @@ export const jobsModule = new ContainerModule(({ bind }) => {
   );
   bind(Startable).toService(JobParser);
   provide(
+    bind(JobAdmissions),
+    {
+      settings: JobSettings,
+      rules: many(JobAdmission),
+      state: StateStore,
+      clock: Clock,
+      logger: namedLogger('nomad.admission'),
+    },
+    ({ settings, ...deps }) => new JobAdmissions(settings, deps),
+  );
+  bind(Startable).toService(JobAdmissions);
+  provide(
     bind(JobRegistry),
-    { settings: JobSettings, state: StateStore, clock: Clock, random: Random },
+    { settings: JobSettings, state: StateStore, admissions: JobAdmissions, clock: Clock, random: Random },
     ({ settings, ...deps }) => new JobRegistry(settings, deps),
   );
   provide(
     bind(JobPlans),
-    { settings: JobSettings, state: StateStore, schedulers: many(SchedulerContribution), clock: Clock, random: Random },
+    {
+      settings: JobSettings,
+      state: StateStore,
+      admissions: JobAdmissions,
+      schedulers: many(SchedulerContribution),
+      clock: Clock,
+      random: Random,
+    },
     ({ settings, ...deps }) => new JobPlans(settings, deps),
   );
   provide(
     bind(JobDispatches),
-    { settings: JobSettings, state: StateStore, clock: Clock, random: Random },
+    { settings: JobSettings, state: StateStore, admissions: JobAdmissions, clock: Clock, random: Random },
     ({ settings, ...deps }) => new JobDispatches(settings, deps),
   );
   provide(
     bind(PeriodicJobs),
-    { settings: JobSettings, state: StateStore, clock: Clock, random: Random },
+    { settings: JobSettings, state: StateStore, admissions: JobAdmissions, clock: Clock, random: Random },
     ({ settings, ...deps }) => new PeriodicJobs(settings, deps),
   );
   provide(
@@ -69,6 +90,7 @@ export const jobsModule = new ContainerModule(({ bind }) => {
       settings: JobSettings,
       state: StateStore,
       reads: StateReads,
+      admissions: JobAdmissions,
       jobs: JobRegistry,
       plans: JobPlans,
       parser: JobParser,

@@ -20,7 +20,7 @@ export interface ChangeStamp extends Pick<JobAuthor, 'authorize'> {
   readonly changeName?: string;
 }
 
-type Decide = (view: DeploymentView, tx: StateTransaction) => DeploymentChange | undefined;
+export type Decide = (view: DeploymentView, tx: StateTransaction) => DeploymentChange | undefined;
 
 /** Writes a deployment change together with its follow-up evaluation. */
 export function putDeploymentChange(

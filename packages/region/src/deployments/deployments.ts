@@ -6,11 +6,14 @@ import { failedDeployment, pausedOrResumed, promotion, withHealth } from '@stepp
 import type { StateStore, StateTransaction } from '@steppe/state';
 import { ALLOCATIONS } from '@steppe/state';
 import { regionError } from '../errors.js';
+import type { WithAdmissions } from '../jobs/admission/job-admissions.js';
+import { withReview } from '../jobs/admission/job-admissions.js';
 import type { JobSettings } from '../jobs/job-settings.js';
 import type { JobAuthor } from '../jobs/store-job.js';
 import { changeDeployment, changeDeploymentInBatches } from './deployment-changes.js';
+import { reviewRevert } from './review-revert.js';
 
-export interface DeploymentsDeps {
+export interface DeploymentsDeps extends WithAdmissions {
   readonly state: StateStore;
   readonly clock: Clock;
   readonly random: Random;
@@ -82,17 +85,13 @@ export class Deployments {
   }
 
   /** Fails a deployment, which may revert its job. @throws as {@link pause} */
-  fail(id: string, { authorize }: Pick<JobAuthor, 'authorize'> = {}): Promise<DeploymentWrite> {
+  fail(id: string, { authorize, caller }: Author = {}): Promise<DeploymentWrite> {
     const decide: Decide = (view) => failedDeployment(view, { text: DEPLOYMENT_TEXTS.failedByRequest });
-    return this.#write(id, 'fail', decide, { authorize });
+    return this.#write(id, 'fail', decide, { authorize, caller });
   }
 
   /** Sets the health of allocations. An unhealthy one fails the deployment. @throws as {@link pause} */
-  async setHealth(
-    id: string,
-    health: ReportedHealth,
-    { authorize }: Pick<JobAuthor, 'authorize'> = {},
-  ): Promise<DeploymentWrite> {
+  async setHealth(id: string, health: ReportedHealth, { authorize, caller }: Author = {}): Promise<DeploymentWrite> {
     const { healthy, unhealthy } = health;
     const both = healthy.find((each) => unhealthy.includes(each));
     if (healthy.length + unhealthy.length === 0) {
@@ -100,14 +99,14 @@ export class Deployments {
     }
     if (both !== undefined) throw refused(`alloc ${goQuote(both)} cannot be healthy and unhealthy`);
     const decide: Decide = (view, nowMs, tx) => withReportedHealth(view, health, { nowMs, tx });
-    return this.#write(id, 'setHealth', decide, { allowsBatches: false, authorize });
+    return this.#write(id, 'setHealth', decide, { allowsBatches: false, authorize, caller });
   }
 
   async #write(
     id: string,
     action: keyof typeof ACTIONS,
     decide: Decide,
-    { isEvaluated = true, allowsBatches = true, authorize }: WriteOptions = {},
+    { isEvaluated = true, allowsBatches = true, authorize, caller }: WriteOptions = {},
   ): Promise<DeploymentWrite> {
     const { state, clock, random } = this.#deps;
     const nowMs = clock.now();
@@ -123,7 +122,9 @@ export class Deployments {
       return decide(view, nowMs, tx);
     };
     const write = allowsBatches ? changeDeploymentInBatches : changeDeployment;
-    const { index, value: change } = await write(state, id, decideIfActive, stamp);
+    const { index, value: change } = await withReview(this.#deps, { caller }, (review) =>
+      write(state, id, (view, tx) => reviewRevert(review, tx, view, decideIfActive(view, tx)), stamp),
+    );
     if (change === undefined) throw regionError('DEPLOYMENT_NOT_FOUND');
     return {
       evalId: stamp.evalId,
@@ -135,7 +136,9 @@ export class Deployments {
   }
 }
 
-interface WriteOptions extends Pick<JobAuthor, 'authorize'> {
+type Author = Pick<JobAuthor, 'authorize' | 'caller'>;
+
+interface WriteOptions extends Author {
   readonly isEvaluated?: boolean;
   /** Whether changed allocations may be written before the rest. */
   readonly allowsBatches?: boolean;

@@ -3,12 +3,15 @@ import type { Clock, Random } from '@steppe/runtime';
 import type { DecideDeployment, DeploymentStore, DeploymentView } from '@steppe/scheduler';
 import type { StateStore } from '@steppe/state';
 import { DEPLOYMENTS } from '@steppe/state';
+import type { WithAdmissions } from '../jobs/admission/job-admissions.js';
+import { withReview } from '../jobs/admission/job-admissions.js';
 import type { JobSettings } from '../jobs/job-settings.js';
-import type { ChangeStamp } from './deployment-changes.js';
+import type { ChangeStamp, Decide } from './deployment-changes.js';
 import { changeDeploymentInBatches, putDeploymentChange } from './deployment-changes.js';
 import { readDeployment } from './deployment-rows.js';
+import { reviewRevert } from './review-revert.js';
 
-export interface StateBackedDeploymentStoreDeps {
+export interface StateBackedDeploymentStoreDeps extends WithAdmissions {
   readonly state: StateStore;
   readonly clock: Clock;
   readonly random: Random;
@@ -32,14 +35,23 @@ export class StateBackedDeploymentStore implements DeploymentStore {
     return readDeployment(this.#deps.state.snapshot(), id);
   }
 
-  async change(ids: readonly string[], decide: DecideDeployment): Promise<void> {
+  change(ids: readonly string[], decide: DecideDeployment): Promise<void> {
+    return withReview(this.#deps, {}, (review) =>
+      this.#change(ids, (view, tx) => {
+        const change = decide(view);
+        return change && reviewRevert(review, tx, view, change);
+      }),
+    );
+  }
+
+  async #change(ids: readonly string[], decide: Decide): Promise<void> {
     const { state } = this.#deps;
     const stamped = ids.map((id) => ({ id, stamp: this.#stamp() }));
     try {
       await state.transact((tx) => {
         for (const { id, stamp } of stamped) {
           const view = readDeployment(tx, id);
-          const change = view && decide(view);
+          const change = view && decide(view, tx);
           if (view !== undefined && change !== undefined) putDeploymentChange(tx, view, change, stamp);
         }
       });

@@ -40,7 +40,7 @@ export function examineJob(reader: StateReader, given: Job, settings: JobSetting
 }
 
 /** Fills in defaults and validates a job, including its references to the region's namespaces and node pools. */
-function checkJob(reader: StateReader, given: Job, settings: JobSettings): ExaminedJob {
+export function checkJob(reader: StateReader, given: Job, settings: JobSettings): ExaminedJob {
   const namespace = readNamespace(reader, given.namespace || DEFAULT_NAMESPACE);
   // Nomad: `global` stands for the agent's own region.
   const region = given.region === 'global' ? '' : given.region;

@@ -34,6 +34,11 @@ import {
 import { deleteAllocations } from '../scheduling/allocation-deletes.js';
 import { putDesiredAllocations, putEvaluations } from '../scheduling/region-writes.js';
 import { putScalingEvent } from '../scheduling/scaling-events.js';
+import type { WithAdmissions } from './admission/job-admissions.js';
+import { withReview } from './admission/job-admissions.js';
+import { reviewSubmission } from './admission/review-submission.js';
+import type { Review } from './admission/verdict.js';
+import { admitAll, requireAdmitted } from './admission/verdict.js';
 import { admitJob, admitSubmittedJob, scalingProblem } from './admit-job.js';
 import type { JobSettings } from './job-settings.js';
 import type { PreservedParts } from './preserved-parts.js';
@@ -47,7 +52,7 @@ import { requireRegistration } from './store-job.js';
 import type { TagOptions } from './version-tags.js';
 import { putTag, removeTag } from './version-tags.js';
 
-export interface JobRegistryDeps {
+export interface JobRegistryDeps extends WithAdmissions {
   readonly state: StateStore;
   readonly clock: Clock;
   readonly random: Random;
@@ -122,19 +127,20 @@ export class JobRegistry {
 
   /**
    * Adds or changes a job. An unchanged job keeps its version and is evaluated again.
-   * @throws JOB_INVALID, JOB_INDEX_ENFORCED, JOB_REGISTRATION_REJECTED, and what a transaction throws
+   * @throws JOB_INVALID, JOB_INDEX_ENFORCED, JOB_REGISTRATION_REJECTED, JOB_ADMISSION_*, and what a transaction throws
    */
   async register(given: Job, options: RegisterOptions): Promise<JobWrite> {
     const { evalPriority, enforceIndex, submission } = options;
     this.#requirePriority(evalPriority);
     assertScalable(given);
     const sourceWarnings = this.#sourceWarnings(submission);
-    return this.#write((tx, stamp) => {
+    return this.#writeReviewed(options, (tx, stamp, review) => {
       requireRegistration(tx, options);
       const { job: admitted, warnings } = admitSubmittedJob(tx, given, this.#settings);
       const existing = readJob(tx, admitted);
       requireIndex(existing, enforceIndex);
-      const job = withPreserved(admitted, existing, options);
+      const preserved = withPreserved(admitted, existing, options);
+      const { job, warnings: ofRules } = requireAdmitted(reviewSubmission(review, tx, preserved, 'register'));
       const source = submission === undefined ? sourceOf(tx, existing) : undefined;
       const jobModifyIndex = this.#put(tx, job, existing, { author: options, nowMs: stamp.nowMs, source });
       if (submission !== undefined && sourceWarnings.length === 0) putSubmission(tx, job, submission);
@@ -142,7 +148,7 @@ export class JobRegistry {
       return {
         jobModifyIndex,
         evaluation: evaluationOf({ ...job, priority, jobModifyIndex }, stamp.of('job-register')),
-        warnings: [...warnings, ...(options.warnings ?? []), ...sourceWarnings],
+        warnings: [...warnings, ...ofRules, ...(options.warnings ?? []), ...sourceWarnings],
       };
     });
   }
@@ -203,12 +209,12 @@ export class JobRegistry {
 
   /**
    * Changes the count of a group, or only records a scaling event if there is no new count.
-   * @throws JOB_NOT_FOUND, JOB_INDEX_ENFORCED, JOB_INVALID, JOB_REGISTRATION_REJECTED, and what a transaction throws
+   * @throws JOB_NOT_FOUND, JOB_REQUEST_INVALID, and as `register`
    */
   scale(key: JobKey, options: ScaleRequest | ScaleOptions): Promise<JobWrite> {
     const { group: name, count } = options;
     const details = 'told' in options ? options.told : options.event;
-    return this.#write((tx, stamp) => {
+    return this.#writeReviewed(options, (tx, stamp, review) => {
       requireRegistration(tx, options);
       const existing = requireJob(tx, key);
       requireIndex(existing, options.enforceIndex);
@@ -227,14 +233,17 @@ export class JobRegistry {
       const problem = scaleProblem(tx, existing, scaled, count);
       if (problem !== undefined) throw regionError('JOB_REQUEST_INVALID', problem);
       const taskGroups = existing.taskGroups.map((group) => (group === scaled ? { ...group, count } : group));
-      const { job } = admitJob(tx, { ...existing, taskGroups }, this.#settings);
+      const { job: valid } = admitJob(tx, { ...existing, taskGroups }, this.#settings);
+      // Like stopping, scaling in starts nothing, so it needs neither admission nor permission for the job's volumes.
+      const isGrowing = count > event.previousCount;
+      const { job, warnings } = requireAdmitted((isGrowing ? review : admitAll)(tx, valid, 'scale'));
+      const author = isGrowing ? options : { isManagement: options.isManagement };
       const source = sourceOf(tx, existing);
-      // Like stopping, scaling in starts nothing, so it needs no permission for the job's volumes.
-      const author = count > event.previousCount ? options : { isManagement: options.isManagement };
       const jobModifyIndex = this.#put(tx, job, existing, { author, nowMs: stamp.nowMs, source });
       const evaluation = evaluationOf({ ...job, jobModifyIndex }, stamp.of('job-scaling'));
-      putScalingEvent(tx, existing, name, { ...event, evalId: evaluation?.id });
-      return { jobModifyIndex, evaluation };
+      const admittedCount = job.taskGroups.find((group) => group.name === name)?.count ?? 0;
+      putScalingEvent(tx, existing, name, { ...event, count: admittedCount, evalId: evaluation?.id });
+      return { jobModifyIndex, evaluation, warnings };
     });
   }
 
@@ -244,7 +253,7 @@ export class JobRegistry {
    */
   revert(key: JobKey, options: RevertOptions): Promise<JobWrite> {
     const { version, enforcePriorVersion } = options;
-    return this.#write((tx, stamp) => {
+    return this.#writeReviewed(options, (tx, stamp, review) => {
       requireRegistration(tx, options);
       const existing = requireJob(tx, key);
       if (enforcePriorVersion !== undefined && enforcePriorVersion !== existing.version) {
@@ -256,10 +265,12 @@ export class JobRegistry {
       if (version === existing.version) throw regionError('JOB_REVERT_REFUSED', "can't revert to current version");
       const earlier = jobVersions(tx, key).find((each) => each.version === version);
       if (earlier === undefined) throw regionError('JOB_VERSION_UNKNOWN', key, version);
-      const { job } = admitJob(tx, { ...earlier, stop: false }, this.#settings);
+      const { job: valid } = admitJob(tx, { ...earlier, stop: false }, this.#settings);
+      const { job, warnings } = requireAdmitted(review(tx, valid, 'revert'));
       const source = sourceOf(tx, earlier);
       const jobModifyIndex = this.#put(tx, job, existing, { author: options, nowMs: stamp.nowMs, source });
-      return { jobModifyIndex, evaluation: evaluationOf({ ...job, jobModifyIndex }, stamp.of('job-register')) };
+      const evaluation = evaluationOf({ ...job, jobModifyIndex }, stamp.of('job-register'));
+      return { jobModifyIndex, evaluation, warnings };
     });
   }
 
@@ -327,6 +338,13 @@ export class JobRegistry {
       });
       return index;
     });
+  }
+
+  #writeReviewed(
+    author: JobAuthor,
+    work: (tx: StateTransaction, stamp: Stamp, review: Review) => JobChange,
+  ): Promise<JobWrite> {
+    return withReview(this.#deps, author, (review) => this.#write((tx, stamp) => work(tx, stamp, review)));
   }
 
   async #write(work: (tx: StateTransaction, stamp: Stamp) => JobChange): Promise<JobWrite> {

@@ -1,9 +1,11 @@
 import type { Job, Namespace } from '@steppe/domain';
 import { DEFAULT_NAMESPACE, DEFAULT_NODE_POOL, NAMESPACE_WIRE, problemText, jobContextProblems } from '@steppe/domain';
+import type { AdmissionRequest } from '@steppe/extension';
 import type { StateReader, StateTransaction } from '@steppe/state';
 import { NAMESPACES, SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY } from '@steppe/state';
 import { regionError } from '../errors.js';
 import { putJobVersion } from '../scheduling/job-rows.js';
+import { NAMESPACE_RULE } from './admission/namespace-rule.js';
 import { hasNodePool } from './node-pools.js';
 
 /** The caller on whose behalf a job is stored. */
@@ -12,6 +14,8 @@ export interface JobAuthor {
   readonly isManagement: boolean;
   /** Throws if the caller may not run a job, for example because of its host volumes. Runs inside the transaction. */
   readonly authorize?: ((job: Job) => void) | undefined;
+  /** The caller as admission rules see it; `undefined` for the server itself. */
+  readonly caller?: AdmissionRequest['caller'];
 }
 
 /** The author of periodic launches and automatic reverts, which repeat a version that a caller was allowed to store. */
@@ -52,11 +56,12 @@ export function requireRegistration(reader: StateReader, { isManagement }: JobAu
 export function rejectionReason(reader: StateReader, job: Job): string | undefined {
   // An empty name stands for the default pool.
   const placed = job.nodePool === '' ? { ...job, nodePool: DEFAULT_NODE_POOL } : job;
-  const surroundings = {
-    namespace: readNamespace(reader, job.namespace),
-    hasNodePool: hasNodePool(reader, placed.nodePool),
-  };
-  const problems = jobContextProblems(placed, surroundings);
+  const namespace = readNamespace(reader, job.namespace);
+  const hasPool = hasNodePool(reader, placed.nodePool);
+  const problems =
+    namespace !== undefined && hasPool
+      ? NAMESPACE_RULE.admit({ job: placed, namespace }).refusals
+      : jobContextProblems(placed, { namespace, hasNodePool: hasPool });
   return problems.length === 0 ? undefined : problemText(problems);
 }
 

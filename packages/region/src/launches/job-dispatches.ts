@@ -1,8 +1,12 @@
 import type { Job, JobKey } from '@steppe/domain';
 import type { Clock, Random } from '@steppe/runtime';
-import type { JobRow, StateReader, StateStore } from '@steppe/state';
+import type { JobRow, StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { dispatchKey, JOB_VERSIONS, jobKey, JOBS } from '@steppe/state';
 import { regionError } from '../errors.js';
+import type { WithAdmissions } from '../jobs/admission/job-admissions.js';
+import { withReview } from '../jobs/admission/job-admissions.js';
+import type { Review } from '../jobs/admission/verdict.js';
+import { requireAdmitted } from '../jobs/admission/verdict.js';
 import type { JobSettings } from '../jobs/job-settings.js';
 import type { JobAuthor } from '../jobs/store-job.js';
 import { requireRegistration } from '../jobs/store-job.js';
@@ -10,10 +14,10 @@ import { readJob } from '../scheduling/job-rows.js';
 import type { DispatchRequest } from './dispatch-request.js';
 import { dispatchProblem } from './dispatch-request.js';
 import { childPrefix } from './job-children.js';
-import { freeId, launchChild } from './launch-child.js';
+import { childOf, freeId, launchChild } from './launch-child.js';
 import type { LaunchWrite } from './periodic-jobs.js';
 
-export interface JobDispatchesDeps {
+export interface JobDispatchesDeps extends WithAdmissions {
   readonly state: StateStore;
   readonly clock: Clock;
   readonly random: Random;
@@ -38,15 +42,15 @@ export class JobDispatches {
   /**
    * Registers a copy of a parameterized job. A request that repeats an idempotency token launches nothing, and returns
    * the job of the first request as long as that exists.
-   * @throws JOB_REGISTRATION_REJECTED, PARAMETERIZED_JOB_NOT_FOUND, JOB_REQUEST_INVALID, JOB_INVALID, and what a
-   * transaction throws
+   * @throws JOB_REGISTRATION_REJECTED, PARAMETERIZED_JOB_NOT_FOUND, JOB_REQUEST_INVALID, JOB_INVALID, JOB_ADMISSION_*,
+   * and what a transaction throws
    */
   async dispatch(key: JobKey, request: DispatchRequest, author: JobAuthor): Promise<DispatchWrite> {
     const { state, clock, random } = this.#deps;
     const evalId = random.uuid();
     const suffix = Number.parseInt(random.uuid().slice(0, 8), 16);
     const nowMs = clock.now();
-    const { index, value } = await state.transact((tx) => {
+    const write = (tx: StateTransaction, review: Review) => {
       requireRegistration(tx, author);
       const job = readJob(tx, key);
       if (job === undefined) throw regionError('PARAMETERIZED_JOB_NOT_FOUND');
@@ -63,15 +67,17 @@ export class JobDispatches {
         const digits = ((suffix + attempt) % 2 ** 32).toString(16).padStart(8, '0');
         return `${first}${Math.floor(nowMs / 1_000)}-${digits}`;
       });
-      const evaluation = launchChild(tx, job, {
-        id: jobId,
+      const child = childOf(job, { id: jobId, submitTimeMs: nowMs, ...changesBy(request, job) });
+      const evaluation = launchChild(tx, requireAdmitted(review(tx, child, 'dispatch')).job, {
         author,
-        changes: changesBy(request, job),
         evaluation: { id: evalId, triggeredBy: 'job-register', nowMs },
         trackedVersions: this.#settings.trackedVersions,
       });
       return { jobId, hasEval: evaluation !== undefined, createIndex: undefined };
-    });
+    };
+    const { index, value } = await withReview(this.#deps, author, (review) =>
+      state.transact((tx) => write(tx, review)),
+    );
     const { jobId, hasEval, createIndex: jobCreateIndex = index } = value;
     return { jobId, evalId: hasEval ? evalId : '', evalCreateIndex: hasEval ? index : 0, jobCreateIndex, index };
   }

@@ -7,37 +7,34 @@ import { storeJob } from '../jobs/store-job.js';
 import { putEvaluations } from '../scheduling/region-writes.js';
 
 export interface ChildDetails {
-  readonly id: string;
   readonly author: JobAuthor;
-  /** What distinguishes the child from its parent. */
-  readonly changes: Partial<Job>;
   readonly evaluation: NewEvaluation;
   /** `server.job_tracked_versions`. */
   readonly trackedVersions: number;
 }
 
+/** A copy of a job that is about to be launched. @param changes - what distinguishes the child from its parent */
+export const childOf = (parent: Job, changes: Partial<Job> & Pick<Job, 'id' | 'submitTimeMs'>): Job => ({
+  ...parent,
+  name: changes.id,
+  parentId: parent.id,
+  stable: false,
+  // A tag would protect the child from garbage collection.
+  versionTag: undefined,
+  ...changes,
+});
+
 /**
- * Registers a copy of a job, together with its evaluation.
- * @returns `undefined` if the copy does not run itself, because it is periodic
+ * Registers an admitted child, together with its evaluation. Its versions begin at that of its parent.
+ * @returns `undefined` if the child does not run itself, because it is periodic
  */
 export function launchChild(
   tx: StateTransaction,
-  parent: Job,
-  { id, author, changes, evaluation, trackedVersions }: ChildDetails,
+  admitted: Job,
+  { author, evaluation, trackedVersions }: ChildDetails,
 ): Evaluation | undefined {
-  const child: Job = {
-    ...parent,
-    id,
-    name: id,
-    parentId: parent.id,
-    stable: false,
-    // A tag would protect the child from garbage collection.
-    versionTag: undefined,
-    submitTimeMs: evaluation.nowMs,
-    jobModifyIndex: tx.index,
-    ...changes,
-  };
-  storeJob(tx, child, author, { keep: trackedVersions, first: parent.version });
+  const child: Job = { ...admitted, jobModifyIndex: tx.index };
+  storeJob(tx, child, author, { keep: trackedVersions, first: child.version });
   if (isLaunchedOnly(child)) return undefined;
   const created = newEvaluation(child, evaluation);
   putEvaluations(tx, [created]);

@@ -1,18 +1,23 @@
-import type { Job, JobKey } from '@steppe/domain';
+import type { Job, JobKey, NewEvaluation } from '@steppe/domain';
 import { goQuote, nextLaunch } from '@steppe/domain';
 import type { Clock, Random } from '@steppe/runtime';
-import type { StateReader, StateStore, StateTransaction } from '@steppe/state';
+import type { Indexed, StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { jobKey, PERIODIC_LAUNCHES } from '@steppe/state';
 import { regionError } from '../errors.js';
+import type { WithAdmissions } from '../jobs/admission/job-admissions.js';
+import { withReview } from '../jobs/admission/job-admissions.js';
+import type { Review } from '../jobs/admission/verdict.js';
+import { objectionsOf, requireAdmitted } from '../jobs/admission/verdict.js';
 import type { JobSettings } from '../jobs/job-settings.js';
 import type { JobAuthor } from '../jobs/store-job.js';
 import { rejectionReason, SERVER_AUTHOR } from '../jobs/store-job.js';
 import { readJob } from '../scheduling/job-rows.js';
 import { childPrefix, hasActiveChild } from './job-children.js';
 import { dueTime, isScheduled } from './launch-times.js';
-import { freeId, launchChild } from './launch-child.js';
+import { childOf, freeId, launchChild } from './launch-child.js';
+import { putRefusedLaunch } from './refused-launch.js';
 
-export interface PeriodicJobsDeps {
+export interface PeriodicJobsDeps extends WithAdmissions {
   readonly state: StateStore;
   readonly clock: Clock;
   readonly random: Random;
@@ -30,19 +35,14 @@ export interface LaunchWrite {
 export interface DueLaunch {
   /** The launched job; `undefined` if the launch was refused, or skipped because an earlier one still runs. */
   readonly childId: string | undefined;
-  /** Why the namespace or the node pool of the job no longer allows it. */
+  /** Why the job's namespace, its node pool or an admission rule does not allow the launch. */
   readonly refusal?: string;
-}
-
-interface Launch {
-  readonly author: JobAuthor;
-  readonly launchMs: number;
-  readonly nowMs: number;
-  readonly evalId: string;
 }
 
 /** A launch delayed by more than this also covers all launches that were due since. */
 const MAX_LATE_MS = 5_000;
+/** How long a launch stays due while an admission rule fails, so that a short outage does not cost the launch. */
+const ADMISSION_RETRY_MS = 60_000;
 
 /** Launches periodic jobs. Each launch is one transaction, which also advances the schedule. */
 export class PeriodicJobs {
@@ -56,29 +56,31 @@ export class PeriodicJobs {
 
   /**
    * Launches a job now, even if an earlier launch still runs.
-   * @throws JOB_NOT_FOUND, JOB_REQUEST_INVALID, JOB_INVALID, JOB_REGISTRATION_REJECTED, and what a transaction throws
+   * @throws JOB_NOT_FOUND, JOB_REQUEST_INVALID, JOB_INVALID, JOB_REGISTRATION_REJECTED, JOB_ADMISSION_*, and what
+   * a transaction throws
    */
   async force(key: JobKey, author: JobAuthor = SERVER_AUTHOR): Promise<LaunchWrite> {
-    const { state, clock, random } = this.#deps;
-    const evalId = random.uuid();
-    const nowMs = clock.now();
-    const { index } = await state.transact((tx) => {
-      this.#launch(tx, assertLaunchable(tx, key), { author, launchMs: nowMs, nowMs, evalId });
+    const evaluation = this.#newEvaluation();
+    const { nowMs } = evaluation;
+    const { trackedVersions } = this.#settings;
+    const { index } = await this.#transact(author, (tx, review) => {
+      const child = periodicChild(tx, assertLaunchable(tx, key), nowMs, nowMs);
+      launchChild(tx, requireAdmitted(review(tx, child, 'launch')).job, { author, evaluation, trackedVersions });
     });
-    return { evalId, evalCreateIndex: index, index };
+    return { evalId: evaluation.id, evalCreateIndex: index, index };
   }
 
   /**
    * Launches a job if it is due. Idempotent, because the stored time of the last launch decides.
    * @param leaderSinceMs - a job that was due earlier has missed its time, and is launched once for all missed times
    * @returns `undefined` if the job is not due
-   * @throws what a transaction throws
+   * @throws JOB_ADMISSION_FAILED if the launch should be tried again, and what a transaction throws
    */
   async launchDue({ namespace, id }: JobKey, leaderSinceMs: number): Promise<DueLaunch | undefined> {
-    const { state, clock, random } = this.#deps;
-    const evalId = random.uuid();
-    const nowMs = clock.now();
-    const { value } = await state.transact((tx): DueLaunch | undefined => {
+    const evaluation = this.#newEvaluation();
+    const { nowMs } = evaluation;
+    const { trackedVersions } = this.#settings;
+    const { value } = await this.#transact(SERVER_AUTHOR, (tx, review): DueLaunch | undefined => {
       const row = tx.get(PERIODIC_LAUNCHES, jobKey({ namespace, id }));
       const dueMs = row && dueTime(tx, row);
       const job = readJob(tx, { namespace, id });
@@ -89,24 +91,35 @@ export class PeriodicJobs {
       if (job.periodic?.prohibitOverlap === true && hasActiveChild(tx, job)) return { childId: undefined };
       const refusal = rejectionReason(tx, job);
       if (refusal !== undefined) return { childId: undefined, refusal };
-      return { childId: this.#launch(tx, job, { author: SERVER_AUTHOR, launchMs, nowMs, evalId }) };
+      const verdict = review(tx, periodicChild(tx, job, launchMs, nowMs), 'launch');
+      const mayRetry = verdict.refusals.length === 0 && nowMs - Math.max(dueMs, leaderSinceMs) < ADMISSION_RETRY_MS;
+      const objection = objectionsOf(verdict).join('; ');
+      if (objection === '') {
+        launchChild(tx, verdict.job, { author: SERVER_AUTHOR, evaluation, trackedVersions });
+        return { childId: verdict.job.id };
+      }
+      if (mayRetry) throw regionError('JOB_ADMISSION_FAILED', objection);
+      putRefusedLaunch(tx, job, evaluation, objection);
+      return { childId: undefined, refusal: objection };
     });
     return value;
   }
 
-  /** @returns the id of the child. It contains the time of the launch, or the next second that is free. */
-  #launch(tx: StateTransaction, job: Job, { author, launchMs, nowMs, evalId }: Launch): string {
-    const seconds = Math.floor(launchMs / 1_000);
-    const id = freeId(tx, job, (attempt) => `${childPrefix(job.id, 'periodic')}${seconds + attempt}`);
-    launchChild(tx, job, {
-      id,
-      author,
-      changes: { periodic: undefined },
-      evaluation: { id: evalId, triggeredBy: 'periodic-job', nowMs },
-      trackedVersions: this.#settings.trackedVersions,
-    });
-    return id;
+  #transact<T>(author: JobAuthor, work: (tx: StateTransaction, review: Review) => T): Promise<Indexed<T>> {
+    return withReview(this.#deps, author, (review) => this.#deps.state.transact((tx) => work(tx, review)));
   }
+
+  #newEvaluation(): NewEvaluation {
+    const { clock, random } = this.#deps;
+    return { id: random.uuid(), triggeredBy: 'periodic-job', nowMs: clock.now() };
+  }
+}
+
+/** The child of a launch. Its id contains the time of the launch, or the next second that is free. */
+function periodicChild(reader: StateReader, job: Job, launchMs: number, nowMs: number): Job {
+  const seconds = Math.floor(launchMs / 1_000);
+  const id = freeId(reader, job, (attempt) => `${childPrefix(job.id, 'periodic')}${seconds + attempt}`);
+  return childOf(job, { id, submitTimeMs: nowMs, periodic: undefined });
 }
 
 /** Whether another launch was due since. */

@@ -8,17 +8,27 @@ import type { StateStore } from '@steppe/state';
 import { ALLOCATIONS } from '@steppe/state';
 import { encodeNextLaunch } from '../../launches/launch-times.js';
 import { readJob } from '../../scheduling/job-rows.js';
+import type { WithAdmissions } from '../admission/job-admissions.js';
+import { withReview } from '../admission/job-admissions.js';
+import { reviewSubmission } from '../admission/review-submission.js';
+import { requireAdmitted } from '../admission/verdict.js';
 import { admitSubmittedJob, isUnchanged, normalizeStoredJob } from '../admit-job.js';
 import type { JobSettings } from '../job-settings.js';
+import type { JobAuthor } from '../store-job.js';
 import { annotatedDiff } from './annotated-diff.js';
 import { PlannedView } from './planned-view.js';
 import { RecordingPlanner } from './recording-planner.js';
 
-export interface JobPlansDeps {
+export interface JobPlansDeps extends WithAdmissions {
   readonly state: StateStore;
   readonly schedulers: readonly SchedulerContribution[];
   readonly clock: Clock;
   readonly random: Random;
+}
+
+interface PlanOptions extends Pick<JobAuthor, 'caller'> {
+  readonly diff: boolean;
+  readonly signal: AbortSignal;
 }
 
 /** Expected effects of registering a job. */
@@ -53,12 +63,15 @@ export class JobPlans {
     this.#deps = deps;
   }
 
-  /** @throws JOB_INVALID, and what a scheduler throws */
-  async plan(given: Job, { diff, signal }: { readonly diff: boolean; readonly signal: AbortSignal }): Promise<JobPlan> {
+  /** @throws JOB_INVALID, JOB_ADMISSION_*, and what a scheduler throws */
+  async plan(given: Job, { diff, signal, caller }: PlanOptions): Promise<JobPlan> {
     const { state, clock, random } = this.#deps;
     const turns = new TimeSlicer(clock);
     const snapshot = state.snapshot();
-    const { job: admitted, warnings } = admitSubmittedJob(snapshot, given, this.#settings);
+    const { job: valid, warnings } = admitSubmittedJob(snapshot, given, this.#settings);
+    const { job: admitted, warnings: ofRules } = await withReview(this.#deps, { caller }, (review) =>
+      requireAdmitted(reviewSubmission(review, snapshot, valid, 'plan')),
+    );
     if (turns.isOver) await turns.next({ signal });
     const existing = readJob(snapshot, admitted);
     const planned = plannedJob(admitted, existing, snapshot.index + 1);
@@ -83,7 +96,7 @@ export class JobPlans {
       diff: diff ? annotatedDiff(await diffInTurns(before, after, { turns, signal }), updates) : undefined,
       jobModifyIndex: existing?.jobModifyIndex ?? 0,
       index: snapshot.index,
-      warnings,
+      warnings: [...warnings, ...ofRules],
       nextLaunch: encodeNextLaunch(planned, clock.now()),
     };
   }

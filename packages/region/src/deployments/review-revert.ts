@@ -1,0 +1,25 @@
+import { sameSpecification } from '@steppe/domain';
+import type { DeploymentChange, DeploymentView } from '@steppe/scheduler';
+import type { StateReader } from '@steppe/state';
+import type { Review } from '../jobs/admission/verdict.js';
+import { objectionsOf } from '../jobs/admission/verdict.js';
+
+const ROLLING_BACK = / - rolling back to job version \d+$/;
+
+/** Applies admission rules to a rollback. If they object, the deployment still fails, and its description says why. */
+export function reviewRevert(
+  review: Review,
+  reader: StateReader,
+  view: DeploymentView,
+  change: DeploymentChange,
+): DeploymentChange {
+  const { revertTo, deployment = view.deployment } = change;
+  if (revertTo === undefined) return change;
+  const verdict = review(reader, revertTo, 'auto-revert');
+  const isPointless = verdict.job !== revertTo && view.job !== undefined && sameSpecification(verdict.job, view.job);
+  const reasons = [...objectionsOf(verdict), ...(isPointless ? ['admission rules turn it into the current job'] : [])];
+  if (reasons.length === 0) return { ...change, revertTo: verdict.job };
+  const cause = deployment.statusDescription.replace(ROLLING_BACK, '');
+  const statusDescription = `${cause} - not rolling back to stable job version ${revertTo.version}: ${reasons.join('; ')}`;
+  return { ...change, deployment: { ...deployment, statusDescription }, revertTo: undefined };
+}

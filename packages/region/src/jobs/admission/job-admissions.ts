@@ -1,0 +1,150 @@
+import type { Job } from '@steppe/domain';
+import { JOB_WIRE, NAMESPACE_WIRE } from '@steppe/domain';
+import type { AdmissionOperation, AdmissionRequest, JobAdmission } from '@steppe/extension';
+import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
+import type { StateReader, StateStore } from '@steppe/state';
+import { setMaxListeners } from 'node:events';
+import { collectNamed } from '../../contributions/collect-named.js';
+import { regionError } from '../../errors.js';
+import { readJob } from '../../scheduling/job-rows.js';
+import type { JobSettings } from '../job-settings.js';
+import type { JobAuthor } from '../store-job.js';
+import { readNamespace } from '../store-job.js';
+import { NAMESPACE_RULE } from './namespace-rule.js';
+import { RuleChain } from './rule-chain.js';
+import { withSpecification } from './rule-result.js';
+import type { Review, Verdict } from './verdict.js';
+import { admitAll, objectionsOf } from './verdict.js';
+
+export interface JobAdmissionsDeps {
+  readonly rules: readonly JobAdmission[];
+  readonly state: Pick<StateStore, 'snapshot'>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** The dependency of services that store or check jobs. */
+export interface WithAdmissions {
+  /** Default: no admission rules. */
+  readonly admissions?: Pick<JobAdmissions, 'run'> | undefined;
+}
+
+type Caller = Pick<JobAuthor, 'caller'>;
+type Work<T> = (review: Review) => T | Promise<T>;
+
+/** How often the rules decide on one job of a request before concurrent writes of that job make it fail. */
+const MAX_REVIEWS = 10;
+/** Operations whose job comes from the caller. */
+const SUBMISSIONS: ReadonlySet<AdmissionOperation> = new Set(['register', 'plan', 'validate']);
+/** Operations whose warnings reach no caller. */
+const UNATTENDED: ReadonlySet<AdmissionOperation> = new Set(['dispatch', 'launch', 'auto-revert']);
+
+/** Aborts a transaction that needs a verdict which the rules have not given yet. */
+class VerdictMissing extends Error {
+  readonly request: AdmissionRequest;
+  readonly key: string;
+
+  constructor(request: AdmissionRequest, key: string) {
+    super('the admission rules have not decided yet');
+    this.request = request;
+    this.key = key;
+  }
+}
+
+/**
+ * Applies admission rules, which may be asynchronous, to transactions, which cannot wait. A transaction that asks for a
+ * verdict is aborted, and runs again once the rules have decided. A verdict only holds for exactly the job, stored
+ * version and namespace that the rules saw, so a concurrent write leads to a new decision.
+ */
+export class JobAdmissions implements Startable {
+  readonly name = 'job-admission';
+  /** Stops before the services that may be waiting for a rule. */
+  readonly phase: Phase = 'listen';
+  readonly #settings: JobSettings;
+  readonly #deps: JobAdmissionsDeps;
+  readonly #rules: readonly JobAdmission[];
+  readonly #stopping = new AbortController();
+
+  /** @throws if a rule is malformed, or two have the same name */
+  constructor(settings: JobSettings, deps: JobAdmissionsDeps) {
+    this.#settings = settings;
+    this.#deps = deps;
+    this.#rules = collectNamed<JobAdmission>('JobAdmission', [...deps.rules, NAMESPACE_RULE], (rule) =>
+      typeof rule.admit === 'function' ? undefined : 'admit must be a function',
+    );
+    setMaxListeners(0, this.#stopping.signal);
+  }
+
+  async start(): Promise<void> {
+    const rules = this.#rules.map(({ name }) => name).join(',');
+    if (this.#deps.rules.length > 0) this.#deps.logger.info('admission rules are active', { rules });
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort(regionError('NO_LEADER'));
+  }
+
+  /**
+   * Runs `work` until it has all verdicts that it asks for.
+   * @throws JOB_ADMISSION_CONFLICT, NO_LEADER while the server stops, and what `work` throws
+   */
+  async run<T>({ caller }: Caller, work: Work<T>): Promise<T> {
+    // Transactions apply the built-in rule themselves.
+    if (this.#deps.rules.length === 0) return work(admitAll);
+    const verdicts = new Map<string, Verdict>();
+    const review: Review = (reader, job, operation) => {
+      const request = requestOf(reader, job, { operation, caller });
+      const key = keyOf(request);
+      const verdict = verdicts.get(key);
+      if (verdict === undefined) throw new VerdictMissing(request, key);
+      return { ...verdict, job: withSpecification(job, verdict.job) };
+    };
+    for (;;) {
+      try {
+        return await work(review);
+      } catch (error) {
+        if (!(error instanceof VerdictMissing)) throw error;
+        if (verdicts.size >= MAX_REVIEWS) throw regionError('JOB_ADMISSION_CONFLICT', error.request.job.id);
+        verdicts.set(error.key, await this.#decide(error.request));
+      }
+    }
+  }
+
+  async #decide(request: AdmissionRequest): Promise<Verdict> {
+    const { state, clock, logger } = this.#deps;
+    const deps = { settings: this.#settings, reader: state.snapshot(), clock, signal: this.#stopping.signal };
+    const verdict = await new RuleChain(request, deps).run(this.#rules);
+    const { operation, job } = request;
+    const fields = { operation, namespace: job.namespace, job: job.id };
+    const error = objectionsOf(verdict).join('; ');
+    if (verdict.failure !== undefined) logger.error('job admission failed', { ...fields, error });
+    else if (error !== '') logger.info('job refused', { ...fields, error });
+    else if (verdict.warnings.length > 0 && UNATTENDED.has(operation)) {
+      logger.warn('job admitted with warnings', { ...fields, warnings: verdict.warnings.join('; ') });
+    }
+    return verdict;
+  }
+}
+
+/** Runs `work` with the admission rules, if there are any. @throws as {@link JobAdmissions.run} */
+export const withReview = async <T>({ admissions }: WithAdmissions, author: Caller, work: Work<T>): Promise<T> =>
+  admissions === undefined ? work(admitAll) : admissions.run(author, work);
+
+function requestOf(
+  reader: StateReader,
+  given: Job,
+  { operation, caller }: Pick<AdmissionRequest, 'operation' | 'caller'>,
+): AdmissionRequest {
+  const stored = readJob(reader, given);
+  // A rule may trust the parent of a job, so a caller must not be able to claim one.
+  const job = SUBMISSIONS.has(operation) ? { ...given, parentId: stored?.parentId ?? '' } : given;
+  const namespace = readNamespace(reader, job.namespace) ?? { ...NAMESPACE_WIRE.empty, name: job.namespace };
+  return { operation, job, stored, namespace, caller };
+}
+
+const keyOf = ({ operation, job, stored, namespace }: AdmissionRequest): string =>
+  [operation, contentOf(job), stored && contentOf(stored), NAMESPACE_WIRE.write(namespace)].join('\n');
+
+/** Leaves out what scheduling changes, and the indexes that differ between the attempts of a transaction. */
+const contentOf = (job: Job): string =>
+  JOB_WIRE.write({ ...job, status: '', createIndex: 0, modifyIndex: 0, jobModifyIndex: 0 });

@@ -1,0 +1,14 @@
+import { jobContextProblems } from '@steppe/domain';
+import type { AdmissionRequest, JobAdmission } from '@steppe/extension';
+
+/**
+ * The built-in rule that limits a job to the drivers, network modes and node pools of its namespace. It runs after the
+ * rules of extensions, and in the transaction of every write.
+ */
+export const NAMESPACE_RULE = {
+  name: 'namespace',
+  order: Number.MAX_VALUE,
+  admit: ({ job, namespace }: Pick<AdmissionRequest, 'job' | 'namespace'>) => ({
+    refusals: jobContextProblems(job, { namespace, hasNodePool: true }),
+  }),
+} satisfies JobAdmission;

@@ -1,0 +1,81 @@
+import type { Job } from '@steppe/domain';
+import { changeProblem, encodeJson, errorMessage, JOB_WIRE, jobSizeProblem } from '@steppe/domain';
+import type { AdmissionResult } from '@steppe/extension';
+
+/** The fields of a job that are not part of its specification. */
+const SERVER_FIELDS = [
+  'stop',
+  'status',
+  'statusDescription',
+  'parentId',
+  'dispatched',
+  'dispatchIdempotencyToken',
+  'payload',
+  'nomadTokenId',
+  'stable',
+  'version',
+  'submitTimeMs',
+  'jobModifyIndex',
+  'createIndex',
+  'modifyIndex',
+  'versionTag',
+] as const satisfies readonly (keyof Job)[];
+
+const FIXED_FIELDS = ['id', 'namespace', 'region', ...SERVER_FIELDS] as const;
+const RESULT_KEYS: ReadonlySet<string> = new Set(['refusals', 'warnings', 'job']);
+const EXPECTED = 'expected undefined, or an object with refusals, warnings or job';
+
+/** A job with the specification of another one. */
+export const withSpecification = (job: Job, source: Job): Job => ({
+  ...source,
+  ...Object.fromEntries(SERVER_FIELDS.map((field) => [field, job[field]])),
+});
+
+/**
+ * Decodes what a rule has returned for a job. Strict, so that a misspelt refusal does not admit the job.
+ * @throws an `Error` that says what is wrong
+ */
+export function decodeResult(result: unknown, job: Job): AdmissionResult {
+  if (result === undefined) return {};
+  if (Object.prototype.toString.call(result) !== '[object Object]') throw new Error(`invalid result: ${EXPECTED}`);
+  const fields = result as Readonly<Record<string, unknown>>;
+  const unknown = Object.keys(fields).find((key) => !RESULT_KEYS.has(key));
+  if (unknown !== undefined) throw new Error(`unknown key "${unknown}" in the result: ${EXPECTED}`);
+  const changed = fields['job'];
+  return {
+    refusals: decodeTexts(fields, 'refusals'),
+    warnings: decodeTexts(fields, 'warnings'),
+    job: changed === undefined || changed === job ? undefined : decodeChanged(changed, job),
+  };
+}
+
+function decodeTexts(fields: Readonly<Record<string, unknown>>, key: string): readonly string[] {
+  const { [key]: texts = [] } = fields;
+  if (Array.isArray(texts) && texts.every((each) => typeof each === 'string')) return texts;
+  throw new Error(`invalid result: ${key} must be an array of strings`);
+}
+
+function decodeChanged(returned: unknown, job: Job): Job {
+  if (typeof returned !== 'object' || returned === null) throw new Error('invalid result: job must be an object');
+  const unknown = Object.keys(returned).find((key) => !(key in JOB_WIRE.fields));
+  if (unknown !== undefined) throw new Error(`the changed job has the unknown field "${unknown}"`);
+  const given = returned as Job;
+  const fixed = FIXED_FIELDS.find((field) => JSON.stringify(given[field]) !== JSON.stringify(job[field]));
+  if (fixed !== undefined) throw new Error(`a rule cannot change the field "${fixed}" of a job`);
+  const changed = withSpecification(job, throughJson(given));
+  const problem = changeProblem(changed, job);
+  if (problem !== undefined) throw new Error(problem);
+  return changed;
+}
+
+/** Subjects a job to the type checks and size limits of a request. */
+function throughJson(job: Job): Job {
+  try {
+    const json: unknown = JSON.parse(encodeJson(JOB_WIRE.encode(job)));
+    const tooLarge = jobSizeProblem(json);
+    if (tooLarge !== undefined) throw new Error(tooLarge);
+    return JOB_WIRE.decode(json, 'Job');
+  } catch (error) {
+    throw new Error(`the changed job is malformed: ${errorMessage(error)}`, { cause: error });
+  }
+}

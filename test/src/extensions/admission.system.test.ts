@@ -1,0 +1,46 @@
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ExtendedCluster } from './extended-cluster.js';
+
+jest.setTimeout(120_000);
+
+const cluster = new ExtendedCluster({
+  examples: { 'registry-policy': 'registries = ["registry.internal"]' },
+  withAcls: true,
+});
+beforeAll(() => cluster.start());
+afterAll(() => cluster.stop());
+
+const REFUSAL = 'admission rule "registry-policy": image nginx:1 is not from registry.internal';
+
+/** A job that no node can run, so that nothing is pulled. */
+function jobFile(image: string): string {
+  const path = join(cluster.directory, 'web.hcl');
+  const task = `task "main" {\n driver = "docker"\n config { image = "${image}" }\n }`;
+  writeFileSync(path, `job "web" {\n datacenters = ["nowhere"]\n group "app" {\n ${task}\n }\n}`);
+  return path;
+}
+
+test.each(['server', 'worker'] as const)('a job from another registry is refused through the %s', async (via) => {
+  const Tasks = [{ Name: 'main', Driver: 'docker', Config: { image: 'nginx:1' } }];
+  const body = { Job: { ID: 'web', TaskGroups: [{ Name: 'app', Tasks }] } };
+  expect(await cluster.request('/v1/jobs', { method: 'PUT', body, via })).toEqual({
+    status: 400,
+    text: expect.stringContaining(REFUSAL),
+  });
+});
+
+test.each(['job validate', 'job plan', 'job run'])('%s prints the refusal', async (command) => {
+  const { code, text } = await cluster.command(command, jobFile('nginx:1'));
+  expect([code === 0, text]).toEqual([false, expect.stringContaining(REFUSAL)]);
+});
+
+test('an admitted job is changed once, and the command prints the warning', async () => {
+  const file = jobFile('registry.internal/web:latest');
+  for (let run = 0; run < 2; run += 1) {
+    const { code, text } = await cluster.command('job run', '-detach', file);
+    expect([code, text]).toEqual([0, expect.stringContaining('image registry.internal/web:latest is not pinned')]);
+  }
+  expect(await cluster.json('/v1/job/web')).toMatchObject({ Version: 0, Meta: { policy: 'registries' } });
+});
