@@ -689,6 +689,9 @@ importers:
       '@steppe/acl':
         specifier: workspace:*
         version: link:../acl
+      '@steppe/api':
+        specifier: workspace:*
+        version: link:../api
       '@steppe/domain':
         specifier: workspace:*
         version: link:../domain
