@@ -14,7 +14,10 @@ export type { ArtifactSettings } from './schema/artifact-settings.js';
 export type { FreeForm } from './schema/field.js';
 export type { Layer } from './schema/layer.js';
 
-export { defaultAgentConfig, loadAgentConfig, withSettings } from './load/load-agent-config.js';
+export type { AgentSettings } from './schema/agent-settings.js';
+export { devAgentConfig } from './load/dev-agent-config.js';
+export { withSettings } from './load/with-settings.js';
+export { defaultAgentConfig, loadAgentConfig } from './load/load-agent-config.js';
 export type { LoadDeps, LoadedConfig, LoadRequest } from './load/load-agent-config.js';
 export { diskFiles } from './load/config-files.js';
 export type { ConfigFiles } from './load/config-files.js';

@@ -37,11 +37,6 @@ export function defaultAgentConfig(): AgentConfig {
   return { ...defaultsOf(AGENT_SCHEMA), devMode: false, files: [] };
 }
 
-/** Merges settings into a configuration; for tests and for programs that embed an agent. */
-export function withSettings(config: AgentConfig, settings: Layer): AgentConfig {
-  return mergeLayers(config, settings, AGENT_SCHEMA);
-}
-
 /**
  * Loads the configuration of an agent. Merges the defaults (including those of dev mode with `-dev`), the environment,
  * files and directories in order, and flags, then resolves addresses and validates the result.
@@ -63,7 +58,10 @@ export function loadAgentConfig(
     ofFlags,
     overridingEnvironmentLayer(environment),
   ];
-  const merged = layers.reduce(withSettings, defaultAgentConfig());
+  const merged = layers.reduce<AgentConfig>(
+    (base, layer) => mergeLayers(base, layer, AGENT_SCHEMA),
+    defaultAgentConfig(),
+  );
   const config = resolveAddresses({ ...merged, devMode, files: sources.map(({ file }) => file) }, interfaces);
   validateConfig(config, { cpuCount });
   const ignored = [...new Set([...sources.map(({ layer }) => layer), ofFlags].flatMap(ignoredSettings))];

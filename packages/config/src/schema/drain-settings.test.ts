@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { defaultAgentConfig, withSettings } from '../load/load-agent-config.js';
+import { defaultAgentConfig } from '../load/load-agent-config.js';
+import { withSettings } from '../load/with-settings.js';
 import { configWarnings } from '../validate/validate-config.js';
 import { drainSettings } from './drain-settings.js';
 

@@ -139,13 +139,13 @@ export interface Block {
 type Camel<S extends string> = S extends `${infer Head}_${infer Tail}` ? `${Head}${Capitalize<Camel<Tail>>}` : S;
 
 /** Name of a setting in TypeScript: camel case, with a unit suffix for durations and sizes. */
-type FieldName<Key extends string, F> = F extends { readonly kind: 'duration' }
+export type FieldName<Key extends string, F> = F extends { readonly kind: 'duration' }
   ? `${Camel<Key>}Ms`
   : F extends { readonly kind: 'size' }
     ? `${Camel<Key>}Bytes`
     : Camel<Key>;
 
-type FieldValue<F> = F extends StringField
+export type FieldValue<F> = F extends StringField
   ? string
   : F extends SecretField
     ? Secret

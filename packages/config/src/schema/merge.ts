@@ -3,21 +3,27 @@ import type { Block, Field, FreeForm, NamedBlocksField, StringsField } from './f
 import { defaultsOf, fieldName } from './field.js';
 import type { Layer, NamedLayer } from './layer.js';
 
+interface MergeOptions {
+  /** Whether `0` and `false` replace earlier values, for every setting. */
+  readonly zeroCounts?: boolean;
+}
+
 /**
  * Merges a source into `base`, each setting by the rule of its kind. `base` may be a full configuration or another layer;
  * settings that the source omits keep their values.
  */
-export function mergeLayers<T extends Layer>(base: T, layer: Layer, schema: Block): T {
+export function mergeLayers<T extends Layer>(base: T, layer: Layer, schema: Block, options: MergeOptions = {}): T {
   const merged: Record<string, unknown> = { ...base };
   for (const [key, field] of Object.entries(schema)) {
     const name = fieldName(key, field);
     if (!(name in layer)) continue;
-    merged[name] = mergeValue(base[name], layer[name], field);
+    merged[name] = mergeValue(base[name], layer[name], field, options);
   }
   return merged as T;
 }
 
-function mergeValue(base: unknown, value: unknown, field: Field): unknown {
+function mergeValue(base: unknown, value: unknown, field: Field, options: MergeOptions): unknown {
+  if (options.zeroCounts === true && (value === 0 || value === false)) return value;
   switch (field.kind) {
     case 'string':
       return value === '' && base !== undefined ? base : value;
@@ -43,9 +49,9 @@ function mergeValue(base: unknown, value: unknown, field: Field): unknown {
       // Limits omitted from a block that replaces an earlier one are zero, not their defaults.
       return field.merge === 'whole'
         ? { ...zerosOf(field.block), ...(value as Layer) }
-        : mergeLayers((base ?? {}) as Layer, value as Layer, field.block);
+        : mergeLayers((base ?? {}) as Layer, value as Layer, field.block, options);
     case 'namedBlocks':
-      return mergeNamed(base, value as readonly NamedLayer[], field);
+      return mergeNamed(base, value as readonly NamedLayer[], field, options);
   }
 }
 
@@ -77,13 +83,18 @@ const zerosOf = (settings: Block): Layer =>
  * Merges named blocks. In a layer they stay a list of the given settings; in a configuration they are full blocks. The
  * presence of `settings` tells the two apart.
  */
-function mergeNamed(base: unknown, layers: readonly NamedLayer[], field: NamedBlocksField): unknown {
+function mergeNamed(
+  base: unknown,
+  layers: readonly NamedLayer[],
+  field: NamedBlocksField,
+  options: MergeOptions,
+): unknown {
   const known = (base ?? []) as readonly (NamedLayer | (Layer & { readonly name: string }))[];
   if (base === undefined || known.some((item) => 'settings' in item)) return [...known, ...layers];
   const byName = new Map(known.map((item) => [item.name, item as Layer]));
   for (const { name, settings } of layers) {
     const before = byName.get(name) ?? { ...defaultsOf(field.block), name };
-    byName.set(name, { ...mergeLayers(before, settings, field.block), name });
+    byName.set(name, { ...mergeLayers(before, settings, field.block, options), name });
   }
   return [...byName.values()];
 }

@@ -1,64 +1,40 @@
-import { goQuote } from '@steppe/domain';
-import { parseLogLevel } from '@steppe/runtime';
 import { configError } from '../errors.js';
 import type { AgentConfig } from '../schema/agent-schema.js';
 import { AGENT_SCHEMA } from '../schema/agent-schema.js';
-import type { Block, Field } from '../schema/field.js';
+import type { Block } from '../schema/field.js';
 import { fieldName } from '../schema/field.js';
+import type { Layer } from '../schema/layer.js';
+import { checkNamed, checkValue, isObject, OUTSIDE_SCHEMA, refuseUnknownKeys } from './setting-checks.js';
 
 /**
  * Validates a configuration that was built in code rather than decoded from files.
- * @throws CONFIG_INVALID naming a setting that is missing, has the wrong type or an unknown value
+ * @throws CONFIG_INVALID naming a setting that is unknown or missing, has the wrong type or an unknown value
  */
 export function checkSettings(config: unknown): asserts config is AgentConfig {
   if (!isObject(config)) {
     throw configError({ code: 'CONFIG_INVALID', key: '' }, 'config is missing; defaultAgentConfig() returns one');
   }
-  checkBlock(config, AGENT_SCHEMA, 'config');
+  checkBlock(config, AGENT_SCHEMA, 'config', { others: OUTSIDE_SCHEMA });
 }
 
-function checkBlock(values: object, schema: Block, path: string): void {
+function checkBlock(
+  values: Layer,
+  schema: Block,
+  path: string,
+  { others = [], isPartial = false }: { readonly others?: readonly string[]; readonly isPartial?: boolean },
+): void {
+  refuseUnknownKeys(values, schema, path, others);
   for (const [key, field] of Object.entries(schema)) {
     const name = fieldName(key, field);
     const value: unknown = Object.getOwnPropertyDescriptor(values, name)?.value;
-    const problem = problemOf(value, field);
-    if (problem !== undefined) throw configError({ code: 'CONFIG_INVALID', key }, `${path}.${name} ${problem}`);
-    if (field.kind === 'block' && isObject(value)) checkBlock(value, field.block, `${path}.${name}`);
+    if (isPartial && value === undefined) continue;
+    checkValue(value, field, `${path}.${name}`, key);
+    if (field.kind === 'block') checkBlock(value as Layer, field.block, `${path}.${name}`, { isPartial });
+    if (field.kind !== 'namedBlocks') continue;
+    for (const [at, item] of (value as readonly unknown[]).entries()) {
+      checkNamed(item, `${path}.${name}[${at}]`);
+      // Programs in JavaScript write such blocks with only the settings that they need.
+      checkBlock(item, field.block, `${path}.${name}[${at}]`, { others: ['name'], isPartial: true });
+    }
   }
 }
-
-function problemOf(value: unknown, field: Field): string | undefined {
-  switch (field.kind) {
-    case 'string':
-      if (typeof value !== 'string') return mustBe('a string', value);
-      return isKnown(value, field.oneOf) ? undefined : mustBe(`one of ${field.oneOf?.join(', ')}`, value);
-    case 'bool':
-    case 'nullableBool':
-      return typeof value === 'boolean' ? undefined : mustBe('true or false', value);
-    case 'int':
-    case 'duration':
-    case 'size':
-      return typeof value === 'number' ? undefined : mustBe('a number', value);
-    case 'strings':
-    case 'namedBlocks':
-      return Array.isArray(value) ? undefined : mustBe('a list', value);
-    case 'block':
-    case 'secret':
-    case 'stringMap':
-      return isObject(value) ? undefined : mustBe('an object', value);
-    case 'free':
-    case 'nullableInt':
-      return undefined;
-  }
-}
-
-const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
-
-const isKnown = (text: string, known: readonly string[] | undefined): boolean =>
-  known === undefined ||
-  text === '' ||
-  known.includes(text.toLowerCase()) ||
-  (known.includes('warn') && parseLogLevel(text) !== undefined);
-
-const mustBe = (what: string, value: unknown): string =>
-  value === undefined ? 'is missing' : `must be ${what}${typeof value === 'string' ? `, got ${goQuote(value)}` : ''}`;

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { encodeJson, Secret } from '@steppe/domain';
-import { defaultAgentConfig, withSettings } from '../load/load-agent-config.js';
+import { defaultAgentConfig } from '../load/load-agent-config.js';
+import { withSettings } from '../load/with-settings.js';
 import { AGENT_SCHEMA } from '../schema/agent-schema.js';
 import type { Block } from '../schema/field.js';
 import { fieldName } from '../schema/field.js';
