@@ -229,6 +229,11 @@ export class AllocRunner {
     await Promise.all([this.#attempt?.done, ...this.#tasks.map((task) => task.settled())]);
   }
 
+  /** After {@link detach}: resolves when no call of a hook is in progress, and all hooks have been released. */
+  released(): Promise<void> {
+    return this.#parts.hooks.settled();
+  }
+
   /** Current resource usage of running tasks, by name. */
   async usage(): Promise<Readonly<Record<string, TaskUsage>>> {
     const used = await Promise.all(this.#tasks.map(async (task) => [task.name, await task.usage()] as const));

@@ -457,3 +457,28 @@ describe('an allocation without a record', () => {
     expect(reports).toMatchObject([{ clientStatus: 'failed', taskStates: { main: { state: 'dead' } } }]);
   });
 });
+
+describe('a stop while a hook prepares a task', () => {
+  const stopping = async (killTasks: boolean) => {
+    const clock = new SimClock();
+    const socket = { isOpen: false, isStopped: false };
+    const prepare = async (): Promise<undefined> => {
+      await sleep(clock, 1_000);
+      socket.isOpen = true;
+    };
+    const release = (): void => void (socket.isOpen = false);
+    const slow: AllocationHook = { name: 'slow', attach: () => ({ forTask: () => ({ prepare, release }) }) };
+    const { allocations, sync } = create({ clock, hooks: [slow] });
+    await sync(exampleAlloc());
+    void allocations.stop({ killTasks }).then(() => (socket.isStopped = true));
+    return { clock, socket };
+  };
+
+  test.each([true, false])('ends after the hook has settled and is released (killTasks: %s)', async (killTasks) => {
+    const { clock, socket } = await stopping(killTasks);
+    await clock.advance(999);
+    expect(socket.isStopped).toBe(false);
+    await clock.advance(1);
+    expect(socket).toEqual({ isOpen: false, isStopped: true });
+  });
+});

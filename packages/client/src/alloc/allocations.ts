@@ -44,6 +44,9 @@ export interface AllocationState extends AllocReport {
   readonly job?: Job;
 }
 
+/** How long a stop waits for hooks that ignore their signal. */
+const RELEASE_TIMEOUT_MS = 2_000;
+
 /** The allocations of this node: connects their runners to reconciliation, status reports and garbage collection. */
 export class Allocations implements WatchedAllocations {
   readonly handovers: Handovers;
@@ -216,9 +219,25 @@ export class Allocations implements WatchedAllocations {
     if (killTasks) {
       await Promise.all(runners.map((runner) => runner.stop({ noShutdownDelay: true, withoutPoststop: true })));
     }
-    await Promise.all([...runners, ...this.#reconciler.superseded].map((runner) => runner.detach()));
+    const all = [...runners, ...this.#reconciler.superseded];
+    await Promise.all(all.map((runner) => runner.detach()));
     await Promise.all([sweeping, ...writers.map((writer) => writer.save())]);
     await Promise.all(writers.map((writer) => writer.close()));
+    await this.#released(all);
+  }
+
+  /** A hook that was interrupted holds its sockets and timers until its call has settled. */
+  #released(runners: readonly AllocRunner[]): Promise<void> {
+    return new Promise((resolve) => {
+      const timer = this.#deps.clock.setTimer(RELEASE_TIMEOUT_MS, () => {
+        this.#deps.logger.warn('a hook is still running, although its task has been released');
+        resolve();
+      });
+      void Promise.all(runners.map((runner) => runner.released())).finally(() => {
+        timer.cancel();
+        resolve();
+      });
+    });
   }
 
   #createRunner(assigned: AssignedAllocation, record: AllocRecord | undefined): AllocRunner {

@@ -7,6 +7,11 @@ export class SerialQueue {
     return this.#pending > 0;
   }
 
+  /** Resolves when the work that is queued so far has settled. */
+  async drained(): Promise<void> {
+    await this.#last;
+  }
+
   run<T>(work: () => Promise<T>): Promise<T> {
     this.#pending += 1;
     const done = this.#last.then(work).finally(() => {

@@ -78,7 +78,7 @@ export interface AttachedHook {
   forTask?(task: TaskHookContext): TaskHook | undefined;
 }
 
-/** A hook of one task. All methods are optional, and are called one at a time. */
+/** A hook of one task. All methods are optional. The asynchronous ones are called one at a time. */
 export interface TaskHook {
   /** Like `prepare`, but before the environment is built: for checks, and for what the environment describes. */
   setUp?(options: Pick<TaskStartContext, 'signal'>): Promise<void>;
@@ -100,8 +100,8 @@ export interface TaskHook {
   /** The task has exited, or is about to be stopped. The stop waits until this has settled. */
   stopping?(): Promise<void>;
   /**
-   * The task is dead or lost, or the agent is stopping: cancel all background work. May be repeated, and `prepare` may
-   * follow.
+   * The task is dead or lost, or the agent is stopping: cancel all background work. If another call is in progress, it is
+   * repeated when that has settled. `prepare` may follow.
    */
   release?(): void;
 }

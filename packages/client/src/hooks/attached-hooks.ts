@@ -95,6 +95,11 @@ export class AttachedHooks {
     if (this.#queue.isBusy) void this.#queue.run(async () => release());
   }
 
+  /** Resolves when the calls so far have settled, including those for tasks. */
+  async settled(): Promise<void> {
+    await Promise.all([this.#queue.drained(), ...Array.from(this.#tasks.values(), (hooks) => hooks.settled())]);
+  }
+
   report(): Partial<AllocReport> {
     return Object.assign({}, ...this.#slots.map(({ hook }) => hook?.report?.())) as Partial<AllocReport>;
   }

@@ -116,6 +116,11 @@ export class TaskHooks {
     if (this.#queue.isBusy) void this.#queue.run(async () => release());
   }
 
+  /** Resolves when the calls so far have settled. */
+  settled(): Promise<void> {
+    return this.#queue.drained();
+  }
+
   async #untilFailure(signal: AbortSignal, call: (hook: TaskHook, slot: Slot) => Promise<void>): Promise<void> {
     for (const slot of this.#slots) {
       signal.throwIfAborted();

@@ -1,4 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
+import { once } from 'node:events';
+import { setImmediate } from 'node:timers/promises';
 import type { Clock, Timer } from '../clock/clock.js';
 import { silentLogger } from '../logger/logger.js';
 import type { Logger } from '../logger/logger.js';
@@ -100,6 +102,39 @@ describe('Lifecycle', () => {
     await agent.start();
     await agent.stop();
     expect(clock.delays).toEqual([60_000, 5_000]);
+  });
+
+  test.each([
+    ['waits for a start in progress', false, ['started', 'stop rpc']],
+    [
+      'does not wait for a start that ignores its signal, and stops it again',
+      true,
+      ['stop rpc', 'started', 'stop rpc'],
+    ],
+  ])('a stop %s', async (_, isLate, expected) => {
+    const { log, part } = recorder();
+    const clock = new ManualClock();
+    const listening = new EventTarget();
+    const start = async (): Promise<void> => {
+      await once(listening, 'open');
+      log.push('started');
+    };
+    const agent = lifecycle([part('rpc', 'storage', { start })], clock);
+    const [starting, stopping] = [agent.start(), agent.stop()];
+    await setImmediate();
+    if (isLate) clock.fire();
+    await setImmediate();
+    listening.dispatchEvent(new Event('open'));
+    await expect(starting).rejects.toThrow('the agent is stopping');
+    await stopping;
+    expect(log).toEqual(expected);
+  });
+
+  test('refuses a component whose phase would never come', async () => {
+    const { part } = recorder();
+    await expect(lifecycle([part('a', 'wrok' as Phase)]).start()).rejects.toThrow(
+      'the phase of a must be one of storage',
+    );
   });
 
   test('logs a failed stop and still stops the other components', async () => {

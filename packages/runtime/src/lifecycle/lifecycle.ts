@@ -13,12 +13,17 @@ export interface LifecycleDeps {
   readonly logger: Logger;
 }
 
+/** How long a stop waits for a start that it has aborted, in milliseconds. */
+const ABORT_TIMEOUT_MS = 1_000;
+
 /** Runs a fixed set of {@link Startable}s: phases in sequence, and the components of a phase in parallel. */
 export class Lifecycle {
   readonly #parts: readonly Startable[];
   readonly #deps: LifecycleDeps;
   readonly #stopTimeoutMs: number;
   readonly #attempted: Startable[] = [];
+  /** The starts in progress. They never reject. */
+  readonly #starting = new Map<Startable, Promise<unknown>>();
   readonly #startAbort = new AbortController();
   #stopping: Promise<void> | undefined;
 
@@ -33,6 +38,8 @@ export class Lifecycle {
    * with the error.
    */
   async start(): Promise<void> {
+    const misplaced = this.#parts.find(({ phase }) => !PHASES.includes(phase));
+    if (misplaced !== undefined) throw new Error(`the phase of ${misplaced.name} must be one of ${PHASES.join(', ')}`);
     for (const phase of PHASES) {
       this.#startAbort.signal.throwIfAborted();
       const results = await Promise.allSettled(this.#of(phase).map((part) => this.#startPart(part)));
@@ -55,15 +62,37 @@ export class Lifecycle {
 
   async #startPart(part: Startable): Promise<void> {
     this.#attempted.push(part);
-    await part.start({ signal: this.#startAbort.signal });
+    const started = (async () => part.start({ signal: this.#startAbort.signal }))();
+    this.#starting.set(part, Promise.allSettled([started]));
+    try {
+      await started;
+    } finally {
+      this.#starting.delete(part);
+    }
   }
 
   async #stop(): Promise<void> {
     this.#startAbort.abort(new Error('the agent is stopping'));
     for (const phase of PHASES.toReversed()) {
       const parts = this.#attempted.filter((part) => part.phase === phase);
-      await Promise.all(parts.map((part) => this.#stopPart(part)));
+      await Promise.all(parts.map((part) => this.#stopAfterStart(part)));
     }
+  }
+
+  /** A start in progress may still open a port or set a timer, which an earlier stop would miss. */
+  async #stopAfterStart(part: Startable): Promise<void> {
+    const starting = this.#starting.get(part);
+    if (starting !== undefined) {
+      const isSettled = await new Promise<boolean>((resolve) => {
+        const timer = this.#deps.clock.setTimer(ABORT_TIMEOUT_MS, () => resolve(false));
+        void starting.finally(() => {
+          timer.cancel();
+          resolve(true);
+        });
+      });
+      if (!isSettled) void starting.then(() => this.#stopPart(part));
+    }
+    await this.#stopPart(part);
   }
 
   async #stopPart(part: Startable): Promise<void> {
@@ -78,7 +107,7 @@ export class Lifecycle {
       });
       deadline.signal.addEventListener('abort', () => timer.cancel(), { once: true });
     });
-    const stopped = part.stop({ signal: deadline.signal }).catch((error: unknown) => {
+    const stopped = (async () => part.stop({ signal: deadline.signal }))().catch((error: unknown) => {
       logger.error('component failed to stop', { part: part.name, error });
     });
     await Promise.race([stopped, overrun]);

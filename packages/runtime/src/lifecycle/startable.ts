@@ -16,8 +16,9 @@ export interface Startable {
   /** A rejection aborts the startup of the agent and stops the components that were started. */
   start(options: { readonly signal: AbortSignal }): Promise<void>;
   /**
-   * Called once, after `start` has settled. Must also work if the component was only partially started. After the
-   * deadline, the agent logs a warning and continues without waiting.
+   * Called once, after `start` has settled; if `start` ignores its signal for a second, also before that. Must also work
+   * if the component was only partially started. After the deadline, the agent logs a warning and continues without
+   * waiting.
    */
   stop(options: { readonly signal: AbortSignal }): Promise<void>;
 }

@@ -1,0 +1,18 @@
+import { expect, test } from '@jest/globals';
+import { Program, removeDirectory } from '@steppe/testing';
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { root } from '../workspace/workspace-dirs.js';
+import { finished } from './built-agent.js';
+
+test('a program ends by itself after it has stopped agents that were starting, or starting tasks', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'steppe-stopping-'));
+  const program = new Program(join(root, 'test/dist/e2e/stopping-program.js'), [join(root, 'apps'), directory]);
+  try {
+    expect(await finished(program)).toEqual({ code: 0, text: 'stopped\n' });
+  } finally {
+    program.kill('SIGKILL');
+    removeDirectory(directory);
+  }
+}, 180_000);
