@@ -1,23 +1,23 @@
 import 'reflect-metadata';
 import type { Agent, AgentHost } from '@steppe/agent';
-import { nodeHost } from '@steppe/agent';
 import {
   baseModules,
   clientOnlyModule,
   clientRoleModule,
-  composeAgent,
   contractsModule,
   expressModule,
   serverRoleModule,
 } from '@steppe/agent/di';
+import { additionsOf, checkOptions, invalidOptions, wireAgent } from '@steppe/agent-core/internal';
 import { artifactsModule } from '@steppe/artifacts/di';
 import { taskFilesModule } from '@steppe/task-files/di';
 import { clientModule } from '@steppe/client/di';
-import type { AgentConfig } from '@steppe/config';
-import { checkSettings } from '@steppe/config';
+import type { AgentConfig, AgentSettings } from '@steppe/config';
+import { checkSettings, devAgentConfig } from '@steppe/config';
 import { containersModule } from '@steppe/containers/di';
 import { servicesModule } from '@steppe/services/di';
 import { SteppeError } from '@steppe/domain';
+import type { LoadedExtension } from '@steppe/extension';
 import { gossipModule } from '@steppe/gossip/di';
 import { reverseLinkModule, rpcServerModule, RpcServerOptions } from '@steppe/rpc/di';
 import { schedulerModule } from '@steppe/scheduler/di';
@@ -29,6 +29,8 @@ export interface ServerAgentOptions {
   readonly config: AgentConfig;
   /** Loaded after the built-in modules, in order: add bindings with `bind`, replace them with `rebind`. */
   readonly modules?: readonly ContainerModule[];
+  /** Loaded after those of the host, and before `modules`. Each `extension` block of the configuration needs one. */
+  readonly extensions?: readonly LoadedExtension[];
   /** Environment of the agent; by default this process, which reloads an unchanged configuration. */
   readonly host?: AgentHost;
   /**
@@ -37,6 +39,16 @@ export interface ServerAgentOptions {
    */
   readonly httpListener?: boolean;
 }
+
+/** Options for an agent like `steppe agent -dev`: both roles on loopback, without persistence. */
+export interface DevAgentOptions extends Omit<ServerAgentOptions, 'config'> {
+  readonly dev: true;
+  /** Override those of development mode. Port 0 is any free port. */
+  readonly settings?: AgentSettings;
+  readonly config?: never;
+}
+
+const OPTIONS = ['config', 'dev', 'settings', 'modules', 'extensions', 'host', 'httpListener'];
 
 const SERVER_MODULES = [stateModule, rpcServerModule, gossipModule, schedulerModule, serverRoleModule];
 
@@ -57,25 +69,41 @@ const requireSchemasModule = new ContainerModule(({ onActivation }) => {
 
 /**
  * Composes an agent with the roles its configuration enables: server, client, or both.
- * @throws CONFIG_INVALID naming a setting that is missing or has an unknown value
+ * @throws AGENT_OPTIONS_INVALID; CONFIG_INVALID naming a setting that is unknown, missing or invalid
  * @throws SERVER_ROLES_MISSING if it enables none; AGENT_WIRING_INVALID naming a binding that is missing, duplicated or fails
  */
-export function createServerAgent({ config, modules = [], host, httpListener = true }: ServerAgentOptions): Agent {
-  checkSettings(config);
-  if (!config.server.enabled && !config.client.enabled) {
+export function createServerAgent(options: ServerAgentOptions | DevAgentOptions): Agent {
+  checkOptions('createServerAgent', options, OPTIONS);
+  const config = configOf(options);
+  const { server, client } = config;
+  if (!server.enabled && !client.enabled) {
     throw new SteppeError(
       { code: 'SERVER_ROLES_MISSING' },
       'the configuration must enable the server or the client role',
     );
   }
-  const fullHost = { ...builtConsole(), ...(host ?? nodeHost(process, () => Promise.resolve(config))) };
-  return composeAgent([
-    ...baseModules({ config, host: fullHost, httpListener }),
+  const { modules = [], httpListener = true } = options;
+  const { host, added } = additionsOf(config, options);
+  const builtIn = [
+    ...baseModules({ config, host: { ...builtConsole(), ...host }, httpListener }),
     expressModule,
-    ...(config.server.enabled ? SERVER_MODULES : [clientOnlyModule]),
-    ...(config.client.enabled ? CLIENT_MODULES : []),
+    ...(server.enabled ? SERVER_MODULES : [clientOnlyModule]),
+    ...(client.enabled ? CLIENT_MODULES : []),
     contractsModule(),
-    ...(fullHost.extensions ?? []).flatMap((extension) => extension.modules),
-    ...(modules.length === 0 ? [requireSchemasModule] : modules),
-  ]);
+  ];
+  // Unlike extensions, a program's own modules may be older than schemas.
+  const last = modules.length === 0 ? [{ module: requireSchemasModule }] : [];
+  return wireAgent([...builtIn.map((module) => ({ module })), ...added, ...last]);
+}
+
+function configOf({ config, dev, settings }: Partial<Record<'config' | 'dev' | 'settings', unknown>>): AgentConfig {
+  if (dev === true) {
+    if (config !== undefined)
+      throw invalidOptions('the options dev and config exclude each other; use settings with dev');
+    return devAgentConfig((settings ?? {}) as AgentSettings);
+  }
+  if (settings !== undefined)
+    throw invalidOptions('the option settings needs dev: true; use withSettings for a config');
+  checkSettings(config);
+  return config;
 }

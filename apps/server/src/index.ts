@@ -3,5 +3,7 @@
  * @packageDocumentation
  */
 export { createServerAgent } from './create-server-agent.js';
-export type { ServerAgentOptions } from './create-server-agent.js';
-export { defaultAgentConfig, resolveAddresses, withSettings } from '@steppe/config';
+export type { DevAgentOptions, ServerAgentOptions } from './create-server-agent.js';
+export { startTestAgent } from './test-agent/start-test-agent.js';
+export type { TestAgent, TestAgentOptions } from './test-agent/start-test-agent.js';
+export { defaultAgentConfig, devAgentConfig, resolveAddresses, withSettings } from '@steppe/config';

@@ -1,8 +1,8 @@
 import 'reflect-metadata';
 // Only types: programs that embed the worker install `@steppe/agent` for them.
 import type { Agent, AgentHost } from '@steppe/agent';
-import { nodeHost } from '@steppe/agent-core';
-import { baseModules, clientOnlyModule, clientRoleModule, composeAgent } from '@steppe/agent-core/di';
+import { baseModules, clientOnlyModule, clientRoleModule } from '@steppe/agent-core/di';
+import { additionsOf, checkOptions, wireAgent } from '@steppe/agent-core/internal';
 import { artifactsModule } from '@steppe/artifacts/di';
 import { taskFilesModule } from '@steppe/task-files/di';
 import { clientModule } from '@steppe/client/di';
@@ -11,6 +11,7 @@ import { checkSettings } from '@steppe/config';
 import { containersModule } from '@steppe/containers/di';
 import { servicesModule } from '@steppe/services/di';
 import { SteppeError } from '@steppe/domain';
+import type { LoadedExtension } from '@steppe/extension';
 import { contractsModule } from '@steppe/region-api/contracts';
 import { reverseLinkModule } from '@steppe/rpc/di';
 import type { ContainerModule } from 'inversify';
@@ -20,6 +21,8 @@ export interface WorkerAgentOptions {
   readonly config: AgentConfig;
   /** Loaded after the built-in modules, in order: add bindings with `bind`, replace them with `rebind`. */
   readonly modules?: readonly ContainerModule[];
+  /** Loaded after those of the host, and before `modules`. Each `extension` block of the configuration needs one. */
+  readonly extensions?: readonly LoadedExtension[];
   /** Environment of the agent; by default this process, which reloads an unchanged configuration. */
   readonly host?: AgentHost;
   /**
@@ -31,10 +34,12 @@ export interface WorkerAgentOptions {
 
 /**
  * Composes a client agent from the same packages as the server app, except those of the server role.
- * @throws CONFIG_INVALID naming a setting that is missing or has an unknown value
+ * @throws AGENT_OPTIONS_INVALID; CONFIG_INVALID naming a setting that is unknown, missing or invalid
  * @throws WORKER_ROLE_INVALID if the configuration enables another role; AGENT_WIRING_INVALID naming an invalid binding
  */
-export function createWorkerAgent({ config, modules = [], host, httpListener = true }: WorkerAgentOptions): Agent {
+export function createWorkerAgent(options: WorkerAgentOptions): Agent {
+  checkOptions('createWorkerAgent', options, ['config', 'modules', 'extensions', 'host', 'httpListener']);
+  const { config, httpListener = true } = options;
   checkSettings(config);
   if (config.server.enabled || !config.client.enabled) {
     throw new SteppeError(
@@ -42,8 +47,9 @@ export function createWorkerAgent({ config, modules = [], host, httpListener = t
       'the worker app only supports the client role: enable client and disable server, or use the server app',
     );
   }
-  return composeAgent([
-    ...baseModules({ config, host: host ?? nodeHost(process, () => Promise.resolve(config)), httpListener }),
+  const { host, added } = additionsOf(config, options);
+  const builtIn = [
+    ...baseModules({ config, host, httpListener }),
     clientOnlyModule,
     clientModule,
     containersModule,
@@ -53,7 +59,6 @@ export function createWorkerAgent({ config, modules = [], host, httpListener = t
     reverseLinkModule,
     clientRoleModule,
     contractsModule(),
-    ...(host?.extensions ?? []).flatMap((extension) => extension.modules),
-    ...modules,
-  ]);
+  ];
+  return wireAgent([...builtIn.map((module) => ({ module })), ...added]);
 }

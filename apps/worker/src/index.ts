@@ -4,4 +4,4 @@
  */
 export { createWorkerAgent } from './create-worker-agent.js';
 export type { WorkerAgentOptions } from './create-worker-agent.js';
-export { defaultAgentConfig, resolveAddresses, withSettings } from '@steppe/config';
+export { defaultAgentConfig, devAgentConfig, resolveAddresses, withSettings } from '@steppe/config';

@@ -14,6 +14,7 @@ import { LogOutput } from '../lifecycle/log-output.js';
 import { Reloader } from '../reload/reloader.js';
 import { tlsFiles } from '../reload/tls-files.js';
 import { Agent, AgentAddresses, AgentHost, AgentIdentity, LocalMember, Reloadable } from './tokens.js';
+import { AddedServices } from './wiring/added-services.js';
 
 /** The identity of the agent, its start and stop, and reloads. */
 export const lifecycleModule = new ContainerModule(({ bind }) => {
@@ -34,8 +35,13 @@ export const lifecycleModule = new ContainerModule(({ bind }) => {
   );
   provide(
     bind(Lifecycle),
-    { parts: many(Startable), clock: Clock, logger: namedLogger('agent') },
-    ({ parts, ...deps }) => new Lifecycle(parts, {}, deps),
+    { parts: many(Startable), added: optional(AddedServices), clock: Clock, logger: namedLogger('agent') },
+    ({ parts, added, ...deps }) =>
+      new Lifecycle(
+        parts.map((part) => added?.attributed(part) ?? part),
+        {},
+        deps,
+      ),
   );
   provide(
     bind(Agent),
@@ -51,8 +57,11 @@ export const lifecycleModule = new ContainerModule(({ bind }) => {
       uncaught: UncaughtFailures,
       membership: optional(LocalMember),
       shutdownDrain: optional(ShutdownDrain),
+      added: optional(AddedServices),
+      clock: Clock,
       logger: namedLogger('agent'),
     },
-    (deps) => new AgentImpl(deps),
+    ({ added, clock, ...deps }) =>
+      new AgentImpl({ ...deps, deactivate: async () => added?.deactivate({ clock, logger: deps.logger }) }),
   );
 });

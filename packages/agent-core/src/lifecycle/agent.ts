@@ -27,6 +27,8 @@ export interface AgentDeps {
   readonly membership: LocalMember | undefined;
   /** `undefined` without the client role or without `drain_on_shutdown`. */
   readonly shutdownDrain?: Pick<ShutdownDrain, 'run' | 'timeoutMs'> | undefined;
+  /** Runs `@preDestroy` and `onDeactivation`. Never rejects, and may be repeated. */
+  readonly deactivate?: () => Promise<void>;
   readonly logger: Logger;
 }
 
@@ -101,7 +103,7 @@ export class Agent {
     try {
       await this.#deps.lifecycle.start();
     } catch (error) {
-      await this.#closeLog();
+      await this.#close();
       throw error;
     }
     this.#deps.logger.info('agent started', { node: this.identity.nodeName });
@@ -112,7 +114,7 @@ export class Agent {
     this.#deps.logger.info('stopping');
     this.#stopping.abort(new Error('the agent is stopping'));
     await this.#deps.lifecycle.stop();
-    await this.#closeLog();
+    await this.#close();
   }
 
   /** The longest time that {@link drain} takes, milliseconds; 0 without `drain_on_shutdown`. */
@@ -161,6 +163,12 @@ export class Agent {
   /** Does the same as SIGHUP and `PUT /v1/agent/reload`. */
   reload(): Promise<void> {
     return this.#deps.reloader.reload();
+  }
+
+  /** The log closes last, so that it gets the errors of deactivations. */
+  async #close(): Promise<void> {
+    await this.#deps.deactivate?.();
+    await this.#closeLog();
   }
 
   /** Clears temporary log levels, whose timers would keep the process running for up to a day. */

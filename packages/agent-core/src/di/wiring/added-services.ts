@@ -1,0 +1,81 @@
+import { errorMessage, isSteppeError, SteppeError } from '@steppe/domain';
+import type { Clock, Logger, Startable } from '@steppe/runtime';
+
+const DEACTIVATION_TIMEOUT_MS = 5_000;
+
+interface Deactivation {
+  readonly origin: string;
+  readonly service: string;
+  readonly run: () => unknown;
+}
+
+interface DeactivationDeps {
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** The instances that extensions and other added modules have created: where each comes from, and how it ends. */
+export class AddedServices {
+  readonly #origins = new WeakMap<object, string>();
+  readonly #deactivations: Deactivation[] = [];
+  #deactivated: Promise<void> | undefined;
+
+  created(origin: string, instance: unknown): void {
+    if (typeof instance === 'object' && instance !== null) this.#origins.set(instance, origin);
+  }
+
+  atStop(origin: string, service: string, run: () => unknown): void {
+    this.#deactivations.push({ origin, service, run });
+  }
+
+  /** The component, with its origin in its name and in the error of its start. */
+  attributed(part: Startable): Startable {
+    const origin = this.#origins.get(part);
+    if (origin === undefined) return part;
+    return {
+      name: `${part.name} (${origin})`,
+      phase: part.phase,
+      get stopTimeoutMs(): number {
+        return part.stopTimeoutMs ?? 0;
+      },
+      start: async (options) => {
+        try {
+          await part.start(options);
+        } catch (cause) {
+          const message = `${origin}: ${part.name} failed to start: ${errorMessage(cause)}`;
+          throw isSteppeError(cause)
+            ? new SteppeError(cause.detail, message, { cause })
+            : new Error(message, { cause });
+        }
+      },
+      stop: (options) => part.stop(options),
+    };
+  }
+
+  /** Runs `@preDestroy` and `onDeactivation` once, for a service before those that it depends on. Never rejects. */
+  deactivate(deps: DeactivationDeps): Promise<void> {
+    return (this.#deactivated ??= this.#deactivate(deps));
+  }
+
+  async #deactivate({ clock, logger }: DeactivationDeps): Promise<void> {
+    for (const { origin, service, run } of this.#deactivations.toReversed()) {
+      try {
+        await withinTimeout(run, clock);
+      } catch (error) {
+        logger.error('failed to deactivate service', { origin, service, error: errorMessage(error) });
+      }
+    }
+  }
+}
+
+function withinTimeout(run: () => unknown, clock: Clock): Promise<unknown> {
+  return new Promise((resolve, reject) => {
+    const timer = clock.setTimer(DEACTIVATION_TIMEOUT_MS, () =>
+      reject(new Error(`not finished after ${DEACTIVATION_TIMEOUT_MS} ms`)),
+    );
+    void Promise.resolve()
+      .then(run)
+      .finally(() => timer.cancel())
+      .then(resolve, reject);
+  });
+}
