@@ -100,7 +100,7 @@ function configOf({ config, dev, settings }: Partial<Record<'config' | 'dev' | '
   if (dev === true) {
     if (config !== undefined)
       throw invalidOptions('the options dev and config exclude each other; use settings with dev');
-    return devAgentConfig((settings ?? {}) as AgentSettings);
+    return devAgentConfig(settings ?? {});
   }
   if (settings !== undefined)
     throw invalidOptions('the option settings needs dev: true; use withSettings for a config');

@@ -24,7 +24,11 @@ const serverWith = (load: Load) => createServerAgent({ dev: true, settings, exte
 const workerWith = (load: Load) => createWorkerAgent({ config: workerConfig, modules: [moduleOf(load)] });
 
 const Own = token<unknown>('@acme/Own');
-const Copy = { JobRegistry: class {} }.JobRegistry;
+const Copy = {
+  JobRegistry: class {
+    readonly isOwn = true;
+  },
+}.JobRegistry;
 const idle = { name: 'mailer', phase: 'work', start: async () => undefined, stop: async () => undefined } as const;
 const fail = (): never => {
   throw new Error('no disk');
@@ -94,7 +98,11 @@ describe('wiring', () => {
     [
       'an own class with the name of a built-in one',
       (o) => {
-        const { Lifecycle } = { Lifecycle: class {} };
+        const { Lifecycle } = {
+          Lifecycle: class {
+            readonly isOwn = true;
+          },
+        };
         o.bind(Lifecycle).toSelf();
         use(o, Lifecycle);
       },

@@ -64,7 +64,12 @@ export async function startTestAgent(options: TestAgentOptions = {}): Promise<Te
       ...nodeHost(process, () => Promise.resolve(config)),
       writeLog: (line: string) => void log.push(line),
     };
-    agent = createServerAgent({ config, host, modules, extensions: await setUpExtensions(extensions, config) });
+    agent = createServerAgent({
+      config,
+      host,
+      modules,
+      extensions: await setUpExtensions(extensions, config, host.writeLog),
+    });
     await agent.start();
     const url = urlOf(agent);
     const token = await whenReady(url, config, log);

@@ -2,6 +2,7 @@ import { checkOptions, invalidOptions } from '@steppe/agent-core/internal';
 import type { AgentConfig } from '@steppe/config';
 import { errorMessage } from '@steppe/domain';
 import type { Extension, LoadedExtension } from '@steppe/extension';
+import { lineLogger } from './line-logger.js';
 
 /** The default export of an extension, alone or with what its `extension` block would say. */
 export type TestExtension =
@@ -12,6 +13,7 @@ export type TestExtension =
 export async function setUpExtensions(
   extensions: readonly TestExtension[],
   { server, client }: AgentConfig,
+  writeLog: (line: string) => void,
 ): Promise<readonly LoadedExtension[]> {
   const roles = { server: server.enabled, client: client.enabled };
   const loaded: LoadedExtension[] = [];
@@ -21,10 +23,14 @@ export async function setUpExtensions(
     const { extension, name = `test-${at}`, config = {} } = entry;
     if (typeof extension !== 'function')
       throw invalidOptions(`extensions[${at}] needs the default export of an extension`);
+    const loading = new AbortController();
+    const logger = lineLogger(`extension.${name}`, writeLog);
+    const context = { name, config, runsIn: 'agent', roles, logger, signal: loading.signal } as const;
     try {
-      const modules = [await extension({ name, config, runsIn: 'agent', roles })].flat();
+      const modules = [await extension(context)].flat();
       loaded.push({ name, module: '', config, modules });
     } catch (cause) {
+      loading.abort(cause);
       throw new Error(`extension "${name}": ${errorMessage(cause)}`, { cause });
     }
   }

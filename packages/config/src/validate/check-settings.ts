@@ -27,7 +27,7 @@ function checkBlock(
   for (const [key, field] of Object.entries(schema)) {
     const name = fieldName(key, field);
     const value: unknown = Object.getOwnPropertyDescriptor(values, name)?.value;
-    if (isPartial && value === undefined) continue;
+    if (value === undefined && (isPartial || 'isOptional' in field)) continue;
     checkValue(value, field, `${path}.${name}`, key);
     if (field.kind === 'block') checkBlock(value as Layer, field.block, `${path}.${name}`, { isPartial });
     if (field.kind !== 'namedBlocks') continue;

@@ -3,7 +3,7 @@ import type { ServiceIdentifier } from 'inversify';
 /** The name of a service in messages. */
 export function serviceName(service: ServiceIdentifier): string {
   if (typeof service === 'function') return service.name;
-  return typeof service === 'symbol' ? (service.description ?? 'Symbol()') : String(service);
+  return typeof service === 'symbol' ? (service.description ?? 'Symbol()') : service;
 }
 
 /** Whether two names may be those of one class. Bundlers rename a class `Name` to `_Name` or `Name2`. */
