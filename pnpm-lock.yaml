@@ -60,6 +60,9 @@ importers:
       '@steppe/agent':
         specifier: workspace:*
         version: link:../../packages/agent
+      '@steppe/agent-core':
+        specifier: workspace:*
+        version: link:../../packages/agent-core
       '@steppe/artifacts':
         specifier: workspace:*
         version: link:../../packages/artifacts
@@ -81,12 +84,18 @@ importers:
       '@steppe/domain':
         specifier: workspace:*
         version: link:../../packages/domain
+      '@steppe/extension':
+        specifier: workspace:*
+        version: link:../../packages/extension
       '@steppe/gossip':
         specifier: workspace:*
         version: link:../../packages/gossip
       '@steppe/rpc':
         specifier: workspace:*
         version: link:../../packages/rpc
+      '@steppe/runtime':
+        specifier: workspace:*
+        version: link:../../packages/runtime
       '@steppe/scheduler':
         specifier: workspace:*
         version: link:../../packages/scheduler
@@ -154,6 +163,9 @@ importers:
       '@steppe/domain':
         specifier: workspace:*
         version: link:../../packages/domain
+      '@steppe/extension':
+        specifier: workspace:*
+        version: link:../../packages/extension
       '@steppe/region-api':
         specifier: workspace:*
         version: link:../../packages/region-api
@@ -425,6 +437,9 @@ importers:
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
       '@types/express':
         specifier: 5.0.6
         version: 5.0.6
