@@ -2,7 +2,7 @@
 // same rules in the same run, and how long it takes to compile a thousand rules.
 import { createMongoAbility, subject } from '@casl/ability';
 import * as cedar from '@cedar-policy/cedar-wasm/nodejs';
-import { compileAcl, parsePolicy } from '@steppe/acl';
+import { compileAcl, createAcl, parsePolicy } from '@steppe/acl';
 import { newEnforcer, newModelFromString, StringAdapter } from 'casbin';
 import { median, table } from './statistics.js';
 
@@ -40,14 +40,24 @@ const questions = (kind: Kind, size: number): readonly string[] =>
     return kind === 'exact' ? name : `${name}-${n}`;
   });
 
-const policyText = (names: readonly string[]): string =>
-  names.map((name) => `namespace "${name}" {\n  capabilities = ["${ACTION}"]\n}`).join('\n');
+const policyText = (names: readonly string[], block = 'namespace'): string =>
+  names.map((name) => `${block} "${name}" {\n  capabilities = ["${ACTION}"]\n}`).join('\n');
 
 const OURS: Engine = {
   name: 'steppe',
   async build(kind, size) {
     const acl = compileAcl([parsePolicy(policyText(labels(kind, size)))]);
     return (namespace) => acl.allowNamespaceOperation(namespace, ACTION);
+  },
+};
+
+/** The same rules for a resource that the application declares. */
+const OWN_RESOURCE: Engine = {
+  name: 'steppe',
+  async build(kind, size) {
+    const rules = policyText(labels(kind, size), 'invoice');
+    const permissions = createAcl({ invoice: { capabilities: [ACTION] } }).compile([{ name: 'all', rules }]);
+    return (name) => permissions.allows('invoice', name, ACTION);
   },
 };
 
@@ -116,7 +126,7 @@ const CEDAR: Engine = {
   },
 };
 
-const ENGINES: readonly Engine[] = [OURS, CASBIN, CASL_TYPES, CASL, CEDAR];
+const PEERS: readonly Engine[] = [CASBIN, CASL_TYPES, CASL, CEDAR];
 
 /** Nanoseconds per check. Verifies the answers of the engine first. */
 function cost(check: Check, asked: readonly string[], engine: string): number {
@@ -143,17 +153,17 @@ function round(check: Check, asked: readonly string[]): number {
   return (elapsed * 1e6) / count;
 }
 
-async function checkRow(kind: Kind, size: number): Promise<readonly string[]> {
+async function checkRow(kind: Kind, size: number, own: Engine = OURS): Promise<readonly string[]> {
   const asked = questions(kind, size);
   const costs: (number | undefined)[] = [];
-  for (const engine of ENGINES) {
+  for (const engine of [own, ...PEERS]) {
     const check = await engine.build(kind, size);
     costs.push(check === undefined ? undefined : cost(check, asked, engine.name));
   }
   const [ours = Number.NaN, ...peers] = costs;
   const ratio = Math.min(...peers.filter((ns) => ns !== undefined)) / ours;
   const cells = costs.map((ns) => ns?.toFixed(0) ?? '');
-  return [`check, ${size} ${kind} rules, ns`, ...cells, ratio.toFixed(1)];
+  return [`check${own === OURS ? '' : ' of an own resource'}, ${size} ${kind} rules, ns`, ...cells, ratio.toFixed(1)];
 }
 
 /** Measures parsing and compiling separately. */
@@ -178,5 +188,9 @@ export async function run(): Promise<string> {
   for (const kind of ['exact', 'pattern'] as const) {
     for (const size of SIZES) rows.push(await checkRow(kind, size));
   }
-  return table(['operation', ...ENGINES.map(({ name }) => name), 'fastest peer / steppe'], [...rows, compileRow()]);
+  rows.push(await checkRow('exact', 100, OWN_RESOURCE), await checkRow('pattern', 100, OWN_RESOURCE));
+  return table(
+    ['operation', ...[OURS, ...PEERS].map(({ name }) => name), 'fastest peer / steppe'],
+    [...rows, compileRow()],
+  );
 }

@@ -21,7 +21,7 @@ export type AclErrorDetail =
   | { readonly code: 'ACL_REQUEST_INVALID' }
   /** A write would conflict with stored data; the API shows the message. */
   | { readonly code: 'ACL_CONFLICT' }
-  /** A check given as data has an unknown name or invalid arguments. */
+  /** A check has an unknown name, resource or capability, or invalid arguments. */
   | { readonly code: 'ACL_CHECK_INVALID' };
 
 export type AclError = SteppeError<AclErrorDetail>;

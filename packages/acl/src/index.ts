@@ -2,6 +2,13 @@
  * Access control: from a presented secret to what its holder may do.
  * @packageDocumentation
  */
+export { createAcl } from './standalone/create-acl.js';
+export type { AccessControl, CreateAclOptions } from './standalone/create-acl.js';
+export type { AclMiddleware, AclMiddlewareOptions } from './standalone/middleware.js';
+export type { Permissions } from './standalone/permissions.js';
+export type { Policy, ResourceDefinitions } from './standalone/policy.js';
+export type { AclResource, ResourceDefinition } from './language/resource.js';
+
 export { MAX_POLICY_BYTES, parsePolicy } from './language/parse-policy.js';
 export type { ParsePolicyOptions } from './language/parse-policy.js';
 export type {
@@ -25,7 +32,7 @@ export {
   SERVER_ACL,
 } from './decision/special-acls.js';
 export { allows, parseCheck } from './decision/checks.js';
-export type { AclCheck, CheckName, PlainCheckName, VariableCheck } from './decision/checks.js';
+export type { AclCheck, CheckName, PlainCheckName, ResourceCheck, VariableCheck } from './decision/checks.js';
 export { CheckBatch } from './decision/batch.js';
 export type { BatchAnswer } from './decision/batch.js';
 export {
@@ -76,5 +83,5 @@ export type { BootstrapRequest } from './objects/bootstrap.js';
 export { newAclId } from './objects/acl-id.js';
 
 export { explain } from './explain/explain.js';
-export type { Explanation, NamedPolicy, RuleReference } from './explain/explain.js';
+export type { Explanation, NamedPolicy, RuleReference } from './explain/explanation.js';
 export { TokenReference } from './resolution/token-reference.js';

@@ -1,3 +1,5 @@
+import type { AclResource } from '../language/resource.js';
+
 /** The task that a workload identity belongs to, as needed by variable checks. */
 export interface WorkloadClaim {
   readonly namespace: string;
@@ -32,6 +34,9 @@ export interface Acl {
 
   allowHostVolumeOperation(volume: string, operation: string): boolean;
   allowHostVolume(volume: string): boolean;
+
+  /** Checks a resource that an extension adds. If an ACL lacks this method, only management tokens pass. */
+  allowResourceOperation?(resource: AclResource, name: string, capability: string): boolean;
 
   /** @param claim - the claim of a workload, which may read and list the variables of its own job; omit it for writes */
   allowVariableOperation(namespace: string, path: string, operation: string, claim?: WorkloadClaim): boolean;

@@ -1,5 +1,8 @@
 import type { Acl, WorkloadClaim } from './acl.js';
 import { checkInvalid } from '../errors.js';
+import type { AclResource } from '../language/resource.js';
+import { checkCapability, checkName } from '../language/resource.js';
+import { unknownWord } from '../language/unknown-word.js';
 
 /** One check of an {@link Acl} as data, used by batches and explanations. */
 export type AclCheck =
@@ -11,6 +14,7 @@ export type AclCheck =
   | { readonly check: 'HvOp'; readonly volume: string; readonly operation: string }
   | { readonly check: 'Hv'; readonly volume: string }
   | VariableCheck
+  | ResourceCheck
   | { readonly check: 'VarSearch'; readonly namespace: string }
   | { readonly check: 'AgentDebug'; readonly enableDebug: boolean }
   | { readonly check: 'OperatorOp' | 'SentinelOp'; readonly capability: string }
@@ -24,6 +28,24 @@ export interface VariableCheck {
   readonly path: string;
   readonly operation: string;
   readonly claim: WorkloadClaim | undefined;
+}
+
+/** A check of a resource that an extension adds. */
+export interface ResourceCheck {
+  readonly check: 'ResourceOp';
+  readonly resource: AclResource;
+  readonly name: string;
+  readonly capability: string;
+}
+
+/**
+ * @param origin - what errors call the name
+ * @throws ACL_CHECK_INVALID for an unknown capability or an empty name
+ */
+export function resourceCheck(resource: AclResource, name: string, capability: string, origin?: string): ResourceCheck {
+  checkCapability(resource, capability);
+  checkName(resource, name, origin);
+  return { check: 'ResourceOp', resource, name, capability };
 }
 
 /** The checks that take no arguments. */
@@ -67,6 +89,8 @@ export function allows(acl: Acl, ask: AclCheck): boolean {
       return acl.allowHostVolume(ask.volume);
     case 'Var':
       return acl.allowVariableOperation(ask.namespace, ask.path, ask.operation, ask.claim);
+    case 'ResourceOp':
+      return acl.allowResourceOperation?.(ask.resource, ask.name, ask.capability) ?? acl.isManagement();
     case 'VarSearch':
       return acl.allowVariableSearch(ask.namespace);
     case 'AgentDebug':
@@ -87,9 +111,10 @@ export function allows(acl: Acl, ask: AclCheck): boolean {
 /**
  * Parses a check from its name and arguments: `('NsOp', ['default', 'read-job'])`, `('Var', ['ns', 'path', 'read',
  * claim])`, `('AgentDebug', [true])`. A claim is an object with `Namespace`, `JobID`, `Group` and `Task`, or `null`.
+ * @param resources - those that `('ResourceOp', ['invoice', 'acme-17', 'approve'])` may name
  * @throws ACL_CHECK_INVALID describing the problem
  */
-export function parseCheck(name: string, args: readonly unknown[]): AclCheck {
+export function parseCheck(name: string, args: readonly unknown[], resources: readonly AclResource[] = []): AclCheck {
   if (isPlainName(name)) {
     expectCount(name, args, 0, 0);
     return { check: name };
@@ -121,6 +146,9 @@ export function parseCheck(name: string, args: readonly unknown[]): AclCheck {
         operation: text(2, 'operation'),
         claim: claimArgument(args[3]),
       };
+    case 'ResourceOp':
+      expectCount(name, args, 3, 3);
+      return resourceCheck(resourceNamed(text(0, 'resource'), resources), text(1, 'name'), text(2, 'capability'));
     case 'Svc':
       expectCount(name, args, 2, 2);
       return { check: name, namespace: text(0, 'namespace'), isWorkload: flagArgument(name, args[1], 1) };
@@ -153,6 +181,19 @@ function checkOfOne(name: string, args: readonly unknown[], text: (n: number, wh
     default:
       throw checkInvalid(`unknown check ${JSON.stringify(name)}`);
   }
+}
+
+function resourceNamed(name: string, resources: readonly AclResource[]): AclResource {
+  const resource = resources.find((each) => each.name === name);
+  if (resource !== undefined) return resource;
+  if (resources.length === 0) throw checkInvalid(`unknown resource ${JSON.stringify(name)}; no extension adds any`);
+  throw checkInvalid(
+    unknownWord(
+      'resource',
+      name,
+      resources.map((each) => each.name),
+    ),
+  );
 }
 
 function expectCount(name: string, args: readonly unknown[], min: number, max: number): void {

@@ -1,8 +1,8 @@
-import type { CapabilityRule, LabelledRule, LevelRule, PolicyRules } from '../language/policy-rules.js';
+import type { CapabilityRule, LevelRule, PolicyRules } from '../language/policy-rules.js';
 import type { Acl } from './acl.js';
 import type { AclContent, Level } from './compiled-acl.js';
 import { CompiledAcl, variableLabel } from './compiled-acl.js';
-import { RuleTable, TableBuilder, union } from './rule-table.js';
+import { RuleTable, TableBuilder, tableOf, union } from './rule-table.js';
 
 /** Levels from weakest to strongest; an unknown word counts as none. */
 const STRENGTH: readonly string[] = ['', 'list', 'read', 'write', 'deny'];
@@ -23,6 +23,7 @@ export function contentOf(policies: readonly PolicyRules[]): AclContent {
     nodePools: tableOf(policies.flatMap(({ nodePools }) => nodePools)),
     hostVolumes: tableOf(policies.flatMap(({ hostVolumes }) => hostVolumes)),
     variables: variablesOf(policies),
+    texts: policies.map(({ raw }) => raw),
     agent: levelOf(policies.map(({ agent }) => agent)),
     node: levelOf(policies.map(({ node }) => node)),
     operator: levelOf(policies.map(({ operator }) => operator)),
@@ -43,6 +44,7 @@ export const NOTHING: AclContent = {
   nodePools: NO_RULES,
   hostVolumes: NO_RULES,
   variables: NO_RULES,
+  texts: [],
   agent: '',
   node: '',
   operator: '',
@@ -55,12 +57,6 @@ export const NOTHING: AclContent = {
   clientPool: '',
   server: 'deny',
 };
-
-function tableOf(rules: readonly LabelledRule[]): RuleTable {
-  const builder = new TableBuilder({ denyWins: true });
-  for (const { name, capabilities } of rules) builder.add(name, capabilities);
-  return builder.build();
-}
 
 function variablesOf(policies: readonly PolicyRules[]): RuleTable {
   // Nomad: a deny in one rule for a path does not remove what another rule grants, even in a denied namespace.

@@ -1,6 +1,8 @@
+import type { AclResource } from '../language/resource.js';
+import { storedResourceRules } from '../language/stored-resource-rules.js';
 import type { Acl, WorkloadClaim } from './acl.js';
 import type { RuleTable } from './rule-table.js';
-import { isUsable } from './rule-table.js';
+import { isUsable, tableOf } from './rule-table.js';
 
 /** A coarse level; the empty string means none. */
 export type Level = '' | 'list' | 'read' | 'write' | 'deny';
@@ -14,6 +16,8 @@ export interface AclContent {
   readonly hostVolumes: RuleTable;
   /** Labels are `namespace NUL path`. */
   readonly variables: RuleTable;
+  /** The texts of the policies, from which the rules for an added resource are compiled when it is first checked. */
+  readonly texts: readonly string[];
   readonly agent: Level;
   readonly node: Level;
   readonly operator: Level;
@@ -45,6 +49,7 @@ export class CompiledAcl implements Acl {
   readonly #hasUndeniedPool: boolean;
   /** Sorted for prefix searches. */
   readonly #variableLabels: readonly string[];
+  #resourceTables: WeakMap<AclResource, RuleTable> | undefined;
 
   constructor(content: AclContent) {
     const { namespaces, nodePools, variables, bypass } = content;
@@ -94,6 +99,10 @@ export class CompiledAcl implements Acl {
 
   allowHostVolume(volume: string): boolean {
     return this.#isOpen || this.content.hostVolumes.allowsAnything(volume);
+  }
+
+  allowResourceOperation(resource: AclResource, name: string, capability: string): boolean {
+    return this.#isOpen || (capability !== 'deny' && this.#tableOf(resource).allows(name, capability));
   }
 
   allowVariableOperation(namespace: string, path: string, operation: string, claim?: WorkloadClaim): boolean {
@@ -186,6 +195,16 @@ export class CompiledAcl implements Acl {
     if (pool === '') return false;
     if (bypass === 'disabled') return true;
     return client !== 'deny' && (pool === clientPool || pool === 'all');
+  }
+
+  #tableOf(resource: AclResource): RuleTable {
+    this.#resourceTables ??= new WeakMap();
+    let table = this.#resourceTables.get(resource);
+    if (table === undefined) {
+      table = tableOf(this.content.texts.flatMap((text) => storedResourceRules(resource, text)));
+      this.#resourceTables.set(resource, table);
+    }
+    return table;
   }
 }
 

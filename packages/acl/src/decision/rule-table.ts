@@ -1,3 +1,4 @@
+import type { LabelledRule } from '../language/policy-rules.js';
 import { Glob } from './glob.js';
 import { GlobIndex } from './glob-index.js';
 
@@ -92,6 +93,13 @@ export class TableBuilder {
     if (set === undefined) this.#shared.set(capabilities, (set = union(new Set(), capabilities, this.#denyWins)));
     return set;
   }
+}
+
+/** Merges rules in any order: capabilities for the same label add up, and a `deny` removes all others. */
+export function tableOf(rules: readonly LabelledRule[]): RuleTable {
+  const builder = new TableBuilder({ denyWins: true });
+  for (const { name, capabilities } of rules) builder.add(name, capabilities);
+  return builder.build();
 }
 
 const NOTHING: readonly string[] = [];

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { checkOf } from '../testing/notation.js';
-import type { NamedPolicy } from './explain.js';
 import { explain } from './explain.js';
+import type { NamedPolicy } from './explanation.js';
 
 const policy = (name: string, rules: string): NamedPolicy => ({ name, rules });
 const dev = policy('dev', 'agent { policy = "read" }\n\nnamespace "dev-*" {\n  policy = "read"\n}');

@@ -1,4 +1,4 @@
-import type { AclCheck, PlainCheckName } from '../decision/checks.js';
+import type { AclCheck, PlainCheckName, ResourceCheck } from '../decision/checks.js';
 import { allows } from '../decision/checks.js';
 import { contentOf } from '../decision/compile-acl.js';
 import type { AclContent } from '../decision/compiled-acl.js';
@@ -6,52 +6,13 @@ import { CompiledAcl, variableLabel } from '../decision/compiled-acl.js';
 import type { TableEntry } from '../decision/rule-table.js';
 import { parsePolicy } from '../language/parse-policy.js';
 import type { PolicyRules } from '../language/policy-rules.js';
+import { storedResourceRules } from '../language/stored-resource-rules.js';
+import { explainResource } from './explain-resource.js';
+import type { Explanation, Matter, NamedPolicy } from './explanation.js';
+import { explanationOf, labelMatter } from './explanation.js';
 import { capabilityGrant, labelledGrants, levelGrant, variableGrants } from './grants.js';
 import type { LocatedRule, RuleKind } from './located-rule.js';
 import { locateRules } from './located-rule.js';
-
-/** A policy with its name and text. */
-export interface NamedPolicy {
-  readonly name: string;
-  readonly rules: string;
-}
-
-/** A rule and its position. */
-export interface RuleReference {
-  readonly policy: string;
-  readonly line: number;
-  readonly column: number;
-  /** The start of the rule in the text: `namespace "prod-*"`. */
-  readonly block: string;
-}
-
-/** Explains the result of a check. */
-export interface Explanation {
-  readonly allowed: boolean;
-  /** The result in one sentence. */
-  readonly reason: string;
-  /** The rules that decided; empty if no rule applies to the check. */
-  readonly decidedBy: readonly RuleReference[];
-  /** The missing capability or level; `undefined` if the check is allowed or no policy can allow it. */
-  readonly missing: string | undefined;
-  /** The smallest policy that would allow the check if it were added; `undefined` if there is none. */
-  readonly grant: string | undefined;
-  /** Rules that would no longer apply to the checked name, because {@link grant} matches it more closely. */
-  readonly hides: readonly RuleReference[];
-  /** Rules that must be removed first, because no added rule can override them. */
-  readonly obstacles: readonly RuleReference[];
-}
-
-/** The rules that apply to a check, and the rules that would allow it. */
-interface Matter {
-  readonly rules: readonly LocatedRule[];
-  readonly missing: string | undefined;
-  readonly grants: readonly string[];
-  /** The subset of the rules that blocks any grant. */
-  readonly obstacles: readonly LocatedRule[];
-  /** The reason, if something other than a rule decided. */
-  readonly because?: string;
-}
 
 interface Subject {
   readonly content: AclContent;
@@ -64,21 +25,25 @@ interface Subject {
  * @throws ACL_POLICY_INVALID for a policy that cannot be parsed
  */
 export function explain(policies: readonly NamedPolicy[], ask: AclCheck): Explanation {
+  if (ask.check === 'ResourceOp') return explainAdded(policies, ask);
   const parsed = policies.map(({ name, rules }) => ({ name, rules: parsePolicy(rules) }));
   const content = contentOf(parsed.map(({ rules }) => rules));
   const isAllowed = allows(new CompiledAcl(content), ask);
   const located = parsed.flatMap(({ name, rules }) => locateRules(name, rules));
   const matter = matterOf(ask, { content, located, isAllowed });
   const grant = isAllowed || matter.obstacles.length > 0 ? undefined : workingGrant(matter.grants, parsed, ask);
-  return {
-    allowed: isAllowed,
-    reason: sentence(matter, isAllowed),
-    decidedBy: matter.rules.map(reference),
-    missing: isAllowed ? undefined : matter.missing,
-    grant,
-    hides: grant === undefined ? [] : hiddenBy(grant, parsed, ask, located).map(reference),
-    obstacles: isAllowed ? [] : matter.obstacles.map(reference),
-  };
+  return explanationOf(matter, isAllowed, grant, grant === undefined ? [] : hiddenBy(grant, parsed, ask, located));
+}
+
+function explainAdded(policies: readonly NamedPolicy[], ask: ResourceCheck): Explanation {
+  const { resource } = ask;
+  const rules = policies.flatMap(({ name, rules: text }) =>
+    storedResourceRules(resource, parsePolicy(text, { resources: [resource] }).raw).map((rule) => ({
+      source: name,
+      rule,
+    })),
+  );
+  return explainResource(rules, ask);
 }
 
 /** The rules that decide the check now, but no longer would with the grant. */
@@ -116,8 +81,6 @@ interface ParsedPolicy {
   readonly rules: PolicyRules;
 }
 
-const reference = ({ policy, at, block }: LocatedRule): RuleReference => ({ policy, ...at, block });
-
 /** The first proposed rule that is valid and actually allows the check. */
 function workingGrant(grants: readonly string[], policies: readonly ParsedPolicy[], ask: AclCheck): string | undefined {
   return grants.find((text) => {
@@ -131,17 +94,7 @@ function workingGrant(grants: readonly string[], policies: readonly ParsedPolicy
   });
 }
 
-function sentence({ rules, missing, obstacles, because }: Matter, isAllowed: boolean): string {
-  if (because !== undefined) return `${isAllowed ? 'allowed' : 'denied'}: ${because}`;
-  const names = (found: readonly LocatedRule[]): string =>
-    found.map(({ block, policy, at }) => `${block} (policy ${JSON.stringify(policy)}, line ${at.line})`).join(', ');
-  if (isAllowed) return `allowed by ${names(rules)}`;
-  if (obstacles.length > 0) return `denied by ${names(obstacles)}`;
-  if (rules.length === 0) return 'denied: no rule matches';
-  return `denied: ${names(rules)} does not grant ${missing ?? 'this'}`;
-}
-
-function matterOf(ask: AclCheck, subject: Subject): Matter {
+function matterOf(ask: Exclude<AclCheck, ResourceCheck>, subject: Subject): Matter {
   const { content } = subject;
   switch (ask.check) {
     case 'NsOp':
@@ -259,15 +212,7 @@ function labelledMatter(
 ): Matter {
   const rules = ofKind(kind, subject).filter(({ label }) => label === entry?.label);
   const word = operation ?? ANY_WORD[kind];
-  const grants = grantsFor(kind, name, word);
-  if (subject.isAllowed) {
-    const granting = rules.filter(({ capabilities }) =>
-      operation === undefined ? capabilities.length > 0 : capabilities.includes(operation),
-    );
-    return { rules: granting, missing: undefined, grants, obstacles: [] };
-  }
-  const denying = rules.filter(({ capabilities }) => capabilities.includes('deny'));
-  return { rules: denying.length > 0 ? denying : rules, missing: word, grants, obstacles: denying };
+  return labelMatter(rules, { operation, missing: word, grants: grantsFor(kind, name, word) }, subject.isAllowed);
 }
 
 function variableMatter(ask: AclCheck & { readonly check: 'Var' }, subject: Subject): Matter {

@@ -33,6 +33,9 @@ export function variableGrants(namespace: string, path: string, word: string): r
   );
 }
 
+export const resourceGrant = (kind: string, name: string, word: string): string =>
+  `${kind} ${quoted(name)} { ${list(word)} }`;
+
 export const levelGrant = (kind: RuleKind, word: string): string => `${kind} { policy = ${quoted(word)} }`;
 
 export const capabilityGrant = (kind: 'operator' | 'sentinel', word: string): string => `${kind} { ${list(word)} }`;

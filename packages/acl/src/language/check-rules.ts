@@ -1,13 +1,17 @@
 import type { Position } from '@steppe/domain';
 import { goQuote } from '@steppe/domain';
 import { policyInvalid } from '../errors.js';
+import { HOST_VOLUME, NODE_POOL } from './built-in-resources.js';
 import type { WrittenRules } from './decode-policy.js';
 import { dumpCapabilities, dumpHostVolume, dumpLevel, dumpNamespace } from './go-dump.js';
 import type { CapabilityRule, LabelledRule, LevelRule, NamespaceRule, VariablePathRule } from './policy-rules.js';
+import { capabilityWords, expandCapabilities } from './resource.js';
 import * as words from './vocabulary.js';
 
 const NAMESPACE_LABEL = /^[a-zA-Z0-9*-]{1,128}$/;
 const NODE_POOL_LABEL = /^[a-zA-Z0-9_*-]{1,128}$/;
+const NODE_POOL_WORDS: ReadonlySet<string> = new Set(capabilityWords(NODE_POOL));
+const HOST_VOLUME_WORDS: ReadonlySet<string> = new Set(capabilityWords(HOST_VOLUME));
 
 /**
  * Checks rules in the order that the language prescribes and expands their shorthands. Throws on the first problem.
@@ -77,18 +81,18 @@ function checkNodePool(rule: LabelledRule): LabelledRule {
   const { name, policy, at } = rule;
   if (!NODE_POOL_LABEL.test(name)) throw policyInvalid(`Invalid node pool name '${name}'`, at);
   if (!isWord(policy)) throw policyInvalid(`Invalid node pool policy '${policy}' for '${name}'`, at);
-  const word = foreign(rule.capabilities, words.NODE_POOL_CAPABILITIES);
+  const word = foreign(rule.capabilities, NODE_POOL_WORDS);
   if (word !== undefined) throw policyInvalid(`Invalid node pool capability '${word}' for '${name}'`, at);
-  return { ...rule, capabilities: words.expandShorthand(policy, rule.capabilities, words.NODE_POOL_SHORTHANDS) };
+  return { ...rule, capabilities: expandCapabilities(NODE_POOL, policy, rule.capabilities) };
 }
 
 function checkHostVolume(rule: LabelledRule): LabelledRule {
   const { name, policy, at } = rule;
   if (!NAMESPACE_LABEL.test(name)) throw policyInvalid(`Invalid host volume name: ${dumpHostVolume(rule)}`, at);
   if (!isWord(policy)) throw policyInvalid(`Invalid host volume policy: ${dumpHostVolume(rule)}`, at);
-  const word = foreign(rule.capabilities, words.HOST_VOLUME_CAPABILITIES);
+  const word = foreign(rule.capabilities, HOST_VOLUME_WORDS);
   if (word !== undefined) throw policyInvalid(`Invalid host volume capability '${word}': ${dumpHostVolume(rule)}`, at);
-  return { ...rule, capabilities: words.expandShorthand(policy, rule.capabilities, words.HOST_VOLUME_SHORTHANDS) };
+  return { ...rule, capabilities: expandCapabilities(HOST_VOLUME, policy, rule.capabilities) };
 }
 
 /** Checks kinds that have only a policy word, which is therefore required. */

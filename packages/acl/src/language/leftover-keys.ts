@@ -1,20 +1,20 @@
+import type { HclEntry } from '@steppe/domain';
 import { compareBytes } from '@steppe/domain';
 import type { WrittenRules } from './decode-policy.js';
-import type { PolicyDocument } from './policy-document.js';
-import { LABELLED_KINDS, SINGLE_KINDS } from './policy-document.js';
+import { BUILT_IN_KINDS, LABELLED_KINDS } from './policy-document.js';
 
 /**
  * Top-level keys and labels that no rule accounts for, in byte order: unknown blocks with their labels, second labels, and
  * repeated blocks of kinds that may occur only once.
  */
-export function leftoverKeys({ entries }: PolicyDocument, rules: WrittenRules): readonly string[] {
+export function leftoverKeys(entries: readonly HclEntry[], rules: WrittenRules): readonly string[] {
   const left = new Map<string, number>();
   const drop = (key: string): void => {
     const count = left.get(key) ?? 0;
     if (count > 0) left.set(key, count - 1);
   };
   for (const key of entries.flatMap((entry) => [entry.key, ...entry.labels])) left.set(key, (left.get(key) ?? 0) + 1);
-  for (const kind of [...LABELLED_KINDS, ...SINGLE_KINDS]) {
+  for (const kind of BUILT_IN_KINDS) {
     const first = entries.find((entry) => entry.key.toLowerCase() === kind);
     if (first !== undefined) drop(first.key);
   }

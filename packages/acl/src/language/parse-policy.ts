@@ -6,8 +6,10 @@ import { decodePolicy } from './decode-policy.js';
 import type { WrittenRules } from './decode-policy.js';
 import { leftoverKeys } from './leftover-keys.js';
 import type { PolicyDocument } from './policy-document.js';
-import { readPolicyDocument } from './policy-document.js';
+import { BUILT_IN_KINDS, readPolicyDocument } from './policy-document.js';
 import type { PolicyRules } from './policy-rules.js';
+import type { AclResource } from './resource.js';
+import { findProblem } from './resource-rules.js';
 
 /** Maximum length of a policy text, in bytes. Differs from Nomad, which limits only the request. */
 export const MAX_POLICY_BYTES = 1024 * 1024;
@@ -18,6 +20,8 @@ export interface ParsePolicyOptions {
    * ignored, as when a stored policy is used. Default false.
    */
   readonly isStrict?: boolean;
+  /** Resources whose blocks may stand next to the built-in ones. They are validated if `isStrict` is set. Default: none. */
+  readonly resources?: readonly AclResource[];
 }
 
 /**
@@ -25,12 +29,25 @@ export interface ParsePolicyOptions {
  * @returns immutable rules with expanded shorthands and their line and column
  * @throws ACL_POLICY_INVALID and nothing else; takes time proportional to the length of the text
  */
-export function parsePolicy(text: string, { isStrict = false }: ParsePolicyOptions = {}): PolicyRules {
+export function parsePolicy(text: string, { isStrict = false, resources = [] }: ParsePolicyOptions = {}): PolicyRules {
   if (text === '') return NO_RULES;
   const { document, rules } = read(text, isStrict);
-  if (Object.values(rules).every((found) => found === undefined || (Array.isArray(found) && found.length === 0)))
+  const problem =
+    isStrict && resources.length > 0 ? findProblem(resources, document.written, BUILT_IN_KINDS) : undefined;
+  if (problem !== undefined)
+    throw policyInvalid(`At ${problem.at.line}:${problem.at.column}: ${problem.text}`, problem.at);
+  const others = document.entries.filter(({ key }) => !resources.some(({ name }) => name === key));
+  if (!hasBuiltInRules(rules) && others.length === document.entries.length)
     throw policyInvalid(`Invalid policy: ${text}`);
-  return { ...checkRules(rules, isStrict ? leftoverKeys(document, rules) : []), raw: text };
+  return { ...checkRules(rules, isStrict ? leftoverKeys(others, rules) : []), raw: text };
+}
+
+export function hasBuiltInRules(rules: WrittenRules): boolean {
+  const { namespaces, nodePools, hostVolumes, agent, node, operator, sentinel, quota, plugin } = rules;
+  return (
+    namespaces.length + nodePools.length + hostVolumes.length > 0 ||
+    [agent, node, operator, sentinel, quota, plugin].some((rule) => rule !== undefined)
+  );
 }
 
 const NO_RULES: PolicyRules = {

@@ -5,11 +5,14 @@ import { isJsonDocument, parseHcl } from '@steppe/domain';
 export const LABELLED_KINDS = ['namespace', 'node_pool', 'host_volume'] as const;
 /** Kinds of rules that occur only once. */
 export const SINGLE_KINDS = ['agent', 'node', 'operator', 'sentinel', 'quota', 'plugin'] as const;
+export const BUILT_IN_KINDS: readonly string[] = [...LABELLED_KINDS, ...SINGLE_KINDS];
 
 /** A policy text as blocks: every rule is a separate entry, whether it was written in HCL or JSON. */
 export interface PolicyDocument {
   readonly entries: readonly HclEntry[];
   readonly isJson: boolean;
+  /** The top-level entries before JSON members are converted into blocks. */
+  readonly written: readonly HclEntry[];
 }
 
 /**
@@ -19,8 +22,8 @@ export interface PolicyDocument {
  */
 export function readPolicyDocument(text: string, isStrict: boolean): PolicyDocument {
   const { entries } = parseHcl(text, { laxJson: true, openLists: !isStrict });
-  if (!isJsonDocument(text)) return { entries, isJson: false };
-  return { entries: entries.flatMap((entry) => jsonBlocks(entry, isStrict)), isJson: true };
+  if (!isJsonDocument(text)) return { entries, isJson: false, written: entries };
+  return { entries: entries.flatMap((entry) => jsonBlocks(entry, isStrict)), isJson: true, written: entries };
 }
 
 /** Whether an entry has this name; names of blocks and attributes are case-insensitive. */

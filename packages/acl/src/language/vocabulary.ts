@@ -51,8 +51,6 @@ const ENTERPRISE = ['sentinel-override', 'submit-recommendation'];
 
 export const NAMESPACE_CAPABILITIES: ReadonlySet<string> = new Set([...COARSE, ...FINE, ...ENTERPRISE]);
 export const VARIABLE_CAPABILITIES: ReadonlySet<string> = new Set(['list', 'read', 'write', 'destroy', 'deny']);
-export const NODE_POOL_CAPABILITIES: ReadonlySet<string> = new Set(['delete', 'deny', 'read', 'write']);
-export const HOST_VOLUME_CAPABILITIES: ReadonlySet<string> = new Set(['deny', 'mount-readonly', 'mount-readwrite']);
 export const OPERATOR_CAPABILITIES: ReadonlySet<string> = new Set([
   'deny',
   'snapshot-save',
@@ -112,12 +110,6 @@ export const NAMESPACE_SHORTHANDS: Shorthands = {
     'read-job',
     'submit-recommendation',
   ],
-};
-export const NODE_POOL_SHORTHANDS: Shorthands = { deny: ['deny'], read: ['read'], write: ['delete', 'read', 'write'] };
-export const HOST_VOLUME_SHORTHANDS: Shorthands = {
-  deny: ['deny'],
-  read: ['mount-readonly'],
-  write: ['mount-readonly', 'mount-readwrite'],
 };
 export const OPERATOR_SHORTHANDS: Shorthands = {
   deny: ['deny'],

@@ -2,15 +2,23 @@ import type { AclPolicy } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import { requestInvalid } from '../errors.js';
 import { parsePolicy } from '../language/parse-policy.js';
+import { portableRules } from '../language/portable-rules.js';
+import type { AclResource } from '../language/resource.js';
 import { hashPolicy } from './content-hash.js';
 import { isTooLong, OBJECT_NAME, problemList } from './problems.js';
 
-/** Lists every problem of a policy that is to be written. */
-export function policyProblems({ name, rules, description, jobAcl }: AclPolicy): readonly string[] {
+/** Lists every problem of a policy that is to be written. @param resources - those that extensions add */
+export function policyProblems(
+  { name, rules, description, jobAcl }: AclPolicy,
+  resources: readonly AclResource[] = [],
+): readonly string[] {
   const problems: string[] = [];
   if (!OBJECT_NAME.test(name)) problems.push(`invalid name '${name}'`);
   try {
-    parsePolicy(rules, { isStrict: true });
+    parsePolicy(rules, { isStrict: true, resources });
+    const stored = portableRules(rules, resources);
+    // What is stored must be readable without the resources, and within the size limit.
+    if (stored !== rules) parsePolicy(stored);
   } catch (error) {
     problems.push(`failed to parse rules: ${errorMessage(error)}`);
   }
@@ -25,10 +33,16 @@ export function policyProblems({ name, rules, description, jobAcl }: AclPolicy):
 
 /**
  * Prepares a new or updated policy for storage.
+ * @param resources - those that extensions add; a policy with only their blocks gets a built-in rule that has no effect
  * @throws ACL_REQUEST_INVALID listing every problem
  */
-export function preparePolicy(input: AclPolicy, existing: AclPolicy | undefined): AclPolicy {
-  const problems = policyProblems(input);
+export function preparePolicy(
+  input: AclPolicy,
+  existing: AclPolicy | undefined,
+  resources: readonly AclResource[] = [],
+): AclPolicy {
+  const problems = policyProblems(input, resources);
   if (problems.length > 0) throw requestInvalid(`policy 0 invalid: ${problemList(problems)}`);
-  return { ...input, hash: hashPolicy(input), createIndex: existing?.createIndex ?? 0, modifyIndex: 0 };
+  const policy = { ...input, rules: portableRules(input.rules, resources) };
+  return { ...policy, hash: hashPolicy(policy), createIndex: existing?.createIndex ?? 0, modifyIndex: 0 };
 }

@@ -1,14 +1,16 @@
 import type { Random } from '@steppe/runtime';
 import type { AclCheck, PlainCheckName } from '../decision/checks.js';
+import { HOST_VOLUME, NODE_POOL } from '../language/built-in-resources.js';
+import { capabilityWords } from '../language/resource.js';
 import {
-  HOST_VOLUME_CAPABILITIES,
   NAMESPACE_CAPABILITIES,
-  NODE_POOL_CAPABILITIES,
   OPERATOR_CAPABILITIES,
   SENTINEL_CAPABILITIES,
   VARIABLE_CAPABILITIES,
 } from '../language/vocabulary.js';
 
+const NODE_POOL_CAPABILITIES = new Set(capabilityWords(NODE_POOL));
+const HOST_VOLUME_CAPABILITIES = new Set(capabilityWords(HOST_VOLUME));
 const PIECES = ['a', 'b', 'ab', '-', 'x1'];
 /** Number of words used from each vocabulary, kept small so that rules and checks often meet. */
 const COMMON_WORDS = 7;

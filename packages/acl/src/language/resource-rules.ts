@@ -1,0 +1,118 @@
+import type { HclEntry, HclValue, Position } from '@steppe/domain';
+import type { LabelledRule } from './policy-rules.js';
+import type { AclResource } from './resource.js';
+import { capabilityWords, expandCapabilities, policyWords } from './resource.js';
+import { unknownWord } from './unknown-word.js';
+
+export interface Problem {
+  readonly at: Position;
+  readonly text: string;
+}
+
+/** A block of a declared resource. An invalid one denies its label, since it may have been meant to restrict it. */
+export interface ResourceRule extends LabelledRule {
+  readonly problem?: Problem;
+}
+
+const MAX_LABEL_LENGTH = 256;
+const ATTRIBUTES: readonly string[] = ['capabilities', 'policy'];
+
+/** Decodes the blocks of a resource among the top-level entries of a policy in HCL or JSON. Never throws. */
+export function resourceRules(resource: AclResource, entries: readonly HclEntry[]): readonly ResourceRule[] {
+  return entries
+    .filter(({ key }) => key === resource.name)
+    .flatMap((entry) => labelledEntries(entry).flatMap((block) => rulesOf(resource, block)));
+}
+
+/** The first problem of a policy's blocks of these resources. @param others - further names that are valid at the top */
+export function findProblem(
+  resources: readonly AclResource[],
+  entries: readonly HclEntry[],
+  others: readonly string[] = [],
+): Problem | undefined {
+  for (const entry of entries) {
+    const { key, at } = entry;
+    if (others.includes(key.toLowerCase())) continue;
+    const resource = resources.find(({ name }) => name === key);
+    if (resource === undefined)
+      return { at, text: unknownWord('resource', key, [...resources.map(({ name }) => name), ...others]) };
+    const problem = resourceRules(resource, [entry]).find((rule) => rule.problem !== undefined)?.problem;
+    if (problem !== undefined) return problem;
+  }
+  return undefined;
+}
+
+/** The blocks of a top-level entry, each with its label as its key; the key is empty if the label is missing. */
+function labelledEntries(entry: HclEntry): readonly HclEntry[] {
+  const [label, ...labels] = entry.labels;
+  if (label !== undefined) return [{ ...entry, key: label, labels }];
+  const unlabelled = (value: HclValue): HclEntry => ({ ...entry, key: '', value });
+  // In JSON, the labels are the members of an object.
+  return itemsOf(entry.value).flatMap((item) =>
+    item.kind === 'object'
+      ? item.entries.map((member) => (isAttribute(member) ? unlabelled(item) : member))
+      : [unlabelled(item)],
+  );
+}
+
+const itemsOf = (value: HclValue): readonly HclValue[] =>
+  value.kind === 'list' && value.items.length > 0 ? value.items : [value];
+
+const isAttribute = ({ key, value }: HclEntry): boolean =>
+  ATTRIBUTES.includes(key) && itemsOf(value).some(({ kind }) => kind !== 'object');
+
+function rulesOf(resource: AclResource, block: HclEntry): readonly ResourceRule[] {
+  const { key: name, at } = block;
+  return itemsOf(block.value).map((body) => {
+    const content = labelProblem(resource, block) ?? contentOf(resource, body);
+    if (!('text' in content)) return { name, at, ...content };
+    const start = name === '' ? resource.name : `${resource.name} ${JSON.stringify(name.slice(0, MAX_LABEL_LENGTH))}`;
+    return {
+      name,
+      at,
+      policy: 'deny',
+      capabilities: ['deny'],
+      problem: { ...content, text: `${start}: ${content.text}` },
+    };
+  });
+}
+
+function labelProblem({ name }: AclResource, { key, labels, at }: HclEntry): Problem | undefined {
+  if (key === '' || labels.length > 0) return { at, text: `expected one label, as in ${name} "*" { ... }` };
+  if (key.length > MAX_LABEL_LENGTH) return { at, text: `the label is longer than ${MAX_LABEL_LENGTH} characters` };
+  return undefined;
+}
+
+function contentOf(resource: AclResource, body: HclValue): Pick<LabelledRule, 'policy' | 'capabilities'> | Problem {
+  if (body.kind !== 'object') return { at: body.at, text: 'expected a block with capabilities or a policy' };
+  const words = new Map<string, readonly string[]>();
+  for (const entry of body.entries) {
+    const { key, at } = entry;
+    if (!ATTRIBUTES.includes(key)) return { at, text: unknownWord('attribute', key, ATTRIBUTES) };
+    if (words.has(key)) return { at, text: `${key} is set twice` };
+    const found = key === 'policy' ? policyOf(resource, entry) : capabilitiesOf(resource, entry);
+    if ('text' in found) return found;
+    words.set(key, found);
+  }
+  const policy = words.get('policy')?.[0] ?? '';
+  return { policy, capabilities: expandCapabilities(resource, policy, words.get('capabilities')) };
+}
+
+function policyOf(resource: AclResource, { value }: HclEntry): readonly string[] | Problem {
+  return knownWords('policy', [value], policyWords(resource));
+}
+
+function capabilitiesOf(resource: AclResource, { value }: HclEntry): readonly string[] | Problem {
+  if (value.kind !== 'list') return { at: value.at, text: 'capabilities must be a list of strings' };
+  return knownWords('capability', value.items, capabilityWords(resource));
+}
+
+function knownWords(what: string, values: readonly HclValue[], known: readonly string[]): readonly string[] | Problem {
+  const words: string[] = [];
+  for (const value of values) {
+    if (value.kind !== 'string') return { at: value.at, text: `a ${what} must be a string` };
+    if (!known.includes(value.text)) return { at: value.at, text: unknownWord(what, value.text, known) };
+    words.push(value.text);
+  }
+  return words;
+}

@@ -1,0 +1,76 @@
+import type { HclEntry } from '@steppe/domain';
+import { resourceCheck } from '../decision/checks.js';
+import type { RuleTable } from '../decision/rule-table.js';
+import { tableOf } from '../decision/rule-table.js';
+import { checkInvalid } from '../errors.js';
+import type { SourcedRule } from '../explain/explain-resource.js';
+import { explainResource } from '../explain/explain-resource.js';
+import type { Explanation } from '../explain/explanation.js';
+import type { AclResource } from '../language/resource.js';
+import { checkCapability, checkName } from '../language/resource.js';
+import { resourceRules } from '../language/resource-rules.js';
+import { unknownWord } from '../language/unknown-word.js';
+import type { CapabilityOf, ResourceDefinitions } from './policy.js';
+
+/**
+ * What a set of policies allows. Immutable. Both methods throw ACL_CHECK_INVALID for an unknown resource or capability,
+ * and for an empty name.
+ */
+export interface Permissions<Resources extends ResourceDefinitions = ResourceDefinitions> {
+  allows<Kind extends keyof Resources & string>(
+    resource: Kind,
+    name: string,
+    capability: CapabilityOf<Resources[Kind]>,
+  ): boolean;
+  /** The rules that decide, and what would change a denial. Takes time proportional to the number of rules. */
+  explain<Kind extends keyof Resources & string>(
+    resource: Kind,
+    name: string,
+    capability: CapabilityOf<Resources[Kind]>,
+  ): Explanation;
+}
+
+interface ParsedPolicy {
+  readonly name: string;
+  readonly entries: readonly HclEntry[];
+}
+
+interface Compiled {
+  readonly resource: AclResource;
+  readonly rules: readonly SourcedRule[];
+  readonly table: RuleTable;
+}
+
+/** @throws ACL_CHECK_INVALID */
+export function ofResource<T>(byName: ReadonlyMap<string, T>, resource: string): T {
+  const found = byName.get(resource);
+  if (found === undefined) throw checkInvalid(unknownWord('resource', resource, [...byName.keys()]));
+  return found;
+}
+
+export class CompiledPermissions implements Permissions {
+  readonly #compiled: ReadonlyMap<string, Compiled>;
+
+  constructor(resources: readonly AclResource[], policies: readonly ParsedPolicy[]) {
+    this.#compiled = new Map(
+      resources.map((resource) => {
+        const rules = policies.flatMap(({ name, entries }) =>
+          resourceRules(resource, entries).map((rule) => ({ source: name, rule })),
+        );
+        return [resource.name, { resource, rules, table: tableOf(rules.map(({ rule }) => rule)) }];
+      }),
+    );
+  }
+
+  allows(kind: string, name: string, capability: string): boolean {
+    const { resource, table } = ofResource(this.#compiled, kind);
+    checkCapability(resource, capability);
+    checkName(resource, name);
+    return table.allows(name, capability);
+  }
+
+  explain(kind: string, name: string, capability: string): Explanation {
+    const { resource, rules } = ofResource(this.#compiled, kind);
+    return explainResource(rules, resourceCheck(resource, name, capability));
+  }
+}
