@@ -6,6 +6,7 @@ import type { Logger } from '@steppe/runtime';
 import { apiError } from '../errors/api-error.js';
 import type { AclRule, RequestTarget, Requirement, RuleRequirement, TokenErrorStyle } from './acl-rule.js';
 import { requirementOf } from './acl-rule.js';
+import { checkArguments } from './check-arguments.js';
 import type { ApiCall } from '../request/api-call.js';
 
 export interface AclGateOptions {
@@ -151,10 +152,9 @@ function checkLabel(requirement: Requirement): string {
   // Callers with write access to the agent fail this check only if ACLs and `enable_debug` are both off.
   if (requirement === 'AgentDebug') return 'AgentDebug: enable_debug is false';
   if (typeof requirement === 'string') return requirement;
-  const { check, ...values } = requirement;
   // The log entry already identifies the caller.
-  const shown = Object.entries(values).filter(([name]) => name !== 'claim');
-  return `${check}(${shown.map(([, value]) => String(value)).join(', ')})`;
+  const shown = Object.entries(checkArguments(requirement)).filter(([name]) => name !== 'claim');
+  return `${requirement.check}(${shown.map(([, value]) => String(value)).join(', ')})`;
 }
 
 const isUnknown = (error: unknown): boolean =>

@@ -1,4 +1,4 @@
-import type { AclCheck, PlainCheckName } from '@steppe/acl';
+import type { AclCheck, AclResource, PlainCheckName } from '@steppe/acl';
 import { DEFAULT_NAMESPACE } from '@steppe/domain';
 import type { PathParameters } from '../request/path-parameters.js';
 import type { Query } from '../request/query.js';
@@ -21,6 +21,10 @@ export interface RequestRequirement {
   readonly label: string;
   /** Returns `undefined` if the request does not need the check. */
   readonly of: (target: RequestTarget) => AclCheck | undefined;
+  /** The added resource that is checked. The agent does not start unless it is bound. */
+  readonly resource?: AclResource;
+  /** The path parameter that is read. The agent does not start unless the route has it. */
+  readonly pathParameter?: string;
 }
 
 export type RuleRequirement = Requirement | RequestRequirement;

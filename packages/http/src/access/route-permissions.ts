@@ -1,4 +1,5 @@
 import type { RuleRequirement } from './acl-rule.js';
+import { checkArguments } from './check-arguments.js';
 import type { AnyHttpRoute } from '../routing/route.js';
 
 /** A description of the permissions that a route requires; `undefined` if it has no checks. */
@@ -12,6 +13,5 @@ export function permissionsOf({ acl }: Pick<AnyHttpRoute, 'acl'>): string | unde
 function checkText(requirement: RuleRequirement): string {
   if (typeof requirement === 'string') return requirement;
   if ('of' in requirement) return requirement.label;
-  const { check, ...values } = requirement;
-  return `${check}(${Object.values(values).join(', ')})`;
+  return `${requirement.check}(${Object.values(checkArguments(requirement)).join(', ')})`;
 }

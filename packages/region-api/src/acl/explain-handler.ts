@@ -1,7 +1,9 @@
-import type { AclCheck, Explanation, NamedPolicy, RuleReference } from '@steppe/acl';
+import type { AclCheck, AclResource, Explanation, NamedPolicy, RuleReference } from '@steppe/acl';
 import { explain, parseCheck } from '@steppe/acl';
+import { portableRules } from '@steppe/acl/internal';
 import type { ApiRequest, MountedRoutes, Reply, Requirement } from '@steppe/http';
 import { decodeJsonObject, json, Query, requirementOf } from '@steppe/http';
+import { checkArguments } from '@steppe/http/internal';
 import { roleByName } from '@steppe/region';
 import type { StateReader, StateStore } from '@steppe/state';
 import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS } from '@steppe/state';
@@ -12,6 +14,8 @@ interface ExplainHandlerDeps {
   readonly enableDebug: boolean;
   readonly state: StateStore;
   readonly mounted: MountedRoutes;
+  /** The resources that extensions add. */
+  readonly resources: readonly AclResource[];
 }
 
 type Fields = ReadonlyMap<string, unknown>;
@@ -45,16 +49,16 @@ export class ExplainHandler {
   }
 
   #explain(fields: Fields): Reply {
-    const subject = subjectOf(fields, this.#deps.state.snapshot());
+    const subject = subjectOf(fields, this.#deps.state.snapshot(), this.#deps.resources);
     const { checks, later } = this.#checksOf(fields);
     const answers = checks.map((check) => ({ check, ...explanationOf(subject, check) }));
     return json({
       Allowed: answers.every(({ allowed }) => allowed),
       AlsoChecks: subject.isManagement ? null : (later ?? null),
-      Checks: answers.map(({ check: { check, ...args }, ...answer }) => ({
+      Checks: answers.map(({ check, ...answer }) => ({
         Allowed: answer.allowed,
-        Arguments: args,
-        Check: check,
+        Arguments: checkArguments(check),
+        Check: check.check,
         DecidedBy: answer.decidedBy.map(encodeReference),
         Grant: answer.grant ?? null,
         Hides: answer.hides.map(encodeReference),
@@ -73,7 +77,7 @@ export class ExplainHandler {
     if (check !== '') {
       const args = fields.get('args') ?? [];
       if (!Array.isArray(args)) throw invalid(`Args must be a list, got ${JSON.stringify(args)}`);
-      return { checks: [parseCheck(check, args)] };
+      return { checks: [parseCheck(check, args, this.#deps.resources)] };
     }
     const method = stringField(fields, 'Method').toUpperCase() || 'GET';
     const match = this.#deps.mounted.match(path.replace(/\?.*/s, ''));
@@ -115,7 +119,7 @@ function explanationOf(subject: Subject, check: AclCheck): Explanation {
   };
 }
 
-function subjectOf(fields: Fields, reader: StateReader): Subject {
+function subjectOf(fields: Fields, reader: StateReader, resources: readonly AclResource[]): Subject {
   const [token, role, policies] = [stringField(fields, 'Token'), stringField(fields, 'Role'), fields.get('policies')];
   const given = [token !== '', role !== '', policies !== undefined].filter(Boolean).length;
   if (given > 1) throw invalid('only one of Token, Role and Policies may be given');
@@ -127,7 +131,7 @@ function subjectOf(fields: Fields, reader: StateReader): Subject {
   }
   // Without a subject, the anonymous caller is used.
   if (policies === undefined) return { isManagement: false, policies: storedPolicies(['anonymous'], reader) };
-  return { isManagement: false, policies: inlinePolicies(policies) };
+  return { isManagement: false, policies: inlinePolicies(policies, resources) };
 }
 
 function tokenSubject(accessorId: string, reader: StateReader): Subject {
@@ -148,12 +152,12 @@ function storedPolicies(names: readonly string[], reader: StateReader): readonly
   });
 }
 
-/** Inline policies, named by their position. */
-function inlinePolicies(value: unknown): readonly NamedPolicy[] {
+/** Inline policies as they would be stored, named by their position. */
+function inlinePolicies(value: unknown, resources: readonly AclResource[]): readonly NamedPolicy[] {
   if (!Array.isArray(value) || !value.every((rules) => typeof rules === 'string')) {
     throw invalid('Policies must be a list of strings');
   }
-  return value.map((rules, index) => ({ name: `${index}`, rules }));
+  return value.map((rules, index) => ({ name: `${index}`, rules: portableRules(rules, resources) }));
 }
 
 const encodeReference = ({ policy, line, column, block }: RuleReference) => ({

@@ -1,3 +1,4 @@
+import type { AclResource } from '@steppe/acl';
 import { encodeAclToken, Secret } from '@steppe/domain';
 import type { ApiRequest, MountedRoutes, Reply } from '@steppe/http';
 import { decodeJsonObject, json } from '@steppe/http';
@@ -18,6 +19,7 @@ interface AclHandlersDeps {
   readonly aclEnabled: boolean;
   readonly enableDebug: boolean;
   readonly mounted: MountedRoutes;
+  readonly resources: readonly AclResource[];
   readonly reads: StateReads;
   readonly state: StateStore;
   readonly bootstrap: AclBootstrap;

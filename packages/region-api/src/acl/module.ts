@@ -2,6 +2,7 @@ import { AgentIdentity } from '@steppe/agent-core/di';
 import { isAuthoritative, serverDir } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { msToNanoseconds } from '@steppe/domain';
+import { AclResource } from '@steppe/extension';
 import { MountedRoutes } from '@steppe/http';
 import {
   AclBootstrap,
@@ -13,16 +14,26 @@ import {
   OneTimeTokens,
   StateReads,
 } from '@steppe/region';
-import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
+import { Clock, many, namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { join } from 'node:path';
 import { EventSource } from '../shared/tokens.js';
 import { ACL_API } from './contract.js';
 import { aclHandlers } from './handlers.js';
+import { ResourceReport } from './resource-report.js';
 
 export const aclModule = new ContainerModule(({ bind }) => {
-  provide(bind(AclPolicies), { state: StateStore }, ({ state }) => new AclPolicies(state));
+  provide(
+    bind(AclPolicies),
+    { state: StateStore, resources: many(AclResource) },
+    ({ state, resources }) => new AclPolicies(state, resources),
+  );
+  provide(
+    bind(Startable),
+    { resources: many(AclResource), state: StateStore, logger: namedLogger('nomad.acl') },
+    (deps) => new ResourceReport(deps),
+  );
   provide(bind(AclRoles), { state: StateStore }, ({ state }) => new AclRoles(state));
   provide(
     bind(AclTokens),
@@ -68,6 +79,7 @@ export const aclModule = new ContainerModule(({ bind }) => {
     {
       config: AgentConfig,
       mounted: MountedRoutes,
+      resources: many(AclResource),
       reads: StateReads,
       state: StateStore,
       bootstrap: AclBootstrap,

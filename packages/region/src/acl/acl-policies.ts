@@ -1,3 +1,4 @@
+import type { AclResource } from '@steppe/acl';
 import { preparePolicy } from '@steppe/acl';
 import type { AclPolicy } from '@steppe/domain';
 import type { Indexed, StateStore } from '@steppe/state';
@@ -6,9 +7,12 @@ import { ACL_POLICIES } from '@steppe/state';
 /** Writes ACL policies. */
 export class AclPolicies {
   readonly #state: StateStore;
+  readonly #resources: readonly AclResource[];
 
-  constructor(state: StateStore) {
+  /** @param resources - those that extensions add to the policy language */
+  constructor(state: StateStore, resources: readonly AclResource[] = []) {
     this.#state = state;
+    this.#resources = resources;
   }
 
   /**
@@ -16,7 +20,9 @@ export class AclPolicies {
    * @throws ACL_REQUEST_INVALID, and what a transaction throws
    */
   upsert(policy: AclPolicy): Promise<Indexed<void>> {
-    return this.#state.transact((tx) => tx.put(ACL_POLICIES, preparePolicy(policy, tx.get(ACL_POLICIES, policy.name))));
+    return this.#state.transact((tx) =>
+      tx.put(ACL_POLICIES, preparePolicy(policy, tx.get(ACL_POLICIES, policy.name), this.#resources)),
+    );
   }
 
   /** Deletes a policy. Tokens and roles keep its name, which then grants nothing. */

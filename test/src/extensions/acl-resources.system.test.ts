@@ -1,0 +1,126 @@
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { eventually } from '@steppe/testing';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ExtendedCluster, WITHIN_MS } from './extended-cluster.js';
+
+interface Token {
+  readonly AccessorID: string;
+  readonly SecretID: string;
+}
+
+/** Read at each start of an agent. */
+const examples: Record<string, string> = { 'acl-resource': '' };
+const cluster = new ExtendedCluster({ examples, withAcls: true });
+const CLERK = 'invoice "acme-*" { policy = "write" }\ninvoice "acme-13" { policy = "deny" }\n';
+const AGENTS = ['server', 'worker'] as const;
+let clerk: Token;
+
+const put = <T>(path: string, body: object): Promise<T> => cluster.json<T>(path, { method: 'PUT', body });
+const newToken = (links: object): Promise<Token> => put('/v1/acl/token', { Type: 'client', ...links });
+
+function fileOf(rules: string): string {
+  const file = join(cluster.directory, 'policy.hcl');
+  writeFileSync(file, rules);
+  return file;
+}
+
+/** The statuses of approving three invoices, through the server and through the worker. */
+const approvals = (token: string): Promise<number[]> =>
+  Promise.all(
+    AGENTS.flatMap((via) =>
+      ['acme-1', 'acme-13', 'other'].map(
+        async (id) => (await cluster.request(`/v1/acme/invoice/${id}/approve`, { method: 'PUT', token, via })).status,
+      ),
+    ),
+  );
+const OF_CLERKS = [200, 403, 403, 200, 403, 403];
+
+beforeAll(async () => {
+  await cluster.start();
+  expect(await cluster.command('acl policy apply', 'clerk', fileOf(CLERK))).toMatchObject({ code: 0 });
+  await put('/v1/acl/policy/agents', { Name: 'agents', Rules: 'agent { policy = "read" }' });
+  clerk = await newToken({ Policies: ['clerk', 'agents'] });
+}, 120_000);
+afterAll(() => cluster.stop());
+
+test('tokens and roles get the capabilities of their policies, and management tokens pass', async () => {
+  await put('/v1/acl/role', { Name: 'clerks', Policies: [{ Name: 'clerk' }] });
+  expect(await approvals(clerk.SecretID)).toEqual(OF_CLERKS);
+  expect(await approvals((await newToken({ Roles: [{ Name: 'clerks' }] })).SecretID)).toEqual(OF_CLERKS);
+  expect(await approvals(cluster.token)).toEqual(OF_CLERKS.map(() => 200));
+  expect(await approvals('')).toEqual(OF_CLERKS.map(() => 403));
+});
+
+test('a task gets the capabilities of the policies of its job', async () => {
+  await put('/v1/acl/policy/billing', {
+    Name: 'billing',
+    Rules: CLERK,
+    JobACL: { Namespace: 'default', JobID: 'billing' },
+  });
+  const task = {
+    Name: 'main',
+    Driver: 'raw_exec',
+    Config: { command: '/bin/sh', args: ['-c', 'exec sleep 600'] },
+    Resources: { CPU: 1, MemoryMB: 10 },
+    Identity: { File: true },
+  };
+  await put('/v1/jobs', {
+    Job: { ID: 'billing', TaskGroups: [{ Name: 'g', EphemeralDisk: { SizeMB: 101 }, Tasks: [task] }] },
+  });
+  await eventually(WITHIN_MS, async () => {
+    const [{ ID }] = await cluster.json<readonly [{ readonly ID: string }]>('/v1/job/billing/allocations');
+    const token = readFileSync(join(cluster.directory, 'worker/alloc', ID, 'main/secrets/nomad_token'), 'utf8');
+    expect(token).not.toBe('');
+    expect(await approvals(token)).toEqual(OF_CLERKS);
+  });
+  await cluster.json('/v1/job/billing', { method: 'DELETE' });
+  await eventually(WITHIN_MS, async () => {
+    expect(await cluster.json('/v1/job/billing/allocations')).toMatchObject([{ ClientStatus: 'complete' }]);
+  });
+});
+
+test('a policy with an unknown capability is refused', async () => {
+  const { code, text } = await cluster.command(
+    'acl policy apply',
+    'bad',
+    fileOf('invoice "*" { capabilities = ["aprove"] }'),
+  );
+  expect([code, text]).toEqual([1, expect.stringContaining('unknown capability "aprove"; did you mean "approve"?')]);
+});
+
+test('acl explain names the rule that decides, for a route or a check', async () => {
+  const ofRoute = await cluster.command(
+    'acl explain',
+    `-accessor=${clerk.AccessorID}`,
+    '-method=PUT',
+    '-path=/v1/acme/invoice/acme-13/approve',
+  );
+  expect(ofRoute.text).toContain(
+    'ResourceOp(invoice, acme-13, approve): no, denied by invoice "acme-13" (policy "clerk", line 2)',
+  );
+  const ofFile = await cluster.command(
+    'acl explain',
+    `-policy=${fileOf(CLERK)}`,
+    'ResourceOp',
+    'invoice',
+    'other',
+    'view',
+  );
+  expect(ofFile.text).toContain('invoice "other" { capabilities = ["view"] }');
+});
+
+test('the other rules of a token keep working without the extension, and its own rules return with it', async () => {
+  delete examples['acl-resource'];
+  for (const role of AGENTS) await cluster.restart(role);
+  for (const via of AGENTS)
+    await eventually(WITHIN_MS, () => cluster.json('/v1/agent/self', { token: clerk.SecretID, via }));
+  examples['acl-resource'] = '';
+  for (const role of AGENTS) await cluster.restart(role);
+  await eventually(WITHIN_MS, async () => {
+    expect(await approvals(clerk.SecretID)).toEqual(OF_CLERKS);
+    expect(cluster.outputOf('server')).toMatch(
+      /stored policies apply to an added resource: resource=invoice policies=.*clerk/,
+    );
+  });
+});
