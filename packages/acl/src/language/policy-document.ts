@@ -4,7 +4,7 @@ import { isJsonDocument, parseHcl } from '@steppe/domain';
 /** Kinds of rules that have a label. */
 export const LABELLED_KINDS = ['namespace', 'node_pool', 'host_volume'] as const;
 /** Kinds of rules that occur only once. */
-export const SINGLE_KINDS = ['agent', 'node', 'operator', 'sentinel', 'quota', 'plugin'] as const;
+const SINGLE_KINDS = ['agent', 'node', 'operator', 'sentinel', 'quota', 'plugin'] as const;
 export const BUILT_IN_KINDS: readonly string[] = [...LABELLED_KINDS, ...SINGLE_KINDS];
 
 /** A policy text as blocks: every rule is a separate entry, whether it was written in HCL or JSON. */

@@ -59,9 +59,9 @@ export function createMiddleware<Resources extends ResourceDefinitions, Request>
   }
 
   // The error is not passed to `next`: outside Express, that is often the handler itself, which would ignore it.
-  function failure(error: unknown, request: Request): Refusal {
+  function failure(cause: unknown, request: Request): Refusal {
     Promise.resolve()
-      .then(() => onError(error, request))
+      .then(() => onError(cause, request))
       .catch(warn);
     return { status: 500, text: 'Failed to check permissions' };
   }
