@@ -345,6 +345,9 @@ importers:
       '@steppe/runtime':
         specifier: workspace:*
         version: link:../runtime
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
     devDependencies:
       inversify:
         specifier: 8.2.3

@@ -2,8 +2,9 @@ import { CallerWatch } from '@steppe/acl';
 import { TokenResolver, TokenResolverOptions } from '@steppe/acl/di';
 import { ClientRuntime } from '@steppe/client/di';
 import { AgentConfig } from '@steppe/config/di';
+import { AclResource } from '@steppe/extension';
 import { MountedRoutes, TableErrorMapper } from '@steppe/http';
-import { AclGate } from '@steppe/http/internal';
+import { AclGate, checkRouteResources } from '@steppe/http/internal';
 import { ReverseSessions, RpcClient } from '@steppe/rpc/di';
 import { Clock, many, Metrics, namedLogger, optional, provide, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
@@ -70,6 +71,7 @@ export const httpModule = new ContainerModule(({ bind }) => {
       app: optional(ExpressApp),
       express: many(ExpressContribution),
       gate: AclGate,
+      resources: many(AclResource),
       errors: HttpErrorMapper,
       targets: TargetResolver,
       relay: ApiRelay,
@@ -81,8 +83,10 @@ export const httpModule = new ContainerModule(({ bind }) => {
       logger: namedLogger('http'),
       metrics: Metrics,
     },
-    ({ config, identity, listener, ...deps }) =>
-      new HttpApi({ config, identity, listens: listener?.isOn ?? true }, deps),
+    ({ config, identity, listener, resources, ...deps }) => {
+      checkRouteResources(deps.routes, resources);
+      return new HttpApi({ config, identity, listens: listener?.isOn ?? true }, deps);
+    },
   );
   bind(Startable).toService(HttpApi);
   bind(Reloadable).toService(HttpApi);

@@ -39,8 +39,9 @@ export const aclExplain = defineCommand({
     if ((check === undefined) === (flags.path === undefined)) {
       throw new UsageError('Either a check, such as AgentRead, or -path must be given');
     }
+    // Only an agent knows the resources that its extensions add.
     const answer =
-      flags.policy === undefined || check === undefined
+      flags.policy === undefined || check === undefined || check === 'ResourceOp'
         ? await askAgent(flags, args, io)
         : await explainFiles(flags.policy, [check, ...values], io);
     io.writeOut(flags.json === true ? encodeJson(answer, { pretty: true }) : sentences(answer));

@@ -1,1 +1,2 @@
-export {};
+export { AclResource, defineAclResource } from './acl-resource.js';
+export type { DefinedAclResource } from './acl-resource.js';

@@ -26,3 +26,5 @@ export { presentedToken } from '../request/presented-token.js';
 export { RouteTable, routeFor } from '../routing/route-table.js';
 export type { AllocationQuery } from '../routing/target-resolver.js';
 export { WebSocketCalls } from '../socket/web-socket-calls.js';
+export { checkArguments } from '../access/check-arguments.js';
+export { checkRouteResources } from '../access/route-resources.js';
