@@ -120,7 +120,11 @@ function explanationOf(subject: Subject, check: AclCheck): Explanation {
   };
 }
 
-function subjectOf(fields: Fields, reader: StateReader, { own, resources }: { readonly own: AclToken | undefined; readonly resources: readonly AclResource[] }): Subject {
+function subjectOf(
+  fields: Fields,
+  reader: StateReader,
+  { own, resources }: { readonly own: AclToken | undefined; readonly resources: readonly AclResource[] },
+): Subject {
   const [token, role, policies] = [stringField(fields, 'Token'), stringField(fields, 'Role'), fields.get('policies')];
   const given = [token !== '', role !== '', policies !== undefined].filter(Boolean).length;
   if (given > 1) throw invalid('only one of Token, Role and Policies may be given');
