@@ -1,5 +1,5 @@
 // Measures operations of the evaluation broker per second with a short and a long queue, how many allocations a scheduler places per
-// second in a large region that is half full, and the CPU time for planning a job beside Nomad.
+// second in a large region that is half full, the CPU time for planning a job beside Nomad, and the work pool beside p-queue.
 import type { Allocation, Evaluation } from '@steppe/domain';
 import { canonicalJob, DEFAULT_SCHEDULER_CONFIGURATION, EVALUATION_WIRE, JOB_WIRE } from '@steppe/domain';
 import { SystemClock, SystemRandom } from '@steppe/runtime';
@@ -9,6 +9,7 @@ import { SeededRandom } from '@steppe/testing';
 import { allocation, ALLOCATIONS, node, NODES } from './large-region.js';
 import { comparePlans } from './plan-agents.js';
 import { median, table } from './statistics.js';
+import { compareWorkPools } from './work-pool-rates.js';
 
 const WAITING = [100, 100_000];
 const OPERATIONS = 50_000;
@@ -144,5 +145,7 @@ export async function run(): Promise<string> {
     table(['job', 'per second'], placementRows),
     'CPU time of an agent that plans a job with 1,000 allocations on a single node:',
     await comparePlans(),
+    'Trivial items handled per second by 8 workers, when all are submitted at once:',
+    await compareWorkPools(),
   ].join('\n\n');
 }

@@ -1,16 +1,15 @@
 import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
-import { Backoff, measure, sleep } from '@steppe/runtime';
+import { Backoff, measure } from '@steppe/runtime';
 import type { Delivery, EvalSource } from '../broker/eval-source.js';
 import { SCHEDULER_METRICS } from '../metrics.js';
+import type { WorkerStatus } from '../pool/worker-loop.js';
+import { WorkerLoop } from '../pool/worker-loop.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
 import { DeliveryPlanner } from './delivery-planner.js';
 import { MeasuredBackend } from './measured-backend.js';
 import type { PlannerBackend } from './planner.js';
 import type { SchedulerContribution } from './scheduler-contribution.js';
-
-/** Lifecycle status of a worker, as named by Nomad. */
-export type WorkerStatus = 'Starting' | 'Started' | 'Pausing' | 'Paused' | 'Resuming' | 'Stopping' | 'Stopped';
 
 /** Current activity of a worker, as named by Nomad. */
 export type WorkloadStatus =
@@ -63,16 +62,11 @@ export class SchedulerWorker {
   /** Unix milliseconds. */
   readonly startedMs: number;
   readonly #deps: SchedulerWorkerDeps;
-  readonly #stopping = new AbortController();
+  readonly #loop = new WorkerLoop();
   readonly #dequeueRetries = new Backoff(DEQUEUE_RETRIES);
-  #status: WorkerStatus = 'Starting';
   #workload: WorkloadStatus = 'UnknownStatus';
-  #workloadBeforePause: WorkloadStatus = 'Running';
   /** When the current series of dequeue errors began; `undefined` after a success. */
   #failingSince: number | undefined;
-  #wake: (() => void) | undefined;
-  /** Interrupts waits during which the worker holds no evaluation. */
-  #idling: AbortController | undefined;
   /** Index that the state did not reach in time; 0 if it did. */
   #behind = 0;
 
@@ -84,64 +78,37 @@ export class SchedulerWorker {
   }
 
   get status(): WorkerStatus {
-    return this.#status;
+    return this.#loop.status;
   }
 
   get workloadStatus(): WorkloadStatus {
-    return this.#workload;
+    if (this.#loop.status === 'Stopped') return 'Stopped';
+    return this.#loop.isPaused ? 'Paused' : this.#workload;
   }
 
   /** Takes effect once the worker holds no evaluation. */
   pause(): void {
-    if (this.#status !== 'Starting' && this.#status !== 'Started' && this.#status !== 'Resuming') return;
-    this.#status = 'Pausing';
-    this.#idling?.abort();
+    this.#loop.pause();
   }
 
   /** Differs from Nomad: cancels a pause that has not taken effect yet, rather than keeping it forever. */
   resume(): void {
-    if (this.#status === 'Pausing') this.#status = 'Started';
-    if (this.#status !== 'Paused') return;
-    this.#status = 'Resuming';
-    this.#wake?.();
+    this.#loop.resume();
   }
 
   /** Takes no more evaluations, but finishes the current one. */
   stop(): void {
-    if (this.#status === 'Stopped' || this.#status === 'Stopping') return;
-    this.#status = 'Stopping';
-    this.#stopping.abort(new Error('the worker is stopping'));
-    this.#idling?.abort();
-    this.#wake?.();
+    this.#loop.stop();
   }
 
   /** Runs until stopped. Never rejects. */
-  async run(): Promise<void> {
-    if (this.#status === 'Starting') this.#status = 'Started';
+  run(): Promise<void> {
     this.#workload = 'Running';
-    while (!this.#stopping.signal.aborted) {
-      if (this.#status === 'Pausing') await this.#pauseHere();
-      else await this.#runOnce();
-    }
-    this.#status = 'Stopped';
-    this.#workload = 'Stopped';
-  }
-
-  async #pauseHere(): Promise<void> {
-    this.#workloadBeforePause = this.#workload;
-    this.#status = 'Paused';
-    this.#workload = 'Paused';
-    await new Promise<void>((resolve) => {
-      this.#wake = resolve;
-    });
-    this.#wake = undefined;
-    this.#workload = this.#workloadBeforePause;
-    // The worker may have been told to pause again, or to stop.
-    if (this.status === 'Resuming') this.#status = 'Started';
+    return this.#loop.run(() => this.#runOnce());
   }
 
   async #runOnce(): Promise<void> {
-    const { signal } = this.#stopping;
+    const signal = this.#loop.stopping;
     this.#workload = 'WaitingToDequeue';
     let delivery: Delivery | undefined;
     try {
@@ -182,7 +149,7 @@ export class SchedulerWorker {
   /** @returns whether the evaluation is done */
   async #schedule({ evaluation, token, waitIndex }: Delivery): Promise<boolean> {
     const { schedulers, link, logger, metrics, clock, shutdown } = this.#deps;
-    const { signal } = this.#stopping;
+    const signal = this.#loop.stopping;
     if (shutdown.aborted) return false;
     this.#workload = 'WaitingForRaft';
     let state: SchedulingState;
@@ -223,15 +190,7 @@ export class SchedulerWorker {
   async #catchUp(): Promise<void> {
     const index = this.#behind;
     this.#behind = 0;
-    await this.#idle((signal) => this.#deps.link.stateAt(index, { timeoutMs: CATCH_UP_TIMEOUT_MS, signal }));
-  }
-
-  /** Waits without an evaluation, until `wait` ends or the worker is to pause or stop; the loop checks which. */
-  async #idle(wait: (signal: AbortSignal) => Promise<unknown>): Promise<void> {
-    if (this.#status === 'Pausing' || this.#status === 'Stopping') return;
-    this.#idling = new AbortController();
-    await wait(this.#idling.signal).catch(() => undefined);
-    this.#idling = undefined;
+    await this.#loop.idle((signal) => this.#deps.link.stateAt(index, { timeoutMs: CATCH_UP_TIMEOUT_MS, signal }));
   }
 
   #retried(isWaiting: boolean): void {
@@ -240,7 +199,7 @@ export class SchedulerWorker {
 
   async #backOff(error: unknown): Promise<void> {
     // The broker may have stopped before this worker.
-    if (this.#status === 'Stopping') return;
+    if (this.#loop.status === 'Stopping') return;
     this.#workload = 'Backoff';
     const text = errorMessage(error);
     const now = this.#deps.clock.monotonic();
@@ -250,6 +209,6 @@ export class SchedulerWorker {
     }
     const retryMs = this.#dequeueRetries.next();
     const delayMs = text.includes(VERSION_MISMATCH) ? VERSION_BACKOFF_MS : retryMs;
-    await this.#idle((signal) => sleep(this.#deps.clock, delayMs, { signal }));
+    await this.#loop.backOff(this.#deps.clock, delayMs);
   }
 }

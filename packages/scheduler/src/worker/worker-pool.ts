@@ -3,10 +3,12 @@ import type { Clock, Logger, Metrics, Phase, Random, Startable } from '@steppe/r
 import { collectByKey, sleep } from '@steppe/runtime';
 import type { EvalSource } from '../broker/eval-source.js';
 import { configInvalid, schedulerError } from '../errors.js';
+import { WorkerGroup } from '../pool/worker-group.js';
+import type { WorkerStatus } from '../pool/worker-loop.js';
 import type { PlannerBackend } from './planner.js';
 import type { SchedulerContribution } from './scheduler-contribution.js';
 import { SchedulerWorker } from './scheduler-worker.js';
-import type { WorkerStatus, WorkloadStatus } from './scheduler-worker.js';
+import type { WorkloadStatus } from './scheduler-worker.js';
 
 /** Number of workers, and the evaluation types that they process. */
 export interface WorkerPoolConfig {
@@ -76,12 +78,10 @@ export class WorkerPoolImpl implements WorkerPool, Startable {
   readonly #cpuCount: number;
   readonly #deps: WorkerPoolDeps;
   readonly #schedulers: ReadonlyMap<string, SchedulerContribution>;
-  readonly #loops = new Set<Promise<void>>();
+  readonly #group = new WorkerGroup(() => this.#newWorker());
   #config: WorkerPoolConfig;
-  #workers: readonly SchedulerWorker[] = [];
   readonly #shutdown = new AbortController();
   #running = false;
-  #leading = false;
 
   /** @throws SCHEDULER_CONFIG_INVALID */
   constructor({ cpuCount, numSchedulers, enabledSchedulers }: WorkerPoolOptions, deps: WorkerPoolDeps) {
@@ -99,15 +99,14 @@ export class WorkerPoolImpl implements WorkerPool, Startable {
   async stop(): Promise<void> {
     this.#running = false;
     this.#shutdown.abort(new Error('the server is stopping'));
-    for (const worker of this.#workers) worker.stop();
     // Evaluations that cannot be nacked by then, for example because the leader is gone, are delivered again later.
     const late = new AbortController();
-    await Promise.race([Promise.all(this.#loops), sleep(this.#deps.clock, RETURN_MS, late).catch(() => undefined)]);
+    await Promise.race([this.#group.stop(), sleep(this.#deps.clock, RETURN_MS, late).catch(() => undefined)]);
     late.abort();
   }
 
   workers(): readonly WorkerInfo[] {
-    return this.#workers.map(({ id, enabledSchedulers, startedMs, status, workloadStatus }) => ({
+    return this.#group.workers.map(({ id, enabledSchedulers, startedMs, status, workloadStatus }) => ({
       id,
       enabledSchedulers,
       startedMs,
@@ -124,43 +123,28 @@ export class WorkerPoolImpl implements WorkerPool, Startable {
     const next = this.#validated(config);
     if (isSame(next, this.#config)) return;
     this.#config = next;
-    if (!this.#running) return;
-    const replaced = this.#workers;
-    this.#startWorkers();
-    for (const worker of replaced) worker.stop();
+    if (this.#running) this.#startWorkers();
   }
 
   setLeading(isLeading: boolean): void {
-    this.#leading = isLeading;
-    for (const worker of this.#pausable()) {
-      if (isLeading) worker.pause();
-      else worker.resume();
-    }
+    // Rounded down, so that a single worker never pauses.
+    this.#group.setPaused((size) => (isLeading ? Math.floor((3 * size) / 4) : 0));
   }
 
   #startWorkers(): void {
-    const { numSchedulers, enabledSchedulers } = this.#config;
+    const { numSchedulers } = this.#config;
     if (numSchedulers === 0) this.#deps.logger.warn('no enabled schedulers');
-    this.#workers = Array.from({ length: numSchedulers }, () => {
-      const options = { id: this.#deps.random.uuid(), enabledSchedulers };
-      return new SchedulerWorker(options, {
-        ...this.#deps,
-        link: this.#deps.link ?? NO_LINK,
-        schedulers: this.#schedulers,
-        shutdown: this.#shutdown.signal,
-      });
-    });
-    if (this.#leading) for (const worker of this.#pausable()) worker.pause();
-    for (const worker of this.#workers) {
-      const loop = worker.run().finally(() => this.#loops.delete(loop));
-      this.#loops.add(loop);
-    }
+    this.#group.replace(numSchedulers);
   }
 
-  /** The first three quarters, rounded down. A single worker never pauses. */
-  #pausable(): readonly SchedulerWorker[] {
-    const { length } = this.#workers;
-    return length <= 1 ? [] : this.#workers.slice(0, Math.floor((3 * length) / 4));
+  #newWorker(): SchedulerWorker {
+    const options = { id: this.#deps.random.uuid(), enabledSchedulers: this.#config.enabledSchedulers };
+    return new SchedulerWorker(options, {
+      ...this.#deps,
+      link: this.#deps.link ?? NO_LINK,
+      schedulers: this.#schedulers,
+      shutdown: this.#shutdown.signal,
+    });
   }
 
   #validated({ numSchedulers, enabledSchedulers }: WorkerPoolConfig): WorkerPoolConfig {
