@@ -1,6 +1,7 @@
 import type { Evaluation } from '@steppe/domain';
-import { Clock, provide, Random } from '@steppe/runtime/di';
-import type { Planner, SchedulerContribution } from '@steppe/scheduler';
+import { PlacementRule } from '@steppe/extension';
+import { Clock, Logger, many, provide, Random } from '@steppe/runtime/di';
+import type { Planner, SchedulerContribution, SchedulerDeps } from '@steppe/scheduler';
 import { builtInScheduler } from '@steppe/scheduler';
 import { BatchScheduler } from '@steppe/scheduler/di';
 import { ContainerModule } from 'inversify';
@@ -17,10 +18,10 @@ const HOUR_MS = 3_600_000;
 class HoursScheduler implements SchedulerContribution {
   readonly type = 'batch';
   readonly #hours: OpenHours;
-  readonly #deps: { readonly clock: Clock; readonly random: Random };
+  readonly #deps: SchedulerDeps;
   readonly #inner: SchedulerContribution;
 
-  constructor(hours: OpenHours, deps: { readonly clock: Clock; readonly random: Random }) {
+  constructor(hours: OpenHours, deps: SchedulerDeps) {
     this.#hours = hours;
     this.#deps = deps;
     this.#inner = builtInScheduler('batch', deps);
@@ -42,5 +43,7 @@ class HoursScheduler implements SchedulerContribution {
 
 export const batchHoursModule = (hours: OpenHours): ContainerModule =>
   new ContainerModule(({ rebind }) => {
-    provide(rebind(BatchScheduler), { clock: Clock, random: Random }, (deps) => new HoursScheduler(hours, deps));
+    // Without `rules`, the placement rules of extensions would not apply to batch jobs.
+    const needs = { clock: Clock, random: Random, logger: Logger, rules: many(PlacementRule) };
+    provide(rebind(BatchScheduler), needs, (deps) => new HoursScheduler(hours, deps));
   });

@@ -4,6 +4,8 @@ import { formatGoDuration, goQuote, msToNanoseconds, SteppeError } from '@steppe
 export type SchedulerErrorDetail =
   /** The settings of the worker pool are out of range or name an unknown scheduler. */
   | { readonly code: 'SCHEDULER_CONFIG_INVALID'; readonly key: 'num_schedulers' | 'enabled_schedulers' }
+  /** A placement rule has a bad name, or nothing to call. */
+  | { readonly code: 'PLACEMENT_RULE_INVALID'; readonly rule: string }
   /** This server's state did not reach an index in time. */
   | { readonly code: 'STATE_BEHIND'; readonly index: number }
   /** A plan places allocations for a job that the leader does not know. */
@@ -45,6 +47,10 @@ export const planOutdated = (): SchedulerError => schedulerError('PLAN_OUTDATED'
 
 export function configInvalid(key: 'num_schedulers' | 'enabled_schedulers', message: string): SchedulerError {
   return new SteppeError({ code: 'SCHEDULER_CONFIG_INVALID', key }, message);
+}
+
+export function ruleInvalid(rule: string, problem: string): SchedulerError {
+  return new SteppeError({ code: 'PLACEMENT_RULE_INVALID', rule }, `placement rule ${goQuote(rule)} ${problem}`);
 }
 
 /** @param timeoutMs - shown as a Go duration, such as `5s` */

@@ -35,6 +35,7 @@ export { newlyPlaced, planWrites } from './plan/plan-writes.js';
 export { ConditionCache, meets } from './feasibility/condition.js';
 export type { Condition } from './feasibility/condition.js';
 export { isNodeOf, isReady } from './placement/candidate-nodes.js';
+export type { PlacementCandidate, PlacementRule } from './rules/placement-rule.js';
 export { hasOpenWindow } from './reconcile/disconnect.js';
 export { diskDemand } from './core/disk-demand.js';
 export { isReplaceable } from './reconcile/reschedule.js';
@@ -88,9 +89,9 @@ export { SchedulerWorker } from './worker/scheduler-worker.js';
 export type {
   SchedulerWorkerDeps,
   SchedulerWorkerOptions,
-  WorkerStatus,
   WorkloadStatus,
 } from './worker/scheduler-worker.js';
+export type { WorkerStatus } from './pool/worker-loop.js';
 export { WorkerPoolImpl } from './worker/worker-pool.js';
 export type {
   WorkerInfo,

@@ -1,1 +1,2 @@
-export {};
+export { PlacementRule } from './placement-rule.js';
+export type { PlacementCandidate } from '@steppe/scheduler';

@@ -1,4 +1,5 @@
 import { SeededRandom, SimClock } from '@steppe/runtime/simulation';
+import type { SchedulerThreadDeps } from '../scheduling/threads/scheduler-thread.js';
 import { SchedulerThread } from '../scheduling/threads/scheduler-thread.js';
 import type { FromThread, SchedulerThreadPort, ToThread } from '../scheduling/threads/thread-messages.js';
 
@@ -10,10 +11,11 @@ export class InProcessThread implements SchedulerThreadPort {
   #exit: (reason: string) => void = () => undefined;
   #isOver = false;
 
-  constructor() {
+  constructor(loadRules: SchedulerThreadDeps['loadRules'] = async () => []) {
     this.#thread = new SchedulerThread({
       clock: new SimClock(),
       random: new SeededRandom(3),
+      loadRules,
       post: (message) => this.#later(() => this.#listener(structuredClone(message))),
     });
   }

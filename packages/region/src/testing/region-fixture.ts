@@ -27,7 +27,7 @@ import { NodeRegistry } from '../nodes/node-registry.js';
 import { allocationsOfJob, putJobVersion, readJob } from '../scheduling/job-rows.js';
 import { putEvaluations } from '../scheduling/region-writes.js';
 import { SchedulerThreads } from '../scheduling/threads/scheduler-threads.js';
-import type { SchedulerThreadPort } from '../scheduling/threads/thread-messages.js';
+import type { SchedulerThreadPort, ThreadRules } from '../scheduling/threads/thread-messages.js';
 import { SchedulingService } from '../scheduling/scheduling-service.js';
 import { StateBackedSchedulingStore } from '../scheduling/state-backed-scheduling-store.js';
 
@@ -65,10 +65,12 @@ export class RegionFixture {
    */
   constructor({
     threads: spawn,
+    rules,
     engine = new MemoryEngine(),
     isScheduling = true,
   }: {
     readonly threads?: () => SchedulerThreadPort;
+    readonly rules?: ThreadRules;
     readonly engine?: StateEngine;
     readonly isScheduling?: boolean;
   } = {}) {
@@ -79,7 +81,7 @@ export class RegionFixture {
     const broker = new EvalBroker({}, { clock, random, jobEvalIndex: (...job) => this.store.jobEvalIndex(...job) });
     this.scheduling = new RegionScheduling({ broker, store: this.store, clock, random, logger, metrics: noMetrics });
     const { entrance, leader } = this.scheduling;
-    this.threads = new SchedulerThreads({ state, spawn, clock, logger });
+    this.threads = new SchedulerThreads({ state, spawn, rules, clock, logger });
     const builtIn = BUILT_IN_SCHEDULERS.map((type) =>
       spawn === undefined ? builtInScheduler(type, { clock, random }) : this.threads.schedulerOf(type),
     );

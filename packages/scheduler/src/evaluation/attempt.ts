@@ -12,6 +12,7 @@ import { EvaluationRandom } from '../rank/seeded-order.js';
 import { DESCRIPTIONS } from '../reconcile/descriptions.js';
 import type { FollowUps } from '../reconcile/follow-ups.js';
 import type { VersionKey } from '../reconcile/reconciliation.js';
+import type { GuardedRule } from '../rules/guarded-rule.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
 import type { DraftPlan } from '../worker/planner.js';
 import { desiredUpdates } from './desired-updates.js';
@@ -22,6 +23,7 @@ export interface AttemptOptions {
   /** Shared by all attempts of the evaluation, in Unix milliseconds. */
   readonly nowMs: number;
   readonly followUps: FollowUps;
+  readonly rules: readonly GuardedRule[];
 }
 
 /** The fields that tie a new allocation to its deployment. */
@@ -75,10 +77,10 @@ export class Attempt {
   stack(job: Job): NodeStack {
     const known = this.#stacks.get(job.jobModifyIndex);
     if (known !== undefined) return known;
-    const { state, evaluation } = this.options;
+    const { state, evaluation, rules } = this.options;
     const stack = new NodeStack(
       { job, candidates: candidateNodes(state, job) },
-      { context: this.context, random: new EvaluationRandom(evaluation.id, state.index) },
+      { context: this.context, random: new EvaluationRandom(evaluation.id, state.index), rules },
     );
     this.#stacks.set(job.jobModifyIndex, stack);
     return stack;

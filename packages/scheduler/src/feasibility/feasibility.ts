@@ -1,12 +1,12 @@
 import type { Constraint, Job, Node, TaskGroup } from '@steppe/domain';
-import { goQuote, parseGoBool, unplaceableReason } from '@steppe/domain';
+import { unplaceableReason } from '@steppe/domain';
 import type { PlacementContext } from '../placement/placement-context.js';
+import { DRIVERS, HOST_NETWORKS, NETWORK, problemOf } from '../rules/built-in-rules.js';
 import { meets } from './condition.js';
 import type { VolumeUser } from './volumes.js';
 import { usesVolumes, volumeProblem } from './volumes.js';
 import { isDistinct, distinctProblem } from './distinct.js';
-import { DEFAULT_HOST_NETWORK, hostAddresses } from '../resources/host-addresses.js';
-import { isUniqueTarget, resolveTarget } from './target.js';
+import { isUniqueTarget } from './target.js';
 
 /** Eligibility of node classes, as learned while evaluating one job. */
 export interface ClassFindings {
@@ -60,16 +60,18 @@ export class Feasibility {
       if (node.computedClass !== '') this.#classesOf(group).set(node.computedClass, scope.unsupported);
       return scope.unsupported;
     }
+    const candidate = { node, job: this.#job, group };
     return (
       this.#classProblem(node, this.#jobClasses, () => this.#conditionProblem(node, this.#jobScope.shared)) ??
       this.#conditionProblem(node, this.#jobScope.escaped) ??
       this.#classProblem(
         node,
         this.#classesOf(group),
-        () => driverProblem(node, group) ?? this.#conditionProblem(node, scope.shared) ?? networkProblem(node, group),
+        () =>
+          problemOf(DRIVERS, candidate) ?? this.#conditionProblem(node, scope.shared) ?? problemOf(NETWORK, candidate),
       ) ??
       this.#conditionProblem(node, scope.escaped) ??
-      hostNetworkProblem(node, group) ??
+      problemOf(HOST_NETWORKS, candidate) ??
       volumeProblem(node, { ...allocation, job: this.#job, group }, this.#context) ??
       distinctProblem(node, this.#jobScope.distinct, this.#context) ??
       distinctProblem(node, scope.distinct, this.#context, group.name)
@@ -139,36 +141,4 @@ function scopeOf(constraints: readonly Constraint[]): Scope {
     escaped: conditions.filter(isEscaped),
     distinct: constraints.filter(isDistinct),
   };
-}
-
-function driverProblem(node: Node, { tasks }: TaskGroup): string | undefined {
-  return tasks.every(({ driver }) => hasDriver(node, driver)) ? undefined : 'missing drivers';
-}
-
-function hasDriver({ drivers, attributes }: Node, name: string): boolean {
-  const driver = Object.hasOwn(drivers, name) ? drivers[name] : undefined;
-  if (driver !== undefined) return driver.detected && driver.healthy;
-  return parseGoBool(attributes[`driver.${name}`] ?? '') === true;
-}
-
-/** A group's first network determines its mode. */
-function networkProblem({ resources }: Node, { networks: [first] }: TaskGroup): string | undefined {
-  if (first === undefined || first.mode === 'none') return undefined;
-  const mode = first.mode || 'host';
-  const isOffered =
-    mode === 'host' ? resources.networks.length > 0 : resources.interfaces?.some((each) => each.mode === mode) === true;
-  return isOffered ? undefined : 'missing network';
-}
-
-/** Depends on the node, not on its class: a port can name its host network with a unique property. */
-function hostNetworkProblem(node: Node, { networks }: TaskGroup): string | undefined {
-  for (const { reservedPorts, dynamicPorts } of networks) {
-    for (const { label, hostNetwork } of [...reservedPorts, ...dynamicPorts]) {
-      const name = resolveTarget(hostNetwork || DEFAULT_HOST_NETWORK, node);
-      const port = `for port ${goQuote(label)}`;
-      if (name === undefined) return `invalid host network ${goQuote(hostNetwork)} template ${port}`;
-      if (hostAddresses(node, name).length === 0) return `missing host network ${goQuote(name)} ${port}`;
-    }
-  }
-  return undefined;
 }

@@ -1,9 +1,12 @@
 import type { Evaluation } from '@steppe/domain';
-import type { Clock, Random } from '@steppe/runtime';
+import type { Clock, Logger, Random } from '@steppe/runtime';
 import { blockedEvalOf, learnt } from '../evaluation/blocked-eval.js';
 import { runAttempts } from '../evaluation/run-attempts.js';
 import { isRefused } from '../evaluation/triggers.js';
 import { FollowUps } from '../reconcile/follow-ups.js';
+import type { GuardedRule } from '../rules/guarded-rule.js';
+import { guardRules } from '../rules/guarded-rule.js';
+import type { PlacementRule } from '../rules/placement-rule.js';
 import type { Planner } from '../worker/planner.js';
 import type { SchedulerContribution } from '../worker/scheduler-contribution.js';
 import { GenericAttempt } from './generic-attempt.js';
@@ -12,6 +15,10 @@ import { GenericAttempt } from './generic-attempt.js';
 export interface SchedulerDeps {
   readonly clock: Clock;
   readonly random: Random;
+  /** Filter and score nodes, in addition to the constraints and affinities of jobs. */
+  readonly rules?: readonly PlacementRule[];
+  /** Receives the failures of rules. */
+  readonly logger?: Logger;
 }
 
 const MAX_ATTEMPTS = { service: 5, batch: 2 } as const;
@@ -20,10 +27,13 @@ const MAX_ATTEMPTS = { service: 5, batch: 2 } as const;
 export class GenericScheduler implements SchedulerContribution {
   readonly type: keyof typeof MAX_ATTEMPTS;
   readonly #deps: SchedulerDeps;
+  readonly #rules: readonly GuardedRule[];
 
+  /** @throws PLACEMENT_RULE_INVALID */
   constructor({ type }: Pick<GenericScheduler, 'type'>, deps: SchedulerDeps) {
     this.type = type;
     this.#deps = deps;
+    this.#rules = guardRules(deps.rules ?? [], deps);
   }
 
   /** @throws REFRESH_MISSING */
@@ -35,7 +45,7 @@ export class GenericScheduler implements SchedulerContribution {
     const { attempt, isExhausted } = await runAttempts(
       planner,
       { limit: MAX_ATTEMPTS[this.type], followUps, retriesWithoutRefresh: false },
-      (state) => new GenericAttempt({ evaluation, state, nowMs, followUps }, { random }),
+      (state) => new GenericAttempt({ evaluation, state, nowMs, followUps, rules: this.#rules }, { random }),
     );
     await this.#finish(evaluation, attempt, isExhausted, planner);
   }

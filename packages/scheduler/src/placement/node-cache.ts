@@ -16,7 +16,7 @@ export class NodeCache {
   readonly #ratings: (Rating | undefined)[] = [];
   readonly #sums: Float64Array;
   /** How many scores are in the sum; 0 for nodes that are infeasible or unknown. */
-  readonly #counted: Uint8Array;
+  readonly #counted: Uint16Array;
   readonly #spreadValues: (SpreadValues | undefined)[] = [];
   readonly #problems: (NodeProblem | undefined)[] = [];
   /** Interns equal objects. */
@@ -25,7 +25,7 @@ export class NodeCache {
   /** @param size - number of nodes, which are addressed by position */
   constructor(size: number) {
     this.#sums = new Float64Array(size);
-    this.#counted = new Uint8Array(size);
+    this.#counted = new Uint16Array(size);
   }
 
   /**

@@ -9,6 +9,7 @@ import type { SpreadValues } from '../rank/spread-score.js';
 import { spreadValues } from '../rank/spread-score.js';
 import type { Usage } from '../resources/node-fit.js';
 import { capacityOf, exceededLimit } from '../resources/node-fit.js';
+import type { RuleVerdicts } from '../rules/rule-verdicts.js';
 import type { PlacementContext, ProposedOnNode } from './placement-context.js';
 import type { Assigned } from './resources-of.js';
 import { resourcesOf } from './resources-of.js';
@@ -35,20 +36,25 @@ interface GroupAsk {
   readonly affinities: readonly Affinity[];
 }
 
+interface NodeScorerDeps {
+  readonly context: PlacementContext;
+  readonly random: EvaluationRandom;
+  readonly verdicts?: RuleVerdicts | undefined;
+}
+
 /** Scores how well the allocations of one job fit on feasible nodes. */
 export class NodeScorer {
   readonly #job: Job;
   readonly #context: PlacementContext;
   readonly #random: EvaluationRandom;
+  readonly #verdicts: RuleVerdicts | undefined;
   readonly #asks = new Map<TaskGroup, GroupAsk>();
 
-  constructor(
-    job: Job,
-    { context, random }: { readonly context: PlacementContext; readonly random: EvaluationRandom },
-  ) {
+  constructor(job: Job, { context, random, verdicts }: NodeScorerDeps) {
     this.#job = job;
     this.#context = context;
     this.#random = random;
+    this.#verdicts = verdicts;
   }
 
   /** Returns the exhausted dimension if the allocation does not fit. */
@@ -62,7 +68,8 @@ export class NodeScorer {
     if (dimension !== undefined) return dimension;
     const use = { used, capacity, collisions: proposed.own.get(group.name) ?? 0 };
     const { affinities } = this.#ask(group);
-    const wanted = { count: group.count ?? 1, affinities, isPenalized, antiAffinity };
+    const ruleScores = this.#verdicts?.scores(node, group);
+    const wanted = { count: group.count ?? 1, affinities, isPenalized, antiAffinity, ruleScores };
     const { scores, sum, counted } = ownScores(node, use, this.#context, wanted);
     return { node, ports, cores, scores, sum, counted, spreadValues: spreadValues(node, this.#job, group) };
   }

@@ -7,6 +7,8 @@ import { LimitSelector } from '../rank/limit-selector.js';
 import { affinitiesOf, meanScore } from '../rank/node-scores.js';
 import type { EvaluationRandom } from '../rank/seeded-order.js';
 import { SpreadScore } from '../rank/spread-score.js';
+import type { GuardedRule } from '../rules/guarded-rule.js';
+import { RuleVerdicts } from '../rules/rule-verdicts.js';
 import type { CandidateNodes } from './candidate-nodes.js';
 import { NodeCache } from './node-cache.js';
 import type { Rating } from './node-scorer.js';
@@ -56,6 +58,12 @@ interface Search {
   readonly metric: PlacementMetric;
 }
 
+interface NodeStackDeps {
+  readonly context: PlacementContext;
+  readonly random: EvaluationRandom;
+  readonly rules?: readonly GuardedRule[];
+}
+
 const NO_NODES: ReadonlySet<string> = new Set();
 const MAX_SKIPPED = 3;
 const DEFAULT_FEASIBILITY_LIMIT = 100;
@@ -65,6 +73,8 @@ export class NodeStack {
   readonly #job: Job;
   readonly #context: PlacementContext;
   readonly #feasibility: Feasibility;
+  /** `undefined` without placement rules. */
+  readonly #verdicts: RuleVerdicts | undefined;
   readonly #scorer: NodeScorer;
   readonly #preemptor: Preemptor;
   readonly #nodes: readonly Node[];
@@ -75,12 +85,13 @@ export class NodeStack {
 
   constructor(
     { job, candidates }: { readonly job: Job; readonly candidates: CandidateNodes },
-    { context, random }: { readonly context: PlacementContext; readonly random: EvaluationRandom },
+    { context, random, rules = [] }: NodeStackDeps,
   ) {
     this.#job = job;
     this.#context = context;
     this.#feasibility = new Feasibility(job, context);
-    this.#scorer = new NodeScorer(job, { context, random });
+    this.#verdicts = rules.length === 0 ? undefined : new RuleVerdicts(job, rules);
+    this.#scorer = new NodeScorer(job, { context, random, verdicts: this.#verdicts });
     this.#preemptor = new Preemptor(job, { context, scorer: this.#scorer, random });
     this.#counts = candidates.counts;
     this.#nodes = random.shuffled(candidates.nodes);
@@ -252,7 +263,8 @@ export class NodeStack {
   }
 
   #unmet(node: Node, search: Search): NodeProblem | undefined {
-    const reason = this.#feasibility.problem(node, search.group, search);
+    // Rules never make a class ineligible, so a blocked evaluation is retried when a node that they refused changes.
+    const reason = this.#feasibility.problem(node, search.group, search) ?? this.#verdicts?.problem(node, search.group);
     return reason === undefined ? undefined : { nodeClass: node.nodeClass, isFiltered: true, reason };
   }
 
@@ -263,7 +275,8 @@ export class NodeStack {
 
   #limit(group: TaskGroup): number {
     const job = this.#job;
-    if (affinitiesOf(job, group).length > 0 || job.spreads.length > 0 || group.spreads.length > 0) {
+    const hasPreferences = affinitiesOf(job, group).length > 0 || this.#verdicts?.hasScores(group) === true;
+    if (hasPreferences || job.spreads.length > 0 || group.spreads.length > 0) {
       const { nodeLimitForFeasibilityChecks } = this.#context.state.configuration;
       return Math.max(group.count ?? 1, nodeLimitForFeasibilityChecks || DEFAULT_FEASIBILITY_LIMIT);
     }

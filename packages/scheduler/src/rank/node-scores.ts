@@ -2,6 +2,7 @@ import type { Affinity, Job, Node, TaskGroup } from '@steppe/domain';
 import { meets } from '../feasibility/condition.js';
 import type { PlacementContext } from '../placement/placement-context.js';
 import type { Capacity } from '../resources/node-fit.js';
+import type { RuleScores } from '../rules/rule-verdicts.js';
 import { binpackFit, MAX_FIT_SCORE, spreadFit } from './fit-score.js';
 
 export interface ScoreOptions {
@@ -12,6 +13,7 @@ export interface ScoreOptions {
   readonly isPenalized: boolean;
   /** Whether allocations of a group avoid sharing a node. */
   readonly antiAffinity: boolean;
+  readonly ruleScores?: RuleScores | undefined;
 }
 
 /** Utilization of a node with the allocation on it. */
@@ -32,7 +34,7 @@ export interface OwnScores {
 
 /** Scores a node by its fit, and by all other criteria except spreads. Scores that are 0 do not count, but fit does. */
 export function ownScores(node: Node, use: NodeUse, context: PlacementContext, options: ScoreOptions): OwnScores {
-  const { count, affinities, isPenalized, antiAffinity } = options;
+  const { count, affinities, isPenalized, antiAffinity, ruleScores } = options;
   const isSpread = context.state.configuration.algorithm === 'spread';
   const fit = (isSpread ? spreadFit : binpackFit)(use.used, use.capacity) / MAX_FIT_SCORE;
   const scores: Record<string, number> = { binpack: fit };
@@ -48,6 +50,7 @@ export function ownScores(node: Node, use: NodeUse, context: PlacementContext, o
   }
   add('node-reschedule-penalty', isPenalized ? -1 : 0);
   add('node-affinity', affinityScore(node, affinities, context));
+  if (ruleScores !== undefined) for (const [name, score] of ruleScores) add(name, score);
   return { scores, sum, counted };
 }
 

@@ -4,6 +4,8 @@ import { runAttempts } from '../evaluation/run-attempts.js';
 import { isRefused } from '../evaluation/triggers.js';
 import type { SchedulerDeps } from '../generic/generic-scheduler.js';
 import { FollowUps } from '../reconcile/follow-ups.js';
+import type { GuardedRule } from '../rules/guarded-rule.js';
+import { guardRules } from '../rules/guarded-rule.js';
 import type { Planner } from '../worker/planner.js';
 import type { SchedulerContribution } from '../worker/scheduler-contribution.js';
 import { SystemAttempt } from './system-attempt.js';
@@ -18,10 +20,13 @@ const MAX_ATTEMPTS = { system: 5, sysbatch: 2 } as const;
 export class SystemScheduler implements SchedulerContribution {
   readonly type: keyof typeof MAX_ATTEMPTS;
   readonly #deps: SchedulerDeps;
+  readonly #rules: readonly GuardedRule[];
 
+  /** @throws PLACEMENT_RULE_INVALID */
   constructor({ type }: Pick<SystemScheduler, 'type'>, deps: SchedulerDeps) {
     this.type = type;
     this.#deps = deps;
+    this.#rules = guardRules(deps.rules ?? [], deps);
   }
 
   async process(evaluation: Evaluation, planner: Planner): Promise<void> {
@@ -33,7 +38,7 @@ export class SystemScheduler implements SchedulerContribution {
     const { attempt, isExhausted } = await runAttempts(
       planner,
       { limit, followUps, retriesWithoutRefresh: true },
-      (state) => new SystemAttempt({ evaluation, state, nowMs, followUps }, { random }),
+      (state) => new SystemAttempt({ evaluation, state, nowMs, followUps, rules: this.#rules }, { random }),
     );
     const { queued, annotations, deploymentId } = attempt.books;
     const outcome = {

@@ -1,10 +1,11 @@
 import type { Allocation, Deployment, Evaluation, Job, Node, Plan, PlanResult } from '@steppe/domain';
 import { isNoOp } from '@steppe/domain';
-import { SeededRandom, SimClock } from '@steppe/testing';
+import { RecordingLogger, SeededRandom, SimClock } from '@steppe/testing';
 import { withHealth } from '../deployments/deployment-health.js';
 import { promotion } from '../deployments/promotion.js';
 import { GenericScheduler } from '../generic/generic-scheduler.js';
 import { evaluatePlan } from '../plan/evaluate-plan.js';
+import type { PlacementRule } from '../rules/placement-rule.js';
 import { SystemScheduler } from '../system/system-scheduler.js';
 import type { Planner } from '../worker/planner.js';
 import { evaluationOf } from './evaluation-of.js';
@@ -20,6 +21,8 @@ export class SchedulerHarness {
   readonly created: Evaluation[] = [];
   readonly updated: Evaluation[] = [];
   readonly reblocked: Evaluation[] = [];
+  readonly logger = new RecordingLogger();
+  rules: readonly PlacementRule[] = [];
   /** Stands in for the applier. */
   answer: ((plan: Plan) => PlanResult) | undefined;
   #evals = 0;
@@ -45,7 +48,7 @@ export class SchedulerHarness {
     const id = changes.id ?? `00000000-0000-4000-8000-${String(this.#evals).padStart(12, '0')}`;
     const evaluation = evaluationOf(id, changes);
     if (this.region.evaluation(id) === undefined) await this.region.writeEvaluations([evaluation]);
-    const deps = { clock: this.clock, random: this.random };
+    const deps = { clock: this.clock, random: this.random, logger: this.logger, rules: this.rules };
     const { type } = evaluation;
     const scheduler =
       type === 'system' || type === 'sysbatch'

@@ -1,8 +1,9 @@
 import { Reloadable } from '@steppe/agent-core/di';
 import { AgentConfig } from '@steppe/config/di';
+import { PlacementRule } from '@steppe/extension';
 import { LeaderPause, LeaderSchedulingClient, SchedulerThreads } from '@steppe/region';
 import { ServerHost } from '@steppe/region-api/di';
-import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
+import { Clock, many, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { builtInScheduler, CoreScheduler } from '@steppe/scheduler';
 import {
   BatchScheduler,
@@ -15,6 +16,7 @@ import {
 } from '@steppe/scheduler/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
+import { extensionsWithRules } from '../scheduling/extensions-with-rules.js';
 import { SchedulerReload, schedulerSettings } from '../scheduling/scheduler-reload.js';
 
 const THREADED = [
@@ -23,6 +25,13 @@ const THREADED = [
   { token: SystemScheduler, type: 'system' },
   { token: SysbatchScheduler, type: 'sysbatch' },
 ] as const;
+
+const SCHEDULER_DEPS = {
+  rules: many(PlacementRule),
+  clock: Clock,
+  random: Random,
+  logger: namedLogger('nomad.worker'),
+};
 
 /** The scheduler workers of this server, and their threads. */
 export const schedulerWorkersModule = new ContainerModule(({ bind, rebind }) => {
@@ -48,9 +57,22 @@ export const schedulerWorkersModule = new ContainerModule(({ bind, rebind }) => 
   bind(SchedulerContribution).toService(CoreScheduler);
   provide(
     bind(SchedulerThreads),
-    { host: ServerHost, state: StateStore, clock: Clock, logger: namedLogger('nomad.worker') },
-    ({ host: { spawnSchedulerThread: spawn }, state, clock, logger }) =>
-      new SchedulerThreads({ spawn, state, clock, logger }),
+    { ...SCHEDULER_DEPS, config: AgentConfig, host: ServerHost, state: StateStore },
+    ({ config: { server, client, devMode }, host, rules, ...deps }) => {
+      const spawn = server.schedulerThreads && !devMode ? host.spawnSchedulerThread : undefined;
+      if (spawn === undefined || rules.length === 0) return new SchedulerThreads({ ...deps, spawn });
+      // Refuses invalid rules before they are compared.
+      builtInScheduler('service', { ...deps, rules });
+      const found = extensionsWithRules(rules, host.extensions ?? [], deps);
+      if ('obstacle' in found) return new SchedulerThreads({ ...deps, spawn: undefined, ruleObstacle: found.obstacle });
+      const { extensions } = found;
+      const roles = { server: true, client: client.enabled };
+      return new SchedulerThreads({
+        ...deps,
+        spawn,
+        rules: { names: rules.map(({ name }) => name), extensions, roles },
+      });
+    },
   );
   bind(Startable).toService(SchedulerThreads);
   provide(bind(LeaderPause), { leadership: Leadership, pool: WorkerPool }, (deps) => new LeaderPause(deps));
@@ -62,20 +84,16 @@ export const schedulerWorkersModule = new ContainerModule(({ bind, rebind }) => 
   );
   bind(Reloadable).toService(SchedulerReload);
   for (const { token, type } of THREADED) {
-    provide(
-      rebind(token),
-      { config: AgentConfig, threads: SchedulerThreads, clock: Clock, random: Random },
-      ({ config, threads, ...deps }) => {
-        const here = builtInScheduler(type, deps);
-        if (!config.server.schedulerThreads || config.devMode || !threads.areAvailable) return here;
-        const threaded = threads.schedulerOf(type);
-        return {
-          type,
-          // The threads only know the region's state, which does not contain a planned job.
-          process: (evaluation, planner, options) =>
-            (evaluation.annotatePlan ? here : threaded).process(evaluation, planner, options),
-        };
-      },
-    );
+    provide(rebind(token), { ...SCHEDULER_DEPS, threads: SchedulerThreads }, ({ threads, ...deps }) => {
+      const here = builtInScheduler(type, deps);
+      if (!threads.areAvailable) return here;
+      const threaded = threads.schedulerOf(type);
+      return {
+        type,
+        // The threads only know the region's state, which does not contain a planned job.
+        process: (evaluation, planner, options) =>
+          (evaluation.annotatePlan || !threads.areAvailable ? here : threaded).process(evaluation, planner, options),
+      };
+    });
   }
 });

@@ -1,19 +1,24 @@
 import type { Evaluation, PlanResult } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Random } from '@steppe/runtime';
-import type { DraftPlan, Planner, PlanOutcome, SchedulerContribution } from '@steppe/scheduler';
+import type { DraftPlan, Planner, PlanOutcome, SchedulerContribution, SchedulerDeps } from '@steppe/scheduler';
 import { BUILT_IN_SCHEDULERS, builtInScheduler } from '@steppe/scheduler';
 import type { ImagePiece, StateSnapshot } from '@steppe/state';
 import { imageOf, Projection } from '@steppe/state';
 import { SchedulingStateView } from '../scheduling-state-view.js';
+import type { loadThreadRules } from './load-thread-rules.js';
 import { SCHEDULING_TABLES } from './scheduling-tables.js';
-import type { FromThread, PlannerCall, ToThread } from './thread-messages.js';
+import { threadLogger } from './thread-logger.js';
+import type { FromThread, PlannerCall, ThreadRules, ToThread } from './thread-messages.js';
 
 export interface SchedulerThreadDeps {
   readonly clock: Clock;
   readonly random: Random;
+  readonly loadRules: typeof loadThreadRules;
   readonly post: (message: FromThread) => void;
 }
+
+type Schedulers = ReadonlyMap<string, SchedulerContribution>;
 
 interface IndexWaiter {
   readonly index: number;
@@ -31,10 +36,11 @@ interface Call {
  */
 export class SchedulerThread {
   readonly #deps: SchedulerThreadDeps;
-  readonly #schedulers: ReadonlyMap<string, SchedulerContribution>;
   readonly #projection: Projection;
   readonly #waiters = new Set<IndexWaiter>();
   readonly #calls = new Map<number, Call>();
+  /** `undefined` if the rules could not be loaded. */
+  #schedulers: Promise<Schedulers | undefined>;
   /** Pieces of a state that is being received. */
   #pieces: ImagePiece[] = [];
   #lastCall = 0;
@@ -44,12 +50,14 @@ export class SchedulerThread {
     this.#deps = deps;
     const wake = (): void => this.#wake();
     this.#projection = new Projection(SCHEDULING_TABLES, { didCommit: wake, didReset: wake });
-    const schedulers = BUILT_IN_SCHEDULERS.map((type) => builtInScheduler(type, deps));
-    this.#schedulers = new Map(schedulers.map((scheduler) => [scheduler.type, scheduler]));
+    this.#schedulers = Promise.resolve(schedulersWith(deps));
   }
 
   receive(message: ToThread): void {
     switch (message.kind) {
+      case 'rules':
+        this.#schedulers = this.#loadRules(message.rules);
+        return;
       case 'load':
         this.#pieces = [];
         return;
@@ -78,10 +86,26 @@ export class SchedulerThread {
     }
   }
 
+  async #loadRules(wanted: ThreadRules): Promise<Schedulers | undefined> {
+    const { clock, random, loadRules, post } = this.#deps;
+    const deps = { clock, random, logger: threadLogger((record) => post({ kind: 'log', record })) };
+    try {
+      const rules = await loadRules(wanted, deps);
+      const [found, expected] = [rules.map(({ name }) => name), wanted.names].map((all) => all.toSorted().join(', '));
+      if (found !== expected) throw new Error(`the thread has the rules [${found}] instead of [${expected}]`);
+      return schedulersWith({ ...deps, rules });
+    } catch (error) {
+      post({ kind: 'unusable', message: errorMessage(error) });
+      return undefined;
+    }
+  }
+
   async #process(evaluation: Evaluation, index: number): Promise<void> {
     this.#aborting = new AbortController();
     try {
-      const scheduler = this.#schedulers.get(evaluation.type);
+      const schedulers = await this.#schedulers;
+      if (schedulers === undefined) throw new Error('the thread has no placement rules');
+      const scheduler = schedulers.get(evaluation.type);
       if (scheduler === undefined) throw new Error(`no scheduler for evaluations of type ${evaluation.type}`);
       const planner = await this.#planner(index);
       await scheduler.process(evaluation, planner, { signal: this.#aborting.signal });
@@ -145,3 +169,6 @@ export class SchedulerThread {
     }
   }
 }
+
+const schedulersWith = (deps: SchedulerDeps): Schedulers =>
+  new Map(BUILT_IN_SCHEDULERS.map((type) => [type, builtInScheduler(type, deps)]));

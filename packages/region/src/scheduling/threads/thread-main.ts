@@ -9,6 +9,8 @@ if (port === null) throw new Error('this module must run in a worker thread of a
 const thread = new SchedulerThread({
   clock: new SystemClock(),
   random: new SystemRandom(),
+  // Threads without rules load neither extensions nor a container.
+  loadRules: async (...args) => (await import('./load-thread-rules.js')).loadThreadRules(...args),
   post: (message) => port.postMessage(message),
 });
 port.on('message', (message: ToThread) => thread.receive(message));

@@ -1,4 +1,7 @@
 import type { Evaluation, PlanResult } from '@steppe/domain';
+import type { ExtensionContext } from '@steppe/extension';
+import type { ExtensionSource } from '@steppe/extension/internal';
+import type { LogFields, RecordLevel } from '@steppe/runtime';
 import type { DraftPlan } from '@steppe/scheduler';
 import type { Commit, ImagePiece } from '@steppe/state';
 import type { ThreadPort } from '../../threads/spawn-thread.js';
@@ -8,8 +11,25 @@ export type PlannerCall =
   | { readonly method: 'submitPlan'; readonly plan: DraftPlan }
   | { readonly method: 'updateEval' | 'createEval' | 'reblockEval'; readonly evaluation: Evaluation };
 
-/** Messages to a scheduler thread. A complete state comes first, then every later commit in order. */
+/** Where a thread gets its placement rules. */
+export interface ThreadRules {
+  /** The rules that the server has, which the extensions must bind in the thread too. */
+  readonly names: readonly string[];
+  readonly extensions: readonly ExtensionSource[];
+  readonly roles: ExtensionContext['roles'];
+}
+
+/** A log record of a thread. */
+export interface ThreadRecord {
+  readonly level: RecordLevel;
+  readonly name: string;
+  readonly message: string;
+  readonly fields: LogFields;
+}
+
+/** Messages to a scheduler thread: the rules if there are any, a complete state, then every later commit in order. */
 export type ToThread =
+  | { readonly kind: 'rules'; readonly rules: ThreadRules }
   /** Starts a new state; pieces received before are discarded. */
   | { readonly kind: 'load' }
   | { readonly kind: 'piece'; readonly piece: ImagePiece }
@@ -25,6 +45,9 @@ export type ToThread =
 /** Messages from a scheduler thread. */
 export type FromThread =
   | { readonly kind: 'call'; readonly call: number; readonly ask: PlannerCall }
+  | { readonly kind: 'log'; readonly record: ThreadRecord }
+  /** The thread could not load its rules, and processes nothing. */
+  | { readonly kind: 'unusable'; readonly message: string }
   | { readonly kind: 'done' }
   | { readonly kind: 'failed'; readonly message: string };
 

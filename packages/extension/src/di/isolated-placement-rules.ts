@@ -1,0 +1,27 @@
+import { Clock, Logger, Random } from '@steppe/runtime/di';
+import { Container } from 'inversify';
+import type { LoadedExtension } from '../definition/index.js';
+import { PlacementRule } from '../placement/index.js';
+
+export interface IsolatedRuleDeps {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+/**
+ * Resolves the placement rules of one extension, with only the services that a scheduler thread has. The extension's
+ * other bindings are not resolved.
+ * @throws what the container throws if a rule needs more
+ */
+export function isolatedPlacementRules(
+  { modules }: Pick<LoadedExtension, 'modules'>,
+  { clock, random, logger }: IsolatedRuleDeps,
+): readonly PlacementRule[] {
+  const container = new Container({ defaultScope: 'Singleton' });
+  container.bind(Clock).toConstantValue(clock);
+  container.bind(Random).toConstantValue(random);
+  container.bind(Logger).toConstantValue(logger);
+  for (const module of modules) container.load(module);
+  return container.getAll(PlacementRule);
+}

@@ -1,0 +1,41 @@
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { eventually } from '@steppe/testing';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ExtendedCluster, WITHIN_MS } from './extended-cluster.js';
+
+const cluster = new ExtendedCluster({ examples: { 'place-by-price': 'highest_price = 8' } });
+beforeAll(() => cluster.start(), 120_000);
+afterAll(() => cluster.stop());
+
+const jobWith = (budget: number): string => `job "report" {
+  type = "batch"
+  meta { budget = "${budget}" }
+  group "main" {
+    task "main" {
+      driver = "raw_exec"
+      config { command = "true" }
+    }
+  }
+}`;
+
+test('a job is placed only within its budget, also after a restart, and its allocation shows the score', async () => {
+  const file = join(cluster.directory, 'report.hcl');
+  writeFileSync(file, jobWith(3));
+  const refusal = 'Constraint "rule price: over budget": 1 nodes excluded by filter';
+  expect((await cluster.command('job plan', file)).text).toContain(refusal);
+  expect((await cluster.command('job run', file)).text).toContain(refusal);
+
+  await cluster.restart('server');
+  // A node without a price has the highest.
+  writeFileSync(file, jobWith(8));
+  await eventually(WITHIN_MS, async () => expect((await cluster.command('job run', '-detach', file)).code).toBe(0));
+  let id = '';
+  await eventually(WITHIN_MS, async () => {
+    const allocations = await cluster.json<readonly { readonly ID: string }[]>('/v1/job/report/allocations');
+    expect(allocations).toHaveLength(1);
+    id = allocations[0]?.ID ?? '';
+  });
+  expect((await cluster.command('alloc status', '-verbose', id)).text).toMatch(/ price +final score\n.* -1 /);
+  expect(cluster.outputOf('server')).not.toContain('scheduling on the main thread');
+});
