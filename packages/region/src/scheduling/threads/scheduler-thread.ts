@@ -9,7 +9,7 @@ import { SchedulingStateView } from '../scheduling-state-view.js';
 import type { loadThreadRules } from './load-thread-rules.js';
 import { SCHEDULING_TABLES } from './scheduling-tables.js';
 import { threadLogger } from './thread-logger.js';
-import type { FromThread, PlannerCall, ThreadRules, ToThread } from './thread-messages.js';
+import type { FromThread, PlannerCall, ThreadRecord, ThreadRules, ToThread } from './thread-messages.js';
 
 export interface SchedulerThreadDeps {
   readonly clock: Clock;
@@ -17,6 +17,9 @@ export interface SchedulerThreadDeps {
   readonly loadRules: typeof loadThreadRules;
   readonly post: (message: FromThread) => void;
 }
+
+/** Log records that wait for the next message. Beyond that, only errors are kept. */
+const MAX_RECORDS = 1_000;
 
 type Schedulers = ReadonlyMap<string, SchedulerContribution>;
 
@@ -39,8 +42,9 @@ export class SchedulerThread {
   readonly #projection: Projection;
   readonly #waiters = new Set<IndexWaiter>();
   readonly #calls = new Map<number, Call>();
-  /** `undefined` if the rules could not be loaded. */
-  #schedulers: Promise<Schedulers | undefined>;
+  readonly #records: ThreadRecord[] = [];
+  /** A string says why the rules could not be loaded. */
+  #schedulers: Promise<Schedulers | string>;
   /** Pieces of a state that is being received. */
   #pieces: ImagePiece[] = [];
   #lastCall = 0;
@@ -86,32 +90,42 @@ export class SchedulerThread {
     }
   }
 
-  async #loadRules(wanted: ThreadRules): Promise<Schedulers | undefined> {
-    const { clock, random, loadRules, post } = this.#deps;
-    const deps = { clock, random, logger: threadLogger((record) => post({ kind: 'log', record })) };
+  async #loadRules(wanted: ThreadRules): Promise<Schedulers | string> {
+    const { clock, random, loadRules } = this.#deps;
+    const deps = { clock, random, logger: threadLogger((record) => this.#log(record)) };
     try {
       const rules = await loadRules(wanted, deps);
       const [found, expected] = [rules.map(({ name }) => name), wanted.names].map((all) => all.toSorted().join(', '));
       if (found !== expected) throw new Error(`the thread has the rules [${found}] instead of [${expected}]`);
       return schedulersWith({ ...deps, rules });
     } catch (error) {
-      post({ kind: 'unusable', message: errorMessage(error) });
-      return undefined;
+      return errorMessage(error);
     }
+  }
+
+  #log(record: ThreadRecord): void {
+    if (this.#records.length < MAX_RECORDS || record.level === 'error') this.#records.push(record);
+  }
+
+  #post(message: FromThread): void {
+    this.#deps.post(this.#records.length === 0 ? message : { ...message, records: this.#records.splice(0) });
   }
 
   async #process(evaluation: Evaluation, index: number): Promise<void> {
     this.#aborting = new AbortController();
     try {
       const schedulers = await this.#schedulers;
-      if (schedulers === undefined) throw new Error('the thread has no placement rules');
+      if (typeof schedulers === 'string') {
+        this.#post({ kind: 'failed', message: schedulers, isUnusable: true });
+        return;
+      }
       const scheduler = schedulers.get(evaluation.type);
       if (scheduler === undefined) throw new Error(`no scheduler for evaluations of type ${evaluation.type}`);
       const planner = await this.#planner(index);
       await scheduler.process(evaluation, planner, { signal: this.#aborting.signal });
-      this.#deps.post({ kind: 'done' });
+      this.#post({ kind: 'done' });
     } catch (error) {
-      this.#deps.post({ kind: 'failed', message: errorMessage(error) });
+      this.#post({ kind: 'failed', message: errorMessage(error) });
     }
   }
 
@@ -141,7 +155,7 @@ export class SchedulerThread {
     const call = this.#lastCall;
     return new Promise((resolve, reject) => {
       this.#calls.set(call, { resolve, reject });
-      this.#deps.post({ kind: 'call', call, ask });
+      this.#post({ kind: 'call', call, ask });
     });
   }
 

@@ -137,21 +137,17 @@ export class SchedulerThreads implements Startable {
     const feed = new StateFeed({ send: (message) => port.post(message), clock });
     const thread: Thread = { port, feed, work: undefined, idle: undefined, watchdog: undefined };
     port.onMessage((message) => {
+      for (const record of message.records ?? []) this.#log(record);
       switch (message.kind) {
         case 'call':
           void this.#answer(thread, message.call, message.ask);
-          return;
-        case 'log':
-          this.#log(message.record);
-          return;
-        case 'unusable':
-          this.#giveUp(thread, message.message);
           return;
         case 'done':
           thread.work?.resolve();
           return;
         case 'failed':
-          thread.work?.reject(new Error(message.message));
+          if (message.isUnusable === true) this.#giveUp(thread, message.message);
+          else thread.work?.reject(new Error(message.message));
           return;
       }
     });

@@ -2,7 +2,7 @@ import type { LogFields, Logger, RecordLevel } from '@steppe/runtime';
 import { inspect, types } from 'node:util';
 import type { ThreadRecord } from './thread-messages.js';
 
-/** Sends records to the server, whose logger filters them by level. */
+/** Makes records for the server, whose logger filters them by level. */
 export function threadLogger(send: (record: ThreadRecord) => void, name = '', shared: LogFields = {}): Logger {
   const at =
     (level: RecordLevel) =>

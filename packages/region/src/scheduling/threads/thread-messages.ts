@@ -42,14 +42,13 @@ export type ToThread =
   | { readonly kind: 'refused'; readonly call: number; readonly message: string }
   | { readonly kind: 'abort'; readonly message: string };
 
-/** Messages from a scheduler thread. */
-export type FromThread =
+/** Messages from a scheduler thread. Each carries the records that were logged since the previous one. */
+export type FromThread = { readonly records?: readonly ThreadRecord[] } & (
   | { readonly kind: 'call'; readonly call: number; readonly ask: PlannerCall }
-  | { readonly kind: 'log'; readonly record: ThreadRecord }
-  /** The thread could not load its rules, and processes nothing. */
-  | { readonly kind: 'unusable'; readonly message: string }
   | { readonly kind: 'done' }
-  | { readonly kind: 'failed'; readonly message: string };
+  /** `isUnusable`: the thread could not load its rules, and processes nothing. */
+  | { readonly kind: 'failed'; readonly message: string; readonly isUnusable?: boolean }
+);
 
 /** The caller's side of a scheduler thread. */
 export type SchedulerThreadPort = ThreadPort<ToThread, FromThread>;
