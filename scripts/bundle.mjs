@@ -7,6 +7,7 @@ import { bundleConsole } from './packaging/console.mjs';
 import { directImports } from './packaging/direct-imports.mjs';
 import { writeLicenses } from './packaging/licenses.mjs';
 import { lmdbBinary } from './packaging/lmdb-binary.mjs';
+import { providedModules } from './packaging/provided-modules.mjs';
 
 const OUT = 'dist/bundle';
 rmSync(OUT, { recursive: true, force: true });
@@ -64,8 +65,9 @@ const tablesOnFirstUse = {
 /** V8 keeps the source of all loaded modules in memory. Line numbers in stack traces still lead to the place. */
 const compact = { minifyWhitespace: true, lineLimit: 120 };
 const inputs = { conditions: ['@steppe/source'], plugins: [loadedLater, lmdbBinary] };
+const provided = await providedModules({ isServer });
 const { metafile } = await build({
-  entryPoints: { main: 'src/main.ts', index: 'src/index.ts', ...PROGRAMS },
+  entryPoints: { main: 'src/main.ts', index: 'src/index.ts', ...PROGRAMS, ...provided.entryPoints },
   // The apps do not import all packages with programs themselves.
   nodePaths: ['../../packages/server-role/node_modules'],
   outdir: OUT,
@@ -81,7 +83,7 @@ const { metafile } = await build({
   metafile: true,
   ...compact,
   ...inputs,
-  plugins: [...inputs.plugins, directImports],
+  plugins: [provided.plugin, ...inputs.plugins, directImports],
   logLevel: 'warning',
   // CommonJS dependencies call `require` for Node's own modules.
   banner: {
@@ -104,7 +106,7 @@ const commonJs = await build({
   metafile: true,
   ...inputs,
 });
-const metafiles = [metafile, commonJs.metafile];
+const metafiles = [metafile, commonJs.metafile, await provided.write(OUT)];
 for (const [name, directory] of later) {
   const library = await build({
     stdin: { contents: `module.exports = require('${name}');`, resolveDir: directory },

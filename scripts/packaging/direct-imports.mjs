@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 const root = fileURLToPath(new URL('../..', import.meta.url));
 /** `import { a, b as c } from '@steppe/x'` and the same with `export`, over any number of lines. */
 const STATEMENT = /^(import|export) \{([^}]*)\} from '([^']+)';/gm;
+const EVERYTHING = /^export \* from '(\.[^']+)';/gm;
 
 /** Exports of index files: the module and the name behind each. */
 const indexes = new Map();
@@ -34,28 +35,30 @@ function withDirectImports(text) {
   });
 }
 
-/** Where a name that an index file exports is defined. */
-function behind(index, name) {
+/** Where a name that an index file exports is defined; `undefined` if the index does not list it. */
+export function behind(index, name) {
   if (!indexes.has(index)) indexes.set(index, exportsOf(index));
   const found = indexes.get(index).get(name);
   if (found === undefined) return undefined;
   const next = indexOf(found.module);
-  if (next !== undefined) return behind(next, found.name);
-  return { ...found, module: join(dirname(index), found.module.replace(/\.js$/, '.ts')) };
+  return next === undefined ? found : (behind(next, found.name) ?? { module: next, name: found.name });
 }
 
 function exportsOf(index) {
-  const statements = readFileSync(index, 'utf8').matchAll(STATEMENT);
-  return new Map(
-    [...statements]
+  const text = readFileSync(index, 'utf8');
+  const located = (module) => (module.startsWith('.') ? join(dirname(index), module.replace(/\.js$/, '.ts')) : module);
+  return new Map([
+    ...[...text.matchAll(EVERYTHING)].flatMap(([, module]) => Array.from(exportsOf(located(module)))),
+    ...[...text.matchAll(STATEMENT)]
       .filter(([, keyword]) => keyword === 'export')
-      .flatMap(([, , names, module]) => namesIn(names).map(({ name, as }) => [as, { module, name }])),
-  );
+      .flatMap(([, , names, module]) => namesIn(names).map(({ name, as }) => [as, { module: located(module), name }])),
+  ]);
 }
 
 /** Values in a list of names. Types leave no trace in a bundle. */
 function namesIn(list) {
   return list
+    .replaceAll(/\/\*[^]*?\*\//g, '')
     .split(',')
     .map((part) => part.trim())
     .filter((part) => part !== '' && !part.startsWith('type '))
