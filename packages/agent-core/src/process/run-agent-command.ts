@@ -1,12 +1,13 @@
 import type { AgentConfig, LoadedConfig } from '@steppe/config';
 import { diskFiles, loadAgentConfig, machineInterfaces, parseAgentFlags } from '@steppe/config';
 import { errorMessage } from '@steppe/domain';
-import { loadExtensions } from '@steppe/extension/internal';
+import type { LoadedExtension } from '@steppe/extension';
 import { availableParallelism } from 'node:os';
 import { stateDirs } from '../identity/create-identity.js';
 import type { Agent } from '../lifecycle/agent.js';
 import type { AgentHost } from '../lifecycle/agent-host.js';
 import { claimDirs } from './directory-claims.js';
+import { loadInProcess } from './load-in-process.js';
 import { nodeHost, nodeProcess } from './node-process.js';
 import { runAgent } from './run-agent.js';
 
@@ -14,8 +15,8 @@ import { runAgent } from './run-agent.js';
 export type AgentFactory = (config: AgentConfig, host: AgentHost) => Agent;
 
 /**
- * Implements `steppe agent …` and `steppe-worker …`: reads the configuration, composes the agent and runs it until a
- * signal ends it. Invalid flags or settings are reported in one sentence on stderr.
+ * Implements `steppe agent …` and `steppe-worker …`: reads the configuration, loads its extensions, composes the agent and
+ * runs it until a signal ends it. Invalid flags, settings or extensions are reported in one sentence on stderr.
  * @returns the exit code
  */
 export async function runAgentCommand(
@@ -43,19 +44,16 @@ export async function runAgentCommand(
     return config;
   };
   warnAbout(loaded);
-  const { extension, server, client } = loaded.config;
-  const extensions = await loadExtensions(
-    extension.map(({ name, module, config }) => ({ name, module, config: (config ?? {}) as Record<string, unknown> })),
-    { runsIn: 'agent', roles: { server: server.enabled, client: client.enabled } },
-  );
-  const host = { ...nodeHost(process, async () => warnAbout(load())), extensions };
+  let extensions: readonly LoadedExtension[];
   let release: () => void;
   try {
+    extensions = await loadInProcess(loaded.config, process);
     release = claimDirs(stateDirs(loaded.config));
   } catch (error) {
     agentProcess.writeError(`==> ${errorMessage(error)}\n`);
     return 1;
   }
+  const host = { ...nodeHost(process, async () => warnAbout(load())), extensions };
   try {
     return await runAgent(() => create(loaded.config, host), loaded.config, agentProcess);
   } finally {

@@ -2,6 +2,7 @@ import type { AgentConfig } from '@steppe/config';
 import { encodeAgentConfig } from '@steppe/config';
 import type { Member } from '@steppe/domain';
 import { encodeMember, JsonSnapshot, ZERO_MEMBER } from '@steppe/domain';
+import type { LoadedExtension } from '@steppe/extension';
 import type { HttpRouteContribution } from '@steppe/http';
 import { defineRoute, json } from '@steppe/http';
 import { collectByKey } from '@steppe/runtime';
@@ -16,9 +17,10 @@ export interface SelfRoutesDeps {
   /** Returns this server's gossip member; `undefined` without the server role. */
   readonly member: () => Member | undefined;
   readonly sections: readonly StatsSection[];
+  readonly extensions?: readonly LoadedExtension[] | undefined;
 }
 
-/** `GET /v1/agent/self`: an agent's configuration (with redacted secrets), gossip member and statistics. */
+/** `GET /v1/agent/self`: an agent's configuration (with redacted secrets), extensions, gossip member and statistics. */
 export class SelfRoutes implements HttpRouteContribution {
   readonly #deps: SelfRoutesDeps;
   readonly #sections: ReadonlyMap<string, StatsSection>;
@@ -53,8 +55,10 @@ export class SelfRoutes implements HttpRouteContribution {
 
   #read(): JsonSnapshot {
     const member = this.#deps.member();
+    const { extensions = [] } = this.#deps;
     return new JsonSnapshot({
       config: this.#config(),
+      ...(extensions.length > 0 && { extensions: extensions.map(encodeExtension) }),
       member: member === undefined ? ZERO_MEMBER : encodeMember(member),
       stats: Object.fromEntries([...this.#sections].map(([name, section]) => [name, section.read()])),
     });
@@ -71,3 +75,10 @@ export class SelfRoutes implements HttpRouteContribution {
     return snapshot;
   }
 }
+
+/** Without its settings, which may contain secrets. */
+const encodeExtension = ({ name, module, package: from }: LoadedExtension): Readonly<Record<string, string>> => ({
+  Name: name,
+  Module: module,
+  ...(from !== undefined && { Package: from.name, Version: from.version }),
+});

@@ -1,20 +1,22 @@
+import type { AgentConfig } from '@steppe/config';
 import { diskFiles, loadAgentConfig, machineInterfaces } from '@steppe/config';
 import { errorMessage } from '@steppe/domain';
+import { resolveModule } from '@steppe/extension/internal';
 import { availableParallelism } from 'node:os';
 import { defineCommand, UsageError } from '../shared/command.js';
 
 export const configValidate = defineCommand({
   flags: {},
   takes: '<file or directory>...',
-  help: 'Checks configuration files and directories as an agent does when it starts.',
+  help: 'Checks configuration files and directories as an agent does when it starts, but runs no extensions.',
   run: async ({ args, io }) => {
     if (args.length === 0) throw new UsageError('Must specify at least one config file or directory');
     try {
-      const { warnings } = loadAgentConfig(
+      const { config, warnings } = loadAgentConfig(
         { flags: { config: args }, environment: io.environment },
         { files: diskFiles, interfaces: machineInterfaces, cpuCount: availableParallelism() },
       );
-      for (const warning of warnings) io.writeError(`${warning}\n`);
+      for (const warning of [...warnings, ...missingExtensions(config)]) io.writeError(`${warning}\n`);
     } catch (error) {
       throw new Error(`Configuration is not valid: ${errorMessage(error)}`, { cause: error });
     }
@@ -22,3 +24,15 @@ export const configValidate = defineCommand({
     return 0;
   },
 });
+
+/** Only warnings, because the files may be meant for another machine. */
+function missingExtensions({ extension = [] }: AgentConfig): readonly string[] {
+  return extension.flatMap((block) => {
+    try {
+      resolveModule(block);
+      return [];
+    } catch (error) {
+      return [`WARNING: extension "${block.name}": ${errorMessage(error)}`];
+    }
+  });
+}

@@ -5,6 +5,7 @@ import { AGENT_SCHEMA } from '../schema/agent-schema.js';
 import { decodeDocument } from '../schema/decode.js';
 import type { Layer } from '../schema/layer.js';
 import type { ConfigFiles } from './config-files.js';
+import { withExtensionDirectories } from './extension-directories.js';
 
 /** A file and its settings. */
 export interface ConfigSource {
@@ -55,7 +56,7 @@ const isLeftover = (name: string): boolean => name.endsWith('~') || name.startsW
 function readFile(path: string, file: string, files: ConfigFiles, warnings: string[]): Layer {
   const warn = (problem: string): void => void warnings.push(`WARNING: Ignoring a setting of ${file}: ${problem}`);
   try {
-    return decodeDocument(parseHcl(files.readFile(file)), AGENT_SCHEMA, file, warn);
+    return withExtensionDirectories(decodeDocument(parseHcl(files.readFile(file)), AGENT_SCHEMA, file, warn), file);
   } catch (error) {
     const message = `Error loading configuration from ${path}: Error loading ${file}: ${errorMessage(error)}`;
     throw configError({ code: 'CONFIG_FILE_INVALID', path, file }, message, error);

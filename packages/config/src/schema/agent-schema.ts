@@ -457,7 +457,10 @@ export const AGENT_SCHEMA = {
     { ...OPEN, wire: 'Plugins', contents: DRIVER_SETTINGS, aliases: { 'nomad-driver-podman': 'podman' } },
   ),
   /** Steppe only: modules that the agent loads. */
-  extension: namedBlocks({ module: string(), config: free() }, { wire: false }),
+  extension: namedBlocks(
+    { module: string(), directory: string(), timeout: duration('30s'), config: free({ isPlain: true }) },
+    { wire: false, isOptional: true },
+  ),
   keyring: noEffect(
     namedBlocks(
       { active: bool(), config: free({ wire: false }) },
@@ -483,8 +486,12 @@ export const AGENT_SCHEMA = {
   reporting: noEffect(free({ shown: REPORTING })),
 };
 
+type Settings = ConfigOf<typeof AGENT_SCHEMA>;
+
 /** The complete configuration of an agent with every default filled in. */
-export type AgentConfig = ConfigOf<typeof AGENT_SCHEMA> & {
+export type AgentConfig = Omit<Settings, 'extension'> & {
+  /** The `extension` blocks, in the order in which they are loaded. */
+  readonly extension?: Settings['extension'];
   /** Set by `-dev`: both roles on loopback, without persistence. */
   readonly devMode: boolean;
   /** The files that were loaded, in order. */

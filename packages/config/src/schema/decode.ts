@@ -16,6 +16,7 @@ import { block, fieldName } from './field.js';
 import { freeForm, labelled, withKnownKeys } from './free-form.js';
 import type { Layer, NamedLayer } from './layer.js';
 import { mergeLayers } from './merge.js';
+import { mergePlain, plainForm } from './plain-form.js';
 
 /** A location in the schema: names from the outermost block inwards. */
 interface Place {
@@ -81,6 +82,7 @@ function decodeEntry(entry: HclEntry, field: Field, place: Place): unknown {
   if (value.kind === 'null') return undefined;
   if (field.kind === 'namedBlocks') return decodeNamedBlocks(labels, value, field, place);
   if (field.kind === 'free') {
+    if (field.isPlain === true) return decodePlain(labelled(labels, value), place);
     if (field.contents === undefined) return freeForm(labelled(labels, value));
     decodeEntry(entry, block(field.contents), place);
     return freeForm(withKnownKeys(value, field.contents));
@@ -90,6 +92,12 @@ function decodeEntry(entry: HclEntry, field: Field, place: Place): unknown {
   return objectsOf(value, place)
     .map((object) => decodeBlock(object, field.block, place))
     .reduce((merged, layer) => mergeLayers(merged, layer, field.block), field.implied ?? {});
+}
+
+function decodePlain(value: HclValue, place: Place): unknown {
+  // The value may be a secret, so the message does not show it.
+  if (!isBlock(value)) throw invalid(value.at, place, 'must be a block');
+  return objectsOf(value, place).map(plainForm).reduce(mergePlain, {});
 }
 
 /** Returns the objects of a block, or of a list of blocks. */

@@ -95,6 +95,8 @@ export interface FreeField extends FieldBase {
   readonly shown?: Readonly<Record<string, FreeForm>>;
   /** The schema of the setting, used only to report errors with their lines. Default: anything is accepted. */
   readonly contents?: Block;
+  /** Whether it must be a block, in which labels become keys, and whose nested blocks are merged too. */
+  readonly isPlain?: boolean;
 }
 export interface BlockField<B extends Block = Block> extends FieldBase {
   readonly kind: 'block';
@@ -110,6 +112,8 @@ export interface NamedBlocksField<B extends Block = Block> extends FieldBase {
   readonly block: B;
   /** Name of a block without one; if not empty, a block of that name always exists. */
   readonly defaultName: string;
+  /** Whether a configuration that was built in code may lack the setting. */
+  readonly isOptional?: boolean;
   /** Aliases of block names. Errors in their `config` are only warnings, because earlier releases did not read it. */
   readonly aliases?: Readonly<Record<string, string>>;
   /** What the setting `config` of a block may contain, by the block's name. Without an entry, it may contain anything. */

@@ -2,6 +2,7 @@ import { Secret } from '@steppe/domain';
 import type { Block, Field, FreeForm, NamedBlocksField, StringsField } from './field.js';
 import { defaultsOf, fieldName } from './field.js';
 import type { Layer, NamedLayer } from './layer.js';
+import { mergePlain } from './plain-form.js';
 
 /**
  * Merges a source into `base`, each setting by the rule of its kind. `base` may be a full configuration or another layer;
@@ -38,7 +39,7 @@ function mergeValue(base: unknown, value: unknown, field: Field): unknown {
     case 'stringMap':
       return { ...(base as object | undefined), ...(value as object) };
     case 'free':
-      return mergeFree(base as FreeForm | undefined, value as FreeForm);
+      return (field.isPlain === true ? mergePlain : mergeFree)(base as FreeForm | undefined, value as FreeForm);
     case 'block':
       // Limits omitted from a block that replaces an earlier one are zero, not their defaults.
       return field.merge === 'whole'

@@ -50,7 +50,6 @@ test('nomad-driver-podman configures the driver podman, without its mistakes', (
 
 test.each([
   ['client { options { "a.b" = "c" } }', 'unless an extension reads them: client.options.a.b'],
-  ['plugin "nvidia" { config { enabled = true } }', 'unless an extension reads them: plugin.nvidia'],
   ['consul { name = "second" address = "c:8500" }', 'no effect in Steppe: consul.second'],
   ['consul { auto_advertise = true }', 'no effect in Steppe: consul.auto_advertise'],
   [
@@ -67,7 +66,17 @@ test.each([
   expect(loadText(text).warnings).toEqual([expect.stringContaining(warning)]);
 });
 
+test('an unknown plugin block warns', () => {
+  expect(loadText('plugin "nvidia" { config { enabled = true } }').warnings).toEqual([
+    expect.stringContaining('unless an extension reads them: plugin.nvidia'),
+    expect.stringContaining('runs no plugin programs'),
+  ]);
+});
+
 test('flags without an effect warn, and -dev alone does not', () => {
   expect(load({ args: ['-dev'] }).warnings).toEqual([]);
-  expect(load({ args: ['-dev', '-plugin-dir=/p'] }).warnings).toEqual([expect.stringMatching(/Steppe: plugin_dir$/)]);
+  expect(load({ args: ['-dev', '-plugin-dir=/p'] }).warnings).toEqual([
+    expect.stringContaining('runs no plugin programs'),
+    expect.stringMatching(/Steppe: plugin_dir$/),
+  ]);
 });

@@ -7,6 +7,7 @@ import { artifactSettings } from '../schema/artifact-settings.js';
 import { consulSettings, consulUrl } from '../schema/consul-settings.js';
 import { unknownCipher } from './cipher-suites.js';
 import { clientKeyProblem, clientKeyWarning } from './client-key.js';
+import { extensionProblem, pluginWarnings } from './extension-blocks.js';
 import { taskOptionWarnings } from './task-option-warnings.js';
 import { unreadSettingWarnings } from './unread-settings.js';
 
@@ -49,6 +50,7 @@ const RULES: readonly Rule[] = [
       ? ['server.bootstrap_expect', 'Bootstrap requires server mode to be enabled']
       : undefined,
   clientKeyProblem,
+  extensionProblem,
   ({ server }) => encryptKey(server.encrypt.reveal()),
   ({ server }) => joinedTwice(server),
   ({ client }) => {
@@ -144,7 +146,7 @@ export function configWarnings(config: AgentConfig): readonly string[] {
   if (config.client.drainOnShutdown !== null && !config.leaveOnInterrupt && !config.leaveOnTerminate) {
     warnings.push('WARNING: client.drain_on_shutdown needs leave_on_interrupt or leave_on_terminate to take effect.');
   }
-  warnings.push(...taskOptionWarnings(config), ...unreadSettingWarnings(config));
+  warnings.push(...taskOptionWarnings(config), ...unreadSettingWarnings(config), ...pluginWarnings(config));
   const ofKeys = clientKeyWarning(config);
   return ofKeys === undefined ? warnings : [...warnings, ofKeys];
 }

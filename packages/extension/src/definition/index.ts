@@ -1,2 +1,2 @@
-export { defineExtension } from './extension.js';
+export { defineExtension } from './define-extension.js';
 export type { Extension, ExtensionContext, LoadedExtension } from './extension.js';

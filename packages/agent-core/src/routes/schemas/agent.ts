@@ -34,7 +34,10 @@ export const MEMBER = named(
 
 export const AGENT_SELF = named(
   'AgentSelf',
-  objectOf({ config: mapOf(ANYTHING), member: MEMBER, stats: mapOf(mapOf(TEXT)) }),
+  objectOf(
+    { config: mapOf(ANYTHING), member: MEMBER, stats: mapOf(mapOf(TEXT)) },
+    { extensions: listOf(objectOf({ Module: TEXT, Name: TEXT }, { Package: TEXT, Version: TEXT })) },
+  ),
 );
 
 const HEALTH_OF_ROLE = named('AgentHealth', objectOf({ message: TEXT, ok: FLAG }));

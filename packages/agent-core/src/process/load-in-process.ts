@@ -1,0 +1,45 @@
+import type { AgentConfig } from '@steppe/config';
+import { errorMessage } from '@steppe/domain';
+import type { LoadedExtension } from '@steppe/extension';
+import { extensionError } from '@steppe/extension/internal';
+import { loadForAgent } from './configured-extensions.js';
+import { Watchdog } from './watchdog.js';
+
+/** The loader's own timer comes first, unless the thread is blocked. */
+const WATCHDOG_DELAY_MS = 2_000;
+
+/**
+ * Loads the extensions of an agent that owns its process, and also fails if one of them blocks the thread or causes an
+ * uncaught error. SIGINT and SIGTERM have no listeners meanwhile, so that they end even a blocked process.
+ */
+export async function loadInProcess(config: AgentConfig, process: NodeJS.Process): Promise<readonly LoadedExtension[]> {
+  if ((config.extension ?? []).length === 0) return [];
+  const watchdog = new Watchdog();
+  let current = '';
+  let fail: (error: Error) => void;
+  const failed = new Promise<never>((_resolve, reject) => (fail = reject));
+  const onUncaught = (error: unknown): void =>
+    fail(extensionError(current, `uncaught error while it was loading: ${errorMessage(error)}`, error));
+  const onSignal = (signal: string): void => fail(new Error(`Caught signal: ${signal}`));
+  // The first process of a container does not get signals for which it has no listener.
+  const signals = process.pid === 1 ? ['SIGINT', 'SIGTERM'] : [];
+  const load = async (): Promise<readonly LoadedExtension[]> => {
+    const extensions = await loadForAgent(config, (name, timeoutMs) => {
+      current = name;
+      const { message } = extensionError(name, `blocked the process for more than ${timeoutMs / 1000}s`);
+      watchdog.arm(timeoutMs + WATCHDOG_DELAY_MS, `==> ${message}\n`);
+    });
+    // Node.js reports unhandled rejections only after the pending promises.
+    await new Promise((resolve) => setImmediate(resolve));
+    return extensions;
+  };
+  process.on('uncaughtException', onUncaught);
+  for (const signal of signals) process.on(signal, onSignal);
+  try {
+    return await Promise.race([load(), failed]);
+  } finally {
+    watchdog.stop();
+    process.off('uncaughtException', onUncaught);
+    for (const signal of signals) process.off(signal, onSignal);
+  }
+}

@@ -1,0 +1,30 @@
+import { silentLogger } from '@steppe/runtime';
+import type { ConfigSchema } from './config-schema.js';
+import { checkedConfig } from './config-schema.js';
+import type { Extension, ExtensionContext } from './extension.js';
+
+/** Tests may leave out the logger and the signal. */
+type Call = Omit<ExtensionContext, 'logger' | 'signal'> & Partial<ExtensionContext>;
+
+/**
+ * Defines the default export of an extension. With a schema in `config`, `setup` gets the schema's output, and invalid
+ * settings stop the agent's start.
+ */
+export function defineExtension<Config = Readonly<Record<string, unknown>>>({
+  config: schema,
+  setup,
+}: {
+  /** A Standard Schema, synchronous or not. */
+  readonly config?: ConfigSchema<Config>;
+  readonly setup: Extension<Config>;
+}): (context: Call) => ReturnType<Extension> {
+  if (typeof setup !== 'function') throw new TypeError('defineExtension needs an object with the function "setup"');
+  if (schema !== undefined && typeof (schema as Partial<ConfigSchema<Config>> | null)?.['~standard'] !== 'object') {
+    throw new TypeError('"config" of defineExtension must be a Standard Schema, such as one of Valibot or Zod');
+  }
+  return (call) => {
+    const context = { logger: silentLogger, signal: new AbortController().signal, ...call };
+    if (schema === undefined) return setup(context as ExtensionContext<Config>);
+    return checkedConfig(schema, call.config).then((config) => setup({ ...context, config }));
+  };
+}

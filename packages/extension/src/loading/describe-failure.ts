@@ -1,0 +1,43 @@
+import { errorMessage } from '@steppe/domain';
+import { execFile } from 'node:child_process';
+import { inspect } from 'node:util';
+
+const CHECK_TIMEOUT_MS = 10_000;
+/** Node.js prints the file and line of a syntax error, the source of that line, and carets below the place. */
+const EXCERPT = /^(?:file:\/\/)?(.+):(\d+)\n.*\n(\s*)\^?/;
+const FRAME = /^ +at (?:async )?(?:.* \()?(.+:\d+:\d+)\)?$/gm;
+/** The directory of the loader: in the stock programs, that of the whole bundle. */
+const OWN = import.meta.url.replace(/^file:\/\/|(loading\/)?[^/]*$/g, '');
+
+/** The message of what an extension has thrown, and the place in its code. */
+export function describeFailure(error: unknown): string {
+  if (typeof error === 'string') return error;
+  const { message, stack, cause } = (error ?? {}) as Partial<Error>;
+  if (typeof message !== 'string') return `threw ${inspect(error, { depth: 0 })}`;
+  const place = Array.from(String(stack).matchAll(FRAME), ([, frame = '']) => frame.replace('file://', '')).find(
+    (frame) => !frame.startsWith('node:') && !frame.startsWith(OWN),
+  );
+  // Errors such as "fetch failed" say nothing without their cause.
+  const reason = cause === undefined || message.includes(errorMessage(cause)) ? '' : `: ${errorMessage(cause)}`;
+  // A failed `require` lists all modules that led to it.
+  return `${message.replace(/\nRequire stack:[^]*/, '')}${reason}${place === undefined ? '' : ` (at ${place})`}`;
+}
+
+/** @returns `undefined` unless the error comes from compiling or linking a module */
+export async function describeSyntaxError(error: unknown, file: string): Promise<string | undefined> {
+  const { name, message, stack } = (error ?? {}) as Partial<Error>;
+  if (name !== 'SyntaxError' || typeof stack !== 'string') return undefined;
+  // A SyntaxError of running code, such as `JSON.parse`, has a frame outside of Node.js.
+  if (stack.startsWith(name) && describeFailure(error) !== message) return undefined;
+  // The error of an ES module has no position, but `node --check` prints it.
+  const [, source, line, indent = ''] = EXCERPT.exec(stack.startsWith(name) ? await checkSyntax(file) : stack) ?? [];
+  const place = source === undefined ? 'in a module that it imports' : `at ${source}:${line}:${indent.length + 1}`;
+  return `${message} (${place})`;
+}
+
+const checkSyntax = (file: string): Promise<string> =>
+  new Promise((resolve) => {
+    execFile(process.execPath, ['--check', file], { timeout: CHECK_TIMEOUT_MS, env: {} }, (_error, _out, stderr) =>
+      resolve(stderr),
+    );
+  });

@@ -1,0 +1,93 @@
+import { errorMessage } from '@steppe/domain';
+import type { Clock, Logger } from '@steppe/runtime';
+import { SystemClock } from '@steppe/runtime';
+import type { ContainerModule } from 'inversify';
+import { inspect } from 'node:util';
+import type { ExtensionContext, ExtensionSource, LoadedExtension } from '../definition/extension.js';
+import { describeFailure } from './describe-failure.js';
+import { extensionError } from './extension-error.js';
+import { checkWriters } from './file-writers.js';
+import type { LogTarget } from './forwarding-logger.js';
+import { ForwardingLogger } from './forwarding-logger.js';
+import { importExtension } from './import-extension.js';
+import { resolveModule } from './resolve-module.js';
+
+export interface LoadOptions {
+  readonly clock?: Clock;
+  /** Gives each extension its logger; by default, warnings and errors go to stderr. */
+  readonly loggerOf?: (name: string) => Logger;
+  /** Called before each extension is imported. */
+  readonly onLoading?: (name: string, timeoutMs: number) => void;
+}
+
+const DEFAULT_TIMEOUT_MS = 30_000;
+
+const STDERR: LogTarget = {
+  isEnabled: (level) => level === 'warn' || level === 'error',
+  write: (names, level, message, fields) => {
+    const pairs = Object.entries(fields).map(([key, value]) => ` ${key}=${inspect(value, { breakLength: Infinity })}`);
+    process.stderr.write(`[${level.toUpperCase()}] ${names.join('.')}: ${message}${pairs.join('')}\n`);
+  },
+};
+
+/** @throws EXTENSION_NOT_LOADED */
+export async function loadExtension(
+  source: ExtensionSource,
+  { runsIn, roles }: Pick<ExtensionContext, 'runsIn' | 'roles'>,
+  { clock = new SystemClock(), loggerOf, onLoading }: LoadOptions,
+): Promise<LoadedExtension> {
+  const { name, config, timeoutMs = DEFAULT_TIMEOUT_MS } = source;
+  const logger = loggerOf?.(name) ?? new ForwardingLogger(STDERR, ['extension', name]);
+  const failure = new AbortController();
+  onLoading?.(name, timeoutMs);
+  const load = async (): Promise<LoadedExtension> => {
+    const resolved = resolveModule(source);
+    const warning = checkWriters(resolved.module);
+    // The agent of a scheduler thread has warned already.
+    if (warning !== undefined && runsIn !== 'scheduler') logger.warn('another user can change this extension', warning);
+    const extension = await importExtension(resolved.module);
+    // A copy, because the original is compared at reloads and sent to threads.
+    const context = { name, config: structuredClone(config), runsIn, roles, logger, signal: failure.signal };
+    let returned: unknown;
+    try {
+      returned = await extension(context);
+    } catch (error) {
+      throw new Error(describeFailure(error), { cause: error });
+    }
+    return { ...source, ...resolved, modules: containerModules(returned) };
+  };
+  try {
+    return await withinTime(clock, timeoutMs, load);
+  } catch (cause) {
+    const error = extensionError(name, errorMessage(cause), cause);
+    failure.abort(error);
+    throw error;
+  }
+}
+
+/** The timer also keeps the process alive, which would otherwise end silently if a promise never settles. */
+function withinTime<T>(clock: Clock, timeoutMs: number, work: () => Promise<T>): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const timer = clock.setTimer(timeoutMs, () => reject(new Error(`did not load within ${timeoutMs / 1000}s`)));
+    void work()
+      .then(resolve, reject)
+      .finally(() => timer.cancel());
+  });
+}
+
+function containerModules(returned: unknown): readonly ContainerModule[] {
+  const values: readonly unknown[] = Array.isArray(returned) ? returned : [returned];
+  if (values.every(isContainerModule)) return values;
+  const wrong = values.find((value) => !isContainerModule(value));
+  const kind = wrong === undefined || wrong === null ? String(wrong) : `a value of type ${typeof wrong}`;
+  const place = Array.isArray(returned) ? 'a list with ' : '';
+  throw new Error(`must return a ContainerModule or a list of them, but returned ${place}${kind}`);
+}
+
+/** Not `instanceof`: a program that is not bundled shares no classes with an extension that has its own copies. */
+const isContainerModule = (value: unknown): value is ContainerModule =>
+  typeof value === 'object' &&
+  value !== null &&
+  'id' in value &&
+  typeof (value as Partial<ContainerModule>).load === 'function' &&
+  typeof value.id === 'number';
