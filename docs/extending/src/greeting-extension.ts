@@ -2,8 +2,10 @@ import { defineRoute, json } from '@steppe/agent';
 import { HttpRouteContribution } from '@steppe/agent/di';
 import { defineExtension } from '@steppe/extension';
 import { ContainerModule } from 'inversify';
+import * as v from 'valibot';
 
 export default defineExtension({
+  config: v.strictObject({ greeting: v.optional(v.string(), 'Hello') }),
   setup: ({ config }) =>
     new ContainerModule(({ bind }) => {
       const route = defineRoute({
@@ -11,7 +13,7 @@ export default defineExtension({
         methods: ['GET'],
         summary: 'Greets the caller.',
         acl: { requires: ['AgentRead'], tokenErrors: 'plain' },
-        handle: () => json({ Greeting: config['greeting'] }),
+        handle: () => json({ Greeting: config.greeting }),
       });
       bind(HttpRouteContribution).toConstantValue({ routes: [route] });
     }),

@@ -1,6 +1,5 @@
-import type { Program } from '@steppe/testing';
-import { eventually, ownLoopbackHost, removeDirectory } from '@steppe/testing';
-import { mkdtempSync, writeFileSync } from 'node:fs';
+import { eventually, ownLoopbackHost, Program, removeDirectory } from '@steppe/testing';
+import { copyFileSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { finished, steppe, steppeWorker } from '../e2e/built-agent.js';
@@ -12,6 +11,8 @@ export interface ExtendedClusterOptions {
   /** The body of each extension's `config` block, by the name of its example in docs/extending. */
   readonly examples: Readonly<Record<string, string>>;
   readonly withAcls?: boolean;
+  /** The directory of a project that has installed the programs; default those of the checkout. */
+  readonly installedIn?: string;
 }
 
 export interface RequestOptions {
@@ -36,6 +37,10 @@ export class ExtendedCluster {
 
   constructor(options: ExtendedClusterOptions) {
     this.#options = options;
+    // No `node_modules` is near these copies, so they can only import what the programs provide.
+    for (const name of Object.keys(options.examples)) {
+      copyFileSync(join(root, 'docs/extending/dist', `${name}.js`), join(this.directory, `${name}.mjs`));
+    }
   }
 
   /** Resolves when the worker's node is ready. */
@@ -100,9 +105,18 @@ export class ExtendedCluster {
   async #launch(role: Role): Promise<void> {
     const file = join(this.directory, `${role}.hcl`);
     writeFileSync(file, this.#configOf(role));
-    const program = role === 'server' ? steppe('agent', `-config=${file}`) : steppeWorker(`-config=${file}`);
+    const program = this.#run(role, `-config=${file}`);
     this.#programs.set(role, program);
     await program.waitFor('==> Steppe agent started!');
+  }
+
+  #run(role: Role, flag: string): Program {
+    const { installedIn } = this.#options;
+    if (installedIn === undefined) return role === 'server' ? steppe('agent', flag) : steppeWorker(flag);
+    const bin = join(installedIn, 'node_modules/.bin');
+    return role === 'server'
+      ? new Program(join(bin, 'steppe'), ['agent', flag])
+      : new Program(join(bin, 'steppe-worker'), [flag]);
   }
 
   async #end(role: Role): Promise<void> {
@@ -115,7 +129,7 @@ export class ExtendedCluster {
     const host = this.#hosts[role];
     const extensions = Object.entries(this.#options.examples).map(
       ([name, config]) => `extension "${name}" {
-        module = "${join(root, 'docs/extending/dist', `${name}.js`)}"
+        module = "./${name}.mjs"
         config {
           ${config}
         }

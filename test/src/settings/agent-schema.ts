@@ -41,7 +41,11 @@ function keysIn(schema: Block): readonly Omit<SchemaKey, 'path'>[] {
     const inner = 'block' in field ? field.block : field.kind === 'free' ? field.contents : undefined;
     if (inner === undefined) return [{ key: name, text: `${name} = ${valueOf(field)}` }];
     const label = field.kind === 'namedBlocks' && field.defaultName === '' ? ' "docker"' : '';
-    return keysIn(inner).map(({ key, text }) => ({ key: `${name}.${key}`, text: `${name}${label} { ${text} }` }));
+    const required = name === 'extension' ? 'module = "x" ' : '';
+    return keysIn(inner).map(({ key, text }) => ({
+      key: `${name}.${key}`,
+      text: `${name}${label} { ${required}${text} }`,
+    }));
   });
 }
 

@@ -1,0 +1,47 @@
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { readdirSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { ExtendedCluster } from '../extensions/extended-cluster.js';
+import { root } from '../workspace/workspace-dirs.js';
+import { EXAMPLE_SETTINGS } from './example-settings.js';
+import { INSTALL_TIMEOUT_MS, Project, tarballs } from './project.js';
+
+const SOURCES = join(root, 'docs/extending/src');
+const MAX_LINES = 30;
+
+const sourceOf = (name: string): string => readFileSync(join(SOURCES, `${name}.ts`), 'utf8');
+const examples = readdirSync(SOURCES)
+  .filter((file) => file.endsWith('.ts') && !file.endsWith('.test.ts'))
+  .map((file) => basename(file, '.ts'))
+  .filter((name) => /^export default /m.test(sourceOf(name)));
+
+const project = new Project();
+const cluster = new ExtendedCluster({
+  examples: Object.fromEntries(examples.map((name) => [name, EXAMPLE_SETTINGS[name] ?? ''])),
+  withAcls: true,
+  installedIn: project.folder,
+});
+
+beforeAll(async () => {
+  await project.run('npm', 'install', '--no-audit', '--no-fund', '--prefer-offline', ...tarballs('server', 'worker'));
+  await cluster.start();
+}, 2 * INSTALL_TIMEOUT_MS);
+
+afterAll(async () => {
+  await cluster.stop();
+  await project.delete();
+});
+
+test('all settings belong to an example, and no example is long', () => {
+  expect(examples).toEqual(expect.arrayContaining(Object.keys(EXAMPLE_SETTINGS)));
+  expect(examples.filter((name) => sourceOf(name).trimEnd().split('\n').length > MAX_LINES)).toEqual([]);
+});
+
+test.each(['server', 'worker'] as const)('the %s from its tarball runs every example of an extension', async (via) => {
+  const self = await cluster.json<{ readonly extensions: readonly { readonly Name: string }[] }>('/v1/agent/self', {
+    via,
+  });
+  expect(self.extensions.map(({ Name }) => Name)).toEqual(examples);
+  expect(await cluster.json('/v1/acme/hello', { via })).toEqual({ Greeting: 'Servus' });
+  expect(cluster.outputOf(via)).not.toMatch(/\[ERROR\].*extension/);
+});
