@@ -4,4 +4,5 @@
  */
 export { createServerAgent } from './create-server-agent.js';
 export type { ServerAgentOptions } from './create-server-agent.js';
+export { loadConfiguredExtensions } from '@steppe/agent';
 export { defaultAgentConfig, resolveAddresses, withSettings } from '@steppe/config';

@@ -17,6 +17,7 @@ export { BUILD, versionText } from './identity/build.js';
 export { Agent } from './lifecycle/agent.js';
 export type { AgentDeps } from './lifecycle/agent.js';
 export { AGENT_METRICS } from './metrics/agent-metrics.js';
+export { loadConfiguredExtensions } from './process/configured-extensions.js';
 export type { AgentProcess, AgentSignal } from './process/run-agent.js';
 export { runAgent } from './process/run-agent.js';
 export type { Reloadable } from './reload/reloader.js';

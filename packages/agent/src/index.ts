@@ -6,7 +6,7 @@ export { Agent } from '@steppe/agent-core';
 export type { AgentDeps } from './agent-deps.js';
 export { runAgent } from '@steppe/agent-core';
 export type { AgentProcess, AgentSignal } from '@steppe/agent-core';
-export { nodeProcess } from '@steppe/agent-core';
+export { loadConfiguredExtensions, nodeProcess } from '@steppe/agent-core';
 
 export type { AgentIdentity } from '@steppe/agent-core';
 export { memberName } from '@steppe/agent-core';

@@ -31,8 +31,16 @@ const machine = own('machine.system');
 const processes = testedIn('test/src/settings/driver-keys-processes.system.test.ts');
 const request = testedIn('packages/containers/src/settings/request-effects.integration.test.ts');
 const engine = testedIn('packages/containers/src/settings/engine-effects.integration.test.ts');
+const extensions = (file: string) => testedIn(`test/src/extensions/${file}.system.test.ts`);
 
 const OF_EVERY_AGENT: readonly SettingRow[] = [
+  extensions('loading')('extension', 'module config', 'the %s loads an extension with its settings'),
+  extensions('load-failures')('extension', 'timeout', 'an endless %s ends the start at the timeout'),
+  extensions('provided-modules')(
+    'extension',
+    'directory',
+    "files and packages get the %s's own classes, by import and by require",
+  ),
   network(
     '',
     'name region datacenter',

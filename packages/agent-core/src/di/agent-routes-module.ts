@@ -24,9 +24,9 @@ import { AgentHost, AgentIdentity, HttpRouteContribution, LocalMember, StatsSect
 export const agentRoutesModule = new ContainerModule(({ bind }) => {
   provide(
     bind(SelfRoutes),
-    { reloader: Reloader, membership: optional(LocalMember), sections: many(StatsSection) },
-    ({ reloader, membership, sections }) =>
-      new SelfRoutes({ config: () => reloader.config, member: () => membership?.local(), sections }),
+    { reloader: Reloader, membership: optional(LocalMember), sections: many(StatsSection), host: AgentHost },
+    ({ reloader, membership, sections, host: { extensions } }) =>
+      new SelfRoutes({ config: () => reloader.config, member: () => membership?.local(), sections, extensions }),
   );
   bind(HttpRouteContribution).toService(SelfRoutes);
   provide(

@@ -273,6 +273,7 @@ export interface AgentSchedulerWorkersInfo {
 
 export interface AgentSelf {
   config: Readonly<Record<string, unknown>>;
+  extensions?: readonly { Module: string; Name: string; Package?: string; Version?: string }[];
   member: AgentMember;
   stats: Readonly<Record<string, Readonly<Record<string, string>>>>;
 }

@@ -21,6 +21,7 @@ function checkBlock(values: object, schema: Block, path: string): void {
   for (const [key, field] of Object.entries(schema)) {
     const name = fieldName(key, field);
     const value: unknown = Object.getOwnPropertyDescriptor(values, name)?.value;
+    if (value === undefined && field.kind === 'namedBlocks' && field.isOptional === true) continue;
     const problem = problemOf(value, field);
     if (problem !== undefined) throw configError({ code: 'CONFIG_INVALID', key }, `${path}.${name} ${problem}`);
     if (field.kind === 'block' && isObject(value)) checkBlock(value, field.block, `${path}.${name}`);

@@ -148,6 +148,16 @@ export const AGENT_SECTIONS: readonly Section[] = [
     },
   },
   {
+    block: 'extension',
+    opening: 'One block for each [extension](../extending/extensions.md), with its name as the label.',
+    keys: {
+      module: 'Path of a JavaScript file or of a package, or the name of a package; required.',
+      directory: ['Where a relative path and a package are looked up.', "the file's directory"],
+      timeout: 'Time limit for loading the extension; at most `"1h"`.',
+      config: 'Settings of the extension. The API and the log never show them.',
+    },
+  },
+  {
     block: 'consul',
     opening:
       'Consul is used for [services](../jobs/services.md) and [templates](../jobs/templates.md) only if a file has this block, or if `-consul-address` or `CONSUL_HTTP_ADDR` is set.',
