@@ -7,3 +7,4 @@ export type { DevAgentOptions, ServerAgentOptions } from './create-server-agent.
 export { startTestAgent } from './test-agent/start-test-agent.js';
 export type { TestAgent, TestAgentOptions } from './test-agent/start-test-agent.js';
 export { defaultAgentConfig, devAgentConfig, resolveAddresses, withSettings } from '@steppe/config';
+export { loadConfiguredExtensions } from '@steppe/agent';
