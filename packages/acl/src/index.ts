@@ -84,4 +84,3 @@ export { newAclId } from './objects/acl-id.js';
 
 export { explain } from './explain/explain.js';
 export type { Explanation, NamedPolicy, RuleReference } from './explain/explanation.js';
-export { TokenReference } from './resolution/token-reference.js';

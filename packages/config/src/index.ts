@@ -8,8 +8,6 @@ export { consulSettings, consulUrl } from './schema/consul-settings.js';
 export type { ConsulSettings } from './schema/consul-settings.js';
 export { templateSettings } from './schema/template-settings.js';
 export type { TemplateSettings } from './schema/template-settings.js';
-export { drainSettings } from './schema/drain-settings.js';
-export type { DrainSettings } from './schema/drain-settings.js';
 export type { ArtifactSettings } from './schema/artifact-settings.js';
 export type { FreeForm } from './schema/field.js';
 export type { Layer } from './schema/layer.js';

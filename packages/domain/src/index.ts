@@ -55,7 +55,7 @@ export type { MemberWire } from './member/member.js';
 export type { Member, MemberStatus, ProtocolRange } from '@steppe/values/internal';
 
 export { coresText, parseCores } from './node/core-list.js';
-export { drainDeadlineMs, isDrainForced } from './node/node.js';
+export { isDrainForced } from './node/node.js';
 export type {
   HostVolume,
   DrainRecord,
@@ -82,7 +82,6 @@ export type {
   HeartbeatReply,
   IdentityQuery,
   NodeCredentials,
-  RegionStamp,
 } from './node/node-messages.js';
 
 export { parseVolumeHcl } from './volume/parse-volume-hcl.js';
@@ -169,14 +168,10 @@ export { SCALING_EVENT_WIRE } from './job/scaling-event.js';
 export type { ScalingEvent } from './job/scaling-event.js';
 export { isLaunchedOnly, PERIODIC_WIRE } from './job/launches.js';
 export { ignoredKeys } from './job/ignored-keys.js';
-export { csiWarnings, unplaceableReason, unsupportedParts } from './job/unsupported-parts.js';
-export { supportWarnings } from './job/support-warnings.js';
-export { unknownFieldWarnings } from './job/document/unknown-fields.js';
-export { jsonSyntaxProblem } from './specification/json-syntax.js';
+export { csiWarnings, unsupportedParts } from './job/unsupported-parts.js';
 export { jobStatus } from './job/job-status.js';
 export { fillJob } from './job/document/fill-job.js';
 export type { DocumentBlock, DocumentValue, JobDocument } from './job/document/job-document.js';
-export { jobSizeProblem } from './job/document/job-size.js';
 export { readJobDocument } from './job/document/read-job-document.js';
 export { canonicalJob, canonicalReadJob } from './job/canonical-job.js';
 export type { JobDefaults } from './job/canonical-job.js';
@@ -203,13 +198,7 @@ export { jobProblems } from './job/checks/job-problems.js';
 export type { JobLimits } from './job/checks/job-problems.js';
 export { changeProblem } from './job/checks/changes.js';
 export { problemText } from './job/checks/problem-text.js';
-export {
-  jobContextProblems,
-  /** @deprecated Use `jobContextProblems`. */
-  jobContextProblems as surroundingsProblems,
-} from './job/checks/job-context.js';
 export type {
-  JobContext,
   /** @deprecated Use `JobContext`. */
   JobContext as JobSurroundings,
 } from './job/checks/job-context.js';
@@ -247,8 +236,6 @@ export type {
   RescheduleEvent,
   RescheduleTracker,
 } from './allocation/allocation.js';
-export { hasStickyDisk, wasSetUp } from './allocation/handover.js';
-export type { DiskDemand, DiskExport, DiskQuery, Predecessor, PredecessorsQuery } from './allocation/handover.js';
 export { withTransition } from './allocation/desired-transition.js';
 export { isNoOp } from './plan/plan.js';
 export type { AllocationStop, Plan, PlanResult } from './plan/plan.js';
@@ -273,7 +260,7 @@ export type { SchedulerType } from './scheduling/scheduler-types.js';
 export { encodeJson, JsonSnapshot } from '@steppe/values';
 export type { JsonEncodeOptions } from '@steppe/values';
 export { encodeNodeResources } from './wire/node-resources.js';
-export { encodeNode, encodeNodeStub, NODE_STUB_VIEW, NODE_VIEW } from './wire/node.js';
+export { encodeNode, encodeNodeStub } from './wire/node.js';
 export { encodeAllocation } from './wire/allocation.js';
 export { encodeTaskStates } from './wire/task-states.js';
 export { encodeTimestamp, GO_ZERO_TIME_MS } from './wire/timestamp.js';
@@ -312,17 +299,13 @@ export type {
 export type { AclPolicy, JobAcl } from './acl/acl-policy.js';
 export type { AclRole } from './acl/acl-role.js';
 export type { AclToken, OneTimeToken, RoleLink } from './acl/acl-token.js';
-export { ACL_POLICY_WIRE, decodeAclPolicy, encodeAclPolicy, encodeAclPolicyStub } from './acl/acl-policy.js';
-export { ACL_ROLE_WIRE, decodeAclRole, encodeAclRole } from './acl/acl-role.js';
+export { decodeAclPolicy, encodeAclPolicy, encodeAclPolicyStub } from './acl/acl-policy.js';
+export { decodeAclRole, encodeAclRole } from './acl/acl-role.js';
 export {
-  ACL_TOKEN_WIRE,
   decodeAclToken,
   decodeOneTimeToken,
   encodeAclToken,
   encodeAclTokenStub,
   encodeOneTimeToken,
-  ONE_TIME_TOKEN_WIRE,
 } from './acl/acl-token.js';
 export { WireFields } from './wire/wire-fields.js';
-export { decodeStored } from './wire/stored-value.js';
-export type { StoredOptions } from './wire/stored-value.js';

@@ -4,7 +4,6 @@
  */
 export { syntaxError } from './hcl1/document.js';
 export { isJsonDocument, parseHcl1 } from './hcl1/hcl-parser.js';
-export { parseJsonDocument } from './hcl1/json-parser.js';
 export type { JsonDocumentOptions } from './hcl1/json-parser.js';
 export type { Hcl1Entry, Hcl1Object, Hcl1SyntaxDetail, Hcl1Value, Position } from './hcl1/document.js';
 

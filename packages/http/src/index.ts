@@ -2,7 +2,7 @@
  * The HTTP API of an agent: routes as data, requests, replies and errors.
  * @packageDocumentation
  */
-export { errorFactory, inMib } from './errors/error-table.js';
+export { errorFactory } from './errors/error-table.js';
 export { TableErrorMapper } from './errors/error-mapper.js';
 /** Builders of JSON schemas for the descriptions of routes. */
 export * as shapes from './openapi/json-schema.js';
@@ -46,17 +46,11 @@ export type { ExpressContribution } from './hosting/express-host.js';
 export type { RequestHandler } from './hosting/request-handler.js';
 export type { ApiDocument } from './openapi/api-document.js';
 export type { OtherContent, ParameterDescription, RouteDescription } from './openapi/route-description.js';
-export { whenReady } from './pipeline/when-ready.js';
 export type { ByteSink, Reply, ReplyHeaders, StreamWriter } from './reply/reply.js';
-export { JSON_HEADERS, JSON_TYPE, bytes, chunks, empty, json, plainText, stream } from './reply/reply.js';
-export { StreamSlots } from './reply/stream-slots.js';
-export type { StreamSlotsOptions } from './reply/stream-slots.js';
+export { bytes, chunks, empty, json, plainText, stream } from './reply/reply.js';
 export { ApiRequest } from './request/api-request.js';
-export { bodyText, decodeJsonObject, fieldsOf } from './request/body.js';
 export type { CommonParameters } from './request/common-parameters.js';
-export { flagParameter } from './request/flag-parameter.js';
 export { jsonBody } from './request/json-body.js';
-export { encodePageToken } from './request/page-token.js';
 export type { PathParameters } from './request/path-parameters.js';
 export { Query } from './request/query.js';
 export {
@@ -68,7 +62,6 @@ export {
 } from './routing/answered-by.js';
 export type { AgentName, AnsweredBy } from './routing/answered-by.js';
 export type { Destination } from './routing/destination.js';
-export { MountedRoutes } from './routing/mounted-routes.js';
 export { defineRoute } from './routing/route.js';
 export type { TargetQuery, TargetResolver } from './routing/target-resolver.js';
 export type { UpgradeHandler } from './socket/upgrade-handler.js';

@@ -16,7 +16,6 @@ export type {
 
 export type { RpcAuthentication, RpcIdentity, RpcPeerIdentity } from './handshake/peer-identity.js';
 export { checkCertificateNames } from './handshake/peer-certificate.js';
-export { deriveClientKey } from './handshake/client-key.js';
 export { nodeKeyOf } from './handshake/node-proof.js';
 export type { NodeKeys } from './handshake/node-proof.js';
 export type { RpcSecurity, RpcTls } from './handshake/security.js';

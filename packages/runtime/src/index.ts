@@ -14,10 +14,8 @@ export {
 export { Backoff } from './waiting/backoff.js';
 export type { BackoffOptions } from './waiting/backoff.js';
 export { Deferred } from './waiting/deferred.js';
-export { FairSemaphore } from './waiting/fair-semaphore.js';
 export { Gate } from './waiting/gate.js';
 export {
-  WakeableSleep,
   /** @deprecated Use `WakeableSleep`. */
   WakeableSleep as Pause,
 } from './waiting/wakeable-sleep.js';

@@ -26,7 +26,6 @@ export type {
   PlanRejectionTrackerOptions,
 } from './plan/plan-rejection-tracker.js';
 export {
-  preemptionWrites,
   /** @deprecated Use `preemptionWrites`. */
   preemptionWrites as evictionWrites,
 } from './plan/preemption-writes.js';
@@ -37,7 +36,6 @@ export type { Condition } from './feasibility/condition.js';
 export { isNodeOf, isReady } from './placement/candidate-nodes.js';
 export type { PlacementCandidate, PlacementRule } from './rules/placement-rule.js';
 export { hasOpenWindow } from './reconcile/disconnect.js';
-export { diskDemand } from './core/disk-demand.js';
 export { isReplaceable } from './reconcile/reschedule.js';
 
 export { failedDeployment } from './deployments/deployment-failure.js';
@@ -74,12 +72,7 @@ export type { RegionSchedulingDeps } from './leader/region-scheduling.js';
 export type { EvalWriter, SchedulingStore } from './leader/scheduling-store.js';
 export { WorkerRequestHandler } from './leader/worker-request-handler.js';
 export type { WorkerRequestHandlerDeps } from './leader/worker-request-handler.js';
-export {
-  EvalFeed,
-  obsoletedBy,
-  /** @deprecated Use `obsoletedBy`. */
-  obsoletedBy as pointlessAfter,
-} from './leader/eval-feed.js';
+export { EvalFeed /** @deprecated Use `obsoletedBy`. */, obsoletedBy as pointlessAfter } from './leader/eval-feed.js';
 export { SchedulingLeader } from './leader/scheduling-leader.js';
 export type { SchedulingLeaderDeps } from './leader/scheduling-leader.js';
 

@@ -22,7 +22,6 @@ export {
   ACL_ROLES,
   ACL_TOKENS,
   ONE_TIME_TOKENS,
-  UNREADABLE_POLICY,
 } from './tables/acl.js';
 export type { AclBootstrap, OneTimeTokenRow } from './tables/acl.js';
 export { ALLOCATIONS } from './tables/allocations.js';
@@ -84,8 +83,6 @@ export { StateSnapshot } from './store/state-snapshot.js';
 export type { StateReader } from './store/state-snapshot.js';
 export { EngineStateStore } from './store/state-store.js';
 export type { Indexed, StateStore, StateStoreDeps, StateStoreOptions } from './store/state-store.js';
-export type { RegionIdentity } from './tables/region-identity.js';
-export { REGION_IDENTITY, REGION_IDENTITY_KEY } from './tables/region-identity.js';
 export { inspectState, restoreState, saveState } from './snapshot/state-snapshots.js';
 export type { SnapshotOptions, SnapshotSummary } from './snapshot/snapshot-summary.js';
 export type { WaitOptions, WatchTarget } from './store/watches.js';

@@ -26,7 +26,6 @@ export { needsYamlEscapes, quoteYaml, yamlBlock } from './text/yaml-string.js';
 export { parseGoDuration, formatGoDuration, nanosecondsToMs, msToNanoseconds } from './time/go-duration.js';
 export { MONTHS, WEEKDAYS } from './time/calendar-names.js';
 export { formatRfc3339, parseRfc3339, ZERO_TIME_NS } from './time/rfc3339.js';
-export { patternSize } from './pattern/pattern-size.js';
 export { compilePattern, patternOrProblem } from './pattern/text-pattern.js';
 export type { CompiledPattern, PatternMatch, TextPattern } from './pattern/text-pattern.js';
 export { parseGoFlags } from './flags/go-flags.js';

@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { withSettings } from '@steppe/config';
 import { Secret } from '@steppe/domain';
-import { defineRpcStream, deriveClientKey, rpcStreamEndpoint } from '@steppe/rpc';
+import { defineRpcStream, rpcStreamEndpoint } from '@steppe/rpc';
+import { deriveClientKey } from '@steppe/rpc/internal';
 import { eventually } from '@steppe/testing';
 import type { TestAgent } from './test-agent.js';
 import { secretOf, startServerAgent, startWorkerAgent } from './test-agent.js';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { AnyHttpRoute } from '@steppe/agent';
 import { Secret } from '@steppe/domain';
-import { deriveClientKey } from '@steppe/rpc';
+import { deriveClientKey } from '@steppe/rpc/internal';
 import { eventually } from '@steppe/testing';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

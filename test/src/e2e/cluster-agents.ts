@@ -1,5 +1,5 @@
 import { Secret } from '@steppe/domain';
-import { deriveClientKey } from '@steppe/rpc';
+import { deriveClientKey } from '@steppe/rpc/internal';
 import type { Program } from '@steppe/testing';
 import { removeDirectory } from '@steppe/testing';
 import { mkdtempSync, writeFileSync } from 'node:fs';

@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { eventually } from '@steppe/testing';
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { ExtendedCluster } from '../extensions/extended-cluster.js';
+import { ExtendedCluster, WITHIN_MS } from '../extensions/extended-cluster.js';
 import { root } from '../workspace/workspace-dirs.js';
 import { EXAMPLE_SETTINGS } from './example-settings.js';
 import { INSTALL_TIMEOUT_MS, Project, tarballs } from './project.js';
@@ -44,4 +45,36 @@ test.each(['server', 'worker'] as const)('the %s from its tarball runs every exa
   expect(self.extensions.map(({ Name }) => Name)).toEqual(examples);
   expect(await cluster.json('/v1/acme/hello', { via })).toEqual({ Greeting: 'Servus' });
   expect(cluster.outputOf(via)).not.toMatch(/\[ERROR\].*extension/);
+});
+
+test('a job that is sent to the worker passes admission, placement and a template function', async () => {
+  const submit = (task: object) =>
+    cluster.request('/v1/jobs', {
+      method: 'PUT',
+      via: 'worker',
+      body: {
+        Job: {
+          ID: 'keys',
+          Meta: { budget: '8' },
+          Type: 'batch',
+          TaskGroups: [{ Name: 'g', Tasks: [{ Name: 't', ...task }] }],
+        },
+      },
+    });
+  const refused = await submit({ Driver: 'docker', Config: { image: 'nginx:1' } });
+  expect([refused.status, refused.text]).toEqual([400, expect.stringContaining('registry-policy')]);
+  const admitted = await submit({
+    Driver: 'raw_exec',
+    Config: { command: '/bin/sh', args: ['-c', 'test -s local/key'] },
+    Templates: [{ DestPath: 'local/key', EmbeddedTmpl: '{{ derivedKey "sessions" }}' }],
+  });
+  expect(admitted.status).toBe(200);
+  await eventually(WITHIN_MS, async () => {
+    const [{ ID = '' } = {}] = await cluster.json<readonly { readonly ID: string }[]>('/v1/job/keys/allocations');
+    expect(await cluster.json(`/v1/allocation/${ID}`)).toMatchObject({
+      ClientStatus: 'complete',
+      Job: { Meta: { policy: 'registries' } },
+      Metrics: { ScoreMetaData: [{ Scores: { price: expect.any(Number) } }] },
+    });
+  });
 });

@@ -4,13 +4,12 @@ import type {
   ExpressContribution,
   HttpErrorMapper,
   HttpRouteContribution,
-  MountedRoutes,
   ReplyHeaders,
   RequestHandler,
   TargetResolver,
   UpgradeHandler,
 } from '@steppe/http';
-import type { AclGate, TlsSettings } from '@steppe/http/internal';
+import type { AclGate, MountedRoutes, TlsSettings } from '@steppe/http/internal';
 import {
   ApiDispatcher,
   ExpressHost,

@@ -9,18 +9,7 @@ import {
   StorelessTokenResolver,
 } from '@steppe/acl';
 import type { AnyHttpRoute, ByteSink, ExpressContribution, ReplyHeaders, TargetResolver } from '@steppe/http';
-import {
-  apiError,
-  bytes,
-  decodeJsonObject,
-  defineRoute,
-  empty,
-  json,
-  SERVER_OF_REGION,
-  stream,
-  TableErrorMapper,
-} from '@steppe/http';
-import type { TlsSettings } from '@steppe/http/internal';
+import { apiError, bytes, defineRoute, empty, json, SERVER_OF_REGION, stream, TableErrorMapper } from '@steppe/http';
 import {
   AclGate,
   ApiDispatcher,
@@ -29,7 +18,9 @@ import {
   ParseErrors,
   RequestPipeline,
   RouteTable,
+  decodeJsonObject,
 } from '@steppe/http/internal';
+import type { TlsSettings } from '@steppe/http/internal';
 import type { RpcClient } from '@steppe/rpc';
 import { noMetrics, SystemClock } from '@steppe/runtime';
 import { RecordingLogger } from '@steppe/testing';

@@ -1,5 +1,5 @@
 import type { ClientRuntime } from '@steppe/client';
-import type { DrainSettings } from '@steppe/config';
+import type { DrainSettings } from '@steppe/config/internal';
 import type { DrainStatus } from '@steppe/domain';
 import { errorMessage, formatGoDuration, isSteppeError, msToNanoseconds } from '@steppe/domain';
 import type { RpcClient, RpcMethod } from '@steppe/rpc';

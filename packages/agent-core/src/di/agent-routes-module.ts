@@ -1,6 +1,6 @@
 import { AgentConfig } from '@steppe/config/di';
 import { ConsoleEntry } from '@steppe/extension';
-import { MountedRoutes } from '@steppe/http';
+import { MountedRoutes } from '@steppe/http/internal';
 import { LogExporter, LogHub } from '@steppe/log-stream/di';
 import { Profiler } from '@steppe/profiling/di';
 import { Clock, many, namedLogger, optional, provide } from '@steppe/runtime/di';

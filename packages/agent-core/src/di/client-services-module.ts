@@ -1,10 +1,10 @@
 import { TokenResolver } from '@steppe/acl/di';
 import { ClientMetrics } from '@steppe/client';
 import { ClientRuntime, TaskApi } from '@steppe/client/di';
-import { drainSettings } from '@steppe/config';
+import { drainSettings } from '@steppe/config/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { isClientTerminal } from '@steppe/domain';
-import { MountedRoutes } from '@steppe/http';
+import { MountedRoutes } from '@steppe/http/internal';
 import { RpcClient } from '@steppe/rpc/di';
 import { Clock, MetricSource, namedLogger, provide, Random } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';

@@ -1,5 +1,5 @@
 import type { AnyHttpRoute, HttpRouteContribution } from '@steppe/http';
-import { whenReady } from '@steppe/http';
+import { whenReady } from '@steppe/http/internal';
 import type { RpcContribution, RpcEndpoint } from '@steppe/rpc';
 import type { Clock, Metrics } from '@steppe/runtime';
 import type { OperationNames } from './operation-names.js';

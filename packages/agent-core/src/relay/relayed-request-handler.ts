@@ -1,4 +1,4 @@
-import { TokenReference } from '@steppe/acl';
+import { TokenReference } from '@steppe/acl/internal';
 import { Secret } from '@steppe/domain';
 import type { Reply } from '@steppe/http';
 import { apiError, Query } from '@steppe/http';

@@ -1,6 +1,7 @@
 import { formatRfc3339, isSteppeError, msToNanoseconds, nanosecondsToMs, parseGoDuration } from '@steppe/domain';
 import type { HttpRouteContribution, Reply } from '@steppe/http';
-import { AGENT_READ, AGENT_WRITE, decodeJsonObject, defineRoute, json } from '@steppe/http';
+import { AGENT_READ, AGENT_WRITE, defineRoute, json } from '@steppe/http';
+import { decodeJsonObject } from '@steppe/http/internal';
 import { AGENT } from '@steppe/http/schema';
 import type { LogHub } from '@steppe/log-stream';
 import type { Logger, LogLevel } from '@steppe/runtime';

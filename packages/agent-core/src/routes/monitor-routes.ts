@@ -1,5 +1,7 @@
-import type { AclRule, HttpRouteContribution, StreamSlotsOptions } from '@steppe/http';
-import { defineRoute, stream, StreamSlots } from '@steppe/http';
+import type { AclRule, HttpRouteContribution } from '@steppe/http';
+import type { StreamSlotsOptions } from '@steppe/http/internal';
+import { defineRoute, stream } from '@steppe/http';
+import { StreamSlots } from '@steppe/http/internal';
 import { AGENT } from '@steppe/http/schema';
 import type { LogExporter, LogHistory, LogHub } from '@steppe/log-stream';
 import { MonitorStream } from '@steppe/log-stream';

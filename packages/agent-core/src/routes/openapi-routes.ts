@@ -1,6 +1,8 @@
 import { encodeJson } from '@steppe/domain';
-import type { HttpRouteContribution, MountedRoutes } from '@steppe/http';
-import { defineRoute, JSON_HEADERS } from '@steppe/http';
+import type { HttpRouteContribution } from '@steppe/http';
+import type { MountedRoutes } from '@steppe/http/internal';
+import { defineRoute } from '@steppe/http';
+import { JSON_HEADERS } from '@steppe/http/internal';
 import { ANYTHING, mapOf } from '@steppe/http/schema';
 import { apiDocument } from '../api/api-document.js';
 

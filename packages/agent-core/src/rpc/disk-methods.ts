@@ -1,4 +1,4 @@
-import type { DiskDemand, DiskExport, DiskQuery, Predecessor, PredecessorsQuery } from '@steppe/domain';
+import type { DiskDemand, DiskExport, DiskQuery, Predecessor, PredecessorsQuery } from '@steppe/domain/internal';
 import { defineRpcMethod, defineRpcStream } from '@steppe/rpc';
 import * as v from 'valibot';
 import { nodeId } from './node-schema.js';

@@ -1,5 +1,5 @@
 import type { Job } from '@steppe/domain';
-import { FairSemaphore } from '@steppe/runtime';
+import { FairSemaphore } from '@steppe/runtime/internal';
 
 export interface DownloadOwner {
   /** `undefined` if the allocation counts as a job of its own. */

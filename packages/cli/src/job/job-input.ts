@@ -8,8 +8,8 @@ import {
   readJobDocument,
   shorten,
   splitFlag,
-  unknownFieldWarnings,
 } from '@steppe/domain';
+import { unknownFieldWarnings } from '@steppe/domain/internal';
 import type { FlagTable, FlagValues } from '@steppe/config';
 import { bcryptFunction, fileFunctions, formatDiagnostic } from '@steppe/hcl';
 import { homedir } from 'node:os';

@@ -9,9 +9,9 @@ import {
   jobProblems,
   jobWarnings,
   problemText,
-  supportWarnings,
   warningText,
 } from '@steppe/domain';
+import { supportWarnings } from '@steppe/domain/internal';
 import type { FlagTable } from '@steppe/config';
 import { CLIENT_FLAGS, defineCommand } from '../shared/command.js';
 import { clientForRegion } from './job-client.js';

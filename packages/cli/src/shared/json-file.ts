@@ -1,4 +1,4 @@
-import { jsonSyntaxProblem } from '@steppe/domain';
+import { jsonSyntaxProblem } from '@steppe/domain/internal';
 
 /** Parses a file with a JSON object. @throws an `Error` with the line and the column, and without the content, which may be secret */
 export function parseJsonFile(text: string): unknown {

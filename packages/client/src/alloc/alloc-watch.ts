@@ -1,7 +1,8 @@
 import type { AssignedAllocation } from '@steppe/domain';
 import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
-import { Backoff, sleep, WakeableSleep } from '@steppe/runtime';
+import { Backoff, sleep } from '@steppe/runtime';
+import { WakeableSleep } from '@steppe/runtime/internal';
 import type { NodeIdentity } from '../identity/node-identity.js';
 import type { RegionGuard } from '../region/region-guard.js';
 import type { AllocLink } from '../servers/alloc-link.js';

@@ -2,7 +2,6 @@ import type { Allocation, AnyWireSchema, Job } from '@steppe/domain';
 import {
   anyMap,
   decimalMap,
-  decodeStored,
   flag,
   integer,
   JOB_WIRE,
@@ -14,6 +13,7 @@ import {
   text,
   wireSchema,
 } from '@steppe/domain';
+import { decodeStored } from '@steppe/domain/internal';
 import type { AllocRecord } from './alloc-record.js';
 
 /** Version of the file format. Adding a field with a default does not change it. */

@@ -1,5 +1,6 @@
-import type { DiskDemand } from '@steppe/domain';
-import { errorMessage, hasStickyDisk } from '@steppe/domain';
+import type { DiskDemand } from '@steppe/domain/internal';
+import { errorMessage } from '@steppe/domain';
+import { hasStickyDisk } from '@steppe/domain/internal';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
 import { CoalescingRunner } from '../concurrency/coalescing-runner.js';
 import type { DiskServers } from '../servers/disk-link.js';

@@ -1,4 +1,4 @@
-import type { Predecessor } from '@steppe/domain';
+import type { Predecessor } from '@steppe/domain/internal';
 import type { TransferSummary } from '../alloc-fs/disk/unpack.js';
 import type { UntimedEvent } from '../task-events.js';
 

@@ -1,5 +1,6 @@
-import type { DiskExport, Predecessor } from '@steppe/domain';
-import { errorMessage, hasStickyDisk, wasSetUp } from '@steppe/domain';
+import type { DiskExport, Predecessor } from '@steppe/domain/internal';
+import { errorMessage } from '@steppe/domain';
+import { hasStickyDisk, wasSetUp } from '@steppe/domain/internal';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
 import { hasCode } from '../alloc-fs/directory.js';

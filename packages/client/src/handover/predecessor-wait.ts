@@ -1,5 +1,7 @@
-import type { Allocation, Predecessor } from '@steppe/domain';
-import { errorMessage, wasSetUp } from '@steppe/domain';
+import type { Allocation } from '@steppe/domain';
+import type { Predecessor } from '@steppe/domain/internal';
+import { errorMessage } from '@steppe/domain';
+import { wasSetUp } from '@steppe/domain/internal';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { Backoff, sleep } from '@steppe/runtime';
 import type { UntimedEvent } from '../task-events.js';

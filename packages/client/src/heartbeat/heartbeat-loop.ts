@@ -1,7 +1,7 @@
 import type { HeartbeatReply, NodeRegistration } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
-import { WakeableSleep } from '@steppe/runtime';
+import { WakeableSleep } from '@steppe/runtime/internal';
 import type { NodeIdentity } from '../identity/node-identity.js';
 import { CLIENT_METRICS } from '../metrics.js';
 import { checkHeartbeatReply } from '../servers/heartbeat-reply.js';

@@ -1,4 +1,4 @@
-import type { RegionStamp } from '@steppe/domain';
+import type { RegionStamp } from '@steppe/domain/internal';
 import type { RegionRecord } from './region-record.js';
 
 /** How the state of the servers relates to the one that a node has followed. */

@@ -1,4 +1,5 @@
-import type { Allocation, AllocationIndexes, HeartbeatReply, RegionStamp } from '@steppe/domain';
+import type { Allocation, AllocationIndexes, HeartbeatReply } from '@steppe/domain';
+import type { RegionStamp } from '@steppe/domain/internal';
 import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import { once } from 'node:events';

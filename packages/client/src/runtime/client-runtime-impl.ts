@@ -1,4 +1,5 @@
-import type { CheckResult, DiskExport, Secret } from '@steppe/domain';
+import type { CheckResult, Secret } from '@steppe/domain';
+import type { DiskExport } from '@steppe/domain/internal';
 import { formatGoDuration, msToNanoseconds } from '@steppe/domain';
 import type { Phase, Startable } from '@steppe/runtime';
 import type { TaskRestart, TaskSignal } from '../alloc/alloc-runner.js';

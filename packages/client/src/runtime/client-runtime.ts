@@ -1,11 +1,5 @@
-import type {
-  CheckResult,
-  DiskExport,
-  NodeRegistration,
-  NodeStatus,
-  SchedulingEligibility,
-  Secret,
-} from '@steppe/domain';
+import type { CheckResult, NodeRegistration, NodeStatus, SchedulingEligibility, Secret } from '@steppe/domain';
+import type { DiskExport } from '@steppe/domain/internal';
 import type { TaskRestart, TaskSignal } from '../alloc/alloc-runner.js';
 import type { AllocationState } from '../alloc/allocations.js';
 import type { AllocationUsage } from '../alloc/allocation-usage.js';

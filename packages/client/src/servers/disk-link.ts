@@ -1,4 +1,5 @@
-import type { DiskDemand, DiskQuery, NodeCredentials, Predecessor, PredecessorsQuery } from '@steppe/domain';
+import type { NodeCredentials } from '@steppe/domain';
+import type { DiskDemand, DiskQuery, Predecessor, PredecessorsQuery } from '@steppe/domain/internal';
 import { isSteppeError } from '@steppe/domain';
 import { clientError } from '../errors.js';
 import { isUnsent } from './server-failure.js';

@@ -1,4 +1,5 @@
-import type { HeartbeatReply, RegionStamp } from '@steppe/domain';
+import type { HeartbeatReply } from '@steppe/domain';
+import type { RegionStamp } from '@steppe/domain/internal';
 import { parseServerAddress } from './server-address.js';
 import { clientError } from '../errors.js';
 

@@ -1,4 +1,4 @@
-import { FairSemaphore } from '@steppe/runtime';
+import { FairSemaphore } from '@steppe/runtime/internal';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { TaskEnvironmentInput } from '../interpolation/task-environment.js';
 

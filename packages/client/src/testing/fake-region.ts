@@ -5,9 +5,9 @@ import type {
   AssignedAllocation,
   HeartbeatReply,
   NodeStatus,
-  RegionStamp,
   SignedIdentity,
 } from '@steppe/domain';
+import type { RegionStamp } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
 import type { AllocLink } from '../servers/alloc-link.js';

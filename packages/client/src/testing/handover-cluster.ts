@@ -1,5 +1,7 @@
-import type { Allocation, DiskDemand, EphemeralDisk, Predecessor, TaskGroup, TaskState } from '@steppe/domain';
-import { TASK_STATE_WIRE, wasSetUp } from '@steppe/domain';
+import type { Allocation, EphemeralDisk, TaskGroup, TaskState } from '@steppe/domain';
+import type { DiskDemand, Predecessor } from '@steppe/domain/internal';
+import { TASK_STATE_WIRE } from '@steppe/domain';
+import { wasSetUp } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
 import { Deferred, silentLogger } from '@steppe/runtime';
 import { readFileSync, writeFileSync } from 'node:fs';

@@ -1,5 +1,6 @@
 import type { AnyWireSchema, StoredVolume } from '@steppe/domain';
-import { decodeStored, DYNAMIC_VOLUME_WIRE, errorMessage, text, wireSchema } from '@steppe/domain';
+import { DYNAMIC_VOLUME_WIRE, errorMessage, text, wireSchema } from '@steppe/domain';
+import { decodeStored } from '@steppe/domain/internal';
 
 const VOLUME: AnyWireSchema = wireSchema({ ...DYNAMIC_VOLUME_WIRE.fields, step: text(''), problem: text('') });
 const REQUIRED = ['id', 'name', 'pluginId', 'hostPath'] as const;

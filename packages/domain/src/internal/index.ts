@@ -3,3 +3,23 @@
  * @packageDocumentation
  */
 export { deliveryProblems, MAX_MESSAGE_BYTES, scalingProblem, sentSize } from '../job/checks/registration.js';
+export { drainDeadlineMs } from '../node/node.js';
+export type { RegionStamp } from '../node/node-messages.js';
+export { unplaceableReason } from '../job/unsupported-parts.js';
+export { supportWarnings } from '../job/support-warnings.js';
+export { unknownFieldWarnings } from '../job/document/unknown-fields.js';
+export { jsonSyntaxProblem } from '../specification/json-syntax.js';
+export { jobSizeProblem } from '../job/document/job-size.js';
+export {
+  jobContextProblems /** @deprecated Use `jobContextProblems`. */,
+  jobContextProblems as surroundingsProblems,
+} from '../job/checks/job-context.js';
+export type { JobContext } from '../job/checks/job-context.js';
+export { hasStickyDisk, wasSetUp } from '../allocation/handover.js';
+export type { DiskDemand, DiskExport, DiskQuery, Predecessor, PredecessorsQuery } from '../allocation/handover.js';
+export { NODE_STUB_VIEW, NODE_VIEW } from '../wire/node.js';
+export { ACL_POLICY_WIRE } from '../acl/acl-policy.js';
+export { ACL_ROLE_WIRE } from '../acl/acl-role.js';
+export { ACL_TOKEN_WIRE, ONE_TIME_TOKEN_WIRE } from '../acl/acl-token.js';
+export { decodeStored } from '../wire/stored-value.js';
+export type { StoredOptions } from '../wire/stored-value.js';

@@ -1,5 +1,5 @@
 import type { Hcl1SyntaxDetail } from '@steppe/hcl';
-import { parseJsonDocument } from '@steppe/hcl';
+import { parseJsonDocument } from '@steppe/hcl/internal';
 import type { SteppeError } from '@steppe/values';
 import { isSteppeError } from '@steppe/values';
 

@@ -1,5 +1,6 @@
 import type { Clock, Logger, Metrics, Random } from '@steppe/runtime';
-import { Deferred, WakeableSleep } from '@steppe/runtime';
+import { Deferred } from '@steppe/runtime';
+import { WakeableSleep } from '@steppe/runtime/internal';
 import type { EngineFault, EtcdMemberStatus } from '@steppe/state';
 import { EtcdMembership } from '@steppe/state';
 import { errorMessage } from '@steppe/values';

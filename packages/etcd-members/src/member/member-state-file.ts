@@ -1,16 +1,6 @@
 import type { AnyWireSchema } from '@steppe/domain';
-import {
-  decodeStored,
-  errorMessage,
-  flag,
-  integer,
-  object,
-  optional,
-  text,
-  textList,
-  textMap,
-  wireSchema,
-} from '@steppe/domain';
+import { errorMessage, flag, integer, object, optional, text, textList, textMap, wireSchema } from '@steppe/domain';
+import { decodeStored } from '@steppe/domain/internal';
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { VersionRecord } from '../versions/upgrade-rules.js';

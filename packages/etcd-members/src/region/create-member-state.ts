@@ -1,4 +1,4 @@
-import { WakeableSleep } from '@steppe/runtime';
+import { WakeableSleep } from '@steppe/runtime/internal';
 import type {
   EtcdStateOptions,
   ServerState,

@@ -1,5 +1,6 @@
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
-import { sleep, WakeableSleep } from '@steppe/runtime';
+import { sleep } from '@steppe/runtime';
+import { WakeableSleep } from '@steppe/runtime/internal';
 import type { EtcdMember, EtcdMemberStatus, StoragePeer, StoragePeers } from '@steppe/state';
 import { EtcdMembership, storagePeerNeeded } from '@steppe/state';
 import { errorMessage } from '@steppe/values';

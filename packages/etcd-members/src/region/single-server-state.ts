@@ -1,5 +1,5 @@
 import type { Clock, Logger } from '@steppe/runtime';
-import { WakeableSleep } from '@steppe/runtime';
+import { WakeableSleep } from '@steppe/runtime/internal';
 import type { EngineSink, ServerState, StateImage } from '@steppe/state';
 import { LmdbEngine } from '@steppe/state';
 import { existsSync, renameSync, rmSync } from 'node:fs';

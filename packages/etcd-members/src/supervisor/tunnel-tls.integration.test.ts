@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { Secret } from '@steppe/domain';
-import { deriveClientKey } from '@steppe/rpc';
+import { deriveClientKey } from '@steppe/rpc/internal';
 import { SystemClock } from '@steppe/runtime';
 import type { AddressInfo } from 'node:net';
 import { createServer } from 'node:net';

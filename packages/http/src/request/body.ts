@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http';
-import { decodeText, errorMessage, jsonSyntaxProblem } from '@steppe/domain';
+import { decodeText, errorMessage } from '@steppe/domain';
+import { jsonSyntaxProblem } from '@steppe/domain/internal';
 import { apiError } from '../errors/api-error.js';
 import { preParsedBody } from './pre-parsed-body.js';
 

@@ -1,5 +1,6 @@
 import type { Clock, LogLevel } from '@steppe/runtime';
-import { WakeableSleep, TimeSlicer } from '@steppe/runtime';
+import { TimeSlicer } from '@steppe/runtime';
+import { WakeableSleep } from '@steppe/runtime/internal';
 import { FormattedRecord } from '../hub/formatted-record.js';
 import type { LogHub } from '../hub/log-hub.js';
 import type { LineStyle } from '../hub/published-record.js';

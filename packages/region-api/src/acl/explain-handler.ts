@@ -2,9 +2,10 @@ import type { AclCheck, AclResource, Explanation, NamedPolicy, RuleReference } f
 import { explain, parseCheck } from '@steppe/acl';
 import type { AclToken } from '@steppe/domain';
 import { portableRules } from '@steppe/acl/internal';
-import type { ApiRequest, MountedRoutes, Reply, Requirement } from '@steppe/http';
-import { decodeJsonObject, json, Query, requirementOf } from '@steppe/http';
-import { checkArguments } from '@steppe/http/internal';
+import type { ApiRequest, Reply, Requirement } from '@steppe/http';
+import type { MountedRoutes } from '@steppe/http/internal';
+import { json, Query, requirementOf } from '@steppe/http';
+import { checkArguments, decodeJsonObject } from '@steppe/http/internal';
 import { roleByName } from '@steppe/region';
 import type { StateReader, StateStore } from '@steppe/state';
 import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS } from '@steppe/state';

@@ -1,7 +1,9 @@
 import type { AclResource } from '@steppe/acl';
 import { encodeAclToken, Secret } from '@steppe/domain';
-import type { ApiRequest, MountedRoutes, Reply } from '@steppe/http';
-import { decodeJsonObject, json } from '@steppe/http';
+import type { ApiRequest, Reply } from '@steppe/http';
+import type { MountedRoutes } from '@steppe/http/internal';
+import { json } from '@steppe/http';
+import { decodeJsonObject } from '@steppe/http/internal';
 import type { AclBootstrap, AclPolicies, AclRoles, AclTokens, OneTimeTokens, StateReads } from '@steppe/region';
 import type { StateStore } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';

@@ -1,4 +1,4 @@
-import { ACL_POLICY_WIRE, ACL_ROLE_WIRE, ACL_TOKEN_WIRE, ONE_TIME_TOKEN_WIRE } from '@steppe/domain';
+import { ACL_POLICY_WIRE, ACL_ROLE_WIRE, ACL_TOKEN_WIRE, ONE_TIME_TOKEN_WIRE } from '@steppe/domain/internal';
 import type { JsonSchema, ObjectSchema, Shape } from '@steppe/http/schema';
 import {
   ANYTHING,

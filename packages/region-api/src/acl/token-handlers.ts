@@ -9,7 +9,8 @@ import {
   secretDigest,
 } from '@steppe/domain';
 import type { ApiRequest, ChoosingHandler, Reply, RouteHandlers } from '@steppe/http';
-import { apiError, decodeJsonObject, empty, json, jsonBody } from '@steppe/http';
+import { apiError, empty, json, jsonBody } from '@steppe/http';
+import { decodeJsonObject } from '@steppe/http/internal';
 import type { AclTokens, OneTimeTokens, StateReads } from '@steppe/region';
 import { withRoleNames } from '@steppe/region';
 import type { StateStore } from '@steppe/state';

@@ -1,4 +1,5 @@
-import { checkedByHandler, defineContract, flagParameter, inNamespace, LEADER_OF_REGION } from '@steppe/http';
+import { checkedByHandler, defineContract, inNamespace, LEADER_OF_REGION } from '@steppe/http';
+import { flagParameter } from '@steppe/http/internal';
 import { FLAG, listOf, NAMESPACE } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { ALLOCATION_ERRORS } from './errors.js';

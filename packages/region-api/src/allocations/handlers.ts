@@ -1,6 +1,7 @@
 import type { Allocation } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
-import { anyOf, flagParameter, json } from '@steppe/http';
+import { anyOf, json } from '@steppe/http';
+import { flagParameter } from '@steppe/http/internal';
 import type { AllocationStops, StateReads } from '@steppe/region';
 import { regionError } from '@steppe/region';
 import type { StateStore } from '@steppe/state';

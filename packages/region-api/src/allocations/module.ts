@@ -1,4 +1,5 @@
-import { AllocationStops, SEARCH_CONTEXTS, StateReads } from '@steppe/region';
+import { AllocationStops, StateReads } from '@steppe/region';
+import { SEARCH_CONTEXTS } from '@steppe/region/internal';
 import { Clock, provide, Random } from '@steppe/runtime/di';
 import { StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';

@@ -1,7 +1,8 @@
 import type { Evaluation } from '@steppe/domain';
 import { EVALUATION_WIRE } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
-import { anyOf, apiError, flagParameter, json, jsonBody } from '@steppe/http';
+import { anyOf, apiError, json, jsonBody } from '@steppe/http';
+import { flagParameter } from '@steppe/http/internal';
 import type { EvaluationDeletes, StateReads } from '@steppe/region';
 import { MAX_DELETED, regionError } from '@steppe/region';
 import type { ListOptions, StateReader } from '@steppe/state';

@@ -1,4 +1,5 @@
-import { EvaluationDeletes, SEARCH_CONTEXTS, StateReads } from '@steppe/region';
+import { EvaluationDeletes, StateReads } from '@steppe/region';
+import { SEARCH_CONTEXTS } from '@steppe/region/internal';
 import { provide } from '@steppe/runtime/di';
 import { StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';

@@ -1,5 +1,6 @@
 import type { VariableKey } from '@steppe/domain';
-import type { ApiRequest, Reply, StreamSlots } from '@steppe/http';
+import type { ApiRequest, Reply } from '@steppe/http';
+import type { StreamSlots } from '@steppe/http/internal';
 import { namespaceOf, stream } from '@steppe/http';
 import type { StateEvents } from '@steppe/region';
 import { EventStream, namespacesOf } from '@steppe/region';

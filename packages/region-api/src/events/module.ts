@@ -1,6 +1,6 @@
 import { AgentConfig } from '@steppe/config/di';
 import { EventSubscriber } from '@steppe/extension';
-import { StreamSlots } from '@steppe/http';
+import { StreamSlots } from '@steppe/http/internal';
 import { StateEvents } from '@steppe/region';
 import { EVENT_CURSORS, EventSubscriptions } from '@steppe/region/internal';
 import { Clock, many, Metrics, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';

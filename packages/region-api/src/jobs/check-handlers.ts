@@ -8,7 +8,8 @@ import {
   warningText,
 } from '@steppe/domain';
 import type { ApiRequest, Reply, RouteHandlers } from '@steppe/http';
-import { anyOf, bytes, json, JSON_HEADERS, namespaceOf } from '@steppe/http';
+import { anyOf, bytes, json, namespaceOf } from '@steppe/http';
+import { JSON_HEADERS } from '@steppe/http/internal';
 import type { ExaminedJob, JobParser, JobPlan, JobPlans, JobSettings } from '@steppe/region';
 import { regionError } from '@steppe/region';
 import type { JobAdmissions } from '@steppe/region/internal';

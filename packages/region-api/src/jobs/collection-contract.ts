@@ -1,4 +1,5 @@
-import { checkedByHandler, defineContract, flagParameter, inNamespace } from '@steppe/http';
+import { checkedByHandler, defineContract, inNamespace } from '@steppe/http';
+import { flagParameter } from '@steppe/http/internal';
 import { FLAG, listOf, NAMESPACE } from '@steppe/http/schema';
 import { COMMON } from './common-contract.js';
 import { JOB_COUNT, JOB_STUB, JOB_WRITTEN, REGISTER_REQUEST } from './schemas.js';

@@ -1,6 +1,7 @@
 import { DEPLOYMENT_WIRE } from '@steppe/domain';
 import type { ApiRequest, RouteHandlers } from '@steppe/http';
-import { flagParameter, json } from '@steppe/http';
+import { json } from '@steppe/http';
+import { flagParameter } from '@steppe/http/internal';
 import type { StateReads } from '@steppe/region';
 import { deploymentsOfJob, latestDeployment, readJob } from '@steppe/region';
 import type { StateSnapshot } from '@steppe/state';

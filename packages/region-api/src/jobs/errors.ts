@@ -1,5 +1,6 @@
 import type { ErrorTable } from '@steppe/http';
-import { errorFactory, inMib } from '@steppe/http';
+import { errorFactory } from '@steppe/http';
+import { inMib } from '@steppe/http/internal';
 
 export const JOB_ERRORS = {
   JOB_TOO_LARGE: {

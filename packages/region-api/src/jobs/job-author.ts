@@ -3,7 +3,7 @@ import { allows } from '@steppe/acl';
 import type { Job } from '@steppe/domain';
 import type { ApiRequest } from '@steppe/http';
 import { apiError } from '@steppe/http';
-import type { JobAuthor } from '@steppe/region';
+import type { JobAuthor } from '@steppe/region/internal';
 import { volumeChecks } from './volume-checks.js';
 
 class MissingCapability extends Error {

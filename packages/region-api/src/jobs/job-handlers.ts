@@ -1,7 +1,8 @@
 import type { Allocation, Evaluation, Job } from '@steppe/domain';
 import { EVALUATION_WIRE, JOB_SUBMISSION_WIRE, JOB_WIRE } from '@steppe/domain';
 import type { ApiRequest, RouteHandlers } from '@steppe/http';
-import { flagParameter, json } from '@steppe/http';
+import { json } from '@steppe/http';
+import { flagParameter } from '@steppe/http/internal';
 import type { JobRegistry, StateReads } from '@steppe/region';
 import { allocationsOfJob, evaluationsOfJob, jobSummary, readJob } from '@steppe/region';
 import type { StateSnapshot } from '@steppe/state';

@@ -6,17 +6,18 @@ import {
   integer,
   JOB_SUBMISSION_WIRE,
   JOB_WIRE,
-  jobSizeProblem,
   object,
   parseGoInt,
   readJobDocument,
   text,
-  unknownFieldWarnings,
   wireSchema,
 } from '@steppe/domain';
+import { jobSizeProblem, unknownFieldWarnings } from '@steppe/domain/internal';
 import type { Query } from '@steppe/http';
-import { apiError, fieldsOf, jsonBody } from '@steppe/http';
-import type { ParseRequest, ScaleRequest } from '@steppe/region';
+import { apiError, jsonBody } from '@steppe/http';
+import { fieldsOf } from '@steppe/http/internal';
+import type { ParseRequest } from '@steppe/region';
+import type { ScaleRequest } from '@steppe/region/internal';
 import { jobError } from './errors.js';
 import { boundedJsonBody } from './large-job-body.js';
 import { EVALUATE_WIRE, PARSE_WIRE, REVERT_WIRE, SCALE_WIRE, STABLE_WIRE, TAG_WIRE } from './request-schemas.js';

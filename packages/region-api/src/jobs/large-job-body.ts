@@ -1,5 +1,6 @@
-import { apiError, bodyText, jsonBody } from '@steppe/http';
-import { FairSemaphore } from '@steppe/runtime';
+import { apiError, jsonBody } from '@steppe/http';
+import { bodyText } from '@steppe/http/internal';
+import { FairSemaphore } from '@steppe/runtime/internal';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 /** Maximum number of values. A job with all defaults written out stays below it within the size limit of a body. */

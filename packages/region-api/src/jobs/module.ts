@@ -8,10 +8,9 @@ import {
   JobRegistry,
   PeriodicJobs,
   PeriodicLauncher,
-  SEARCH_CONTEXTS,
   StateReads,
 } from '@steppe/region';
-import { JobAdmissions } from '@steppe/region/internal';
+import { JobAdmissions, SEARCH_CONTEXTS } from '@steppe/region/internal';
 import { Clock, many, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { SchedulerContribution } from '@steppe/scheduler/di';
 import { Leadership, StateStore } from '@steppe/state/di';

@@ -1,4 +1,5 @@
-import { defineContract, flagParameter, inNamespace } from '@steppe/http';
+import { defineContract, inNamespace } from '@steppe/http';
+import { flagParameter } from '@steppe/http/internal';
 import { FLAG, listOf, NAMESPACE } from '@steppe/http/schema';
 import { COMMON } from './common-contract.js';
 import { SELECTION_REQUEST } from './request-schemas.js';

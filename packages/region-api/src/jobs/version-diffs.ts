@@ -1,8 +1,8 @@
 import type { Job, JobDiff } from '@steppe/domain';
 import { goQuote, jobDiffSteps } from '@steppe/domain';
 import type { Query } from '@steppe/http';
-import { flagParameter } from '@steppe/http';
-import { normalizeStoredJob } from '@steppe/region';
+import { flagParameter } from '@steppe/http/internal';
+import { normalizeStoredJob } from '@steppe/region/internal';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { jobError } from './errors.js';
 import { versionParameter } from './job-requests.js';

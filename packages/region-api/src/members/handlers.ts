@@ -1,7 +1,8 @@
 import { encodeMember, JsonSnapshot, msToNanoseconds, Secret } from '@steppe/domain';
 import type { KeyringReply, Membership, SuspicionRecord } from '@steppe/gossip';
 import type { ApiRequest, Reply } from '@steppe/http';
-import { apiError, decodeJsonObject, empty, json, whenReady } from '@steppe/http';
+import { apiError, empty, json } from '@steppe/http';
+import { decodeJsonObject, whenReady } from '@steppe/http/internal';
 import type { Logger } from '@steppe/runtime';
 import type { HandlersOf } from '../resource.js';
 import type { ClusterView, MembersView } from '../shared/cluster-view.js';

@@ -1,5 +1,6 @@
 import { AgentIdentity } from '@steppe/agent-core/di';
-import { Namespaces, SEARCH_CONTEXTS, StateReads } from '@steppe/region';
+import { Namespaces, StateReads } from '@steppe/region';
+import { SEARCH_CONTEXTS } from '@steppe/region/internal';
 import { provide } from '@steppe/runtime/di';
 import { StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';

@@ -1,7 +1,8 @@
 import { encodeNode } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
 import { json } from '@steppe/http';
-import type { NodeAvailability, NodeChange, NodeOperations, StateReads } from '@steppe/region';
+import type { NodeAvailability, NodeChange, StateReads } from '@steppe/region';
+import type { NodeOperations } from '@steppe/region/internal';
 import { regionError } from '@steppe/region';
 import { ALLOCATIONS } from '@steppe/state';
 import { fullAllocation } from '../allocations/allocation-shapes.js';

@@ -1,4 +1,5 @@
-import { NodeAvailability, NodeDrainer, NodeOperations, SEARCH_CONTEXTS, StateReads } from '@steppe/region';
+import { NodeAvailability, NodeDrainer, StateReads } from '@steppe/region';
+import { NodeOperations, SEARCH_CONTEXTS } from '@steppe/region/internal';
 import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';

@@ -1,6 +1,6 @@
 import type { SchedulingEligibility } from '@steppe/domain';
 import { goQuote, isSteppeError, nanosecondsToMs, parseGoDuration } from '@steppe/domain';
-import { decodeJsonObject, fieldsOf } from '@steppe/http';
+import { decodeJsonObject, fieldsOf } from '@steppe/http/internal';
 import type { DrainRequest } from '@steppe/region';
 import { nodeError } from './errors.js';
 

@@ -1,4 +1,4 @@
-import { NODE_STUB_VIEW, NODE_VIEW } from '@steppe/domain';
+import { NODE_STUB_VIEW, NODE_VIEW } from '@steppe/domain/internal';
 import type { JsonSchema } from '@steppe/http/schema';
 import { FLAG, INTEGER, listOf, mapOf, named, objectOf, oneOf, orNull, TEXT } from '@steppe/http/schema';
 

@@ -1,6 +1,7 @@
 import { nanosecondsToMs, parseGoInt } from '@steppe/domain';
 import type { AclRule, Query } from '@steppe/http';
-import { ANY_SERVER, defineContract, flagParameter, LEADER_OF_REGION } from '@steppe/http';
+import { ANY_SERVER, defineContract, LEADER_OF_REGION } from '@steppe/http';
+import { flagParameter } from '@steppe/http/internal';
 import { FLAG, listOf, UNIX_TIME } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { INDEX } from '../shared/read-meta.js';

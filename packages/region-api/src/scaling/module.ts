@@ -1,4 +1,5 @@
-import { SEARCH_CONTEXTS, StateReads } from '@steppe/region';
+import { StateReads } from '@steppe/region';
+import { SEARCH_CONTEXTS } from '@steppe/region/internal';
 import { provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { SearchContext } from '../shared/tokens.js';

@@ -1,6 +1,7 @@
 import { encodeTimestamp, isSteppeError, SCHEDULER_CONFIGURATION_WIRE } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
-import { decodeJsonObject, empty, json, jsonBody } from '@steppe/http';
+import { empty, json, jsonBody } from '@steppe/http';
+import { decodeJsonObject } from '@steppe/http/internal';
 import type { ForcedGc, SchedulerSettings, StateReads } from '@steppe/region';
 import { schedulerConfiguration } from '@steppe/region';
 import type { WorkerPool } from '@steppe/scheduler';

@@ -7,7 +7,8 @@ import {
   msToNanoseconds,
 } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
-import { bytes, empty, json, JSON_HEADERS, jsonBody } from '@steppe/http';
+import { bytes, empty, json, jsonBody } from '@steppe/http';
+import { JSON_HEADERS } from '@steppe/http/internal';
 import type { AutopilotSettings, HealthWatch, RegionHealth, ServerHealth, StateReads } from '@steppe/region';
 import { autopilotSettings } from '@steppe/region';
 import { AUTOPILOT_CONFIGURATION, AUTOPILOT_CONFIGURATION_KEY } from '@steppe/state';

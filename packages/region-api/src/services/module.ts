@@ -1,4 +1,5 @@
-import { EVENT_SOURCES, StateReads } from '@steppe/region';
+import { StateReads } from '@steppe/region';
+import { EVENT_SOURCES } from '@steppe/region/internal';
 import { provide } from '@steppe/runtime/di';
 import { StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';

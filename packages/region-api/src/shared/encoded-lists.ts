@@ -1,5 +1,5 @@
 import { encodeJson } from '@steppe/domain';
-import { whenReady } from '@steppe/http';
+import { whenReady } from '@steppe/http/internal';
 import type { KeyPart } from './list-key.js';
 import { listKey } from './list-key.js';
 import { EventLoopQueue } from './event-loop-queue.js';

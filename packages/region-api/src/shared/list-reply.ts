@@ -1,5 +1,5 @@
 import type { ApiRequest, Reply } from '@steppe/http';
-import { JSON_TYPE, whenReady } from '@steppe/http';
+import { JSON_TYPE, whenReady } from '@steppe/http/internal';
 import type { StateRead } from '@steppe/region';
 import type { EncodedLists, ListIdentity, ListRows } from './encoded-lists.js';
 import { readHeaders } from './read-headers.js';

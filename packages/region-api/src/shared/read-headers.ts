@@ -1,5 +1,5 @@
 import type { ReplyHeaders } from '@steppe/http';
-import { encodePageToken } from '@steppe/http';
+import { encodePageToken } from '@steppe/http/internal';
 import type { StateRead } from './cluster-view.js';
 
 /** Headers that every read of the state returns. */

@@ -1,5 +1,6 @@
 import type { ApiRequest, Reply } from '@steppe/http';
-import { namespaceOf, whenReady } from '@steppe/http';
+import { namespaceOf } from '@steppe/http';
+import { whenReady } from '@steppe/http/internal';
 import type { StateReads } from '@steppe/region';
 import type { StateSnapshot, Table, WatchTarget } from '@steppe/state';
 import type { ListIdentity, ListRows } from './encoded-lists.js';

@@ -1,7 +1,7 @@
 import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
 import { chunks, empty, json } from '@steppe/http';
-import { discardUnreadableRow, restoreRegion, unreadableRows } from '@steppe/region';
+import { discardUnreadableRow, restoreRegion, unreadableRows } from '@steppe/region/internal';
 import type { Clock, Random } from '@steppe/runtime';
 import type { Leadership, StateStore } from '@steppe/state';
 import { saveState } from '@steppe/state';

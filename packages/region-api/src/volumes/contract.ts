@@ -1,12 +1,6 @@
 import type { RouteContract } from '@steppe/http';
-import {
-  checkedByHandler,
-  defineContract,
-  defineRoute,
-  flagParameter,
-  inNamespace,
-  LEADER_OF_REGION,
-} from '@steppe/http';
+import { checkedByHandler, defineContract, defineRoute, inNamespace, LEADER_OF_REGION } from '@steppe/http';
+import { flagParameter } from '@steppe/http/internal';
 import { FLAG, listOf, NAMESPACE, oneOf, PREFIX, TEXT } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { INDEX } from '../shared/read-meta.js';

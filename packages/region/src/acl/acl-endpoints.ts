@@ -1,7 +1,8 @@
 import type { ResolvedCaller, TokenResolver } from '@steppe/acl';
-import { policiesOfWorkload, TokenReference } from '@steppe/acl';
+import { policiesOfWorkload } from '@steppe/acl';
+import { TokenReference } from '@steppe/acl/internal';
 import { encodeAclPolicy, encodeAclRole, encodeAclToken, Secret } from '@steppe/domain';
-import { AclGetPolicies, AclGetRoles, AclWhoAmI, AclWorkload } from '@steppe/region-client';
+import { AclGetPolicies, AclGetRoles, AclWhoAmI, AclWorkload } from '@steppe/region-client/internal';
 import type { RpcContribution, RpcEndpoint } from '@steppe/rpc';
 import { rpcEndpoint } from '@steppe/rpc';
 import type { StateStore } from '@steppe/state';

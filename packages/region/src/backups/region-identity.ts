@@ -1,7 +1,9 @@
-import type { RegionStamp } from '@steppe/domain';
+import type { RegionStamp } from '@steppe/domain/internal';
 import type { Random } from '@steppe/runtime';
-import type { RegionIdentity, StateReader, StateTransaction } from '@steppe/state';
-import { ALLOCATIONS, NODES, REGION_IDENTITY, REGION_IDENTITY_KEY } from '@steppe/state';
+import type { StateReader, StateTransaction } from '@steppe/state';
+import type { RegionIdentity } from '@steppe/state/internal';
+import { ALLOCATIONS, NODES } from '@steppe/state';
+import { REGION_IDENTITY, REGION_IDENTITY_KEY } from '@steppe/state/internal';
 import { regionError } from '../errors.js';
 
 export const regionIdentity = (reader: StateReader): RegionIdentity | undefined =>

@@ -1,6 +1,8 @@
 import type { Random } from '@steppe/runtime';
-import type { RegionIdentity, StateImage, StateReader, StateStore } from '@steppe/state';
-import { NODES, REGION_IDENTITY, REGION_IDENTITY_KEY, restoreState } from '@steppe/state';
+import type { StateImage, StateReader, StateStore } from '@steppe/state';
+import type { RegionIdentity } from '@steppe/state/internal';
+import { NODES, restoreState } from '@steppe/state';
+import { REGION_IDENTITY, REGION_IDENTITY_KEY } from '@steppe/state/internal';
 import { regionIdentity } from './region-identity.js';
 
 export interface RestoreRegionDeps {

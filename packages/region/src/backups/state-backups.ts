@@ -1,6 +1,6 @@
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
-import { WakeableSleep } from '@steppe/runtime';
+import { WakeableSleep } from '@steppe/runtime/internal';
 import type { Leadership, StateStore } from '@steppe/state';
 import { saveState } from '@steppe/state';
 import { createWriteStream } from 'node:fs';

@@ -10,9 +10,8 @@ import {
   jobWarnings,
   problemText,
   sameSpecification,
-  supportWarnings,
 } from '@steppe/domain';
-import { scalingProblem } from '@steppe/domain/internal';
+import { scalingProblem, supportWarnings } from '@steppe/domain/internal';
 import type { StateReader } from '@steppe/state';
 import { regionError } from '../errors.js';
 import { readJob } from '../scheduling/job-rows.js';

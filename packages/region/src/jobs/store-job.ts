@@ -1,5 +1,6 @@
 import type { Job, Namespace } from '@steppe/domain';
-import { DEFAULT_NAMESPACE, DEFAULT_NODE_POOL, NAMESPACE_WIRE, problemText, jobContextProblems } from '@steppe/domain';
+import { DEFAULT_NAMESPACE, DEFAULT_NODE_POOL, NAMESPACE_WIRE, problemText } from '@steppe/domain';
+import { jobContextProblems } from '@steppe/domain/internal';
 import type { AdmissionRequest } from '@steppe/extension';
 import type { StateReader, StateTransaction } from '@steppe/state';
 import { NAMESPACES, SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY } from '@steppe/state';

@@ -1,7 +1,8 @@
 import type { JobKey } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
-import { TimeSlicer, WakeableSleep } from '@steppe/runtime';
+import { TimeSlicer } from '@steppe/runtime';
+import { WakeableSleep } from '@steppe/runtime/internal';
 import type { Leadership, StateStore } from '@steppe/state';
 import { PERIODIC_LAUNCHES } from '@steppe/state';
 import { backfillJobs } from './backfill-jobs.js';

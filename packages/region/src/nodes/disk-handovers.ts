@@ -1,12 +1,5 @@
-import type {
-  Allocation,
-  DiskDemand,
-  DiskExport,
-  DiskQuery,
-  NodeCredentials,
-  Predecessor,
-  PredecessorsQuery,
-} from '@steppe/domain';
+import type { Allocation, NodeCredentials } from '@steppe/domain';
+import type { DiskDemand, DiskExport, DiskQuery, Predecessor, PredecessorsQuery } from '@steppe/domain/internal';
 import { isTerminalAllocation, SteppeError } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { awaitIndex } from '@steppe/scheduler';

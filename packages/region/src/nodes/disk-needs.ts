@@ -1,5 +1,6 @@
-import type { Allocation, DiskDemand } from '@steppe/domain';
-import { diskDemand } from '@steppe/scheduler';
+import type { Allocation } from '@steppe/domain';
+import type { DiskDemand } from '@steppe/domain/internal';
+import { diskDemand } from '@steppe/scheduler/internal';
 import type { StateReader } from '@steppe/state';
 import { ALLOCATIONS } from '@steppe/state';
 import { readJob } from '../scheduling/job-rows.js';

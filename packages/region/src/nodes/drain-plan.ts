@@ -1,5 +1,6 @@
 import type { Allocation, DrainStrategy, Job, JobKey, Node, TaskGroup } from '@steppe/domain';
-import { drainDeadlineMs, isClientTerminal, isDrainForced, isTerminalAllocation } from '@steppe/domain';
+import { isClientTerminal, isDrainForced, isTerminalAllocation } from '@steppe/domain';
+import { drainDeadlineMs } from '@steppe/domain/internal';
 import type { StateReader } from '@steppe/state';
 import { ALLOCATIONS, jobKey, NODES } from '@steppe/state';
 import { allocationsOfJob, jobOfAllocation, readJob } from '../scheduling/job-rows.js';

@@ -1,5 +1,7 @@
-import type { Allocation, Predecessor } from '@steppe/domain';
-import { isTerminalAllocation, wasSetUp } from '@steppe/domain';
+import type { Allocation } from '@steppe/domain';
+import type { Predecessor } from '@steppe/domain/internal';
+import { isTerminalAllocation } from '@steppe/domain';
+import { wasSetUp } from '@steppe/domain/internal';
 import type { StateReader } from '@steppe/state';
 import { ALLOCATIONS, NODES } from '@steppe/state';
 

@@ -1,5 +1,5 @@
 import type { DrainStatus, DrainStrategy, Node, NodeCredentials } from '@steppe/domain';
-import { drainDeadlineMs } from '@steppe/domain';
+import { drainDeadlineMs } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
 import type { StateReader, StateStore } from '@steppe/state';
 import { NODES } from '@steppe/state';

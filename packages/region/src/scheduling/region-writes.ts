@@ -1,6 +1,6 @@
 import type { Allocation, Evaluation, JobKey } from '@steppe/domain';
 import { isClientTerminal } from '@steppe/domain';
-import { obsoletedBy } from '@steppe/scheduler';
+import { obsoletedBy } from '@steppe/scheduler/internal';
 import type { Indexed, PreparedRow, StateStore, StateTransaction } from '@steppe/state';
 import { ALLOCATIONS, EVALUATIONS, jobKey, prepareRow } from '@steppe/state';
 import { deleteServices } from '../services/service-writes.js';

@@ -9,9 +9,9 @@ import {
   newlyPlaced,
   planOutdated,
   planWrites,
-  preemptionWrites,
   volumeConflicts,
 } from '@steppe/scheduler';
+import { preemptionWrites } from '@steppe/scheduler/internal';
 import type { PreparedRow, StateStore } from '@steppe/state';
 import {
   ALLOCATIONS,

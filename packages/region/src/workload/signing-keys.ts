@@ -1,6 +1,6 @@
 import type { Allocation } from '@steppe/domain';
 import { errorMessage, identitiesOf, isClientTerminal, Secret } from '@steppe/domain';
-import { CLOCK_LEEWAY_MS } from '@steppe/region-client';
+import { CLOCK_LEEWAY_MS } from '@steppe/region-client/internal';
 import type { Clock, Logger, Phase, Random, Startable, Timer } from '@steppe/runtime';
 import type { Indexed, Leadership, SigningKey, StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { ALLOCATIONS, SIGNING_KEYS, VARIABLES } from '@steppe/state';

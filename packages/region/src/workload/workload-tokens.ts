@@ -2,7 +2,7 @@ import type { WorkloadIdentity, WorkloadVerifier } from '@steppe/acl';
 import { signedTokenInvalid, tokenMalformed } from '@steppe/acl';
 import type { Allocation, Job, Secret, SignedIdentity, TaskIdentity } from '@steppe/domain';
 import { API_AUDIENCE, errorMessage, identitiesOf, isClientTerminal } from '@steppe/domain';
-import { CLOCK_LEEWAY_MS } from '@steppe/region-client';
+import { CLOCK_LEEWAY_MS } from '@steppe/region-client/internal';
 import type { Clock, Random } from '@steppe/runtime';
 import type { SigningKey, StateStore } from '@steppe/state';
 import { ALLOCATIONS, SIGNING_KEYS } from '@steppe/state';

@@ -5,3 +5,5 @@
 export { httpHandler, HttpRefusal } from '../http/http-handler.js';
 export type { HttpExchange, HttpHandler, HttpHandlerOptions } from '../http/http-handler.js';
 export { Operations } from '../waiting/operations.js';
+export { FairSemaphore } from '../waiting/fair-semaphore.js';
+export { WakeableSleep } from '../waiting/wakeable-sleep.js';

@@ -1,5 +1,7 @@
-import type { Allocation, DiskDemand, Job } from '@steppe/domain';
-import { hasStickyDisk, isTerminalAllocation, wasSetUp } from '@steppe/domain';
+import type { Allocation, Job } from '@steppe/domain';
+import type { DiskDemand } from '@steppe/domain/internal';
+import { isTerminalAllocation } from '@steppe/domain';
+import { hasStickyDisk, wasSetUp } from '@steppe/domain/internal';
 import { isReplaceable } from '../reconcile/reschedule.js';
 import { hasLostReconnect, isDisplaced } from '../reconcile/replacement-history.js';
 

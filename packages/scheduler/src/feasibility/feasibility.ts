@@ -1,5 +1,5 @@
 import type { Constraint, Job, Node, TaskGroup } from '@steppe/domain';
-import { unplaceableReason } from '@steppe/domain';
+import { unplaceableReason } from '@steppe/domain/internal';
 import type { PlacementContext } from '../placement/placement-context.js';
 import { DRIVERS, HOST_NETWORKS, NETWORK, problemOf } from '../rules/built-in-rules.js';
 import { meets } from './condition.js';

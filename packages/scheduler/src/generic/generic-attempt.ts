@@ -1,5 +1,6 @@
 import type { AllocMetric, Allocation, Job, Node } from '@steppe/domain';
-import { hasStickyDisk, isServerTerminal } from '@steppe/domain';
+import { isServerTerminal } from '@steppe/domain';
+import { hasStickyDisk } from '@steppe/domain/internal';
 import type { Random } from '@steppe/runtime';
 import type { AttemptOptions } from '../evaluation/attempt.js';
 import { Attempt } from '../evaluation/attempt.js';

@@ -1,5 +1,6 @@
 import type { AllocMetric, GroupDeployment, Job, TaskGroup } from '@steppe/domain';
-import { isActiveDeployment, unplaceableReason } from '@steppe/domain';
+import { isActiveDeployment } from '@steppe/domain';
+import { unplaceableReason } from '@steppe/domain/internal';
 import type { Random } from '@steppe/runtime';
 import { cancellations, success } from '../deployments/ended-deployments.js';
 import type { GroupDeployments } from '../deployments/group-progress.js';

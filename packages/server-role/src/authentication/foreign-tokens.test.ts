@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import type { AclSource, ResolvedCaller } from '@steppe/acl';
-import { callerLabel, ServerTokenResolver, TokenReference } from '@steppe/acl';
+import { callerLabel, ServerTokenResolver } from '@steppe/acl';
+import { TokenReference } from '@steppe/acl/internal';
 import { decodeAclPolicy, Secret } from '@steppe/domain';
 import type { Authenticator } from '@steppe/extension';
 import { RecordingLogger, SimClock } from '@steppe/runtime/simulation';

@@ -1,4 +1,5 @@
-import { ANONYMOUS_TOKEN, TokenReference } from '@steppe/acl';
+import { ANONYMOUS_TOKEN } from '@steppe/acl';
+import { TokenReference } from '@steppe/acl/internal';
 import type { AclToken, Secret } from '@steppe/domain';
 import { isUuid, msToNanoseconds } from '@steppe/domain';
 import { roleByName } from '@steppe/region';

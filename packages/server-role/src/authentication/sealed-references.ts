@@ -1,4 +1,5 @@
-import { permissionDenied, TokenReference } from '@steppe/acl';
+import { permissionDenied } from '@steppe/acl';
+import { TokenReference } from '@steppe/acl/internal';
 import type { Secret } from '@steppe/domain';
 import type { SigningKey, StateReader } from '@steppe/state';
 import { SIGNING_KEYS } from '@steppe/state';

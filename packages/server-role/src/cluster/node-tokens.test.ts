@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { TokenReference } from '@steppe/acl';
+import { TokenReference } from '@steppe/acl/internal';
 import { Secret, secretDigest } from '@steppe/domain';
 import type { RpcClient } from '@steppe/rpc';
 import type { StateStore } from '@steppe/state';

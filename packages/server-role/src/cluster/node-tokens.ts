@@ -1,4 +1,4 @@
-import { TokenReference } from '@steppe/acl';
+import { TokenReference } from '@steppe/acl/internal';
 import { StatusPing } from '@steppe/agent-core/internal';
 import type { Secret } from '@steppe/domain';
 import { apiError } from '@steppe/http';

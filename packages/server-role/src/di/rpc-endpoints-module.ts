@@ -1,7 +1,8 @@
 import { AgentAddresses, AgentIdentity } from '@steppe/agent-core/di';
 import { OperationMeter } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
-import { AllocReports, DiskHandovers, NodeAllocations, NodeRegistry, NodeVolumes, SelfDrains } from '@steppe/region';
+import { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes } from '@steppe/region';
+import { DiskHandovers, SelfDrains } from '@steppe/region/internal';
 import { NodeKeys, ReverseSessions, RpcClient, RpcContribution, RpcServerOptions } from '@steppe/rpc/di';
 import { Clock, Metrics, provide } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';

@@ -4,6 +4,7 @@ import { PlacementRule } from '@steppe/extension';
 import { LeaderPause, LeaderSchedulingClient, SchedulerThreads } from '@steppe/region';
 import { ServerHost } from '@steppe/region-api/di';
 import { Clock, many, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
+import type { BuiltInScheduler } from '@steppe/scheduler';
 import { builtInScheduler, CoreScheduler } from '@steppe/scheduler';
 import {
   BatchScheduler,
@@ -17,6 +18,7 @@ import {
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { extensionsWithRules } from '../scheduling/extensions-with-rules.js';
+import { replacedSchedulersWarning } from '../scheduling/replaced-schedulers.js';
 import { SchedulerReload, schedulerSettings } from '../scheduling/scheduler-reload.js';
 
 const THREADED = [
@@ -83,17 +85,37 @@ export const schedulerWorkersModule = new ContainerModule(({ bind, rebind }) => 
     ({ host, ...deps }) => new SchedulerReload({ cpuCount: host.cpuCount }, deps),
   );
   bind(Reloadable).toService(SchedulerReload);
+  const builtIn = new Set<SchedulerContribution>();
   for (const { token, type } of THREADED) {
     provide(rebind(token), { ...SCHEDULER_DEPS, threads: SchedulerThreads }, ({ threads, ...deps }) => {
-      const here = builtInScheduler(type, deps);
-      if (!threads.areAvailable) return here;
-      const threaded = threads.schedulerOf(type);
-      return {
-        type,
-        // The threads only know the region's state, which does not contain a planned job.
-        process: (evaluation, planner, options) =>
-          (evaluation.annotatePlan || !threads.areAvailable ? here : threaded).process(evaluation, planner, options),
-      };
+      const scheduler = inThreads(builtInScheduler(type, deps), threads, type);
+      builtIn.add(scheduler);
+      return scheduler;
     });
   }
+  provide(
+    bind(Startable),
+    { ...SCHEDULER_DEPS, schedulers: many(SchedulerContribution) },
+    ({ schedulers, ...deps }) => {
+      const replaced = schedulers.filter(
+        (each) => !builtIn.has(each) && THREADED.some(({ type }) => type === each.type),
+      );
+      return replacedSchedulersWarning({ ...deps, replaced });
+    },
+  );
 });
+
+function inThreads(
+  here: SchedulerContribution,
+  threads: SchedulerThreads,
+  type: BuiltInScheduler,
+): SchedulerContribution {
+  if (!threads.areAvailable) return here;
+  const threaded = threads.schedulerOf(type);
+  return {
+    type,
+    // The threads only know the region's state, which does not contain a planned job.
+    process: (evaluation, planner, options) =>
+      (evaluation.annotatePlan || !threads.areAvailable ? here : threaded).process(evaluation, planner, options),
+  };
+}

@@ -12,7 +12,8 @@ import {
 } from '@steppe/agent-core/internal';
 import type { NodeCredentials } from '@steppe/domain';
 import { Secret } from '@steppe/domain';
-import type { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes, SelfDrains } from '@steppe/region';
+import type { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes } from '@steppe/region';
+import type { SelfDrains } from '@steppe/region/internal';
 import { awaitLeader, RPC_HOLD_MS } from '@steppe/region';
 import type { RpcCallContext, RpcClient, RpcContribution, RpcEndpoint, RpcMethod } from '@steppe/rpc';
 import { rpcEndpoint } from '@steppe/rpc';

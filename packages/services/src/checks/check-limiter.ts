@@ -1,7 +1,8 @@
 import type { AllocHookContext } from '@steppe/client';
 import type { ServiceCheck } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
-import { FairSemaphore, sleep } from '@steppe/runtime';
+import { sleep } from '@steppe/runtime';
+import { FairSemaphore } from '@steppe/runtime/internal';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 /** Slots of one job on a node. A run keeps its slot for at least `SLOT_MS`, so these also limit the rate. */

@@ -1,6 +1,7 @@
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
-import { Backoff, Deferred, WakeableSleep } from '@steppe/runtime';
+import { Backoff, Deferred } from '@steppe/runtime';
+import { WakeableSleep } from '@steppe/runtime/internal';
 import type { CheckState } from '../checks/check-state.js';
 import { CHECK_ID_PREFIX } from './consul-check-id.js';
 import type { ConsulClient } from './consul-client.js';

@@ -1,6 +1,7 @@
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Metrics, Phase, Startable } from '@steppe/runtime';
-import { Backoff, WakeableSleep } from '@steppe/runtime';
+import { Backoff } from '@steppe/runtime';
+import { WakeableSleep } from '@steppe/runtime/internal';
 import type { EtcdClient } from '../engine/etcd/etcd-client.js';
 import type { Fence } from '../engine/etcd/etcd-engine.js';
 import type { EtcdKeys, ServerRecord } from '../engine/etcd/etcd-keys.js';

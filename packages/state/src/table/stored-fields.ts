@@ -1,5 +1,6 @@
 import type { AnyWireField, AnyWireSchema, WireField } from '@steppe/domain';
-import { decodeStored, textList } from '@steppe/domain';
+import { textList } from '@steppe/domain';
+import { decodeStored } from '@steppe/domain/internal';
 import type { RowCodec } from './table.js';
 
 /**

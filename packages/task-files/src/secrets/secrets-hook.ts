@@ -1,6 +1,6 @@
 import type { AllocationHook, AllocHookContext, AttachedHook } from '@steppe/client';
 import { HOOK_ORDER } from '@steppe/client';
-import { FairSemaphore } from '@steppe/runtime';
+import { FairSemaphore } from '@steppe/runtime/internal';
 import { TaskCaller } from '../calls/task-caller.js';
 import type { TaskSecretsDeps } from './task-secrets.js';
 import { TaskSecrets } from './task-secrets.js';

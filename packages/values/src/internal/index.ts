@@ -5,3 +5,4 @@
 export type { Member, MemberStatus, ProtocolRange } from '../member/member.js';
 export { REDACTED } from '../secret/secret.js';
 export { escapeHtml } from '../text/escape-html.js';
+export { patternSize } from '../pattern/pattern-size.js';

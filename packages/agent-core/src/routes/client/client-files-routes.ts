@@ -1,7 +1,8 @@
 import type { AllocFile, AllocFiles, ClientRuntime } from '@steppe/client';
 import { encodeTimestamp, isSteppeError } from '@steppe/domain';
 import type { ApiRequest, HttpRouteContribution, PathParameters, Query } from '@steppe/http';
-import { checkedByHandler, defineRoute, flagParameter, json } from '@steppe/http';
+import { checkedByHandler, defineRoute, json } from '@steppe/http';
+import { flagParameter } from '@steppe/http/internal';
 import { FLAG, listOf, oneOf, TEXT } from '@steppe/http/schema';
 import type { Clock } from '@steppe/runtime';
 import { agentError } from '../errors.js';

@@ -1,4 +1,4 @@
-import { patternSize } from '@steppe/values';
+import { patternSize } from '@steppe/values/internal';
 import type { WireSchema, WireType } from '../../wire/wire-schema.js';
 import { JOB_WIRE } from '../job.js';
 import { namesOf } from './read-job-document.js';

@@ -1,5 +1,6 @@
 import type { Block, Body, Hcl1Value, Position } from '@steppe/hcl';
-import { parseBody, parseJsonDocument, SourceText } from '@steppe/hcl';
+import { parseBody, SourceText } from '@steppe/hcl';
+import { parseJsonDocument } from '@steppe/hcl/internal';
 import { goQuote } from '@steppe/values';
 import type { Job } from '../job.js';
 

@@ -1,4 +1,5 @@
-import { decimal, decodeStored, text, wireSchema } from '@steppe/domain';
+import { decimal, text, wireSchema } from '@steppe/domain';
+import { decodeStored } from '@steppe/domain/internal';
 import type { RowIndexes } from '@steppe/state';
 import { defineTable } from '@steppe/state';
 

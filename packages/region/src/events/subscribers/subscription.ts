@@ -1,7 +1,8 @@
 import { encodeJson } from '@steppe/domain';
 import type { EventGap, EventSubscriber, RegionEvent } from '@steppe/extension';
 import type { Metrics } from '@steppe/runtime';
-import { Backoff, sleep, TimeSlicer, WakeableSleep } from '@steppe/runtime';
+import { Backoff, sleep, TimeSlicer } from '@steppe/runtime';
+import { WakeableSleep } from '@steppe/runtime/internal';
 import type { Commit } from '@steppe/state';
 import { callWithin } from '../../contributions/call-within.js';
 import { failureText } from '../../contributions/failure-text.js';

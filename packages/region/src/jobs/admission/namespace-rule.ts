@@ -1,4 +1,4 @@
-import { jobContextProblems } from '@steppe/domain';
+import { jobContextProblems } from '@steppe/domain/internal';
 import type { AdmissionRequest, JobAdmission } from '@steppe/extension';
 
 /**

@@ -1,5 +1,6 @@
 import type { Job } from '@steppe/domain';
-import { changeProblem, encodeJson, errorMessage, JOB_WIRE, jobSizeProblem } from '@steppe/domain';
+import { changeProblem, encodeJson, errorMessage, JOB_WIRE } from '@steppe/domain';
+import { jobSizeProblem } from '@steppe/domain/internal';
 import type { AdmissionResult } from '@steppe/extension';
 
 /** The fields of a job that are not part of its specification. */

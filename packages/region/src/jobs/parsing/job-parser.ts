@@ -1,5 +1,5 @@
 import type { Clock, Phase, Startable } from '@steppe/runtime';
-import { FairSemaphore } from '@steppe/runtime';
+import { FairSemaphore } from '@steppe/runtime/internal';
 import { parseJobSource } from './parse-job-source.js';
 import type { ParseAnswer, ParserThreadPort, ParseRequest } from './parser-messages.js';
 import { ParserThread } from './parser-thread.js';

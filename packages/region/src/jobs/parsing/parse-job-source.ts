@@ -1,5 +1,6 @@
 import type { JobDocument } from '@steppe/domain';
-import { encodeJson, fillJob, jobSizeProblem, parseJobFile } from '@steppe/domain';
+import { encodeJson, fillJob, parseJobFile } from '@steppe/domain';
+import { jobSizeProblem } from '@steppe/domain/internal';
 import type { ParseAnswer, ParseRequest } from './parser-messages.js';
 
 /**

@@ -1,6 +1,6 @@
 import type { Job } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
-import { FairSemaphore } from '@steppe/runtime';
+import { FairSemaphore } from '@steppe/runtime/internal';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Renderer, RenderReply, RenderRequest } from '../render/render-messages.js';
 import type { TemplateQuotas } from './template-quotas.js';

@@ -1,0 +1,6 @@
+/**
+ * Shared with Steppe's other packages. Not a public API: it may change in any release.
+ * @packageDocumentation
+ */
+export { drainSettings } from '../schema/drain-settings.js';
+export type { DrainSettings } from '../schema/drain-settings.js';

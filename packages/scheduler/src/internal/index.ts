@@ -1,0 +1,7 @@
+/**
+ * Shared with Steppe's other packages. Not a public API: it may change in any release.
+ * @packageDocumentation
+ */
+export { preemptionWrites } from '../plan/preemption-writes.js';
+export { diskDemand } from '../core/disk-demand.js';
+export { obsoletedBy } from '../leader/eval-feed.js';

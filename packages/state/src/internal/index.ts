@@ -1,0 +1,7 @@
+/**
+ * Shared with Steppe's other packages. Not a public API: it may change in any release.
+ * @packageDocumentation
+ */
+export { UNREADABLE_POLICY } from '../tables/acl.js';
+export type { RegionIdentity } from '../tables/region-identity.js';
+export { REGION_IDENTITY, REGION_IDENTITY_KEY } from '../tables/region-identity.js';
