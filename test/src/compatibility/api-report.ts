@@ -103,8 +103,8 @@ export class ApiReport {
       const head = leftmost(referring);
       const namespace = head && this.#graph.local(path, head.value);
       if (namespace?.name === '*' && isAbsolute(namespace.module)) {
-        const { right } = referring as TsQualifiedName;
-        const origin = this.#graph.exported(namespace.module, right.value);
+        const { right } = referring as Partial<TsQualifiedName>;
+        const origin = right && this.#graph.exported(namespace.module, right.value);
         if (origin) edits.push({ start: head?.span.start ?? 0, end: right.span.end, source: this.#reference(origin) });
       } else if (head) edits.push({ ...head.span, source: this.#local(path, head.value) });
       if (node.type === 'TsImportType') {
