@@ -385,9 +385,6 @@ importers:
       '@steppe/domain':
         specifier: workspace:*
         version: link:../domain
-      '@steppe/extension':
-        specifier: workspace:*
-        version: link:../extension
       '@steppe/gossip':
         specifier: workspace:*
         version: link:../gossip
@@ -736,9 +733,6 @@ importers:
         specifier: 2.0.3
         version: 2.0.3
     devDependencies:
-      '@steppe/testing':
-        specifier: workspace:*
-        version: link:../testing
       inversify:
         specifier: 8.2.3
         version: 8.2.3(reflect-metadata@0.2.2)

@@ -15,6 +15,8 @@ module.exports = {
       severity: 'error',
       from: { path: '^packages/', pathNot: [
 '/src/(di|testing)/|\\.test\\.ts$|^packages/testing/',
+// Extensions are made of modules and tokens.
+'^packages/extension/',
 // A resource keeps its module in its own directory.
 '^packages/region-api/src/(.*module|resources?)\\.ts$'] },
       to: { path: 'inversify' },

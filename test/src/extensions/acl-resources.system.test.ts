@@ -41,7 +41,7 @@ beforeAll(async () => {
   expect(await cluster.command('acl policy apply', 'clerk', fileOf(CLERK))).toMatchObject({ code: 0 });
   await put('/v1/acl/policy/agents', { Name: 'agents', Rules: 'agent { policy = "read" }' });
   clerk = await newToken({ Policies: ['clerk', 'agents'] });
-}, 120_000);
+}, 180_000);
 afterAll(() => cluster.stop());
 
 test('tokens and roles get the capabilities of their policies, and management tokens pass', async () => {

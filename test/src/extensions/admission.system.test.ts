@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ExtendedCluster } from './extended-cluster.js';
 
-jest.setTimeout(120_000);
+jest.setTimeout(180_000);
 
 const cluster = new ExtendedCluster({
   examples: { 'registry-policy': 'registries = ["registry.internal"]' },

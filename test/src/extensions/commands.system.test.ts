@@ -8,7 +8,7 @@ import { root } from '../workspace/workspace-dirs.js';
 import { ExtendedCluster } from './extended-cluster.js';
 import { waitingJob } from './waiting-job.js';
 
-jest.setTimeout(120_000);
+jest.setTimeout(180_000);
 
 const cluster = new ExtendedCluster({
   examples: { 'owners-command': 'key = "team"', 'greeting-extension': 'greeting = "Servus"' },

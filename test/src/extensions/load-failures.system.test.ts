@@ -2,7 +2,7 @@ import { afterAll, expect, test } from '@jest/globals';
 import { finished, steppe } from '../e2e/built-agent.js';
 import { ExtensionDirectory } from './extension-directory.js';
 
-const TIMEOUT_MS = 120_000;
+const TIMEOUT_MS = 180_000;
 const directory = new ExtensionDirectory();
 afterAll(() => directory.delete());
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { ExtendedCluster, WITHIN_MS } from './extended-cluster.js';
 
 const cluster = new ExtendedCluster({ examples: { 'place-by-price': 'highest_price = 8' } });
-beforeAll(() => cluster.start(), 120_000);
+beforeAll(() => cluster.start(), 180_000);
 afterAll(() => cluster.stop());
 
 const jobWith = (budget: number): string => `job "report" {

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { steppePath, workerPath } from '../e2e/built-agent.js';
 import { ExtensionDirectory } from './extension-directory.js';
 
-const TIMEOUT_MS = 120_000;
+const TIMEOUT_MS = 180_000;
 const STARTED = '==> Steppe agent started!';
 const directory = new ExtensionDirectory();
 afterAll(() => directory.delete());

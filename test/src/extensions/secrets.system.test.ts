@@ -112,12 +112,22 @@ test('secret blocks fill the environment and the driver settings', async () => {
 test('a task waits for its secret, and cannot read the variables of another job', async () => {
   await run('late', '${secret.db.password}', { task: secretBlock('db', 'files', 'late') });
   await run('nosy', 'started', { task: secretBlock('other', 'nomad', 'nomad/jobs/blocks') });
-  await eventually(WITHIN_MS, async () => {
+  // If the first read times out, the next event comes a minute later.
+  await eventually(2 * WITHIN_MS, async () => {
     expect(await eventsOf('late')).toContain('Waiting for secret "db": provider "files", path "late": ENOENT');
     expect(await eventsOf('nosy')).toContain('provider "nomad", path "nomad/jobs/blocks": Permission denied');
   });
   setSecret('late', { password: 'at-last' });
   await prints('late', 'at-last');
+});
+
+test('the error of a template does not quote a secret from the environment', async () => {
+  setSecret('quoted', { password: 'not-a-number' });
+  const rest =
+    'env {\nP = "${secret.db.password}"\n}\ntemplate {\ndata = "{{ env \\"P\\" | parseInt }}"\ndestination = "local/n"\n}';
+  await run('quoting', 'started', { task: `${secretBlock('db', 'files', 'quoted')}\n${rest}` });
+  await eventually(WITHIN_MS, async () => expect(await eventsOf('quoting')).toContain('parseInt'));
+  expect(await eventsOf('quoting')).not.toContain('not-a-number');
 });
 
 test('a job is not placed on a node without its provider', async () => {

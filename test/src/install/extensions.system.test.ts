@@ -70,8 +70,8 @@ test('a job that is sent to the worker passes admission, placement and a templat
   });
   expect(admitted.status).toBe(200);
   await eventually(WITHIN_MS, async () => {
-    const [{ ID = '' } = {}] = await cluster.json<readonly { readonly ID: string }[]>('/v1/job/keys/allocations');
-    expect(await cluster.json(`/v1/allocation/${ID}`)).toMatchObject({
+    const [first] = await cluster.json<readonly { readonly ID: string }[]>('/v1/job/keys/allocations');
+    expect(await cluster.json(`/v1/allocation/${first?.ID}`)).toMatchObject({
       ClientStatus: 'complete',
       Job: { Meta: { policy: 'registries' } },
       Metrics: { ScoreMetaData: [{ Scores: { price: expect.any(Number) } }] },

@@ -83,7 +83,7 @@ export interface TaskHook {
   /** Like `prepare`, but before the environment is built: for checks, and for what the environment describes. */
   setUp?(options: Pick<TaskStartContext, 'signal'>): Promise<void>;
   /**
-   * Values for `${…}` in the task's `env` and driver settings, as of the latest `setUp`. They are not variables of the
+   * Values for `${…}` in the task's `env` and driver settings, as of the latest `setUp` or `resume`. They are not variables of the
    * task.
    */
   references?(): Variables;

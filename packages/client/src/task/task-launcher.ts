@@ -94,7 +94,7 @@ export class TaskLauncher {
     const { build } = this.#deps;
     const hooks = this.#deps.hooks();
     const start = await build();
-    return hooks.prepares ? build(await hooks.resume({ env: start.env, signal })) : start;
+    return hooks.prepares ? build(await hooks.resume({ env: start.env, signal }), hooks.references()) : start;
   }
 
   #unreadableRecordLog(): (file: string) => void {

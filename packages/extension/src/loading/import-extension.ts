@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Extension } from '../definition/extension.js';
-import { describeFailure, describeSyntaxError } from './describe-failure.js';
+import { describeLoadError, describeSyntaxError } from './load-errors.js';
 
 /** Beside the chunks of the stock programs. It makes imports of Steppe's packages resolve to the program's own. */
 const REGISTER = './provided/register.mjs';
@@ -18,7 +18,7 @@ export async function importExtension(file: string): Promise<Extension> {
   try {
     exports = await importFile(file);
   } catch (error) {
-    const problem = (await describeSyntaxError(error, file)) ?? describeFailure(error);
+    const problem = (await describeSyntaxError(error, file)) ?? describeLoadError(error);
     throw new Error(`cannot import ${file}: ${problem}`, { cause: error });
   }
   // TypeScript compiles a default export to `exports.default` in CommonJS.

@@ -4,7 +4,7 @@ import { SystemClock } from '@steppe/runtime';
 import type { ContainerModule } from 'inversify';
 import { inspect } from 'node:util';
 import type { ExtensionContext, ExtensionSource, LoadedExtension } from '../definition/extension.js';
-import { describeFailure } from './describe-failure.js';
+import { describeLoadError } from './load-errors.js';
 import { extensionError } from './extension-error.js';
 import { checkWriters } from './file-writers.js';
 import type { LogTarget } from './forwarding-logger.js';
@@ -52,7 +52,7 @@ export async function loadExtension(
     try {
       returned = await extension(context);
     } catch (error) {
-      throw new Error(describeFailure(error), { cause: error });
+      throw new Error(describeLoadError(error), { cause: error });
     }
     return { ...source, ...resolved, modules: containerModules(returned) };
   };

@@ -27,7 +27,8 @@ export function contractsModule(contracts: readonly AnyResourceContract[] = RESO
             );
           }
           const joined = routesOf(routes, handlers as RouteHandlers<RouteContracts> | undefined);
-          // The handlers decode as leniently as Nomad, and answer with its messages.
+          if (!RESOURCE_CONTRACTS.some((builtIn) => builtIn === contract)) return { routes: joined };
+          // The built-in handlers decode as leniently as Nomad, and answer with its messages.
           return { routes: joined.map((route) => ({ validatesOwnBody: true, ...route })) };
         },
       );

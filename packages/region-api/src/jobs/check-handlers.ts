@@ -45,7 +45,11 @@ export const checkHandlers = ({
 }: CheckHandlersDeps): RouteHandlers<typeof CHECK_ROUTES> => ({
   validate: (request) =>
     validate(request, async (job) =>
-      examineWithRules(job, { caller: await admissionCaller(request) }, { settings, state, admissions }),
+      examineWithRules(
+        job,
+        { caller: await admissionCaller(request), callerSignal: () => request.signal },
+        { settings, state, admissions },
+      ),
     ),
 
   parse: async (request) => {
@@ -62,7 +66,12 @@ export const checkHandlers = ({
   plan: async (request) => {
     const check = (given: Job): void => requirePlannedId(given, request.path['id']);
     const { job, diff, warnings } = await authorizedJob(request, { capabilities: PLAN_CAPABILITIES, check });
-    const plan = await plans.plan(job, { diff, signal: request.signal, caller: await admissionCaller(request) });
+    const plan = await plans.plan(job, {
+      diff,
+      signal: request.signal,
+      caller: await admissionCaller(request),
+      callerSignal: () => request.signal,
+    });
     const encoded = plan.diff && (await encodeDiff(plan.diff, new TimeSlicer(clock)));
     return planReply({ ...plan, warnings: [...plan.warnings, ...warnings] }, encoded);
   },

@@ -34,7 +34,7 @@ export async function asAuthor<T>(request: ApiRequest, write: (author: JobAuthor
     if (missing !== undefined) throw new MissingCapability(missing);
   };
   try {
-    return await write({ isManagement: acl.isManagement(), authorize, caller });
+    return await write({ isManagement: acl.isManagement(), authorize, caller, callerSignal: () => request.signal });
   } catch (error) {
     if (!(error instanceof MissingCapability)) throw error;
     // Logs the denial like any other.

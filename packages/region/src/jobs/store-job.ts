@@ -17,6 +17,8 @@ export interface JobAuthor {
   readonly authorize?: ((job: Job) => void) | undefined;
   /** The caller as admission rules see it; `undefined` for the server itself. */
   readonly caller?: AdmissionRequest['caller'];
+  /** Aborts when the caller disconnects or loses its permission. A function, because watching for that has a cost. */
+  readonly callerSignal?: () => AbortSignal;
 }
 
 /** The author of periodic launches and automatic reverts, which repeat a version that a caller was allowed to store. */

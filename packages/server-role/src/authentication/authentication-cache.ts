@@ -31,7 +31,10 @@ export class AuthenticationCache {
     const key = hash('sha256', token, 'hex');
     const known = this.#fresh(this.#accepted, key) ?? this.#fresh(this.#rejected, key) ?? this.#pending.get(key);
     if (known !== undefined) return known;
-    if (this.#pending.size >= MAX_PENDING) throw signedTokenInvalid('too many tokens are being verified; try again');
+    // A flood of invalid tokens must not lock out one that was valid before.
+    if (this.#pending.size >= MAX_PENDING && !this.#accepted.has(key)) {
+      throw signedTokenInvalid('too many tokens are being verified; try again');
+    }
     const result = this.#deps.chain.authenticate(token);
     this.#pending.set(key, result);
     const settle = (accepted?: Authenticated): void => {

@@ -112,6 +112,27 @@ describe('authenticators', () => {
     await expect(resolve()).resolves.toMatchObject({ name: 'ada' });
   });
 
+  test('are still asked about a token that they have accepted before, while others flood them', async () => {
+    const { resolve } = server((token) => (token === TOKEN ? ADA : new Promise(() => undefined)));
+    await resolve();
+    await clock.advance(30_000);
+    const waiting = Promise.allSettled(Array.from({ length: 256 }, (_, n) => resolve(`token-${n}`)));
+    await expect(resolve()).resolves.toMatchObject({ name: 'ada' });
+    await clock.advance(4_000);
+    await waiting;
+  });
+
+  test('link a principal to unreadable roles if one of its roles is not found', async () => {
+    const snapshot = () => ({ tableIndex: () => 1, find: () => [], unreadable: () => new Map([['corrupt', {}]]) });
+    const foreign = new ForeignTokens({
+      authenticators: [{ name: 'acme', authenticate: () => ({ name: 'ada', roles: ['deny-prod'] }) }],
+      state: { snapshot } as unknown as StateStore,
+      clock,
+      logger,
+    });
+    expect((await foreign.tokenOf(new Secret(TOKEN)))?.roles).toEqual([{ id: 'corrupt', name: 'deny-prod' }]);
+  });
+
   test('need valid and unique names', () => {
     expect(() => server(() => ADA, { name: 'acme', authenticate: () => ADA })).toThrow('share the key "acme"');
     expect(() => server(() => ADA, { name: 'a:b', authenticate: () => ADA })).toThrow('"a:b" must match');

@@ -3,7 +3,7 @@ import { TokenReference } from '@steppe/acl/internal';
 import type { AclToken, Secret } from '@steppe/domain';
 import { isUuid, msToNanoseconds } from '@steppe/domain';
 import { roleByName } from '@steppe/region';
-import type { StateStore } from '@steppe/state';
+import type { StateReader, StateStore } from '@steppe/state';
 import { ACL_ROLES } from '@steppe/state';
 import { AuthenticationCache } from './authentication-cache.js';
 import type { Authenticated, AuthenticatorChainDeps } from './authenticator-chain.js';
@@ -64,15 +64,20 @@ export class ForeignTokens {
       accessorId: `${authenticated.authenticator}:${name}`,
       name,
       policies,
-      roles: roles
-        .flatMap((role) => roleByName(snapshot, role) ?? [])
-        .map((role) => ({ id: role.id, name: role.name })),
+      roles: roles.flatMap((role) => linksTo(role, snapshot)),
       expirationTimeNs:
         expiresAtMs === undefined ? undefined : msToNanoseconds(Math.min(Math.max(expiresAtMs, 1), LATEST_MS)),
     };
     this.#tokens.set(authenticated, { rolesIndex, token });
     return token;
   }
+}
+
+function linksTo(name: string, reader: StateReader): AclToken['roles'] {
+  const role = roleByName(reader, name);
+  if (role !== undefined) return [{ id: role.id, name }];
+  // An unreadable role has no name. It may be this one and have deny rules, so its placeholder denies everything.
+  return [...(reader.unreadable?.(ACL_ROLES).keys() ?? [])].map((id) => ({ id, name }));
 }
 
 /** Decided by form: a secret that is unknown here may be valid in another region, or on a server that is ahead. */

@@ -11,27 +11,30 @@ import { TaskSecrets } from './task-secrets.js';
 
 const Secrets = [{ Name: 'db', Provider: 'safe', Path: '${NOMAD_JOB_ID}/db', Env: { role: 'reader' } }];
 const Env = { PASSWORD: '${secret.db.password}', PLAIN: 'text' };
-const job = JOB_WIRE.decode({ ID: 'shop', TaskGroups: [{ Tasks: [{ Name: 'web', Secrets, Env }] }] }, 'Job');
+const Config = { work_dir: '${secret.db.directory}' };
+const job = JOB_WIRE.decode({ ID: 'shop', TaskGroups: [{ Tasks: [{ Name: 'web', Secrets, Env, Config }] }] }, 'Job');
 
+let directory: string;
 let root: string;
 let clock: SimClock;
 let events: string[];
 let end: AbortController;
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'steppe-secrets-'));
-  mkdirSync(join(root, 'secrets'));
+  directory = mkdtempSync(join(tmpdir(), 'steppe-secrets-'));
+  root = join(directory, 'alloc/web');
+  mkdirSync(join(root, 'secrets'), { recursive: true });
   clock = new SimClock();
   events = [];
   end = new AbortController();
 });
-afterEach(() => rmSync(root, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
-function hookWith(read: SecretProvider['read'], name = 'safe'): TaskSecrets {
+function hookWith(read: SecretProvider['read'], name = 'safe', jobId = job.id): TaskSecrets {
   const definition = job.taskGroups[0]?.tasks[0];
   if (definition === undefined) throw new Error('there is no task');
   const token = (): string => 'token of the task';
   return new TaskSecrets({
-    allocation: { isRestored: false, interpolate: (text) => text.replace('${NOMAD_JOB_ID}', job.id) },
+    allocation: { isRestored: false, interpolate: (text) => text.replace('${NOMAD_JOB_ID}', jobId) },
     task: {
       task: () => definition,
       token,
@@ -73,11 +76,20 @@ describe('the secret blocks of a task', () => {
     await expect(hookWith(() => undefined, 'other').setUp(end)).rejects.toThrow('this node has no such provider');
   });
 
-  test('restore only their own variables after a restart of the agent', async () => {
-    const hook = hookWith(() => undefined);
-    await hook.prepare({ env: { PASSWORD: 'first', PLAIN: 'text' }, signal: end.signal });
-    expect(await hook.resume()).toEqual({ PASSWORD: 'first' });
-    writeFileSync(join(root, 'secrets/.secret-env.json'), '{"PLAIN":"forged","PASSWORD":1}');
-    expect(await hook.resume()).toEqual({});
+  test('fail if their request is long, which would make each retry expensive', async () => {
+    const hook = hookWith(() => undefined, 'safe', 'x'.repeat(5_000));
+    await expect(hook.setUp(end)).rejects.toThrow('path and parameters of secret "db" are longer than 4096');
+  });
+
+  test('restore what the task uses after a restart of the agent, unless the task has changed it', async () => {
+    const first = hookWith(() => ({ values: { password: 'first', directory: '/srv', unused: 'x' } }));
+    await first.setUp(end);
+    await first.prepare({ env: { PASSWORD: 'first', PLAIN: 'text' }, signal: end.signal });
+    const second = hookWith(() => undefined);
+    expect(await second.resume()).toEqual({ PASSWORD: 'first' });
+    expect(second.references()).toEqual({ 'secret.db.directory': '/srv' });
+    const forged = { variables: {}, references: { 'secret.db.directory': '/' } };
+    writeFileSync(join(root, 'secrets/.secret-env.json'), JSON.stringify(forged));
+    await expect(hookWith(() => undefined).resume()).rejects.toThrow('was changed or removed');
   });
 });

@@ -2,15 +2,15 @@ import type { AllocHookContext, TaskHook, TaskHookContext, TaskStartContext, Var
 import { TASK_EVENTS } from '@steppe/client';
 import type { Task } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
-import type { ProvidedSecret } from '@steppe/extension';
+import type { ProvidedSecret, SecretRequest } from '@steppe/extension';
 import type { Clock, Random } from '@steppe/runtime';
 import { Backoff, sleep } from '@steppe/runtime';
 import type { TaskCaller } from '../calls/task-caller.js';
 import { InvalidCall } from '../calls/task-caller.js';
-import { readTaskFile, writeTaskFile } from '../files/task-file.js';
-import type { TaskPath } from '../files/task-path.js';
 import { tokenOf } from '../templates/task-data.js';
+import { loadSecrets, saveSecrets } from './saved-secrets.js';
 import type { SecretProviders } from './secret-providers.js';
+import { secretVariables } from './secret-variables.js';
 
 export interface TaskSecretsDeps {
   readonly allocation: Pick<AllocHookContext, 'interpolate' | 'isRestored'>;
@@ -28,12 +28,14 @@ const RETRY = { baseMs: 250, maxMs: 10_000, spread: [1, 1.25] } as const;
 /** Minimum time between the events about a secret, whose errors may differ each time. */
 const EVENT_EVERY_MS = 60_000;
 const MAX_TOTAL_LENGTH = 4 * 1_024 * 1_024;
-const MAX_SAVED_BYTES = 1_024 * 1_024;
+const MAX_REQUEST_LENGTH = 4_096;
 
 /** Supplies the values of `${secret.NAME.KEY}` for one task. A secret is read once, or again at a start after its TTL. */
 export class TaskSecrets implements TaskHook {
   readonly #deps: TaskSecretsDeps;
   readonly #secrets = new Map<string, { readonly values: Variables; readonly untilMs: number }>();
+  /** For a task that an earlier agent started, until its next start. */
+  #restored: Variables = {};
 
   constructor(deps: TaskSecretsDeps) {
     this.#deps = deps;
@@ -42,6 +44,7 @@ export class TaskSecrets implements TaskHook {
   async setUp({ signal }: Pick<TaskStartContext, 'signal'>): Promise<void> {
     const { allocation, clock, task } = this.#deps;
     let length = 0;
+    this.#restored = {};
     for (const block of task.task().secrets) {
       let secret = this.#secrets.get(block.name);
       if (secret === undefined || clock.monotonic() >= secret.untilMs) {
@@ -56,38 +59,31 @@ export class TaskSecrets implements TaskHook {
   }
 
   references(): Variables {
-    return Object.fromEntries(
-      [...this.#secrets].flatMap(([name, { values }]) =>
-        Object.entries(values).map(([key, value]) => [`secret.${name}.${key}`, value]),
-      ),
+    const read = [...this.#secrets].flatMap(([name, { values }]) =>
+      Object.entries(values).map(([key, value]) => [`secret.${name}.${key}`, value] as const),
     );
+    return { ...this.#restored, ...Object.fromEntries(read) };
   }
 
-  /** Saves the variables that contain secrets, so that a restarted agent knows them without waiting for providers. */
+  /** Saves what the task uses, so that a restarted agent knows it without waiting for providers. */
   async prepare({ env }: TaskStartContext): Promise<undefined> {
-    const saved = this.#withSecrets(env);
-    if (Object.keys(saved).length === 0) return;
-    await writeTaskFile(this.#file(), Buffer.from(JSON.stringify(saved)), { mode: 0o600 });
+    const { task } = this.#deps;
+    const inConfig = new Set(JSON.stringify(task.task().config).match(/(?<=\$\{)secret\.[^${}]*(?=\})/g));
+    const references = Object.fromEntries(Object.entries(this.references()).filter(([name]) => inConfig.has(name)));
+    await saveSecrets(task.folders().root, { variables: secretVariables(task.task(), env), references });
   }
 
   async resume(): Promise<Variables | undefined> {
-    const bytes = await readTaskFile(this.#file());
-    if (bytes === undefined || bytes.length > MAX_SAVED_BYTES) return undefined;
-    try {
-      return this.#withSecrets(JSON.parse(bytes.toString()) as Readonly<Record<string, unknown>>);
-    } catch {
-      throw new Error('the saved variables with secrets cannot be read');
-    }
+    const saved = await loadSecrets(this.#deps.task.folders().root);
+    this.#restored = saved?.references ?? {};
+    return saved?.variables;
   }
 
   /** Retries until the secret is there. Rejects when the signal is aborted. */
-  async #read({ name, provider, path, config, env }: SecretBlock, signal: AbortSignal): Promise<ProvidedSecret> {
-    const { allocation, caller, clock, inTurn, providers, random, task } = this.#deps;
-    // Job validation allows `config` only for the built-in providers, and `env` only for the others.
-    const parameters = Object.entries({ ...config, ...env }).flatMap(([key, value]) =>
-      typeof value === 'string' ? [[key, allocation.interpolate(value)] as const] : [],
-    );
-    const request = { path: allocation.interpolate(path), parameters: Object.fromEntries(parameters) };
+  async #read(block: SecretBlock, signal: AbortSignal): Promise<ProvidedSecret> {
+    const { caller, clock, inTurn, providers, random, task } = this.#deps;
+    const { name, provider } = block;
+    const request = this.#requestOf(block);
     const backoff = new Backoff(RETRY, random);
     let told = { text: '', atMs: Number.NEGATIVE_INFINITY };
     for (;;) {
@@ -105,17 +101,19 @@ export class TaskSecrets implements TaskHook {
     }
   }
 
-  /** Selects the variables whose definition refers to a secret. The task can write to the saved ones. */
-  #withSecrets(variables: Readonly<Record<string, unknown>>): Variables {
-    return Object.fromEntries(
-      Object.entries(this.#deps.task.task().env).flatMap(([name, definition]) => {
-        const value = variables[name];
-        return definition.includes('${secret.') && typeof value === 'string' ? [[name, value]] : [];
-      }),
+  /** @throws InvalidCall if the request is too large */
+  #requestOf({ name, path, config, env }: SecretBlock): SecretRequest {
+    let length = 0;
+    const interpolate = (template: string, key = ''): string => {
+      const value = this.#deps.allocation.interpolate(template);
+      length += key.length + value.length;
+      if (length <= MAX_REQUEST_LENGTH) return value;
+      throw new InvalidCall(`path and parameters of secret "${name}" are longer than ${MAX_REQUEST_LENGTH} characters`);
+    };
+    // Job validation allows `config` only for the built-in providers, and `env` only for the others.
+    const parameters = Object.entries({ ...config, ...env }).flatMap(([key, value]) =>
+      typeof value === 'string' ? [[key, interpolate(value, key)] as const] : [],
     );
-  }
-
-  #file(): TaskPath {
-    return { root: this.#deps.task.folders().root, path: 'secrets/.secret-env.json' };
+    return { path: interpolate(path), parameters: Object.fromEntries(parameters) };
   }
 }

@@ -2,6 +2,7 @@ import type { TaskHookContext, Variables } from '@steppe/client';
 import type { Interfaces, TemplateSettings } from '@steppe/config';
 import type { Clock } from '@steppe/runtime';
 import { bytesFromText } from '@steppe/template';
+import { secretVariables } from '../secrets/secret-variables.js';
 import type { Dependency, RenderReply, RenderRequest } from './render/render-messages.js';
 import type { AllocationShare } from './shares/template-shares.js';
 import type { TaskData } from './task-data.js';
@@ -96,6 +97,7 @@ export class TaskRenderer {
       delimiters: { left: block.leftDelimiter, right: block.rightDelimiter },
       missingKey: block.errorOnMissingKey ? 'error' : 'zero',
       env: env(),
+      secretValues: Object.values(secretVariables(task.task(), env())),
       hasConsul,
       agentFunctions,
       nowMs: clock.now(),

@@ -17,7 +17,7 @@ interface ExamineDeps extends WithAdmissions {
 /** Validates a job, and reports the refusals and failures of admission rules as its problems. */
 export async function examineWithRules(
   given: Job,
-  author: Pick<JobAuthor, 'caller'>,
+  author: Pick<JobAuthor, 'caller' | 'callerSignal'>,
   deps: ExamineDeps,
 ): Promise<ExaminedJob> {
   const snapshot = deps.state.snapshot();

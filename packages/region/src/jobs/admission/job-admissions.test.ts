@@ -65,6 +65,19 @@ const hang = (): Promise<never> => new Promise(() => undefined);
 const rejection = (code: string, text: string) => ({ code, message: expect.stringContaining(text) });
 const REFUSED = rejection('JOB_ADMISSION_REFUSED', 'admission rule "a": no');
 
+test('a job is not stored if its caller is gone before the rules have decided', async () => {
+  const gone = new AbortController();
+  const server = serverWith(async (_, { signal }) => {
+    gone.abort(new Error('revoked'));
+    expect(signal.aborted).toBe(true);
+    return undefined;
+  });
+  await expect(server.jobs.register(jobOf(), { ...OPTIONS, callerSignal: () => gone.signal })).rejects.toThrow(
+    'revoked',
+  );
+  expect(region.job()).toBeUndefined();
+});
+
 describe('changes', () => {
   test('are stored with their defaults, and the same job makes no new version', async () => {
     const server = serverWith(label, async ({ job }) => ({ job: { ...job, datacenters: [] }, warnings: ['hm'] }));

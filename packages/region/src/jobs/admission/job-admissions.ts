@@ -29,7 +29,7 @@ export interface WithAdmissions {
   readonly admissions?: Pick<JobAdmissions, 'run'> | undefined;
 }
 
-type Caller = Pick<JobAuthor, 'caller'>;
+type Caller = Pick<JobAuthor, 'caller' | 'callerSignal'>;
 type Work<T> = (review: Review) => T | Promise<T>;
 
 /** How often the rules decide on one job of a request before concurrent writes of that job make it fail. */
@@ -88,7 +88,7 @@ export class JobAdmissions implements Startable {
    * Runs `work` until it has all verdicts that it asks for.
    * @throws JOB_ADMISSION_CONFLICT, NO_LEADER while the server stops, and what `work` throws
    */
-  async run<T>({ caller }: Caller, work: Work<T>): Promise<T> {
+  async run<T>({ caller, callerSignal }: Caller, work: Work<T>): Promise<T> {
     // Transactions apply the built-in rule themselves.
     if (this.#deps.rules.length === 0) return work(admitAll);
     const verdicts = new Map<string, Verdict>();
@@ -105,14 +105,17 @@ export class JobAdmissions implements Startable {
       } catch (error) {
         if (!(error instanceof VerdictMissing)) throw error;
         if (verdicts.size >= MAX_REVIEWS) throw regionError('JOB_ADMISSION_CONFLICT', error.request.job.id);
-        verdicts.set(error.key, await this.#decide(error.request));
+        const ended =
+          callerSignal === undefined ? this.#stopping.signal : AbortSignal.any([this.#stopping.signal, callerSignal()]);
+        verdicts.set(error.key, await this.#decide(error.request, ended));
+        ended.throwIfAborted();
       }
     }
   }
 
-  async #decide(request: AdmissionRequest): Promise<Verdict> {
+  async #decide(request: AdmissionRequest, signal: AbortSignal): Promise<Verdict> {
     const { state, clock, logger } = this.#deps;
-    const deps = { settings: this.#settings, reader: state.snapshot(), clock, signal: this.#stopping.signal };
+    const deps = { settings: this.#settings, reader: state.snapshot(), clock, signal };
     const verdict = await new RuleChain(request, deps).run(this.#rules);
     const { operation, job } = request;
     const fields = { operation, namespace: job.namespace, job: job.id };

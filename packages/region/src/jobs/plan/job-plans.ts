@@ -26,7 +26,7 @@ export interface JobPlansDeps extends WithAdmissions {
   readonly random: Random;
 }
 
-interface PlanOptions extends Pick<JobAuthor, 'caller'> {
+interface PlanOptions extends Pick<JobAuthor, 'caller' | 'callerSignal'> {
   readonly diff: boolean;
   readonly signal: AbortSignal;
 }
@@ -64,12 +64,12 @@ export class JobPlans {
   }
 
   /** @throws JOB_INVALID, JOB_ADMISSION_*, and what a scheduler throws */
-  async plan(given: Job, { diff, signal, caller }: PlanOptions): Promise<JobPlan> {
+  async plan(given: Job, { diff, signal, ...author }: PlanOptions): Promise<JobPlan> {
     const { state, clock, random } = this.#deps;
     const turns = new TimeSlicer(clock);
     const snapshot = state.snapshot();
     const { job: valid, warnings } = admitSubmittedJob(snapshot, given, this.#settings);
-    const { job: admitted, warnings: ofRules } = await withReview(this.#deps, { caller }, (review) =>
+    const { job: admitted, warnings: ofRules } = await withReview(this.#deps, author, (review) =>
       requireAdmitted(reviewSubmission(review, snapshot, valid, 'plan')),
     );
     if (turns.isOver) await turns.next({ signal });

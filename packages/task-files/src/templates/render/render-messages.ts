@@ -24,6 +24,8 @@ export interface RenderRequest extends Pick<TemplateContext, 'env'> {
   readonly data: ReadonlyMap<string, EncodedData>;
   /** Data that the template does not read, but whose secrets its errors must not quote either. */
   readonly otherData: ReadonlyMap<string, EncodedData>;
+  /** Values in `env` that errors must not quote; default: none. */
+  readonly secretValues?: readonly string[];
   readonly hasConsul: boolean;
   readonly nowMs: number;
   readonly interfaces: ReturnType<Interfaces>;

@@ -18,7 +18,7 @@ export function renderTemplate(request: RenderRequest): RenderReply {
     return renderParsed(new Template(textOf(source), { delimiters, hasFunction }), request);
   } catch (error) {
     const secrets = [...request.data, ...request.otherData].flatMap(([key, data]) => secretsIn(key, data));
-    const message = withoutSecrets(errorMessage(error), secrets);
+    const message = withoutSecrets(errorMessage(error), [...secrets, ...(request.secretValues ?? [])]);
     return { error: message.length > MAX_ERROR_LENGTH ? `${message.slice(0, MAX_ERROR_LENGTH)}...` : message };
   }
 }

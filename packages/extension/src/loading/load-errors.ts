@@ -10,7 +10,7 @@ const FRAME = /^ +at (?:async )?(?:.* \()?(.+:\d+:\d+)\)?$/gm;
 const OWN = import.meta.url.replace(/^file:\/\/|(loading\/)?[^/]*$/g, '');
 
 /** The message of what an extension has thrown, and the place in its code. */
-export function describeFailure(error: unknown): string {
+export function describeLoadError(error: unknown): string {
   if (typeof error === 'string') return error;
   const { message, stack, cause } = (error ?? {}) as Partial<Error>;
   if (typeof message !== 'string') return `threw ${inspect(error, { depth: 0 })}`;
@@ -28,7 +28,7 @@ export async function describeSyntaxError(error: unknown, file: string): Promise
   const { name, message, stack } = (error ?? {}) as Partial<Error>;
   if (name !== 'SyntaxError' || typeof stack !== 'string') return undefined;
   // A SyntaxError of running code, such as `JSON.parse`, has a frame outside of Node.js.
-  if (stack.startsWith(name) && describeFailure(error) !== message) return undefined;
+  if (stack.startsWith(name) && describeLoadError(error) !== message) return undefined;
   // The error of an ES module has no position, but `node --check` prints it.
   const [, source, line, indent = ''] = EXCERPT.exec(stack.startsWith(name) ? await checkSyntax(file) : stack) ?? [];
   const place = source === undefined ? 'in a module that it imports' : `at ${source}:${line}:${indent.length + 1}`;
