@@ -10,6 +10,7 @@ import { ContainerModule } from 'inversify';
 import type { Callback, Handler } from './added-binding.js';
 import { AddedBinding } from './added-binding.js';
 import type { AddedServices } from './added-services.js';
+import { contributionProblem, tokenProblem } from './contribution-checks.js';
 import { serviceName } from './service-names.js';
 import { ASYNC_ADVICE, refusePromise, WiringProblem } from './wiring-problem.js';
 
@@ -127,6 +128,8 @@ export class ModuleLoader implements Wiring {
   }
 
   #add(service: ServiceIdentifier, origin: string): AddedBinding {
+    const problem = tokenProblem(service);
+    if (problem !== undefined) throw new WiringProblem(`${origin}: ${problem}`);
     const binding: AddedBinding = new AddedBinding(service, origin, {
       guard: (callback, what) => this.#guarded(callback, origin, what),
       onCreated: (instance) => this.#created(binding, instance),
@@ -162,6 +165,8 @@ export class ModuleLoader implements Wiring {
 
   #created(binding: AddedBinding, instance: unknown): void {
     const { origin, name, identifier, type, onDeactivation } = binding;
+    const problem = contributionProblem(binding.service, instance);
+    if (problem !== undefined) throw new WiringProblem(`${origin}: ${name}: ${problem}`);
     this.#services.created(origin, instance);
     if (!binding.isSingleton) return;
     if (onDeactivation !== undefined) this.#services.atStop(origin, name, () => onDeactivation(instance));
