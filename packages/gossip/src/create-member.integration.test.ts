@@ -58,7 +58,7 @@ test.each<[CreateMemberOptions, string]>([
   [{ encryptKey: 'secret!' }, 'encryptKey must be 16, 24 or 32 bytes in base64'],
   [{ name: '' }, 'name must have 1 to 128 bytes'],
   [{ tags: { port: 80 as never } }, 'the tag port must be a string'],
-  [{ join: '127.0.0.1' as never }, 'join must be a list'],
+  [{ join: '127.0.0.1' as never }, 'join must be of type array'],
   [{ join: ['127.0.0.1:0'] }, 'invalid port 0'],
   [{ tags: { long: 'x'.repeat(600) } }, 'exceeds limit of 512 bytes'],
 ])('%j is refused', async (options, message) => {

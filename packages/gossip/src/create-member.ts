@@ -2,6 +2,7 @@ import type { Clock, Logger, Metrics, Random } from '@steppe/runtime';
 import { noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runtime';
 import type { Secret } from '@steppe/values';
 import { decodeBase64 } from '@steppe/values';
+import { checkOptions } from '@steppe/values/internal';
 import { hostname } from 'node:os';
 import { gossipError } from './errors.js';
 import { LocalKeyring } from './keyring/local-keyring.js';
@@ -40,6 +41,20 @@ export interface CreateMemberOptions {
 }
 
 const MAX_NAME_BYTES = 128;
+const OPTION_KINDS = {
+  name: 'string',
+  host: 'string',
+  port: 'number',
+  advertiseHost: 'string',
+  join: 'array',
+  encryptKey: ['string', 'object'],
+  tags: 'object',
+  timing: 'object',
+  clock: 'object',
+  random: 'object',
+  logger: 'object',
+  metrics: 'object',
+} as const;
 
 /**
  * Starts a member on real sockets and joins its pool. It keeps the process alive until it leaves or stops.
@@ -47,6 +62,7 @@ const MAX_NAME_BYTES = 128;
  * for other invalid options. Nothing stays open then.
  */
 export async function createMember(options: CreateMemberOptions = {}): Promise<PoolMember> {
+  checkOptions('createMember', options, OPTION_KINDS);
   const {
     clock = new SystemClock(),
     random = new SystemRandom(),
@@ -54,7 +70,9 @@ export async function createMember(options: CreateMemberOptions = {}): Promise<P
     metrics = noMetrics,
   } = options;
   const { name = randomName(random), host = '127.0.0.1', port = 0, advertiseHost, tags = {}, join = [] } = options;
-  checkOptions({ name, tags, join });
+  checkValues(name, tags);
+  if (advertiseHost === undefined && ['0.0.0.0', '::'].includes(host))
+    throw new RangeError(`host ${host} needs advertiseHost`);
   const deps = { clock, random, logger, metrics };
   const timing = { ...LAN_TIMING, ...options.timing };
   const serf = new Serf(
@@ -79,13 +97,12 @@ export async function createMember(options: CreateMemberOptions = {}): Promise<P
   return member;
 }
 
-function checkOptions({ name, tags, join }: Required<Pick<CreateMemberOptions, 'name' | 'tags' | 'join'>>): void {
+function checkValues(name: string, tags: Readonly<Record<string, unknown>>): void {
   if (name === '' || Buffer.byteLength(name) > MAX_NAME_BYTES) {
     throw new RangeError(`name must have 1 to ${MAX_NAME_BYTES} bytes`);
   }
   const [key] = Object.entries(tags).find(([, value]) => typeof value !== 'string') ?? [];
   if (key !== undefined) throw new TypeError(`the tag ${key} must be a string`);
-  if (!Array.isArray(join)) throw new TypeError('join must be a list of addresses');
 }
 
 const randomName = (random: Random): string =>

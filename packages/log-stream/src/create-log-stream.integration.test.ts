@@ -125,3 +125,16 @@ test('authorize decides before anything is sent', async () => {
 test.each([{ level: 'loud' }, { historyLevel: 'INFO' }, { historyBytes: -1 }])('%j is refused', (options) => {
   expect(() => createLogStream(options as LogStreamOptions)).toThrow(`${Object.keys(options).join()} must be`);
 });
+
+test.each([[{ authorise: () => false }], [{ authorize: undefined }], [() => false]])(
+  'a handler with the options %p is refused, because it would be open',
+  (options) => {
+    expect(() => createLogStream({ output: false }).handler(options as never)).toThrow('the only option');
+  },
+);
+
+test('an error in place of a message reaches the history', async () => {
+  const own = createLogStream({ output: false });
+  own.logger.error(new Error('direct') as never);
+  expect(await (await fetch(`${await serve(own.handler())}/?follow=false`)).text()).toMatch(/\[ERROR\].*direct/);
+});

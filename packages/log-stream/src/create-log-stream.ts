@@ -2,6 +2,7 @@ import type { Clock, Logger, LogLevel, Metrics } from '@steppe/runtime';
 import { LOG_LEVELS, noMetrics, SystemClock } from '@steppe/runtime';
 import type { HttpHandler, HttpHandlerOptions } from '@steppe/runtime/internal';
 import { httpHandler, HttpRefusal, Operations } from '@steppe/runtime/internal';
+import { checkOptions } from '@steppe/values/internal';
 import type { IncomingMessage } from 'node:http';
 import { MemoryRing } from './history/memory-ring.js';
 import { serveLog } from './http/serve-log.js';
@@ -42,10 +43,20 @@ const HISTORY_BYTES = 4 * 1024 * 1024;
 
 /**
  * Creates a log. Only its open streams keep the process alive.
- * @throws RangeError for an unknown level or an invalid size
+ * @throws TypeError or RangeError for an unknown or invalid option
  */
 export function createLogStream(options: LogStreamOptions = {}): LogStream {
-  checkOptions(options);
+  checkOptions('createLogStream', options, {
+    name: 'string',
+    level: 'string',
+    output: ['object', 'boolean'],
+    json: 'boolean',
+    historyBytes: 'number',
+    historyLevel: 'string',
+    clock: 'object',
+    metrics: 'object',
+  });
+  checkValues(options);
   const { name = '', level = 'info', output = process.stderr, json = false } = options;
   const { historyBytes = HISTORY_BYTES, historyLevel, clock = new SystemClock(), metrics = noMetrics } = options;
   const hub = new LogHubImpl({ level, json }, { clock, metrics });
@@ -74,7 +85,8 @@ export function createLogStream(options: LogStreamOptions = {}): LogStream {
   };
 }
 
-function checkOptions({ level, historyLevel, historyBytes = 0 }: LogStreamOptions): void {
+function checkValues({ level, historyLevel, historyBytes = 0, output = false }: LogStreamOptions): void {
+  if (output !== false && typeof output.write !== 'function') throw new TypeError('output must have a write method');
   for (const [key, value] of Object.entries({ level, historyLevel })) {
     if (value === undefined || LOG_LEVELS.includes(value)) continue;
     throw new RangeError(`${key} must be one of ${LOG_LEVELS.join(', ')}, got ${JSON.stringify(value)}`);

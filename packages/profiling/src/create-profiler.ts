@@ -2,6 +2,7 @@ import type { Clock, Logger } from '@steppe/runtime';
 import { silentLogger, SystemClock } from '@steppe/runtime';
 import type { HttpHandler, HttpHandlerOptions } from '@steppe/runtime/internal';
 import { httpHandler, Operations } from '@steppe/runtime/internal';
+import { checkOptions } from '@steppe/values/internal';
 import type { IncomingMessage } from 'node:http';
 import { profilingError } from './errors.js';
 import { HeapProfile } from './heap/heap-profile.js';
@@ -34,9 +35,18 @@ export interface StandaloneProfiler extends Profiler {
 
 /**
  * Creates the profiler of this process, and starts to sample its heap. It does not keep the process alive.
- * @throws RangeError for a limit that is not positive
+ * @throws TypeError or RangeError for an unknown or invalid option
  */
 export function createProfiler(options: CreateProfilerOptions = {}): StandaloneProfiler {
+  checkOptions('createProfiler', options, {
+    maxSeconds: 'number',
+    maxTraceBytes: 'number',
+    installPrefix: 'string',
+    findSourceMap: 'function',
+    profiles: 'array',
+    clock: 'object',
+    logger: 'object',
+  });
   const { clock = new SystemClock(), logger = silentLogger, profiles = [], maxSeconds = MAX_SECONDS } = options;
   if (!(maxSeconds > 0)) throw new RangeError(`maxSeconds must be above 0, got ${maxSeconds}`);
   const sampler = new HeapSampler({ clock, logger });

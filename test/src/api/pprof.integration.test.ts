@@ -107,13 +107,16 @@ describe('/debug/pprof', () => {
 
 test('file names in frames are relative to the installation path', async () => {
   const root = fileURLToPath(new URL('../../../', import.meta.url));
-  // Sampling is random: one allocation per half megabyte on average.
+  // Sampling is random, and only sees what is still alive: one allocation per half megabyte on average.
+  const kept: object[] = [];
   await eventually(20_000, async () => {
+    kept.push(Array.from({ length: 100_000 }, (_, n) => ({ n })));
     const { profile } = await profileOf('/v1/agent/pprof/heap');
     const files = profile.samples.flatMap(({ stack }) => stack).map(({ file }) => file);
     expect(files.filter((file) => file.startsWith(root))).toEqual([]);
-    expect(files.some((file) => /^(\.cache|node_modules)\//.test(file))).toBe(true);
+    expect(files).toContain('test/src/api/pprof.integration.test.ts');
   });
+  expect(kept).not.toEqual([]);
 });
 
 describe('profile formats', () => {

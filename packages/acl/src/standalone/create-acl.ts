@@ -1,3 +1,4 @@
+import { checkOptions } from '@steppe/values/internal';
 import type { IncomingMessage } from 'node:http';
 import { TwoQueueCache } from '../cache/two-queue-cache.js';
 import { policyInvalid } from '../errors.js';
@@ -55,8 +56,10 @@ const DEFINITION_KEYS: readonly string[] = ['capabilities', 'policies'];
  */
 export function createAcl<const Resources extends ResourceDefinitions>(
   definitions: Resources & NoInfer<Consistent<Resources>>,
-  { isStrict = true }: CreateAclOptions = {},
+  options: CreateAclOptions = {},
 ): AccessControl<Resources> {
+  checkOptions('createAcl', options, { isStrict: 'boolean' });
+  const { isStrict = true } = options;
   const resources = resourcesOf(definitions);
   const byName = new Map(resources.map((resource) => [resource.name, resource]));
   const cache = new TwoQueueCache<string, CompiledPermissions>(COMPILED_SETS);

@@ -1,3 +1,4 @@
+import { checkOptions } from '@steppe/values/internal';
 import { errorMessage } from '@steppe/domain';
 import type { Permissions } from './permissions.js';
 import type { Policy, ResourceDefinitions } from './policy.js';
@@ -42,6 +43,12 @@ export function createMiddleware<Resources extends ResourceDefinitions, Request>
   { resource, allows }: Guarded<Resources>,
   options: AclMiddlewareOptions<Resources, Request>,
 ): AclMiddleware<Request> {
+  checkOptions('middleware', options, {
+    policies: 'function',
+    name: 'function',
+    challenge: 'string',
+    onError: 'function',
+  });
   for (const key of ['policies', 'name'] as const) {
     if (typeof options[key] !== 'function')
       throw new TypeError(`the option "${key}" must be a function of the request`);

@@ -1,4 +1,5 @@
 import type { Clock, LogFields, Logger, LogLevel, Metrics, RecordLevel } from '@steppe/runtime';
+import { textValue } from '../format/text-value.js';
 import { noMetrics } from '@steppe/runtime';
 import { jsonFormat } from '../format/json-line.js';
 import { LocalTime } from '../format/local-time.js';
@@ -178,9 +179,10 @@ export class LogHubImpl implements LogHub, RecordIntake {
           level,
           time: time ?? this.#clock.now(),
           name: source.name,
-          message,
+          // Callers in JavaScript may pass an error, or put the fields first as with pino.
+          message: typeof message === 'string' ? message : textValue(message),
           implied: source.implied,
-          fields,
+          fields: typeof fields === 'string' ? { message: fields } : fields,
           callSite: rank >= this.#locationRank ? CallSite.capture(CALLER_DEPTH) : undefined,
         },
         this.formats,

@@ -4,7 +4,7 @@ import { profileDifference } from '../compare/profile-difference.js';
 import { MAIN_THREAD, captureCpu } from '../cpu/cpu-capture.js';
 import { CPU_INTERVAL_MS, cpuProfile } from '../cpu/cpu-profile.js';
 import { profilingError } from '../errors.js';
-import { formatProfile } from '../format/profile-format.js';
+import { formatProfile, parseProfileFormat } from '../format/profile-format.js';
 import type { ProfileFormat, StackFormat } from '../format/profile-format.js';
 import { v8CpuProfile } from '../format/v8-cpu-profile.js';
 import type { ProfileHistory } from '../history/profile-history.js';
@@ -58,6 +58,7 @@ export class ProfilerImpl implements Profiler {
   }
 
   async profile({ seconds, format = 'pprof', signal = never() }: CpuCaptureRequest = {}): Promise<ProfileResult> {
+    parseProfileFormat(format);
     if (this.#profiling) throw profilingError({ code: 'CPU_PROFILE_RUNNING' }, 'cpu profiling already in use');
     // Set before the first await, so that of two requests in one turn of the event loop, one is refused.
     this.#profiling = true;

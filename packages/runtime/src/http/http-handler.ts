@@ -42,11 +42,18 @@ interface HttpHandlerDeps {
   readonly logger: Logger;
 }
 
-/** Creates a handler for GET requests that checks access and never throws. */
+/** Creates a handler for GET requests that checks access and never throws. @throws TypeError for invalid options */
 export function httpHandler<Request extends IncomingMessage>(
-  { authorize }: HttpHandlerOptions<Request>,
+  options: HttpHandlerOptions<Request>,
   { serve, logger }: HttpHandlerDeps,
 ): HttpHandler<Request> {
+  // A mistake here would leave the handler open to everyone.
+  const isValid = ([key, value]: readonly [string, unknown]): boolean =>
+    key === 'authorize' && typeof value === 'function';
+  if (typeof options !== 'object' || !Object.entries(options).every(isValid)) {
+    throw new TypeError('the only option of a handler is authorize, which must be a function');
+  }
+  const { authorize } = options;
   const answer = async (request: Request, response: ServerResponse): Promise<void> => {
     const gone = new AbortController();
     response.once('close', () => gone.abort());

@@ -154,7 +154,9 @@ export class WorkItems<Payload, Result> {
   #rejectUnlessRetried(item: Item<Payload, Result>, error: unknown): void {
     if (item.isRejected) return;
     try {
-      const isRetried = item.attempts <= item.retries && (this.#options.shouldRetry?.(error, item.payload) ?? true);
+      const isRetried: unknown =
+        item.attempts <= item.retries && (this.#options.shouldRetry?.(error, item.payload) ?? true);
+      if (typeof isRetried !== 'boolean') throw new TypeError('shouldRetry must return a boolean', { cause: error });
       if (!isRetried) rejectItem(item, error);
     } catch (thrown) {
       rejectItem(item, thrown);

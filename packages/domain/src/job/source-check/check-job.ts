@@ -1,4 +1,5 @@
 import { errorMessage, isSteppeError } from '@steppe/values';
+import { checkOptions } from '@steppe/values/internal';
 import { canonicalReadJob } from '../canonical-job.js';
 import { jobProblems } from '../checks/job-problems.js';
 import { deliveryProblems, scalingProblem } from '../checks/registration.js';
@@ -42,10 +43,21 @@ export interface CheckedJob {
 }
 
 /**
- * Checks a job as a server does, except for the rules that need the state of a cluster. Never throws.
+ * Checks a job as a server does, except for the rules that need the state of a cluster. No source makes it throw.
  * @param source - a job file in HCL or JSON, as text or as bytes in UTF-8 or UTF-16; or the object of such JSON
+ * @throws TypeError for an unknown or invalid option
  */
 export function checkJob(source: string | Uint8Array | object, options: CheckJobOptions = {}): CheckedJob {
+  checkOptions('checkJob', options, {
+    name: 'string',
+    defaultPriority: 'number',
+    maxPriority: 'number',
+    maxCount: 'number',
+    hasVault: 'boolean',
+    memoryOversubscription: 'boolean',
+    variables: 'object',
+    functions: 'object',
+  });
   const { name = 'input' } = options;
   let read: ReadSource | undefined;
   try {
