@@ -105,7 +105,12 @@ test.each([
         console.log(names.join(' '));
       }`,
     );
-    const program = new Program(file, [], { runner: [process.env['STEPPE_TEST_NODE'] ?? process.execPath] });
+    // pnpm sets NODE_PATH, through which `require` would find another Valibot.
+    const environment = { NODE_PATH: undefined };
+    const program = new Program(file, [], {
+      environment,
+      runner: [process.env['STEPPE_TEST_NODE'] ?? process.execPath],
+    });
     expect([await program.exit, program.stderr]).toEqual([0, '']);
     expect(program.stdout).toContain('@steppe/runtime/di');
   },
