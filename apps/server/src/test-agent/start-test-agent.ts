@@ -24,7 +24,7 @@ export interface TestAgentOptions {
 
 export interface TestAgent {
   readonly agent: Agent;
-  /** Of the HTTP API, without a trailing slash. */
+  /** URL of the HTTP API, without a trailing slash. */
   readonly url: string;
   /** The management token; empty without ACLs. */
   readonly token: string;

@@ -32,7 +32,7 @@ export interface Explanation {
   readonly obstacles: readonly RuleReference[];
 }
 
-/** What an explanation needs to know of a rule. */
+/** The parts of a rule that an explanation cites. */
 export type CitedRule = Pick<LocatedRule, 'policy' | 'at' | 'block' | 'capabilities'>;
 
 /** The rules that apply to a check, and the rules that would allow it. */

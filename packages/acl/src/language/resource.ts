@@ -2,7 +2,7 @@ import { checkInvalid } from '../errors.js';
 import { unknownWord } from './unknown-word.js';
 import { expandShorthand } from './vocabulary.js';
 
-/** What the rules for a kind of resource may grant. `deny` is always available, as a capability and as a policy. */
+/** The capabilities and policies of a kind of resource. `deny` is always available, as a capability and as a policy. */
 export interface ResourceDefinition<Capability extends string = string> {
   /** The actions on the resource. */
   readonly capabilities: readonly Capability[];

@@ -17,7 +17,7 @@ export function policyProblems(
   try {
     parsePolicy(rules, { isStrict: true, resources });
     const stored = portableRules(rules, resources);
-    // What is stored must be readable without the resources, and within the size limit.
+    // The stored text must be readable without the resources, and within the size limit.
     if (stored !== rules) parsePolicy(stored);
   } catch (error) {
     problems.push(`failed to parse rules: ${errorMessage(error)}`);

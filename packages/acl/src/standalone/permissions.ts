@@ -13,7 +13,7 @@ import { unknownWord } from '../language/unknown-word.js';
 import type { CapabilityOf, ResourceDefinitions } from './policy.js';
 
 /**
- * What a set of policies allows. Immutable. Both methods throw ACL_CHECK_INVALID for an unknown resource or capability,
+ * The permissions of a set of policies. Immutable. Both methods throw ACL_CHECK_INVALID for an unknown resource or capability,
  * and for an empty name.
  */
 export interface Permissions<Resources extends ResourceDefinitions = ResourceDefinitions> {

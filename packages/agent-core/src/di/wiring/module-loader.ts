@@ -21,7 +21,7 @@ export interface Override {
   readonly origin: string;
 }
 
-/** What the modules have done to the container. */
+/** The bindings and overrides that the modules have made. */
 export interface Wiring {
   readonly bound: ReadonlySet<ServiceIdentifier>;
   /** The services that built-in modules have bound. */
