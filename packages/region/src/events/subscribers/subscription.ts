@@ -1,10 +1,10 @@
 import { encodeJson } from '@steppe/domain';
 import type { EventGap, EventSubscriber, RegionEvent } from '@steppe/extension';
+import { withDeadline } from '@steppe/extension/internal';
 import type { Metrics } from '@steppe/runtime';
 import { Backoff, sleep, TimeSlicer } from '@steppe/runtime';
 import { WakeableSleep } from '@steppe/runtime/internal';
 import type { Commit } from '@steppe/state';
-import { callWithin } from '../../contributions/call-within.js';
 import { failureText } from '../../contributions/failure-text.js';
 import { oldestPosition } from '../event-stream.js';
 import type { StateEvents } from '../state-events.js';
@@ -158,7 +158,7 @@ export class Subscription {
   #call(fields: object, call: (options: { readonly signal: AbortSignal }) => void | Promise<void>): Promise<void> {
     const { timeoutMs = DEFAULT_TIMEOUT_MS } = this.#subscriber;
     const limits = { clock: this.#deps.clock, timeoutMs, signal: this.#ending.signal };
-    return this.#untilDone('event subscriber failed', fields, () => callWithin(call, limits));
+    return this.#untilDone('event subscriber failed', fields, () => withDeadline((signal) => call({ signal }), limits));
   }
 
   /** Repeats `work` with backoff until it succeeds. Rejects only when the subscription ends. */

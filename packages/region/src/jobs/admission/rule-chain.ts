@@ -1,9 +1,9 @@
 import type { Job } from '@steppe/domain';
 import { goQuote, sameSpecification } from '@steppe/domain';
 import type { AdmissionRequest, JobAdmission } from '@steppe/extension';
+import { withDeadline } from '@steppe/extension/internal';
 import type { Clock } from '@steppe/runtime';
 import type { StateReader } from '@steppe/state';
-import { callWithin } from '../../contributions/call-within.js';
 import { failureText } from '../../contributions/failure-text.js';
 import { checkJob, scalingProblem } from '../admit-job.js';
 import type { JobSettings } from '../job-settings.js';
@@ -69,7 +69,7 @@ export class RuleChain {
     const { clock, signal } = this.#deps;
     const job = this.#job;
     const limits = { clock, signal, timeoutMs: rule.timeoutMs ?? DEFAULT_TIMEOUT_MS };
-    const result = await callWithin((options) => rule.admit({ ...this.#request, job }, options), limits);
+    const result = await withDeadline((limited) => rule.admit({ ...this.#request, job }, { signal: limited }), limits);
     const { refusals = [], warnings = [], job: changed } = decodeResult(result, job);
     for (const text of refusals) this.#refusals.add(`${label}: ${text}`);
     for (const text of warnings) this.#warnings.add(`${label}: ${text}`);
