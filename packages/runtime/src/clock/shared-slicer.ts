@@ -1,0 +1,146 @@
+import { setImmediate } from 'node:timers/promises';
+import type { Clock } from './clock.js';
+import { sleep } from './clock.js';
+import type { Steps } from './steps.js';
+import { SystemClock } from './system-clock.js';
+
+/**
+ * Waiting work is queued by kind, and the kinds get equal time. Thus, neither small replies (`short`) nor event streams
+ * (`live`) wait for a thousand large lists (`long`). Work that is `late` fails if it falls further behind, so it
+ * gets longer turns, which also slows down whatever outruns it.
+ */
+export type SliceLane = 'short' | 'long' | 'live' | 'late';
+
+export interface SliceOptions {
+  /** Read only once the work has turned out to be long, so it may be a getter that creates the signal. */
+  readonly signal?: AbortSignal | undefined;
+  /** Default: `short` for the first slice, then `long`. */
+  readonly lane?: SliceLane;
+}
+
+/** While no work is waiting, new work runs at once for this long in each turn of the event loop. */
+const AT_ONCE_MS = 3;
+/** Time for all waiting work in each turn of the event loop. */
+const TURN_MS = 8;
+const LATE_TURN_MS = 40;
+const SLICE_MS = 1;
+
+interface Queue {
+  readonly waiting: (() => void)[];
+  /** In the current turn. */
+  spentMs: number;
+}
+
+/**
+ * Shares a few milliseconds of each turn of the event loop among any number of callers. With a `TimeSlicer` for each,
+ * a turn would take as many slices as there are callers.
+ */
+export class SharedSlicer {
+  readonly #clock: Pick<Clock, 'monotonic'>;
+  readonly #nextTurn: () => Promise<void>;
+  readonly #lanes: Readonly<Record<SliceLane, Queue>> = {
+    short: { waiting: [], spentMs: 0 },
+    long: { waiting: [], spentMs: 0 },
+    live: { waiting: [], spentMs: 0 },
+    late: { waiting: [], spentMs: 0 },
+  };
+  /** Those that had the least time in the last turn come first. */
+  readonly #queues = Object.values(this.#lanes);
+  /** End of the current slice; `undefined` if there was no work in this turn. */
+  #endMs: number | undefined;
+
+  constructor(clock: Pick<Clock, 'monotonic'>, nextTurn: () => Promise<void> = () => setImmediate()) {
+    this.#clock = clock;
+    this.#nextTurn = nextTurn;
+  }
+
+  /** A slicer whose turns are timers of a clock, so that it also works in simulated time. */
+  static withTimers(clock: Clock): SharedSlicer {
+    return new SharedSlicer(clock, () => sleep(clock, 0));
+  }
+
+  /** Whether the caller has to wait for {@link next} before it goes on. */
+  get isOver(): boolean {
+    const nowMs = this.#clock.monotonic();
+    return nowMs >= (this.#endMs ?? this.#begin(nowMs));
+  }
+
+  /** Resolves when it is the caller's turn. What it does until it waits for a timer or I/O counts as its slice. */
+  next(lane: SliceLane): Promise<void> {
+    if (this.#endMs === undefined) this.#begin(this.#clock.monotonic());
+    return new Promise((resolve) => this.#lanes[lane].waiting.push(resolve));
+  }
+
+  /**
+   * Runs work in slices; synchronously if it fits into the current one.
+   * @throws what the work throws, or the reason of the signal
+   */
+  run<T>(steps: Steps<T>, options: SliceOptions = {}): T | Promise<T> {
+    const end = this.#advance(steps);
+    return end === undefined ? this.#runLater(steps, options) : end.value;
+  }
+
+  async #runLater<T>(steps: Steps<T>, options: SliceOptions): Promise<T> {
+    await this.next(options.lane ?? 'short');
+    for (let end = this.#advance(steps); ; end = this.#advance(steps)) {
+      if (end !== undefined) return end.value;
+      await this.next(options.lane ?? 'long');
+      // Throwing into the work runs its `finally` blocks.
+      if (options.signal?.aborted === true) steps.throw(options.signal.reason);
+    }
+  }
+
+  #advance<T>(steps: Steps<T>): IteratorReturnResult<T> | undefined {
+    while (!this.isOver) {
+      const step = steps.next();
+      if (step.done === true) return step;
+    }
+    return undefined;
+  }
+
+  #begin(nowMs: number): number {
+    this.#endMs = nowMs + AT_ONCE_MS;
+    void this.#serve();
+    return this.#endMs;
+  }
+
+  async #serve(): Promise<void> {
+    do {
+      await this.#nextTurn();
+      await this.#serveTurn();
+      // New work queues up behind the waiting work.
+      this.#endMs = Number.NEGATIVE_INFINITY;
+    } while (this.#nextQueue() !== undefined);
+    this.#endMs = undefined;
+  }
+
+  async #serveTurn(): Promise<void> {
+    let nowMs = this.#clock.monotonic();
+    const endMs = nowMs + (this.#lanes.late.waiting.length > 0 ? LATE_TURN_MS : TURN_MS);
+    for (let queue = this.#nextQueue(); queue !== undefined && nowMs < endMs; queue = this.#nextQueue()) {
+      const startMs = nowMs;
+      this.#endMs = startMs + SLICE_MS;
+      queue.waiting.shift()?.();
+      await microtasksDone();
+      nowMs = this.#clock.monotonic();
+      queue.spentMs += nowMs - startMs;
+    }
+    this.#queues.sort((a, b) => a.spentMs - b.spentMs);
+    for (const queue of this.#queues) queue.spentMs = 0;
+  }
+
+  /** Of the queues with waiting work, the one that has had the least time. */
+  #nextQueue(): Queue | undefined {
+    let least: Queue | undefined;
+    for (const queue of this.#queues) {
+      if (queue.waiting.length > 0 && (least === undefined || queue.spentMs < least.spentMs)) least = queue;
+    }
+    return least;
+  }
+}
+
+/** When called from a microtask, resolves after all other microtasks, including those that they queue. */
+const microtasksDone = (): Promise<void> => new Promise((resolve) => process.nextTick(resolve));
+
+/** The slicer for all requests. It belongs to the process, as the event loop does. */
+export const REQUEST_SLICER = new SharedSlicer(new SystemClock());
