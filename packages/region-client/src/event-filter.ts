@@ -44,7 +44,9 @@ export class EventFilter {
   /** @param namespace - `*` for all; events without a namespace always match */
   matches({ Topic, Key, Namespace, FilterKeys }: EventKeys, namespace: string): boolean {
     if (Namespace !== '' && namespace !== '*' && Namespace !== namespace) return false;
-    const keys = [...(this.#keys.get(Topic) ?? []), ...(this.#keys.get('*') ?? [])];
-    return keys.some((key) => key === '*' || key === Key || FilterKeys?.includes(key) === true);
+    return selects(this.#keys.get(Topic), Key, FilterKeys) || selects(this.#keys.get('*'), Key, FilterKeys);
   }
 }
+
+const selects = (keys: ReadonlySet<string> | undefined, key: string, filterKeys: readonly string[] | null): boolean =>
+  keys !== undefined && (keys.has('*') || keys.has(key) || filterKeys?.some((each) => keys.has(each)) === true);

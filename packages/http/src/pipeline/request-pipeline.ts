@@ -1,6 +1,7 @@
 import type { ResolvedCaller } from '@steppe/acl';
 import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
+import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import type { Destination } from '../routing/destination.js';
 import type { TargetResolver } from '../routing/target-resolver.js';
 import type { AclGate } from '../access/acl-gate.js';
@@ -185,7 +186,10 @@ export class RequestPipeline {
     const handled = (async (): Promise<Reply> => this.#runHandler(exchange, agentId))();
     const reply = await handled.catch(() => undefined);
     // Streams have not blocked yet, and their permissions are rechecked while they run.
-    if (reply?.kind === 'stream' || !(await access.isOutdated())) return handled;
+    if (reply?.kind === 'stream') return handled;
+    // One commit can wake thousands of queries, whose replies must not all be encoded and sent in one turn.
+    await REQUEST_SLICER.next('short');
+    if (!(await access.isOutdated())) return handled;
     const target = { path: request.path, query: request.query.without('index') };
     return this.#runHandler(await this.#admit(route, call, target), agentId);
   }

@@ -20,6 +20,8 @@ export function chooseEncoding(headers: IncomingHttpHeaders): ContentEncoding | 
   return undefined;
 }
 
+/** The fastest, because replies are mostly sent over a fast network. */
+export const LEVEL = 1;
 /** Below this size, compressing synchronously is faster than using the thread pool. */
 const INLINE_BYTES = 16 * 1024;
 const gzipAsync = promisify(gzip);
@@ -27,8 +29,7 @@ const deflateRawAsync = promisify(deflateRaw);
 
 /** Compresses a complete body. */
 export function compress(encoding: ContentEncoding, body: Uint8Array): Uint8Array | Promise<Uint8Array> {
-  // Level 1, because replies are small and mostly sent over a fast network.
-  const options = { level: 1 };
+  const options = { level: LEVEL };
   if (body.length <= INLINE_BYTES) return encoding === 'gzip' ? gzipSync(body, options) : deflateRawSync(body, options);
   return encoding === 'gzip' ? gzipAsync(body, options) : deflateRawAsync(body, options);
 }
@@ -49,6 +50,10 @@ export function compressOnce(encoding: ContentEncoding, body: Uint8Array): Compr
 
 /** Creates a compressor that flushes every write, for live streams. */
 export function createStreamCompressor(encoding: ContentEncoding): Gzip | DeflateRaw {
-  const options = { flush: constants.Z_SYNC_FLUSH };
-  return encoding === 'gzip' ? createGzip(options) : createDeflateRaw(options);
+  const options = { level: LEVEL, flush: constants.Z_SYNC_FLUSH };
+  const compressor = encoding === 'gzip' ? createGzip(options) : createDeflateRaw(options);
+  // Nomad's clients start reading when they receive the compressor's header, which would otherwise only be sent with
+  // the first data.
+  compressor.flush();
+  return compressor;
 }

@@ -5,6 +5,7 @@ import type { ContentEncoding } from './content-encoding.js';
 import { compress, compressOnce, createStreamCompressor } from './content-encoding.js';
 import type { ByteSink, ChunkedReply, Reply, ReplyHeaders } from './reply.js';
 import { JSON_TYPE } from './reply.js';
+import { SharedCompressor } from './shared-compressor.js';
 
 export interface WriteOptions {
   /** Headers of every reply, unless the reply has its own. Other ones may already be set on the response. */
@@ -96,11 +97,11 @@ function end(
 
 async function writeStream(
   res: ServerResponse,
-  { headers, run }: Extract<Reply, { kind: 'stream' }>,
+  { headers, run, isShared = false }: Extract<Reply, { kind: 'stream' }>,
   options: WriteOptions,
 ): Promise<void> {
   const { signal } = options;
-  const out = openBody(res, 200, headers, options);
+  const out = openBody(res, { status: 200, headers, isShared }, options);
   try {
     await run(sinkOf(out), { signal: signal() });
   } catch (error) {
@@ -120,10 +121,11 @@ async function writeChunks(
   { status, headers, body }: ChunkedReply,
   options: WriteOptions,
 ): Promise<void> {
-  const out = openBody(res, status, headers, options);
+  const out = openBody(res, { status, headers, isShared: false }, options);
   try {
     for await (const chunk of body) {
       if (res.destroyed) return;
+      if (res.req.method === 'HEAD') break;
       if (!out.write(chunk)) await drained(out, res);
     }
     if (!res.destroyed) out.end();
@@ -148,8 +150,7 @@ function drained(out: Writable, res: ServerResponse): Promise<void> {
 /** Sends the headers, and returns the stream for the body: the response, or a compressor in front of it. */
 function openBody(
   res: ServerResponse,
-  status: number,
-  headers: ReplyHeaders,
+  { status, headers, isShared }: Pick<ChunkedReply, 'status' | 'headers'> & { readonly isShared: boolean },
   { headers: common, encoding }: WriteOptions,
 ): Writable {
   setHeaders(res, common);
@@ -161,13 +162,10 @@ function openBody(
   }
   res.setHeader('Content-Encoding', encoding);
   res.flushHeaders();
-  const out = createStreamCompressor(encoding);
+  const out = isShared ? new SharedCompressor(encoding) : createStreamCompressor(encoding);
   out.pipe(res);
   // Write errors after a disconnect only end the stream, which the signal does as well.
   out.on('error', () => res.destroy());
-  // Nomad's clients start reading when they receive the compressor's header, which would otherwise only be sent with
-  // the first data.
-  out.flush();
   return out;
 }
 

@@ -18,7 +18,13 @@ export type Reply =
       /** Whether other replies share the `body` object, so that its compressed version is worth caching. */
       readonly isShared?: boolean;
     }
-  | { readonly kind: 'stream'; readonly headers: ReplyHeaders; readonly run: StreamWriter }
+  | {
+      readonly kind: 'stream';
+      readonly headers: ReplyHeaders;
+      readonly run: StreamWriter;
+      /** Whether other streams write the same chunk objects, so that each is worth compressing only once. */
+      readonly isShared?: boolean;
+    }
   | ChunkedReply;
 
 /**

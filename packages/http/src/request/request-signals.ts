@@ -29,6 +29,8 @@ export class RequestSignals {
     res.once('close', onGone);
     // If the caller disconnects without reading the pending reply, the response does not close.
     socket?.once('end', onGone);
+    // The first use may come after these events.
+    if (res.destroyed || socket?.readableEnded === true) onGone();
     return controller.signal;
   }
 

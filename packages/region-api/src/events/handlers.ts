@@ -1,10 +1,13 @@
 import type { VariableKey } from '@steppe/domain';
-import type { ApiRequest, Reply } from '@steppe/http';
+import type { ApiRequest, Reply, StreamWriter } from '@steppe/http';
 import type { StreamSlots } from '@steppe/http/internal';
-import { namespaceOf, stream } from '@steppe/http';
+import { JSON_HEADERS } from '@steppe/http/internal';
+import { namespaceOf } from '@steppe/http';
 import type { StateEvents } from '@steppe/region';
-import { EventStream, namespacesOf } from '@steppe/region';
+import { namespacesOf } from '@steppe/region';
+import { EventFeed, FeedStream } from '@steppe/region/internal';
 import type { Clock } from '@steppe/runtime';
+import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import type { StateStore } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';
 import type { EVENTS_API } from './contract.js';
@@ -22,9 +25,11 @@ interface EventHandlersDeps {
 
 export class EventHandlers implements HandlersOf<typeof EVENTS_API> {
   readonly #deps: EventHandlersDeps;
+  readonly #feed: EventFeed;
 
   constructor(deps: EventHandlersDeps) {
     this.#deps = deps;
+    this.#feed = new EventFeed(deps);
   }
 
   async stream(request: ApiRequest): Promise<Reply> {
@@ -45,11 +50,12 @@ export class EventHandlers implements HandlersOf<typeof EVENTS_API> {
       }
     }
     // An index above 2^53 cannot be represented exactly, but no state reaches it.
-    const events = new EventStream(
+    const events = new FeedStream(
       { filter, namespace, fromIndex: Number(common.index) },
-      { state, events: this.#deps.events, clock: this.#deps.clock, mayRead, mayList },
+      { state, feed: this.#feed, slicer: REQUEST_SLICER, clock: this.#deps.clock, mayRead, mayList },
     );
     const release = await this.#deps.slots.take(request);
-    return stream('application/json', (sink, options) => events.run(sink, options).finally(release));
+    const run: StreamWriter = (sink, options) => events.run(sink, options).finally(release);
+    return { kind: 'stream', headers: JSON_HEADERS, run, isShared: true };
   }
 }

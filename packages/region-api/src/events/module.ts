@@ -4,6 +4,7 @@ import { StreamSlots } from '@steppe/http/internal';
 import { StateEvents } from '@steppe/region';
 import { EVENT_CURSORS, EventSubscriptions } from '@steppe/region/internal';
 import { Clock, many, Metrics, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
+import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import { Leadership, StateStore, StateTable } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { EventSource } from '../shared/tokens.js';
@@ -30,7 +31,7 @@ export const eventsModule = new ContainerModule(({ bind }) => {
       logger: namedLogger('nomad.event_subscriber'),
       metrics: Metrics,
     },
-    (deps) => new EventSubscriptions(deps),
+    (deps) => new EventSubscriptions({ ...deps, slicer: REQUEST_SLICER }),
   );
   bind(Startable).toService(EventSubscriptions);
   provide(

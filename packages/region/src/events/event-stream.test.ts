@@ -147,22 +147,20 @@ describe('an event stream', () => {
     await running;
   });
 
-  test('waits for a slow reader, and ends when the reader has fallen behind the log', async () => {
+  test('waits for a slow reader, and keeps the commits that the log drops meanwhile', async () => {
     const fixture = new Fixture();
     const running = fixture.run(['Evaluation']);
     fixture.isFull = true;
     await fixture.write(evaluationCommit(1));
     await fixture.write(evaluationCommit(2));
     expect(fixture.told).toEqual(['e1']);
+    fixture.base = 2;
+    fixture.commits.splice(0);
     fixture.isFull = false;
     fixture.drain();
     await fixture.clock.advance(0);
     expect(fixture.told).toEqual(['e1', 'e2']);
-    fixture.isFull = true;
-    await fixture.write(evaluationCommit(3));
-    fixture.base = 9;
-    fixture.commits.splice(0);
-    fixture.drain();
+    fixture.leaving.abort();
     await running;
   });
 

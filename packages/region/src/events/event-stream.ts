@@ -1,12 +1,14 @@
 import type { VariableKey } from '@steppe/domain';
-import { encodeJson } from '@steppe/domain';
 import type { EventFilter } from '@steppe/region-client';
 import type { Clock } from '@steppe/runtime';
-import { TimeSlicer } from '@steppe/runtime';
-import { WakeableSleep } from '@steppe/runtime/internal';
-import type { StateStore } from '@steppe/state';
+import type { SliceLane, Steps } from '@steppe/runtime/internal';
+import { SharedSlicer, WakeableSleep } from '@steppe/runtime/internal';
+import type { Commit, StateStore } from '@steppe/state';
 import { regionError } from '../errors.js';
 import type { ByteSink } from './byte-sink.js';
+import type { Line } from './commit-lines.js';
+import type { FeedReader } from './event-feed.js';
+import { EventFeed } from './event-feed.js';
 import type { StateEvent } from './state-event.js';
 import type { StateEvents } from './state-events.js';
 
@@ -32,123 +34,158 @@ export interface EventStreamDeps {
 }
 
 const HEARTBEAT_MS = 10_000;
-const HEARTBEAT = '{}\n';
+const HEARTBEAT: Line = [Buffer.from('{}\n')];
 /** A reader that accepts nothing for this long is disconnected. */
 const MAX_STALL_MS = 60_000;
 
-/** Progress of a reader. */
-interface Progress {
-  readonly position: number;
-  readonly isWritten: boolean;
-  /** Resolves when a reader that is behind can accept more. */
-  readonly wait: Promise<void> | undefined;
+/** What a stream shares with others. */
+interface Sharing {
+  readonly feed: EventFeed;
+  readonly slicer: SharedSlicer;
 }
 
 /**
  * Streams state changes as lines of JSON: `{"Index": …, "Events": […]}` for a commit, and `{}` as a heartbeat when
- * there is none. Buffers a single line for a slow reader. The stream ends if the reader accepts nothing for a minute,
- * if it falls behind the retained log, or if the state is reset; the reader may reconnect with its last index.
+ * there is none. Holds a single line for a slow reader. The stream ends if the reader accepts nothing for a minute,
+ * if it falls behind the retained commits, or if the state is reset; the reader may reconnect with its last index.
  */
 export class EventStream {
-  readonly #options: EventStreamOptions;
-  readonly #deps: EventStreamDeps;
+  readonly #stream: FeedStream;
 
   constructor(options: EventStreamOptions, deps: EventStreamDeps) {
-    this.#options = options;
-    this.#deps = deps;
+    const sharing = { feed: new EventFeed(deps), slicer: SharedSlicer.withTimers(deps.clock) };
+    this.#stream = new FeedStream(options, { ...deps, ...sharing });
   }
 
   /**
    * Streams until the signal aborts or the stream ends.
    * @throws READER_STALLED when the reader accepts nothing
    */
+  run(sink: ByteSink, options: { readonly signal: AbortSignal }): Promise<void> {
+    return this.#stream.run(sink, options);
+  }
+}
+
+/** An {@link EventStream} that shares its work with the other streams of a feed. */
+export class FeedStream {
+  readonly #options: EventStreamOptions;
+  readonly #deps: Omit<EventStreamDeps, 'events'> & Sharing;
+  #lane: SliceLane = 'live';
+
+  constructor(options: EventStreamOptions, deps: Omit<EventStreamDeps, 'events'> & Sharing) {
+    this.#options = options;
+    this.#deps = deps;
+  }
+
+  /** See {@link EventStream.run}. */
   async run(sink: ByteSink, { signal }: { readonly signal: AbortSignal }): Promise<void> {
-    const { state, clock } = this.#deps;
+    const { state, feed, clock } = this.#deps;
+    const { fromIndex } = this.#options;
     const pause = new WakeableSleep({ clock });
     const log = { isReset: false };
-    const unlisten = state.onDidCommit((commit) => {
-      log.isReset ||= commit === undefined;
-      pause.wake();
-    });
+    const isAhead = fromIndex > state.index;
+    const reader: FeedReader = {
+      position: Math.max(oldestPosition(state), isAhead ? 0 : fromIndex - 1),
+      onChange: ({ isReset }) => {
+        log.isReset ||= isReset;
+        pause.wake();
+      },
+    };
+    const leave = feed.add(reader);
     const heartbeat = clock.setTicker(HEARTBEAT_MS, () => pause.wake());
     const onAbort = (): void => pause.wake();
     signal.addEventListener('abort', onAbort, { once: true });
     try {
-      let position = this.#start();
+      if (isAhead) reader.position = await this.#inSlices(this.#beforeNewest(reader.position));
       let lastWrittenMs = clock.monotonic();
       // Nomad: the first line tells the reader that the stream is open.
-      await this.#write(sink, HEARTBEAT, signal);
-      while (!signal.aborted && !log.isReset) {
-        const progress = await this.#sendCommits(position, sink, signal);
-        if (progress === undefined) return;
-        position = progress.position;
-        let { wait } = progress;
-        if (progress.isWritten || clock.monotonic() - lastWrittenMs >= HEARTBEAT_MS) {
-          if (!progress.isWritten) wait = this.#write(sink, HEARTBEAT, signal);
+      await this.#writeLine(sink, HEARTBEAT, signal);
+      while (!signal.aborted && !log.isReset && feed.reaches(reader.position)) {
+        const commit = feed.after(reader.position);
+        this.#lane = feed.isFarBehind(reader.position) ? 'late' : 'live';
+        const isSent = commit !== undefined && (await this.#send(commit, sink, signal));
+        reader.position = commit?.index ?? reader.position;
+        if (isSent) lastWrittenMs = clock.monotonic();
+        else if (clock.monotonic() - lastWrittenMs >= HEARTBEAT_MS) {
           lastWrittenMs = clock.monotonic();
-        }
-        await (wait ?? pause.wait());
+          await this.#writeLine(sink, HEARTBEAT, signal);
+        } else if (commit === undefined) await pause.wait();
       }
     } finally {
-      unlisten();
+      leave();
       heartbeat.cancel();
       signal.removeEventListener('abort', onAbort);
     }
   }
 
-  /** The position before the first commit to send. */
-  #start(): number {
-    const { state, events } = this.#deps;
-    const { fromIndex } = this.#options;
-    const oldest = oldestPosition(state);
-    if (fromIndex <= state.index) return Math.max(oldest, fromIndex - 1);
-    const newest = state.commitsAfter(oldest)?.findLast((commit) => events.of(commit).length > 0);
-    return newest === undefined ? state.index : newest.index - 1;
+  #inSlices<T>(steps: Steps<T>): T | Promise<T> {
+    return this.#deps.slicer.run(steps, { lane: this.#lane });
   }
 
-  /** Sends commits after a position until the reader is behind; `undefined` if the log no longer has them. */
-  async #sendCommits(position: number, sink: ByteSink, signal: AbortSignal): Promise<Progress | undefined> {
-    const commits = this.#deps.state.commitsAfter(position);
-    if (commits === undefined) return undefined;
-    let progress: Progress = { position, isWritten: false, wait: undefined };
-    const turns = new TimeSlicer(this.#deps.clock);
-    for (const commit of commits) {
-      if (turns.isOver) await turns.next();
-      const events = await this.#visible(this.#deps.events.of(commit));
-      if (signal.aborted) break;
-      progress = { ...progress, position: commit.index };
-      if (events.length === 0) continue;
-      const wait = this.#write(sink, `${encodeJson({ Events: events, Index: commit.index })}\n`, signal);
-      progress = { ...progress, isWritten: true, wait };
-      // Releases the remaining commits while waiting for the reader; they are read from the log again afterwards.
-      if (wait !== undefined) break;
+  /** The position before the newest commit that has events. */
+  #beforeNewest(oldest: number): Steps<number> {
+    const { state, feed } = this.#deps;
+    // Read before the first step, which may run after further commits.
+    const { index } = state;
+    const commits = state.commitsAfter(oldest) ?? [];
+    return (function* search(): Steps<number> {
+      for (const commit of commits.toReversed()) {
+        if ((yield* feed.linesOf(commit)).events.length > 0) return commit.index - 1;
+        yield;
+      }
+      return index;
+    })();
+  }
+
+  /** @returns whether the commit has events for this reader */
+  async #send(commit: Commit, sink: ByteSink, signal: AbortSignal): Promise<boolean> {
+    const lines = await this.#inSlices(this.#deps.feed.linesOf(commit));
+    for (;;) {
+      const visible = await this.#visible(lines.events);
+      if (visible.length === 0 || signal.aborted) return false;
+      const line = lines.lineOf(visible);
+      if (line.result !== undefined) {
+        await this.#writeLine(sink, line.result, signal);
+        return true;
+      }
+      // Encoding takes time, so the permissions are checked again afterwards.
+      await this.#inSlices(line.join());
     }
-    return progress;
   }
 
-  /** The selected events that the caller may still read. */
-  async #visible(events: readonly StateEvent<string>[]): Promise<readonly StateEvent<string>[]> {
-    const { filter, namespace } = this.#options;
-    const wanted = events.filter((event) => filter.matches(event, namespace));
-    const { mayRead, mayList = async () => false } = this.#deps;
+  /** The positions of the selected events that the caller may still read. */
+  async #visible(events: readonly StateEvent<string>[]): Promise<readonly number[]> {
+    const { filter, namespace: wanted } = this.#options;
+    const { mayRead, mayList = async () => false, slicer } = this.#deps;
     const readable = new Map<string, boolean>([['', true]]);
-    const visible: StateEvent<string>[] = [];
-    for (const event of wanted) {
+    const visible: number[] = [];
+    if (slicer.isOver) await slicer.next(this.#lane);
+    for (const [position, event] of events.entries()) {
+      if (!filter.matches(event, wanted)) continue;
       const { Topic, Namespace: namespace, Key: path } = event;
       if (Topic === 'Variable') {
-        if (await mayList({ namespace, path })) visible.push(event);
+        if (slicer.isOver) await slicer.next(this.#lane);
+        if (await mayList({ namespace, path })) visible.push(position);
         continue;
       }
-      const isReadable = readable.get(namespace) ?? (await mayRead(namespace));
-      readable.set(namespace, isReadable);
-      if (isReadable) visible.push(event);
+      if (!readable.has(namespace)) readable.set(namespace, await mayRead(namespace));
+      if (readable.get(namespace) === true) visible.push(position);
     }
     return visible;
   }
 
+  /** After an abort, the rest of the line is written without waiting, so that the stream ends with a whole line. */
+  async #writeLine(sink: ByteSink, line: Line, signal: AbortSignal): Promise<void> {
+    const { slicer } = this.#deps;
+    for (const chunk of line) {
+      if (chunk !== line[0] && slicer.isOver) await slicer.next(this.#lane);
+      await this.#write(sink, chunk, signal);
+    }
+  }
+
   /** @returns what to wait for before the next write; rejects with READER_STALLED */
-  #write(sink: ByteSink, line: string, signal: AbortSignal): Promise<void> | undefined {
-    if (sink.write(Buffer.from(line)) || signal.aborted) return undefined;
+  #write(sink: ByteSink, chunk: Uint8Array, signal: AbortSignal): Promise<void> | undefined {
+    if (sink.write(chunk) || signal.aborted) return undefined;
     return new Promise<void>((resolve, reject) => {
       const settle = (how: () => void): void => {
         stalled.cancel();

@@ -1,7 +1,7 @@
-import type { Allocation, Deployment, Evaluation, JobKey } from '@steppe/domain';
+import type { Allocation, Deployment, Evaluation, Job, JobKey } from '@steppe/domain';
 import type { Commit } from '@steppe/state';
-import { JOB_VERSIONS, jobKey, JOBS } from '@steppe/state';
-import { isNew, writtenRows } from './written-rows.js';
+import { jobKey, JOBS } from '@steppe/state';
+import { isNew } from './written-rows.js';
 
 /** Event types by trigger, for evaluations that are created in the same commit as the change that triggers them. */
 const BY_TRIGGER: Readonly<Record<string, string>> = {
@@ -14,8 +14,9 @@ const BY_TRIGGER: Readonly<Record<string, string>> = {
   preemption: 'PlanResult',
 };
 
-/** The evaluations, allocations and deployments that a commit writes. */
+/** The job versions, evaluations, allocations and deployments that a commit writes. */
 export interface SchedulingRows {
+  readonly versions: readonly Job[];
   readonly evaluations: readonly Evaluation[];
   readonly allocations: readonly Allocation[];
   readonly deployments: readonly Deployment[];
@@ -34,13 +35,13 @@ export class EventTypeResolver {
   /** Other writes that changed a job's evaluations or allocations, by job. */
   readonly #ofScheduling = new Map<string, string>();
 
-  constructor(commit: Commit, { evaluations, allocations, deployments }: SchedulingRows) {
+  constructor(commit: Commit, { versions, evaluations, allocations, deployments }: SchedulingRows) {
     this.#index = commit.index;
     for (const deployment of deployments) {
       const { namedChange } = deployment;
       if (namedChange?.modifyIndex === commit.index) this.#ofDeployments.set(jobOf(deployment), namedChange.name);
     }
-    for (const { row } of writtenRows(JOB_VERSIONS, commit)) {
+    for (const row of versions) {
       this.#ofJobs.set(jobKey(row), row.stop ? 'JobDeregistered' : 'JobRegistered');
     }
     const evaluated = new Set(evaluations.map(jobOf));

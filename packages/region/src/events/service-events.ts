@@ -2,6 +2,7 @@ import type { StoredService } from '@steppe/domain';
 import { SERVICE_REGISTRATION_WIRE } from '@steppe/domain';
 import { SERVICE_INSTANCES } from '@steppe/state';
 import type { EventSource } from './event-source.js';
+import { lazyEvent } from './lazy-event.js';
 import type { EventTopic, StateEvent } from './state-event.js';
 import { writtenRows } from './written-rows.js';
 
@@ -21,12 +22,15 @@ export const SERVICE_EVENTS: EventSource<EventTopic> = {
 const eventOf = (
   row: StoredService,
   { index, isDeregistered }: { readonly index: number; readonly isDeregistered: boolean },
-): StateEvent => ({
-  Topic: 'Service',
-  Type: isDeregistered ? 'ServiceDeregistration' : 'ServiceRegistration',
-  Key: row.id,
-  Namespace: row.namespace,
-  FilterKeys: [row.jobId, row.serviceName],
-  Index: index,
-  Payload: { Service: SERVICE_REGISTRATION_WIRE.encode(row) },
-});
+): StateEvent =>
+  lazyEvent(
+    {
+      Topic: 'Service',
+      Type: isDeregistered ? 'ServiceDeregistration' : 'ServiceRegistration',
+      Key: row.id,
+      Namespace: row.namespace,
+      FilterKeys: [row.jobId, row.serviceName],
+      Index: index,
+    },
+    () => ({ Service: SERVICE_REGISTRATION_WIRE.encode(row) }),
+  );

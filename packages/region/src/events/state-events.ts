@@ -1,17 +1,20 @@
 import type { Job, JobKey, Node } from '@steppe/domain';
 import { DEPLOYMENT_WIRE, encodeAllocation, encodeNode, EVALUATION_WIRE, JOB_WIRE } from '@steppe/domain';
 import type { Phase, Startable } from '@steppe/runtime';
-import type { Commit, JobRow, Mutation, StateReader, StateStore } from '@steppe/state';
+import type { Steps } from '@steppe/runtime/internal';
+import { eachInSteps, runSync, SharedSteps } from '@steppe/runtime/internal';
+import type { Commit, JobRow, Mutation, RowIndexes, StateReader, StateStore, Table } from '@steppe/state';
 import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, JOB_VERSIONS, JOBS, jobVersionKey, NODES } from '@steppe/state';
 import { readJob } from '../scheduling/job-rows.js';
 import { EVENT_SOURCES } from './built-in-sources.js';
 import type { EventSource } from './event-source.js';
 import type { EventTopic, StateEvent } from './state-event.js';
 import { EventTypeResolver } from './event-type-resolver.js';
-import { isNew, writtenRows } from './written-rows.js';
+import { lazyEvent } from './lazy-event.js';
+import { isNew, writtenRows, writtenRowSteps } from './written-rows.js';
 
-/** Number of commits whose events are cached. */
-const MAX_RESULTS = 64;
+/** Limits of the commits whose events are cached. The newest one is always kept. */
+const MAX_CACHED = { commits: 64, mutations: 8_192 };
 
 /**
  * Converts commits to events. Watches the state, because some events contain more than their commit: the whole job when
@@ -23,7 +26,8 @@ export class StateEvents<Topic extends string = EventTopic> implements Startable
   readonly #state: Pick<StateStore, 'snapshot' | 'onDidCommit'>;
   readonly #sources: readonly EventSource<EventTopic | Topic>[];
   /** The latest results, because several streams read each commit. */
-  readonly #events = new Map<Commit, readonly StateEvent<EventTopic | Topic>[]>();
+  readonly #events = new Map<Commit, SharedSteps<readonly StateEvent<EventTopic | Topic>[]>>();
+  #cachedMutations = 0;
   /** Each job after its commit, or before it if the commit deleted the job. */
   readonly #jobs = new WeakMap<Mutation, Job>();
   /** Nodes as they were before a commit. */
@@ -56,13 +60,22 @@ export class StateEvents<Topic extends string = EventTopic> implements Startable
   }
 
   of(commit: Commit): readonly StateEvent<EventTopic | Topic>[] {
+    return runSync(this.stepsOf(commit));
+  }
+
+  /** {@link of} as a generator, which can be paused wherever it yields. */
+  stepsOf(commit: Commit): Generator<undefined, readonly StateEvent<EventTopic | Topic>[], undefined> {
     const known = this.#events.get(commit);
-    if (known !== undefined) return known;
-    const events = this.#read(commit);
+    if (known !== undefined) return known.join();
+    this.#cachedMutations += commit.mutations.length;
+    for (const oldest of this.#events.keys()) {
+      if (this.#events.size < MAX_CACHED.commits && this.#cachedMutations <= MAX_CACHED.mutations) break;
+      this.#events.delete(oldest);
+      this.#cachedMutations -= oldest.mutations.length;
+    }
+    const events = new SharedSteps(this.#read(commit));
     this.#events.set(commit, events);
-    const [oldest] = this.#events.keys();
-    if (this.#events.size > MAX_RESULTS && oldest !== undefined) this.#events.delete(oldest);
-    return events;
+    return events.join();
   }
 
   /** Whether {@link of} has all events of a commit in these tables, which may not be so for one from before the start. */
@@ -88,95 +101,83 @@ export class StateEvents<Topic extends string = EventTopic> implements Startable
     }
   }
 
-  #read(commit: Commit): readonly StateEvent<EventTopic | Topic>[] {
-    const evaluations = writtenRows(EVALUATIONS, commit).map(({ row }) => row);
-    const allocations = writtenRows(ALLOCATIONS, commit).map(({ row }) => row);
-    const deployments = writtenRows(DEPLOYMENTS, commit).map(({ row }) => row);
-    const types = new EventTypeResolver(commit, { evaluations, allocations, deployments });
+  *#read(commit: Commit): Steps<readonly StateEvent<EventTopic | Topic>[]> {
+    const versions = yield* this.#rows(JOB_VERSIONS, commit);
+    const evaluations = yield* this.#rows(EVALUATIONS, commit);
+    const allocations = yield* this.#rows(ALLOCATIONS, commit);
+    const deployments = yield* this.#rows(DEPLOYMENTS, commit);
+    const types = new EventTypeResolver(commit, { versions, evaluations, allocations, deployments });
     const Index = commit.index;
-    const ofJob = ({ namespace, jobId, deploymentId }: Record<'namespace' | 'jobId' | 'deploymentId', string>) => ({
-      Namespace: namespace,
-      FilterKeys: [jobId, deploymentId].filter((key) => key !== ''),
+    const ofJob = (row: Record<'id' | 'namespace' | 'jobId', string>, deploymentId = '') => ({
+      Key: row.id,
+      Namespace: row.namespace,
+      FilterKeys: [row.jobId, deploymentId].filter((key) => key !== ''),
       Index,
     });
-    return [
-      ...this.#jobEvents(commit, types),
-      ...evaluations.map(
-        (row): StateEvent => ({
-          Topic: 'Evaluation',
-          Type: types.ofEvaluation(row),
-          Key: row.id,
-          ...ofJob(row),
-          Payload: { Evaluation: EVALUATION_WIRE.encodeSparse(row) },
-        }),
-      ),
-      ...allocations.map(
-        (row): StateEvent => ({
-          Topic: 'Allocation',
-          Type: types.ofAllocation(row),
-          Key: row.id,
-          ...ofJob(row),
-          Payload: { Allocation: encodeAllocation(row) },
-        }),
-      ),
-      ...deployments.map(
-        (row): StateEvent => ({
-          Topic: 'Deployment',
-          Type: types.ofDeployment(row),
-          Key: row.id,
-          Namespace: row.namespace,
-          FilterKeys: [row.jobId],
-          Index,
-          Payload: { Deployment: DEPLOYMENT_WIRE.encode(row) },
-        }),
-      ),
-      ...this.#nodeEvents(commit),
-      ...this.#sources.flatMap((each) => each.written(commit)),
-      ...commit.mutations.flatMap((mutation) => this.#deleted.get(mutation) ?? []),
-    ];
+    const events: StateEvent<EventTopic | Topic>[] = [];
+    const add = (event: StateEvent<EventTopic | Topic> | undefined): void => {
+      if (event !== undefined) events.push(event);
+    };
+    const jobs = yield* writtenRowSteps(JOBS, commit, this.#state.snapshot());
+    const jobRows = new Map(jobs.map(({ mutation, row }) => [mutation, row]));
+    yield* eachInSteps(commit.mutations, (mutation) => {
+      if (mutation.table === JOBS.name) add(this.#jobEvent(commit, types, { mutation, row: jobRows.get(mutation) }));
+    });
+    yield* eachInSteps(evaluations, (row) => {
+      const head = { Topic: 'Evaluation', Type: types.ofEvaluation(row), ...ofJob(row, row.deploymentId) } as const;
+      add(lazyEvent(head, () => ({ Evaluation: EVALUATION_WIRE.encodeSparse(row) })));
+    });
+    yield* eachInSteps(allocations, (row) => {
+      const head = { Topic: 'Allocation', Type: types.ofAllocation(row), ...ofJob(row, row.deploymentId) } as const;
+      add(lazyEvent(head, () => ({ Allocation: encodeAllocation(row) })));
+    });
+    yield* eachInSteps(deployments, (row) => {
+      const head = { Topic: 'Deployment', Type: types.ofDeployment(row), ...ofJob(row) } as const;
+      add(lazyEvent(head, () => ({ Deployment: DEPLOYMENT_WIRE.encode(row) })));
+    });
+    yield* eachInSteps(yield* writtenRowSteps(NODES, commit, this.#state.snapshot()), ({ mutation, row }) => {
+      const Type = nodeEventType(this.#nodes.get(mutation), row);
+      const head = { Topic: 'Node', Type, Key: row.id, Namespace: '', FilterKeys: null, Index } as const;
+      add(lazyEvent(head, () => ({ Node: encodeNode(row) })));
+    });
+    for (const source of this.#sources) yield* eachInSteps(source.written(commit), add);
+    yield* eachInSteps(commit.mutations, (mutation) => add(this.#deleted.get(mutation)));
+    return events;
   }
 
-  #jobEvents(commit: Commit, types: EventTypeResolver): readonly StateEvent[] {
-    const common = { Topic: 'Job', FilterKeys: null, Index: commit.index } as const;
-    const rows = new Map(writtenRows(JOBS, commit).map(({ mutation, row }) => [mutation, row]));
-    return commit.mutations.flatMap((mutation): readonly StateEvent[] => {
-      if (mutation.table !== JOBS.name) return [];
-      const row = rows.get(mutation);
-      const job = this.#jobs.get(mutation) ?? (row === undefined ? undefined : this.#jobOf(row, commit));
-      const { id: Key, namespace: Namespace } = keyOfJob(mutation.key);
-      const Type = types.ofJob(mutation.key);
-      if (Type === undefined) return [];
-      const event = { ...common, Type, Key, Namespace };
-      if (row === undefined) {
-        const last = job === undefined ? { ID: Key, Namespace } : JOB_WIRE.encode(job);
-        return [{ ...event, Payload: { Job: last, Deleted: true } }];
-      }
-      // The specification of an older commit may have been deleted since.
-      return job === undefined ? [] : [{ ...event, Payload: { Job: JOB_WIRE.encode(job) } }];
-    });
+  *#rows<Row extends RowIndexes>(table: Table<Row>, commit: Commit): Steps<readonly Row[]> {
+    return (yield* writtenRowSteps(table, commit, this.#state.snapshot())).map(({ row }) => row);
+  }
+
+  /** @param change - without a row if the job is deleted */
+  #jobEvent(
+    commit: Commit,
+    types: EventTypeResolver,
+    { mutation, row }: { readonly mutation: Mutation; readonly row: JobRow | undefined },
+  ): StateEvent | undefined {
+    const Type = types.ofJob(mutation.key);
+    if (Type === undefined) return undefined;
+    const job = this.#jobs.get(mutation) ?? (row === undefined ? undefined : this.#jobOf(row, commit));
+    const { id: Key, namespace: Namespace } = keyOfJob(mutation.key);
+    const head = { Topic: 'Job', Type, Key, Namespace, FilterKeys: null, Index: commit.index } as const;
+    if (row === undefined) {
+      const last = () => (job === undefined ? { ID: Key, Namespace } : JOB_WIRE.encode(job));
+      return lazyEvent(head, () => ({ Job: last(), Deleted: true }));
+    }
+    // The specification of an older commit may have been deleted since.
+    return job === undefined ? undefined : lazyEvent(head, () => ({ Job: JOB_WIRE.encode(job) }));
   }
 
   /** The job of a commit from before the start. */
   #jobOf(row: JobRow, commit: Commit): Job | undefined {
     const key = jobVersionKey(row, row.version);
-    const written = writtenRows(JOB_VERSIONS, commit).find(({ mutation }) => mutation.key === key)?.row;
+    const mutations = commit.mutations.filter((mutation) => mutation.key === key);
+    const written = writtenRows(JOB_VERSIONS, { ...commit, mutations })[0]?.row;
     const version = written ?? this.#state.snapshot().get(JOB_VERSIONS, key);
     // A later job may have the same name.
     if (version === undefined || version.modifyIndex > commit.index) return undefined;
     const { status, createIndex, modifyIndex } = row;
     return { ...version, status, createIndex, modifyIndex, jobModifyIndex: version.modifyIndex };
-  }
-
-  #nodeEvents(commit: Commit): readonly StateEvent[] {
-    return writtenRows(NODES, commit).map(({ mutation, row }) => ({
-      Topic: 'Node',
-      Type: nodeEventType(this.#nodes.get(mutation), row),
-      Key: row.id,
-      Namespace: '',
-      FilterKeys: null,
-      Index: commit.index,
-      Payload: { Node: encodeNode(row) },
-    }));
   }
 }
 
@@ -194,3 +195,10 @@ function nodeEventType(before: Node | undefined, node: Node): string {
   if (before.lastAllocUpdateIndex !== node.lastAllocUpdateIndex) return 'AllocationUpdated';
   return before.status === node.status ? 'NodeRegistration' : 'NodeStreamEvent';
 }
+
+/** The events of a commit, in steps if their source has them. */
+export function* eventsOf(events: EventsOfCommits, commit: Commit): Steps<readonly StateEvent<string>[]> {
+  return events.stepsOf === undefined ? events.of(commit) : yield* events.stepsOf(commit);
+}
+
+export type EventsOfCommits = Pick<StateEvents<string>, 'of'> & Partial<Pick<StateEvents<string>, 'stepsOf'>>;

@@ -3,6 +3,7 @@ import type { VariableRow } from '@steppe/state';
 import { VARIABLES } from '@steppe/state';
 import { variableMetadata } from '../variables/change-variable.js';
 import type { EventSource } from './event-source.js';
+import { lazyEvent } from './lazy-event.js';
 import type { EventTopic, StateEvent } from './state-event.js';
 import { writtenRows } from './written-rows.js';
 
@@ -22,14 +23,19 @@ export const VARIABLE_EVENTS: EventSource<EventTopic> = {
 
 function eventOf(row: VariableRow, index: number, isDeleted: boolean): StateEvent {
   // The lock is omitted, because its id is the holder's credential.
-  const metadata = encodeVariable({ ...variableMetadata(row), lock: undefined });
-  return {
-    Topic: 'Variable',
-    Type: 'VariableUpdated',
-    Key: row.path,
-    Namespace: row.namespace,
-    FilterKeys: null,
-    Index: index,
-    Payload: { Deleted: isDeleted, Metadata: metadata },
-  };
+  const payload = () => ({
+    Deleted: isDeleted,
+    Metadata: encodeVariable({ ...variableMetadata(row), lock: undefined }),
+  });
+  return lazyEvent(
+    {
+      Topic: 'Variable',
+      Type: 'VariableUpdated',
+      Key: row.path,
+      Namespace: row.namespace,
+      FilterKeys: null,
+      Index: index,
+    },
+    payload,
+  );
 }

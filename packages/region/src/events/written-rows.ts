@@ -1,4 +1,6 @@
-import type { Commit, Mutation, RowIndexes, Table } from '@steppe/state';
+import type { Steps } from '@steppe/runtime/internal';
+import { runSync } from '@steppe/runtime/internal';
+import type { Commit, Mutation, RowIndexes, StateReader, Table } from '@steppe/state';
 import { readRow } from '@steppe/state';
 
 /** A row that a commit writes, and its mutation. */
@@ -8,20 +10,39 @@ export interface WrittenRow<Row> {
 }
 
 /** The readable rows that a commit writes to a table. */
-export function writtenRows<Row extends RowIndexes>(
+export function writtenRows<Row extends RowIndexes>(table: Table<Row>, commit: Commit): readonly WrittenRow<Row>[] {
+  return runSync(writtenRowSteps(table, commit));
+}
+
+/**
+ * {@link writtenRows} in steps.
+ * @param state - rows that have not changed since the commit are taken from it, which saves decoding them
+ */
+export function* writtenRowSteps<Row extends RowIndexes>(
   table: Table<Row>,
   { index, mutations }: Commit,
-): readonly WrittenRow<Row>[] {
-  return mutations.flatMap((mutation) => {
-    if (mutation.op === 'delete' || mutation.table !== table.name) return [];
+  state?: StateReader,
+): Steps<readonly WrittenRow<Row>[]> {
+  const rows: WrittenRow<Row>[] = [];
+  const later = state !== undefined && state.index >= index ? state : undefined;
+  for (const mutation of mutations) {
+    if (mutation.op === 'delete' || mutation.table !== table.name) continue;
     const { key, value, createIndex } = mutation;
-    try {
-      return [{ mutation, row: readRow(table, { key, value, createIndex: createIndex || index, modifyIndex: index }) }];
-    } catch {
-      // The store reports the row.
-      return [];
+    const stored = later?.get(table, key);
+    // An unreadable row may have a placeholder.
+    if (stored?.modifyIndex === index && later?.unreadable?.(table).has(key) !== true) {
+      rows.push({ mutation, row: stored });
+    } else {
+      try {
+        const row = readRow(table, { key, value, createIndex: createIndex || index, modifyIndex: index });
+        rows.push({ mutation, row });
+      } catch {
+        // The store reports the row.
+      }
     }
-  });
+    yield;
+  }
+  return rows;
 }
 
 /** Whether the latest commit that changed a row also created it. */

@@ -1,13 +1,16 @@
 import type { EventSubscriber } from '@steppe/extension';
 import type { Phase, Startable } from '@steppe/runtime';
 import type { Leadership } from '@steppe/state';
+import { SharedSlicer } from '@steppe/runtime/internal';
 import { collectNamed } from '../../contributions/collect-named.js';
 import type { SubscriptionDeps } from './subscription.js';
 import { Subscription } from './subscription.js';
 import type { TopicIndexes } from './topic-tables.js';
 import { TOPIC_TABLES, topicIndexes } from './topic-tables.js';
 
-export interface EventSubscriptionsDeps extends Omit<SubscriptionDeps, 'whenLoaded'> {
+export interface EventSubscriptionsDeps extends Omit<SubscriptionDeps, 'whenLoaded' | 'slicer'> {
+  /** Default: one for these subscribers. */
+  readonly slicer?: SharedSlicer;
   readonly subscribers: readonly EventSubscriber[];
   readonly leadership: Leadership;
 }
@@ -16,7 +19,7 @@ export interface EventSubscriptionsDeps extends Omit<SubscriptionDeps, 'whenLoad
 export class EventSubscriptions implements Startable {
   readonly name = 'event-subscriptions';
   readonly phase: Phase = 'work';
-  readonly #deps: EventSubscriptionsDeps;
+  readonly #deps: Required<EventSubscriptionsDeps>;
   readonly #subscribers: readonly EventSubscriber[];
   readonly #running: Subscription[] = [];
   /** The term that the subscriptions belong to; `undefined` on a follower. */
@@ -26,7 +29,7 @@ export class EventSubscriptions implements Startable {
 
   /** @throws if a subscriber is malformed, or two have the same name */
   constructor(deps: EventSubscriptionsDeps) {
-    this.#deps = deps;
+    this.#deps = { slicer: SharedSlicer.withTimers(deps.clock), ...deps };
     this.#subscribers = collectNamed('EventSubscriber', deps.subscribers, subscriberProblem);
   }
 

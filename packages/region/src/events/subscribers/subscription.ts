@@ -2,12 +2,14 @@ import { encodeJson } from '@steppe/domain';
 import type { EventGap, EventSubscriber, RegionEvent } from '@steppe/extension';
 import { withDeadline } from '@steppe/extension/internal';
 import type { Metrics } from '@steppe/runtime';
-import { Backoff, sleep, TimeSlicer } from '@steppe/runtime';
+import { Backoff, sleep } from '@steppe/runtime';
+import type { SharedSlicer } from '@steppe/runtime/internal';
 import { WakeableSleep } from '@steppe/runtime/internal';
 import type { Commit } from '@steppe/state';
 import { failureText } from '../../contributions/failure-text.js';
 import { oldestPosition } from '../event-stream.js';
 import type { StateEvents } from '../state-events.js';
+import { eventsOf } from '../state-events.js';
 import type { CursorDeps } from './cursor.js';
 import { Cursor, epochOf } from './cursor.js';
 import { EVENT_CURSORS } from './event-cursors.js';
@@ -17,6 +19,7 @@ import { TOPIC_TABLES, topicIndexes } from './topic-tables.js';
 
 export interface SubscriptionDeps extends CursorDeps {
   readonly events: Pick<StateEvents<string>, 'of' | 'isComplete'>;
+  readonly slicer: SharedSlicer;
   /** The topics as of the time when this server loaded the state. With etcd, its history begins there. */
   readonly whenLoaded: () => TopicIndexes;
   readonly metrics: Metrics;
@@ -74,12 +77,12 @@ export class Subscription {
     const open = (): Promise<Cursor> => Cursor.open(this.#subscriber.name, startIndex, this.#deps);
     const cursor = await this.#untilDone('failed to open the cursor of an event subscriber', {}, open);
     this.#cursor = cursor;
-    const turns = new TimeSlicer(this.#deps.clock);
+    const { slicer } = this.#deps;
     while (!signal.aborted) {
       const hasMore = await this.#untilDone('failed to read events for a subscriber', {}, () => this.#step(cursor));
       this.#reportLag();
       if (!hasMore) await this.#pause.wait();
-      else if (turns.isOver) await turns.next({ signal });
+      else if (slicer.isOver) await slicer.next('live');
     }
   }
 
@@ -130,20 +133,22 @@ export class Subscription {
   }
 
   async #deliverCommit(commit: Commit, afterIndex: number): Promise<void> {
-    const { events, metrics, clock } = this.#deps;
+    const { events, metrics, slicer } = this.#deps;
     const subscriber = this.#subscriber;
     const topics: readonly string[] = subscriber.topics;
     if (!events.isComplete(commit, this.#tables)) {
       await this.#deliverGap({ reason: 'history', afterIndex, untilIndex: commit.index });
     }
-    const turns = new TimeSlicer(clock);
-    for (const event of events.of(commit).filter(({ Topic }) => topics.includes(Topic))) {
-      const json = encodeJson(event);
+    const all = await slicer.run(eventsOf(events, commit), { lane: 'live' });
+    for (const event of all.filter(({ Topic }) => topics.includes(Topic))) {
+      if (slicer.isOver) await slicer.next('live');
+      this.#ending.signal.throwIfAborted();
+      // The copy reads the payload only once.
+      const json = encodeJson({ ...event });
       const fields = { topic: event.Topic, key: event.Key, index: event.Index };
       // Each call gets its own copy, because streams and other subscribers share the event.
       await this.#call(fields, (options) => subscriber.handle(JSON.parse(json) as RegionEvent, options));
       metrics.incrCounter(SUBSCRIBER_METRICS.delivered, 1, this.#labels);
-      if (turns.isOver) await turns.next({ signal: this.#ending.signal });
     }
   }
 

@@ -1,0 +1,64 @@
+import { encodeJson } from '@steppe/domain';
+import type { Steps } from '@steppe/runtime/internal';
+import { SharedSteps } from '@steppe/runtime/internal';
+import type { StateEvent } from './state-event.js';
+
+/** A line of an event stream, in chunks that its readers share. */
+export type Line = readonly Uint8Array[];
+
+/** Large enough for few system calls, and small enough to be compressed within a slice. */
+const CHUNK_LENGTH = 128 * 1_024;
+
+/** The lines for one commit. Each event is encoded once, and each selection of events is assembled once. */
+export class CommitLines {
+  readonly events: readonly StateEvent<string>[];
+  readonly #index: number;
+  readonly #onGrown: (bytes: number) => void;
+  readonly #texts = new Map<number, string>();
+  readonly #lines = new Map<string, SharedSteps<Line>>();
+
+  /** @param onGrown - reports the memory that has been added */
+  constructor(index: number, events: readonly StateEvent<string>[], onGrown: (bytes: number) => void) {
+    this.#index = index;
+    this.events = events;
+    this.#onGrown = onGrown;
+  }
+
+  /** @param selection - ascending positions in {@link events}; at least one */
+  lineOf(selection: readonly number[]): SharedSteps<Line> {
+    const key = selection.length === this.events.length ? 'all' : selection.join();
+    const line = this.#lines.get(key) ?? new SharedSteps(this.#assemble(selection));
+    this.#lines.set(key, line);
+    return line;
+  }
+
+  *#assemble(selection: readonly number[]): Steps<Line> {
+    const chunks: Uint8Array[] = [];
+    const addChunk = (text: string): void => {
+      chunks.push(Buffer.from(text));
+      this.#onGrown(text.length);
+    };
+    let text = '{"Events":[';
+    for (const position of selection) {
+      if (position !== selection[0]) text += ',';
+      if (text.length >= CHUNK_LENGTH) {
+        addChunk(text);
+        text = '';
+      }
+      text += this.#textOf(position);
+      yield;
+    }
+    addChunk(`${text}],"Index":${this.#index}}\n`);
+    return chunks;
+  }
+
+  #textOf(position: number): string {
+    const known = this.#texts.get(position);
+    if (known !== undefined) return known;
+    // The copy reads the payload only once.
+    const text = encodeJson({ ...this.events[position] });
+    this.#texts.set(position, text);
+    this.#onGrown(text.length);
+    return text;
+  }
+}
