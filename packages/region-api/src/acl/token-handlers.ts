@@ -14,7 +14,10 @@ import { decodeJsonObject } from '@steppe/http/internal';
 import type { AclTokens, OneTimeTokens, StateReads } from '@steppe/region';
 import { withRoleNames } from '@steppe/region';
 import type { StateStore } from '@steppe/state';
-import { ACL_TOKENS, creationOrder, readList } from '@steppe/state';
+import { ACL_TOKENS, creationOrder } from '@steppe/state';
+import { listSteps } from '@steppe/state/internal';
+import { jsonList } from '../shared/list-reply.js';
+import { shownAs } from '../shared/listing.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { blockingReadOptions, listQuery } from '../shared/read-options.js';
 import { knownCaller, tokenLookupCaller } from './callers.js';
@@ -49,18 +52,15 @@ export class TokenHandlers implements RouteHandlers<ReturnType<typeof tokenContr
     }
     const options = blockingReadOptions(request);
     const read = await this.#deps.reads.read({ table: ACL_TOKENS }, options, (snapshot) => {
-      const { index, ...page } = readList(
-        snapshot,
-        ACL_TOKENS,
-        { ...list, prefix },
-        {
-          order: BY_CREATION,
-          view: encodeAclTokenStub,
-        },
-      );
-      return { index, value: page };
+      return { index: snapshot.tableIndex(ACL_TOKENS), value: snapshot };
     });
-    return json(read.value.rows.map(encodeAclTokenStub), readHeaders(read, read.value.nextToken));
+    const page = listSteps(
+      read.value,
+      ACL_TOKENS,
+      { ...list, prefix },
+      { order: BY_CREATION, view: encodeAclTokenStub },
+    );
+    return jsonList(request, read, shownAs(page, encodeAclTokenStub));
   }
 
   async readToken(request: ApiRequest): Promise<Reply> {

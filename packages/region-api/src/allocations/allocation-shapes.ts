@@ -58,18 +58,15 @@ export function encodeAllocationStub(allocation: Allocation, { taskStates, resou
   return stub;
 }
 
-/** Encodes an allocation for filters, with the fields that Steppe never sets. */
-export function encodeForFilter(reader: StateReader, allocation: Allocation): object {
+/** Encodes the fields of an allocation that a filter refers to, and those that Steppe never sets. */
+export function encodeForFilter(reader: StateReader, allocation: Allocation, fields: ReadonlySet<string>): object {
+  const job = fields.has('Job') ? jobOfAllocation(reader, allocation) : undefined;
   return {
     DeploymentStatus: null,
     PreemptedAllocations: null,
     PreemptedByAllocation: '',
-    ...ALLOCATION_WIRE.encode(allocation),
-    // Read only if the filter refers to it, because it is larger than everything else.
-    get Job() {
-      const job = jobOfAllocation(reader, allocation);
-      return job === undefined ? null : JOB_WIRE.encode(job);
-    },
+    ...ALLOCATION_WIRE.encodeFields(allocation, fields),
+    Job: job === undefined ? null : JOB_WIRE.encode(job),
   };
 }
 

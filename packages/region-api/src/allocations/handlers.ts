@@ -5,8 +5,10 @@ import { flagParameter } from '@steppe/http/internal';
 import type { AllocationStops, StateReads } from '@steppe/region';
 import { regionError } from '@steppe/region';
 import type { StateStore } from '@steppe/state';
-import { ALLOCATIONS, creationOrder, JOB_VERSIONS, JOBS, readList } from '@steppe/state';
+import { ALLOCATIONS, creationOrder, JOB_VERSIONS, JOBS } from '@steppe/state';
+import { listSteps } from '@steppe/state/internal';
 import type { HandlersOf } from '../resource.js';
+import { shownAs } from '../shared/listing.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { listQuery } from '../shared/read-options.js';
 import { readAround } from '../shared/scheduling-reads.js';
@@ -42,12 +44,12 @@ export class AllocationHandlers implements HandlersOf<typeof ALLOCATIONS_API> {
     const { taskStates, resources } = parameters;
     return this.#list.reply(request, [taskStates, resources], ({ snapshot, isVisible }) => {
       const query = { ...listQuery(common), prefix: common.prefix.toLowerCase() };
-      const { rows, nextToken } = readList(snapshot, ALLOCATIONS, query, {
+      const page = listSteps(snapshot, ALLOCATIONS, query, {
         order: ORDER,
         where: ({ namespace }) => isVisible(namespace),
-        view: (row) => encodeForFilter(snapshot, row),
+        view: (row, fields) => encodeForFilter(snapshot, row, fields),
       });
-      return { rows: rows.map((row) => encodeAllocationStub(row, parameters)), nextToken };
+      return shownAs(page, (row) => encodeAllocationStub(row, parameters));
     });
   }
 

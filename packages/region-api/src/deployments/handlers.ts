@@ -7,10 +7,13 @@ import type { Deployments, DeploymentWrite, StateReads } from '@steppe/region';
 import type { JobAuthor } from '@steppe/region/internal';
 import { regionError } from '@steppe/region';
 import type { StateStore } from '@steppe/state';
-import { ALLOCATIONS, creationOrder, DEPLOYMENTS, jobKey, readList } from '@steppe/state';
+import { ALLOCATIONS, creationOrder, DEPLOYMENTS, jobKey } from '@steppe/state';
+import { listSteps } from '@steppe/state/internal';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
 import { asAuthor } from '../jobs/job-author.js';
 import type { HandlersOf } from '../resource.js';
+import { jsonList } from '../shared/list-reply.js';
+import { rowsWhere, shownAs } from '../shared/listing.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { listQuery } from '../shared/read-options.js';
 import { readAround, readTables } from '../shared/scheduling-reads.js';
@@ -51,12 +54,12 @@ export class DeploymentHandlers implements HandlersOf<typeof DEPLOYMENTS_API> {
   list(request: ApiRequest): Reply | Promise<Reply> {
     return this.#list.reply(request, [], ({ snapshot, isVisible }) => {
       const query = { ...listQuery(request.common), prefix: request.common.prefix.toLowerCase() };
-      const { rows, nextToken } = readList(snapshot, DEPLOYMENTS, query, {
+      const page = listSteps(snapshot, DEPLOYMENTS, query, {
         order: ORDER,
         where: ({ namespace }) => isVisible(namespace),
         view: (row, fields) => DEPLOYMENT_WIRE.encodeFields(row, fields),
       });
-      return { rows: rows.map((row) => DEPLOYMENT_WIRE.encode(row)), nextToken };
+      return shownAs(page, (row) => DEPLOYMENT_WIRE.encode(row));
     });
   }
 
@@ -76,12 +79,10 @@ export class DeploymentHandlers implements HandlersOf<typeof DEPLOYMENTS_API> {
     const acl = await request.permissions();
     if (deployment === undefined || !mayRead(acl, deployment)) return json([], readHeaders(read));
     const { id, namespace, jobId } = deployment;
-    const ofJob = [...read.value.find(ALLOCATIONS, 'job', jobKey({ namespace, id: jobId }))];
-    const own = ofJob.filter(({ deploymentId }) => deploymentId === id);
-    return json(
-      own.map((each) => encodeAllocationStub(each, { taskStates: true, resources: false })),
-      readHeaders(read),
-    );
+    const ofJob = read.value.find(ALLOCATIONS, 'job', jobKey({ namespace, id: jobId }));
+    const own = rowsWhere(ofJob, ({ deploymentId }) => deploymentId === id);
+    const stubs = shownAs(own, (each) => encodeAllocationStub(each, { taskStates: true, resources: false }));
+    return jsonList(request, read, stubs);
   }
 
   async promote(request: ApiRequest): Promise<Reply> {

@@ -5,10 +5,14 @@ import { anyOf, apiError, json, jsonBody } from '@steppe/http';
 import { flagParameter } from '@steppe/http/internal';
 import type { EvaluationDeletes, StateReads } from '@steppe/region';
 import { MAX_DELETED, regionError } from '@steppe/region';
+import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import type { ListOptions, StateReader } from '@steppe/state';
-import { ALLOCATIONS, creationOrder, EVALUATIONS, readList } from '@steppe/state';
+import { ALLOCATIONS, creationOrder, EVALUATIONS } from '@steppe/state';
+import { listSteps } from '@steppe/state/internal';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
 import type { HandlersOf } from '../resource.js';
+import { jsonList } from '../shared/list-reply.js';
+import { rowsWhere, shownAs } from '../shared/listing.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { listQuery } from '../shared/read-options.js';
 import { queryMeta, readAround, readTables, visibleNamespaces } from '../shared/scheduling-reads.js';
@@ -38,8 +42,7 @@ export class EvaluationHandlers implements HandlersOf<typeof EVALUATIONS_API> {
     return this.#list.reply(request, [selected.jobId, selected.status], ({ snapshot, isVisible }) => {
       const list = { ...listQuery(request.common), prefix: request.common.prefix.toLowerCase() };
       const options = { ...listOptions(selected, isVisible), order: ORDER };
-      const { rows, nextToken } = readList(snapshot, EVALUATIONS, list, options);
-      return { rows: rows.map((row) => EVALUATION_WIRE.encodeSparse(row)), nextToken };
+      return shownAs(listSteps(snapshot, EVALUATIONS, list, options), (row) => EVALUATION_WIRE.encodeSparse(row));
     });
   }
 
@@ -67,7 +70,8 @@ export class EvaluationHandlers implements HandlersOf<typeof EVALUATIONS_API> {
     const read = await readTables(this.#deps.reads, request, [EVALUATIONS]);
     const options = listOptions(selected, await visibleNamespaces(request, 'read-job'));
     const { filter, prefix } = request.common;
-    const { rows } = readList(read.value, EVALUATIONS, { filter, prefix: prefix.toLowerCase() }, options);
+    const page = listSteps(read.value, EVALUATIONS, { filter, prefix: prefix.toLowerCase() }, options);
+    const { rows } = await REQUEST_SLICER.run(page, request);
     return json({ Count: rows.length, ...queryMeta(read) }, readHeaders(read));
   }
 
@@ -90,12 +94,15 @@ export class EvaluationHandlers implements HandlersOf<typeof EVALUATIONS_API> {
   async allocations(request: ApiRequest): Promise<Reply> {
     const read = await readTables(this.#deps.reads, request, [ALLOCATIONS]);
     const evaluation = read.value.get(EVALUATIONS, idOf(request));
-    const allocations = [...read.value.find(ALLOCATIONS, 'evaluation', idOf(request))];
+    const page = await REQUEST_SLICER.run(
+      rowsWhere(read.value.find(ALLOCATIONS, 'evaluation', idOf(request))),
+      request,
+    );
     // Allocations can outlive their evaluation.
-    const namespaces = new Set([evaluation ?? [], allocations].flat().map(({ namespace }) => namespace));
+    const namespaces = new Set([evaluation ?? [], page.rows].flat().map(({ namespace }) => namespace));
     for (const namespace of namespaces) await request.authorize(anyOf(namespace, ['read-job']));
-    const stubs = allocations.map((each) => encodeAllocationStub(each, { taskStates: true, resources: false }));
-    return json(stubs, readHeaders(read));
+    const stubs = shownAs(page, (each) => encodeAllocationStub(each, { taskStates: true, resources: false }));
+    return jsonList(request, read, stubs);
   }
 }
 

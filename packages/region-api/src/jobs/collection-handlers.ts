@@ -4,7 +4,10 @@ import type { ApiRequest, Reply, RouteHandlers } from '@steppe/http';
 import { namespaceOf } from '@steppe/http';
 import type { JobRegistry, StateReads } from '@steppe/region';
 import { jobOfRow } from '@steppe/region';
-import { ALLOCATIONS, EVALUATIONS, JOB_CHILDREN, JOB_VERSIONS, JOBS, readList } from '@steppe/state';
+import { eachInSteps } from '@steppe/runtime/internal';
+import { ALLOCATIONS, EVALUATIONS, JOB_CHILDREN, JOB_VERSIONS, JOBS } from '@steppe/state';
+import { listSteps } from '@steppe/state/internal';
+import { shownAs } from '../shared/listing.js';
 import { listQuery } from '../shared/read-options.js';
 import { TableList } from '../shared/table-list.js';
 import { authorizedJob } from './authorized-job.js';
@@ -40,7 +43,7 @@ export function collectionHandlers({ reads, jobs }: CollectionHandlersDeps): Rou
       return listed.reply(request, [meta], ({ snapshot, index, isVisible }) => {
         const { prefix, ...list } = listQuery(request.common);
         const named = namespaceOf(request.query);
-        const { rows, nextToken } = readList(
+        const page = listSteps(
           snapshot,
           JOBS,
           { ...list, prefix: named === '*' ? '' : `${named}/${prefix}` },
@@ -49,20 +52,20 @@ export function collectionHandlers({ reads, jobs }: CollectionHandlersDeps): Rou
             view: (row, fields) => JOB_WIRE.encodeFields(jobOfRow(snapshot, row), fields),
           },
         );
-        const stubs = rows.map((row) => {
+        return shownAs(page, (row) => {
           const job = jobOfRow(snapshot, row);
           return { ...jobStub(snapshot, job, index), ...(meta ? { Meta: job.meta } : {}) };
         });
-        return { rows: stubs, nextToken };
       });
     },
 
     count: (request) =>
-      counted.reply(request, [], ({ snapshot, isVisible }) => {
+      counted.reply(request, [], function* count({ snapshot, isVisible }) {
         const counts = new Map<string, number>();
-        for (const { namespace, status } of snapshot.rows(JOBS))
+        yield* eachInSteps(snapshot.range(JOBS), ({ namespace, status }) => {
           if (isVisible(namespace)) counts.set(status, (counts.get(status) ?? 0) + 1);
-        return { rows: [...counts].map(([Status, Count]) => ({ Status, Count })), nextToken: undefined };
+        });
+        return yield* shownAs({ rows: [...counts] }, ([Status, Count]) => ({ Status, Count }));
       }),
 
     register: (request) => register(request, undefined),

@@ -1,3 +1,4 @@
+import type { Deployment } from '@steppe/domain';
 import { DEPLOYMENT_WIRE } from '@steppe/domain';
 import type { ApiRequest, RouteHandlers } from '@steppe/http';
 import { json } from '@steppe/http';
@@ -7,6 +8,8 @@ import { deploymentsOfJob, latestDeployment, readJob } from '@steppe/region';
 import type { StateSnapshot } from '@steppe/state';
 import { DEPLOYMENTS, jobKey, JOBS } from '@steppe/state';
 import type { StateRead } from '../shared/cluster-view.js';
+import { jsonList } from '../shared/list-reply.js';
+import { oldestFirst, shownAs } from '../shared/listing.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readAround } from '../shared/scheduling-reads.js';
 import type { DEPLOYMENT_ROUTES } from './deployment-contract.js';
@@ -32,13 +35,13 @@ export function deploymentHandlers({ reads }: DeploymentHandlersDeps): RouteHand
       const all = flagParameter(request.query, 'all');
       const found = await read(request);
       const job = readJob(found.value, keyOf(request));
-      const shown = [...deploymentsOfJob(found.value, keyOf(request))]
-        // An earlier job may have had the same id.
-        .filter(({ jobCreateIndex }) => all || jobCreateIndex === job?.createIndex)
-        .toSorted((a, b) => a.createIndex - b.createIndex);
-      return json(
-        shown.map((each) => DEPLOYMENT_WIRE.encode(each)),
-        readHeaders(found),
+      // An earlier job may have had the same id.
+      const isOwn = ({ jobCreateIndex }: Deployment): boolean => all || jobCreateIndex === job?.createIndex;
+      const own = oldestFirst(deploymentsOfJob(found.value, keyOf(request)), isOwn);
+      return jsonList(
+        request,
+        found,
+        shownAs(own, (each) => DEPLOYMENT_WIRE.encode(each)),
       );
     },
   };

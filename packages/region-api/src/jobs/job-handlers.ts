@@ -1,10 +1,11 @@
-import type { Allocation, Evaluation, Job } from '@steppe/domain';
+import type { Allocation, Job } from '@steppe/domain';
 import { EVALUATION_WIRE, JOB_SUBMISSION_WIRE, JOB_WIRE } from '@steppe/domain';
 import type { ApiRequest, RouteHandlers } from '@steppe/http';
 import { json } from '@steppe/http';
 import { flagParameter } from '@steppe/http/internal';
 import type { JobRegistry, StateReads } from '@steppe/region';
 import { allocationsOfJob, evaluationsOfJob, jobSummary, readJob } from '@steppe/region';
+import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import type { StateSnapshot } from '@steppe/state';
 import {
   ALLOCATIONS,
@@ -17,8 +18,10 @@ import {
   SERVICES,
 } from '@steppe/state';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
-import { encodeServicesOfJob } from '../services/instances.js';
+import { servicesOfJob } from '../services/instances.js';
 import type { StateRead } from '../shared/cluster-view.js';
+import { jsonList } from '../shared/list-reply.js';
+import { oldestFirst, shownAs } from '../shared/listing.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readAround, readTables } from '../shared/scheduling-reads.js';
 import { jobError } from './errors.js';
@@ -57,22 +60,20 @@ export const jobHandlers = ({ reads, jobs }: JobHandlersDeps): RouteHandlers<typ
     const read = await readTables(reads, request, [ALLOCATIONS]);
     const key = keyOf(request);
     const job = readJob(read.value, key);
-    const allocations = byCreateIndex(allocationsOfJob(read.value, key));
     // Allocations of an earlier job with the same id have an older job modify index.
-    const own = all || job === undefined ? allocations : allocations.filter((each) => belongsTo(each, job));
-    const options = { taskStates: true, resources: false };
-    return json(
-      own.map((each) => encodeAllocationStub(each, options)),
-      readHeaders(read),
-    );
+    const isOwn = (each: Allocation): boolean => all || job === undefined || belongsTo(each, job);
+    const own = oldestFirst(allocationsOfJob(read.value, key), isOwn);
+    const stubs = shownAs(own, (each) => encodeAllocationStub(each, { taskStates: true, resources: false }));
+    return jsonList(request, read, stubs);
   },
 
   evaluations: async (request) => {
     const read = await readTables(reads, request, [EVALUATIONS]);
-    const evaluations = byCreateIndex(evaluationsOfJob(read.value, keyOf(request)));
-    return json(
-      evaluations.map((each) => EVALUATION_WIRE.encodeSparse(each)),
-      readHeaders(read),
+    const evaluations = oldestFirst(evaluationsOfJob(read.value, keyOf(request)));
+    return jsonList(
+      request,
+      read,
+      shownAs(evaluations, (each) => EVALUATION_WIRE.encodeSparse(each)),
     );
   },
 
@@ -104,7 +105,7 @@ export const jobHandlers = ({ reads, jobs }: JobHandlersDeps): RouteHandlers<typ
 
   services: async (request) => {
     const read = await readTables(reads, request, [SERVICES]);
-    return json(encodeServicesOfJob(read.value, jobIn(read.value, request)), readHeaders(read));
+    return jsonList(request, read, servicesOfJob(read.value, jobIn(read.value, request)));
   },
 
   actions: async (request) => {
@@ -131,15 +132,13 @@ export const jobHandlers = ({ reads, jobs }: JobHandlersDeps): RouteHandlers<typ
 
   scaleStatus: async (request) => {
     const read = await readTables(reads, request, [JOBS, ALLOCATIONS, SCALING_EVENTS]);
-    return json(scaleStatus(read.value, jobIn(read.value, request)), readHeaders(read));
+    const status = await REQUEST_SLICER.run(scaleStatus(read.value, jobIn(read.value, request)), request);
+    return json(status, readHeaders(read));
   },
 });
 
 const readJobRow = (reads: StateReads, request: ApiRequest): Promise<StateRead<StateSnapshot>> =>
   readAround(reads, request, { table: JOBS, key: jobKey(keyOf(request)) });
-
-const byCreateIndex = <T extends Allocation | Evaluation>(rows: Iterable<T>): readonly T[] =>
-  [...rows].toSorted((a, b) => a.createIndex - b.createIndex);
 
 const actionsOf = ({ taskGroups }: Job) =>
   taskGroups.flatMap((group) =>

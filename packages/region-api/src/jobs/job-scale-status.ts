@@ -1,6 +1,7 @@
 import type { Job } from '@steppe/domain';
 import { isTerminalAllocation, SCALING_EVENT_WIRE } from '@steppe/domain';
 import { allocationsOfJob, scalingEvents } from '@steppe/region';
+import type { Steps } from '@steppe/runtime/internal';
 import type { StateReader } from '@steppe/state';
 
 /** Counts of a group's non-terminal allocations, excluding canaries. The names are the API's. */
@@ -12,8 +13,8 @@ interface LiveCounts {
 }
 
 /** The desired and actual counts of a job's groups, for `GET /v1/job/:id/scale`. */
-export function scaleStatus(reader: StateReader, job: Job) {
-  const counts = liveCounts(reader, job);
+export function* scaleStatus(reader: StateReader, job: Job): Steps<object> {
+  const counts = yield* liveCounts(reader, job);
   return {
     JobID: job.id,
     Namespace: job.namespace,
@@ -32,9 +33,10 @@ export function scaleStatus(reader: StateReader, job: Job) {
 
 const zeroCounts = (): LiveCounts => ({ Placed: 0, Running: 0, Healthy: 0, Unhealthy: 0 });
 
-function liveCounts(reader: StateReader, job: Job): ReadonlyMap<string, LiveCounts> {
+function* liveCounts(reader: StateReader, job: Job): Steps<ReadonlyMap<string, LiveCounts>> {
   const groups = new Map<string, LiveCounts>();
   for (const allocation of allocationsOfJob(reader, job)) {
+    yield;
     const { taskGroup, clientStatus, deploymentStatus } = allocation;
     if (isTerminalAllocation(allocation) || deploymentStatus?.canary === true) continue;
     const group = groups.get(taskGroup) ?? zeroCounts();

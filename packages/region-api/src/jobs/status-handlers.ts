@@ -1,12 +1,15 @@
 import type { Allocation, Deployment, Job } from '@steppe/domain';
 import { isActiveDeployment, isCanarying, isLaunchedOnly, JOB_WIRE, unixNanoseconds } from '@steppe/domain';
 import type { RouteHandlers } from '@steppe/http';
-import { apiError, json, jsonBody } from '@steppe/http';
+import { apiError, jsonBody } from '@steppe/http';
 import type { StateReads } from '@steppe/region';
 import { allocationsOfJob, childrenOf, jobOfRow, latestDeployment, readJob } from '@steppe/region';
 import type { JobRow, StateReader } from '@steppe/state';
-import { ALLOCATIONS, DEPLOYMENTS, JOB_VERSIONS, JOBS, modificationOrder, readList } from '@steppe/state';
-import { readHeaders } from '../shared/read-headers.js';
+import { ALLOCATIONS, DEPLOYMENTS, JOB_VERSIONS, JOBS, modificationOrder } from '@steppe/state';
+import { listSteps } from '@steppe/state/internal';
+import { arrayField } from '../shared/json-steps.js';
+import { jsonList } from '../shared/list-reply.js';
+import { shownAs } from '../shared/listing.js';
 import { listQuery } from '../shared/read-options.js';
 import { readTables } from '../shared/scheduling-reads.js';
 import { TableList } from '../shared/table-list.js';
@@ -30,7 +33,7 @@ export function statusHandlers({ reads }: StatusHandlersDeps): RouteHandlers<typ
       const { includeChildren } = request.parameters;
       return listed.reply(request, [includeChildren], ({ snapshot: reader, isVisible }) => {
         const { prefix: _, reverse = false, ...query } = listQuery(request.common);
-        const { rows, nextToken } = readList(
+        const page = listSteps(
           reader,
           JOBS,
           { ...query, reverse: !reverse },
@@ -40,7 +43,7 @@ export function statusHandlers({ reads }: StatusHandlersDeps): RouteHandlers<typ
             view: (row, fields) => JOB_WIRE.encodeFields(jobOfRow(reader, row), fields),
           },
         );
-        return { rows: rows.map((row) => encodeStatus(reader, jobOfRow(reader, row))), nextToken };
+        return shownAs(page, (row) => encodeStatus(reader, jobOfRow(reader, row)));
       });
     },
 
@@ -53,19 +56,19 @@ export function statusHandlers({ reads }: StatusHandlersDeps): RouteHandlers<typ
         if (!acl.allowNamespaceOperation(key.namespace, READ_JOB)) return [];
         return readJob(read.value, key) ?? [];
       });
-      return json(
-        found.map((job) => encodeStatus(read.value, job)),
-        readHeaders(read),
+      return jsonList(
+        request,
+        read,
+        shownAs({ rows: found }, (job) => encodeStatus(read.value, job)),
       );
     },
   };
 }
 
 function encodeStatus(reader: StateReader, job: Job) {
-  const allocations = [...allocationsOfJob(reader, job)];
   return {
-    Allocs: allocations.length === 0 ? null : allocations.map(encodeAllocation),
-    ChildStatuses: isLaunchedOnly(job) ? Array.from(childrenOf(reader, job), ({ status }) => status) : null,
+    Allocs: arrayField(allocationsOfJob(reader, job), encodeAllocation) ?? null,
+    ChildStatuses: isLaunchedOnly(job) ? (arrayField(childrenOf(reader, job), ({ status }) => status) ?? []) : null,
     Datacenters: job.datacenters,
     GroupCountSum: job.taskGroups.reduce((sum, { count }) => sum + (count ?? 1), 0),
     ID: job.id,

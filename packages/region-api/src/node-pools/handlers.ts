@@ -9,6 +9,8 @@ import { jobStub } from '../jobs/job-shapes.js';
 import type { NodeStubOptions } from '../nodes/node-stub.js';
 import { nodeStub } from '../nodes/node-stub.js';
 import type { HandlersOf } from '../resource.js';
+import { jsonList } from '../shared/list-reply.js';
+import { rowsWhere, shownAs } from '../shared/listing.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readTables, visibleNamespaces } from '../shared/scheduling-reads.js';
 import type { NODE_POOLS_API } from './contract.js';
@@ -66,24 +68,25 @@ export class NodePoolHandlers implements HandlersOf<typeof NODE_POOLS_API> {
     const isVisible = await visibleNamespaces(request, 'list-jobs');
     const acl = await request.permissions();
     const { name } = poolIn(read.value, request);
-    const jobs = read.value
-      .rows(JOBS)
-      .filter(({ namespace }) => isVisible(namespace) && acl.allowNamespaceOperation(namespace, 'list-jobs'))
-      .map((row) => jobOfRow(read.value, row))
-      .filter(({ nodePool }) => nodePool === name);
-    return json(
-      jobs.map((job) => jobStub(read.value, job, read.index)),
-      readHeaders(read),
+    const jobs = rowsWhere(
+      read.value.range(JOBS),
+      (row) =>
+        isVisible(row.namespace) &&
+        acl.allowNamespaceOperation(row.namespace, 'list-jobs') &&
+        jobOfRow(read.value, row).nodePool === name,
     );
+    const stubs = shownAs(jobs, (row) => jobStub(read.value, jobOfRow(read.value, row), read.index));
+    return jsonList(request, read, stubs);
   }
 
   async nodes(request: ApiRequest<NodeStubOptions>): Promise<Reply> {
     const read = await readTables(this.#deps.reads, request, [NODES]);
     const { name } = poolIn(read.value, request);
-    const nodes = read.value.rows(NODES).filter(({ nodePool }) => name === ALL_NODE_POOL || nodePool === name);
-    return json(
-      nodes.map((node) => nodeStub(node, request.parameters)),
-      readHeaders(read),
+    const nodes = rowsWhere(read.value.range(NODES), ({ nodePool }) => name === ALL_NODE_POOL || nodePool === name);
+    return jsonList(
+      request,
+      read,
+      shownAs(nodes, (node) => nodeStub(node, request.parameters)),
     );
   }
 

@@ -9,7 +9,8 @@ import { fullAllocation } from '../allocations/allocation-shapes.js';
 import type { HandlersOf } from '../resource.js';
 import type { ClusterView } from '../shared/cluster-view.js';
 import { EncodedLists } from '../shared/encoded-lists.js';
-import { listReply } from '../shared/list-reply.js';
+import { jsonList, listReply } from '../shared/list-reply.js';
+import { oldestFirst, shownAs } from '../shared/listing.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { blockingReadOptions, listQuery } from '../shared/read-options.js';
 import { readTables } from '../shared/scheduling-reads.js';
@@ -38,12 +39,8 @@ export class NodeHandlers implements HandlersOf<typeof NODES_API> {
     // IDs are lowercase, but the prefix is user input.
     const list = { ...listQuery(common), prefix: common.prefix.toLowerCase() };
     const read = await this.#deps.view.nodes(list, blockingReadOptions(request));
-    const { rows, nextToken } = read.value;
     const source = { read, version: read.value, parameters: [parameters.os, parameters.resources] };
-    return listReply(this.#lists, request, source, () => ({
-      rows: rows.map((node) => nodeStub(node, parameters)),
-      nextToken,
-    }));
+    return listReply(this.#lists, request, source, () => shownAs(read.value, (node) => nodeStub(node, parameters)));
   }
 
   async read(request: ApiRequest): Promise<Reply> {
@@ -65,12 +62,12 @@ export class NodeHandlers implements HandlersOf<typeof NODES_API> {
   async listAllocations(request: ApiRequest): Promise<Reply> {
     const read = await readTables(this.#deps.reads, request, [ALLOCATIONS]);
     const acl = await request.permissions();
-    const allocations = [...read.value.find(ALLOCATIONS, 'node', idOf(request).toLowerCase())]
-      .filter(({ namespace }) => acl.allowNamespaceOperation(namespace, 'read-job'))
-      .toSorted((a, b) => a.createIndex - b.createIndex);
-    return json(
-      allocations.map((each) => fullAllocation(read.value, each)),
-      readHeaders(read),
+    const ofNode = read.value.find(ALLOCATIONS, 'node', idOf(request).toLowerCase());
+    const visible = oldestFirst(ofNode, ({ namespace }) => acl.allowNamespaceOperation(namespace, 'read-job'));
+    return jsonList(
+      request,
+      read,
+      shownAs(visible, (each) => fullAllocation(read.value, each)),
     );
   }
 

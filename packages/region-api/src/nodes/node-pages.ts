@@ -1,36 +1,47 @@
 import type { Node } from '@steppe/domain';
 import { encodeNode, encodeNodeStub } from '@steppe/domain';
+import type { SliceOptions, Steps } from '@steppe/runtime/internal';
+import { REQUEST_SLICER, SharedSteps } from '@steppe/runtime/internal';
 import type { ListQuery, StateSnapshot } from '@steppe/state';
-import { NODES, readList } from '@steppe/state';
+import { NODES } from '@steppe/state';
+import { listSteps } from '@steppe/state/internal';
 import type { NodePage } from '../shared/cluster-view.js';
 import { listKey } from '../shared/list-key.js';
 
 /** Maximum number of cached pages. */
 const MAX_PAGES = 100;
+/** In a larger region, the fields for filters are not cached, because they take several kilobytes per node. */
+const MAX_CACHED_NODES = 2_000;
 
 /** Reads pages of the node list. Returns the same object for the same query until a node changes. */
 export class NodePages {
-  readonly #pages = new Map<string, NodePage>();
+  readonly #pages = new Map<string, SharedSteps<NodePage>>();
   #revision = 0;
 
   /** @throws FILTER_INVALID, FILTER_NOT_APPLICABLE */
-  read(snapshot: StateSnapshot, query: ListQuery): NodePage {
+  read(snapshot: StateSnapshot, query: ListQuery, options: SliceOptions): NodePage | Promise<NodePage> {
     const revision = snapshot.revision(NODES);
     if (revision !== this.#revision || this.#pages.size >= MAX_PAGES) this.#pages.clear();
     this.#revision = revision;
     const { prefix, filter, nextToken, perPage, reverse } = query;
     const key = listKey([prefix, filter, nextToken, perPage, reverse]);
-    const known = this.#pages.get(key);
-    if (known !== undefined) return known;
-    const { index: _, ...page } = readList(snapshot, NODES, query, { view: nodeFields });
+    const page = this.#pages.get(key) ?? new SharedSteps(pageIn(snapshot, query));
     this.#pages.set(key, page);
-    return page;
+    return page.result ?? REQUEST_SLICER.run(page.join(), options);
   }
 }
 
+function* pageIn(snapshot: StateSnapshot, query: ListQuery): Steps<NodePage> {
+  const view = snapshot.count(NODES) <= MAX_CACHED_NODES ? cachedFields : nodeFields;
+  const { index: _, ...page } = yield* listSteps(snapshot, NODES, query, { view });
+  return page;
+}
+
 /** Fields available to filters: those of the complete node, and those that only exist in the list. */
-function nodeFields(node: Node): object {
-  const fields = FIELDS.get(node) ?? { ...encodeNodeStub(node), ...encodeNode(node) };
+const nodeFields = (node: Node): object => ({ ...encodeNodeStub(node), ...encodeNode(node) });
+
+function cachedFields(node: Node): object {
+  const fields = FIELDS.get(node) ?? nodeFields(node);
   FIELDS.set(node, fields);
   return fields;
 }

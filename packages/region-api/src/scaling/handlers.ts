@@ -4,8 +4,11 @@ import { SCALING_WIRE } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
 import { anyOf, json, namespaceOf } from '@steppe/http';
 import type { StateReads } from '@steppe/region';
-import { readList, SCALING_POLICIES } from '@steppe/state';
+import { SCALING_POLICIES } from '@steppe/state';
+import { listSteps } from '@steppe/state/internal';
 import type { HandlersOf } from '../resource.js';
+import { jsonList } from '../shared/list-reply.js';
+import { shownAs } from '../shared/listing.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { listQuery } from '../shared/read-options.js';
 import { readAround, readTables } from '../shared/scheduling-reads.js';
@@ -35,14 +38,14 @@ export class ScalingHandlers implements HandlersOf<typeof SCALING_API> {
       named === '*'
         ? mayUse(namespace, LIST) || FALLBACK.every((each) => mayUse(namespace, each))
         : namespace === named;
-    const { rows, nextToken } = readList(read.value, SCALING_POLICIES, listQuery(common), {
+    const page = listSteps(read.value, SCALING_POLICIES, listQuery(common), {
       where: (policy) =>
         isVisible(namespaceIn(policy)) &&
         (jobId === '' || policy.target['Job'] === jobId) &&
         (type === '' || policy.type === type),
       view: encodePolicy,
     });
-    return json(rows.map(encodeStub), readHeaders(read, nextToken));
+    return jsonList(request, read, shownAs(page, encodeStub));
   }
 
   async read(request: ApiRequest): Promise<Reply> {

@@ -2,7 +2,10 @@ import { DEFAULT_NAMESPACE } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
 import { json, jsonBody } from '@steppe/http';
 import type { Found, FuzzyMatch, FuzzySearchOptions, SearchContext, StateReads } from '@steppe/region';
-import { fuzzySearch, prefixSearch, searchContexts, SearchScope } from '@steppe/region';
+import { searchContexts, SearchScope } from '@steppe/region';
+import { fuzzySearchSteps, prefixSearchSteps } from '@steppe/region/internal';
+import type { Steps } from '@steppe/runtime/internal';
+import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import type { StateSnapshot } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';
 import { readHeaders } from '../shared/read-headers.js';
@@ -35,7 +38,7 @@ export class SearchHandlers implements HandlersOf<typeof SEARCH_API> {
   async prefix(request: ApiRequest): Promise<Reply> {
     const { prefix, ...wanted } = PREFIX_WIRE.decode(jsonBody(await request.body()), 'Search');
     return this.#search(request, wanted, (snapshot, contexts, scope) =>
-      prefixSearch(snapshot, prefix, contexts, scope),
+      prefixSearchSteps(snapshot, prefix, contexts, scope),
     );
   }
 
@@ -44,8 +47,8 @@ export class SearchHandlers implements HandlersOf<typeof SEARCH_API> {
     const { fuzzyEnabled, minTermLength, ...limits } = this.#deps.options;
     if (!fuzzyEnabled) throw searchError('SEARCH_FUZZY_DISABLED');
     if (term.length < minTermLength) throw searchError('SEARCH_TERM_SHORT', minTermLength, term);
-    return this.#search(request, wanted, (snapshot, contexts, scope) => {
-      const { matches, truncations } = fuzzySearch(snapshot, term, contexts, scope, limits);
+    return this.#search(request, wanted, function* find(snapshot, contexts, scope) {
+      const { matches, truncations } = yield* fuzzySearchSteps(snapshot, term, contexts, scope, limits);
       const shown = Object.entries(matches).map(([name, all]) => [name, all?.map(encodeMatch) ?? null]);
       return { matches: Object.fromEntries(shown), truncations };
     });
@@ -54,7 +57,7 @@ export class SearchHandlers implements HandlersOf<typeof SEARCH_API> {
   async #search(
     request: ApiRequest,
     { context, namespace }: { readonly context: string; readonly namespace: string },
-    find: (snapshot: StateSnapshot, contexts: readonly SearchContext[], scope: SearchScope) => Found<unknown>,
+    find: (snapshot: StateSnapshot, contexts: readonly SearchContext[], scope: SearchScope) => Steps<Found<unknown>>,
   ): Promise<Reply> {
     const { workload: claim } = await request.caller();
     const acl = await request.permissions();
@@ -65,9 +68,9 @@ export class SearchHandlers implements HandlersOf<typeof SEARCH_API> {
     const read = await this.#deps.reads.read([], readOptions(request), (snapshot) => ({
       index:
         contexts.length === 0 ? snapshot.index : Math.max(...contexts.map(({ table }) => snapshot.tableIndex(table))),
-      value: find(snapshot, contexts, scope),
+      value: snapshot,
     }));
-    const { matches, truncations } = read.value;
+    const { matches, truncations } = await REQUEST_SLICER.run(find(read.value, contexts, scope), request);
     return json({ ...queryMeta(read), Matches: matches, Truncations: truncations }, readHeaders(read));
   }
 }

@@ -1,18 +1,24 @@
 import type { AclCheck } from '@steppe/acl';
+import type { StoredService } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
 import { json, namespaceOf } from '@steppe/http';
 import type { StateReads } from '@steppe/region';
-import { chooseInstances, hideInstance } from '@steppe/region';
+import { hideInstance } from '@steppe/region';
+import { chooseInstanceSteps } from '@steppe/region/internal';
+import type { Steps } from '@steppe/runtime/internal';
 import type { StateStore } from '@steppe/state';
-import { pageOf, SERVICE_INSTANCES, serviceKey, SERVICES } from '@steppe/state';
+import { SERVICE_INSTANCES, serviceKey, SERVICES } from '@steppe/state';
+import { pageSteps } from '@steppe/state/internal';
 import type { HandlersOf } from '../resource.js';
 import type { StateRead } from '../shared/cluster-view.js';
-import { readHeaders } from '../shared/read-headers.js';
+import { jsonList } from '../shared/list-reply.js';
+import type { Page } from '../shared/listing.js';
+import { shownAs } from '../shared/listing.js';
 import { listQuery } from '../shared/read-options.js';
 import { readAround, readTables, visibleNamespaces } from '../shared/scheduling-reads.js';
 import type { SERVICES_API } from './contract.js';
 import { serviceError } from './errors.js';
-import { encodeInstance, instancesNamed, instancesOf } from './instances.js';
+import { encodeInstance, instancesNamed, serviceList } from './instances.js';
 
 interface ServiceHandlersDeps {
   readonly reads: StateReads;
@@ -29,18 +35,7 @@ export class ServiceHandlers implements HandlersOf<typeof SERVICES_API> {
   async list(request: ApiRequest): Promise<Reply> {
     const isVisible = await visibleServices(request);
     const read = await readTables(this.#deps.reads, request, [SERVICES]);
-    const namespaces = new Map<string, object[]>();
-    for (const { namespace, serviceName } of read.value.rows(SERVICES)) {
-      if (!isVisible(namespace)) continue;
-      const tags = new Set(instancesOf(read.value, { namespace, serviceName }).flatMap((each) => each.tags));
-      const services = namespaces.get(namespace) ?? [];
-      services.push({ ServiceName: serviceName, Tags: [...tags] });
-      namespaces.set(namespace, services);
-    }
-    return json(
-      [...namespaces].map(([Namespace, Services]) => ({ Namespace, Services })),
-      headersOf(read),
-    );
+    return jsonList(request, fromIndexOne(read), serviceList(read.value, isVisible));
   }
 
   async read(request: ApiRequest): Promise<Reply> {
@@ -56,10 +51,14 @@ export class ServiceHandlers implements HandlersOf<typeof SERVICES_API> {
             table: SERVICES,
             key: serviceKey({ namespace, serviceName }),
           });
-    const found = instancesNamed(read.value, { namespace, serviceName }).filter((row) => isVisible(row.namespace));
-    const { rows, nextToken } = pageOf(SERVICE_INSTANCES, found, listQuery(common), { view: encodeInstance });
-    const chosen = choice === undefined ? rows : chooseInstances(rows, choice);
-    return json(chosen.map(encodeInstance), headersOf(read, nextToken));
+    function* page(): Steps<Page<StoredService>> {
+      const found = yield* instancesNamed(read.value, { namespace, serviceName }, isVisible);
+      const { rows, nextToken } = yield* pageSteps(SERVICE_INSTANCES, found, listQuery(common), {
+        view: encodeInstance,
+      });
+      return { rows: choice === undefined ? rows : yield* chooseInstanceSteps(rows, choice), nextToken };
+    }
+    return jsonList(request, fromIndexOne(read), shownAs(page(), encodeInstance));
   }
 
   async delete(request: ApiRequest): Promise<Reply> {
@@ -81,8 +80,7 @@ function segmentsOf({ path }: ApiRequest, maxSegments: number): readonly string[
 }
 
 /** Nomad: these lists are never older than index 1. */
-const headersOf = (read: StateRead<unknown>, nextToken?: string) =>
-  readHeaders({ ...read, index: Math.max(1, read.index) }, nextToken);
+const fromIndexOne = <T>(read: StateRead<T>): StateRead<T> => ({ ...read, index: Math.max(1, read.index) });
 
 /** Returns in which namespaces the caller may see services. @throws PERMISSION_DENIED for a single one */
 async function visibleServices(request: ApiRequest): Promise<(namespace: string) => boolean> {

@@ -1,29 +1,62 @@
 import type { StoredService } from '@steppe/domain';
 import { CONSUL_SERVICE_WIRE, SERVICE_REGISTRATION_WIRE } from '@steppe/domain';
+import type { Steps } from '@steppe/runtime/internal';
+import { eachInSteps, filterInSteps } from '@steppe/runtime/internal';
 import type { StateReader } from '@steppe/state';
 import { SERVICE_INSTANCES, serviceKey, SERVICES } from '@steppe/state';
+import { arrayField } from '../shared/json-steps.js';
+import type { Listing } from '../shared/listing.js';
+import { rowsWhere, shownAs } from '../shared/listing.js';
 
 type ServiceName = Pick<StoredService, 'namespace' | 'serviceName'>;
 
-export const instancesOf = (reader: StateReader, service: ServiceName): readonly StoredService[] =>
-  [...reader.find(SERVICE_INSTANCES, 'service', serviceKey(service))].filter(({ isDeleted }) => !isDeleted);
+const isLive = ({ isDeleted }: StoredService): boolean => !isDeleted;
 
-/** Instances of a service in one namespace, or in all with `*`. */
-export const instancesNamed = (
+const instancesOf = (reader: StateReader, service: ServiceName): Steps<readonly StoredService[]> =>
+  filterInSteps(reader.find(SERVICE_INSTANCES, 'service', serviceKey(service)), isLive);
+
+/** The services of each visible namespace, with the tags of their instances. */
+export function* serviceList(reader: StateReader, isVisible: (namespace: string) => boolean): Steps<Listing> {
+  const namespaces = new Map<string, object[]>();
+  for (const service of yield* filterInSteps(reader.range(SERVICES), ({ namespace }) => isVisible(namespace))) {
+    const tags = new Set<string>();
+    yield* eachInSteps(yield* instancesOf(reader, service), (instance) => {
+      for (const tag of instance.tags) tags.add(tag);
+    });
+    const services = namespaces.get(service.namespace) ?? [];
+    services.push({ ServiceName: service.serviceName, Tags: [...tags] });
+    namespaces.set(service.namespace, services);
+    yield;
+  }
+  return yield* shownAs({ rows: [...namespaces] }, ([Namespace, services]) => ({
+    Namespace,
+    Services: arrayField(services, (service) => service),
+  }));
+}
+
+/** Instances of a service in one namespace, or in all visible ones with `*`. */
+export function* instancesNamed(
   reader: StateReader,
   { namespace, serviceName }: ServiceName,
-): readonly StoredService[] =>
-  namespace === '*'
-    ? [...reader.range(SERVICES, {})]
-        .filter((row) => row.serviceName === serviceName)
-        .flatMap((row) => instancesOf(reader, row))
-    : instancesOf(reader, { namespace, serviceName });
+  isVisible: (namespace: string) => boolean,
+): Steps<readonly StoredService[]> {
+  const services =
+    namespace === '*'
+      ? yield* filterInSteps(reader.range(SERVICES), (row) => row.serviceName === serviceName)
+      : [{ namespace, serviceName }];
+  let instances: readonly StoredService[] = [];
+  for (const service of services) {
+    if (isVisible(service.namespace)) instances = instances.concat(yield* instancesOf(reader, service));
+  }
+  return instances;
+}
 
 /** The instances of a job's services. */
-export const encodeServicesOfJob = (reader: StateReader, job: { readonly namespace: string; readonly id: string }) =>
-  [...reader.find(SERVICE_INSTANCES, 'job', `${job.namespace}/${job.id}`)]
-    .filter(({ isDeleted }) => !isDeleted)
-    .map(encodeInstance);
+export const servicesOfJob = (
+  reader: StateReader,
+  job: { readonly namespace: string; readonly id: string },
+): Steps<Listing> =>
+  shownAs(rowsWhere(reader.find(SERVICE_INSTANCES, 'job', `${job.namespace}/${job.id}`), isLive), encodeInstance);
 
 export const encodeInstance = (row: StoredService) => ({
   ...SERVICE_REGISTRATION_WIRE.encode(row),

@@ -1,20 +1,10 @@
-import { encodeJson } from '@steppe/domain';
-import { whenReady } from '@steppe/http/internal';
+import type { SliceOptions, Steps } from '@steppe/runtime/internal';
+import { REQUEST_SLICER, SharedSteps } from '@steppe/runtime/internal';
+import type { EncodedList } from './list-body.js';
+import { encodeList } from './list-body.js';
 import type { KeyPart } from './list-key.js';
 import { listKey } from './list-key.js';
-import { EventLoopQueue } from './event-loop-queue.js';
-
-/** One page of a list, as it is sent. */
-export interface EncodedList {
-  readonly body: Uint8Array;
-  readonly nextToken: string | undefined;
-}
-
-/** One page of a list before it is encoded. */
-export interface ListRows {
-  readonly rows: readonly unknown[];
-  readonly nextToken?: string | undefined;
-}
+import type { Listing } from './listing.js';
 
 export interface ListIdentity {
   /** The request's parameters, and the caller's ACL if the list depends on it. Objects are compared by identity. */
@@ -25,7 +15,16 @@ export interface ListIdentity {
 }
 
 interface Entry extends EncodedList {
+  readonly body: Uint8Array;
   readonly version: unknown;
+}
+
+/** A list that is being read and encoded. */
+interface Pending {
+  readonly version: unknown;
+  readonly steps: Steps<EncodedList>;
+  readonly shared: SharedSteps<EncodedList>;
+  callers: number;
 }
 
 /** Cache size for one route, excluding compressed bodies, which add about a tenth. */
@@ -33,15 +32,16 @@ const MAX_BYTES = 16 * 1024 * 1024;
 /** Overhead of an entry besides its body. */
 const ENTRY_BYTES = 1024;
 
-/** All lists share one event loop. */
-const queue = new EventLoopQueue();
-
-/** An LRU cache of encoded lists, so that blocking queries that wake up together share one encoding. */
+/**
+ * An LRU cache of encoded lists, so that blocking queries that wake up together share one encoding. A list that is sent
+ * in chunks is shared only among simultaneous requests, because it holds on to its snapshot.
+ */
 export class EncodedLists {
   readonly #maxBytes: number;
   /** In order of use, the most recent last. */
   readonly #entries = new Map<string, Entry>();
   #newest: Entry | undefined;
+  readonly #pending = new Map<string, Pending>();
   readonly #ids = new WeakMap<object, number>();
   #lastId = 0;
   #bytes = 0;
@@ -51,20 +51,50 @@ export class EncodedLists {
   }
 
   /**
-   * Returns synchronously on a cache hit, or if no other list was encoded in this event loop iteration.
+   * Returns synchronously on a cache hit, or if the list takes only a moment.
    * @param list - reads the list; only called on a cache miss
    */
-  encoded({ query, version, pretty }: ListIdentity, list: () => ListRows): EncodedList | Promise<EncodedList> {
+  encoded(
+    { query, version, pretty }: ListIdentity,
+    list: () => Steps<Listing>,
+    options: SliceOptions = {},
+  ): EncodedList | Promise<EncodedList> {
     const key = listKey([pretty, ...query.map((part) => (typeof part === 'object' ? this.#idOf(part) : part))]);
     const entry = this.#lookUp(key, version);
     if (entry !== undefined) return entry;
-    return whenReady(queue.next(), () => {
-      // Another caller may have cached it in the meantime.
-      const read = this.#lookUp(key, version);
-      if (read !== undefined) return read;
-      const { rows, nextToken } = list();
-      return this.#insert(key, { version, nextToken, body: Buffer.from(encodeJson(rows, { pretty })) });
-    });
+    let pending = this.#pending.get(key);
+    if (pending === undefined || pending.version !== version) {
+      const steps = encodeList(list(), { pretty });
+      pending = { version, steps, shared: new SharedSteps(steps), callers: 0 };
+      this.#pending.set(key, pending);
+    }
+    const joined = this.#join(key, pending);
+    // Counts the caller now, although its first slice may come later.
+    joined.next();
+    return REQUEST_SLICER.run(joined, options);
+  }
+
+  *#join(key: string, pending: Pending): Steps<EncodedList> {
+    pending.callers += 1;
+    try {
+      yield;
+      const list = yield* pending.shared.join();
+      const { body, nextToken } = list;
+      if (body instanceof Uint8Array && this.#pending.get(key) === pending) {
+        this.#pending.delete(key);
+        this.#insert(key, { version: pending.version, body, nextToken });
+      }
+      return list;
+    } finally {
+      pending.callers -= 1;
+      if (pending.callers === 0) this.#abandon(key, pending);
+    }
+  }
+
+  #abandon(key: string, pending: Pending): void {
+    if (this.#pending.get(key) === pending) this.#pending.delete(key);
+    // Releases the memory that unfinished work has reserved.
+    (pending.steps as Steps<unknown>).return(undefined);
   }
 
   #lookUp(key: string, version: unknown): EncodedList | undefined {
@@ -89,6 +119,7 @@ export class EncodedLists {
 
   #evict(key: string, list: Entry): void {
     this.#entries.delete(key);
+    if (list === this.#newest) this.#newest = undefined;
     this.#bytes -= sizeOf(key, list);
   }
 
@@ -102,4 +133,4 @@ export class EncodedLists {
   }
 }
 
-const sizeOf = (key: string, { body }: EncodedList): number => body.length + key.length + ENTRY_BYTES;
+const sizeOf = (key: string, { body }: Entry): number => body.length + key.length + ENTRY_BYTES;

@@ -38,6 +38,7 @@ import { statusHandlers } from '../jobs/status-handlers.js';
 import { NODES_API } from '../nodes/contract.js';
 import { NodeHandlers } from '../nodes/handlers.js';
 import { EncodedLists } from './encoded-lists.js';
+import { shownAs } from './listing.js';
 import { LocalClusterView } from './local-cluster-view.js';
 
 const clock = new SystemClock();
@@ -251,12 +252,14 @@ test('a list is read once for each version, and forgotten when others need its m
   let reads = 0;
   const read = async (query: string, version: number, length = 10): Promise<string> => {
     const list = { query: [query], version, pretty: false };
-    const { body } = await lists.encoded(list, () => ({ rows: ['x'.repeat(length), (reads += 1)] }));
-    return Buffer.from(body).toString();
+    const { body } = await lists.encoded(list, () =>
+      shownAs({ rows: ['x'.repeat(length), (reads += 1)] }, (row) => row),
+    );
+    return Buffer.from(body as Uint8Array).toString();
   };
   const pipeline = (counts: readonly number[]) => counts.map((count) => `["xxxxxxxxxx",${count}]`);
-  const asked = [read('a', 1), read('a', 1), read('b', 1), read('a', 2), read('b', 1)];
-  expect(await Promise.all(asked)).toEqual(pipeline([1, 1, 2, 3, 2]));
+  const together = await Promise.all([read('a', 1), read('a', 1), read('b', 1)]);
+  expect([...together, await read('a', 2), await read('b', 1)]).toEqual(pipeline([1, 1, 2, 3, 2]));
   await read('c', 1, 3_000);
   expect([await read('b', 1), await read('a', 2)]).toEqual(pipeline([2, 5]));
   await read('d', 1, 6_000);

@@ -1,7 +1,13 @@
 import type { ApiRequest, Reply } from '@steppe/http';
 import { JSON_TYPE, whenReady } from '@steppe/http/internal';
 import type { StateRead } from '@steppe/region';
-import type { EncodedLists, ListIdentity, ListRows } from './encoded-lists.js';
+import type { Steps } from '@steppe/runtime/internal';
+import { REQUEST_SLICER } from '@steppe/runtime/internal';
+import type { EncodedLists, ListIdentity } from './encoded-lists.js';
+import type { EncodedList } from './list-body.js';
+import { encodeList } from './list-body.js';
+import { ListReader } from './list-reader.js';
+import type { Listing } from './listing.js';
 import { readHeaders } from './read-headers.js';
 
 export interface ListSource {
@@ -18,14 +24,29 @@ export interface ListSource {
  */
 export function listReply(
   lists: EncodedLists,
-  { common, query: { pretty } }: ApiRequest,
+  request: ApiRequest,
   { read, version, parameters }: ListSource,
-  list: () => ListRows,
+  list: () => Steps<Listing>,
 ): Reply | Promise<Reply> {
-  const { prefix, filter, nextToken: from, perPage, reverse } = common;
+  const { prefix, filter, nextToken: from, perPage, reverse } = request.common;
   const query = [prefix, filter, from, perPage, reverse, ...parameters];
-  return whenReady(lists.encoded({ query, version, pretty }, list), ({ body, nextToken }) => {
-    const headers = { 'Content-Type': JSON_TYPE, ...readHeaders(read, nextToken) };
-    return { kind: 'bytes', status: 200, body, headers, isShared: true };
-  });
+  const encoded = lists.encoded({ query, version, pretty: request.query.pretty }, list, request);
+  return whenReady(encoded, (page) => replyOf(request, read, page, { isShared: true }));
+}
+
+/** Responds with a list that is not cached. Returns synchronously if the list takes only a moment. */
+export function jsonList(request: ApiRequest, read: ListSource['read'], list: Steps<Listing>): Reply | Promise<Reply> {
+  const encoded = REQUEST_SLICER.run(encodeList(list, { pretty: request.query.pretty }), request);
+  return whenReady(encoded, (page) => replyOf(request, read, page, { isShared: false }));
+}
+
+function replyOf(
+  request: ApiRequest,
+  read: ListSource['read'],
+  { body, nextToken }: EncodedList,
+  { isShared }: { readonly isShared: boolean },
+): Reply {
+  const headers = { 'Content-Type': JSON_TYPE, ...readHeaders(read, nextToken) };
+  if (body instanceof Uint8Array) return { kind: 'bytes', status: 200, body, headers, isShared };
+  return { kind: 'chunks', status: 200, headers, body: new ListReader(body, request) };
 }

@@ -87,10 +87,11 @@ export class LocalClusterView implements ClusterView {
   }
 
   async nodes(list: ListQuery, options: BlockingReadOptions): Promise<StateRead<NodePage>> {
-    return this.#deps.reads.readSoon({ table: NODES }, options, (snapshot) => ({
+    const read = await this.#deps.reads.readSoon({ table: NODES }, options, (snapshot) => ({
       index: writtenIndex(snapshot, NODES),
-      value: this.#pages.read(snapshot, list),
+      value: snapshot,
     }));
+    return { ...read, value: await this.#pages.read(read.value, list, options) };
   }
 
   node(id: string, options: BlockingReadOptions): Promise<StateRead<Node | undefined>> {

@@ -2,10 +2,12 @@ import type { ApiRequest, Reply } from '@steppe/http';
 import { namespaceOf } from '@steppe/http';
 import { whenReady } from '@steppe/http/internal';
 import type { StateReads } from '@steppe/region';
+import type { Steps } from '@steppe/runtime/internal';
 import type { StateSnapshot, Table, WatchTarget } from '@steppe/state';
-import type { ListIdentity, ListRows } from './encoded-lists.js';
+import type { ListIdentity } from './encoded-lists.js';
 import { EncodedLists } from './encoded-lists.js';
 import { listReply } from './list-reply.js';
+import type { Listing } from './listing.js';
 import { blockingReadOptions } from './read-options.js';
 import { newestIndex } from './scheduling-reads.js';
 
@@ -58,7 +60,7 @@ export class TableList {
   reply(
     request: ApiRequest,
     parameters: ListIdentity['query'],
-    list: (view: ListView) => ListRows,
+    list: (view: ListView) => Steps<Listing>,
   ): Reply | Promise<Reply> {
     const { operation } = this.#options;
     const named = namespaceOf(request.query);

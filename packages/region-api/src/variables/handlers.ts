@@ -6,8 +6,11 @@ import { bytes, empty, json, jsonBody, namespaceOf } from '@steppe/http';
 import { JSON_HEADERS } from '@steppe/http/internal';
 import type { StateReads, VariableLocks, VariableObstacle, Variables } from '@steppe/region';
 import { readVariable, variableMetadata } from '@steppe/region';
-import { readList, variableKey, VARIABLES, writtenIndex } from '@steppe/state';
+import { variableKey, VARIABLES, writtenIndex } from '@steppe/state';
+import { listSteps } from '@steppe/state/internal';
 import type { HandlersOf } from '../resource.js';
+import { jsonList } from '../shared/list-reply.js';
+import { shownAs } from '../shared/listing.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { blockingReadOptions, listQuery } from '../shared/read-options.js';
 import type { VARIABLES_API, WriteParameters } from './contract.js';
@@ -40,7 +43,7 @@ export class VariableHandlers implements HandlersOf<typeof VARIABLES_API> {
       (snapshot) => ({
         // Nomad: this list is never older than index 1.
         index: Math.max(1, writtenIndex(snapshot, VARIABLES)),
-        value: readList(
+        value: listSteps(
           snapshot,
           VARIABLES,
           { ...listQuery(common), prefix },
@@ -57,9 +60,8 @@ export class VariableHandlers implements HandlersOf<typeof VARIABLES_API> {
         ),
       }),
     );
-    const { rows, nextToken } = read.value;
-    const shown = rows.map((row) => encodeVariable(seenBy(acl, variableMetadata(row))));
-    return json(shown, readHeaders(read, nextToken));
+    const shown = shownAs(read.value, (row) => encodeVariable(seenBy(acl, variableMetadata(row))));
+    return jsonList(request, read, shown);
   }
 
   async read(request: ApiRequest): Promise<Reply> {

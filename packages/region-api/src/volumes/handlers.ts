@@ -7,6 +7,8 @@ import { decodeVolume, unknownClaim, usersOf, withState } from '@steppe/region';
 import { ALLOCATIONS, HOST_VOLUMES, NODES, VOLUME_CLAIMS } from '@steppe/state';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
 import type { HandlersOf } from '../resource.js';
+import { jsonList } from '../shared/list-reply.js';
+import { rowsWhere, shownAs } from '../shared/listing.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { blockingReadOptions } from '../shared/read-options.js';
 import { readTables, visibleNamespaces } from '../shared/scheduling-reads.js';
@@ -43,15 +45,17 @@ export class VolumeHandlers implements HandlersOf<typeof VOLUMES_API> {
         const isVisible = await visibleNamespaces(request, READ_CAPABILITY);
         const read = await readTables(this.#deps.reads, request, [HOST_VOLUMES, NODES]);
         const [nodeId, nodePool] = [query.get('node_id'), query.get('node_pool')];
-        const volumes = read.value
-          .rows(HOST_VOLUMES)
-          .filter(({ id, namespace }) => isVisible(namespace) && id.startsWith(common.prefix))
-          .filter((volume) => volume.nodeId.startsWith(nodeId) && (nodePool === '' || volume.nodePool === nodePool));
-        return json(
-          volumes.map((volume) => stubOf(withState(read.value, volume))),
-          // Nomad: this list is never older than index 1.
-          readHeaders({ ...read, index: Math.max(1, read.index) }),
+        const volumes = rowsWhere(
+          read.value.range(HOST_VOLUMES),
+          (volume) =>
+            isVisible(volume.namespace) &&
+            volume.id.startsWith(common.prefix) &&
+            volume.nodeId.startsWith(nodeId) &&
+            (nodePool === '' || volume.nodePool === nodePool),
         );
+        const stubs = shownAs(volumes, (volume) => stubOf(withState(read.value, volume)));
+        // Nomad: this list is never older than index 1.
+        return jsonList(request, { ...read, index: Math.max(1, read.index) }, stubs);
       }
       default:
         throw apiError('OBJECT_TYPE_UNKNOWN');
@@ -65,15 +69,17 @@ export class VolumeHandlers implements HandlersOf<typeof VOLUMES_API> {
     const read = await readTables(this.#deps.reads, request, [VOLUME_CLAIMS]);
     const [jobId, taskGroup, volumeName] = ['job_id', 'task_group', 'volume_name'].map((name) => query.get(name));
     const matches = (filter: string | undefined, value: string): boolean => !filter || filter === value;
-    const claims = read.value
-      .rows(VOLUME_CLAIMS)
-      .filter(({ id, namespace }) => isVisible(namespace) && id.startsWith(common.prefix))
-      .filter((claim) => matches(jobId, claim.jobId) && matches(taskGroup, claim.taskGroup))
-      .filter((claim) => matches(volumeName, claim.volumeName));
-    return json(
-      claims.map((claim) => VOLUME_CLAIM_WIRE.encode(claim)),
-      readHeaders({ ...read, index: Math.max(1, read.index) }),
+    const claims = rowsWhere(
+      read.value.range(VOLUME_CLAIMS),
+      (claim) =>
+        isVisible(claim.namespace) &&
+        claim.id.startsWith(common.prefix) &&
+        matches(jobId, claim.jobId) &&
+        matches(taskGroup, claim.taskGroup) &&
+        matches(volumeName, claim.volumeName),
     );
+    const shown = shownAs(claims, (claim) => VOLUME_CLAIM_WIRE.encode(claim));
+    return jsonList(request, { ...read, index: Math.max(1, read.index) }, shown);
   }
 
   async deleteClaim(request: ApiRequest): Promise<Reply> {

@@ -1,5 +1,6 @@
 import type { JobKey } from '@steppe/domain';
 import { EVALUATION_WIRE } from '@steppe/domain';
+import { filterInSteps, REQUEST_SLICER } from '@steppe/runtime/internal';
 import type { Indexed, StateReader, StateStore, StateTransaction } from '@steppe/state';
 import {
   compileFilter,
@@ -12,8 +13,10 @@ import { regionError } from '../errors.js';
 import { inBatches } from '../scheduling/in-batches.js';
 import { refreshJobStatus } from '../scheduling/job-rows.js';
 
-/** Maximum number of evaluations deleted in one write or named in one request. */
+/** Maximum number of evaluations named in one request. */
 export const MAX_DELETED = 7_281;
+/** Number of evaluations deleted in one write, which blocks the event loop. */
+const BATCH_SIZE = 128;
 
 /** Deletes evaluations on request while scheduling is paused. */
 export class EvaluationDeletes {
@@ -42,14 +45,18 @@ export class EvaluationDeletes {
     const filter = compileFilter(expression);
     const snapshot = this.#state.snapshot();
     assertPaused(snapshot);
-    const found = snapshot.rows(EVALUATIONS).filter((row) => filter.matches(EVALUATION_WIRE.encode(row)));
+    const found = await REQUEST_SLICER.run(
+      filterInSteps(snapshot.range(EVALUATIONS), (row) =>
+        filter.matches(EVALUATION_WIRE.encodeFields(row, filter.fields)),
+      ),
+    );
     return this.#delete(found.map(({ id }) => id));
   }
 
   async #delete(ids: readonly string[]): Promise<Indexed<number>> {
     let index = this.#state.index;
-    for (let from = 0; from < ids.length; from += MAX_DELETED) {
-      index = await inBatches(ids.slice(from, from + MAX_DELETED), async (part) => {
+    for (let from = 0; from < ids.length; from += BATCH_SIZE) {
+      index = await inBatches(ids.slice(from, from + BATCH_SIZE), async (part) => {
         const deleted = await this.#state.transact((tx) => {
           assertPaused(tx);
           remove(tx, part);

@@ -11,30 +11,28 @@ import {
   SCALING_POLICIES,
   VARIABLES,
 } from '@steppe/state';
+import { Scan } from './scan.js';
 import type { SearchContext } from './search-context.js';
 import { NAMES } from './search-names.js';
 import type { SearchScope } from './search-scope.js';
 
-function* jobIds(reader: StateReader, prefix: string, scope: SearchScope): Iterable<string> {
-  const { namespace } = scope;
-  for (const row of reader.range(JOBS, namespace === '*' ? {} : { prefix: `${namespace}/${prefix}` })) {
-    if (scope.isWithin(row.namespace) && row.id.startsWith(prefix)) yield row.id;
-  }
+function jobIds(reader: StateReader, prefix: string, scope: SearchScope): Iterable<string> {
+  const rows = reader.range(JOBS, scope.namespace === '*' ? {} : { prefix: `${scope.namespace}/${prefix}` });
+  return Scan.of(rows, ({ namespace, id }) => (id.startsWith(prefix) && scope.isWithin(namespace) ? id : undefined));
 }
 
 /** Searches tables with lowercase ids, ignoring the prefix's case. */
-const byId = <Row extends Evaluation | Allocation | Deployment>(table: Table<Row>) =>
-  function* ids(reader: StateReader, prefix: string, scope: SearchScope): Iterable<string> {
-    for (const { id, namespace } of reader.range(table, { prefix: prefix.toLowerCase() })) {
-      if (scope.isWithin(namespace)) yield id;
-    }
-  };
+const byId =
+  <Row extends Evaluation | Allocation | Deployment>(table: Table<Row>) =>
+  (reader: StateReader, prefix: string, scope: SearchScope): Iterable<string> =>
+    Scan.of(reader.range(table, { prefix: prefix.toLowerCase() }), ({ id, namespace }) =>
+      scope.isWithin(namespace) ? id : undefined,
+    );
 
-function* policyIds(reader: StateReader, prefix: string, scope: SearchScope): Iterable<string> {
-  for (const { id, target } of reader.range(SCALING_POLICIES, { prefix: prefix.toLowerCase() })) {
-    if (scope.coversPoliciesOf(target['Namespace'] ?? '')) yield id;
-  }
-}
+const policyIds = (reader: StateReader, prefix: string, scope: SearchScope): Iterable<string> =>
+  Scan.of(reader.range(SCALING_POLICIES, { prefix: prefix.toLowerCase() }), ({ id, target }) =>
+    scope.coversPoliciesOf(target['Namespace'] ?? '') ? id : undefined,
+  );
 
 function* nodeIds(reader: StateReader, prefix: string): Iterable<string> {
   for (const { id } of reader.range(NODES, { prefix: prefix.toLowerCase() })) yield id;
@@ -81,8 +79,6 @@ export const SEARCH_CONTEXTS = {
     table: VARIABLES,
     names: NAMES.vars,
     isOpen: ({ hasVariables }) => hasVariables,
-    *ids(reader, prefix, scope) {
-      for (const { path } of scope.variables(reader, prefix)) yield path;
-    },
+    ids: (reader, prefix, scope): Iterable<string> => Scan.of(scope.variables(reader, prefix), ({ path }) => path),
   },
 } satisfies Readonly<Record<string, SearchContext>>;

@@ -1,6 +1,8 @@
+import type { Steps } from '@steppe/runtime/internal';
+import { runSync } from '@steppe/runtime/internal';
 import type { StateReader } from '@steppe/state';
 import type { Found } from './prefix-search.js';
-import { firstOf } from './prefix-search.js';
+import { firstOf, Scan } from './scan.js';
 import type { NamedMatch, SearchContext } from './search-context.js';
 import type { SearchScope } from './search-scope.js';
 
@@ -23,18 +25,29 @@ export function fuzzySearch(
   text: string,
   contexts: readonly SearchContext[],
   scope: SearchScope,
-  { limitQuery, limitResults }: FuzzySearchOptions,
+  options: FuzzySearchOptions,
 ): Found<FuzzyMatch> {
+  return runSync(fuzzySearchSteps(reader, text, contexts, scope, options));
+}
+
+/** {@link fuzzySearch} in steps. */
+export function* fuzzySearchSteps(
+  reader: StateReader,
+  text: string,
+  contexts: readonly SearchContext[],
+  scope: SearchScope,
+  { limitQuery, limitResults }: FuzzySearchOptions,
+): Steps<Found<FuzzyMatch>> {
   const matches: Record<string, readonly FuzzyMatch[]> = {};
   const truncations: Record<string, boolean> = {};
   for (const { name, ids, names: namesOf } of contexts) {
     if (namesOf === undefined) {
-      const { items, isTruncated } = firstOf(ids(reader, text, scope), Math.min(limitQuery, limitResults));
+      const { items, isTruncated } = yield* firstOf(ids(reader, text, scope), Math.min(limitQuery, limitResults));
       matches[name] = items.map((id) => ({ id, scope: [] }));
       truncations[name] = isTruncated;
       continue;
     }
-    const { items, isTruncated } = firstOf(matching(namesOf(reader, scope), text.toLowerCase()), limitQuery);
+    const { items, isTruncated } = yield* firstOf(matching(namesOf(reader, scope), text.toLowerCase()), limitQuery);
     for (const [kind, all] of byKind(items.flat())) {
       matches[kind] = all
         .toSorted(nearest(text.toLowerCase()))
@@ -47,12 +60,11 @@ export function fuzzySearch(
 }
 
 /** The matching names of each object; objects without a match are left out. */
-function* matching(objects: Iterable<readonly NamedMatch[]>, text: string): Iterable<readonly NamedMatch[]> {
-  for (const candidates of objects) {
+const matching = (objects: Iterable<readonly NamedMatch[]>, text: string): Iterable<readonly NamedMatch[]> =>
+  Scan.of(objects, (candidates) => {
     const found = candidates.filter(({ id }) => id.toLowerCase().includes(text));
-    if (found.length > 0) yield found;
-  }
-}
+    return found.length > 0 ? found : undefined;
+  });
 
 function byKind(all: readonly NamedMatch[]): ReadonlyMap<string, readonly NamedMatch[]> {
   return new Map(

@@ -1,4 +1,7 @@
+import type { Steps } from '@steppe/runtime/internal';
+import { runSync } from '@steppe/runtime/internal';
 import type { StateReader } from '@steppe/state';
+import { firstOf } from './scan.js';
 import type { SearchContext } from './search-context.js';
 import type { SearchScope } from './search-scope.js';
 
@@ -18,22 +21,22 @@ export function prefixSearch(
   contexts: readonly SearchContext[],
   scope: SearchScope,
 ): Found<string> {
-  const found = contexts.map(({ name, ids }) => [name, firstOf(ids(reader, prefix, scope), LIMIT)] as const);
-  return {
-    matches: Object.fromEntries(found.map(([name, { items }]) => [name, items.length === 0 ? null : items])),
-    truncations: Object.fromEntries(found.map(([name, { isTruncated }]) => [name, isTruncated])),
-  };
+  return runSync(prefixSearchSteps(reader, prefix, contexts, scope));
 }
 
-/** The first items, and whether there are more. */
-export function firstOf<T>(
-  all: Iterable<T>,
-  limit: number,
-): { readonly items: readonly T[]; readonly isTruncated: boolean } {
-  const items: T[] = [];
-  for (const item of all) {
-    if (items.length === limit) return { items, isTruncated: true };
-    items.push(item);
+/** {@link prefixSearch} in steps. */
+export function* prefixSearchSteps(
+  reader: StateReader,
+  prefix: string,
+  contexts: readonly SearchContext[],
+  scope: SearchScope,
+): Steps<Found<string>> {
+  const matches: Record<string, readonly string[] | null> = {};
+  const truncations: Record<string, boolean> = {};
+  for (const { name, ids } of contexts) {
+    const { items, isTruncated } = yield* firstOf(ids(reader, prefix, scope), LIMIT);
+    matches[name] = items.length === 0 ? null : items;
+    truncations[name] = isTruncated;
   }
-  return { items, isTruncated: false };
+  return { matches, truncations };
 }

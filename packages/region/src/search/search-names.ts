@@ -1,23 +1,21 @@
 import type { Job } from '@steppe/domain';
 import { ALLOCATIONS, JOBS, NODES } from '@steppe/state';
 import { jobOfRow } from '../scheduling/job-rows.js';
+import { Scan } from './scan.js';
 import type { NamedMatch, SearchContext } from './search-context.js';
 
 type NamedContext = 'jobs' | 'allocs' | 'nodes' | 'vars' | 'namespaces' | 'node_pools';
 
 /** The `names` of the built-in search contexts. */
 export const NAMES: Readonly<Record<NamedContext, NonNullable<SearchContext['names']>>> = {
-  *jobs(reader, scope) {
-    const { namespace } = scope;
-    for (const row of reader.range(JOBS, namespace === '*' ? {} : { prefix: `${namespace}/` })) {
-      if (scope.isWithin(row.namespace)) yield namesIn(jobOfRow(reader, row));
-    }
-  },
-  *allocs(reader, scope) {
-    for (const { id, name, namespace } of reader.range(ALLOCATIONS)) {
-      if (scope.isWithin(namespace)) yield [{ kind: 'allocs', id: name, scope: [namespace, id] }];
-    }
-  },
+  jobs: (reader, scope) =>
+    Scan.of(reader.range(JOBS, scope.namespace === '*' ? {} : { prefix: `${scope.namespace}/` }), (row) =>
+      scope.isWithin(row.namespace) ? namesIn(jobOfRow(reader, row)) : undefined,
+    ),
+  allocs: (reader, scope) =>
+    Scan.of(reader.range(ALLOCATIONS), ({ id, name, namespace }) =>
+      scope.isWithin(namespace) ? [{ kind: 'allocs', id: name, scope: [namespace, id] }] : undefined,
+    ),
   *nodes(reader) {
     for (const { id, name, nodeClass } of reader.range(NODES)) {
       yield [
@@ -26,11 +24,10 @@ export const NAMES: Readonly<Record<NamedContext, NonNullable<SearchContext['nam
       ];
     }
   },
-  *vars(reader, scope) {
-    for (const { namespace, path } of scope.variables(reader, '')) {
-      yield [{ kind: 'vars', id: path, scope: [namespace, path] }];
-    }
-  },
+  vars: (reader, scope) =>
+    Scan.of(scope.variables(reader, ''), ({ namespace, path }) => [
+      { kind: 'vars', id: path, scope: [namespace, path] },
+    ]),
   namespaces: (reader, scope) =>
     scope.namespaces(reader).map(({ name }) => [{ kind: 'namespaces', id: name, scope: [] }]),
   node_pools: (reader, scope) =>

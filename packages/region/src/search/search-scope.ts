@@ -4,6 +4,7 @@ import type { StateReader } from '@steppe/state';
 import { VARIABLES } from '@steppe/state';
 import { namespacesOf } from '../jobs/namespaces.js';
 import { nodePoolsOf } from '../jobs/node-pools.js';
+import { Scan } from './scan.js';
 
 const READ_JOB = 'read-job';
 
@@ -76,12 +77,13 @@ export class SearchScope {
   }
 
   /** Variables whose paths begin with a prefix. */
-  *variables(reader: StateReader, prefix: string): Iterable<VariableKey> {
+  variables(reader: StateReader, prefix: string): Iterable<VariableKey> {
     const { namespace: named } = this;
-    for (const row of reader.range(VARIABLES, named === '*' ? {} : { prefix: `${named}/${prefix}` })) {
+    return Scan.of(reader.range(VARIABLES, named === '*' ? {} : { prefix: `${named}/${prefix}` }), (row) => {
       const { namespace, path } = row;
-      if (path.startsWith(prefix) && this.acl.allowVariableOperation(namespace, path, 'list', this.#claim)) yield row;
-    }
+      const isListed = path.startsWith(prefix) && this.acl.allowVariableOperation(namespace, path, 'list', this.#claim);
+      return isListed ? row : undefined;
+    });
   }
 
   namespaces(reader: StateReader): readonly Namespace[] {

@@ -1,13 +1,24 @@
 import type { ServiceRegistration } from '@steppe/domain';
+import type { Steps } from '@steppe/runtime/internal';
+import { eachInSteps, runSync } from '@steppe/runtime/internal';
 import { createHash } from 'node:crypto';
 
 /** Chooses instances of a service: always the same ones for a key, as long as the set of instances is unchanged. */
 export function chooseInstances<T extends ServiceRegistration>(
   instances: readonly T[],
-  { count, key }: { readonly count: number; readonly key: string },
+  choice: { readonly count: number; readonly key: string },
 ): readonly T[] {
-  return instances
-    .map((instance) => ({ instance, rank: rankOf(instance, key) }))
+  return runSync(chooseInstanceSteps(instances, choice));
+}
+
+/** {@link chooseInstances} in steps. */
+export function* chooseInstanceSteps<T extends ServiceRegistration>(
+  instances: readonly T[],
+  { count, key }: { readonly count: number; readonly key: string },
+): Steps<readonly T[]> {
+  const ranked: { readonly instance: T; readonly rank: string }[] = [];
+  yield* eachInSteps(instances, (instance) => void ranked.push({ instance, rank: rankOf(instance, key) }));
+  return ranked
     .toSorted((a, b) => (a.rank < b.rank ? -1 : 1))
     .slice(0, count)
     .map(({ instance }) => instance);

@@ -1,5 +1,7 @@
 import { FIRST_INDEX } from '../change/commit.js';
 import { stateError } from '../errors.js';
+import type { Steps } from '../steps.js';
+import { runSync } from '../steps.js';
 import type { StateReader } from '../store/state-snapshot.js';
 import type { RowIndexes, Table } from '../table/table.js';
 import { orderedNumber } from '../table/table.js';
@@ -89,6 +91,16 @@ export function readList<Row extends RowIndexes>(
   query: ListQuery,
   options: ListOptions<Row>,
 ): ListPage<Row> {
+  return runSync(listSteps(reader, table, query, options));
+}
+
+/** {@link readList} in steps. */
+export function* listSteps<Row extends RowIndexes>(
+  reader: StateReader,
+  table: Table<Row>,
+  query: ListQuery,
+  options: ListOptions<Row>,
+): Steps<ListPage<Row>> {
   const order = query.prefix === undefined || query.prefix === '' ? options.order : undefined;
   const tokenOf = (row: Row): string => {
     const key = table.key(row);
@@ -96,7 +108,7 @@ export function readList<Row extends RowIndexes>(
   };
   return {
     index: reader.tableIndex(table),
-    ...selectPage(rowsFrom(reader, table, query, order), query, options, tokenOf),
+    ...(yield* selectPage(rowsFrom(reader, table, query, order), query, options, tokenOf)),
   };
 }
 
@@ -111,20 +123,36 @@ export function pageOf<Row extends RowIndexes>(
   query: Pick<ListQuery, 'perPage' | 'nextToken' | 'reverse' | 'filter'>,
   options: Pick<ListOptions<Row>, 'view'>,
 ): Pick<ListPage<Row>, 'rows' | 'nextToken'> {
+  return runSync(pageSteps(table, rows, query, options));
+}
+
+/** {@link pageOf} in steps. */
+export function pageSteps<Row extends RowIndexes>(
+  table: Table<Row>,
+  rows: readonly Row[],
+  query: Pick<ListQuery, 'perPage' | 'nextToken' | 'reverse' | 'filter'>,
+  options: Pick<ListOptions<Row>, 'view'>,
+): Steps<Pick<ListPage<Row>, 'rows' | 'nextToken'>> {
   const ordered = query.reverse === true ? rows.toReversed() : rows;
   const start = ordered.findIndex((row) => table.key(row) === query.nextToken);
   return selectPage(ordered.slice(Math.max(start, 0)), query, options, (row) => table.key(row));
 }
 
-function selectPage<Row extends RowIndexes>(
+/** Number of rows per step if there is no filter, which can take long for a single row. */
+const STEP_ROWS = 32;
+
+function* selectPage<Row extends RowIndexes>(
   from: Iterable<Row>,
   { perPage = 0, filter }: ListQuery,
   { where, view }: ListOptions<Row>,
   tokenOf: (row: Row) => string,
-): Pick<ListPage<Row>, 'rows' | 'nextToken'> {
+): Steps<Pick<ListPage<Row>, 'rows' | 'nextToken'>> {
   const compiled = filter === undefined || filter === '' ? undefined : compileFilter(filter);
   const rows: Row[] = [];
+  let count = 0;
   for (const row of from) {
+    count += 1;
+    if (compiled !== undefined || count % STEP_ROWS === 0) yield;
     if (where?.(row) === false || compiled?.matches(view(row, compiled.fields)) === false) continue;
     if (perPage > 0 && rows.length === perPage) return { rows, nextToken: tokenOf(row) };
     rows.push(row);
