@@ -14,3 +14,8 @@ export { SEARCH_CONTEXTS } from '../search/built-in-contexts.js';
 export { PublishedKeys } from '@steppe/region-client/internal';
 export type { JobAuthor } from '../jobs/store-job.js';
 export { discardUnreadableRow, unreadableRows } from '../unreadable/unreadable-rows.js';
+export { EventFeed } from '../events/event-feed.js';
+export { FeedStream } from '../events/event-stream.js';
+export { fuzzySearchSteps } from '../search/fuzzy-search.js';
+export { prefixSearchSteps } from '../search/prefix-search.js';
+export { chooseInstanceSteps } from '../services/choose-instances.js';

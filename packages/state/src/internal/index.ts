@@ -5,3 +5,5 @@
 export { UNREADABLE_POLICY } from '../tables/acl.js';
 export type { RegionIdentity } from '../tables/region-identity.js';
 export { REGION_IDENTITY, REGION_IDENTITY_KEY } from '../tables/region-identity.js';
+export { mutationBytes } from '../change/commit.js';
+export { listSteps, pageSteps } from '../query/list.js';
