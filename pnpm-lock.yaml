@@ -202,9 +202,15 @@ importers:
       '@steppe/acl':
         specifier: workspace:*
         version: link:../packages/acl
+      '@steppe/agent-core':
+        specifier: workspace:*
+        version: link:../packages/agent-core
       '@steppe/api':
         specifier: workspace:*
         version: link:../packages/api
+      '@steppe/client':
+        specifier: workspace:*
+        version: link:../packages/client
       '@steppe/domain':
         specifier: workspace:*
         version: link:../packages/domain

@@ -31,3 +31,6 @@ export { AllocGetPredecessors, DiskGetDemands, DiskRead, DiskSend } from '../rpc
 export { NodeDrainSelf, NodeGetDrain } from '../rpc/drain-methods.js';
 export type { NodeProof } from '../rpc/drain-methods.js';
 export { RpcCertificates } from '../rpc/rpc-certificates.js';
+export { RpcAllocLink } from '../client/rpc-alloc-link.js';
+export { RpcServerLink } from '../client/rpc-server-link.js';
+export { RpcVolumeLink } from '../client/rpc-volume-link.js';

@@ -25,8 +25,8 @@ export interface NodeSessionDeps {
   readonly discovery: ServerDiscovery;
   readonly rebalancer: ServerRebalancer;
   readonly region: RegionGuard;
-  readonly localNode: LocalNode;
-  readonly allocations: Allocations;
+  readonly localNode: Pick<LocalNode, 'refresh' | 'watchDrivers' | 'watchFingerprints'>;
+  readonly allocations: Pick<Allocations, 'apply' | 'contact' | 'ids' | 'outdated' | 'resync' | 'suspend'>;
   readonly volumes: HostVolumeManager | undefined;
   readonly clock: Clock;
   readonly random: Random;

@@ -1,3 +1,4 @@
+import type { ClientRuntimeOptions } from '../../options.js';
 import { ServerCaller } from '../../servers/server-caller.js';
 import type { ServerDiscoveryDeps } from '../../servers/server-discovery.js';
 import { ServerDiscovery } from '../../servers/server-discovery.js';
@@ -10,15 +11,20 @@ import type { Parts } from './client-parts.js';
 
 const DEFAULT_RPC_HOLD_TIMEOUT_MS = 5_000;
 
+/** The options that these parts read. */
+interface Configured {
+  readonly options: Pick<ClientRuntimeOptions, 'seeds' | 'rpcHoldTimeoutMs' | 'devMode'>;
+}
+
 export const createServerList = (parts: Parts<'random'>): ServerList => new ServerList(parts);
 
-export const createCaller = (parts: Parts<'options' | 'servers' | 'clock' | 'random'>): ServerCaller =>
+export const createCaller = (parts: Configured & Parts<'servers' | 'clock' | 'random'>): ServerCaller =>
   new ServerCaller({ holdTimeoutMs: parts.options.rpcHoldTimeoutMs ?? DEFAULT_RPC_HOLD_TIMEOUT_MS }, parts);
 
-export const createDiscovery = (parts: Parts<'options'> & ServerDiscoveryDeps): ServerDiscovery =>
+export const createDiscovery = (parts: Configured & ServerDiscoveryDeps): ServerDiscovery =>
   new ServerDiscovery(parts.options, parts);
 
 export const createRebalancer = (parts: ServerRebalancerDeps): ServerRebalancer => new ServerRebalancer(parts);
 
-export const createSession = (parts: Parts<'options'> & NodeSessionDeps): NodeSession =>
+export const createSession = (parts: Configured & NodeSessionDeps): NodeSession =>
   new NodeSession(parts.options, parts);

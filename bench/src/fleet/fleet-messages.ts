@@ -1,0 +1,20 @@
+import type { AllocationCounts } from './simulated-allocations.js';
+
+export interface FleetSettings {
+  /** RPC addresses of the servers. */
+  readonly seeds: readonly string[];
+  readonly clientKey: string;
+}
+
+/** Asks for the status, and sets the number of nodes. */
+export interface FleetRequest {
+  readonly nodes: number;
+}
+
+export interface FleetStatus extends Readonly<AllocationCounts> {
+  readonly ready: number;
+  /** Number of nodes that call each server, in the order of the seeds. */
+  readonly byServer: readonly number[];
+  /** Number of warnings that the nodes have logged, by text. */
+  readonly warnings: Readonly<Record<string, number>>;
+}

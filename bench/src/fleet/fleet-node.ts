@@ -1,0 +1,89 @@
+import { RpcAllocLink, RpcServerLink, RpcVolumeLink } from '@steppe/agent-core/internal';
+import { systemResolver } from '@steppe/client';
+import {
+  AllocReporter,
+  createCaller,
+  createDiscovery,
+  createRebalancer,
+  createServerList,
+  createSession,
+  HostVolumeManager,
+  noRegionStore,
+  RegionGuard,
+} from '@steppe/client/internal';
+import { Secret } from '@steppe/domain';
+import type { RpcSecurity } from '@steppe/rpc';
+import { Http2RpcClient, ReverseLink } from '@steppe/rpc';
+import type { Clock, Logger, Metrics, Random } from '@steppe/runtime';
+import { nodeDescription } from './node-description.js';
+import type { AllocationCounts } from './simulated-allocations.js';
+import { SimulatedAllocations } from './simulated-allocations.js';
+
+export interface FleetNodeDeps {
+  /** RPC addresses of the servers. */
+  readonly seeds: readonly string[];
+  readonly security: RpcSecurity;
+  readonly counts: AllocationCounts;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+}
+
+export interface FleetNode {
+  isReady(): boolean;
+  /** RPC address of the server that it calls. */
+  server(): string | undefined;
+}
+
+/** As a client agent pings on its reverse link. */
+const REVERSE_PINGS = { keepAliveIntervalMs: 5_000, keepAliveTimeoutMs: 5_000 };
+
+/**
+ * Starts a node that runs until the process ends. Its connections, heartbeats, polls, reports and retries are those of
+ * a client agent; only its machine and tasks are simulated.
+ */
+export function startFleetNode(number: number, deps: FleetNodeDeps): FleetNode {
+  const { seeds, counts, random, logger } = deps;
+  const identity = { id: random.uuid(), secret: new Secret(random.uuid()) };
+  const self = { role: 'client', region: 'global', id: identity.id } as const;
+  const registration = nodeDescription(identity.id, number);
+  const lifetime = { signal: new AbortController().signal };
+  const rpc = new Http2RpcClient({}, { ...deps, self: () => self });
+  const allocLink = new RpcAllocLink(rpc, logger);
+  const servers = createServerList(deps);
+  const region = new RegionGuard({ store: noRegionStore, logger });
+  const base = { ...deps, options: { seeds: () => seeds }, identity, servers, link: new RpcServerLink(rpc) };
+  const caller = createCaller(base);
+  const reporter = new AllocReporter({
+    ...deps,
+    send: async (reports) => {
+      const options = { ...lifetime, epoch: region.epoch };
+      await caller.call((server) => allocLink.updateAllocs(server, identity, reports, options), lifetime);
+      allocations.acknowledge(reports);
+    },
+    onAcknowledged: () => undefined,
+  });
+  const allocations: SimulatedAllocations = new SimulatedAllocations(reporter, counts);
+  const unchanging = async (): Promise<void> => undefined;
+  const session = createSession({
+    ...base,
+    allocLink,
+    caller,
+    region,
+    allocations,
+    discovery: createDiscovery({ ...base, resolve: systemResolver }),
+    rebalancer: createRebalancer(base),
+    localNode: { refresh: () => registration, watchFingerprints: unchanging, watchDrivers: unchanging },
+    volumes: new HostVolumeManager({ ...base, caller, link: new RpcVolumeLink(rpc), plugins: [], file: undefined }),
+  });
+  const reverse = new ReverseLink(REVERSE_PINGS, {
+    ...deps,
+    self: () => ({ identity: self, secret: identity.secret }),
+    servers: () => servers.all(),
+    endpoints: [],
+  });
+  void session.run(registration, lifetime);
+  void session.registered.then(() => reverse.start());
+  return { isReady: () => session.state.status === 'ready', server: () => servers.all()[0] };
+}

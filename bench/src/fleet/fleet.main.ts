@@ -1,0 +1,52 @@
+// The process of a `Fleet`. Its argument is the settings as JSON.
+import { Secret } from '@steppe/domain';
+import type { LogFields, Logger } from '@steppe/runtime';
+import { noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runtime';
+import type { FleetRequest, FleetSettings, FleetStatus } from './fleet-messages.js';
+import type { FleetNode } from './fleet-node.js';
+import { startFleetNode } from './fleet-node.js';
+
+/** Nodes that connect at the same time. */
+const MAX_CONNECTING = 50;
+const GROW_INTERVAL_MS = 10;
+
+const { seeds, clientKey } = JSON.parse(process.argv[2] ?? '') as FleetSettings;
+const keys = [new Secret(clientKey)];
+const counts = { running: 0, ended: 0, watching: 0 };
+const warnings: Record<string, number> = {};
+const nodes: FleetNode[] = [];
+let wanted = 0;
+
+function countWarning(message: string, { error = '' }: LogFields = {}): void {
+  const text = `${message}: ${String(error)}`.replaceAll(/[0-9a-f-]{36}|\d{3,}/g, 'N');
+  warnings[text] = (warnings[text] ?? 0) + 1;
+}
+
+const logger: Logger = { ...silentLogger, warn: countWarning, error: countWarning };
+const deps = {
+  seeds,
+  security: { clientKeys: () => keys },
+  counts,
+  clock: new SystemClock(),
+  random: new SystemRandom(),
+  logger,
+  metrics: noMetrics,
+};
+
+setInterval(() => {
+  while (nodes.length < Math.min(wanted, counts.watching + MAX_CONNECTING)) {
+    nodes.push(startFleetNode(nodes.length + 1, deps));
+  }
+}, GROW_INTERVAL_MS);
+
+process.on('disconnect', () => process.exit());
+process.on('message', (request: FleetRequest) => {
+  wanted = request.nodes;
+  const called = nodes.map((node) => node.server());
+  process.send?.({
+    ...counts,
+    ready: nodes.filter((node) => node.isReady()).length,
+    byServer: seeds.map((seed) => called.filter((server) => server === seed).length),
+    warnings,
+  } satisfies FleetStatus);
+});

@@ -1,0 +1,16 @@
+/**
+ * A node's protocol without its host, for the fleet simulator. Not a public API: it may change in any release.
+ * @packageDocumentation
+ */
+export { AllocReporter } from '../alloc/alloc-reporter.js';
+export { RegionGuard } from '../region/region-guard.js';
+export { noRegionStore } from '../region/region-record.js';
+export type { NodeSessionDeps } from '../runtime/node-session.js';
+export {
+  createCaller,
+  createDiscovery,
+  createRebalancer,
+  createServerList,
+  createSession,
+} from '../runtime/parts/server-parts.js';
+export { HostVolumeManager } from '../volumes/host-volume-manager.js';
