@@ -2,7 +2,7 @@ import type { Mutation, UnreadableRow } from '../change/commit.js';
 import { mutationBytes } from '../change/commit.js';
 import type { RangeOptions } from '../table/ordered-map.js';
 import type { PreparedRow, RowIndexes, Table, Unindexed } from '../table/table.js';
-import { indexedRow, prepareRow, readRow, undeclaredTable } from '../table/table.js';
+import { indexedRow, prepareChange, prepareRow, readRow, undeclaredTable } from '../table/table.js';
 import type { RowChange } from '../table/table-data.js';
 import { TableData } from '../table/table-data.js';
 import { DISCARDED_ROWS } from './discarded-rows.js';
@@ -40,6 +40,7 @@ export class StateDraft implements StateTransaction {
   /** Writes that are not in the tables yet, by table and key: applying many rows together is faster. */
   readonly #pending = new Map<string, Map<string, RowChange<RowIndexes>>>();
   #snapshot: StateSnapshot;
+  #bytes = 0;
 
   constructor(index: number, tables: ReadonlyMap<string, TableData>) {
     this.index = index;
@@ -64,12 +65,12 @@ export class StateDraft implements StateTransaction {
   }
 
   get bytes(): number {
-    return this.mutations.reduce((sum, mutation) => sum + mutationBytes(mutation), 0);
+    return this.#bytes;
   }
 
   put<Row extends RowIndexes>(table: Table<Row>, row: Unindexed<Row>): void {
     // The store's own declaration determines the stored form.
-    this.putPrepared(prepareRow(this.#snapshot.declaration(table), row));
+    this.putPrepared(prepareChange(this.#snapshot.declaration(table), row, (key) => this.get(table, key)));
   }
 
   putPrepared<Row extends RowIndexes>({ table, key, value, content }: PreparedRow<Row>): void {
@@ -82,7 +83,7 @@ export class StateDraft implements StateTransaction {
     // The transaction may run again and then needs the content as it was. `assign` is faster than a spread.
     const copied = Object.assign({}, content);
     this.#apply(table, key, indexedRow(table, copied, indexes));
-    this.#mutations.set(id, { op: 'put', table: table.name, key, value, createIndex });
+    this.#record(id, { op: 'put', table: table.name, key, value, createIndex });
   }
 
   delete(table: Table, key: string): boolean {
@@ -91,8 +92,8 @@ export class StateDraft implements StateTransaction {
     this.#apply(table, key, undefined);
     // A row that did not exist before leaves no trace.
     if ((this.#before.get(table, key) ?? this.#before.unreadable(table).get(key)) === undefined)
-      this.#mutations.delete(id);
-    else this.#mutations.set(id, { op: 'delete', table: table.name, key });
+      this.#record(id, undefined);
+    else this.#record(id, { op: 'delete', table: table.name, key });
     return true;
   }
 
@@ -144,8 +145,15 @@ export class StateDraft implements StateTransaction {
     const data = this.#tables.get(name) ?? TableData.empty(undeclaredTable(name), this.index);
     const stored = readRow(data.table, { key: copy, value, createIndex: this.index, modifyIndex: this.index });
     this.#tables.set(name, data.apply([{ key: copy, row: stored }], this.index));
-    this.#mutations.set(rowId(name, copy), { op: 'put', table: name, key: copy, value, createIndex: 0 });
+    this.#record(rowId(name, copy), { op: 'put', table: name, key: copy, value, createIndex: 0 });
     return row;
+  }
+
+  #record(id: string, mutation: Mutation | undefined): void {
+    const replaced = this.#mutations.get(id);
+    this.#bytes += (mutation ? mutationBytes(mutation) : 0) - (replaced ? mutationBytes(replaced) : 0);
+    if (mutation === undefined) this.#mutations.delete(id);
+    else this.#mutations.set(id, mutation);
   }
 
   #apply<Row extends RowIndexes>(table: Table<Row>, key: string, row: RowIndexes | undefined): void {

@@ -65,8 +65,8 @@ export class StateSnapshot implements StateReader {
     return this.#data(table).find(index, value);
   }
 
-  *ordered<Row extends RowIndexes>(table: Table<Row>, index: string, range?: RangeOptions): Iterable<Row> {
-    for (const [, row] of this.#data(table).indexEntries(index, range)) yield row;
+  ordered<Row extends RowIndexes>(table: Table<Row>, index: string, range?: RangeOptions): Iterable<Row> {
+    return this.#data(table).ordered(index, range);
   }
 
   count(table: Table): number {

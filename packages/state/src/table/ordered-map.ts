@@ -3,6 +3,8 @@ import sortedBTree from 'sorted-btree';
 // The package is CommonJS, so its default export is nested.
 const BTree = sortedBTree.default;
 
+const EAGER_VALUES = 64;
+
 const compareStrings = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 /** An immutable ordered map. {@link OrderedMap.change} uses structural sharing. */
@@ -23,6 +25,12 @@ export class OrderedMap<V> {
 
   get(key: string): V | undefined {
     return this.#tree.get(key);
+  }
+
+  /** All values in key order. */
+  values(): Iterable<V> {
+    // An array is several times faster than the tree's iterator, but a caller may only want the first of many.
+    return this.size <= EAGER_VALUES ? this.#tree.valuesArray() : this.#tree.values();
   }
 
   /** Returns a map with the changes that `work` makes through `set` and `remove`. This map stays the same. */

@@ -2,6 +2,8 @@ import type { UnreadableRow } from '../change/commit.js';
 import { stateError } from '../errors.js';
 import type { RangeOptions } from './ordered-map.js';
 import { OrderedMap } from './ordered-map.js';
+import type { IndexChanges } from './secondary-index.js';
+import { SecondaryIndex } from './secondary-index.js';
 import type { RowIndexes, Table, TableIndex } from './table.js';
 
 /** A row's new content; `undefined` if it was deleted. */
@@ -28,14 +30,14 @@ export class TableData<Row extends RowIndexes = RowIndexes> {
   /** Stored rows that cannot be decoded, by key. */
   readonly unreadable: UnreadableRows;
   readonly #rows: OrderedMap<Row>;
-  readonly #indexes: ReadonlyMap<string, OrderedMap<Row>>;
+  readonly #indexes: ReadonlyMap<string, SecondaryIndex<Row>>;
   #all: readonly Row[] | undefined;
 
   private constructor(
     table: Table<Row>,
     index: number,
     rows: OrderedMap<Row>,
-    indexes: ReadonlyMap<string, OrderedMap<Row>>,
+    indexes: ReadonlyMap<string, SecondaryIndex<Row>>,
     unreadable: UnreadableRows = NONE,
   ) {
     this.unreadable = unreadable;
@@ -46,7 +48,9 @@ export class TableData<Row extends RowIndexes = RowIndexes> {
   }
 
   static empty<Row extends RowIndexes>(table: Table<Row>, index: number): TableData<Row> {
-    const indexes = new Map(Object.keys(table.indexes).map((name) => [name, OrderedMap.empty<Row>()]));
+    const indexes = new Map(
+      Object.entries(table.indexes).map(([name, { unique = false }]) => [name, new SecondaryIndex<Row>(unique)]),
+    );
     return new TableData(table, index, OrderedMap.empty<Row>(), indexes);
   }
 
@@ -73,19 +77,14 @@ export class TableData<Row extends RowIndexes = RowIndexes> {
     return this.#rows.entries(range);
   }
 
-  /** Entries of a secondary index: positions, and the rows there. */
-  indexEntries(name: string, range?: RangeOptions): Generator<[string, Row]> {
-    return this.#index(name).entries(range);
+  /** Rows by their positions in a secondary index. */
+  ordered(name: string, range?: RangeOptions): Generator<Row> {
+    return this.#index(name).ordered(range);
   }
 
   /** Rows whose value in a secondary index is exactly `value`, by primary key. */
-  *find(name: string, value: string): Generator<Row> {
-    if (this.#definition(name).unique === true) {
-      const row = this.#index(name).get(value);
-      if (row !== undefined) yield row;
-      return;
-    }
-    for (const [, row] of this.indexEntries(name, { prefix: `${value}\0` })) yield row;
+  find(name: string, value: string): Generator<Row> {
+    return this.#index(name).find(value);
   }
 
   /** Returns the table with `changes` applied, in which no key may occur twice. @throws STATE_UNIQUE_VIOLATION */
@@ -96,8 +95,14 @@ export class TableData<Row extends RowIndexes = RowIndexes> {
         else set(key, row);
       }
     });
-    const indexes = new Map<string, OrderedMap<Row>>();
-    for (const [name, entries] of this.#indexes) indexes.set(name, this.#applyToIndex(name, entries, changes));
+    const indexes = new Map<string, SecondaryIndex<Row>>();
+    const before = this.#indexes.size === 0 ? [] : changes.map(({ key }) => this.#rows.get(key));
+    for (const [name, entries] of this.#indexes) {
+      const definition = this.#definition(name);
+      const changed = indexChanges(definition, changes, before);
+      if (definition.unique === true) this.#assertUnique(name, changed, before);
+      indexes.set(name, entries.apply(changed));
+    }
     return new TableData(this.table, index, rows, indexes, this.#unreadableAfter(changes));
   }
 
@@ -117,36 +122,18 @@ export class TableData<Row extends RowIndexes = RowIndexes> {
     return after;
   }
 
-  #applyToIndex(name: string, entries: OrderedMap<Row>, changes: readonly RowChange<Row>[]): OrderedMap<Row> {
-    const definition = this.#definition(name);
-    return entries.change((set, remove) => {
-      // Removals come first, because one row may take over a unique value from another.
-      for (const { key } of changes) {
-        const before = this.#rows.get(key);
-        if (before === undefined) continue;
-        for (const { position } of positions(definition, key, before)) remove(position);
-      }
-      const taken = new Set<string>();
-      for (const { key, row } of changes) {
-        if (row === undefined) continue;
-        for (const { position, value } of positions(definition, key, row)) {
-          if (definition.unique === true) this.#assertFree(name, value, taken, changes);
-          set(position, row);
-        }
-      }
-    });
-  }
-
-  #assertFree(name: string, value: string, taken: Set<string>, changes: readonly RowChange<Row>[]): void {
-    const holder = this.#index(name).get(value);
-    const heldBack = holder !== undefined && !changes.some(({ key }) => this.#rows.get(key) === holder);
-    if (heldBack || taken.has(value)) {
+  /** @param replaced - rows that give up their values */
+  #assertUnique(name: string, changed: IndexChanges<Row>, replaced: readonly (Row | undefined)[]): void {
+    const leaving = new Set(replaced);
+    for (const [value, rows] of changed) {
+      const staying = [...this.find(name, value)].filter((row) => !leaving.has(row));
+      const coming = [...rows.values()].filter((row) => row !== undefined);
+      if (staying.length + coming.length <= 1) continue;
       throw stateError(
         { code: 'STATE_UNIQUE_VIOLATION', table: this.table.name, index: name, value },
         `another row of ${this.table.name} has the ${name} ${JSON.stringify(value)}`,
       );
     }
-    taken.add(value);
   }
 
   #definition(name: string): TableIndex<Row> {
@@ -155,15 +142,34 @@ export class TableData<Row extends RowIndexes = RowIndexes> {
     return definition;
   }
 
-  #index(name: string): OrderedMap<Row> {
+  #index(name: string): SecondaryIndex<Row> {
     this.#definition(name);
-    return this.#indexes.get(name) as OrderedMap<Row>;
+    return this.#indexes.get(name) as SecondaryIndex<Row>;
   }
 }
 
-/** Positions of a row in an index. Rows that share a value are ordered by primary key. */
-function positions<Row>(definition: TableIndex<Row>, key: string, row: Row): { position: string; value: string }[] {
-  const found = definition.values(row) ?? [];
-  const values = typeof found === 'string' ? [found] : found;
-  return values.map((value) => ({ value, position: definition.unique === true ? value : `${value}\0${key}` }));
+/** @param before - for each change, the row that it replaces */
+function indexChanges<Row>(
+  definition: TableIndex<Row>,
+  changes: readonly RowChange<Row>[],
+  before: readonly (Row | undefined)[],
+): IndexChanges<Row> {
+  const byValue = new Map<string, Map<string, Row | undefined>>();
+  const note = (values: string | readonly string[] | undefined, key: string, row: Row | undefined): void => {
+    if (typeof values !== 'string') {
+      for (const value of values ?? []) note(value, key, row);
+      return;
+    }
+    const rows = byValue.get(values);
+    if (rows === undefined) byValue.set(values, new Map<string, Row | undefined>().set(key, row));
+    else rows.set(key, row);
+  };
+  for (const [at, { key, row }] of changes.entries()) {
+    const old = before[at];
+    const values = row === undefined ? undefined : definition.values(row);
+    const oldValues = old === undefined ? undefined : definition.values(old);
+    if (oldValues !== values) note(oldValues, key, undefined);
+    note(values, key, row);
+  }
+  return byValue;
 }

@@ -16,6 +16,11 @@ export interface RowCodec<Row> {
   encode(row: Row): string;
   /** Throws on invalid input. */
   decode(text: string): Row;
+  /**
+   * A faster way to the result of encoding and decoding `row`, which may keep the parts that it shares with `previous`.
+   * @param previous - the stored row that it replaces
+   */
+  decodeChanges?(row: Row, previous: Row): Row;
 }
 
 /** A secondary index on a table. */
@@ -112,11 +117,23 @@ export interface PreparedRow<Row extends RowIndexes = RowIndexes> {
  * @throws STATE_KEY_INVALID
  */
 export function prepareRow<Row extends RowIndexes>(table: Table<Row>, row: Unindexed<Row>): PreparedRow<Row> {
+  return prepareChange(table, row, () => undefined);
+}
+
+/** As {@link prepareRow}. @param storedAt - returns the row that has a key now */
+export function prepareChange<Row extends RowIndexes>(
+  table: Table<Row>,
+  row: Unindexed<Row>,
+  storedAt: (key: string) => Row | undefined,
+): PreparedRow<Row> {
   const { createIndex: _created, modifyIndex: _modified, ...content } = row as Row;
   const key = table.key(content);
   checkKey(table, key);
-  const value = table.codec.encode(content);
-  return { table, key, value, content: readContent(table, key, value) };
+  const { codec } = table;
+  const value = codec.encode(content);
+  const previous = codec.decodeChanges && storedAt(key);
+  const decode = (): Unindexed<Row> => (previous && codec.decodeChanges?.(content, previous)) ?? codec.decode(value);
+  return { table, key, value, content: readContent(table, key, decode) };
 }
 
 /** Decodes a stored row and freezes it. @throws STATE_ROW_INVALID */
@@ -124,7 +141,11 @@ export function readRow<Row extends RowIndexes>(
   table: Table<Row>,
   { key, value, ...indexes }: RowIndexes & { readonly key: string; readonly value: string },
 ): Row {
-  return indexedRow(table, readContent(table, key, value), indexes);
+  return indexedRow(
+    table,
+    readContent(table, key, () => table.codec.decode(value)),
+    indexes,
+  );
 }
 
 /** Turns `content` into a row in place: adds the indexes and freezes it. Copying would take several times as long. */
@@ -144,9 +165,13 @@ export function indexedRow<Row extends RowIndexes>(
   return Object.freeze(row);
 }
 
-function readContent<Row extends RowIndexes>(table: Table<Row>, key: string, value: string): Unindexed<Row> {
+function readContent<Row extends RowIndexes>(
+  table: Table<Row>,
+  key: string,
+  decode: () => Unindexed<Row>,
+): Unindexed<Row> {
   try {
-    const content = table.codec.decode(value);
+    const content = decode();
     for (const field of Object.values(content)) deepFreeze(field);
     return content;
   } catch (error) {

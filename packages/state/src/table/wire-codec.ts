@@ -26,7 +26,30 @@ export const schemaCodec = <Row extends RowIndexes>(
   // The row's indexes are absent here, which the schema writes as 0.
   encode: (row) => (sparse ? schema.writeSparse(row as Row) : schema.write(row as Row)),
   decode: (text) => schema.decode(parseWith(required, text), name),
+  ...(sparse && required.length === 0 && { decodeChanges: changeDecoder(schema, name) }),
 });
+
+/** Decodes only the fields that differ from the stored row. Those of that row have been decoded before. */
+function changeDecoder<Row extends RowIndexes>(
+  schema: WireSchema<Row>,
+  name: string,
+): (row: Unindexed<Row>, previous: Unindexed<Row>) => Unindexed<Row> {
+  const fields = Object.entries(schema.fields);
+  const template: Readonly<Record<string, unknown>> = { ...(schema.empty as object) };
+  return (row: Readonly<Record<string, unknown>>, previous: Readonly<Record<string, unknown>>) => {
+    const result = { ...template };
+    for (const [key, field] of fields) {
+      const value = row[key];
+      if (value === undefined || field.isZero(value)) continue;
+      if (value === previous[key]) result[key] = previous[key];
+      else {
+        const written: unknown = JSON.parse(field.write(value));
+        if (written !== null) result[key] = field.decode(written, `${name}.${field.name}`);
+      }
+    }
+    return result as Unindexed<Row>;
+  };
+}
 
 function parseWith(required: readonly string[], text: string): unknown {
   const value: unknown = JSON.parse(text);

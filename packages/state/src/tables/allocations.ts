@@ -1,15 +1,18 @@
 import type { Allocation } from '@steppe/domain';
 import { STORED_ALLOCATION_WIRE } from '@steppe/domain';
+import { sharingCodec } from '../table/sharing-codec.js';
 import { defineTable, orderedNumber } from '../table/table.js';
 import { schemaCodec } from '../table/wire-codec.js';
 import { jobKey } from './jobs.js';
+
+const RECURRING = ['nodeId', 'nodeName', 'jobId', 'evalId', 'deploymentId'];
 
 /** By id. */
 export const ALLOCATIONS = defineTable<Allocation>({
   name: 'allocations',
   isBuiltIn: true,
   key: ({ id }) => id,
-  codec: schemaCodec(STORED_ALLOCATION_WIRE, 'Allocation', { sparse: true }),
+  codec: sharingCodec(schemaCodec(STORED_ALLOCATION_WIRE, 'Allocation', { sparse: true }), RECURRING),
   isComplete: (row) => [row.nodeId, row.namespace, row.jobId, row.desiredStatus].every((field) => field !== ''),
   writeIndex: 'allocModifyIndex',
   indexedPart: 'deploymentStatus',
