@@ -19,7 +19,7 @@ import { isReplaceable, withHealth } from '@steppe/scheduler';
 import type { StateStore, StateTransaction } from '@steppe/state';
 import { ALLOCATIONS, DEPLOYMENTS, jobKey, NODES } from '@steppe/state';
 import { isInEpoch, requireEpoch } from '../backups/region-identity.js';
-import { inBatches } from '../scheduling/in-batches.js';
+import { batchSizeOf, inBatches } from '../scheduling/in-batches.js';
 import { jobOfAllocation, jobVersion, readJob } from '../scheduling/job-rows.js';
 import { putEvaluations, putReportedAllocations } from '../scheduling/region-writes.js';
 import { permittedServices } from '../services/permitted-services.js';
@@ -95,19 +95,24 @@ export class AllocReports {
     const { state, logger } = this.#deps;
     const store = async (part: readonly Reported[]): Promise<number> =>
       (await state.transact((tx) => this.#apply(tx, part))).index;
-    await inBatches(reported, async (part) => {
-      try {
-        return await store(part);
-      } catch (error) {
-        const [only] = part;
-        if (part.length > 1 || only === undefined || !isSteppeError(error, 'STATE_TRANSACTION_TOO_LARGE')) throw error;
-        // One oversized report must not fail the other reports in its batch.
-        const { id, clientStatus, clientDescription, health } = only.report;
-        logger?.warn('storing only the status of an allocation', { alloc_id: id, error: errorMessage(error) });
-        const report = { id, clientStatus, clientDescription, taskStates: {}, ...(health && { health }) };
-        return store([{ ...only, report }]);
-      }
-    });
+    await inBatches(
+      reported,
+      async (part) => {
+        try {
+          return await store(part);
+        } catch (error) {
+          const [only] = part;
+          if (part.length > 1 || only === undefined || !isSteppeError(error, 'STATE_TRANSACTION_TOO_LARGE'))
+            throw error;
+          // One oversized report must not fail the other reports in its batch.
+          const { id, clientStatus, clientDescription, health } = only.report;
+          logger?.warn('storing only the status of an allocation', { alloc_id: id, error: errorMessage(error) });
+          const report = { id, clientStatus, clientDescription, taskStates: {}, ...(health && { health }) };
+          return store([{ ...only, report }]);
+        }
+      },
+      batchSizeOf(state),
+    );
   }
 
   #apply(tx: StateTransaction, reported: readonly Reported[]): void {
@@ -115,12 +120,14 @@ export class AllocReports {
     const nowMs = clock.now();
     const evaluations = new Map<string, Evaluation>();
     const nodes = new Set<string>();
+    // Written together, so that each job's status is computed once.
+    const written = new Map<string, Allocation>();
     for (const { nodeId, report, epoch } of reported) {
-      const before = tx.get(ALLOCATIONS, report.id);
+      const before = written.get(report.id) ?? tx.get(ALLOCATIONS, report.id);
       // The allocation may have been garbage-collected, and nodes may only report their own.
       if (before === undefined || before.nodeId !== nodeId || !isInEpoch(tx, epoch)) continue;
       const after = reportedAllocation(before, report, nowMs);
-      putReportedAllocations(tx, [after]);
+      written.set(after.id, after);
       countHealth(tx, before, after, nowMs);
       if (report.services !== undefined) {
         putServices(tx, after, permittedServices(after, jobOfAllocation(tx, after), report.services));
@@ -132,6 +139,7 @@ export class AllocReports {
       const job = readJob(tx, key) ?? { ...key, type: 'service', priority: DEFAULT_PRIORITY, jobModifyIndex: 0 };
       evaluations.set(jobKey(key), newEvaluation(job, { id: random.uuid(), triggeredBy, nowMs }));
     }
+    putReportedAllocations(tx, [...written.values()]);
     for (const id of nodes) {
       const node = tx.get(NODES, id);
       // The index is only needed after missed heartbeats.

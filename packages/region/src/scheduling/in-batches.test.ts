@@ -2,16 +2,19 @@ import { describe, expect, test } from '@jest/globals';
 import { SteppeError } from '@steppe/domain';
 import { inBatches } from './in-batches.js';
 
-const tooLarge = (): SteppeError => new SteppeError({ code: 'STATE_TRANSACTION_TOO_LARGE' }, 'too large');
+const tooLarge = (size: number, limit: number): SteppeError =>
+  new SteppeError({ code: 'STATE_TRANSACTION_TOO_LARGE', size, limit } as { code: string }, 'too large');
 
 function writer(most: number) {
   const written: number[][] = [];
+  const attempts: number[] = [];
   const write = async (part: readonly number[]): Promise<number> => {
-    if (part.length > most) throw tooLarge();
+    attempts.push(part.length);
+    if (part.length > most) throw tooLarge(part.length, most);
     written.push([...part]);
     return written.length;
   };
-  return { written, write };
+  return { attempts, written, write };
 }
 
 describe('inBatches', () => {
@@ -23,8 +26,26 @@ describe('inBatches', () => {
 
   test('writes in ordered parts if the change is too large', async () => {
     const { written, write } = writer(2);
-    expect(await inBatches([1, 2, 3, 4, 5], write)).toBe(3);
-    expect(written).toEqual([[1, 2], [3], [4, 5]]);
+    expect(await inBatches([1, 2, 3, 4, 5], write)).toBe(written.length);
+    expect(written.flat()).toEqual([1, 2, 3, 4, 5]);
+  });
+
+  test('limits the size of a transaction, even if the engine does not', async () => {
+    const { attempts, write } = writer(1_000_000);
+    await inBatches(
+      Array.from({ length: 1_200 }, () => 0),
+      write,
+    );
+    expect(attempts).toEqual([500, 500, 200]);
+  });
+
+  test('wastes little work on batches that are too large', async () => {
+    const { attempts, write } = writer(127);
+    await inBatches(
+      Array.from({ length: 10_000 }, () => 0),
+      write,
+    );
+    expect(attempts.reduce((sum, size) => sum + size)).toBeLessThan(12_000);
   });
 
   test('writes nothing for an empty list', async () => {

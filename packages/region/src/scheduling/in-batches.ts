@@ -1,21 +1,43 @@
 import { isSteppeError } from '@steppe/domain';
+import type { StateStore } from '@steppe/state';
+
+/** A transaction blocks the event loop, for some ten milliseconds with this many rows. */
+const MAX_ITEMS = 500;
+/** Leaves room for the rows that a batch changes besides its items, such as their job. */
+const HEADROOM = 0.9;
+
+/** The number of items of one row each that a commit of this store holds. */
+export const batchSizeOf = ({ limits }: Pick<StateStore, 'limits'>): number =>
+  Math.max(1, Math.min(MAX_ITEMS, Math.floor((limits?.mutations ?? Number.POSITIVE_INFINITY) * HEADROOM)));
 
 /**
- * Writes items in one transaction, and halves the batch as long as it is too large for the state engine.
+ * Writes items in transactions of at most `maxItems`. A batch that is too large for the state engine is reduced in
+ * proportion, and so are the next ones.
  * @param write - writes a batch and returns the index of the write
  * @returns index of the last write; 0 if there are no items
  */
 export async function inBatches<T>(
   items: readonly T[],
   write: (batch: readonly T[]) => Promise<number>,
+  maxItems: number = MAX_ITEMS,
 ): Promise<number> {
-  if (items.length === 0) return 0;
-  try {
-    return await write(items);
-  } catch (error) {
-    if (items.length === 1 || !isSteppeError(error, 'STATE_TRANSACTION_TOO_LARGE')) throw error;
+  let index = 0;
+  for (let start = 0, size = maxItems; start < items.length; ) {
+    const batch = items.slice(start, start + size);
+    try {
+      index = await write(batch);
+      start += batch.length;
+      // A few large items must not leave all others with tiny batches.
+      size = Math.min(maxItems, size + 1);
+    } catch (error) {
+      if (batch.length === 1 || !isSteppeError(error, 'STATE_TRANSACTION_TOO_LARGE')) throw error;
+      size = Math.max(1, Math.floor(batch.length * fittingShare(error.detail) * HEADROOM));
+    }
   }
-  const half = Math.ceil(items.length / 2);
-  await inBatches(items.slice(0, half), write);
-  return inBatches(items.slice(half), write);
+  return index;
+}
+
+function fittingShare(detail: object): number {
+  const { size, limit } = detail as { readonly size?: number; readonly limit?: number };
+  return size !== undefined && limit !== undefined && limit < size ? limit / size : 0.5;
 }

@@ -60,6 +60,10 @@ export class SchedulingStateView implements SchedulingState, CoreState {
     return this.#reader.get(EVALUATIONS, id);
   }
 
+  allocation(id: string): Allocation | undefined {
+    return this.#reader.get(ALLOCATIONS, id);
+  }
+
   allocationsOfJob(namespace: string, id: string): readonly Allocation[] {
     return [...allocationsOfJob(this.#reader, { namespace, id })];
   }

@@ -26,7 +26,7 @@ import {
 import { putDeployments } from '../deployments/deployment-rows.js';
 import { requireReadableInputs } from '../unreadable/readable-job.js';
 import { claimVolumes, deleteVolume } from '../volumes/volume-claims.js';
-import { inBatches } from './in-batches.js';
+import { batchSizeOf, inBatches } from './in-batches.js';
 import { deleteJob, deletePurgedVersions, evaluationsOfJob, readJob } from './job-rows.js';
 import { deleteServices } from '../services/service-writes.js';
 import { asDesired, putDesiredAllocations, putEvaluations, writeEvaluations } from './region-writes.js';
@@ -98,27 +98,31 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
     const evictions = Object.values(result.nodePreemptions ?? {}).flat();
     const evaluationIds = new Map(evictions.map(({ allocationId }) => [allocationId, this.#random.uuid()]));
     const evaluationId = (allocationId: string): string => evaluationIds.get(allocationId) ?? '';
-    return inBatches(stepsOf(result), async (steps) => {
-      const { index, value: isWritten } = await this.#state.transact((tx) => {
-        requireReadableInputs(tx, plan);
-        const view = new SchedulingStateView(tx);
-        const part = resultOf(steps);
-        // A volume may have been deleted since the plan was checked, by a write in the same commit.
-        if (volumeConflicts(view, { ...plan, ...part }).size > 0) return false;
-        const writes = planWrites(view, plan, { ...result, ...part }, nowMs, place);
-        claimVolumes(tx, writes, view);
-        const deployments = deploymentWrites(view, { job: plan.job, ...part }, writes, nowMs);
-        const { evicted, evaluations } = preemptionWrites(view, part, { written: writes, nowMs, evaluationId });
-        putDesiredAllocations(tx, [...writes, ...evicted], prepared);
-        putEvaluations(tx, evaluations);
-        putDeployments(tx, deployments);
-        const evaluation = tx.get(EVALUATIONS, plan.evalId);
-        if (evaluation !== undefined) tx.put(EVALUATIONS, evaluation);
-        return true;
-      });
-      if (!isWritten) throw planOutdated();
-      return index;
-    });
+    return inBatches(
+      stepsOf(result),
+      async (steps) => {
+        const { index, value: isWritten } = await this.#state.transact((tx) => {
+          requireReadableInputs(tx, plan);
+          const view = new SchedulingStateView(tx);
+          const part = resultOf(steps);
+          // A volume may have been deleted since the plan was checked, by a write in the same commit.
+          if (volumeConflicts(view, { ...plan, ...part }).size > 0) return false;
+          const writes = planWrites(view, plan, { ...result, ...part }, nowMs, place);
+          claimVolumes(tx, writes, view);
+          const deployments = deploymentWrites(view, { job: plan.job, ...part }, writes, nowMs);
+          const { evicted, evaluations } = preemptionWrites(view, part, { written: writes, nowMs, evaluationId });
+          putDesiredAllocations(tx, [...writes, ...evicted], prepared);
+          putEvaluations(tx, evaluations);
+          putDeployments(tx, deployments);
+          const evaluation = tx.get(EVALUATIONS, plan.evalId);
+          if (evaluation !== undefined) tx.put(EVALUATIONS, evaluation);
+          return true;
+        });
+        if (!isWritten) throw planOutdated();
+        return index;
+      },
+      batchSizeOf(this.#state),
+    );
   }
 
   /**

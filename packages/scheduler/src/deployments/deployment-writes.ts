@@ -1,6 +1,7 @@
 import type { Allocation, Deployment, GroupDeployment, Job, Plan } from '@steppe/domain';
 import { isActiveDeployment } from '@steppe/domain';
 import { grouped } from '../reconcile/grouped.js';
+import { allocationFinder } from '../state/allocation-finder.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
 import { withStartedDeadlines } from './progress-deadline.js';
 
@@ -68,10 +69,8 @@ function newcomers(state: SchedulingState, written: readonly Allocation[]): read
   // Only new allocations have no index yet.
   const first = deployed.find(({ createIndex }) => createIndex > 0);
   if (first === undefined) return deployed;
-  const before = new Map(
-    state.allocationsOfJob(first.namespace, first.jobId).map(({ id, deploymentId }) => [id, deploymentId]),
-  );
-  return deployed.filter(({ id, deploymentId }) => before.get(id) !== deploymentId);
+  const known = allocationFinder(state, first.namespace, first.jobId);
+  return deployed.filter(({ id, deploymentId }) => known(id)?.deploymentId !== deploymentId);
 }
 
 function withPlaced(row: Deployment, allocations: readonly Allocation[], nowMs: number): Deployment {

@@ -1,5 +1,6 @@
 import type { Allocation, AllocationStop, Plan, PlanResult } from '@steppe/domain';
 import { isClientTerminal, isServerTerminal } from '@steppe/domain';
+import { allocationFinder } from '../state/allocation-finder.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
 
 /**
@@ -15,10 +16,9 @@ export function planWrites(
   nowMs: number,
   place: (placed: Allocation) => Allocation = (placed) => newlyPlaced(placed, nowMs),
 ): readonly Allocation[] {
-  const known = new Map(state.allocationsOfJob(namespace, id).map((allocation) => [allocation.id, allocation]));
+  const known = allocationFinder(state, namespace, id);
   const written = new Map<string, Allocation>();
-  const current = (allocationId: string): Allocation | undefined =>
-    written.get(allocationId) ?? known.get(allocationId);
+  const current = (allocationId: string): Allocation | undefined => written.get(allocationId) ?? known(allocationId);
   for (const stop of Object.values(nodeUpdate).flat()) {
     const allocation = current(stop.allocationId);
     if (allocation !== undefined) written.set(allocation.id, { ...stopped(allocation, stop), modifyTimeMs: nowMs });

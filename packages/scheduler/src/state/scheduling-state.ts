@@ -9,6 +9,8 @@ export interface SchedulingState {
   jobVersion(namespace: string, id: string, jobModifyIndex: number): Job | undefined;
   evaluation(id: string): Evaluation | undefined;
   /** Includes terminal allocations. */
+  /** Saves reading all allocations of a job to find a few. */
+  allocation?(id: string): Allocation | undefined;
   allocationsOfJob(namespace: string, id: string): readonly Allocation[];
   /** The job's deployments, newest first, also those of an earlier job with this name. Default: none. */
   deploymentsOfJob?(namespace: string, id: string): readonly Deployment[];

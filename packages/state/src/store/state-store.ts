@@ -28,6 +28,8 @@ export interface StateStore {
   /** Index of the newest commit applied here. */
   readonly index: number;
   readonly engine: string;
+  /** Limits of one transaction. */
+  readonly limits?: EngineLimits;
   /** Upper bound on the staleness of the local state, in milliseconds; 0 on the leader. */
   readonly ageMs: number;
   /** All tables in their current state, without copying. */
@@ -141,6 +143,10 @@ export class EngineStateStore implements StateStore, Startable {
 
   get engine(): string {
     return this.#deps.engine.kind;
+  }
+
+  get limits(): EngineLimits {
+    return this.#deps.engine.limits;
   }
 
   get ageMs(): number {
