@@ -72,6 +72,7 @@ export function startFleetNode(number: number, deps: FleetNodeDeps): FleetNode {
     caller,
     region,
     allocations,
+    hooks: [],
     discovery: createDiscovery({ ...base, resolve: systemResolver }),
     rebalancer: createRebalancer(base),
     localNode: { refresh: () => registration, watchFingerprints: unchanging, watchDrivers: unchanging },

@@ -1,3 +1,4 @@
+import type { AllocLink } from '@steppe/client';
 import type {
   AllocationIndexes,
   AllocationsQuery,
@@ -32,25 +33,31 @@ export class RpcAllocLink {
     this.#logger = logger;
   }
 
-  clientAllocs(
+  async clientAllocs(
     server: string,
     node: NodeCredentials,
     query: AllocationsQuery,
     { signal }: CallOptions,
   ): Promise<AllocationIndexes> {
     const options = { signal, timeoutMs: query.maxWaitMs + RESPONSE_TIMEOUT_MS };
-    return this.#rpc.call(server, NodeGetClientAllocs, { ...proof(node), ...query }, options);
+    const request = { ...proof(node), ...query };
+    try {
+      return await this.#rpc.call(server, NodeGetClientAllocs, request, options);
+    } catch (error) {
+      if (query.withChanged !== true || !isSteppeError(error, 'RPC_MESSAGE_TOO_LARGE')) throw error;
+      return this.#rpc.call(server, NodeGetClientAllocs, { ...request, withChanged: false }, options);
+    }
   }
 
   async allocations(
     server: string,
     node: NodeCredentials,
-    query: { readonly ids: readonly string[]; readonly minIndex: number },
+    query: Parameters<AllocLink['allocations']>[2],
     { signal }: CallOptions,
   ): Promise<readonly AssignedAllocation[]> {
     const fetched: (readonly AssignedAllocation[])[] = [];
     const fetch = async (ids: readonly string[]): Promise<void> => {
-      const request = { ...proof(node), ids, minIndex: query.minIndex };
+      const request = { ...proof(node), ...query, ids };
       fetched.push((await this.#rpc.call(server, AllocGetAllocs, request, { signal })).allocations);
     };
     await inBatches(query.ids, fetch, async (id) => {

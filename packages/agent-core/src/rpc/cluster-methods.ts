@@ -44,11 +44,13 @@ interface NodeProof {
 
 const proof = { nodeId, secretId: name };
 const epoch = v.exactOptional(name);
+const option = v.exactOptional(v.boolean());
 const waitMs = v.pipe(v.number(), v.minValue(0));
 
 type RegisterRequest = { readonly node: NodeRegistration; readonly secretId: string };
 type StatusRequest = NodeProof & { readonly status: string; readonly description?: string };
-type AllocationsRequest = NodeProof & { readonly ids: readonly string[]; readonly minIndex: number };
+type AllocationsRequest = NodeProof &
+  Pick<AllocationsQuery, 'minIndex' | 'onlyDeclaredTokens'> & { readonly ids: readonly string[] };
 type ReportsRequest<Report> = NodeProof & { readonly reports: readonly Report[] };
 type AllocReportsRequest = ReportsRequest<AllocReport> & { readonly epoch?: string };
 
@@ -78,6 +80,8 @@ export const NodeGetClientAllocs = defineRpcMethod<NodeProof & AllocationsQuery,
         maxWaitMs: waitMs,
         count: v.exactOptional(count),
         epoch,
+        withChanged: option,
+        onlyDeclaredTokens: option,
       }),
     ),
   },
@@ -87,7 +91,9 @@ export const AllocGetAllocs = defineRpcMethod<
   { readonly allocations: readonly AssignedAllocation[] }
 >('Alloc.GetAllocs', {
   callers,
-  schema: request(fields<AllocationsRequest>({ ...proof, ids: list(name, MAX_ITEMS), minIndex: count })),
+  schema: request(
+    fields<AllocationsRequest>({ ...proof, ids: list(name, MAX_ITEMS), minIndex: count, onlyDeclaredTokens: option }),
+  ),
 });
 export const AllocSignIdentities = defineRpcMethod<
   NodeProof & IdentityQuery,

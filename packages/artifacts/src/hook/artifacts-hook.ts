@@ -13,6 +13,7 @@ import { withoutSecrets } from './without-secrets.js';
 /** Downloads the artifacts of tasks before their first start. */
 export class ArtifactsHook implements AllocationHook {
   readonly name = 'artifacts';
+  readonly onlyDeclaredTokens: boolean = true;
   readonly order = HOOK_ORDER.artifacts;
   readonly #downloads: Pick<Downloads, 'run'>;
 

@@ -63,6 +63,18 @@ describe('watching allocations', () => {
     expect(clock.pending).toBe(0);
   });
 
+  test('fetches only those changed allocations that the reply lacks', async () => {
+    const { applied, link, start } = create();
+    for (const number of [1, 2, 3]) link.put(exampleAlloc({ id: allocId(number) }));
+    const list = link.clientAllocs.bind(link);
+    const changed = [1, 2, 9].map((number) => exampleAlloc({ id: allocId(number) }));
+    link.clientAllocs = async (...call) => ({ ...(await list(...call)), changed });
+    const { stop } = await start();
+    expect(link.calls).toEqual(['list 0@0', 'pull 1 3@0', 'list 4@0']);
+    expect(applied).toEqual(['3 there, 3 changed']);
+    await stop();
+  });
+
   test('says how many allocations it knows, so that it learns of those that are deleted between two polls', async () => {
     const { clock, link, start } = create();
     const counts: (number | undefined)[] = [];

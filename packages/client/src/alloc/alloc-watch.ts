@@ -1,4 +1,4 @@
-import type { AssignedAllocation } from '@steppe/domain';
+import type { AllocationIndexes, AssignedAllocation } from '@steppe/domain';
 import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { Backoff, sleep } from '@steppe/runtime';
@@ -23,6 +23,8 @@ export interface AllocWatchDeps {
   readonly link: Pick<AllocLink, 'clientAllocs' | 'allocations'>;
   readonly caller: ServerCaller;
   readonly allocations: WatchedAllocations;
+  /** Whether the node's hooks do without the tokens that jobs have no use for; default false. */
+  readonly onlyDeclaredTokens?: boolean;
   /** Without it, the node follows any servers. */
   readonly region?: Pick<RegionGuard, 'admits' | 'advance' | 'seenEpoch'>;
   /** Called when a server does not know the node, which only a heartbeat can confirm. */
@@ -91,6 +93,8 @@ export class AllocWatch {
     const query = {
       minIndex: this.#index,
       maxWaitMs: MAX_WAIT_MS,
+      withChanged: true,
+      ...this.#tokenOptions,
       ...count,
       ...(region && { epoch: region.seenEpoch }),
     };
@@ -119,7 +123,7 @@ export class AllocWatch {
       return Math.max(0, MIN_POLL_INTERVAL_MS - (clock.monotonic() - askedMs));
     }
     const ids = allocations.outdated(allocs);
-    const changed = ids.length === 0 ? [] : await this.#pull(ids, allocs, signal);
+    const changed = await this.#changed(ids, reply, signal);
     // The state may have been replaced in the meantime.
     if (ofCall.aborted) return 0;
     region?.advance(allocs);
@@ -135,6 +139,21 @@ export class AllocWatch {
     return 0;
   }
 
+  get #tokenOptions(): { readonly onlyDeclaredTokens?: true } {
+    return this.#deps.onlyDeclaredTokens === true ? { onlyDeclaredTokens: true } : {};
+  }
+
+  /** Takes the allocations from the reply, and fetches those that it lacks. */
+  async #changed(
+    ids: readonly string[],
+    { allocs, changed = [] }: AllocationIndexes,
+    signal: AbortSignal,
+  ): Promise<readonly AssignedAllocation[]> {
+    const missing = new Set(ids);
+    const included = changed.filter(({ allocation }) => missing.delete(allocation.id));
+    return missing.size === 0 ? included : [...included, ...(await this.#pull([...missing], allocs, signal))];
+  }
+
   #pull(
     ids: readonly string[],
     allocs: Readonly<Record<string, number>>,
@@ -142,7 +161,7 @@ export class AllocWatch {
   ): Promise<readonly AssignedAllocation[]> {
     const { caller, identity, link } = this.#deps;
     const highest = Math.max(...ids.map((id) => allocs[id] ?? 0));
-    const query = { ids, minIndex: Math.max(0, highest - 1) };
+    const query = { ids, minIndex: Math.max(0, highest - 1), ...this.#tokenOptions };
     return caller.call((server) => link.allocations(server, identity, query, { signal }), { signal });
   }
 }

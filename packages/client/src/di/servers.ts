@@ -1,4 +1,4 @@
-import { optional, provide, Random } from '@steppe/runtime/di';
+import { optional, many, provide, Random } from '@steppe/runtime/di';
 import type { Bind } from 'inversify';
 import { Allocations } from '../alloc/allocations.js';
 import { RegionGuard } from '../region/region-guard.js';
@@ -17,7 +17,7 @@ import { ServerList } from '../servers/server-list.js';
 import { ServerRebalancer } from '../servers/server-rebalancer.js';
 import { systemResolver } from '../servers/system-resolver.js';
 import { COMMON, HostVolumes } from './internal-tokens.js';
-import { AllocLink, HostResolver, NodeIdentity, ServerLink } from './tokens.js';
+import { AllocationHook, AllocLink, HostResolver, NodeIdentity, ServerLink } from './tokens.js';
 
 /** Binds the server list and the node's session with the servers. */
 export function bindServers(bind: Bind): void {
@@ -43,6 +43,7 @@ export function bindServers(bind: Bind): void {
       region: RegionGuard,
       localNode: LocalNode,
       allocations: Allocations,
+      hooks: many(AllocationHook),
       volumes: HostVolumes,
     },
     createSession,

@@ -25,6 +25,11 @@ export type Variables = Readonly<Record<string, string>>;
 export interface AllocationHook extends Contribution {
   readonly name: string;
   /**
+   * Whether it calls {@link TaskHookContext.token} only for tasks with templates or secrets, if at all; default false.
+   * If all hooks of a node say so, servers sign no tokens that nothing would read.
+   */
+  readonly onlyDeclaredTokens?: boolean;
+  /**
    * Called for each allocation, also for those from before the agent restarted.
    * @returns `undefined` if there is nothing to do for this allocation; it is then asked again when the job changes in
    * place

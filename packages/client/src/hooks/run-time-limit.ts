@@ -8,6 +8,7 @@ const EXCEEDED = 'allocation exceeded max_run_duration';
 /** Stops batch allocations that exceed the `max_run_duration` of their group. */
 export class RunTimeLimit implements AllocationHook {
   readonly name = 'max_run_duration';
+  readonly onlyDeclaredTokens: boolean = true;
   readonly order = HOOK_ORDER.runTimeLimit;
   readonly #clock: Clock;
 

@@ -6,6 +6,7 @@ import type { Allocations } from '../alloc/allocations.js';
 import { HeartbeatDelays } from '../heartbeat/heartbeat-delays.js';
 import type { Contact, ContactKind } from '../heartbeat/heartbeat-loop.js';
 import { HeartbeatLoop } from '../heartbeat/heartbeat-loop.js';
+import type { AllocationHook } from '../hooks/allocation-hook.js';
 import type { NodeIdentity } from '../identity/node-identity.js';
 import type { RegionGuard } from '../region/region-guard.js';
 import type { AllocLink } from '../servers/alloc-link.js';
@@ -27,6 +28,7 @@ export interface NodeSessionDeps {
   readonly region: RegionGuard;
   readonly localNode: Pick<LocalNode, 'refresh' | 'watchDrivers' | 'watchFingerprints'>;
   readonly allocations: Pick<Allocations, 'apply' | 'contact' | 'ids' | 'outdated' | 'resync' | 'suspend'>;
+  readonly hooks: readonly Pick<AllocationHook, 'onlyDeclaredTokens'>[];
   readonly volumes: HostVolumeManager | undefined;
   readonly clock: Clock;
   readonly random: Random;
@@ -59,7 +61,13 @@ export class NodeSession {
       onReply: (reply, contact) => this.#applyReply(reply, contact),
     });
     this.#allocWatch =
-      allocLink && new AllocWatch({ ...deps, link: allocLink, onUnknownNode: () => this.#heartbeats.wake() });
+      allocLink &&
+      new AllocWatch({
+        ...deps,
+        link: allocLink,
+        onlyDeclaredTokens: deps.hooks.every((hook) => hook.onlyDeclaredTokens === true),
+        onUnknownNode: () => this.#heartbeats.wake(),
+      });
     region.attach({
       allocationIds: () => allocations.ids(),
       register: () => this.#heartbeats.registerAgain(),

@@ -31,7 +31,7 @@ export interface AllocLink {
   allocations(
     server: string,
     node: NodeCredentials,
-    query: { readonly ids: readonly string[]; readonly minIndex: number },
+    query: { readonly ids: readonly string[]; readonly minIndex: number; readonly onlyDeclaredTokens?: boolean },
     options: ServerCallOptions,
   ): Promise<readonly AssignedAllocation[]>;
   /**

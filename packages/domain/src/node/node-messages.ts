@@ -52,6 +52,10 @@ export interface AllocationsQuery {
   readonly count?: number;
   /** The epoch that `minIndex` belongs to. A server with another one answers at once. */
   readonly epoch?: string;
+  /** Asks for the changed allocations in the same answer, which saves a call. */
+  readonly withChanged?: boolean;
+  /** Whether tasks that have no use for a token in their job get none, which saves an RSA signature for each. */
+  readonly onlyDeclaredTokens?: boolean;
 }
 
 /** The ids of a node's allocations, each with its `allocModifyIndex`. */
@@ -60,6 +64,8 @@ export interface AllocationIndexes {
   readonly allocs: Readonly<Record<string, number>>;
   /** Missing in replies of earlier versions. */
   readonly region?: RegionStamp;
+  /** Allocations that are newer than the query's `minIndex`; any of them may be missing. */
+  readonly changed?: readonly AssignedAllocation[];
 }
 
 /** An allocation as sent to its node, with the job version it belongs to. */

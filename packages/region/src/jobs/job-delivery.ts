@@ -4,6 +4,16 @@ import { MAX_MESSAGE_BYTES, sentSize } from '@steppe/domain/internal';
 
 export { deliveryProblems } from '@steppe/domain/internal';
 
+/** By the groups of a job version, which all copies of it share. The rest hardly differs between them. */
+const sizes = new WeakMap<object, number>();
+
+/** Approximate size of a job in a reply, in bytes. */
+export function knownSize(job: Job): number {
+  const size = sizes.get(job.taskGroups) ?? sentSize(job);
+  sizes.set(job.taskGroups, size);
+  return size;
+}
+
 /**
  * Fails like an oversized reply, but before it is built: many allocations of a large job add up to gigabytes.
  * @param jobs - one for each allocation
@@ -12,7 +22,7 @@ export { deliveryProblems } from '@steppe/domain/internal';
 export function requireOneMessage(jobs: readonly Job[]): void {
   let bytes = 0;
   for (const job of jobs) {
-    bytes += sentSize(job);
+    bytes += knownSize(job);
     if (bytes <= MAX_MESSAGE_BYTES) continue;
     const method = 'Alloc.GetAllocs';
     throw new SteppeError(

@@ -13,15 +13,18 @@ import type { StateReader, StateStore } from '@steppe/state';
 import { ALLOCATIONS } from '@steppe/state';
 import { stampFor } from '../backups/region-identity.js';
 import { regionError } from '../errors.js';
-import { requireOneMessage } from '../jobs/job-delivery.js';
+import { knownSize, requireOneMessage } from '../jobs/job-delivery.js';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
 import { unreadableIn } from '../unreadable/unreadable-rows.js';
 import type { WorkloadTokens } from '../workload/workload-tokens.js';
+import { usesTokens } from '../workload/uses-tokens.js';
 import { requireNodeSecret } from './node-registry.js';
 
 /** Maximum duration of a blocking query, milliseconds; the node then polls again. */
 const MAX_WAIT_MS = 300_000;
 const STATE_TIMEOUT_MS = 5_000;
+/** Size of the jobs that the answer of a poll may include. */
+const MAX_INCLUDED_BYTES = 512 * 1_024;
 /** A sentinel `allocModifyIndex`: nodes of every release keep the allocation if they have it, and never fetch it. */
 const UNCHANGED_INDEX = -1;
 
@@ -71,27 +74,41 @@ export class NodeAllocations {
     }
   }
 
+  /** As {@link indexes}, with the changed allocations if the node asks for them and they are small. */
+  async poll(
+    node: NodeCredentials,
+    query: AllocationsQuery & { readonly signal: AbortSignal },
+  ): Promise<AllocationIndexes> {
+    const reply = await this.indexes(node, query);
+    const { minIndex, withChanged, signal } = query;
+    // With index 0, the node may know any of them.
+    if (withChanged !== true || minIndex === 0 || signal.aborted) return reply;
+    const ids = Object.keys(reply.allocs).filter((id) => (reply.allocs[id] ?? 0) > minIndex);
+    const found = this.#find(node.id, ids);
+    if (found.length === 0 || found.reduce((sum, { job }) => sum + knownSize(job), 0) > MAX_INCLUDED_BYTES)
+      return reply;
+    // The node fetches what is missing, and so learns the cause.
+    return this.#withTokens(found, query).then(
+      (changed) => ({ ...reply, changed }),
+      () => reply,
+    );
+  }
+
   /**
    * Returns those of the requested allocations that belong to the node.
    * @throws NODE_SECRET_MISMATCH, STATE_BEHIND, SIGNING_KEY_MISSING
    */
   async allocations(
     node: NodeCredentials,
-    { ids, minIndex, signal }: { ids: readonly string[]; minIndex: number; signal: AbortSignal },
+    query: { ids: readonly string[]; minIndex: number; onlyDeclaredTokens?: boolean; signal: AbortSignal },
   ): Promise<readonly AssignedAllocation[]> {
+    const { ids, minIndex, signal } = query;
     requireNodeSecret(this.#state.snapshot(), node.id, node.secret);
     const options = { timeoutMs: STATE_TIMEOUT_MS, signal, clock: this.#clock };
     await awaitIndex(minIndex, () => this.#state.index, options);
-    requireOneMessage(ids.flatMap((id) => ofNode(this.#state.snapshot(), node.id, id)?.job ?? []));
-    const snapshot = this.#state.snapshot();
-    const assigned = [...new Set(ids)].map(async (id): Promise<AssignedAllocation | undefined> => {
-      const found = ofNode(snapshot, node.id, id);
-      if (found === undefined) return undefined;
-      const { allocation, job } = found;
-      const identities = isTerminalAllocation(allocation) ? [] : await this.#tokens.sign(allocation, job);
-      return { allocation, job, identities };
-    });
-    return (await Promise.all(assigned)).filter((each) => each !== undefined);
+    const found = this.#find(node.id, [...new Set(ids)]);
+    requireOneMessage(found.map(({ job }) => job));
+    return this.#withTokens(found, query);
   }
 
   /**
@@ -112,6 +129,25 @@ export class NodeAllocations {
     if (isTerminalAllocation(allocation)) throw regionError('SIGNING_REFUSED', allocId, 'it is terminal');
     const wanted = new Set(names.map(({ task, identity }) => JSON.stringify([task, identity])));
     return this.#tokens.sign(allocation, job, (task, identity) => wanted.has(JSON.stringify([task, identity])));
+  }
+
+  #find(nodeId: string, ids: readonly string[]): readonly Omit<AssignedAllocation, 'identities'>[] {
+    const snapshot = this.#state.snapshot();
+    return ids.flatMap((id) => ofNode(snapshot, nodeId, id) ?? []);
+  }
+
+  #withTokens(
+    found: readonly Omit<AssignedAllocation, 'identities'>[],
+    { onlyDeclaredTokens = false }: Pick<AllocationsQuery, 'onlyDeclaredTokens'>,
+  ): Promise<readonly AssignedAllocation[]> {
+    const assigned = found.map(async ({ allocation, job }): Promise<AssignedAllocation> => {
+      const tasks = job.taskGroups.find(({ name }) => name === allocation.taskGroup)?.tasks ?? [];
+      const wanted = new Set(tasks.filter((task) => !onlyDeclaredTokens || usesTokens(task)).map(({ name }) => name));
+      const needsNone = isTerminalAllocation(allocation) || wanted.size === 0;
+      const identities = needsNone ? [] : await this.#tokens.sign(allocation, job, (task) => wanted.has(task));
+      return { allocation, job, identities };
+    });
+    return Promise.all(assigned);
   }
 
   get #index(): number {

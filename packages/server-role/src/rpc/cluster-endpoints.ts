@@ -88,10 +88,10 @@ export class ClusterEndpoints implements RpcContribution {
         // The first list determines which allocations a node keeps, so it must come from the leader and not from a
         // server that may lag behind.
         if (request.minIndex === 0) return leaderAllocs(request, context);
-        return allocations.indexes(credentials(request), { ...request, signal: context.signal });
+        return allocations.poll(credentials(request), { ...request, signal: context.signal });
       }),
-      rpcEndpoint(AllocGetAllocs, async ({ ids, minIndex, ...proof }, { signal }) => ({
-        allocations: await allocations.allocations(credentials(proof), { ids, minIndex, signal }),
+      rpcEndpoint(AllocGetAllocs, async (request, { signal }) => ({
+        allocations: await allocations.allocations(credentials(request), { ...request, signal }),
       })),
       rpcEndpoint(AllocSignIdentities, async ({ allocId, names, minIndex, ...proof }, { signal }) => ({
         identities: await allocations.signIdentities(credentials(proof), { allocId, names, minIndex, signal }),

@@ -28,6 +28,7 @@ type Verdict = NonNullable<AllocReport['health']>;
 /** Decides once for each allocation of a service or system job whether it has become healthy. */
 export class AllocHealth implements AllocationHook {
   readonly name = 'alloc_health';
+  readonly onlyDeclaredTokens: boolean = true;
   readonly order = HOOK_ORDER.health;
   readonly #deps: AllocHealthDeps;
 

@@ -9,6 +9,7 @@ import type { FollowedServices, ServiceFollower } from './service-follower.js';
 /** Registers group services before the first task starts, and task services while their task runs. */
 export class ServicesHook implements AllocationHook {
   readonly name = 'group_services';
+  readonly onlyDeclaredTokens: boolean = true;
   readonly order = HOOK_ORDER.services;
   readonly #followers: readonly ServiceFollower[];
   readonly #allocations = new Map<string, AllocationServices>();

@@ -8,6 +8,7 @@ import { taskPath } from '../files/task-path.js';
 /** Writes the payload of a dispatched job to the files that its tasks name. */
 export class DispatchPayloadHook implements AllocationHook {
   readonly name = 'dispatch_payload';
+  readonly onlyDeclaredTokens: boolean = true;
   readonly order = HOOK_ORDER.dispatchPayload;
 
   attach(allocation: AllocHookContext): AttachedHook | undefined {

@@ -13,6 +13,7 @@ const MAX_READS = [128, 96, 32];
 /** Reads the `secret` blocks of tasks. */
 export class SecretsHook implements AllocationHook {
   readonly name = 'secrets';
+  readonly onlyDeclaredTokens: boolean = true;
   /** Before all hooks that read the environment of a task. */
   readonly order = HOOK_ORDER.runTimeLimit - 10;
   readonly #deps: SecretsHookDeps;

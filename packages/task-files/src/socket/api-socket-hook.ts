@@ -16,6 +16,7 @@ import { CONNECTION_LIMITS, REQUEST_LIMITS, SocketShares } from './socket-shares
 /** Lets tasks reach the HTTP API at `secrets/api.sock`, wherever the agent listens. */
 export class ApiSocketHook implements AllocationHook {
   readonly name = 'api';
+  readonly onlyDeclaredTokens: boolean = true;
   readonly order = HOOK_ORDER.taskApi;
   readonly #api: TaskApi;
   readonly #connections = new SocketShares(CONNECTION_LIMITS);

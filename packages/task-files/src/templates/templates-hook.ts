@@ -13,6 +13,7 @@ import { TaskTemplates } from './task-templates.js';
 /** Writes the files of templates. */
 export class TemplatesHook implements AllocationHook {
   readonly name = 'template';
+  readonly onlyDeclaredTokens: boolean = true;
   readonly order = HOOK_ORDER.templates;
   readonly #deps: TaskTemplatesDeps;
   readonly #functions: AgentFunctions;
