@@ -1,4 +1,5 @@
 import type {
+  Allocation,
   AllocationIndexes,
   AllocationsQuery,
   AssignedAllocation,
@@ -9,9 +10,10 @@ import type {
 import { isTerminalAllocation } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { awaitIndex } from '@steppe/scheduler';
-import type { StateReader, StateStore } from '@steppe/state';
+import type { StateReader, StateStore, WatchTarget } from '@steppe/state';
 import { ALLOCATIONS } from '@steppe/state';
-import { stampFor } from '../backups/region-identity.js';
+import { REGION_IDENTITY } from '@steppe/state/internal';
+import { regionIdentity, stampFor } from '../backups/region-identity.js';
 import { regionError } from '../errors.js';
 import { requireOneMessage } from '../jobs/job-delivery.js';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
@@ -24,6 +26,14 @@ const MAX_WAIT_MS = 300_000;
 const STATE_TIMEOUT_MS = 5_000;
 /** A sentinel `allocModifyIndex`: nodes of every release keep the allocation if they have it, and never fetch it. */
 const UNCHANGED_INDEX = -1;
+
+/** Ignores what nodes report themselves. */
+const SERVER_CHANGES: Omit<WatchTarget<Allocation>, 'where'> = {
+  table: ALLOCATIONS,
+  matters: (before, after) => before.allocModifyIndex !== after.allocModifyIndex,
+  rowIndex: ({ allocModifyIndex }) => allocModifyIndex,
+};
+const EPOCH: WatchTarget = { table: REGION_IDENTITY };
 
 export interface NodeAllocationsDeps {
   readonly state: StateStore;
@@ -57,17 +67,24 @@ export class NodeAllocations {
     requireNodeSecret(this.#state.snapshot(), node.id, node.secret);
     const deadline = this.#clock.monotonic() + Math.min(maxWaitMs, MAX_WAIT_MS);
     const isRolledBack = epoch !== undefined && minIndex > this.#index && (await this.#isBehind(minIndex));
-    const before = this.#read(node.id);
-    const known = count ?? before.count;
-    for (let now = before; ; now = this.#read(node.id)) {
+    const own: WatchTarget = { ...SERVER_CHANGES, where: { index: 'node', value: node.id } };
+    // Without a count, only the store can tell that an allocation was removed before the request.
+    const hasMissed = count === undefined && (this.#state.changeIndex?.(own) ?? 0) > minIndex;
+    let known = count;
+    for (;;) {
+      // No variable holds the snapshot, since thousands of waiting polls would each keep an old state in memory.
+      const now = readNode(this.#state.snapshot(), node.id);
+      known ??= now.count;
       const leftMs = deadline - this.#clock.monotonic();
       // A stale server may still have fewer or more allocations than the node knows.
       const isNews = minIndex === 0 || (now.index > minIndex && (now.newest > minIndex || now.count !== known));
-      const isOtherEpoch = epoch !== undefined && epoch !== '' && epoch !== (now.stamp.region?.epoch ?? epoch);
-      if (isNews || isRolledBack || isOtherEpoch || leftMs <= 0 || signal.aborted) {
-        return { index: now.index, allocs: now.allocs(), ...now.stamp };
+      const isOtherEpoch = epoch !== undefined && epoch !== '' && epoch !== (now.epoch ?? epoch);
+      if (isNews || hasMissed || isRolledBack || isOtherEpoch || leftMs <= 0 || signal.aborted) {
+        return { index: now.index, allocs: now.allocs(), ...stampFor(this.#state.snapshot(), node.id) };
       }
-      await this.#state.waitBeyond({ table: ALLOCATIONS }, now.index, { timeoutMs: leftMs, signal });
+      // A different count becomes news as soon as any write takes the table beyond `minIndex`.
+      const target = now.count === known ? own : { table: ALLOCATIONS };
+      await this.#state.waitBeyond([target, EPOCH], this.#state.index, { timeoutMs: leftMs, signal });
     }
   }
 
@@ -125,24 +142,6 @@ export class NodeAllocations {
       () => false,
     );
   }
-
-  #read(nodeId: string): NodeRead {
-    const snapshot = this.#state.snapshot();
-    const rows = [...snapshot.find(ALLOCATIONS, 'node', nodeId)];
-    // Their node is unknown, and would destroy an allocation that is missing from its list.
-    const unreadable = unreadableIn(snapshot, ALLOCATIONS);
-    return {
-      index: snapshot.tableIndex(ALLOCATIONS),
-      newest: rows.reduce((newest, { allocModifyIndex }) => Math.max(newest, allocModifyIndex), 0),
-      count: rows.length + unreadable.length,
-      stamp: stampFor(snapshot, nodeId),
-      allocs: () =>
-        Object.fromEntries([
-          ...rows.map(({ id, allocModifyIndex }) => [id, allocModifyIndex] as const),
-          ...unreadable.map(({ key }) => [key, UNCHANGED_INDEX] as const),
-        ]),
-    };
-  }
 }
 
 /** The allocations of a node at one moment. */
@@ -151,9 +150,28 @@ interface NodeRead {
   /** Highest `allocModifyIndex`. */
   readonly newest: number;
   readonly count: number;
-  readonly stamp: Pick<AllocationIndexes, 'region'>;
+  readonly epoch: string | undefined;
   /** Lists them lazily, because that is the slowest part and is rarely needed. */
   readonly allocs: () => AllocationIndexes['allocs'];
+}
+
+function readNode(reader: StateReader, nodeId: string): NodeRead {
+  const rows = [...reader.find(ALLOCATIONS, 'node', nodeId)];
+  // Their node is unknown, and would destroy an allocation that is missing from its list.
+  const unreadable = unreadableIn(reader, ALLOCATIONS);
+  return {
+    index: reader.tableIndex(ALLOCATIONS),
+    newest: rows.reduce((newest, { allocModifyIndex }) => Math.max(newest, allocModifyIndex), 0),
+    count: rows.length + unreadable.length,
+    epoch: regionIdentity(reader)?.epoch,
+    allocs: () => {
+      // Without a prototype it starts as a hash table, so that V8 creates no hidden class for each ID.
+      const allocs = Object.create(null) as Record<string, number>;
+      for (const { id, allocModifyIndex } of rows) allocs[id] = allocModifyIndex;
+      for (const { key } of unreadable) allocs[key] = UNCHANGED_INDEX;
+      return Object.setPrototypeOf(allocs, Object.prototype) as typeof allocs;
+    },
+  };
 }
 
 /** An allocation of a node and its job; `undefined` if the job is gone, as there is nothing left to run. */

@@ -11,29 +11,20 @@ const MAX_WAIT_MS = 300_000;
 /** Tells client nodes which volumes to create and delete, and stores their reports. */
 export class NodeVolumes {
   readonly #state: StateStore;
-  readonly #clock: Clock;
 
-  constructor({ state, clock }: { readonly state: StateStore; readonly clock: Clock }) {
+  constructor({ state }: { readonly state: StateStore; readonly clock: Clock }) {
     this.#state = state;
-    this.#clock = clock;
   }
 
-  /** Blocks until the volume table has changed after `minIndex`. @throws NODE_SECRET_MISMATCH */
+  /** Blocks until one of the node's volumes has changed after `minIndex`. @throws NODE_SECRET_MISMATCH */
   async list(
     node: NodeCredentials,
     { minIndex, maxWaitMs, signal }: VolumesQuery & { readonly signal: AbortSignal },
   ): Promise<NodeVolumesAnswer> {
     requireNodeSecret(this.#state.snapshot(), node.id, node.secret);
     if (minIndex > 0) {
-      const timeoutMs = Math.min(maxWaitMs, MAX_WAIT_MS);
-      const deadline = this.#clock.monotonic() + timeoutMs;
-      // Other nodes share the table.
-      const before = this.#read(node.id);
-      for (let now = before; now.index <= minIndex; now = this.#read(node.id)) {
-        const leftMs = deadline - this.#clock.monotonic();
-        if (leftMs <= 0 || signal.aborted) break;
-        await this.#state.waitBeyond({ table: HOST_VOLUMES }, now.index, { timeoutMs: leftMs, signal });
-      }
+      const own = { table: HOST_VOLUMES, where: { index: 'node', value: node.id } };
+      await this.#state.waitBeyond(own, minIndex, { timeoutMs: Math.min(maxWaitMs, MAX_WAIT_MS), signal });
     }
     return this.#read(node.id);
   }

@@ -6,12 +6,14 @@ import { stateError } from '../errors.js';
 import type { Leadership } from '../leadership/leadership.js';
 import { STATE_METRICS } from '../metrics.js';
 import type { Table } from '../table/table.js';
+import { ChangeIndexes } from './change-indexes.js';
 import { GroupDraft, assertWithin } from './group-draft.js';
 import { Projection } from './projection.js';
 import type { StateTransaction } from './state-draft.js';
 import type { StateSnapshot } from './state-snapshot.js';
 import { UnreadableReport } from './unreadable-report.js';
-import type { WaitOptions, WatchTarget } from './watches.js';
+import type { WatchTarget } from './watch-target.js';
+import type { WaitOptions } from './watches.js';
 import { Watches } from './watches.js';
 
 /** A value, and the index at which it is valid. */
@@ -45,11 +47,16 @@ export interface StateStore {
    */
   transact<T>(work: (tx: StateTransaction) => T): Promise<Indexed<T>>;
   /**
-   * Resolves with true once one of the targets has changed beyond `index`, or with false on timeout or abort. The index
-   * of a row is its `modifyIndex`, or that of its table if the row does not exist. Rows with a prefix count as changed if
-   * the log no longer reaches back to `index`.
+   * Resolves with true once one of the targets has changed beyond `index`, or with false on timeout or abort. It
+   * resolves at once if the {@link changeIndex} of a target is higher.
+   * @throws RangeError for an unknown table or secondary index
    */
   waitBeyond(targets: WatchTarget | readonly WatchTarget[], index: number, options: WaitOptions): Promise<boolean>;
+  /**
+   * Index of the newest commit that added, updated or removed a row of the target; never 0. Only recent removals are
+   * remembered, and none from before the state was loaded, so it may be higher, up to the index of the table.
+   */
+  changeIndex?(target: WatchTarget): number;
   /** Resolves once everything committed anywhere before the call is visible here. @throws STATE_ENGINE_UNAVAILABLE */
   catchUp(): Promise<void>;
   /**
@@ -102,6 +109,7 @@ export class EngineStateStore implements StateStore, Startable {
   readonly #deps: StateStoreDeps;
   readonly #projection: Projection;
   readonly #watches: Watches;
+  readonly #changeIndexes = new ChangeIndexes();
   readonly #listeners = new Set<(commit: Commit | undefined) => void>();
   #queue: Waiting[] = [];
   #exclusive: Promise<void> = Promise.resolve();
@@ -117,14 +125,19 @@ export class EngineStateStore implements StateStore, Startable {
     this.#deps = deps;
     const report = new UnreadableReport(deps);
     this.#projection = new Projection(tables, {
-      didCommit: (commit, changed) => {
+      didCommit: (commit) => {
+        const tables = { before: applied, after: this.#projection.tables };
+        applied = tables.after;
+        this.#changeIndexes.didCommit(commit, tables);
         report.update(this.snapshot(), { isCommit: true });
         for (const listener of this.#listeners) listener(commit);
-        this.#watches.didChange(changed);
+        this.#watches.didCommit(commit, tables);
         deps.metrics.setGauge(STATE_METRICS.appliedIndex, commit.index);
       },
       didReset: () => {
         this.#isLoaded = true;
+        applied = this.#projection.tables;
+        this.#changeIndexes.didReset(applied);
         report.update(this.snapshot(), { isCommit: false });
         this.#logOpened();
         for (const listener of this.#listeners) listener(undefined);
@@ -132,7 +145,9 @@ export class EngineStateStore implements StateStore, Startable {
         deps.metrics.setGauge(STATE_METRICS.appliedIndex, this.index);
       },
     });
-    this.#watches = new Watches((target, index) => this.#hasChanged(target, index), { clock: deps.clock });
+    let applied = this.#projection.tables;
+    this.#changeIndexes.didReset(applied);
+    this.#watches = new Watches(deps);
   }
 
   get index(): number {
@@ -192,7 +207,13 @@ export class EngineStateStore implements StateStore, Startable {
   }
 
   waitBeyond(targets: WatchTarget | readonly WatchTarget[], index: number, options: WaitOptions): Promise<boolean> {
-    return this.#watches.waitBeyond('table' in targets ? [targets] : targets, index, options);
+    const all = 'table' in targets ? [targets] : targets;
+    if (all.some((target) => this.#hasChanged(target, index))) return Promise.resolve(true);
+    return this.#watches.wait(all, index, options);
+  }
+
+  changeIndex(target: WatchTarget): number {
+    return this.#changeIndexes.of(this.snapshot(), target);
   }
 
   catchUp(): Promise<void> {
@@ -218,19 +239,12 @@ export class EngineStateStore implements StateStore, Startable {
     });
   }
 
-  #hasChanged({ table, key, prefix }: WatchTarget, index: number): boolean {
-    const { snapshot } = this.#projection;
-    const row = key === undefined ? undefined : snapshot.get(table, key);
-    if (row !== undefined) return row.modifyIndex > index;
-    if (snapshot.tableIndex(table) <= index) return false;
-    if (key !== undefined || prefix === undefined) return true;
-    const commits = this.#deps.engine.tail(index);
-    // Deleted rows are only in the log.
-    return (
-      commits?.some(({ mutations }) =>
-        mutations.some((mutation) => mutation.table === table.name && mutation.key.startsWith(prefix)),
-      ) ?? true
-    );
+  #hasChanged(target: WatchTarget, index: number): boolean {
+    const { table, where } = target;
+    const snapshot = this.snapshot();
+    if (where !== undefined && !Object.hasOwn(snapshot.declaration(table).indexes, where.index))
+      throw new RangeError(`table ${table.name} has no index ${where.index}`);
+    return snapshot.tableIndex(table) > index && this.changeIndex(target) > index;
   }
 
   /** Runs `work` exclusively, with no other write in progress. */

@@ -1,15 +1,10 @@
 import type { Clock } from '@steppe/runtime';
-import type { Table } from '../table/table.js';
-import { rowId } from './state-draft.js';
+import type { Commit } from '../change/commit.js';
+import type { TableChange } from './change-indexes.js';
+import { TableWaiters } from './table-waiters.js';
+import type { WatchTarget } from './watch-target.js';
 
-/** The table, or the rows, that a caller waits for. */
-export interface WatchTarget {
-  readonly table: Table;
-  /** Primary key of a single row; absent for the whole table. */
-  readonly key?: string;
-  /** Selects the rows whose keys begin with it; ignored if there is a `key`. */
-  readonly prefix?: string;
-}
+export type { WatchTarget };
 
 export interface WaitOptions {
   /** Maximum wait, in milliseconds. */
@@ -18,99 +13,61 @@ export interface WaitOptions {
 }
 
 interface Waiter {
-  readonly targets: readonly WatchTarget[];
-  check(): void;
-  wake(): void;
+  /** Commits up to this one do not wake it. */
+  readonly index: number;
+  finish(hasChanged: boolean): void;
 }
-
-type Waiters = Map<string, Set<Waiter>>;
 
 /** Callers that wait for changes to tables and rows. A commit only touches the waiters for what it changed. */
 export class Watches {
   readonly #clock: Clock;
-  readonly #hasChanged: (target: WatchTarget, index: number) => boolean;
-  /** Waiters for tables and single rows, by table name or {@link rowId}. */
-  readonly #waiters: Waiters = new Map();
-  /** Waiters for key prefixes, by table and prefix. */
-  readonly #ofPrefixes = new Map<string, Waiters>();
+  readonly #all = new Set<Waiter>();
+  readonly #ofTables = new Map<string, TableWaiters<Waiter>>();
 
-  /** @param hasChanged - whether a target has changed beyond an index */
-  constructor(hasChanged: (target: WatchTarget, index: number) => boolean, { clock }: { readonly clock: Clock }) {
-    this.#hasChanged = hasChanged;
+  constructor({ clock }: { readonly clock: Clock }) {
     this.#clock = clock;
   }
 
-  /** Resolves with true once a target has changed beyond `index`, or with false on timeout or abort. */
-  waitBeyond(targets: readonly WatchTarget[], index: number, { timeoutMs, signal }: WaitOptions): Promise<boolean> {
-    const isPast = (): boolean => targets.some((target) => this.#hasChanged(target, index));
-    if (isPast()) return Promise.resolve(true);
+  /** Resolves with true once a future commit beyond `index` changes a target, or with false on timeout or abort. */
+  wait(targets: readonly WatchTarget[], index: number, { timeoutMs, signal }: WaitOptions): Promise<boolean> {
     if (signal?.aborted) return Promise.resolve(false);
     return new Promise((resolve) => {
-      const finish = (changed: boolean): void => {
-        this.#remove(waiter);
+      const finish = (hasChanged: boolean): void => {
+        if (!this.#all.delete(waiter)) return;
+        for (const target of targets) this.#waitersOf(target).remove(target, waiter);
         timer.cancel();
         signal?.removeEventListener('abort', giveUp);
-        resolve(changed);
+        resolve(hasChanged);
       };
       const giveUp = (): void => finish(false);
-      const waiter: Waiter = { targets, check: () => void (isPast() && finish(true)), wake: () => finish(true) };
+      const waiter: Waiter = { index, finish };
       const timer = this.#clock.setTimer(timeoutMs, giveUp);
-      this.#add(waiter);
+      this.#all.add(waiter);
+      for (const target of targets) this.#waitersOf(target).add(target, waiter);
       signal?.addEventListener('abort', giveUp, { once: true });
     });
   }
 
-  /** Wakes callers that wait for these tables and rows. @param ids - table names and {@link rowId}s */
-  didChange(ids: Iterable<string>): void {
-    for (const id of ids) {
-      check(this.#waiters.get(id));
-      if (this.#ofPrefixes.size > 0) this.#didChangeRow(id);
+  didCommit({ index, mutations }: Commit, { before, after }: TableChange): void {
+    if (this.#all.size === 0) return;
+    const found = new Set<ReadonlySet<Waiter>>();
+    for (const { table, key } of mutations) {
+      const waiters = this.#ofTables.get(table);
+      if (waiters === undefined || waiters.isEmpty) continue;
+      const [old, now] = [before.get(table), after.get(table)];
+      if (old !== undefined && now !== undefined) waiters.match(key, old, now, found);
     }
+    for (const waiters of found) for (const waiter of waiters) if (index > waiter.index) waiter.finish(true);
   }
 
   /** Wakes every caller, because a restored row may differ from the one it has seen and yet have a lower index. */
   didReset(): void {
-    for (const group of [this.#waiters, ...this.#ofPrefixes.values()])
-      for (const waiters of group.values()) for (const waiter of waiters) waiter.wake();
+    for (const waiter of this.#all) waiter.finish(true);
   }
 
-  /** Looks up every prefix of the row's key, so that the cost does not depend on the number of waiting callers. */
-  #didChangeRow(id: string): void {
-    const end = id.indexOf('\0');
-    const byPrefix = end < 0 ? undefined : this.#ofPrefixes.get(id.slice(0, end));
-    if (byPrefix === undefined) return;
-    const key = id.slice(end + 1);
-    for (let length = 0; length <= key.length; length += 1) check(byPrefix.get(key.slice(0, length)));
+  #waitersOf({ table }: WatchTarget): TableWaiters<Waiter> {
+    let waiters = this.#ofTables.get(table.name);
+    if (waiters === undefined) this.#ofTables.set(table.name, (waiters = new TableWaiters()));
+    return waiters;
   }
-
-  #add(waiter: Waiter): void {
-    for (const target of waiter.targets) {
-      const { id, group } = this.#placeOf(target);
-      const waiters = group.get(id);
-      if (waiters === undefined) group.set(id, new Set([waiter]));
-      else waiters.add(waiter);
-    }
-  }
-
-  #remove(waiter: Waiter): void {
-    for (const target of waiter.targets) {
-      const { id, group } = this.#placeOf(target);
-      const waiters = group.get(id);
-      waiters?.delete(waiter);
-      if (waiters?.size === 0) group.delete(id);
-      if (group.size === 0) this.#ofPrefixes.delete(target.table.name);
-    }
-  }
-
-  #placeOf({ table, key, prefix }: WatchTarget): { readonly id: string; readonly group: Waiters } {
-    if (key !== undefined) return { id: rowId(table.name, key), group: this.#waiters };
-    if (prefix === undefined) return { id: table.name, group: this.#waiters };
-    const group = this.#ofPrefixes.get(table.name) ?? new Map<string, Set<Waiter>>();
-    this.#ofPrefixes.set(table.name, group);
-    return { id: prefix, group };
-  }
-}
-
-function check(waiters: Iterable<Waiter> = []): void {
-  for (const waiter of waiters) waiter.check();
 }

@@ -1,0 +1,93 @@
+import type { Commit } from '../change/commit.js';
+import type { RowIndexes } from '../table/table.js';
+import type { TableData } from '../table/table-data.js';
+import { RecentIndexes } from './recent-indexes.js';
+import type { StateSnapshot } from './state-snapshot.js';
+import type { WatchTarget } from './watch-target.js';
+import { valuesOf } from './watch-target.js';
+
+/** The tables before and after a commit, by name. */
+export interface TableChange {
+  readonly before: ReadonlyMap<string, TableData>;
+  readonly after: ReadonlyMap<string, TableData>;
+}
+
+/** The changes to a table that its rows do not show. */
+class TableHistory {
+  /** By key. */
+  readonly deleted: RecentIndexes;
+  readonly #floor: number;
+  readonly #moved = new Map<string, RecentIndexes>();
+
+  constructor(floor: number) {
+    this.#floor = floor;
+    this.deleted = new RecentIndexes(floor);
+  }
+
+  /** When an existing row last left or entered each value of a secondary index. */
+  moved(index: string): RecentIndexes {
+    let moved = this.#moved.get(index);
+    if (moved === undefined) this.#moved.set(index, (moved = new RecentIndexes(this.#floor)));
+    return moved;
+  }
+}
+
+/**
+ * Tells when the rows of a target last changed. Present rows show that themselves; removals are remembered here. Where
+ * they are unknown, as after a start, the result is too high rather than too low, and never above the table's index.
+ */
+export class ChangeIndexes {
+  readonly #histories = new Map<string, TableHistory>();
+
+  of(snapshot: StateSnapshot, { table, key, where, prefix, rowIndex = modifyIndexOf }: WatchTarget): number {
+    const tableIndex = snapshot.tableIndex(table);
+    const history = this.#histories.get(table.name);
+    if (history === undefined) return tableIndex;
+    const newest = (rows: Iterable<RowIndexes>, least: number): number => {
+      let highest = least;
+      for (const row of rows) {
+        if (highest >= tableIndex) break;
+        highest = Math.max(highest, rowIndex(row));
+      }
+      return highest;
+    };
+    if (key !== undefined) {
+      const row = snapshot.get(table, key);
+      return row === undefined ? history.deleted.get(key) : rowIndex(row);
+    }
+    if (where !== undefined)
+      return newest(snapshot.find(table, where.index, where.value), history.moved(where.index).get(where.value));
+    if (prefix === undefined || prefix === '') return tableIndex;
+    return history.deleted.withPrefix(prefix, newest(snapshot.range(table, { prefix }), 0));
+  }
+
+  didReset(tables: ReadonlyMap<string, TableData>): void {
+    this.#histories.clear();
+    for (const [name, { index }] of tables) this.#histories.set(name, new TableHistory(index));
+  }
+
+  didCommit({ index, mutations }: Commit, tables: TableChange): void {
+    for (const mutation of mutations) {
+      const { table, key } = mutation;
+      const [old, now] = [tables.before.get(table), tables.after.get(table)];
+      const history = this.#histories.get(table);
+      if (old === undefined || now === undefined || history === undefined) continue;
+      if (old.unreadable.has(key) || now.unreadable.has(key)) {
+        // An unreadable row may belong to any value.
+        this.#histories.set(table, new TableHistory(index));
+        continue;
+      }
+      const before = old.get(key);
+      if (before === undefined) continue;
+      const after = now.get(key);
+      if (after === undefined) history.deleted.set(key, index);
+      for (const [name, definition] of Object.entries(now.table.indexes)) {
+        const [from, to] = [valuesOf(definition, before), valuesOf(definition, after)];
+        for (const value of from) if (!to.includes(value)) history.moved(name).set(value, index);
+        for (const value of to) if (!from.includes(value)) history.moved(name).set(value, index);
+      }
+    }
+  }
+}
+
+const modifyIndexOf = ({ modifyIndex }: RowIndexes): number => modifyIndex;
