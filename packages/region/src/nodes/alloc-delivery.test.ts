@@ -17,7 +17,7 @@ let region: RegionFixture;
 beforeEach(async () => {
   region = new RegionFixture();
   await region.start();
-  await region.addNode(NODE.id);
+  await region.addNode(NODE.id, { attributes: { 'kernel.name': 'linux', 'plugins.secrets.nomad.version': '1' } });
 });
 afterEach(() => region.stop());
 

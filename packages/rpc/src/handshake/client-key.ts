@@ -1,6 +1,7 @@
 import { Secret } from '@steppe/domain';
 import type { KeyObject } from 'node:crypto';
 import { createPrivateKey, createPublicKey, hkdfSync, sign, verify } from 'node:crypto';
+import { MAX_KEYS } from './challenge.js';
 
 /** Distinguishes a client key from a cluster key, which is plain base64. */
 const PREFIX = 'steppe-client-1.';
@@ -51,9 +52,17 @@ export const signAsServer = (clusterKey: Secret, transcript: Buffer): Buffer =>
 export const isSignedByServer = ({ serverPublicKey }: ClientKey, transcript: Buffer, signature: Buffer): boolean =>
   verify(null, Buffer.concat([SIGNED_PREFIX, transcript]), serverPublicKey, signature);
 
+/** Importing a key takes longer than the rest of a handshake. */
+const signingKeys = new Map<string, KeyObject>();
+
 function signingKey(clusterKey: Secret): KeyObject {
+  const known = signingKeys.get(clusterKey.reveal());
+  if (known !== undefined) return known;
   const key = Buffer.concat([PKCS8_PREFIX, derive(clusterKey, 'server signature')]);
-  return createPrivateKey({ key, format: 'der', type: 'pkcs8' });
+  const imported = createPrivateKey({ key, format: 'der', type: 'pkcs8' });
+  if (signingKeys.size >= MAX_KEYS) signingKeys.clear();
+  signingKeys.set(clusterKey.reveal(), imported);
+  return imported;
 }
 
 const derive = (clusterKey: Secret, purpose: string): Buffer =>
