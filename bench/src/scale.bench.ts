@@ -1,0 +1,89 @@
+import type { RegionCosts, RegionSize } from './fleet/fleet-runs.js';
+import {
+  JOB_SIZE,
+  measureCosts,
+  measureReplicatedFill,
+  measureWatchedFill,
+  QUERIES,
+  STREAMS,
+} from './fleet/fleet-runs.js';
+import { budgetCell, table } from './statistics.js';
+
+const SMALL: RegionSize = { nodes: 100, allocations: 1_000 };
+const MEDIUM: RegionSize = { nodes: 500, allocations: 10_000 };
+const LARGE: RegionSize = { nodes: 5_000, allocations: 100_000 };
+
+type Measured = RegionSize & RegionCosts;
+
+const whole = (value: number): string => Math.round(value).toLocaleString('en-US');
+const nameOf = ({ nodes, allocations }: RegionSize): string =>
+  `${whole(nodes)} nodes, ${whole(allocations)} allocations`;
+const fillRate = ({ allocations, fillMs }: Measured): number => allocations / (fillMs / 1_000);
+const measured = async (size: RegionSize): Promise<Measured> => ({ ...size, ...(await measureCosts(size)) });
+
+function costTable(small: Measured, medium: Measured, large: Measured): string {
+  const row = (name: string, text: (each: Measured) => string, budget = ''): readonly string[] => [
+    name,
+    ...[small, medium, large].map(text),
+    budget,
+  ];
+  const growth = ({ smallJobMs }: Measured): number => smallJobMs / small.smallJobMs;
+  return table(
+    ['one server', ...[small, medium, large].map(nameOf), 'budget'],
+    [
+      row(
+        'CPU for a job of one allocation',
+        (each) => `${each.smallJobMs.toFixed(1)} ms (${growth(each).toFixed(2)} ×)`,
+        budgetCell('≤ 1.5 ×', growth(large) <= 1.5),
+      ),
+      row(
+        'allocations placed per second of CPU',
+        (each) => whole(fillRate(each)),
+        budgetCell('≥ 1,000', fillRate(large) >= 1_000),
+      ),
+      row('allocations placed per second', (each) => whole(each.allocations / each.fillSeconds)),
+      row('CPU for connecting a node', (each) => `${(each.connectMs / each.nodes).toFixed(1)} ms`),
+      row('CPU per idle second', (each) => `${whole(each.idleMsPerSecond)} ms`),
+      row('RSS without nodes', (each) => `${whole(each.emptyMb)} MB`),
+      row('RSS with the nodes', (each) => `${whole(each.connectedMb)} MB`),
+      row(
+        'RSS with the allocations',
+        (each) => `${whole(each.filledMb)} MB`,
+        budgetCell('≤ 1,000 MB', large.filledMb <= 1_000),
+      ),
+      row('highest RSS', (each) => `${whole(each.peakMb)} MB`),
+    ],
+  );
+}
+
+export async function run(): Promise<string> {
+  const costs = costTable(await measured(SMALL), await measured(MEDIUM), await measured(LARGE));
+  const watched = await measureWatchedFill(LARGE);
+  const replicated = await measureReplicatedFill(LARGE);
+  return [
+    'Simulated nodes use the session, connections and RPC of a client agent, with a client key and without TLS. ACLs are on. ' +
+      `Each allocation is scheduled, in a service job of ${JOB_SIZE} without a deployment, and counts once its node's report that it ` +
+      'runs is stored. Its task uses no identity token. CPU is that of all threads of the server; for a job of one allocation, ' +
+      'without the idle rate. The simulator shares the cores. Nomad has no column, because it does not speak this RPC.',
+    costs,
+    table(
+      [nameOf(LARGE), 'result', 'budget'],
+      [
+        [
+          `slowest health answer while placing, with ${STREAMS} event streams and ${whole(QUERIES)} blocking queries`,
+          `${whole(watched.slowestHealthMs)} ms`,
+          budgetCell('< 250 ms', watched.slowestHealthMs < 250),
+        ],
+        ['nodes that expired meanwhile', whole(watched.expiredNodes), budgetCell('0', watched.expiredNodes === 0)],
+        ['streams and queries that failed', whole(watched.failedWatchers), ''],
+        ['events sent', `${whole(watched.streamedBytes / 1e9)} GB`, ''],
+        [
+          'three servers: allocations placed per second of CPU of the busiest, with its etcd',
+          whole(LARGE.allocations / (replicated.busiestMs / 1_000)),
+          '',
+        ],
+        ['three servers: nodes on each', replicated.nodesByServer.map(whole).join('; '), ''],
+      ],
+    ),
+  ].join('\n\n');
+}
