@@ -10,13 +10,32 @@ export interface CandidateNodes {
 export const isReady = ({ status, drain, schedulingEligibility }: Node): boolean =>
   status === 'ready' && drain === undefined && schedulingEligibility === 'eligible';
 
-/** Ready nodes in the job's pool and datacenters. */
+/** Number of combinations of pool and datacenters that are cached for one list of nodes. */
+const MAX_CACHED = 64;
+
+const cached = new WeakMap<Iterable<Node>, Map<string, CandidateNodes>>();
+
+/** Ready nodes in the job's pool and datacenters. Cached for as long as the state returns the same frozen array. */
 export function candidateNodes(state: SchedulingState, job: Job): CandidateNodes {
+  const all = state.nodes();
+  if (!Array.isArray(all) || !Object.isFrozen(all)) return findCandidates(all, job);
+  let lists = cached.get(all);
+  if (lists === undefined) cached.set(all, (lists = new Map()));
+  const key = JSON.stringify([job.nodePool, job.datacenters]);
+  let found = lists.get(key);
+  if (found === undefined) {
+    if (lists.size === MAX_CACHED) lists.clear();
+    lists.set(key, (found = findCandidates(all, job)));
+  }
+  return found;
+}
+
+function findCandidates(all: Iterable<Node>, job: Job): CandidateNodes {
   const datacenters = job.datacenters.map(wildcard);
   const nodes: Node[] = [];
   const nodesAvailable: Record<string, number> = {};
   let nodesInPool = 0;
-  for (const node of state.nodes()) {
+  for (const node of all) {
     if (!isReady(node) || !isInPool(node, job)) continue;
     nodesInPool += 1;
     if (!datacenters.some((matches) => matches(node.datacenter))) continue;
@@ -36,9 +55,10 @@ const isInPool = (node: Node, { nodePool }: Job): boolean =>
 
 /** Returns a matcher for a pattern in which `*` matches any string. */
 function wildcard(pattern: string): (text: string) => boolean {
+  if (pattern === '*') return () => true;
+  if (!pattern.includes('*')) return (text) => text === pattern;
   const [first = '', ...rest] = pattern.split('*');
-  const last = rest.pop();
-  if (last === undefined) return (text) => text === pattern;
+  const last = rest.pop() ?? '';
   return (text) => {
     if (text.length < first.length + last.length || !text.startsWith(first) || !text.endsWith(last)) return false;
     let at = first.length;

@@ -6,7 +6,8 @@ import type { NodeProblem } from './placement-metric.js';
 
 /**
  * Caches the feasibility and scores of nodes between the placements of a group. A search visits hundreds of nodes, most
- * of them unchanged since the last one, so the results are kept in flat arrays that fit the CPU cache.
+ * of them unchanged since the last one, so the results are kept in flat arrays that fit the CPU cache. Nodes
+ * are addressed by their position in the search order, so the arrays grow only as far as the searches get.
  */
 export class NodeCache {
   #group: TaskGroup | undefined;
@@ -14,19 +15,13 @@ export class NodeCache {
   #changes = 0;
   readonly #positions = new Map<string, number>();
   readonly #ratings: (Rating | undefined)[] = [];
-  readonly #sums: Float64Array;
+  readonly #sums: number[] = [];
   /** How many scores are in the sum; 0 for nodes that are infeasible or unknown. */
-  readonly #counted: Uint16Array;
+  readonly #counted: number[] = [];
   readonly #spreadValues: (SpreadValues | undefined)[] = [];
   readonly #problems: (NodeProblem | undefined)[] = [];
   /** Interns equal objects. */
   readonly #shared = new Map<string, SpreadValues | NodeProblem>();
-
-  /** @param size - number of nodes, which are addressed by position */
-  constructor(size: number) {
-    this.#sums = new Float64Array(size);
-    this.#counted = new Uint16Array(size);
-  }
 
   /**
    * Prepares a search: invalidates everything if it is for another group, otherwise only the nodes that the plan has
@@ -63,7 +58,7 @@ export class NodeCache {
   }
 
   has(at: number): boolean {
-    return this.#counted[at] !== 0 || this.#problems[at] !== undefined;
+    return (this.#counted[at] ?? 0) !== 0 || this.#problems[at] !== undefined;
   }
 
   problemAt(at: number): NodeProblem | undefined {

@@ -6,6 +6,7 @@ import { freeClaims } from '../feasibility/volumes.js';
 import { LimitSelector } from '../rank/limit-selector.js';
 import { affinitiesOf, meanScore } from '../rank/node-scores.js';
 import type { EvaluationRandom } from '../rank/seeded-order.js';
+import { LazyShuffle } from '../rank/seeded-order.js';
 import { SpreadScore } from '../rank/spread-score.js';
 import type { GuardedRule } from '../rules/guarded-rule.js';
 import { RuleVerdicts } from '../rules/rule-verdicts.js';
@@ -77,8 +78,8 @@ export class NodeStack {
   readonly #verdicts: RuleVerdicts | undefined;
   readonly #scorer: NodeScorer;
   readonly #preemptor: Preemptor;
-  readonly #nodes: readonly Node[];
-  readonly #known: NodeCache;
+  readonly #nodes: LazyShuffle<Node>;
+  readonly #known = new NodeCache();
   readonly #counts: CandidateNodes['counts'];
   /** Start of the next search, so that searches do not always begin with the same nodes. */
   #offset = 0;
@@ -94,8 +95,7 @@ export class NodeStack {
     this.#scorer = new NodeScorer(job, { context, random, verdicts: this.#verdicts });
     this.#preemptor = new Preemptor(job, { context, scorer: this.#scorer, random });
     this.#counts = candidates.counts;
-    this.#nodes = random.shuffled(candidates.nodes);
-    this.#known = new NodeCache(this.#nodes.length);
+    this.#nodes = new LazyShuffle(candidates.nodes, random.fork());
   }
 
   get findings(): ClassFindings {
@@ -223,7 +223,7 @@ export class NodeStack {
       this.#offset = (at + 1) % length;
       search.metric.evaluate();
       const problem = this.#problemAt(at, search);
-      const rating = problem && this.#withPreemption(this.#nodes[at] as Node, problem, search);
+      const rating = problem && this.#withPreemption(this.#nodes.at(at), problem, search);
       if (rating !== undefined) choice.offer(rating, this.#addScore(rating, search));
     }
     this.#known.forget(search.penaltyNodes);
@@ -249,7 +249,7 @@ export class NodeStack {
   /** Checks a node, unless the result is cached. */
   #problemAt(at: number, search: Search): NodeProblem | undefined {
     const known = this.#known;
-    const node = this.#nodes[at] as Node;
+    const node = this.#nodes.at(at);
     if (search.isVolatile || !known.has(at)) {
       const unmet = this.#unmet(node, search);
       if (unmet !== undefined) {

@@ -1,18 +1,16 @@
 import type { Allocation, AllocationStop, Job } from '@steppe/domain';
-import { isClientTerminal, isTerminalAllocation } from '@steppe/domain';
-import type { Usage } from '../resources/node-fit.js';
+import { isTerminalAllocation } from '@steppe/domain';
 import { usedBy } from '../resources/node-fit.js';
 import { ConditionCache } from '../feasibility/condition.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
 import type { DraftPlan } from '../worker/planner.js';
+import type { NodeLoad } from './node-load.js';
+import { nodeLoad } from './node-load.js';
 import { OwnAllocations } from './own-allocations.js';
 import { PlannedPreemptions } from './planned-preemptions.js';
 
 /** Allocations that a node would run with the plan applied. */
-export interface ProposedOnNode {
-  readonly allocations: readonly Allocation[];
-  /** Total resources of these allocations. */
-  readonly used: Usage;
+export interface ProposedOnNode extends NodeLoad {
   /** Number of live allocations of the plan's job, by group. */
   readonly own: ReadonlyMap<string, number>;
 }
@@ -83,13 +81,8 @@ export class PlacementContext {
   proposedOn(nodeId: string): ProposedOnNode {
     const known = this.#proposed.get(nodeId);
     if (known !== undefined) return known;
-    const placed = this.#placed.get(nodeId) ?? [];
-    const placedIds = new Set(placed.map(({ id }) => id));
-    const staying = this.state
-      .allocationsOfNode(nodeId)
-      .filter((each) => !isClientTerminal(each) && !this.#stoppedIds.has(each.id) && !placedIds.has(each.id));
-    const allocations = [...staying, ...placed];
-    const proposed = { allocations, used: usedBy(allocations), own: this.#ownByGroup(allocations) };
+    const { allocations, used } = this.#withPlan(nodeId, nodeLoad(this.state.allocationsOfNode(nodeId)));
+    const proposed = { allocations, used, own: this.#ownByGroup(allocations) };
     this.#proposed.set(nodeId, proposed);
     return proposed;
   }
@@ -112,6 +105,15 @@ export class PlacementContext {
       nodeAllocation: Object.fromEntries(this.#placed),
       ...(nodePreemptions && { nodePreemptions }),
     };
+  }
+
+  #withPlan(nodeId: string, before: NodeLoad): NodeLoad {
+    if (!this.#placed.has(nodeId) && !this.#stops.has(nodeId)) return before;
+    const placed = this.#placed.get(nodeId) ?? [];
+    const placedIds = new Set(placed.map(({ id }) => id));
+    const staying = before.allocations.filter(({ id }) => !this.#stoppedIds.has(id) && !placedIds.has(id));
+    const allocations = [...staying, ...placed];
+    return { allocations, used: usedBy(allocations) };
   }
 
   #preempt(ids: readonly string[], { id, nodeId }: Allocation): void {

@@ -12,7 +12,7 @@ import { MemoryRegion } from '../testing/memory-region.js';
 import { nodeOf } from '../testing/node-of.js';
 import { binpackFit, spreadFit } from './fit-score.js';
 import { LimitSelector } from './limit-selector.js';
-import { EvaluationRandom } from './seeded-order.js';
+import { EvaluationRandom, LazyShuffle } from './seeded-order.js';
 
 interface Given {
   readonly job?: Job;
@@ -199,7 +199,10 @@ describe('LimitSelector', () => {
 
 test('orders nodes by evaluation and state index only', () => {
   const items = Array.from({ length: 20 }, (_, i) => i);
-  const order = (id: string, index: number) => new EvaluationRandom(id, index).shuffled(items).join();
+  const order = (id: string, index: number) => {
+    const lazy = new LazyShuffle(items, new EvaluationRandom(id, index));
+    return items.map((_, at) => lazy.at(at)).join();
+  };
   const a = '11111111-1111-4111-8111-0123456789ab';
   expect(order(a, 7)).toBe(order(a, 7));
   expect(order(a, 7)).not.toBe(order(a, 8));

@@ -20,13 +20,42 @@ export class EvaluationRandom {
     return Math.floor((((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32) * bound);
   }
 
-  /** Fisher-Yates shuffle. */
-  shuffled<T>(items: readonly T[]): readonly T[] {
-    const result = [...items];
-    for (let i = result.length - 1; i > 0; i -= 1) {
-      const j = this.below(i + 1);
-      [result[i], result[j]] = [result[j] as T, result[i] as T];
+  /** A generator whose numbers do not depend on how this one is used later. */
+  fork(): EvaluationRandom {
+    return new EvaluationRandom('', this.below(2 ** 32));
+  }
+}
+
+/** A Fisher-Yates shuffle that goes only as far as it is read, so its cost does not depend on the number of items. */
+export class LazyShuffle<T> {
+  readonly #items: readonly T[];
+  readonly #random: EvaluationRandom;
+  readonly #drawn: T[] = [];
+  /** Items that were swapped into the part that is not drawn yet, by position. */
+  readonly #swapped = new Map<number, T>();
+
+  constructor(items: readonly T[], random: EvaluationRandom) {
+    this.#items = items;
+    this.#random = random;
+  }
+
+  get length(): number {
+    return this.#items.length;
+  }
+
+  /** @param position - less than {@link length} */
+  at(position: number): T {
+    const drawn = this.#drawn;
+    while (drawn.length <= position) {
+      const next = drawn.length;
+      const chosen = next + this.#random.below(this.length - next);
+      drawn.push(this.#undrawn(chosen));
+      this.#swapped.set(chosen, this.#undrawn(next));
     }
-    return result;
+    return drawn[position] as T;
+  }
+
+  #undrawn(position: number): T {
+    return this.#swapped.get(position) ?? (this.#items[position] as T);
   }
 }

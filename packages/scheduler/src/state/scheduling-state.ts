@@ -12,7 +12,9 @@ export interface SchedulingState {
   allocationsOfJob(namespace: string, id: string): readonly Allocation[];
   /** The job's deployments, newest first, also those of an earlier job with this name. Default: none. */
   deploymentsOfJob?(namespace: string, id: string): readonly Deployment[];
+  /** Schedulers cache what they derive from a frozen array, also across states. */
   allocationsOfNode(nodeId: string): readonly Allocation[];
+  /** Schedulers cache what they derive from a frozen array, also across states. */
   nodes(): Iterable<Node>;
   node(id: string): Node | undefined;
   /** Index of the newest change to nodes, allocations or volumes. */

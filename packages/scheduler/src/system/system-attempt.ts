@@ -6,6 +6,7 @@ import { cancellations, success } from '../deployments/ended-deployments.js';
 import type { GroupDeployments } from '../deployments/group-progress.js';
 import type { AttemptOptions } from '../evaluation/attempt.js';
 import { Attempt } from '../evaluation/attempt.js';
+import { candidateNodes } from '../placement/candidate-nodes.js';
 import { newAllocation } from '../placement/new-allocation.js';
 import { mergedMetric } from '../placement/placement-metric.js';
 import type { SystemGroupChanges, WantedOnNode } from '../reconcile/system-reconcile.js';
@@ -71,7 +72,7 @@ export class SystemAttempt {
       allocations: books.allocations,
       deployments,
       nowMs,
-      nodes: state.nodes(),
+      nodes: job === undefined ? [] : candidateNodes(state, job).nodes,
       node: (id) => state.node(id),
       jobOf: (allocation) => books.jobOf(allocation),
       canStay: (allocation, group) => books.canStay(allocation, group),

@@ -15,6 +15,16 @@ interface Scored {
   readonly score: number;
 }
 
+/** Shuffles like `LazyShuffle`, but all at once. */
+function shuffled<T>(items: readonly T[], random: EvaluationRandom): readonly T[] {
+  const result = [...items];
+  for (let i = 0; i < result.length; i += 1) {
+    const j = i + random.below(result.length - i);
+    [result[i], result[j]] = [result[j] as T, result[i] as T];
+  }
+  return result;
+}
+
 /** Selects nodes like `NodeStack`, but remembers nothing about their scores: it checks and scores them each time. */
 export class PlainSelection {
   readonly #job: Job;
@@ -27,7 +37,7 @@ export class PlainSelection {
   constructor(job: Job, candidates: CandidateNodes, context: PlacementContext, random: EvaluationRandom) {
     this.#job = job;
     this.#counts = candidates.counts;
-    this.#nodes = random.shuffled(candidates.nodes);
+    this.#nodes = shuffled(candidates.nodes, random.fork());
     this.#context = context;
     this.#feasibility = new Feasibility(job, context);
   }
