@@ -2,7 +2,8 @@ import type { Metrics } from './metrics.js';
 
 /**
  * Contribution point: metrics that are only measured when they are read, because there are many of them, or because
- * measuring is expensive. Series that a source no longer sets disappear.
+ * measuring is expensive. All readers in a collection interval share one measurement. Series that a source no longer
+ * sets disappear.
  */
 export interface MetricSource {
   /** For log messages. */

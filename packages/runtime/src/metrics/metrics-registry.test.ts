@@ -76,6 +76,37 @@ describe('MetricsRegistry', () => {
     expect(ids()).toEqual(['kept', 'new']);
   });
 
+  test('removes series with a transient label after a minute without a value', () => {
+    const time = { ms: 0 };
+    const registry = registryAt(time, { transientLabels: ['job'] });
+    const record = (labels: Record<string, string>): void => {
+      registry.setGauge('g', 1, labels);
+      registry.incrCounter('c', 1, labels);
+      registry.addSample('s', 1, labels);
+    };
+    const kept = () => {
+      const { gauges, counters, samples } = registry.cumulative();
+      return [gauges, counters, samples].map((kind) => kind.flatMap(({ labels }) => Object.values(labels)).join());
+    };
+    for (const labels of [{ route: 'stable' }, { job: 'gone' }, { job: 'busy' }]) record(labels);
+    time.ms = 69_999;
+    record({ job: 'busy' });
+    expect(kept()).toEqual(Array(3).fill('stable,gone,busy'));
+    time.ms = 70_000;
+    expect(kept()).toEqual(Array(3).fill('stable,busy'));
+  });
+
+  test('series with a transient label leave room for the others', () => {
+    const registry = registryAt({ ms: 0 }, { transientLabels: ['job'], maxSeries: 4 });
+    for (const job of ['a', 'b', 'c', 'd', 'a']) registry.addSample('s', 1, { job });
+    registry.addSample('s', 1, { route: 'r' });
+    expect(registry.cumulative().samples.map(({ labels, count }) => [labels, count])).toEqual([
+      [{ job: 'a' }, 2],
+      [{ job: 'b' }, 1],
+      [{ route: 'r' }, 1],
+    ]);
+  });
+
   test('gauges keep their last value and contain the gauge prefix', () => {
     const registry = registryAt({ ms: 0 }, { gaugePrefix: 'host1' });
     registry.setGauge('runtime.alloc_bytes', 1);

@@ -3,12 +3,14 @@ import { Aggregate, quantiles } from './aggregate.js';
 import type {
   AggregateReading,
   CumulativeMetrics,
+  CumulativeReading,
   GaugeReading,
   MetricLabels,
   Metrics,
   MetricsReader,
   MetricsReading,
 } from './metrics.js';
+import { TransientSeries } from './transient-series.js';
 
 export interface MetricsRegistryOptions {
   /** Prefix of every metric name. Default: none. */
@@ -23,9 +25,14 @@ export interface MetricsRegistryOptions {
   readonly retainedIntervals?: number;
   /**
    * Maximum number of series of each kind, so that hostile labels cannot exhaust the memory. At the limit, a new series
-   * evicts those without a value in the retained intervals, or is dropped. Gauges are never evicted. Default: 10,000.
+   * evicts those without a value in the retained intervals, or is dropped. Gauges are not evicted. Default: 10,000.
    */
   readonly maxSeries?: number;
+  /**
+   * Labels that name things that come and go, such as jobs. A series with one of them is removed after a minute without
+   * a value, and such series take at most half of `maxSeries`. Default: none.
+   */
+  readonly transientLabels?: readonly string[];
   /** Whether to keep a metric, given its name with `prefix` but without `gaugePrefix`. Default: all. */
   readonly keeps?: (name: string) => boolean;
 }
@@ -51,6 +58,7 @@ interface Interval {
 }
 
 const NO_LABELS: MetricLabels = Object.freeze({});
+const TRANSIENT_MS = 60_000;
 
 function seriesKey(name: string, labels: MetricLabels): string {
   if (labels === NO_LABELS) return name;
@@ -68,6 +76,7 @@ function seriesKey(name: string, labels: MetricLabels): string {
 export class MetricsRegistry implements Metrics, MetricsReader {
   readonly #options: Required<MetricsRegistryOptions>;
   readonly #clock: Clock;
+  readonly #transient: TransientSeries;
   #intervals: Interval[] = [];
   readonly #gauges = new Map<string, Series & { value: number }>();
   readonly #counters = new Map<string, Total>();
@@ -85,10 +94,17 @@ export class MetricsRegistry implements Metrics, MetricsReader {
       intervalMs: 10_000,
       retainedIntervals: 6,
       maxSeries: 10_000,
+      transientLabels: [],
       keeps: () => true,
       ...options,
     };
     this.#clock = clock;
+    const { transientLabels, intervalMs, maxSeries } = this.#options;
+    this.#transient = new TransientSeries({
+      labels: transientLabels,
+      idleIntervals: Math.ceil(TRANSIENT_MS / intervalMs),
+      maxSeries: Math.ceil(maxSeries / 2),
+    });
   }
 
   incrCounter(name: string, value = 1, labels: MetricLabels = NO_LABELS): void {
@@ -105,9 +121,9 @@ export class MetricsRegistry implements Metrics, MetricsReader {
     if (this.#keptName(name) === undefined) return;
     const full = this.#fullName(this.#options.gaugePrefix === '' ? name : `${this.#options.gaugePrefix}.${name}`);
     const key = seriesKey(full, labels);
+    const { index } = this.#current();
     if (this.#gauges.size >= this.#options.maxSeries && !this.#gauges.has(key)) return;
-    this.#gauges.set(key, { name: full, labels, value });
-    this.#current();
+    if (this.#transient.admit(this.#gauges, key, labels, index)) this.#gauges.set(key, { name: full, labels, value });
   }
 
   latest(): MetricsReading {
@@ -127,10 +143,21 @@ export class MetricsRegistry implements Metrics, MetricsReader {
     return {
       gauges: this.#gaugeReadings(),
       counters: [...this.#counters.values()].map((series) => this.#labeled(series)),
-      samples: [...this.#samples].map(([key, series]) => ({
-        ...this.#labeled(series),
-        quantiles: quantiles(recent.flatMap(({ samples }) => samples.get(key)?.aggregate ?? [])),
-      })),
+      samples: [...this.#samples].map(([key, series]) => this.#withQuantiles(key, series, recent)),
+    };
+  }
+
+  /** Quantiles need sorting, so they are calculated on first use: a reader of many series can yield in between. */
+  #withQuantiles(key: string, { name, labels, count, sum }: Total, recent: readonly Interval[]): CumulativeReading {
+    let known: CumulativeReading['quantiles'];
+    return {
+      name,
+      labels: this.#allLabels(labels),
+      count,
+      sum,
+      get quantiles() {
+        return (known ??= quantiles(recent.flatMap(({ samples }) => samples.get(key)?.aggregate ?? [])));
+      },
     };
   }
 
@@ -139,7 +166,11 @@ export class MetricsRegistry implements Metrics, MetricsReader {
   }
 
   #labeled<T extends Series>(series: T): T {
-    return { ...series, labels: { ...this.#options.labels, ...series.labels } };
+    return { ...series, labels: this.#allLabels(series.labels) };
+  }
+
+  #allLabels(own: MetricLabels): MetricLabels {
+    return Object.assign({}, this.#options.labels, own);
   }
 
   #aggregate(
@@ -150,10 +181,11 @@ export class MetricsRegistry implements Metrics, MetricsReader {
     labels: MetricLabels,
   ): void {
     const key = seriesKey(name, labels);
-    const interval = this.#current()[kind];
+    const current = this.#current();
+    const interval = current[kind];
     let series = interval.get(key);
     if (series === undefined) {
-      if (!this.#hasRoom(kind, totals, key)) return;
+      if (!this.#hasRoom(kind, totals, key) || !this.#transient.admit(totals, key, labels, current.index)) return;
       const total = totals.get(key) ?? { name, labels, count: 0, sum: 0 };
       totals.set(key, total);
       series = { name, labels, total, aggregate: new Aggregate({ hasQuantiles: kind === 'samples' }) };
@@ -167,7 +199,8 @@ export class MetricsRegistry implements Metrics, MetricsReader {
   #read({ name, labels, aggregate }: Recent): AggregateReading {
     const { count, sum, min, max, stddev } = aggregate;
     return {
-      ...this.#labeled({ name, labels }),
+      name,
+      labels: this.#allLabels(labels),
       count,
       sum,
       min,
@@ -184,6 +217,7 @@ export class MetricsRegistry implements Metrics, MetricsReader {
     if (newest !== undefined && newest.index >= index) return newest;
     const interval: Interval = { index, counters: new Map(), samples: new Map() };
     this.#intervals = [...this.#intervals, interval].slice(-Math.max(2, this.#options.retainedIntervals));
+    this.#transient.expire(index);
     return interval;
   }
 
