@@ -1,7 +1,7 @@
-import type { Evaluation, Job } from '@steppe/domain';
+import type { Job } from '@steppe/domain';
 import type { StateReader } from '@steppe/state';
 import { childCounts } from '../launches/job-children.js';
-import { allocationsOfJob, evaluationsOfJob } from '../scheduling/job-rows.js';
+import { tallyOf } from './job-tally-cache.js';
 
 /** Number of allocations of a group by status. The names are the API's. */
 export interface GroupSummary {
@@ -27,14 +27,15 @@ const COUNTED: Readonly<Record<string, keyof GroupSummary>> = {
 /** Counts a job's allocations by group and status, with the queued ones from its newest evaluation. */
 export function groupSummaries(reader: StateReader, job: Job): Readonly<Record<string, Readonly<GroupSummary>>> {
   const groups = new Map(job.taskGroups.map(({ name }) => [name, zeroCounts()]));
-  for (const { taskGroup, clientStatus } of allocationsOfJob(reader, job)) {
+  const { allocations, newest } = tallyOf(reader, job);
+  for (const { taskGroup, clientStatus, count } of allocations) {
     const field = COUNTED[clientStatus];
     if (field === undefined) continue;
     const group = groups.get(taskGroup) ?? zeroCounts();
     groups.set(taskGroup, group);
-    group[field] += 1;
+    group[field] = count;
   }
-  const queued = job.stop ? {} : (newestCount(reader, job)?.queuedAllocations ?? {});
+  const queued = job.stop ? {} : (newest?.queuedAllocations ?? {});
   for (const [name, count] of Object.entries(queued)) {
     const group = groups.get(name);
     if (group !== undefined) group.Queued = count;
@@ -51,21 +52,6 @@ const zeroCounts = (): GroupSummary => ({
   Lost: 0,
   Unknown: 0,
 });
-
-/**
- * The evaluation with the latest count of queued allocations. Ignores evaluations of an earlier job with the same name,
- * and canceled ones: they keep the count from when they were blocked, and are written together with the evaluation that
- * placed their allocations.
- */
-function newestCount(reader: StateReader, job: Job): Evaluation | undefined {
-  let newest: Evaluation | undefined;
-  for (const evaluation of evaluationsOfJob(reader, job)) {
-    const { createIndex, queuedAllocations, status } = evaluation;
-    if (createIndex < job.createIndex || status === 'canceled' || Object.keys(queuedAllocations).length === 0) continue;
-    if (newest === undefined || evaluation.modifyIndex > newest.modifyIndex) newest = evaluation;
-  }
-  return newest;
-}
 
 /** Encodes the summary for the API. @param index - the latest index of the data it is based on */
 export function jobSummary(reader: StateReader, job: Job, index: number) {

@@ -1,11 +1,11 @@
-import type { AllocMetric, Job, Task } from '@steppe/domain';
+import type { AllocMetric, Evaluation, Job, Task } from '@steppe/domain';
 import type { Clock, MetricLabels, Metrics, MetricSource } from '@steppe/runtime';
 import { TimeSlicer } from '@steppe/runtime';
 import type { Leadership, StateReader, StateStore } from '@steppe/state';
-import { JOBS } from '@steppe/state';
+import { EVALUATIONS, JOBS } from '@steppe/state';
 import { REGION_METRICS } from '../metrics.js';
 import type { NodeRegistry } from '../nodes/node-registry.js';
-import { evaluationsOfJob, jobOfRow } from '../scheduling/job-rows.js';
+import { jobOfRow, readJob } from '../scheduling/job-rows.js';
 import { childLabels } from '../launches/child-labels.js';
 import { groupSummaries } from './job-summary.js';
 
@@ -42,30 +42,54 @@ export class RegionMetrics implements MetricSource {
     metrics.setGauge(REGION_METRICS.peers, leadership.peers().length);
     if (!leadership.isLeader) return;
     const reader = state.snapshot();
-    const turns = new TimeSlicer(clock);
-    const blocked = new BlockedResources();
+    const slices = new TimeSlicer(clock);
+    await this.#reportJobs(metrics, reader, slices);
+    await this.#reportBlocked(metrics, reader, slices);
+  }
+
+  async #reportJobs(metrics: Target, reader: StateReader, slices: TimeSlicer): Promise<void> {
     const byStatus = { pending: 0, running: 0, dead: 0 };
-    for (const row of reader.rows(JOBS)) {
-      if (turns.isOver) await turns.next();
+    for (const row of reader.range(JOBS)) {
+      if (slices.isOver) await slices.next();
       byStatus[row.status as keyof typeof byStatus] += 1;
       const job = jobOfRow(reader, row);
-      if (job.dispatched && this.#options.omitDispatched) continue;
-      reportSummary(metrics, reader, job);
-      blocked.report(metrics, reader, job);
+      if (this.#hasSeries(job)) reportSummary(metrics, reader, job);
     }
-    blocked.reportClasses(metrics);
     for (const [status, count] of Object.entries(byStatus)) {
       metrics.setGauge(`${REGION_METRICS.jobStatus}.${status}`, count);
     }
   }
+
+  async #reportBlocked(metrics: Target, reader: StateReader, slices: TimeSlicer): Promise<void> {
+    const blocked = new BlockedResources();
+    for (const evaluation of reader.find(EVALUATIONS, 'open', 'true')) {
+      if (slices.isOver) await slices.next();
+      const { status, namespace, jobId } = evaluation;
+      const job = status === 'blocked' ? readJob(reader, { namespace, id: jobId }) : undefined;
+      if (job === undefined) continue;
+      const { cpu, memory } = blocked.add(evaluation, job);
+      if (!this.#hasSeries(job)) continue;
+      const labels = { job: jobId, namespace };
+      metrics.setGauge(REGION_METRICS.blockedJobCpu, cpu, labels);
+      metrics.setGauge(REGION_METRICS.blockedJobMemory, memory, labels);
+    }
+    blocked.reportClasses(metrics);
+  }
+
+  /** Differs from Nomad: dead children have none, because they pile up until they are garbage collected. */
+  #hasSeries({ parentId, status, dispatched }: Job): boolean {
+    return !(parentId !== '' && status === 'dead') && !(dispatched && this.#options.omitDispatched);
+  }
 }
+
+const SUMMARY_GAUGES = (['Queued', 'Complete', 'Failed', 'Running', 'Starting', 'Lost', 'Unknown'] as const).map(
+  (field) => ({ field, name: `${REGION_METRICS.jobSummary}.${field.toLowerCase()}` }),
+);
 
 function reportSummary(metrics: Target, reader: StateReader, job: Job): void {
   for (const [taskGroup, summary] of Object.entries(groupSummaries(reader, job))) {
     const labels = { job: job.id, namespace: job.namespace, task_group: taskGroup, ...childLabels(job) };
-    for (const [status, count] of Object.entries(summary)) {
-      metrics.setGauge(`${REGION_METRICS.jobSummary}.${status.toLowerCase()}`, count, labels);
-    }
+    for (const { field, name } of SUMMARY_GAUGES) metrics.setGauge(name, summary[field], labels);
   }
 }
 
@@ -79,21 +103,16 @@ interface Resources {
 class BlockedResources {
   readonly #byClass = new Map<string, Resources & { readonly labels: MetricLabels }>();
 
-  /** Reports the resources that a job is blocked on, and adds them to the exhausted node classes. */
-  report(metrics: Target, reader: StateReader, job: Job): void {
-    for (const { status, queuedAllocations, failedTgAllocs } of evaluationsOfJob(reader, job)) {
-      if (status !== 'blocked') continue;
-      const blocked: Resources = { cpu: 0, memory: 0 };
-      for (const [name, metric] of Object.entries(failedTgAllocs)) {
-        const ofGroup = blockedResourcesOf(job, name, { count: queuedAllocations[name] ?? 0, metric });
-        blocked.cpu += ofGroup.cpu;
-        blocked.memory += ofGroup.memory;
-        this.#add(ofGroup, job, metric);
-      }
-      const labels = { job: job.id, namespace: job.namespace };
-      metrics.setGauge(REGION_METRICS.blockedJobCpu, blocked.cpu, labels);
-      metrics.setGauge(REGION_METRICS.blockedJobMemory, blocked.memory, labels);
+  /** Adds the resources that an evaluation waits for to the exhausted node classes, and returns them. */
+  add({ queuedAllocations, failedTgAllocs }: Evaluation, job: Job): Resources {
+    const blocked: Resources = { cpu: 0, memory: 0 };
+    for (const [name, metric] of Object.entries(failedTgAllocs)) {
+      const ofGroup = blockedResourcesOf(job, name, { count: queuedAllocations[name] ?? 0, metric });
+      blocked.cpu += ofGroup.cpu;
+      blocked.memory += ofGroup.memory;
+      this.#addToClasses(ofGroup, job, metric);
     }
+    return blocked;
   }
 
   reportClasses(metrics: Target): void {
@@ -103,7 +122,7 @@ class BlockedResources {
     }
   }
 
-  #add({ cpu, memory }: Resources, { nodePool }: Job, { nodesAvailable, classExhausted }: AllocMetric): void {
+  #addToClasses({ cpu, memory }: Resources, { nodePool }: Job, { nodesAvailable, classExhausted }: AllocMetric): void {
     const classes = Object.keys(classExhausted);
     for (const datacenter of Object.keys(nodesAvailable)) {
       // Nodes without a class are not counted by class.
