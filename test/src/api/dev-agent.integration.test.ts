@@ -578,7 +578,10 @@ describe('metrics', () => {
     expect(text).toMatch(
       /^# HELP nomad_runtime_sys_bytes .+\n# TYPE nomad_runtime_sys_bytes gauge\nnomad_runtime_sys_bytes\{host="[^"]+"\} \d+$/m,
     );
-    expect(text).toMatch(/^nomad_http_request_seconds_count\{host="[^"]+",route="\/v1\/metrics"\} \d+$/m);
+    await eventually(60_000, async () => {
+      const { text: later } = await agent.request('/v1/metrics?format=prometheus');
+      expect(later).toMatch(/^nomad_http_request_seconds_count\{host="[^"]+",route="\/v1\/metrics"\} \d+$/m);
+    });
   });
 });
 

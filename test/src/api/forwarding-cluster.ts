@@ -2,9 +2,9 @@ import { expect } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import type { Layer } from '@steppe/config';
 import type { RpcSecurity } from '@steppe/rpc';
-import type { Logger as LoggerType } from '@steppe/runtime';
+import type { Logger as LoggerType, MetricsReader } from '@steppe/runtime';
 import { silentLogger } from '@steppe/runtime';
-import { Logger } from '@steppe/runtime/di';
+import { DefaultMetrics, Logger } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -32,6 +32,8 @@ export interface Cluster {
   readonly nodeIds: readonly [string, string];
   /** Logger of each agent. */
   readonly loggers: Map<TestAgent, LoggerType>;
+  /** Current metrics of each agent; those of the API may be an interval old. */
+  readonly metrics: Map<TestAgent, MetricsReader | undefined>;
   stop(): Promise<void>;
 }
 
@@ -42,6 +44,7 @@ export async function startCluster({
   ...options
 }: ClusterOptions = {}): Promise<Cluster> {
   const loggers = new Map<TestAgent, LoggerType>();
+  const metrics: Cluster['metrics'] = new Map();
   const start = async (
     create: (options: TestAgentOptions) => Promise<TestAgent>,
     name: string,
@@ -50,8 +53,10 @@ export async function startCluster({
     settings: NonNullable<TestAgentOptions['settings']>,
   ): Promise<TestAgent> => {
     let logger = silentLogger;
+    let reader: MetricsReader | undefined;
     const spy = new ContainerModule(({ onActivation }) => {
       onActivation(Logger, (_, instance) => (logger = instance));
+      onActivation(DefaultMetrics, (_, instance) => (reader = instance));
     });
     const agent = await create({
       ...options,
@@ -60,13 +65,13 @@ export async function startCluster({
         region,
         enableDebug: true,
         ...(security === 'certificates' ? { tls: tlsOf(certificate) } : {}),
-        telemetry: { prometheusMetrics: true },
         ...options.settings,
         ...settings,
       },
       modules: [spy],
     });
     loggers.set(agent, logger);
+    metrics.set(agent, reader);
     return agent;
   };
   const server = { server: { gossipProfile: 'local', enabled: true, bootstrapExpect: 1 } };
@@ -114,6 +119,7 @@ export async function startCluster({
     rpcAddress,
     nodeIds,
     loggers,
+    metrics,
     stop: async () => {
       await Promise.all(workers.map((worker) => worker.stop()));
       await Promise.all([north.stop(), south.stop()]);

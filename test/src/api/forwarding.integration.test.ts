@@ -79,13 +79,12 @@ async function download({ url }: TestAgent, path: string) {
   return { status: reply.status, headers: reply.headers, body: Buffer.from(await reply.arrayBuffer()) };
 }
 
-/** Number of requests from other agents that this agent is answering; the JSON metrics cover a completed interval. */
-async function requestsServed(agent: TestAgent): Promise<number> {
-  const { text } = await agent.request('/v1/metrics?format=prometheus');
-  return [...text.matchAll(/^\w*rpc_requests_in_flight\S* (\d+)$/gm)].reduce(
-    (sum, [, value]) => sum + Number(value),
-    0,
-  );
+/** Number of requests from other agents that this agent is answering. */
+async function requestsServed({ metrics }: Cluster, agent: TestAgent): Promise<number> {
+  // A round trip, in which short requests can end.
+  await agent.request('/v1/agent/health');
+  const gauges = metrics.get(agent)?.latest().gauges ?? [];
+  return gauges.reduce((sum, { name, value }) => (name.endsWith('rpc.requests_in_flight') ? sum + value : sum), 0);
 }
 
 describe.each(['none', 'certificates'] as const)('requests that name another agent, security: %s', (security) => {
@@ -335,17 +334,18 @@ describe.each(['none', 'certificates'] as const)('requests that name another age
       [south, `region=global&node_id=${nodeIds[1]}`, workers[1]],
       [workers[0], 'region=elsewhere&server_id=birch.elsewhere', south],
     ] as const) {
+      const served = (): Promise<number> => requestsServed(cluster, from);
       // Client nodes always have a request for their allocations open at a server, and occasionally a second one.
-      const before = Math.min(await requestsServed(from), await requestsServed(from), await requestsServed(from));
+      const before = Math.min(await served(), await served(), await served());
       const stream = await openStream(asked, `/v1/agent/monitor?log_level=warn&plain=true&${search}`);
       expect([stream.response.status, stream.response.headers.get('content-type')]).toEqual([200, 'text/plain']);
       const line = `for ${search}`;
       // The headers mean that the other agent has started its stream, so it includes everything logged from now on.
       loggers.get(from)?.named('test').warn(line);
       expect(await stream.readUntil(line)).toMatch(/\[WARN\] {2}test: for /);
-      expect(await requestsServed(from)).toBeGreaterThan(before);
+      expect(await served()).toBeGreaterThan(before);
       stream.leave();
-      await eventually(5_000, async () => expect(await requestsServed(from)).toBeLessThanOrEqual(before));
+      await eventually(5_000, async () => expect(await served()).toBeLessThanOrEqual(before));
     }
   });
 

@@ -3,7 +3,7 @@ import { eventually } from '@steppe/testing';
 import { realTasksModule, runJob, shellTask } from './running-job.js';
 import { jobOf } from './scheduling-agent.js';
 import type { TestAgent } from './test-agent.js';
-import { startDevAgent } from './test-agent.js';
+import { startDevAgent, startServerAgent } from './test-agent.js';
 
 const HOST = 'host';
 const NODE = [HOST, 'datacenter', 'node_class', 'node_id', 'node_pool', 'node_scheduling_eligibility', 'node_status'];
@@ -132,8 +132,21 @@ describe('metrics for Prometheus', () => {
 test('there is no series for each allocation unless that is configured', async () => {
   const agent = await startDevAgent({ modules: [realTasksModule] });
   await runJob(agent, 'web', [shellTask('main', 'sleep 1000')]);
-  const { text } = await agent.request('/v1/metrics?format=prometheus');
-  expect(text).toContain('nomad_nomad_job_summary_running{');
+  const text = await eventually(60_000, async () => {
+    const reply = await agent.request('/v1/metrics?format=prometheus');
+    expect(reply.text).toMatch(/^nomad_nomad_job_summary_running\{.* 1$/m);
+    return reply.text;
+  });
   expect(text).not.toContain('alloc_id=');
+  await agent.stop();
+});
+
+test('all readers in a collection interval get the same metrics, in every form', async () => {
+  const agent = await startServerAgent({ settings: { telemetry: { collectionIntervalMs: 3_600_000 } } });
+  const { text, json } = await agent.request('/v1/metrics');
+  expect(text).toContain('nomad.runtime.alloc_bytes');
+  const compressed = await agent.request('/v1/metrics', { headers: { 'Accept-Encoding': 'gzip' } });
+  expect([compressed.headers.get('content-encoding'), compressed.text]).toEqual(['gzip', text]);
+  expect((await agent.request('/v1/metrics?pretty')).text).toBe(`${JSON.stringify(json(), undefined, 4)}\n`);
   await agent.stop();
 });

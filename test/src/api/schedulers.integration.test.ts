@@ -210,7 +210,7 @@ test('without workers, evaluations stay ready until workers are added', async ()
     Promise.all(
       evaluations.map(async (id) => (await agent.get<{ readonly Status: string }>(`/v1/evaluation/${id}`)).Status),
     );
-  await eventually(10_000, async () => {
+  await eventually(30_000, async () => {
     expect((await agent.request('/v1/metrics?format=prometheus')).text).toMatch(/^\w*broker_total_ready\S* 2$/m);
   });
   expect(await statuses()).toEqual(['pending', 'pending']);

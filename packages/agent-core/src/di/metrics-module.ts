@@ -12,7 +12,8 @@ import {
 import { ContainerModule } from 'inversify';
 import { AgentConfig } from '@steppe/config/di';
 import { MetricsRegistry } from '@steppe/runtime';
-import { CurrentMetrics } from '../metrics/current-metrics.js';
+import { MetricsCache } from '../metrics/metrics-cache.js';
+import { MetricsCollector } from '../metrics/metrics-collector.js';
 import { registryOptions } from '../metrics/registry-options.js';
 import { RuntimeGauges } from '../metrics/runtime-gauges.js';
 import { MetricsRoutes } from '../routes/metrics-routes.js';
@@ -26,18 +27,23 @@ export const metricsModule = new ContainerModule(({ bind, rebind }) => {
     ({ clock, config, host }) => new MetricsRegistry(registryOptions(config, host), { clock }),
   );
   provide(
-    bind(CurrentMetrics),
-    { sources: many(MetricSource), clock: Clock, config: AgentConfig, host: AgentHost, logger: namedLogger('agent') },
-    ({ sources, clock, config, host, logger }) => {
-      // The sources only report what exists in the region and on this node, so their cardinality is already bounded.
-      const options = { ...registryOptions(config, host), maxSeries: Number.POSITIVE_INFINITY };
-      return new CurrentMetrics({
-        sources,
-        createRegistry: () => new MetricsRegistry(options, { clock }),
-        logger,
-      });
+    bind(MetricsCollector),
+    {
+      config: AgentConfig,
+      host: AgentHost,
+      reader: MetricsReader,
+      sources: many(MetricSource),
+      clock: Clock,
+      logger: namedLogger('agent'),
     },
+    ({ config, host, ...deps }) => new MetricsCollector(registryOptions(config, host), deps),
   );
+  provide(
+    bind(MetricsCache),
+    { config: AgentConfig, collector: MetricsCollector, clock: Clock },
+    ({ config, ...deps }) => new MetricsCache({ intervalMs: config.telemetry.collectionIntervalMs }, deps),
+  );
+  bind(Startable).toService(MetricsCache);
   provide(
     bind(RuntimeGauges),
     { config: AgentConfig, clock: Clock, metrics: Metrics },
@@ -46,12 +52,8 @@ export const metricsModule = new ContainerModule(({ bind, rebind }) => {
   bind(Startable).toService(RuntimeGauges);
   provide(
     bind(MetricsRoutes),
-    { config: AgentConfig, reader: MetricsReader, runtime: RuntimeGauges, current: CurrentMetrics },
-    ({ config, reader, runtime, current }) =>
-      new MetricsRoutes(
-        { prometheus: config.telemetry.prometheusMetrics },
-        { reader, collect: runtime.collect, current },
-      ),
+    { config: AgentConfig, cache: MetricsCache },
+    ({ config, ...deps }) => new MetricsRoutes({ prometheus: config.telemetry.prometheusMetrics }, deps),
   );
   bind(HttpRouteContribution).toService(MetricsRoutes);
 });

@@ -5,7 +5,7 @@ import { AGENT_METRICS } from './agent-metrics.js';
 /** How often the delay of the event loop is sampled. */
 const RESOLUTION_MS = 20;
 
-/** Measures memory, garbage collections, event loop delay and uptime of the process, at each interval and whenever metrics are read. */
+/** Measures memory, garbage collections, event loop delay and uptime of the process, at the start and at each interval. */
 export class RuntimeGauges implements Startable {
   readonly name = 'runtime-gauges';
   readonly phase: Phase = 'storage';
@@ -32,7 +32,8 @@ export class RuntimeGauges implements Startable {
     this.#startedAt = this.#clock.monotonic();
     this.#delay.enable();
     this.#collections.observe({ entryTypes: ['gc'] });
-    this.#ticker = this.#clock.setTicker(this.#intervalMs, () => this.collect());
+    this.#ticker = this.#clock.setTicker(this.#intervalMs, () => this.#collect());
+    this.#collect();
   }
 
   async stop(): Promise<void> {
@@ -41,7 +42,7 @@ export class RuntimeGauges implements Startable {
     this.#collections.disconnect();
   }
 
-  readonly collect = (): void => {
+  #collect(): void {
     this.#collectMemory();
     this.#metrics.setGauge(AGENT_METRICS.activeResources, process.getActiveResourcesInfo().length);
     this.#metrics.setGauge(AGENT_METRICS.gcRuns, this.#gcRuns);
@@ -51,7 +52,7 @@ export class RuntimeGauges implements Startable {
     const delayMs = this.#delay.percentile(99) / 1e6 - RESOLUTION_MS;
     if (Number.isFinite(delayMs)) this.#metrics.setGauge(AGENT_METRICS.loopDelay, Math.max(0, delayMs) / 1e3);
     this.#delay.reset();
-  };
+  }
 
   #collected(pauseNs: number): void {
     this.#gcRuns += 1;

@@ -130,7 +130,7 @@ export const AGENT_SECTIONS: readonly Section[] = [
       publish_allocation_metrics: 'Publishes the resource usage of each task.',
       include_alloc_metadata_in_metrics: "Adds a task's `meta` as labels to its metrics.",
       allowed_metadata_keys_in_metrics: ['Keys of `meta` that become labels.', 'all'],
-      collection_interval: 'Interval at which gauges are sampled.',
+      collection_interval: 'Interval at which gauges are sampled, and for which readers share one collection.',
       in_memory_collection_interval: 'Interval over which the JSON format aggregates counters and samples.',
       disable_hostname: 'Omits the `host` label.',
       use_node_name: 'Uses `name` instead of the host name in the `host` label.',
