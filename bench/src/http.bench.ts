@@ -1,14 +1,12 @@
 // Measures what requests to the HTTP API cost: small replies and lists of 100 rows compared with a bare `node:http` server that sends
 // the same bytes, and small replies and lists of 10,000 rows compared with Nomad.
-import autocannon from 'autocannon';
-import type { Request } from 'autocannon';
-import { cpuUs } from './cpu-time.js';
 import type { ListServer } from './list-servers.js';
 import { hasNomad, register, restore, snapshotWith, startServer } from './list-servers.js';
+import type { Load, Target } from './request-load.js';
+import { compare, measure } from './request-load.js';
 import { startBareServer } from './start-bare-server.js';
-import { budgetCell, median, table } from './statistics.js';
+import { budgetCell, table } from './statistics.js';
 
-const ROUNDS = 3;
 const SECONDS = 1.2;
 const CONNECTIONS = 32;
 const NOMAD_BUDGET = 1;
@@ -38,48 +36,7 @@ const LISTS: readonly (readonly [name: string, path: (n: number) => string])[] =
   ],
 ];
 
-interface Target {
-  readonly url: string;
-  readonly pid: number;
-  readonly headers?: Readonly<Record<string, string>>;
-}
-
-interface Sample {
-  /** CPU time of the server per request, microseconds. */
-  readonly us: number;
-  readonly rate: number;
-  readonly p99: number;
-}
-
-async function measure({ url, pid, headers = {} }: Target, pathOf: (n: number) => string): Promise<Sample> {
-  let n = 0;
-  const setupRequest = (request: Request): Request => ({ ...request, path: pathOf((n += 1)) });
-  const before = cpuUs(pid);
-  const { requests, latency, errors, non2xx } = await autocannon({
-    url,
-    headers,
-    connections: CONNECTIONS,
-    duration: SECONDS,
-    requests: [{ method: 'GET', setupRequest }],
-  });
-  const path = pathOf(0);
-  if (errors > 0 || non2xx > 0) throw new Error(`${path}: ${errors} errors, ${non2xx} unsuccessful replies`);
-  return { us: (cpuUs(pid) - before) / requests.total, rate: requests.average, p99: latency.p99 };
-}
-
-/** Measures two servers in turns, so that other load on the machine affects them equally. */
-async function compare(pathOf: (n: number) => string, ...targets: readonly Target[]): Promise<readonly Sample[]> {
-  const samples = targets.map((): Sample[] => []);
-  for (let round = 0; round <= ROUNDS; round += 1) {
-    for (const [n, target] of targets.entries()) {
-      const sample = await measure(target, pathOf);
-      // The first round only warms up.
-      if (round > 0) samples[n]?.push(sample);
-    }
-  }
-  const middle = (each: readonly Sample[], value: keyof Sample): number => median(each.map((one) => one[value]));
-  return samples.map((each) => ({ us: middle(each, 'us'), rate: middle(each, 'rate'), p99: middle(each, 'p99') }));
-}
+const loadOf = (pathOf: Load['pathOf']): Load => ({ pathOf, seconds: SECONDS, connections: CONNECTIONS });
 
 async function put(url: string, body: object, token: string): Promise<{ readonly SecretID: string }> {
   const reply = await fetch(url, { method: 'PUT', headers: { 'X-Nomad-Token': token }, body: JSON.stringify(body) });
@@ -111,7 +68,11 @@ async function besideBareServer(): Promise<string> {
       const reply = await fetch(server.url + path, { headers: { ...headers, 'accept-encoding': 'identity' } });
       const sent = Object.fromEntries([...reply.headers].filter(([name]) => HEADERS.has(name)));
       const bare = await startBareServer(await reply.text(), sent);
-      const [ours, theirs] = await compare(() => path, { ...server, headers }, { ...bare, headers });
+      const [ours, theirs] = await compare(
+        loadOf(() => path),
+        { ...server, headers },
+        { ...bare, headers },
+      );
       bare.stop();
       if (ours === undefined || theirs === undefined) continue;
       const ratio = ours.us / theirs.us;
@@ -133,8 +94,9 @@ async function besideBareServer(): Promise<string> {
 
 /** The p99 delay of the event loop during such requests, as the agent measures it, milliseconds. */
 async function loopDelayMs(target: Target, pathOf: (n: number) => string): Promise<number> {
-  const load = measure(target, pathOf);
-  await new Promise((resolve) => setTimeout(resolve, SECONDS * 900));
+  // The agent reports the last complete second.
+  const load = measure(target, { ...loadOf(pathOf), seconds: 3 });
+  await new Promise((resolve) => setTimeout(resolve, 2_200));
   const delayMs = await measuredDelayMs(target);
   await load;
   return delayMs;
@@ -152,7 +114,13 @@ async function smallBesideNomad(): Promise<string> {
   const rows: string[][] = [];
   try {
     for (const path of SMALL_PATHS) {
-      const [ours = Number.NaN, theirs = Number.NaN] = (await compare(() => path, steppe, nomad)).map(({ us }) => us);
+      const [ours = Number.NaN, theirs = Number.NaN] = (
+        await compare(
+          loadOf(() => path),
+          steppe,
+          nomad,
+        )
+      ).map(({ us }) => us);
       const budget = budgetCell(`≤ ${NOMAD_BUDGET.toFixed(2)}`, ours / theirs <= NOMAD_BUDGET);
       rows.push([path, ours.toFixed(0), theirs.toFixed(0), (ours / theirs).toFixed(2), budget]);
     }
@@ -170,7 +138,7 @@ async function listsBesideNomad(): Promise<string> {
     await restore(steppe, await snapshotWith({ jobs: MANY, nodes: 0 }));
     if (nomad !== undefined) await register(nomad, MANY);
     for (const [name, pathOf] of LISTS) {
-      const [ours, theirs] = await compare(pathOf, ...(nomad === undefined ? [steppe] : [steppe, nomad]));
+      const [ours, theirs] = await compare(loadOf(pathOf), ...(nomad === undefined ? [steppe] : [steppe, nomad]));
       const delayMs = await loopDelayMs(steppe, pathOf);
       if (ours === undefined) continue;
       const ratio = theirs === undefined ? undefined : ours.us / theirs.us;

@@ -32,7 +32,10 @@ const WRITERS = 64;
 export const hasNomad = programOnPath('nomad') !== undefined;
 
 /** Starts a server without the client role. Both programs read the same configuration. */
-export async function startServer(product: 'Steppe' | 'Nomad', { withAcls = false } = {}): Promise<ListServer> {
+export async function startServer(
+  product: 'Steppe' | 'Nomad',
+  { withAcls = false, withPrometheus = false } = {},
+): Promise<ListServer> {
   const directory = mkdtempSync(join(tmpdir(), 'steppe-bench-'));
   const host = ownLoopbackHost();
   const file = join(directory, 'server.hcl');
@@ -53,6 +56,9 @@ export async function startServer(product: 'Steppe' | 'Nomad', { withAcls = fals
      }
      acl {
        enabled = ${withAcls}
+     }
+     telemetry {
+       prometheus_metrics = ${withPrometheus}
      }
      limits {
        http_max_conns_per_client = 0
