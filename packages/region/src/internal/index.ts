@@ -6,6 +6,7 @@ export { JobAdmissions } from '../jobs/admission/job-admissions.js';
 export { EVENT_SOURCES } from '../events/built-in-sources.js';
 export { normalizeStoredJob } from '../jobs/admit-job.js';
 export type { ScaleRequest } from '../jobs/job-registry.js';
+export { JobTallyCache } from '../jobs/job-tally-cache.js';
 export { NodeOperations } from '../jobs/node-operations.js';
 export { DiskHandovers } from '../nodes/disk-handovers.js';
 export { SelfDrains } from '../nodes/self-drains.js';

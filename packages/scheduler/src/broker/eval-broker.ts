@@ -6,6 +6,7 @@ import { SCHEDULER_METRICS } from '../metrics.js';
 import { Deadlines } from './deadlines.js';
 import { DelayQueue } from './delay-queue.js';
 import type { Delivery, DequeueOptions, EvalSource } from './eval-source.js';
+import { evaluationLabels } from './evaluation-labels.js';
 import { PriorityHeap } from './priority-heap.js';
 
 export interface EvalBrokerOptions {
@@ -368,10 +369,9 @@ export class EvalBroker implements EvalSource {
     return known;
   }
 
-  #measure(name: string, { type, jobId, namespace, triggeredBy }: Evaluation, since: number): void {
+  #measure(name: string, evaluation: Evaluation, since: number): void {
     const { clock, metrics = noMetrics } = this.#deps;
-    const labels = { eval_type: type, job: jobId, namespace, triggered_by: triggeredBy };
-    metrics.addSample(name, clock.monotonic() - since, labels);
+    metrics.addSample(name, clock.monotonic() - since, evaluationLabels(evaluation));
   }
 
   /** @throws EVAL_NOT_OUTSTANDING, EVAL_TOKEN_MISMATCH */

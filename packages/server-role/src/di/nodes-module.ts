@@ -9,6 +9,7 @@ import {
   RegionMetrics,
   WorkloadTokens,
 } from '@steppe/region';
+import { JobTallyCache } from '@steppe/region/internal';
 import { Clock, MetricSource, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
@@ -58,6 +59,8 @@ export const nodesModule = new ContainerModule(({ bind }) => {
       new RegionMetrics({ omitDispatched: telemetry.disableDispatchedJobSummaryMetrics }, deps),
   );
   bind(MetricSource).toService(RegionMetrics);
+  provide(bind(JobTallyCache), { state: StateStore }, (deps) => new JobTallyCache(deps));
+  bind(Startable).toService(JobTallyCache);
   provide(
     bind(NodeAllocations),
     { state: StateStore, clock: Clock, tokens: WorkloadTokens },
