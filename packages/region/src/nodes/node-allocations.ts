@@ -30,7 +30,7 @@ const UNCHANGED_INDEX = -1;
 /** Ignores what nodes report themselves. */
 const SERVER_CHANGES: Omit<WatchTarget<Allocation>, 'where'> = {
   table: ALLOCATIONS,
-  matters: (before, after) => before.allocModifyIndex !== after.allocModifyIndex,
+  matters: (before, after) => before?.allocModifyIndex !== after?.allocModifyIndex,
   rowIndex: ({ allocModifyIndex }) => allocModifyIndex,
 };
 const EPOCH: WatchTarget = { table: REGION_IDENTITY };

@@ -1,9 +1,11 @@
 import type { Clock, Random } from '@steppe/runtime';
 import type { Indexed, Leadership, StateSnapshot, StateStore, WatchTarget } from '@steppe/state';
+import { REGION_IDENTITY } from '@steppe/state/internal';
 import { requireEpoch } from '../backups/region-identity.js';
 import type { BlockingReadOptions, ReadOptions, StateRead } from './read-options.js';
 import { RPC_HOLD_MS } from './read-options.js';
 import { awaitLeader } from '../leadership/leader-wait.js';
+import { WakeQueue } from './wake-queue.js';
 
 export interface StateReadsDeps {
   readonly leadership: Leadership;
@@ -12,15 +14,19 @@ export interface StateReadsDeps {
   readonly random: Random;
 }
 
+type TargetsIn = (snapshot: StateSnapshot) => readonly WatchTarget[];
+
 /** Longest and default wait of a blocking query, milliseconds. */
 const MAX_WAIT_MS = 300_000;
 
 /** Reads this server's copy of the region's state for the API: requires a leader, and supports blocking queries. */
 export class StateReads {
   readonly #deps: StateReadsDeps;
+  readonly #woken: WakeQueue;
 
   constructor(deps: StateReadsDeps) {
     this.#deps = deps;
+    this.#woken = new WakeQueue(deps);
   }
 
   /**
@@ -42,22 +48,68 @@ export class StateReads {
     options: BlockingReadOptions,
     read: (snapshot: StateSnapshot) => Indexed<T>,
   ): StateRead<T> | Promise<StateRead<T>> {
-    if (options.index > 0 || !this.#mayRead(options)) return this.#readLater(target, options, read);
+    return this.#read(() => ('table' in target ? [target] : target), options, read);
+  }
+
+  /**
+   * Like {@link readSoon}, with the index of the last change to the targets, which is never 0.
+   * @param targets - every row that the answer is made of, and those that decide which they are
+   */
+  readRows(
+    targets: readonly WatchTarget[] | ((snapshot: StateSnapshot) => readonly WatchTarget[]),
+    options: BlockingReadOptions,
+  ): StateRead<StateSnapshot> | Promise<StateRead<StateSnapshot>> {
+    const targetsIn = typeof targets === 'function' ? targets : () => targets;
+    return this.#read(targetsIn, options, (snapshot) => {
+      let index = 1;
+      for (const target of targetsIn(snapshot))
+        index = Math.max(index, this.#deps.state.changeIndex?.(target) ?? snapshot.tableIndex(target.table));
+      return { index, value: snapshot };
+    });
+  }
+
+  #read<T>(
+    targetsIn: TargetsIn,
+    options: BlockingReadOptions,
+    read: (snapshot: StateSnapshot) => Indexed<T>,
+  ): StateRead<T> | Promise<StateRead<T>> {
+    if (options.index > 0 || !this.#mayRead(options)) return this.#readLater(targetsIn, options, read);
     return this.#readNow(options, read);
   }
 
   async #readLater<T>(
-    target: WatchTarget | readonly WatchTarget[],
+    targetsIn: TargetsIn,
     options: BlockingReadOptions,
     read: (snapshot: StateSnapshot) => Indexed<T>,
   ): Promise<StateRead<T>> {
     await this.requireLeader(options);
     if (options.index > 0) {
       requireEpoch(this.#deps.state.snapshot(), options.epoch);
-      const limits = { timeoutMs: this.#waitMs(options), signal: options.signal };
-      await this.#deps.state.waitBeyond(target, options.index, limits);
+      await this.#wait(targetsIn, options);
+      await this.#woken.next();
     }
     return this.#readNow(options, read);
+  }
+
+  async #wait(targetsIn: TargetsIn, options: BlockingReadOptions): Promise<void> {
+    const { state, clock } = this.#deps;
+    const { index, signal } = options;
+    const deadline = clock.monotonic() + this.#waitMs(options);
+    const waitBeyond = (seen: number): Promise<boolean> => {
+      const timeoutMs = Math.max(0, deadline - clock.monotonic());
+      return state.waitBeyond(targetsIn(state.snapshot()), seen, { timeoutMs, signal });
+    };
+    // The caller knows a newer state than this server. The commits in between may change which rows it waits for.
+    while (state.index < index) {
+      const revision = this.#revision;
+      if (!(await waitBeyond(state.index)) || this.#revision !== revision) return;
+    }
+    await waitBeyond(index);
+  }
+
+  /** Changes when the state is replaced. */
+  get #revision(): number {
+    return this.#deps.state.snapshot().revision(REGION_IDENTITY);
   }
 
   #readNow<T>({ epoch }: BlockingReadOptions, read: (snapshot: StateSnapshot) => Indexed<T>): StateRead<T> {

@@ -4,7 +4,10 @@ import type { TableData } from '../table/table-data.js';
 import { RecentIndexes } from './recent-indexes.js';
 import type { StateSnapshot } from './state-snapshot.js';
 import type { WatchTarget } from './watch-target.js';
-import { valuesOf } from './watch-target.js';
+import { BY_NAMESPACE, valuesOf } from './watch-target.js';
+
+/** A prefix with more rows takes the index of its table, since a page of a long list must not cost a scan. */
+const MAX_PREFIX_ROWS = 4_096;
 
 /** The tables before and after a commit, by name. */
 export interface TableChange {
@@ -16,12 +19,15 @@ export interface TableChange {
 class TableHistory {
   /** By key. */
   readonly deleted: RecentIndexes;
+  /** The last change of any kind, since a namespace has too many rows to look at. */
+  readonly namespaces: RecentIndexes;
   readonly #floor: number;
   readonly #moved = new Map<string, RecentIndexes>();
 
   constructor(floor: number) {
     this.#floor = floor;
     this.deleted = new RecentIndexes(floor);
+    this.namespaces = new RecentIndexes(floor);
   }
 
   /** When an existing row last left or entered each value of a secondary index. */
@@ -39,15 +45,16 @@ class TableHistory {
 export class ChangeIndexes {
   readonly #histories = new Map<string, TableHistory>();
 
-  of(snapshot: StateSnapshot, { table, key, where, prefix, rowIndex = modifyIndexOf }: WatchTarget): number {
+  of(snapshot: StateSnapshot, { table, key, where, prefix, namespace, rowIndex = modifyIndexOf }: WatchTarget): number {
     const tableIndex = snapshot.tableIndex(table);
     const history = this.#histories.get(table.name);
     if (history === undefined) return tableIndex;
-    const newest = (rows: Iterable<RowIndexes>, least: number): number => {
-      let highest = least;
+    const newest = (rows: Iterable<RowIndexes>, maxRows: number): number => {
+      let [highest, count] = [0, 0];
       for (const row of rows) {
-        if (highest >= tableIndex) break;
+        count += 1;
         highest = Math.max(highest, rowIndex(row));
+        if (highest >= tableIndex || count > maxRows) return tableIndex;
       }
       return highest;
     };
@@ -55,10 +62,13 @@ export class ChangeIndexes {
       const row = snapshot.get(table, key);
       return row === undefined ? history.deleted.get(key) : rowIndex(row);
     }
-    if (where !== undefined)
-      return newest(snapshot.find(table, where.index, where.value), history.moved(where.index).get(where.value));
-    if (prefix === undefined || prefix === '') return tableIndex;
-    return history.deleted.withPrefix(prefix, newest(snapshot.range(table, { prefix }), 0));
+    if (where !== undefined) {
+      const present = newest(snapshot.find(table, where.index, where.value), Number.POSITIVE_INFINITY);
+      return Math.max(present, history.moved(where.index).get(where.value));
+    }
+    if (prefix === undefined) return namespace === undefined ? tableIndex : history.namespaces.get(namespace);
+    if (prefix === '') return tableIndex;
+    return history.deleted.withPrefix(prefix, newest(snapshot.range(table, { prefix }), MAX_PREFIX_ROWS));
   }
 
   didReset(tables: ReadonlyMap<string, TableData>): void {
@@ -67,8 +77,7 @@ export class ChangeIndexes {
   }
 
   didCommit({ index, mutations }: Commit, tables: TableChange): void {
-    for (const mutation of mutations) {
-      const { table, key } = mutation;
+    for (const { table, key } of mutations) {
       const [old, now] = [tables.before.get(table), tables.after.get(table)];
       const history = this.#histories.get(table);
       if (old === undefined || now === undefined || history === undefined) continue;
@@ -77,9 +86,10 @@ export class ChangeIndexes {
         this.#histories.set(table, new TableHistory(index));
         continue;
       }
-      const before = old.get(key);
+      const [before, after] = [old.get(key), now.get(key)];
+      for (const row of [before, after])
+        for (const name of valuesOf(BY_NAMESPACE, row)) history.namespaces.set(name, index);
       if (before === undefined) continue;
-      const after = now.get(key);
       if (after === undefined) history.deleted.set(key, index);
       for (const [name, definition] of Object.entries(now.table.indexes)) {
         const [from, to] = [valuesOf(definition, before), valuesOf(definition, after)];

@@ -1,7 +1,7 @@
 import type { RowIndexes, TableIndex } from '../table/table.js';
 import type { TableData } from '../table/table-data.js';
 import type { WatchTarget } from './watch-target.js';
-import { valuesOf } from './watch-target.js';
+import { BY_NAMESPACE, valuesOf } from './watch-target.js';
 
 /** Waiters by what they select, then by their predicate, so that each predicate runs once per change. */
 type Selections<Waiter> = Map<string, Map<WatchTarget['matters'], Set<Waiter>>>;
@@ -11,6 +11,7 @@ export class TableWaiters<Waiter> {
   readonly #ofKeys: Selections<Waiter> = new Map();
   /** The empty prefix stands for the whole table. */
   readonly #ofPrefixes: Selections<Waiter> = new Map();
+  readonly #ofNamespaces: Selections<Waiter> = new Map();
   /** By the name of the secondary index. */
   readonly #ofValues = new Map<string, Selections<Waiter>>();
   #size = 0;
@@ -44,35 +45,39 @@ export class TableWaiters<Waiter> {
   /** Adds to `found` the groups of waiters that the change of a row concerns. */
   match(key: string, old: TableData, now: TableData, found: Set<ReadonlySet<Waiter>>): void {
     const [before, after] = [old.get(key), now.get(key)];
-    const collect = (selections: Selections<Waiter>, name: string, stays: boolean): void => {
+    // Nothing is known about an unreadable row, so it concerns everyone who may have selected it.
+    const isReadable = !old.unreadable.has(key) && !now.unreadable.has(key);
+    const collect = (selections: Selections<Waiter>, name: string, wasIn = true, isIn = true): void => {
       for (const [matters, waiters] of selections.get(name) ?? []) {
         if (found.has(waiters)) continue;
-        const isUpdate = stays && before !== undefined && after !== undefined;
-        if (!isUpdate || matters === undefined || matters(before, after)) found.add(waiters);
+        if (!isReadable || matters?.(wasIn ? before : undefined, isIn ? after : undefined) !== false)
+          found.add(waiters);
       }
     };
-    const isReadable = !old.unreadable.has(key) && !now.unreadable.has(key);
-    collect(this.#ofKeys, key, isReadable);
+    const collectValues = (selections: Selections<Waiter>, index: TableIndex<RowIndexes>): void => {
+      if (selections.size === 0) return;
+      const [from, to] = [valuesOf(index, before), valuesOf(index, after)];
+      for (const value of from) collect(selections, value, true, to.includes(value));
+      for (const value of to) if (!from.includes(value)) collect(selections, value, false, true);
+      if (!isReadable) for (const value of selections.keys()) collect(selections, value);
+    };
+    collect(this.#ofKeys, key);
     const longest = this.#ofPrefixes.size > (this.#ofPrefixes.has('') ? 1 : 0) ? key.length : 0;
-    for (let length = 0; length <= longest; length += 1) collect(this.#ofPrefixes, key.slice(0, length), isReadable);
-    for (const [index, selections] of this.#ofValues) {
-      if (selections.size === 0) continue;
-      const definition = now.table.indexes[index] as TableIndex<RowIndexes>;
-      const [from, to] = [valuesOf(definition, before), valuesOf(definition, after)];
-      for (const value of from) collect(selections, value, to.includes(value));
-      for (const value of to) if (!from.includes(value)) collect(selections, value, false);
-      // An unreadable row may belong to any value.
-      if (!isReadable) for (const value of selections.keys()) collect(selections, value, false);
-    }
+    for (let length = 0; length <= longest; length += 1) collect(this.#ofPrefixes, key.slice(0, length));
+    collectValues(this.#ofNamespaces, BY_NAMESPACE);
+    for (const [name, selections] of this.#ofValues)
+      collectValues(selections, now.table.indexes[name] as TableIndex<RowIndexes>);
   }
 
-  #selectionsOf({ key, where }: WatchTarget): Selections<Waiter> {
+  #selectionsOf({ key, where, prefix, namespace }: WatchTarget): Selections<Waiter> {
     if (key !== undefined) return this.#ofKeys;
-    if (where === undefined) return this.#ofPrefixes;
+    if (where === undefined)
+      return prefix === undefined && namespace !== undefined ? this.#ofNamespaces : this.#ofPrefixes;
     let selections = this.#ofValues.get(where.index);
     if (selections === undefined) this.#ofValues.set(where.index, (selections = new Map()));
     return selections;
   }
 }
 
-const nameOf = ({ key, where, prefix }: WatchTarget): string => key ?? where?.value ?? prefix ?? '';
+const nameOf = ({ key, where, prefix, namespace }: WatchTarget): string =>
+  key ?? where?.value ?? prefix ?? namespace ?? '';

@@ -1,6 +1,6 @@
 import type { RowIndexes, Table, TableIndex } from '../table/table.js';
 
-/** The rows that a caller waits for: those of the first of `key`, `where` and `prefix`, or else the whole table. */
+/** The rows that a caller waits for: those of the first of `key`, `where`, `prefix` and `namespace`, or else all. */
 export interface WatchTarget<Row extends RowIndexes = RowIndexes> {
   readonly table: Table<Row>;
   /** Primary key of a single row. */
@@ -9,12 +9,14 @@ export interface WatchTarget<Row extends RowIndexes = RowIndexes> {
   readonly where?: { readonly index: string; readonly value: string };
   /** Selects the rows whose keys begin with it. */
   readonly prefix?: string;
+  /** Selects the rows whose field `namespace` has this value. */
+  readonly namespace?: string;
   /**
-   * Whether an update of a selected row wakes the caller; default: always. Rows that come or go always do. Must not
+   * Whether a change wakes the caller; default: always. A row that is absent or not selected is `undefined`. Must not
    * throw. Runs once per change for all callers that pass the same function.
    */
-  matters?(this: void, before: Row, after: Row): boolean;
-  /** Index of the last update of a row that mattered; default: its `modifyIndex`. */
+  matters?(this: void, before: Row | undefined, after: Row | undefined): boolean;
+  /** Index of the last update of a row that mattered; default: its `modifyIndex`. Not used with `namespace`. */
   rowIndex?(this: void, row: Row): number;
 }
 
@@ -25,3 +27,8 @@ export function valuesOf(index: TableIndex<RowIndexes>, row: RowIndexes | undefi
   const found = (row === undefined ? undefined : index.values(row)) ?? NO_VALUES;
   return typeof found === 'string' ? [found] : found;
 }
+
+/** Namespaces as an index that every table has. */
+export const BY_NAMESPACE: TableIndex<RowIndexes> = {
+  values: (row) => ('namespace' in row && typeof row.namespace === 'string' ? row.namespace : undefined),
+};
