@@ -5,9 +5,9 @@ import type { ApiRequest, Reply, RouteHandlers } from '@steppe/http';
 import { apiError, empty, json, jsonBody } from '@steppe/http';
 import type { AclPolicies, StateReads } from '@steppe/region';
 import { ownPolicyNames } from '@steppe/region';
-import { ACL_POLICIES, ACL_ROLES } from '@steppe/state';
+import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS } from '@steppe/state';
 import { readHeaders } from '../shared/read-headers.js';
-import { blockingReadOptions } from '../shared/read-options.js';
+import { readRows } from '../shared/scheduling-reads.js';
 import { knownCaller } from './callers.js';
 import { aclError } from './errors.js';
 import type { policyContracts } from './policy-contract.js';
@@ -18,8 +18,6 @@ interface PolicyHandlersDeps {
   readonly reads: StateReads;
   readonly policies: AclPolicies;
 }
-
-const TABLES = [{ table: ACL_POLICIES }, { table: ACL_ROLES }];
 
 export class PolicyHandlers implements RouteHandlers<ReturnType<typeof policyContracts>> {
   readonly #deps: PolicyHandlersDeps;
@@ -44,12 +42,8 @@ export class PolicyHandlers implements RouteHandlers<ReturnType<typeof policyCon
 
   async readPolicy(request: ApiRequest): Promise<Reply> {
     const name = nameOf(request);
-    const key = { table: ACL_POLICIES, key: name };
     await knownCaller(request);
-    const read = await this.#deps.reads.read(key, blockingReadOptions(request), (snapshot) => ({
-      index: snapshot.get(ACL_POLICIES, name)?.modifyIndex ?? snapshot.tableIndex(ACL_POLICIES),
-      value: snapshot,
-    }));
+    const read = await readRows(this.#deps.reads, request, [{ table: ACL_POLICIES, key: name }]);
     const caller = await knownCaller(request);
     const policy = read.value.get(ACL_POLICIES, name);
     const isOwn = caller.acl.isManagement() || name === 'anonymous' || caller.token?.policies.includes(name) === true;
@@ -75,11 +69,12 @@ export class PolicyHandlers implements RouteHandlers<ReturnType<typeof policyCon
   /** @param none - the value returned if there are no policies */
   async #list(request: ApiRequest, none: readonly [] | null): Promise<Reply> {
     const { prefix } = request.common;
-    await knownCaller(request);
-    const read = await this.#deps.reads.read(TABLES, blockingReadOptions(request), (snapshot) => ({
-      index: Math.max(snapshot.tableIndex(ACL_POLICIES), snapshot.tableIndex(ACL_ROLES)),
-      value: snapshot,
-    }));
+    const { acl, token } = await knownCaller(request);
+    // Other callers see only the policies of their token and its roles.
+    const grants = acl.isManagement()
+      ? []
+      : [{ table: ACL_ROLES }, { table: ACL_TOKENS, key: token?.accessorId ?? '' }];
+    const read = await readRows(this.#deps.reads, request, [{ table: ACL_POLICIES, prefix }, ...grants]);
     // Resolves the caller again, because its token may have expired during the wait.
     const caller = await knownCaller(request);
     const own = caller.acl.isManagement() ? undefined : ownPolicyNames(caller, read.value);

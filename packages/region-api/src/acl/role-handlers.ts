@@ -4,10 +4,10 @@ import type { ApiRequest, Reply, RouteHandlers } from '@steppe/http';
 import { apiError, empty, json, jsonBody } from '@steppe/http';
 import type { AclRoles, StateReads } from '@steppe/region';
 import { ownRoleIds, roleByName } from '@steppe/region';
-import type { StateReader } from '@steppe/state';
+import type { StateReader, WatchTarget } from '@steppe/state';
 import { ACL_ROLES } from '@steppe/state';
 import { readHeaders } from '../shared/read-headers.js';
-import { blockingReadOptions } from '../shared/read-options.js';
+import { readRows } from '../shared/scheduling-reads.js';
 import { knownCaller } from './callers.js';
 import { aclError } from './errors.js';
 import type { roleContracts } from './role-contract.js';
@@ -28,21 +28,23 @@ export class RoleHandlers implements RouteHandlers<ReturnType<typeof roleContrac
   async listRoles(request: ApiRequest): Promise<Reply> {
     const prefix = request.common.prefix.toLowerCase();
     await knownCaller(request);
-    const read = await this.#deps.reads.read({ table: ACL_ROLES }, blockingReadOptions(request), (snapshot) => ({
-      index: snapshot.tableIndex(ACL_ROLES),
-      value: Array.from(snapshot.range(ACL_ROLES, { prefix })),
-    }));
+    const read = await readRows(this.#deps.reads, request, [{ table: ACL_ROLES, prefix }]);
     const caller = await knownCaller(request);
     const own = caller.acl.isManagement() ? undefined : ownRoleIds(caller);
-    return json(read.value.filter(({ id }) => own?.has(id) !== false).map(encodeAclRole), readHeaders(read));
+    const roles = Array.from(read.value.range(ACL_ROLES, { prefix }));
+    return json(roles.filter(({ id }) => own?.has(id) !== false).map(encodeAclRole), readHeaders(read));
   }
 
   readRole(request: ApiRequest): Promise<Reply> {
-    return this.#read(request, (reader) => reader.get(ACL_ROLES, idOf(request)));
+    return this.#read(request, { table: ACL_ROLES, key: idOf(request) }, (reader) =>
+      reader.get(ACL_ROLES, idOf(request)),
+    );
   }
 
   readRoleByName(request: ApiRequest): Promise<Reply> {
-    return this.#read(request, (reader) => roleByName(reader, request.path['name'] ?? ''));
+    const name = request.path['name'] ?? '';
+    const target = { table: ACL_ROLES, where: { index: 'name', value: name } };
+    return this.#read(request, target, (reader) => roleByName(reader, name));
   }
 
   async createRole(request: ApiRequest): Promise<Reply> {
@@ -60,14 +62,15 @@ export class RoleHandlers implements RouteHandlers<ReturnType<typeof roleContrac
     return empty(200, writeHeaders(index));
   }
 
-  async #read(request: ApiRequest, find: (reader: StateReader) => AclRole | undefined): Promise<Reply> {
+  async #read(
+    request: ApiRequest,
+    target: WatchTarget,
+    find: (reader: StateReader) => AclRole | undefined,
+  ): Promise<Reply> {
     await knownCaller(request);
-    const read = await this.#deps.reads.read({ table: ACL_ROLES }, blockingReadOptions(request), (snapshot) => {
-      const value = find(snapshot);
-      return { index: value?.modifyIndex ?? snapshot.tableIndex(ACL_ROLES), value };
-    });
+    const read = await readRows(this.#deps.reads, request, [target]);
     const caller = await knownCaller(request);
-    const role = read.value;
+    const role = find(read.value);
     const isOwn = caller.acl.isManagement() || (role !== undefined && ownRoleIds(caller).has(role.id));
     if (!isOwn) throw apiError('PERMISSION_DENIED');
     if (role === undefined) throw aclError('ACL_ROLE_UNKNOWN');

@@ -13,10 +13,11 @@ import { apiError, empty, json, jsonBody } from '@steppe/http';
 import { decodeJsonObject } from '@steppe/http/internal';
 import type { AclTokens, OneTimeTokens, StateReads } from '@steppe/region';
 import { withRoleNames } from '@steppe/region';
-import type { StateStore } from '@steppe/state';
-import { ACL_TOKENS, creationOrder, readList } from '@steppe/state';
+import type { StateReader, StateStore, WatchTarget } from '@steppe/state';
+import { ACL_ROLES, ACL_TOKENS, creationOrder, readList } from '@steppe/state';
 import { readHeaders } from '../shared/read-headers.js';
-import { blockingReadOptions, listQuery } from '../shared/read-options.js';
+import { listQuery } from '../shared/read-options.js';
+import { readRows } from '../shared/scheduling-reads.js';
 import { knownCaller, tokenLookupCaller } from './callers.js';
 import { aclError } from './errors.js';
 import type { tokenContracts } from './token-contract.js';
@@ -47,31 +48,17 @@ export class TokenHandlers implements RouteHandlers<ReturnType<typeof tokenContr
     if (!/^[0-9a-f-]*$/.test(prefix) || prefix.replaceAll('-', '').length % 2 === 1) {
       throw aclError('ACL_TOKEN_PREFIX_INVALID', `index error: invalid prefix "${prefix}"`);
     }
-    const options = blockingReadOptions(request);
-    const read = await this.#deps.reads.read({ table: ACL_TOKENS }, options, (snapshot) => {
-      const { index, ...page } = readList(
-        snapshot,
-        ACL_TOKENS,
-        { ...list, prefix },
-        {
-          order: BY_CREATION,
-          view: encodeAclTokenStub,
-        },
-      );
-      return { index, value: page };
-    });
-    return json(read.value.rows.map(encodeAclTokenStub), readHeaders(read, read.value.nextToken));
+    const read = await readRows(this.#deps.reads, request, [{ table: ACL_TOKENS, prefix }]);
+    const options = { order: BY_CREATION, view: encodeAclTokenStub };
+    const { rows, nextToken } = readList(read.value, ACL_TOKENS, { ...list, prefix }, options);
+    return json(rows.map(encodeAclTokenStub), readHeaders(read, nextToken));
   }
 
   async readToken(request: ApiRequest): Promise<Reply> {
     const accessor = accessorOf(request);
     const caller = await tokenLookupCaller(request);
     if (accessor.length !== UUID_LENGTH) throw aclError('ACL_TOKEN_LOOKUP_FAILED', MALFORMED_ID);
-    const key = { table: ACL_TOKENS, key: accessor };
-    const read = await this.#deps.reads.read(key, blockingReadOptions(request), (snapshot) => ({
-      index: snapshot.get(ACL_TOKENS, accessor)?.modifyIndex ?? snapshot.tableIndex(ACL_TOKENS),
-      value: snapshot,
-    }));
+    const read = await readRows(this.#deps.reads, request, (snapshot) => tokenTargets(snapshot, accessor));
     const token = read.value.get(ACL_TOKENS, accessor);
     // Hides the existence of a token from unauthorized callers.
     if (!caller.acl.isManagement() && !(token !== undefined && isHolder(request, token))) {
@@ -84,11 +71,10 @@ export class TokenHandlers implements RouteHandlers<ReturnType<typeof tokenContr
   async readOwnToken(request: ApiRequest): Promise<Reply> {
     const { token } = await tokenLookupCaller(request);
     if (token === undefined) throw aclError('ACL_TOKEN_UNKNOWN');
-    const read = await this.#deps.reads.read({ table: ACL_TOKENS }, blockingReadOptions(request), (snapshot) => ({
-      index: token.modifyIndex,
-      value: snapshot,
-    }));
-    return json(encodeAclToken(withRoleNames(read.value, token)), readHeaders(read));
+    const read = await readRows(this.#deps.reads, request, (snapshot) => tokenTargets(snapshot, token.accessorId));
+    // Built-in tokens have no row.
+    const current = read.value.get(ACL_TOKENS, token.accessorId) ?? token;
+    return json(encodeAclToken(withRoleNames(read.value, current)), readHeaders(read));
   }
 
   readonly createToken = this.#inOwningRegion(async (request) =>
@@ -148,3 +134,9 @@ const accessorOf = ({ path }: Pick<ApiRequest, 'path'>): string => path['accesso
 
 const isHolder = ({ token }: ApiRequest, { secretId }: AclToken): boolean =>
   token !== undefined && isSameDigest(secretDigest(token), secretDigest(secretId));
+
+/** A token is shown with the current names of its roles. */
+const tokenTargets = (reader: StateReader, key: string): readonly WatchTarget[] => [
+  { table: ACL_TOKENS, key },
+  ...(reader.get(ACL_TOKENS, key)?.roles ?? []).map(({ id }) => ({ table: ACL_ROLES, key: id })),
+];

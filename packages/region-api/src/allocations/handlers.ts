@@ -1,22 +1,26 @@
 import type { Allocation } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
-import { anyOf, json } from '@steppe/http';
+import { anyOf, json, namespaceOf } from '@steppe/http';
 import { flagParameter } from '@steppe/http/internal';
 import type { AllocationStops, StateReads } from '@steppe/region';
 import { regionError } from '@steppe/region';
-import type { StateStore } from '@steppe/state';
+import type { StateStore, WatchTarget } from '@steppe/state';
 import { ALLOCATIONS, creationOrder, JOB_VERSIONS, JOBS, readList } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { listQuery } from '../shared/read-options.js';
-import { readAround } from '../shared/scheduling-reads.js';
+import { readRows } from '../shared/scheduling-reads.js';
 import { TableList } from '../shared/table-list.js';
+import { inNamespace, listed } from '../shared/watch-targets.js';
 import type { StubOptions } from './allocation-shapes.js';
 import { encodeAllocationStub, encodeForFilter, fullAllocation } from './allocation-shapes.js';
+import { includedJobs } from './allocation-targets.js';
 import type { ALLOCATIONS_API } from './contract.js';
 import { allocationError } from './errors.js';
 
 const ORDER = creationOrder<Allocation>('created');
+/** Filters can refer to the job. */
+const JOB_TABLES = [JOBS, JOB_VERSIONS];
 
 interface AllocationHandlersDeps {
   readonly reads: StateReads;
@@ -30,9 +34,8 @@ export class AllocationHandlers implements HandlersOf<typeof ALLOCATIONS_API> {
 
   constructor(deps: AllocationHandlersDeps) {
     this.#deps = deps;
-    // Filters can refer to the job.
     this.#list = new TableList(
-      { waitsFor: [ALLOCATIONS], alsoReads: [JOBS, JOB_VERSIONS], operation: 'read-job' },
+      { tables: [ALLOCATIONS, ...JOB_TABLES], waitsFor: listTargets, operation: 'read-job' },
       deps,
     );
   }
@@ -52,7 +55,10 @@ export class AllocationHandlers implements HandlersOf<typeof ALLOCATIONS_API> {
   }
 
   async read(request: ApiRequest): Promise<Reply> {
-    const read = await readAround(this.#deps.reads, request, { table: ALLOCATIONS, key: idOf(request) });
+    const read = await readRows(this.#deps.reads, request, (snapshot) => {
+      const row = snapshot.get(ALLOCATIONS, idOf(request));
+      return [{ table: ALLOCATIONS, key: idOf(request) }, ...includedJobs(snapshot, row === undefined ? [] : [row])];
+    });
     const allocation = read.value.get(ALLOCATIONS, idOf(request));
     const acl = await request.permissions();
     // Hides allocations in namespaces that the caller may not read.
@@ -76,3 +82,9 @@ export class AllocationHandlers implements HandlersOf<typeof ALLOCATIONS_API> {
 }
 
 const idOf = ({ path }: Pick<ApiRequest, 'path'>): string => (path['id'] ?? '').toLowerCase();
+
+function listTargets({ query, common }: ApiRequest): readonly WatchTarget[] {
+  const namespace = namespaceOf(query);
+  const jobs = /\bJob\b/.test(common.filter) ? JOB_TABLES.map((table) => inNamespace({ table }, namespace)) : [];
+  return [listed(ALLOCATIONS, namespace, common.prefix.toLowerCase()), ...jobs];
+}

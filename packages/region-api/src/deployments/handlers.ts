@@ -1,20 +1,22 @@
 import type { Acl } from '@steppe/acl';
-import type { Deployment } from '@steppe/domain';
+import type { Allocation, Deployment } from '@steppe/domain';
 import { DEPLOYMENT_WIRE, isActiveDeployment } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
-import { anyOf, json } from '@steppe/http';
+import { anyOf, json, namespaceOf } from '@steppe/http';
 import type { Deployments, DeploymentWrite, StateReads } from '@steppe/region';
 import type { JobAuthor } from '@steppe/region/internal';
 import { regionError } from '@steppe/region';
-import type { StateStore } from '@steppe/state';
+import type { StateReader, StateStore, WatchTarget } from '@steppe/state';
 import { ALLOCATIONS, creationOrder, DEPLOYMENTS, jobKey, readList } from '@steppe/state';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
 import { asAuthor } from '../jobs/job-author.js';
 import type { HandlersOf } from '../resource.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { listQuery } from '../shared/read-options.js';
-import { readAround, readTables } from '../shared/scheduling-reads.js';
+import { RowLists } from '../shared/row-lists.js';
+import { readRows } from '../shared/scheduling-reads.js';
 import { TableList } from '../shared/table-list.js';
+import { existenceOf, listed, ofJob, onlyRows } from '../shared/watch-targets.js';
 import type { DeploymentAction } from './capabilities.js';
 import { capabilitiesFor } from './capabilities.js';
 import type { DEPLOYMENTS_API } from './contract.js';
@@ -42,10 +44,18 @@ interface DeploymentHandlersDeps {
 export class DeploymentHandlers implements HandlersOf<typeof DEPLOYMENTS_API> {
   readonly #deps: DeploymentHandlersDeps;
   readonly #list: TableList;
+  readonly #allocations = new RowLists();
 
   constructor(deps: DeploymentHandlersDeps) {
     this.#deps = deps;
-    this.#list = new TableList({ waitsFor: [DEPLOYMENTS], operation: READ_JOB }, deps);
+    this.#list = new TableList(
+      {
+        tables: [DEPLOYMENTS],
+        waitsFor: ({ query, common }) => [listed(DEPLOYMENTS, namespaceOf(query), common.prefix.toLowerCase())],
+        operation: READ_JOB,
+      },
+      deps,
+    );
   }
 
   list(request: ApiRequest): Reply | Promise<Reply> {
@@ -61,7 +71,7 @@ export class DeploymentHandlers implements HandlersOf<typeof DEPLOYMENTS_API> {
   }
 
   async read(request: ApiRequest): Promise<Reply> {
-    const read = await readAround(this.#deps.reads, request, { table: DEPLOYMENTS, key: idOf(request) });
+    const read = await readRows(this.#deps.reads, request, [{ table: DEPLOYMENTS, key: idOf(request) }]);
     const deployment = read.value.get(DEPLOYMENTS, idOf(request));
     const acl = await request.permissions();
     if (deployment === undefined || !mayRead(acl, deployment)) {
@@ -71,16 +81,15 @@ export class DeploymentHandlers implements HandlersOf<typeof DEPLOYMENTS_API> {
   }
 
   async allocations(request: ApiRequest): Promise<Reply> {
-    const read = await readTables(this.#deps.reads, request, [ALLOCATIONS]);
+    const read = await readRows(this.#deps.reads, request, (snapshot) => allocationTargets(snapshot, idOf(request)));
     const deployment = read.value.get(DEPLOYMENTS, idOf(request));
     const acl = await request.permissions();
     if (deployment === undefined || !mayRead(acl, deployment)) return json([], readHeaders(read));
     const { id, namespace, jobId } = deployment;
-    const ofJob = [...read.value.find(ALLOCATIONS, 'job', jobKey({ namespace, id: jobId }))];
-    const own = ofJob.filter(({ deploymentId }) => deploymentId === id);
-    return json(
-      own.map((each) => encodeAllocationStub(each, { taskStates: true, resources: false })),
-      readHeaders(read),
+    return this.#allocations.reply(request, { read, parameters: [id] }, () =>
+      [...read.value.find(ALLOCATIONS, 'job', jobKey({ namespace, id: jobId }))]
+        .filter(({ deploymentId }) => deploymentId === id)
+        .map((each) => encodeAllocationStub(each, { taskStates: true, resources: false })),
     );
   }
 
@@ -137,6 +146,13 @@ export class DeploymentHandlers implements HandlersOf<typeof DEPLOYMENTS_API> {
 }
 
 const idOf = ({ path }: Pick<ApiRequest, 'path'>): string => (path['id'] ?? '').toLowerCase();
+
+function allocationTargets(reader: StateReader, id: string): readonly WatchTarget[] {
+  const deployment = reader.get(DEPLOYMENTS, id);
+  if (deployment === undefined) return [existenceOf(DEPLOYMENTS, id)];
+  const own = { table: ALLOCATIONS, matters: onlyRows<Allocation>(({ deploymentId }) => deploymentId === id) };
+  return [existenceOf(DEPLOYMENTS, id), ofJob(own, { namespace: deployment.namespace, id: deployment.jobId })];
+}
 
 /** Deployments in namespaces that the caller may not read appear not to exist. */
 const mayRead = (acl: Acl, { namespace }: Deployment): boolean => acl.allowNamespaceOperation(namespace, READ_JOB);

@@ -1,18 +1,20 @@
 import type { Evaluation } from '@steppe/domain';
 import { EVALUATION_WIRE } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
-import { anyOf, apiError, json, jsonBody } from '@steppe/http';
+import { anyOf, apiError, json, jsonBody, namespaceOf } from '@steppe/http';
 import { flagParameter } from '@steppe/http/internal';
 import type { EvaluationDeletes, StateReads } from '@steppe/region';
 import { MAX_DELETED, regionError } from '@steppe/region';
-import type { ListOptions, StateReader } from '@steppe/state';
+import type { ListOptions, StateReader, WatchTarget } from '@steppe/state';
 import { ALLOCATIONS, creationOrder, EVALUATIONS, readList } from '@steppe/state';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
 import type { HandlersOf } from '../resource.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { listQuery } from '../shared/read-options.js';
-import { queryMeta, readAround, readTables, visibleNamespaces } from '../shared/scheduling-reads.js';
+import { RowLists } from '../shared/row-lists.js';
+import { queryMeta, readRows, visibleNamespaces } from '../shared/scheduling-reads.js';
 import { TableList } from '../shared/table-list.js';
+import { listed, ofJob } from '../shared/watch-targets.js';
 import type { EVALUATIONS_API } from './contract.js';
 import { evaluationError } from './errors.js';
 import { DELETE_WIRE } from './schemas.js';
@@ -27,10 +29,11 @@ interface EvaluationHandlersDeps {
 export class EvaluationHandlers implements HandlersOf<typeof EVALUATIONS_API> {
   readonly #deps: EvaluationHandlersDeps;
   readonly #list: TableList;
+  readonly #allocations = new RowLists();
 
   constructor(deps: EvaluationHandlersDeps) {
     this.#deps = deps;
-    this.#list = new TableList({ waitsFor: [EVALUATIONS], operation: 'read-job' }, deps);
+    this.#list = new TableList({ tables: [EVALUATIONS], waitsFor: listTargets, operation: 'read-job' }, deps);
   }
 
   list(request: ApiRequest): Reply | Promise<Reply> {
@@ -64,7 +67,7 @@ export class EvaluationHandlers implements HandlersOf<typeof EVALUATIONS_API> {
 
   async count(request: ApiRequest): Promise<Reply> {
     const selected = selectionOf(request);
-    const read = await readTables(this.#deps.reads, request, [EVALUATIONS]);
+    const read = await readRows(this.#deps.reads, request, listTargets(request));
     const options = listOptions(selected, await visibleNamespaces(request, 'read-job'));
     const { filter, prefix } = request.common;
     const { rows } = readList(read.value, EVALUATIONS, { filter, prefix: prefix.toLowerCase() }, options);
@@ -73,7 +76,12 @@ export class EvaluationHandlers implements HandlersOf<typeof EVALUATIONS_API> {
 
   async read(request: ApiRequest): Promise<Reply> {
     const withRelated = flagParameter(request.query, 'related');
-    const read = await readAround(this.#deps.reads, request, { table: EVALUATIONS, key: idOf(request) });
+    const read = await readRows(this.#deps.reads, request, (snapshot) =>
+      (withRelated ? [...linkedIds(snapshot, idOf(request))] : [idOf(request)]).map((key) => ({
+        table: EVALUATIONS,
+        key,
+      })),
+    );
     const evaluation = read.value.get(EVALUATIONS, idOf(request));
     if (evaluation === undefined) throw regionError('EVAL_NOT_FOUND');
     await request.authorize(anyOf(evaluation.namespace, ['read-job']));
@@ -88,14 +96,16 @@ export class EvaluationHandlers implements HandlersOf<typeof EVALUATIONS_API> {
   }
 
   async allocations(request: ApiRequest): Promise<Reply> {
-    const read = await readTables(this.#deps.reads, request, [ALLOCATIONS]);
+    const where = { index: 'evaluation', value: idOf(request) };
+    const read = await readRows(this.#deps.reads, request, [{ table: ALLOCATIONS, where }]);
     const evaluation = read.value.get(EVALUATIONS, idOf(request));
     const allocations = [...read.value.find(ALLOCATIONS, 'evaluation', idOf(request))];
     // Allocations can outlive their evaluation.
     const namespaces = new Set([evaluation ?? [], allocations].flat().map(({ namespace }) => namespace));
     for (const namespace of namespaces) await request.authorize(anyOf(namespace, ['read-job']));
-    const stubs = allocations.map((each) => encodeAllocationStub(each, { taskStates: true, resources: false }));
-    return json(stubs, readHeaders(read));
+    return this.#allocations.reply(request, { read, parameters: [idOf(request)] }, () =>
+      allocations.map((each) => encodeAllocationStub(each, { taskStates: true, resources: false })),
+    );
   }
 }
 
@@ -112,6 +122,12 @@ function selectionOf({ query, common }: ApiRequest): Selection {
   return { jobId, status };
 }
 
+function listTargets({ query, common }: ApiRequest): readonly WatchTarget[] {
+  const [namespace, id] = [namespaceOf(query), query.get('job')];
+  if (id !== '' && namespace !== '*' && common.prefix === '') return [ofJob({ table: EVALUATIONS }, { namespace, id })];
+  return [listed(EVALUATIONS, namespace, common.prefix.toLowerCase())];
+}
+
 const listOptions = (
   { jobId, status }: Selection,
   isVisible: (namespace: string) => boolean,
@@ -123,18 +139,23 @@ const listOptions = (
 
 const idOf = ({ path }: Pick<ApiRequest, 'path'>): string => (path['id'] ?? '').toLowerCase();
 
-/** All evaluations linked to this one, directly or indirectly, oldest first. */
-function relatedTo(reader: StateReader, evaluation: Evaluation): readonly Evaluation[] {
-  const found = new Map<string, Evaluation>([[evaluation.id, evaluation]]);
-  for (const { nextEval, previousEval, blockedEval } of found.values()) {
-    for (const id of [nextEval, previousEval, blockedEval]) {
-      const row = id === '' || found.has(id) ? undefined : reader.get(EVALUATIONS, id);
-      if (row !== undefined) found.set(id, row);
-    }
+/** An ID and all that are linked to it, directly or indirectly, whether or not their evaluations exist. */
+function linkedIds(reader: StateReader, first: string): ReadonlySet<string> {
+  const ids = new Set([first]);
+  for (const id of ids) {
+    const row = reader.get(EVALUATIONS, id);
+    if (row === undefined) continue;
+    for (const linked of [row.nextEval, row.previousEval, row.blockedEval]) if (linked !== '') ids.add(linked);
   }
-  found.delete(evaluation.id);
-  return [...found.values()].toSorted((a, b) => a.createIndex - b.createIndex);
+  return ids;
 }
+
+/** All evaluations linked to this one, oldest first. */
+const relatedTo = (reader: StateReader, { id }: Evaluation): readonly Evaluation[] =>
+  [...linkedIds(reader, id)]
+    .slice(1)
+    .flatMap((linked) => reader.get(EVALUATIONS, linked) ?? [])
+    .toSorted((a, b) => a.createIndex - b.createIndex);
 
 const STUB_FIELDS = [
   'ID',

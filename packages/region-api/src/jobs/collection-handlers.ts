@@ -4,14 +4,17 @@ import type { ApiRequest, Reply, RouteHandlers } from '@steppe/http';
 import { namespaceOf } from '@steppe/http';
 import type { JobRegistry, StateReads } from '@steppe/region';
 import { jobOfRow } from '@steppe/region';
+import type { JobRow, WatchTarget } from '@steppe/state';
 import { ALLOCATIONS, EVALUATIONS, JOB_CHILDREN, JOB_VERSIONS, JOBS, readList } from '@steppe/state';
 import { listQuery } from '../shared/read-options.js';
 import { TableList } from '../shared/table-list.js';
+import { inNamespace } from '../shared/watch-targets.js';
 import { authorizedJob } from './authorized-job.js';
 import type { COLLECTION_ROUTES } from './collection-contract.js';
 import { asAuthor } from './job-author.js';
 import { requireJobId } from './job-requests.js';
 import { jobStub, jobWritten } from './job-shapes.js';
+import { jobPrefixTargets } from './job-targets.js';
 
 interface CollectionHandlersDeps {
   readonly reads: StateReads;
@@ -21,12 +24,28 @@ interface CollectionHandlersDeps {
 /** A caller needs one of these capabilities to register a job. */
 const REGISTER_CAPABILITIES = ['submit-job', 'register-job'];
 
+const JOB_STATUSES: WatchTarget<JobRow> = { table: JOBS, matters: (before, after) => before?.status !== after?.status };
+
 export function collectionHandlers({ reads, jobs }: CollectionHandlersDeps): RouteHandlers<typeof COLLECTION_ROUTES> {
   const listed = new TableList(
-    { waitsFor: [JOBS, ALLOCATIONS, EVALUATIONS], alsoReads: [JOB_VERSIONS, JOB_CHILDREN], operation: 'list-jobs' },
+    {
+      tables: [JOBS, JOB_VERSIONS, JOB_CHILDREN, ALLOCATIONS, EVALUATIONS],
+      waitsFor:
+        ({ query, common }) =>
+        (snapshot) =>
+          jobPrefixTargets(snapshot, namespaceOf(query), common.prefix),
+      operation: 'list-jobs',
+    },
     { reads },
   );
-  const counted = new TableList({ waitsFor: [JOBS], operation: 'list-jobs' }, { reads });
+  const counted = new TableList(
+    {
+      tables: [JOBS],
+      waitsFor: ({ query }) => [inNamespace(JOB_STATUSES, namespaceOf(query))],
+      operation: 'list-jobs',
+    },
+    { reads },
+  );
 
   async function register(request: ApiRequest, id: string | undefined): Promise<Reply> {
     const check = (given: Job): void => requireJobId(given, id);

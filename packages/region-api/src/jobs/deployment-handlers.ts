@@ -5,20 +5,21 @@ import { flagParameter } from '@steppe/http/internal';
 import type { StateReads } from '@steppe/region';
 import { deploymentsOfJob, latestDeployment, readJob } from '@steppe/region';
 import type { StateSnapshot } from '@steppe/state';
-import { DEPLOYMENTS, jobKey, JOBS } from '@steppe/state';
+import { DEPLOYMENTS } from '@steppe/state';
 import type { StateRead } from '../shared/cluster-view.js';
 import { readHeaders } from '../shared/read-headers.js';
-import { readAround } from '../shared/scheduling-reads.js';
+import { readRows } from '../shared/scheduling-reads.js';
 import type { DEPLOYMENT_ROUTES } from './deployment-contract.js';
 import { keyOf } from './job-in-path.js';
+import { rowsOfJob } from './job-targets.js';
 
 interface DeploymentHandlersDeps {
   readonly reads: StateReads;
 }
 
 export function deploymentHandlers({ reads }: DeploymentHandlersDeps): RouteHandlers<typeof DEPLOYMENT_ROUTES> {
-  const read = (request: ApiRequest): Promise<StateRead<StateSnapshot>> =>
-    readAround(reads, request, { table: JOBS, key: jobKey(keyOf(request)), also: DEPLOYMENTS });
+  const read = async (request: ApiRequest): Promise<StateRead<StateSnapshot>> =>
+    readRows(reads, request, rowsOfJob({ table: DEPLOYMENTS }, keyOf(request)));
 
   return {
     latestDeployment: async (request) => {

@@ -1,26 +1,17 @@
 import type { Allocation, Evaluation, Job } from '@steppe/domain';
 import { EVALUATION_WIRE, JOB_SUBMISSION_WIRE, JOB_WIRE } from '@steppe/domain';
-import type { ApiRequest, RouteHandlers } from '@steppe/http';
+import type { RouteHandlers } from '@steppe/http';
 import { json } from '@steppe/http';
 import { flagParameter } from '@steppe/http/internal';
 import type { JobRegistry, StateReads } from '@steppe/region';
 import { allocationsOfJob, evaluationsOfJob, jobSummary, readJob } from '@steppe/region';
-import type { StateSnapshot } from '@steppe/state';
-import {
-  ALLOCATIONS,
-  EVALUATIONS,
-  JOB_SUBMISSIONS,
-  jobKey,
-  JOBS,
-  jobVersionKey,
-  SCALING_EVENTS,
-  SERVICES,
-} from '@steppe/state';
+import { ALLOCATIONS, EVALUATIONS, JOB_SUBMISSIONS, jobVersionKey, SERVICE_INSTANCES } from '@steppe/state';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
 import { encodeServicesOfJob } from '../services/instances.js';
-import type { StateRead } from '../shared/cluster-view.js';
 import { readHeaders } from '../shared/read-headers.js';
-import { readAround, readTables } from '../shared/scheduling-reads.js';
+import { RowLists } from '../shared/row-lists.js';
+import { readRows } from '../shared/scheduling-reads.js';
+import { ofJob } from '../shared/watch-targets.js';
 import { jobError } from './errors.js';
 import { asAuthor } from './job-author.js';
 import type { JOB_ROUTES } from './job-contract.js';
@@ -28,15 +19,19 @@ import { jobIn, keyOf } from './job-in-path.js';
 import { decodeEvaluate, decodeRevert, decodeScale, integerParameter, submissionVersion } from './job-requests.js';
 import { scaleStatus } from './job-scale-status.js';
 import { jobWritten } from './job-shapes.js';
+import { jobRow, rowsOfJob, scaleStatusTargets, summaryTargets } from './job-targets.js';
 
 interface JobHandlersDeps {
   readonly reads: StateReads;
   readonly jobs: JobRegistry;
 }
 
-export const jobHandlers = ({ reads, jobs }: JobHandlersDeps): RouteHandlers<typeof JOB_ROUTES> => ({
+export const jobHandlers = (
+  { reads, jobs }: JobHandlersDeps,
+  lists = new RowLists(),
+): RouteHandlers<typeof JOB_ROUTES> => ({
   read: async (request) => {
-    const read = await readJobRow(reads, request);
+    const read = await readRows(reads, request, [jobRow(keyOf(request))]);
     return json(JOB_WIRE.encode(jobIn(read.value, request)), readHeaders(read));
   },
 
@@ -54,40 +49,34 @@ export const jobHandlers = ({ reads, jobs }: JobHandlersDeps): RouteHandlers<typ
 
   allocations: async (request) => {
     const all = flagParameter(request.query, 'all');
-    const read = await readTables(reads, request, [ALLOCATIONS]);
     const key = keyOf(request);
-    const job = readJob(read.value, key);
-    const allocations = byCreateIndex(allocationsOfJob(read.value, key));
-    // Allocations of an earlier job with the same id have an older job modify index.
-    const own = all || job === undefined ? allocations : allocations.filter((each) => belongsTo(each, job));
-    const options = { taskStates: true, resources: false };
-    return json(
-      own.map((each) => encodeAllocationStub(each, options)),
-      readHeaders(read),
-    );
+    const read = await readRows(reads, request, rowsOfJob({ table: ALLOCATIONS }, key));
+    return lists.reply(request, { read, parameters: ['allocations', key.namespace, key.id, all] }, () => {
+      const job = readJob(read.value, key);
+      const allocations = byCreateIndex(allocationsOfJob(read.value, key));
+      // Allocations of an earlier job with the same id have an older job modify index.
+      const own = all || job === undefined ? allocations : allocations.filter((each) => belongsTo(each, job));
+      return own.map((each) => encodeAllocationStub(each, { taskStates: true, resources: false }));
+    });
   },
 
   evaluations: async (request) => {
-    const read = await readTables(reads, request, [EVALUATIONS]);
-    const evaluations = byCreateIndex(evaluationsOfJob(read.value, keyOf(request)));
-    return json(
-      evaluations.map((each) => EVALUATION_WIRE.encodeSparse(each)),
-      readHeaders(read),
+    const key = keyOf(request);
+    const read = await readRows(reads, request, [ofJob({ table: EVALUATIONS }, key)]);
+    return lists.reply(request, { read, parameters: ['evaluations', key.namespace, key.id] }, () =>
+      byCreateIndex(evaluationsOfJob(read.value, key)).map((each) => EVALUATION_WIRE.encodeSparse(each)),
     );
   },
 
   summary: async (request) => {
-    const read = await readTables(reads, request, [JOBS, ALLOCATIONS, EVALUATIONS]);
+    const read = await readRows(reads, request, summaryTargets(keyOf(request)));
     return json(jobSummary(read.value, jobIn(read.value, request), read.index), readHeaders(read));
   },
 
   submission: async (request) => {
     const version = submissionVersion(request.query);
     const key = keyOf(request);
-    const read = await readAround(reads, request, {
-      table: JOB_SUBMISSIONS,
-      key: jobVersionKey(key, version),
-    });
+    const read = await readRows(reads, request, [{ table: JOB_SUBMISSIONS, key: jobVersionKey(key, version) }]);
     const submission = read.value.get(JOB_SUBMISSIONS, jobVersionKey(key, version));
     if (submission === undefined) throw jobError('JOB_SOURCE_UNKNOWN');
     return json(
@@ -103,12 +92,12 @@ export const jobHandlers = ({ reads, jobs }: JobHandlersDeps): RouteHandlers<typ
   },
 
   services: async (request) => {
-    const read = await readTables(reads, request, [SERVICES]);
+    const read = await readRows(reads, request, rowsOfJob({ table: SERVICE_INSTANCES }, keyOf(request)));
     return json(encodeServicesOfJob(read.value, jobIn(read.value, request)), readHeaders(read));
   },
 
   actions: async (request) => {
-    const read = await readJobRow(reads, request);
+    const read = await readRows(reads, request, [jobRow(keyOf(request))]);
     return json(actionsOf(jobIn(read.value, request)), readHeaders(read));
   },
 
@@ -130,13 +119,10 @@ export const jobHandlers = ({ reads, jobs }: JobHandlersDeps): RouteHandlers<typ
   },
 
   scaleStatus: async (request) => {
-    const read = await readTables(reads, request, [JOBS, ALLOCATIONS, SCALING_EVENTS]);
+    const read = await readRows(reads, request, scaleStatusTargets(keyOf(request)));
     return json(scaleStatus(read.value, jobIn(read.value, request)), readHeaders(read));
   },
 });
-
-const readJobRow = (reads: StateReads, request: ApiRequest): Promise<StateRead<StateSnapshot>> =>
-  readAround(reads, request, { table: JOBS, key: jobKey(keyOf(request)) });
 
 const byCreateIndex = <T extends Allocation | Evaluation>(rows: Iterable<T>): readonly T[] =>
   [...rows].toSorted((a, b) => a.createIndex - b.createIndex);

@@ -1,15 +1,16 @@
 import type { Allocation, Deployment, Job } from '@steppe/domain';
 import { isActiveDeployment, isCanarying, isLaunchedOnly, JOB_WIRE, unixNanoseconds } from '@steppe/domain';
 import type { RouteHandlers } from '@steppe/http';
-import { apiError, json, jsonBody } from '@steppe/http';
+import { apiError, json, jsonBody, namespaceOf } from '@steppe/http';
 import type { StateReads } from '@steppe/region';
 import { allocationsOfJob, childrenOf, jobOfRow, latestDeployment, readJob } from '@steppe/region';
 import type { JobRow, StateReader } from '@steppe/state';
 import { ALLOCATIONS, DEPLOYMENTS, JOB_VERSIONS, JOBS, modificationOrder, readList } from '@steppe/state';
 import { readHeaders } from '../shared/read-headers.js';
 import { listQuery } from '../shared/read-options.js';
-import { readTables } from '../shared/scheduling-reads.js';
+import { readRows } from '../shared/scheduling-reads.js';
 import { TableList } from '../shared/table-list.js';
+import { statusListTargets, statusTargets } from './job-targets.js';
 import { SELECTION_WIRE } from './request-schemas.js';
 import type { STATUS_ROUTES } from './status-contract.js';
 
@@ -18,12 +19,17 @@ interface StatusHandlersDeps {
 }
 
 const READ_JOB = 'read-job';
-/** The tables that a blocking query watches. */
-const CHANGES = [JOBS, ALLOCATIONS, DEPLOYMENTS];
 const BY_CHANGE = modificationOrder<JobRow>('modified');
 
 export function statusHandlers({ reads }: StatusHandlersDeps): RouteHandlers<typeof STATUS_ROUTES> {
-  const listed = new TableList({ waitsFor: CHANGES, alsoReads: [JOB_VERSIONS], operation: READ_JOB }, { reads });
+  const listed = new TableList(
+    {
+      tables: [JOBS, JOB_VERSIONS, ALLOCATIONS, DEPLOYMENTS],
+      waitsFor: ({ query }) => statusListTargets(namespaceOf(query)),
+      operation: READ_JOB,
+    },
+    { reads },
+  );
 
   return {
     listStatuses: (request) => {
@@ -47,7 +53,7 @@ export function statusHandlers({ reads }: StatusHandlersDeps): RouteHandlers<typ
     selectStatuses: async (request) => {
       const { jobs } = SELECTION_WIRE.decode(jsonBody(await request.body()), 'Request');
       if (jobs.length === 0) throw apiError('JOB_REQUEST_INVALID', 'no jobs in request');
-      const read = await readTables(reads, request, CHANGES);
+      const read = await readRows(reads, request, (snapshot) => jobs.flatMap((key) => statusTargets(snapshot, key)));
       const acl = await request.permissions();
       const found = jobs.flatMap((key) => {
         if (!acl.allowNamespaceOperation(key.namespace, READ_JOB)) return [];

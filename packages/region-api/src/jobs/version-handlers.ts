@@ -3,13 +3,13 @@ import type { ApiRequest, Reply, RouteHandlers } from '@steppe/http';
 import { json } from '@steppe/http';
 import type { JobRegistry, StateReads } from '@steppe/region';
 import { jobVersions, readJob } from '@steppe/region';
-import { jobKey, JOBS } from '@steppe/state';
 import { readHeaders } from '../shared/read-headers.js';
-import { queryMeta, readAround } from '../shared/scheduling-reads.js';
+import { queryMeta, readRows } from '../shared/scheduling-reads.js';
 import { jobError } from './errors.js';
 import { asAuthor } from './job-author.js';
 import { keyOf } from './job-in-path.js';
 import { decodeStable, decodeTag } from './job-requests.js';
+import { jobRow } from './job-targets.js';
 import type { VERSION_ROUTES } from './version-contract.js';
 import { comparisonOf, versionDiffs } from './version-diffs.js';
 
@@ -22,7 +22,7 @@ export const versionHandlers = ({ reads, jobs }: VersionHandlersDeps): RouteHand
   versions: async (request) => {
     const comparison = comparisonOf(request.query);
     const key = keyOf(request);
-    const read = await readAround(reads, request, { table: JOBS, key: jobKey(key) });
+    const read = await readRows(reads, request, [jobRow(key)]);
     const job = readJob(read.value, key);
     if (job === undefined) throw jobError('JOB_VERSIONS_NOT_FOUND');
     const { createIndex, status, version } = job;

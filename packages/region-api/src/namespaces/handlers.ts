@@ -6,7 +6,7 @@ import { namespacesOf, regionError } from '@steppe/region';
 import { compileFilter, NAMESPACES } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';
 import { readHeaders } from '../shared/read-headers.js';
-import { readTables } from '../shared/scheduling-reads.js';
+import { readRows } from '../shared/scheduling-reads.js';
 import type { NAMESPACES_API } from './contract.js';
 
 interface NamespaceHandlersDeps {
@@ -22,7 +22,7 @@ export class NamespaceHandlers implements HandlersOf<typeof NAMESPACES_API> {
   }
 
   async list(request: ApiRequest): Promise<Reply> {
-    const read = await readTables(this.#deps.reads, request, [NAMESPACES]);
+    const read = await readRows(this.#deps.reads, request, [{ table: NAMESPACES, prefix: request.common.prefix }]);
     const acl = await request.permissions();
     const { prefix, filter } = request.common;
     const matches = filter === '' ? undefined : compileFilter(filter);
@@ -38,7 +38,7 @@ export class NamespaceHandlers implements HandlersOf<typeof NAMESPACES_API> {
   }
 
   async read(request: ApiRequest): Promise<Reply> {
-    const read = await readTables(this.#deps.reads, request, [NAMESPACES]);
+    const read = await readRows(this.#deps.reads, request, [{ table: NAMESPACES, key: nameOf(request) }]);
     const namespace = namespacesOf(read.value).find(({ name }) => name === nameOf(request));
     if (namespace === undefined) throw regionError('NAMESPACE_NOT_FOUND');
     return json(NAMESPACE_WIRE.encode(namespace), readHeaders(read));

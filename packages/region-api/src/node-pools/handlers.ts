@@ -1,16 +1,19 @@
+import type { Node } from '@steppe/domain';
 import { ALL_NODE_POOL, NODE_POOL_WIRE } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
-import { empty, json, jsonBody } from '@steppe/http';
+import { empty, json, jsonBody, namespaceOf } from '@steppe/http';
 import type { NodePools, StateReads } from '@steppe/region';
 import { jobOfRow, nodePoolsOf, regionError } from '@steppe/region';
 import type { StateSnapshot } from '@steppe/state';
-import { ALLOCATIONS, compileFilter, EVALUATIONS, JOBS, NODE_POOLS, NODES } from '@steppe/state';
+import { compileFilter, JOBS, NODE_POOLS, NODES } from '@steppe/state';
 import { jobStub } from '../jobs/job-shapes.js';
+import { jobListTargets } from '../jobs/job-targets.js';
 import type { NodeStubOptions } from '../nodes/node-stub.js';
 import { nodeStub } from '../nodes/node-stub.js';
 import type { HandlersOf } from '../resource.js';
 import { readHeaders } from '../shared/read-headers.js';
-import { readTables, visibleNamespaces } from '../shared/scheduling-reads.js';
+import { readRows, visibleNamespaces } from '../shared/scheduling-reads.js';
+import { existenceOf, onlyRows } from '../shared/watch-targets.js';
 import type { NODE_POOLS_API } from './contract.js';
 
 interface NodePoolHandlersDeps {
@@ -26,7 +29,7 @@ export class NodePoolHandlers implements HandlersOf<typeof NODE_POOLS_API> {
   }
 
   async list(request: ApiRequest): Promise<Reply> {
-    const read = await readTables(this.#deps.reads, request, [NODE_POOLS]);
+    const read = await readRows(this.#deps.reads, request, [{ table: NODE_POOLS, prefix: request.common.prefix }]);
     const acl = await request.permissions();
     const { prefix, filter, nextToken, perPage, reverse } = request.common;
     const matches = filter === '' ? undefined : compileFilter(filter);
@@ -49,7 +52,7 @@ export class NodePoolHandlers implements HandlersOf<typeof NODE_POOLS_API> {
   }
 
   async read(request: ApiRequest): Promise<Reply> {
-    const read = await readTables(this.#deps.reads, request, [NODE_POOLS]);
+    const read = await readRows(this.#deps.reads, request, [{ table: NODE_POOLS, key: nameOf(request) }]);
     return json(NODE_POOL_WIRE.encode(poolIn(read.value, request)), readHeaders(read));
   }
 
@@ -62,7 +65,10 @@ export class NodePoolHandlers implements HandlersOf<typeof NODE_POOLS_API> {
   }
 
   async jobs(request: ApiRequest): Promise<Reply> {
-    const read = await readTables(this.#deps.reads, request, [JOBS, ALLOCATIONS, EVALUATIONS]);
+    const read = await readRows(this.#deps.reads, request, [
+      existenceOf(NODE_POOLS, nameOf(request)),
+      ...jobListTargets(namespaceOf(request.query)),
+    ]);
     const isVisible = await visibleNamespaces(request, 'list-jobs');
     const acl = await request.permissions();
     const { name } = poolIn(read.value, request);
@@ -78,9 +84,12 @@ export class NodePoolHandlers implements HandlersOf<typeof NODE_POOLS_API> {
   }
 
   async nodes(request: ApiRequest<NodeStubOptions>): Promise<Reply> {
-    const read = await readTables(this.#deps.reads, request, [NODES]);
-    const { name } = poolIn(read.value, request);
-    const nodes = read.value.rows(NODES).filter(({ nodePool }) => name === ALL_NODE_POOL || nodePool === name);
+    const name = nameOf(request);
+    const isInPool = ({ nodePool }: Node): boolean => name === ALL_NODE_POOL || nodePool === name;
+    const members = { table: NODES, matters: onlyRows(isInPool) };
+    const read = await readRows(this.#deps.reads, request, [existenceOf(NODE_POOLS, name), members]);
+    poolIn(read.value, request);
+    const nodes = read.value.rows(NODES).filter(isInPool);
     return json(
       nodes.map((node) => nodeStub(node, request.parameters)),
       readHeaders(read),

@@ -6,13 +6,15 @@ import type { NodeOperations } from '@steppe/region/internal';
 import { regionError } from '@steppe/region';
 import { ALLOCATIONS } from '@steppe/state';
 import { fullAllocation } from '../allocations/allocation-shapes.js';
+import { includedJobs } from '../allocations/allocation-targets.js';
 import type { HandlersOf } from '../resource.js';
 import type { ClusterView } from '../shared/cluster-view.js';
 import { EncodedLists } from '../shared/encoded-lists.js';
 import { listReply } from '../shared/list-reply.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { blockingReadOptions, listQuery } from '../shared/read-options.js';
-import { readTables } from '../shared/scheduling-reads.js';
+import { RowLists } from '../shared/row-lists.js';
+import { readRows } from '../shared/scheduling-reads.js';
 import type { NODES_API } from './contract.js';
 import type { NodeStubOptions } from './node-stub.js';
 import { nodeStub } from './node-stub.js';
@@ -28,6 +30,7 @@ interface NodeHandlersDeps {
 export class NodeHandlers implements HandlersOf<typeof NODES_API> {
   readonly #deps: NodeHandlersDeps;
   readonly #lists = new EncodedLists();
+  readonly #allocations = new RowLists();
 
   constructor(deps: NodeHandlersDeps) {
     this.#deps = deps;
@@ -63,14 +66,18 @@ export class NodeHandlers implements HandlersOf<typeof NODES_API> {
   }
 
   async listAllocations(request: ApiRequest): Promise<Reply> {
-    const read = await readTables(this.#deps.reads, request, [ALLOCATIONS]);
+    const id = idOf(request).toLowerCase();
+    const read = await readRows(this.#deps.reads, request, (snapshot) => [
+      { table: ALLOCATIONS, where: { index: 'node', value: id } },
+      ...includedJobs(snapshot, snapshot.find(ALLOCATIONS, 'node', id)),
+    ]);
     const acl = await request.permissions();
-    const allocations = [...read.value.find(ALLOCATIONS, 'node', idOf(request).toLowerCase())]
-      .filter(({ namespace }) => acl.allowNamespaceOperation(namespace, 'read-job'))
-      .toSorted((a, b) => a.createIndex - b.createIndex);
-    return json(
-      allocations.map((each) => fullAllocation(read.value, each)),
-      readHeaders(read),
+    const allocations = [...read.value.find(ALLOCATIONS, 'node', id)].filter(({ namespace }) =>
+      acl.allowNamespaceOperation(namespace, 'read-job'),
+    );
+    const namespaces = new Set(allocations.map(({ namespace }) => namespace));
+    return this.#allocations.reply(request, { read, parameters: [id, ...namespaces] }, () =>
+      allocations.toSorted((a, b) => a.createIndex - b.createIndex).map((each) => fullAllocation(read.value, each)),
     );
   }
 

@@ -8,7 +8,8 @@ import { readList, SCALING_POLICIES } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { listQuery } from '../shared/read-options.js';
-import { readAround, readTables } from '../shared/scheduling-reads.js';
+import { readRows } from '../shared/scheduling-reads.js';
+import { ofJob } from '../shared/watch-targets.js';
 import { FALLBACK, LIST, READ } from './capabilities.js';
 import type { SCALING_API } from './contract.js';
 import { scalingError } from './errors.js';
@@ -25,9 +26,13 @@ export class ScalingHandlers implements HandlersOf<typeof SCALING_API> {
   }
 
   async list(request: ApiRequest): Promise<Reply> {
-    const read = await readTables(this.#deps.reads, request, [SCALING_POLICIES]);
     const { query, common } = request;
     const [jobId, type, named] = [query.get('job'), query.get('type'), namespaceOf(query)];
+    const target =
+      jobId === '' || named === '*'
+        ? { table: SCALING_POLICIES, prefix: common.prefix }
+        : ofJob({ table: SCALING_POLICIES }, { namespace: named, id: jobId });
+    const read = await readRows(this.#deps.reads, request, [target]);
     const { acl } = await request.caller();
     const mayUse = (namespace: string, capability: string): boolean =>
       acl.allowNamespaceOperation(namespace, capability);
@@ -47,7 +52,7 @@ export class ScalingHandlers implements HandlersOf<typeof SCALING_API> {
 
   async read(request: ApiRequest): Promise<Reply> {
     const key = request.path['id'] ?? '';
-    const read = await readAround(this.#deps.reads, request, { table: SCALING_POLICIES, key });
+    const read = await readRows(this.#deps.reads, request, [{ table: SCALING_POLICIES, key }]);
     const policy = read.value.get(SCALING_POLICIES, key);
     if (policy === undefined) throw scalingError('SCALING_POLICY_UNKNOWN');
     for (const check of checksFor(namespaceIn(policy), READ)) await request.authorize(check);

@@ -8,7 +8,7 @@ import type { WorkerPool } from '@steppe/scheduler';
 import { SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';
 import { readHeaders } from '../shared/read-headers.js';
-import { queryMeta, readAround } from '../shared/scheduling-reads.js';
+import { queryMeta, readRows } from '../shared/scheduling-reads.js';
 import type { SCHEDULERS_API } from './contract.js';
 import { schedulerError } from './errors.js';
 
@@ -55,7 +55,7 @@ export class SchedulerHandlers implements HandlersOf<typeof SCHEDULERS_API> {
   }
 
   async readConfig(request: ApiRequest): Promise<Reply> {
-    const read = await readAround(this.#deps.reads, request, SETTINGS);
+    const read = await readRows(this.#deps.reads, request, [SETTINGS]);
     const configuration = SCHEDULER_CONFIGURATION_WIRE.encode(schedulerConfiguration(read.value));
     return json({ SchedulerConfig: configuration, ...queryMeta(read) }, readHeaders(read));
   }

@@ -16,7 +16,7 @@ import type { HandlersOf } from '../resource.js';
 import type { ClusterView } from '../shared/cluster-view.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readOptions } from '../shared/read-options.js';
-import { readAround } from '../shared/scheduling-reads.js';
+import { readRows } from '../shared/scheduling-reads.js';
 import type { ServerChoice, SERVERS_API } from './contract.js';
 import { UNHEALTHY } from './contract.js';
 import { serverError } from './errors.js';
@@ -84,7 +84,7 @@ export class ServerHandlers implements HandlersOf<typeof SERVERS_API> {
   }
 
   async readAutopilot(request: ApiRequest): Promise<Reply> {
-    const read = await readAround(this.#deps.reads, request, SETTINGS);
+    const read = await readRows(this.#deps.reads, request, [SETTINGS]);
     return json(AUTOPILOT_CONFIGURATION_WIRE.encode(autopilotSettings(read.value)), readHeaders(read));
   }
 

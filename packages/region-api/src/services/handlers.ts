@@ -1,15 +1,16 @@
 import type { AclCheck } from '@steppe/acl';
+import type { StoredService } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
 import { json, namespaceOf } from '@steppe/http';
 import type { StateReads } from '@steppe/region';
 import { chooseInstances, hideInstance } from '@steppe/region';
-import type { StateStore } from '@steppe/state';
+import type { StateStore, WatchTarget } from '@steppe/state';
 import { pageOf, SERVICE_INSTANCES, serviceKey, SERVICES } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';
-import type { StateRead } from '../shared/cluster-view.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { listQuery } from '../shared/read-options.js';
-import { readAround, readTables, visibleNamespaces } from '../shared/scheduling-reads.js';
+import { readRows, visibleNamespaces } from '../shared/scheduling-reads.js';
+import { inNamespace, onlyRows } from '../shared/watch-targets.js';
 import type { SERVICES_API } from './contract.js';
 import { serviceError } from './errors.js';
 import { encodeInstance, instancesNamed, instancesOf } from './instances.js';
@@ -28,7 +29,9 @@ export class ServiceHandlers implements HandlersOf<typeof SERVICES_API> {
 
   async list(request: ApiRequest): Promise<Reply> {
     const isVisible = await visibleServices(request);
-    const read = await readTables(this.#deps.reads, request, [SERVICES]);
+    const read = await readRows(this.#deps.reads, request, [
+      inNamespace({ table: SERVICES }, namespaceOf(request.query)),
+    ]);
     const namespaces = new Map<string, object[]>();
     for (const { namespace, serviceName } of read.value.rows(SERVICES)) {
       if (!isVisible(namespace)) continue;
@@ -39,7 +42,7 @@ export class ServiceHandlers implements HandlersOf<typeof SERVICES_API> {
     }
     return json(
       [...namespaces].map(([Namespace, Services]) => ({ Namespace, Services })),
-      headersOf(read),
+      readHeaders(read),
     );
   }
 
@@ -49,17 +52,11 @@ export class ServiceHandlers implements HandlersOf<typeof SERVICES_API> {
     const choice = parseChoose(query.get('choose'));
     const isVisible = await visibleServices(request);
     const namespace = namespaceOf(query);
-    const read =
-      namespace === '*'
-        ? await readTables(this.#deps.reads, request, [SERVICES])
-        : await readAround(this.#deps.reads, request, {
-            table: SERVICES,
-            key: serviceKey({ namespace, serviceName }),
-          });
+    const read = await readRows(this.#deps.reads, request, [serviceTarget(namespace, serviceName)]);
     const found = instancesNamed(read.value, { namespace, serviceName }).filter((row) => isVisible(row.namespace));
     const { rows, nextToken } = pageOf(SERVICE_INSTANCES, found, listQuery(common), { view: encodeInstance });
     const chosen = choice === undefined ? rows : chooseInstances(rows, choice);
-    return json(chosen.map(encodeInstance), headersOf(read, nextToken));
+    return json(chosen.map(encodeInstance), readHeaders(read, nextToken));
   }
 
   async delete(request: ApiRequest): Promise<Reply> {
@@ -80,9 +77,11 @@ function segmentsOf({ path }: ApiRequest, maxSegments: number): readonly string[
   return segments;
 }
 
-/** Nomad: these lists are never older than index 1. */
-const headersOf = (read: StateRead<unknown>, nextToken?: string) =>
-  readHeaders({ ...read, index: Math.max(1, read.index) }, nextToken);
+/** The row of a service changes with each of its instances. */
+const serviceTarget = (namespace: string, serviceName: string): WatchTarget =>
+  namespace === '*'
+    ? { table: SERVICE_INSTANCES, matters: onlyRows<StoredService>((row) => row.serviceName === serviceName) }
+    : { table: SERVICES, key: serviceKey({ namespace, serviceName }) };
 
 /** Returns in which namespaces the caller may see services. @throws PERMISSION_DENIED for a single one */
 async function visibleServices(request: ApiRequest): Promise<(namespace: string) => boolean> {

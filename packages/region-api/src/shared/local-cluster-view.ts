@@ -6,7 +6,7 @@ import type { RegionServer, StateReads } from '@steppe/region';
 import { awaitLeader, RPC_HOLD_MS } from '@steppe/region';
 import type { Clock } from '@steppe/runtime';
 import type { Indexed, Leadership, ListQuery, StateStore } from '@steppe/state';
-import { NODES, writtenIndex } from '@steppe/state';
+import { NODES } from '@steppe/state';
 import { NodePages } from '../nodes/node-pages.js';
 import type {
   BlockingReadOptions,
@@ -87,16 +87,12 @@ export class LocalClusterView implements ClusterView {
   }
 
   async nodes(list: ListQuery, options: BlockingReadOptions): Promise<StateRead<NodePage>> {
-    return this.#deps.reads.readSoon({ table: NODES }, options, (snapshot) => ({
-      index: writtenIndex(snapshot, NODES),
-      value: this.#pages.read(snapshot, list),
-    }));
+    const read = await this.#deps.reads.readRows([{ table: NODES, prefix: list.prefix ?? '' }], options);
+    return { ...read, value: this.#pages.read(read.value, list) };
   }
 
-  node(id: string, options: BlockingReadOptions): Promise<StateRead<Node | undefined>> {
-    return this.#deps.reads.read({ table: NODES, key: id }, options, (snapshot) => {
-      const node = snapshot.get(NODES, id);
-      return { index: node?.modifyIndex ?? writtenIndex(snapshot, NODES), value: node };
-    });
+  async node(id: string, options: BlockingReadOptions): Promise<StateRead<Node | undefined>> {
+    const read = await this.#deps.reads.readRows([{ table: NODES, key: id }], options);
+    return { ...read, value: read.value.get(NODES, id) };
   }
 }

@@ -2,18 +2,18 @@ import type { ApiRequest, Reply } from '@steppe/http';
 import { namespaceOf } from '@steppe/http';
 import { whenReady } from '@steppe/http/internal';
 import type { StateReads } from '@steppe/region';
-import type { StateSnapshot, Table, WatchTarget } from '@steppe/state';
+import type { StateSnapshot, Table } from '@steppe/state';
 import type { ListIdentity, ListRows } from './encoded-lists.js';
 import { EncodedLists } from './encoded-lists.js';
 import { listReply } from './list-reply.js';
-import { blockingReadOptions } from './read-options.js';
-import { newestIndex } from './scheduling-reads.js';
+import { readRows } from './scheduling-reads.js';
+import type { Targets } from './watch-targets.js';
 
 export interface TableListOptions {
-  /** The tables whose changes a blocking query waits for. */
-  readonly waitsFor: readonly Table[];
-  /** Further tables that the list is read from. */
-  readonly alsoReads?: readonly Table[];
+  /** The tables that the list is read from. */
+  readonly tables: readonly Table[];
+  /** The rows that a blocking query waits for. */
+  readonly waitsFor: (request: ApiRequest) => Targets;
   /** The operation that a caller must be allowed to perform in the namespace of a row. */
   readonly operation: string;
 }
@@ -27,27 +27,16 @@ export interface ListView {
   readonly isVisible: (namespace: string) => boolean;
 }
 
-/** Computed once for all lists that are read from the same snapshot. */
-interface Source {
-  readonly snapshot: StateSnapshot;
-  readonly version: string;
-  readonly index: number;
-}
-
 /** Serves lists of namespaced rows. Each is cached until one of its tables changes. */
 export class TableList {
   readonly #options: TableListOptions;
   readonly #reads: StateReads;
-  readonly #tables: readonly Table[];
-  readonly #targets: readonly WatchTarget[];
-  readonly #sources = new WeakMap<StateSnapshot, Source>();
+  readonly #versions = new WeakMap<StateSnapshot, string>();
   readonly #lists = new EncodedLists();
 
   constructor(options: TableListOptions, { reads }: { readonly reads: StateReads }) {
     this.#options = options;
     this.#reads = reads;
-    this.#targets = options.waitsFor.map((table) => ({ table }));
-    this.#tables = [...options.waitsFor, ...(options.alsoReads ?? [])];
   }
 
   /**
@@ -60,14 +49,11 @@ export class TableList {
     parameters: ListIdentity['query'],
     list: (view: ListView) => ListRows,
   ): Reply | Promise<Reply> {
-    const { operation } = this.#options;
+    const { operation, waitsFor } = this.#options;
     const named = namespaceOf(request.query);
-    const found = this.#reads.readSoon(this.#targets, blockingReadOptions(request), (snapshot) => {
-      const source = this.#sourceIn(snapshot);
-      return { index: source.index, value: source };
-    });
-    return whenReady(found, (read) => {
-      const { snapshot, version, index } = read.value;
+    return whenReady(readRows(this.#reads, request, waitsFor(request)), (read) => {
+      const { value: snapshot, index } = read;
+      const version = this.#versionOf(snapshot);
       const replyTo = (isVisible: ListView['isVisible'], callerAcl: object | undefined): Reply | Promise<Reply> =>
         listReply(this.#lists, request, { read, version, parameters: [named, callerAcl, ...parameters] }, () =>
           list({ snapshot, index, isVisible }),
@@ -79,12 +65,11 @@ export class TableList {
     });
   }
 
-  #sourceIn(snapshot: StateSnapshot): Source {
-    const known = this.#sources.get(snapshot);
+  #versionOf(snapshot: StateSnapshot): string {
+    const known = this.#versions.get(snapshot);
     if (known !== undefined) return known;
-    const version = this.#tables.map((table) => snapshot.revision(table)).join();
-    const source = { snapshot, version, index: newestIndex(snapshot, this.#options.waitsFor) };
-    this.#sources.set(snapshot, source);
-    return source;
+    const version = this.#options.tables.map((table) => snapshot.revision(table)).join();
+    this.#versions.set(snapshot, version);
+    return version;
   }
 }

@@ -6,10 +6,13 @@ import { bytes, empty, json, jsonBody, namespaceOf } from '@steppe/http';
 import { JSON_HEADERS } from '@steppe/http/internal';
 import type { StateReads, VariableLocks, VariableObstacle, Variables } from '@steppe/region';
 import { readVariable, variableMetadata } from '@steppe/region';
-import { readList, variableKey, VARIABLES, writtenIndex } from '@steppe/state';
+import type { VariableRow } from '@steppe/state';
+import { readList, variableKey, VARIABLES } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';
 import { readHeaders } from '../shared/read-headers.js';
-import { blockingReadOptions, listQuery } from '../shared/read-options.js';
+import { listQuery } from '../shared/read-options.js';
+import { readRows } from '../shared/scheduling-reads.js';
+import { listed, onlyRows } from '../shared/watch-targets.js';
 import type { VARIABLES_API, WriteParameters } from './contract.js';
 import { VARIABLE_ERRORS, variableError } from './errors.js';
 
@@ -34,30 +37,25 @@ export class VariableHandlers implements HandlersOf<typeof VARIABLES_API> {
     const acl = await request.permissions();
     const namespace = namespaceOf(query);
     const prefix = namespace === '*' ? '' : variableKey({ namespace, path: common.prefix });
-    const read = await this.#deps.reads.read(
-      { table: VARIABLES, prefix },
-      blockingReadOptions(request),
-      (snapshot) => ({
-        // Nomad: this list is never older than index 1.
-        index: Math.max(1, writtenIndex(snapshot, VARIABLES)),
-        value: readList(
-          snapshot,
-          VARIABLES,
-          { ...listQuery(common), prefix },
-          {
-            where: (row) =>
-              row.path.startsWith(common.prefix) &&
-              acl.allowVariableOperation(row.namespace, row.path, 'list', workload),
-            view: (row) => {
-              const metadata = encodeVariable(variableMetadata(row));
-              // Nomad's filters have to name the fields in this way.
-              return { ...metadata, VariableMetadata: metadata };
-            },
-          },
-        ),
-      }),
+    const hasPrefix = ({ path }: VariableRow): boolean => path.startsWith(common.prefix);
+    const target =
+      namespace === '*' && common.prefix !== ''
+        ? { table: VARIABLES, matters: onlyRows(hasPrefix) }
+        : listed(VARIABLES, namespace, common.prefix === '' ? '' : prefix);
+    const read = await readRows(this.#deps.reads, request, [target]);
+    const { rows, nextToken } = readList(
+      read.value,
+      VARIABLES,
+      { ...listQuery(common), prefix },
+      {
+        where: (row) => hasPrefix(row) && acl.allowVariableOperation(row.namespace, row.path, 'list', workload),
+        view: (row) => {
+          const metadata = encodeVariable(variableMetadata(row));
+          // Nomad's filters have to name the fields in this way.
+          return { ...metadata, VariableMetadata: metadata };
+        },
+      },
     );
-    const { rows, nextToken } = read.value;
     const shown = rows.map((row) => encodeVariable(seenBy(acl, variableMetadata(row))));
     return json(shown, readHeaders(read, nextToken));
   }
@@ -66,10 +64,7 @@ export class VariableHandlers implements HandlersOf<typeof VARIABLES_API> {
     const variable = keyOf(request);
     await check(request, variable, 'read');
     const key = variableKey(variable);
-    const read = await this.#deps.reads.read({ table: VARIABLES, key }, blockingReadOptions(request), (snapshot) => ({
-      index: snapshot.get(VARIABLES, key)?.modifyIndex ?? Math.max(1, writtenIndex(snapshot, VARIABLES)),
-      value: snapshot,
-    }));
+    const read = await readRows(this.#deps.reads, request, [{ table: VARIABLES, key }]);
     const row = read.value.get(VARIABLES, key);
     if (row === undefined) {
       const { status, text } = VARIABLE_ERRORS.VARIABLE_UNKNOWN;

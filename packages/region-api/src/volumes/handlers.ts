@@ -1,18 +1,20 @@
-import type { DynamicVolume } from '@steppe/domain';
+import type { DynamicVolume, StoredVolume } from '@steppe/domain';
 import { DEFAULT_NAMESPACE, DYNAMIC_VOLUME_WIRE, VOLUME_CLAIM_WIRE } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
 import { anyOf, apiError, json, jsonBody, namespaceOf } from '@steppe/http';
 import type { HostVolumes, StateReads } from '@steppe/region';
 import { decodeVolume, unknownClaim, usersOf, withState } from '@steppe/region';
-import { ALLOCATIONS, HOST_VOLUMES, NODES, VOLUME_CLAIMS } from '@steppe/state';
+import type { StateReader } from '@steppe/state';
+import { HOST_VOLUMES, VOLUME_CLAIMS } from '@steppe/state';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
 import type { HandlersOf } from '../resource.js';
 import { readHeaders } from '../shared/read-headers.js';
-import { blockingReadOptions } from '../shared/read-options.js';
-import { readTables, visibleNamespaces } from '../shared/scheduling-reads.js';
+import { readRows, visibleNamespaces } from '../shared/scheduling-reads.js';
+import { listed } from '../shared/watch-targets.js';
 import type { VOLUMES_API } from './contract.js';
 import { CSI_LIST_CAPABILITIES, READ_CAPABILITY } from './contract.js';
 import { volumeError } from './errors.js';
+import { nodesOf, volumeTargets } from './volume-targets.js';
 
 interface VolumeHandlersDeps {
   readonly reads: StateReads;
@@ -35,22 +37,25 @@ export class VolumeHandlers implements HandlersOf<typeof VOLUMES_API> {
         return json([]);
       case 'csi': {
         await request.authorize(anyOf(namespaceOf(query), CSI_LIST_CAPABILITIES));
-        const read = await this.#deps.reads.read([], blockingReadOptions(request), () => ({ index: 0, value: [] }));
-        return json(read.value, readHeaders(read));
+        const read = await readRows(this.#deps.reads, request, []);
+        return json([], readHeaders(read));
       }
       case 'host': {
         if (namespaceOf(query) !== '*') await request.authorize(anyOf(namespaceOf(query), [READ_CAPABILITY]));
         const isVisible = await visibleNamespaces(request, READ_CAPABILITY);
-        const read = await readTables(this.#deps.reads, request, [HOST_VOLUMES, NODES]);
         const [nodeId, nodePool] = [query.get('node_id'), query.get('node_pool')];
-        const volumes = read.value
-          .rows(HOST_VOLUMES)
-          .filter(({ id, namespace }) => isVisible(namespace) && id.startsWith(common.prefix))
-          .filter((volume) => volume.nodeId.startsWith(nodeId) && (nodePool === '' || volume.nodePool === nodePool));
+        const volumesIn = (reader: StateReader): readonly StoredVolume[] =>
+          reader
+            .rows(HOST_VOLUMES)
+            .filter(({ id, namespace }) => isVisible(namespace) && id.startsWith(common.prefix))
+            .filter((volume) => volume.nodeId.startsWith(nodeId) && (nodePool === '' || volume.nodePool === nodePool));
+        const read = await readRows(this.#deps.reads, request, (snapshot) => [
+          listed(HOST_VOLUMES, namespaceOf(query), common.prefix),
+          ...nodesOf(volumesIn(snapshot)),
+        ]);
         return json(
-          volumes.map((volume) => stubOf(withState(read.value, volume))),
-          // Nomad: this list is never older than index 1.
-          readHeaders({ ...read, index: Math.max(1, read.index) }),
+          volumesIn(read.value).map((volume) => stubOf(withState(read.value, volume))),
+          readHeaders(read),
         );
       }
       default:
@@ -62,7 +67,7 @@ export class VolumeHandlers implements HandlersOf<typeof VOLUMES_API> {
     const { query, common } = request;
     if (namespaceOf(query) !== '*') await request.authorize(anyOf(namespaceOf(query), [READ_CAPABILITY]));
     const isVisible = await visibleNamespaces(request, READ_CAPABILITY);
-    const read = await readTables(this.#deps.reads, request, [VOLUME_CLAIMS]);
+    const read = await readRows(this.#deps.reads, request, [listed(VOLUME_CLAIMS, namespaceOf(query), common.prefix)]);
     const [jobId, taskGroup, volumeName] = ['job_id', 'task_group', 'volume_name'].map((name) => query.get(name));
     const matches = (filter: string | undefined, value: string): boolean => !filter || filter === value;
     const claims = read.value
@@ -72,13 +77,13 @@ export class VolumeHandlers implements HandlersOf<typeof VOLUMES_API> {
       .filter((claim) => matches(volumeName, claim.volumeName));
     return json(
       claims.map((claim) => VOLUME_CLAIM_WIRE.encode(claim)),
-      readHeaders({ ...read, index: Math.max(1, read.index) }),
+      readHeaders(read),
     );
   }
 
   async deleteClaim(request: ApiRequest): Promise<Reply> {
     const id = request.path['id'] ?? '';
-    const read = await readTables(this.#deps.reads, request, [VOLUME_CLAIMS]);
+    const read = await readRows(this.#deps.reads, request, [{ table: VOLUME_CLAIMS, key: id }]);
     const claim = read.value.get(VOLUME_CLAIMS, id);
     await request.authorize(anyOf(claim?.namespace ?? namespaceOf(request.query), ['host-volume-delete']));
     if (claim === undefined) throw unknownClaim();
@@ -87,8 +92,9 @@ export class VolumeHandlers implements HandlersOf<typeof VOLUMES_API> {
   }
 
   async read(request: ApiRequest): Promise<Reply> {
-    const read = await readTables(this.#deps.reads, request, [HOST_VOLUMES, NODES, ALLOCATIONS]);
-    const volume = read.value.get(HOST_VOLUMES, request.path['id'] ?? '');
+    const id = request.path['id'] ?? '';
+    const read = await readRows(this.#deps.reads, request, (snapshot) => volumeTargets(snapshot, id));
+    const volume = read.value.get(HOST_VOLUMES, id);
     if (volume?.namespace !== namespaceOf(request.query)) throw volumeError('VOLUME_UNKNOWN');
     const Allocations = usersOf(read.value, volume).map((allocation) =>
       encodeAllocationStub(allocation, { taskStates: true, resources: false }),
