@@ -58,11 +58,12 @@ test('woken queries run in order, and yield to the event loop when they have use
   const queue = new WakeQueue({ clock });
   const done: number[] = [];
   const all = Array.from({ length: 100 }, (_, at) => at);
-  for (const at of all)
-    void queue.next().then(() => {
-      nowMs += 2;
-      done.push(at);
-    });
+  const query = async (at: number): Promise<void> => {
+    await queue.next();
+    nowMs += 2;
+    done.push(at);
+  };
+  for (const at of all) void query(at);
   while (done.length < all.length) {
     const before = done.length;
     await nextIteration();
