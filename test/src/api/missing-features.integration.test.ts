@@ -24,10 +24,10 @@ describe('lists of objects that Steppe does not have', () => {
     ['/v1/services', '1'],
     ['/v1/service/web', '1'],
     ['/v1/volumes', null],
-    ['/v1/volumes?type=csi', '1'],
+    ['/v1/volumes?type=csi', '0'],
     ['/v1/volumes?type=host', '1'],
     ['/v1/plugins', null],
-    ['/v1/plugins?type=csi', '1'],
+    ['/v1/plugins?type=csi', '0'],
     ['/v1/acl/auth-methods', '1'],
   ])('%s is empty, with index %s', async (path, index) => {
     expect(await read(path, 'reader')).toEqual([200, index, '[]']);
@@ -82,16 +82,16 @@ test('there is no license', async () => expect(await read('/v1/operator/license'
 
 describe('the index of a read', () => {
   test.each([
-    '/v1/jobs',
-    '/v1/allocations',
-    '/v1/evaluations',
-    '/v1/deployments',
-    '/v1/nodes',
-    '/v1/scaling/policies',
-    '/v1/namespaces',
-    '/v1/node/pools',
-  ])('of %s is 1 before the first write', async (path) => {
-    expect((await agent.request(path, { token: 'root' })).headers.get('x-nomad-index')).toBe('1');
+    ['/v1/jobs', '0'],
+    ['/v1/allocations', '0'],
+    ['/v1/evaluations', '0'],
+    ['/v1/deployments', '0'],
+    ['/v1/nodes', '0'],
+    ['/v1/scaling/policies', '1'],
+    ['/v1/namespaces', '1'],
+    ['/v1/node/pools', '1'],
+  ])('of %s is %s before the first write', async (path, index) => {
+    expect((await agent.request(path, { token: 'root' })).headers.get('x-nomad-index')).toBe(index);
   });
 
   test('of the caller’s token is that of the token, with the state of the leader', async () => {

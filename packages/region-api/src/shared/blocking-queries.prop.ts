@@ -281,6 +281,25 @@ test.each([1, 2, 3])(
     const deps = { engine: new MemoryEngine(), clock, logger: silentLogger, metrics: noMetrics };
     const state = new EngineStateStore({ tables: BUILT_IN_TABLES }, deps);
     await state.start();
+    // A table that was never written has the index 0, with which no query blocks.
+    const other = { id: 'other', namespace: 'other', jobId: 'other', status: 'complete' };
+    await state.transact((tx) => {
+      tx.put(JOB_VERSIONS, {
+        ...JOB_WIRE.decode({ Type: 'service', TaskGroups: GROUPS }, 'Job'),
+        ...other,
+        version: 0,
+      });
+      tx.put(JOBS, { ...other, version: 0 });
+      tx.put(EVALUATIONS, { ...EVALUATION_WIRE.empty, ...other });
+      tx.put(DEPLOYMENTS, { ...DEPLOYMENT_WIRE.empty, ...other });
+      tx.put(ALLOCATIONS, {
+        ...ALLOCATION_WIRE.empty,
+        ...other,
+        nodeId: 'other',
+        desiredStatus: 'run',
+        jobModifyIndex: 0,
+      });
+    });
     const leadership = { leader: () => undefined } as Leadership;
     const cases = casesFor(state, new StateReads({ leadership, state, clock, random }));
     const waitBeyond = state.waitBeyond.bind(state);

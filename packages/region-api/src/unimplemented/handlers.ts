@@ -17,7 +17,7 @@ export class UnimplementedHandlers implements HandlersOf<typeof UNIMPLEMENTED_AP
     const type = request.query.get('type');
     if (type === '') return json([]);
     if (type !== 'csi') throw apiError('OBJECT_TYPE_UNKNOWN');
-    const read = await this.#reads.read([], blockingReadOptions(request), () => ({ index: 1, value: [] }));
+    const read = await this.#reads.read([], blockingReadOptions(request), () => ({ index: 0, value: [] }));
     return json(read.value, readHeaders(read));
   }
 }

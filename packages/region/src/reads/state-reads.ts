@@ -1,5 +1,6 @@
 import type { Clock, Random } from '@steppe/runtime';
-import type { Indexed, Leadership, StateSnapshot, StateStore, WatchTarget } from '@steppe/state';
+import type { Indexed, Leadership, StateSnapshot, StateStore, Table, WatchTarget } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, JOB_CHILDREN, JOBS, NODES, writtenIndex } from '@steppe/state';
 import { REGION_IDENTITY } from '@steppe/state/internal';
 import { requireEpoch } from '../backups/region-identity.js';
 import type { BlockingReadOptions, ReadOptions, StateRead } from './read-options.js';
@@ -18,6 +19,16 @@ type TargetsIn = (snapshot: StateSnapshot) => readonly WatchTarget[];
 
 /** Longest and default wait of a blocking query, milliseconds. */
 const MAX_WAIT_MS = 300_000;
+
+/** Nomad: these have the index 0 until their first write, and the tests of its Go client check that. */
+const ZERO_AT_FIRST: ReadonlySet<Table> = new Set<Table>([
+  JOBS,
+  JOB_CHILDREN,
+  ALLOCATIONS,
+  EVALUATIONS,
+  DEPLOYMENTS,
+  NODES,
+]);
 
 /** Reads this server's copy of the region's state for the API: requires a leader, and supports blocking queries. */
 export class StateReads {
@@ -52,7 +63,8 @@ export class StateReads {
   }
 
   /**
-   * Like {@link readSoon}, with the index of the last change to the targets, which is never 0.
+   * Like {@link readSoon}, with the index of the last change to the targets, which is 0 only as in Nomad:
+   * for jobs, allocations, evaluations, deployments and nodes, until the region has had its first one.
    * @param targets - every row that the answer is made of, and those that decide which they are
    */
   readRows(
@@ -61,11 +73,16 @@ export class StateReads {
   ): StateRead<StateSnapshot> | Promise<StateRead<StateSnapshot>> {
     const targetsIn = typeof targets === 'function' ? targets : () => targets;
     return this.#read(targetsIn, options, (snapshot) => {
-      let index = 1;
-      for (const target of targetsIn(snapshot))
-        index = Math.max(index, this.#deps.state.changeIndex?.(target) ?? snapshot.tableIndex(target.table));
+      let index = 0;
+      for (const target of targetsIn(snapshot)) index = Math.max(index, this.#indexOf(target, snapshot));
       return { index, value: snapshot };
     });
+  }
+
+  #indexOf(target: WatchTarget, snapshot: StateSnapshot): number {
+    const { table } = target;
+    if (ZERO_AT_FIRST.has(table) && writtenIndex(snapshot, table) === 0) return 0;
+    return this.#deps.state.changeIndex?.(target) ?? snapshot.tableIndex(table);
   }
 
   #read<T>(
