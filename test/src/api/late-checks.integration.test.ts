@@ -97,9 +97,10 @@ describe('a blocking query answers with the rights of that moment', () => {
     const { AccessorID, SecretID } = made.json() as Record<string, string>;
     const { state } = agent;
     const waitBeyond = state.waitBeyond.bind(state);
+    const { index } = state;
     state.waitBeyond = async (...call) => {
-      // Other services wait for the state too.
-      if (call[1] !== 999_999) return waitBeyond(...call);
+      // Other services wait for the state too, but not as long.
+      if (call[1] !== index || call[2].timeoutMs < 60_000) return waitBeyond(...call);
       state.waitBeyond = waitBeyond;
       await state.transact((tx) => {
         const narrow = tx.get(ACL_POLICIES, 'narrow');
@@ -108,7 +109,7 @@ describe('a blocking query answers with the rights of that moment', () => {
       });
       return true;
     };
-    return agent.request(`${path}${path.includes('?') ? '&' : '?'}index=999999`, { token: SecretID ?? '' });
+    return agent.request(`${path}${path.includes('?') ? '&' : '?'}index=${index}`, { token: SecretID ?? '' });
   }
 
   test.each(['/v1/job/hidden', '/v1/jobs', '/v1/var/hidden', '/v1/services', '/v1/namespace/default'])(
