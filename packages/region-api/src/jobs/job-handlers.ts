@@ -1,29 +1,20 @@
 import type { Allocation, Job } from '@steppe/domain';
 import { EVALUATION_WIRE, JOB_SUBMISSION_WIRE, JOB_WIRE } from '@steppe/domain';
-import type { ApiRequest, RouteHandlers } from '@steppe/http';
+import type { RouteHandlers } from '@steppe/http';
 import { json } from '@steppe/http';
 import { flagParameter } from '@steppe/http/internal';
 import type { JobRegistry, StateReads } from '@steppe/region';
 import { allocationsOfJob, evaluationsOfJob, jobSummary, readJob } from '@steppe/region';
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
-import type { StateSnapshot } from '@steppe/state';
-import {
-  ALLOCATIONS,
-  EVALUATIONS,
-  JOB_SUBMISSIONS,
-  jobKey,
-  JOBS,
-  jobVersionKey,
-  SCALING_EVENTS,
-  SERVICES,
-} from '@steppe/state';
+import { ALLOCATIONS, EVALUATIONS, JOB_SUBMISSIONS, jobVersionKey, SERVICE_INSTANCES } from '@steppe/state';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
 import { servicesOfJob } from '../services/instances.js';
-import type { StateRead } from '../shared/cluster-view.js';
 import { jsonList } from '../shared/list-reply.js';
 import { oldestFirst, shownAs } from '../shared/listing.js';
 import { readHeaders } from '../shared/read-headers.js';
-import { readAround, readTables } from '../shared/scheduling-reads.js';
+import { RowLists } from '../shared/row-lists.js';
+import { readRows } from '../shared/scheduling-reads.js';
+import { ofJob } from '../shared/watch-targets.js';
 import { jobError } from './errors.js';
 import { asAuthor } from './job-author.js';
 import type { JOB_ROUTES } from './job-contract.js';
@@ -31,15 +22,19 @@ import { jobIn, keyOf } from './job-in-path.js';
 import { decodeEvaluate, decodeRevert, decodeScale, integerParameter, submissionVersion } from './job-requests.js';
 import { scaleStatus } from './job-scale-status.js';
 import { jobWritten } from './job-shapes.js';
+import { jobRow, rowsOfJob, scaleStatusTargets, summaryTargets } from './job-targets.js';
 
 interface JobHandlersDeps {
   readonly reads: StateReads;
   readonly jobs: JobRegistry;
 }
 
-export const jobHandlers = ({ reads, jobs }: JobHandlersDeps): RouteHandlers<typeof JOB_ROUTES> => ({
+export const jobHandlers = (
+  { reads, jobs }: JobHandlersDeps,
+  lists = new RowLists(),
+): RouteHandlers<typeof JOB_ROUTES> => ({
   read: async (request) => {
-    const read = await readJobRow(reads, request);
+    const read = await readRows(reads, request, [jobRow(keyOf(request))]);
     return json(JOB_WIRE.encode(jobIn(read.value, request)), readHeaders(read));
   },
 
@@ -57,38 +52,34 @@ export const jobHandlers = ({ reads, jobs }: JobHandlersDeps): RouteHandlers<typ
 
   allocations: async (request) => {
     const all = flagParameter(request.query, 'all');
-    const read = await readTables(reads, request, [ALLOCATIONS]);
     const key = keyOf(request);
-    const job = readJob(read.value, key);
-    // Allocations of an earlier job with the same id have an older job modify index.
-    const isOwn = (each: Allocation): boolean => all || job === undefined || belongsTo(each, job);
-    const own = oldestFirst(allocationsOfJob(read.value, key), isOwn);
-    const stubs = shownAs(own, (each) => encodeAllocationStub(each, { taskStates: true, resources: false }));
-    return jsonList(request, read, stubs);
+    const read = await readRows(reads, request, rowsOfJob({ table: ALLOCATIONS }, key));
+    return lists.reply(request, { read, parameters: ['allocations', key.namespace, key.id, all] }, () => {
+      const job = readJob(read.value, key);
+      // Allocations of an earlier job with the same id have an older job modify index.
+      const isOwn = (each: Allocation): boolean => all || job === undefined || belongsTo(each, job);
+      const own = oldestFirst(allocationsOfJob(read.value, key), isOwn);
+      return shownAs(own, (each) => encodeAllocationStub(each, { taskStates: true, resources: false }));
+    });
   },
 
   evaluations: async (request) => {
-    const read = await readTables(reads, request, [EVALUATIONS]);
-    const evaluations = oldestFirst(evaluationsOfJob(read.value, keyOf(request)));
-    return jsonList(
-      request,
-      read,
-      shownAs(evaluations, (each) => EVALUATION_WIRE.encodeSparse(each)),
+    const key = keyOf(request);
+    const read = await readRows(reads, request, [ofJob({ table: EVALUATIONS }, key)]);
+    return lists.reply(request, { read, parameters: ['evaluations', key.namespace, key.id] }, () =>
+      shownAs(oldestFirst(evaluationsOfJob(read.value, key)), (each) => EVALUATION_WIRE.encodeSparse(each)),
     );
   },
 
   summary: async (request) => {
-    const read = await readTables(reads, request, [JOBS, ALLOCATIONS, EVALUATIONS]);
+    const read = await readRows(reads, request, summaryTargets(keyOf(request)));
     return json(jobSummary(read.value, jobIn(read.value, request), read.index), readHeaders(read));
   },
 
   submission: async (request) => {
     const version = submissionVersion(request.query);
     const key = keyOf(request);
-    const read = await readAround(reads, request, {
-      table: JOB_SUBMISSIONS,
-      key: jobVersionKey(key, version),
-    });
+    const read = await readRows(reads, request, [{ table: JOB_SUBMISSIONS, key: jobVersionKey(key, version) }]);
     const submission = read.value.get(JOB_SUBMISSIONS, jobVersionKey(key, version));
     if (submission === undefined) throw jobError('JOB_SOURCE_UNKNOWN');
     return json(
@@ -104,12 +95,12 @@ export const jobHandlers = ({ reads, jobs }: JobHandlersDeps): RouteHandlers<typ
   },
 
   services: async (request) => {
-    const read = await readTables(reads, request, [SERVICES]);
+    const read = await readRows(reads, request, rowsOfJob({ table: SERVICE_INSTANCES }, keyOf(request)));
     return jsonList(request, read, servicesOfJob(read.value, jobIn(read.value, request)));
   },
 
   actions: async (request) => {
-    const read = await readJobRow(reads, request);
+    const read = await readRows(reads, request, [jobRow(keyOf(request))]);
     return json(actionsOf(jobIn(read.value, request)), readHeaders(read));
   },
 
@@ -131,14 +122,11 @@ export const jobHandlers = ({ reads, jobs }: JobHandlersDeps): RouteHandlers<typ
   },
 
   scaleStatus: async (request) => {
-    const read = await readTables(reads, request, [JOBS, ALLOCATIONS, SCALING_EVENTS]);
+    const read = await readRows(reads, request, scaleStatusTargets(keyOf(request)));
     const status = await REQUEST_SLICER.run(scaleStatus(read.value, jobIn(read.value, request)), request);
     return json(status, readHeaders(read));
   },
 });
-
-const readJobRow = (reads: StateReads, request: ApiRequest): Promise<StateRead<StateSnapshot>> =>
-  readAround(reads, request, { table: JOBS, key: jobKey(keyOf(request)) });
 
 const actionsOf = ({ taskGroups }: Job) =>
   taskGroups.flatMap((group) =>

@@ -6,16 +6,16 @@ import type { StateReads } from '@steppe/region';
 import { hideInstance } from '@steppe/region';
 import { chooseInstanceSteps } from '@steppe/region/internal';
 import type { Steps } from '@steppe/runtime/internal';
-import type { StateStore } from '@steppe/state';
+import type { StateStore, WatchTarget } from '@steppe/state';
 import { SERVICE_INSTANCES, serviceKey, SERVICES } from '@steppe/state';
 import { pageSteps } from '@steppe/state/internal';
 import type { HandlersOf } from '../resource.js';
-import type { StateRead } from '../shared/cluster-view.js';
 import { jsonList } from '../shared/list-reply.js';
 import type { Page } from '../shared/listing.js';
 import { shownAs } from '../shared/listing.js';
 import { listQuery } from '../shared/read-options.js';
-import { readAround, readTables, visibleNamespaces } from '../shared/scheduling-reads.js';
+import { readRows, visibleNamespaces } from '../shared/scheduling-reads.js';
+import { inNamespace, onlyRows } from '../shared/watch-targets.js';
 import type { SERVICES_API } from './contract.js';
 import { serviceError } from './errors.js';
 import { encodeInstance, instancesNamed, serviceList } from './instances.js';
@@ -34,8 +34,10 @@ export class ServiceHandlers implements HandlersOf<typeof SERVICES_API> {
 
   async list(request: ApiRequest): Promise<Reply> {
     const isVisible = await visibleServices(request);
-    const read = await readTables(this.#deps.reads, request, [SERVICES]);
-    return jsonList(request, fromIndexOne(read), serviceList(read.value, isVisible));
+    const read = await readRows(this.#deps.reads, request, [
+      inNamespace({ table: SERVICES }, namespaceOf(request.query)),
+    ]);
+    return jsonList(request, read, serviceList(read.value, isVisible));
   }
 
   async read(request: ApiRequest): Promise<Reply> {
@@ -44,13 +46,7 @@ export class ServiceHandlers implements HandlersOf<typeof SERVICES_API> {
     const choice = parseChoose(query.get('choose'));
     const isVisible = await visibleServices(request);
     const namespace = namespaceOf(query);
-    const read =
-      namespace === '*'
-        ? await readTables(this.#deps.reads, request, [SERVICES])
-        : await readAround(this.#deps.reads, request, {
-            table: SERVICES,
-            key: serviceKey({ namespace, serviceName }),
-          });
+    const read = await readRows(this.#deps.reads, request, [serviceTarget(namespace, serviceName)]);
     function* page(): Steps<Page<StoredService>> {
       const found = yield* instancesNamed(read.value, { namespace, serviceName }, isVisible);
       const { rows, nextToken } = yield* pageSteps(SERVICE_INSTANCES, found, listQuery(common), {
@@ -58,7 +54,7 @@ export class ServiceHandlers implements HandlersOf<typeof SERVICES_API> {
       });
       return { rows: choice === undefined ? rows : yield* chooseInstanceSteps(rows, choice), nextToken };
     }
-    return jsonList(request, fromIndexOne(read), shownAs(page(), encodeInstance));
+    return jsonList(request, read, shownAs(page(), encodeInstance));
   }
 
   async delete(request: ApiRequest): Promise<Reply> {
@@ -79,8 +75,11 @@ function segmentsOf({ path }: ApiRequest, maxSegments: number): readonly string[
   return segments;
 }
 
-/** Nomad: these lists are never older than index 1. */
-const fromIndexOne = <T>(read: StateRead<T>): StateRead<T> => ({ ...read, index: Math.max(1, read.index) });
+/** The row of a service changes with each of its instances. */
+const serviceTarget = (namespace: string, serviceName: string): WatchTarget =>
+  namespace === '*'
+    ? { table: SERVICE_INSTANCES, matters: onlyRows<StoredService>((row) => row.serviceName === serviceName) }
+    : { table: SERVICES, key: serviceKey({ namespace, serviceName }) };
 
 /** Returns in which namespaces the caller may see services. @throws PERMISSION_DENIED for a single one */
 async function visibleServices(request: ApiRequest): Promise<(namespace: string) => boolean> {

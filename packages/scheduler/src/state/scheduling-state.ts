@@ -9,10 +9,14 @@ export interface SchedulingState {
   jobVersion(namespace: string, id: string, jobModifyIndex: number): Job | undefined;
   evaluation(id: string): Evaluation | undefined;
   /** Includes terminal allocations. */
+  /** Saves reading all allocations of a job to find a few. */
+  allocation?(id: string): Allocation | undefined;
   allocationsOfJob(namespace: string, id: string): readonly Allocation[];
   /** The job's deployments, newest first, also those of an earlier job with this name. Default: none. */
   deploymentsOfJob?(namespace: string, id: string): readonly Deployment[];
+  /** Schedulers cache what they derive from a frozen array, also across states. */
   allocationsOfNode(nodeId: string): readonly Allocation[];
+  /** Schedulers cache what they derive from a frozen array, also across states. */
   nodes(): Iterable<Node>;
   node(id: string): Node | undefined;
   /** Index of the newest change to nodes, allocations or volumes. */
