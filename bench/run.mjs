@@ -26,7 +26,9 @@ if (unknown !== undefined) {
   process.exit(1);
 }
 const results = new Map();
-for (const name of names.filter((candidate) => wanted.length === 0 || wanted.includes(candidate))) {
+// The soak takes half an hour, so it runs only when named.
+const isWanted = (name) => (wanted.length === 0 ? name !== 'soak' : wanted.includes(name));
+for (const name of names.filter(isWanted)) {
   const { run } = await import(`./dist/${name}.bench.js`);
   const result = withNomadVersion(await run());
   process.stdout.write(`## ${name}\n\n${result}\n\n`);
