@@ -1,7 +1,7 @@
 // The steady work of the soak: short tasks, deployments, and requests whose callers go away.
 import { setTimeout as pause } from 'node:timers/promises';
 
-const STEP_MS = 2_000;
+const STEP_MS = 5_000;
 const ABANDON_MS = 1_500;
 const STEPS_PER_VARIABLE = 3;
 const STEPS_PER_DEPLOYMENT = 15;
@@ -83,7 +83,7 @@ export class SoakChurn {
     await this.ask('PUT', '/v1/jobs', { Job: SHORT_JOB });
   }
 
-  /** Starts one short task, and whatever else is due. Takes two seconds. */
+  /** Starts one short task, and whatever else is due. Takes five seconds. */
   async step(): Promise<void> {
     await Promise.all([this.#work(this.#steps), pause(STEP_MS)]);
     this.#steps += 1;
@@ -95,7 +95,7 @@ export class SoakChurn {
     const isLive = ({ ClientStatus }: AllocationStub): boolean => ['pending', 'running'].includes(ClientStatus);
     while ((await this.ask<AllocationStub[]>('GET', '/v1/allocations')).some(isLive)) await pause(STEP_MS);
     await this.ask('PUT', '/v1/system/gc');
-    await pause(3 * STEP_MS);
+    await pause(STEP_MS);
   }
 
   async ask<T>(method: string, path: string, body?: object): Promise<T> {

@@ -46,7 +46,7 @@ export async function run(): Promise<string> {
   } finally {
     agent.kill('SIGTERM');
     await agent.exit;
-    await removeDirectory(directory);
+    removeDirectory(directory);
   }
 }
 
