@@ -2,6 +2,7 @@
 import './early-signals.js';
 import { runSteppe } from '@steppe/cli';
 
+if (process.argv[2] === 'agent') (await import('./agent-heap.js')).configureHeap();
 const exitCode = await runSteppe({
   loadAgentFactory: async () => {
     const { createServerAgent } = await import('./create-server-agent.js');
