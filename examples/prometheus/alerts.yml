@@ -23,6 +23,31 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} cannot decode {{ $value }} rows of the state.'
 
+  - name: steppe-limits
+    rules:
+      - alert: SteppeEtcdNearlyFull
+        expr: nomad_state_etcd_used_bytes > 0.8 * nomad_state_etcd_quota_bytes
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The etcd of {{ $labels.instance }} uses more than 80% of its quota.
+
+      - alert: SteppeHeapNearlyFull
+        expr: |
+          nomad_runtime_heap_live_bytes > 0.7 * nomad_runtime_heap_limit_bytes
+          or nomad_runtime_thread_heap_live_bytes > 0.7 * nomad_runtime_heap_limit_bytes
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: A heap of {{ $labels.instance }} is more than 70% full.
+
+      - alert: SteppeFileDescriptorsLow
+        expr: nomad_runtime_open_fds > 0.8 * nomad_runtime_max_fds
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: More than 80% of the file descriptors of {{ $labels.instance }} are in use.
+
   - name: steppe-nodes
     rules:
       - alert: SteppeAgentDown
@@ -78,13 +103,6 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} is unhealthy. Its /v1/agent/health says why.'
 
-      - alert: SteppeEtcdNearlyFull
-        expr: probe_failed_due_to_regex{job="steppe-health"} == 1
-        for: 5m
-        labels: { severity: warning }
-        annotations:
-          summary: The etcd of {{ $labels.instance }} uses more than 80% of its quota.
-
       - alert: SteppeCertificateExpiring
         expr: probe_ssl_last_chain_expiry_timestamp_seconds{job="steppe-health"} - time() < 30 * 86400
         labels: { severity: warning }
@@ -96,4 +114,4 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: The blackbox exporter is down, so health, certificates and etcd's quota are not watched.
+          summary: The blackbox exporter is down, so health and certificates are not watched.

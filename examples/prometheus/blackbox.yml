@@ -3,8 +3,6 @@ modules:
   steppe_server:
     prober: http
     http:
-      # A server reports this with status 200, because it still accepts writes.
-      fail_if_body_matches_regexp: ['etcd is nearly full']
       tls_config:
         ca_file: /etc/prometheus/ca.pem
         cert_file: /etc/prometheus/global-cli-nomad.pem

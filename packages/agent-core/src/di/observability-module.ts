@@ -1,10 +1,13 @@
-import { Clock, many, Metrics, namedLogger, provide } from '@steppe/runtime/di';
+import { Clock, many, Metrics, namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { AgentConfig } from '@steppe/config/di';
 import { BoundSinks, LogHub, LogHubOptions, LogSourceOptions } from '@steppe/log-stream/di';
 import { ProcessFacts, ProfilerOptions } from '@steppe/profiling/di';
 import { parseLogLevel } from '@steppe/runtime';
+import { LiveHeap } from '@steppe/runtime/internal';
 import { HealthMonitor } from '../health/health-monitor.js';
+import { OpenFileCounter } from '../health/open-files.js';
+import { ProcessLimits } from '../health/process-limits.js';
 import { LogOutput } from '../lifecycle/log-output.js';
 import { LogLevelReload } from '../reload/log-level-reload.js';
 import { RuntimeStats } from '../stats/runtime-stats.js';
@@ -45,6 +48,25 @@ export const observabilityModule = new ContainerModule(({ bind }) => {
     { identity: AgentIdentity, checks: many(HealthCheck), clock: Clock },
     ({ identity, ...deps }) => new HealthMonitor(identity.roles, deps),
   );
+  provide(
+    bind(ProcessLimits),
+    { clock: Clock, logger: namedLogger('agent'), metrics: Metrics },
+    (deps) =>
+      new ProcessLimits({
+        ...deps,
+        heap: new LiveHeap(),
+        threadHeaps: LiveHeap.ofThreads,
+        files: new OpenFileCounter(),
+      }),
+  );
+  bind(Startable).toService(ProcessLimits);
+  for (const role of ['server', 'client'] as const) {
+    provide(bind(HealthCheck), { limits: ProcessLimits }, ({ limits }) => ({
+      name: `${role}-process-limits`,
+      role,
+      check: () => limits.health,
+    }));
+  }
   provide(bind(RuntimeStats), {}, () => new RuntimeStats());
   bind(StatsSection).toService(RuntimeStats);
 });

@@ -5,6 +5,14 @@ export const AGENT_METRICS = {
   ...HTTP_METRICS,
   /** Gauge: bytes of the V8 heap in use. */
   heapUsed: 'runtime.alloc_bytes',
+  /** Gauges: bytes of the heap after the last major collection, in the main thread and the largest scheduler thread. */
+  heapLive: 'runtime.heap_live_bytes',
+  threadHeapLive: 'runtime.thread_heap_live_bytes',
+  /** Gauge: limit of each of these heaps, bytes. */
+  heapLimit: 'runtime.heap_limit_bytes',
+  /** Gauges: open file descriptors, and their limit. */
+  openFiles: 'runtime.open_fds',
+  maxFiles: 'runtime.max_fds',
   /** Gauge: resident set size, bytes. */
   residentSet: 'runtime.sys_bytes',
   /** Gauge: bytes outside the heap that V8 tracks (array buffers). */
