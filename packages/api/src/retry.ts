@@ -9,7 +9,7 @@ const TRANSIENT: ReadonlySet<number> = new Set([502, 503, 504]);
 const TOO_MANY = 429;
 /** Error codes of TLS and certificates, which are permanent. */
 const PERMANENT = /^(EPROTO|ERR_(TLS|SSL|OSSL)_|CERT_|DEPTH_ZERO_|SELF_SIGNED_|UNABLE_TO_)/;
-/** The request was not handled, because the servers are electing a leader. */
+/** The request was not handled, because the servers are electing a leader or starting. */
 const NO_LEADER = 'No cluster leader';
 
 /**
@@ -36,7 +36,7 @@ function canRetry({ method, body }: ApiRequest, error: unknown): boolean {
   if (!(error instanceof UnexpectedResponse)) return false;
   // Agents also use this status for a JSON report of unhealthy servers.
   const isBusy = error.status === TOO_MANY && !error.body.startsWith('{');
-  const wasIgnored = isBusy || (error.status === 500 && error.body === NO_LEADER);
+  const wasIgnored = isBusy || (error.status === 500 && error.body.startsWith(NO_LEADER));
   return wasIgnored || (isRead && TRANSIENT.has(error.status));
 }
 

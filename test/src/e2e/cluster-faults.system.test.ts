@@ -14,7 +14,7 @@ const describeWithEtcd = skipUnless(describe, HAS_ETCD, 'etcd is not installed')
 const LEASE_SECONDS = 2;
 /** Responses to a failed write that say whether anything was written. */
 const DEFINITE =
-  /^(?:No cluster leader|etcd did not respond: the write may or may not have been committed|failed to reset heartbeat since server is not leader|.*does not lead.*|rpc: .*|dial tcp .*)$/;
+  /^(?:No cluster leader(?: is available here.*)?|etcd did not respond: the write may or may not have been committed|failed to reset heartbeat since server is not leader|.*does not lead.*|rpc: .*|dial tcp .*)$/;
 
 const agents = new ClusterAgents();
 afterEach(() => agents.killAll());
@@ -85,7 +85,7 @@ describeWithEtcd('three servers whose way to etcd breaks', () => {
     );
     const [first] = servers as [RunningAgent];
     const health = await get(`${first.url}/v1/agent/health`);
-    expect([health.status, health.text]).toEqual([500, '{"server":{"ok":false,"message":"No cluster leader"}}']);
+    expect([health.status, health.text]).toEqual([500, expect.stringContaining('the server is starting')]);
     expect((await get(`${first.url}/v1/agent/self`)).status).toBe(200);
     await first.program.waitFor('failed to read state from etcd, retrying');
 

@@ -9,7 +9,7 @@ import type {
   TargetResolver,
   UpgradeHandler,
 } from '@steppe/http';
-import type { AclGate, MountedRoutes, TlsSettings } from '@steppe/http/internal';
+import type { AclGate, MountedRoutes, RequestAdmission, TlsSettings } from '@steppe/http/internal';
 import {
   ApiDispatcher,
   ExpressHost,
@@ -47,6 +47,7 @@ export interface HttpApiDeps {
   readonly gate: AclGate;
   readonly errors: HttpErrorMapper;
   readonly audit: AuditLog;
+  readonly admission?: RequestAdmission | undefined;
   readonly mounted: MountedRoutes;
   readonly targets: TargetResolver;
   readonly relay: ApiRelay;
@@ -83,7 +84,7 @@ export class HttpApi implements Startable, Reloadable {
     const { table } = this;
     const pipeline = new RequestPipeline(
       { roles: identity.roles, authoritativeRegion: config.server.authoritativeRegion },
-      { table, gate, targets, relay, errors, audit, logger },
+      { table, gate, targets, relay, errors, audit, admission: deps.admission, logger },
     );
     relayHandler.attach({ table, pipeline });
     deps.mounted.attach(table);

@@ -23,6 +23,7 @@ import {
   HttpListenerSwitch,
   HttpRouteContribution,
   Reloadable,
+  RequestAdmission,
   TargetResolver,
   TokenSubstitution,
 } from './tokens.js';
@@ -77,6 +78,7 @@ export const httpModule = new ContainerModule(({ bind }) => {
       relay: ApiRelay,
       relayHandler: RelayedRequestHandler,
       audit: AuditLog,
+      admission: optional(RequestAdmission),
       mounted: MountedRoutes,
       listener: optional(HttpListenerSwitch),
       clock: Clock,

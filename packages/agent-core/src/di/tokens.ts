@@ -1,5 +1,6 @@
 import { token } from '@steppe/runtime/di';
 import type * as http from '@steppe/http';
+import type { RequestAdmission as RequestAdmissionType } from '@steppe/http/internal';
 import type { Express } from 'express';
 import type * as core from '../index.js';
 import type { LocalMember as LocalMemberType } from '../lifecycle/local-member.js';
@@ -73,3 +74,7 @@ export const LocalMember = token<LocalMemberType>('@steppe/agent/LocalMember');
 /** Bound by the server role. */
 export type TokenSubstitution = TokenSubstitutionType;
 export const TokenSubstitution = token<TokenSubstitutionType>('@steppe/agent/TokenSubstitution');
+
+/** Delays and rejects requests while a server is starting. Only bound with the server role. */
+export type RequestAdmission = RequestAdmissionType;
+export const RequestAdmission = token<RequestAdmissionType>('@steppe/agent/RequestAdmission');

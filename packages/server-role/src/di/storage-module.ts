@@ -1,15 +1,16 @@
 import { AgentAddresses, AgentIdentity, HealthCheck } from '@steppe/agent-core/di';
-import { RpcCertificates } from '@steppe/agent-core/internal';
+import { RequestAdmission, RpcCertificates } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { Membership } from '@steppe/gossip/di';
 import { StateReads } from '@steppe/region';
 import { ServerHost } from '@steppe/region-api/di';
-import { Clock, provide, Random, Startable } from '@steppe/runtime/di';
+import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { Leadership, SingleServerOptions, StateEngine, StateOptions, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { LeaderCheck, StorageCheck } from '../cluster/server-checks.js';
 import { memberSettings, runsMember } from '../state/member-settings.js';
 import { StoredMembershipRules } from '../state/membership-rules.js';
+import { ServerStartup } from '../state/server-startup.js';
 import { stateSettings } from '../state/state-settings.js';
 
 /** The settings and health of the region's storage, and reads from it. */
@@ -57,9 +58,16 @@ export const storageModule = new ContainerModule(({ bind }) => {
     (deps) => new StateReads(deps),
   );
   provide(
+    bind(ServerStartup),
+    { state: StateStore, engine: StateEngine, clock: Clock, logger: namedLogger('nomad') },
+    (deps) => new ServerStartup(deps),
+  );
+  bind(Startable).toService(ServerStartup);
+  bind(RequestAdmission).toService(ServerStartup);
+  provide(
     bind(LeaderCheck),
-    { leadership: Leadership, engine: StateEngine },
-    ({ leadership, engine }) => new LeaderCheck(leadership, engine),
+    { leadership: Leadership, engine: StateEngine, startup: ServerStartup },
+    ({ leadership, engine, startup }) => new LeaderCheck(leadership, engine, startup),
   );
   bind(HealthCheck).toService(LeaderCheck);
   provide(bind(StorageCheck), { engine: StateEngine }, ({ engine }) => new StorageCheck(engine));

@@ -1,0 +1,63 @@
+import { afterAll, afterEach, describe, expect, jest, test } from '@jest/globals';
+import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
+import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
+import { ClusterAgents, get } from './cluster-agents.js';
+
+jest.setTimeout(180_000);
+
+const describeWithEtcd = skipUnless(describe, HAS_ETCD, 'etcd is not installed');
+const WAIT_MS = 60_000;
+const STARTING = { status: 500, text: expect.stringContaining('the server is starting') };
+
+const agents = new ClusterAgents();
+afterEach(() => agents.killAll());
+afterAll(() => agents.removeFiles());
+
+describeWithEtcd('a server that restarts while its etcd cannot be reached', () => {
+  const etcd = new EtcdCluster({ network: `127.247.${1 + (process.pid % 250)}` });
+  afterAll(() => etcd.stop());
+
+  test('says that it is starting, and never answers from its empty state', async () => {
+    await etcd.start();
+    const host = ownLoopbackHost();
+    const startServer = (address: string) =>
+      agents.server({
+        name: 'one',
+        host,
+        seeds: [],
+        region: 'one',
+        server: `bootstrap_expect = 1\nstate {\nengine = "etcd"\netcd { addresses = ["${address}"] }\n}`,
+      });
+    const first = await startServer(etcd.addresses[0] ?? '');
+    const worker = await agents.worker('worker', ownLoopbackHost(), [host]);
+    const nodeIsReady = (): Promise<void> =>
+      eventually(WAIT_MS, async () => expect((await get(`${worker.url}/v1/nodes`)).text).toContain('"Status":"ready"'));
+    await nodeIsReady();
+    await agents.end(first, 'SIGTERM');
+
+    const second = await startServer(`${host}:2379`);
+    const paths = [
+      '/v1/agent/health',
+      '/v1/nodes?stale',
+      '/v1/jobs?stale&index=1&wait=1s',
+      '/v1/job/web?stale',
+      '/v1/event/stream',
+      '/v1/operator/snapshot?stale',
+      '/.well-known/jwks.json',
+    ];
+    const replies = await Promise.all(paths.map((path) => get(`${second.url}${path}`)));
+    expect(replies).toMatchObject(paths.map(() => STARTING));
+    await eventually(WAIT_MS, async () => expect(await get(`${worker.url}/v1/nodes?stale`)).toMatchObject(STARTING));
+    for (const path of ['/v1/agent/members?stale', '/v1/status/leader?stale', '/v1/metrics']) {
+      expect(await get(`${second.url}${path}`)).toMatchObject({ status: 200 });
+    }
+    await eventually(WAIT_MS, () => expect(second.program.output).toContain('the server is starting'));
+    await agents.end(second, 'SIGTERM');
+
+    const third = await startServer(etcd.addresses[0] ?? '');
+    await nodeIsReady();
+    for (const { program } of [worker, second, third]) {
+      expect(program.output).not.toMatch(/secret ID does not match|is not registered/);
+    }
+  });
+});
