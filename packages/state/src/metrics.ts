@@ -19,4 +19,8 @@ export const STATE_METRICS = {
   etcdRetries: 'state.etcd_retries',
   /** Counter: times the whole state was read again from etcd, because the changes in between were no longer available. */
   etcdResyncs: 'state.etcd_resyncs',
+  /** Gauges: bytes in use in etcd's database, the size of its file, and its quota. */
+  etcdUsed: 'state.etcd_used_bytes',
+  etcdSize: 'state.etcd_size_bytes',
+  etcdQuota: 'state.etcd_quota_bytes',
 } as const;

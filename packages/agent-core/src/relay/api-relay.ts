@@ -47,6 +47,8 @@ class RelayedBody implements AsyncIterable<Uint8Array> {
 
 /** Maximum number of hops: client, its server, a server of the other region or one connected to the node, the node. */
 const MAX_HOPS = 4;
+/** Only a starting server fails the call itself with `NO_LEADER`. Others send that error as an HTTP reply. */
+const TRY_NEXT_SERVER = ['RPC_UNREACHABLE', 'RPC_PEER_REFUSED', 'NO_LEADER'];
 
 /** Whether a request has a body. For a WebSocket, the client's messages are the body. */
 const hasBody = (call: ApiCall): boolean => !['GET', 'HEAD'].includes(call.method) || call.header('upgrade') !== '';
@@ -103,7 +105,7 @@ export class ApiRelay {
       try {
         return withRpcErrorPrefix(await this.#readReply(this.#deps.rpc.stream(server, AgentApi, request, options)));
       } catch (error) {
-        if (!isSteppeError(error, 'RPC_UNREACHABLE') && !isSteppeError(error, 'RPC_PEER_REFUSED')) throw error;
+        if (!TRY_NEXT_SERVER.some((code) => isSteppeError(error, code))) throw error;
         // The part of the body that has already been read cannot be sent again.
         if (options.body?.isStarted === true) throw new Error(`rpc error: ${errorMessage(error)}`, { cause: error });
         unreachable = error;

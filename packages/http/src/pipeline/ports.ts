@@ -2,6 +2,7 @@ import type { ResolvedCaller } from '@steppe/acl';
 import type { Reply } from '../reply/reply.js';
 import type { ApiCall } from '../request/api-call.js';
 import type { Destination } from '../routing/destination.js';
+import type { AnyHttpRoute } from '../routing/route.js';
 
 /** An audited request in progress. */
 export interface AuditedRequest {
@@ -18,4 +19,12 @@ export interface RequestAuditor {
 /** Forwards a request to another agent. */
 export interface RequestForwarder {
   forward(call: ApiCall, to: Exclude<Destination, { readonly kind: 'here' }>): Promise<Reply>;
+}
+
+/** Keeps requests away from an agent that cannot answer them yet. */
+export interface RequestAdmission {
+  /** Returns `undefined` to let a request pass at once, or a promise that delays it and may reject it. */
+  admit(route: AnyHttpRoute): Promise<void> | undefined;
+  /** The error to report for a failed request, whose own may be misleading while the agent is not ready. */
+  explain(error: unknown): unknown;
 }

@@ -24,7 +24,7 @@ import type { AnyHttpRoute } from '../routing/route.js';
 import type { PathMatch, RouteTable } from '../routing/route-table.js';
 import { routeFor } from '../routing/route-table.js';
 import { whenReady } from './when-ready.js';
-import type { AuditedRequest, RequestAuditor, RequestForwarder } from './ports.js';
+import type { AuditedRequest, RequestAdmission, RequestAuditor, RequestForwarder } from './ports.js';
 
 export interface RequestPipelineOptions {
   readonly roles: { readonly server: boolean; readonly client: boolean };
@@ -39,6 +39,7 @@ export interface RequestPipelineDeps {
   readonly relay: RequestForwarder;
   readonly errors: HttpErrorMapper;
   readonly audit: RequestAuditor;
+  readonly admission?: RequestAdmission | undefined;
   readonly logger: Logger;
 }
 
@@ -100,7 +101,8 @@ export class RequestPipeline {
    * The reply for an error.
    * @param call - if its caller has disconnected, the error is expected and logged at debug level
    */
-  fail(error: unknown, call?: Pick<ApiCall, 'signal'>): Reply {
+  fail(cause: unknown, call?: Pick<ApiCall, 'signal'>): Reply {
+    const error = (call && this.#deps.admission?.explain(cause)) ?? cause;
     const { status, text } = this.#deps.errors.map(error);
     if (status >= 500) {
       this.#deps.logger[call?.signal.aborted === true ? 'debug' : 'error']('request failed', { error, code: status });
@@ -112,9 +114,11 @@ export class RequestPipeline {
   /** Finds the route, authorizes the caller, chooses the target agent, and dispatches the request. */
   #process(call: ApiCall, match: PathMatch, query: Query, audited: AuditedRequest | undefined): Reply | Promise<Reply> {
     const route = this.#supportedRoute(match, call);
-    return whenReady(this.#admit(route, call, { path: match.parameters, query }, audited), (exchange) =>
-      whenReady(this.#destination(route, exchange.request, call), (to) => this.#dispatch(exchange, to)),
-    );
+    const proceed = (): Reply | Promise<Reply> =>
+      whenReady(this.#admit(route, call, { path: match.parameters, query }, audited), (exchange) =>
+        whenReady(this.#destination(route, exchange.request, call), (to) => this.#dispatch(exchange, to)),
+      );
+    return this.#deps.admission?.admit(route)?.then(proceed) ?? proceed();
   }
 
   /** Parses the parameters and authorizes the caller. */

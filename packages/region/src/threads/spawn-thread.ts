@@ -1,4 +1,5 @@
 import { programFile } from '@steppe/runtime';
+import { heapLimitBytes, LiveHeap } from '@steppe/runtime/internal';
 import type { ResourceLimits } from 'node:worker_threads';
 import { Worker } from 'node:worker_threads';
 
@@ -14,10 +15,13 @@ export interface ThreadPort<To, From> {
 /** Starts a program of this package in a worker thread. @throws an `Error` if a bundled app lacks it */
 export function spawnThread<To, From>(
   name: 'scheduler' | 'parser',
-  resourceLimits: ResourceLimits = {},
+  resourceLimits: ResourceLimits = { maxOldGenerationSizeMb: Math.floor(heapLimitBytes() / 2 ** 20) },
 ): ThreadPort<To, From> {
   const file = programFile({ packageName: '@steppe/region', name: `${name}-thread`, from: import.meta.url });
-  const worker = new Worker(file, { name, resourceLimits });
+  const heap = new LiveHeap();
+  const worker = new Worker(file, { name, resourceLimits, workerData: heap.buffer });
+  LiveHeap.ofThreads.add(heap);
+  worker.on('exit', () => LiveHeap.ofThreads.delete(heap));
   let failure = '';
   // The `exit` event follows and reports the error.
   worker.on('error', (error) => {

@@ -13,6 +13,8 @@ import { Refusal } from '../handshake/refusal.js';
 import type { RpcSecurity } from '../handshake/security.js';
 import { securityNow } from '../handshake/security.js';
 import { acceptTls, tlsReason } from '../handshake/tls.js';
+import type { CallAdmission } from '../method/call-admission.js';
+import { withAdmission } from '../method/call-admission.js';
 import type { EndpointTable } from '../method/endpoint-table.js';
 import { endpointTable } from '../method/endpoint-table.js';
 import type { RpcEndpoint } from '../method/rpc-endpoint.js';
@@ -46,6 +48,8 @@ export interface RpcServerOptions extends RpcSessionOptions {
    * throw, `warn` logs their names. Default: they are served.
    */
   readonly withoutSchema?: 'refuse' | 'warn';
+  /** Asked before each call is handled. Default: all calls are admitted. */
+  readonly admit?: CallAdmission;
   /** Called with the port once it is bound. */
   readonly onListening?: (port: number) => void;
 }
@@ -89,7 +93,8 @@ export class RpcServer implements Startable {
     this.#session = { ...DEFAULT_SESSION_OPTIONS, ...options };
     this.#deps = deps;
     this.#reverse = deps.reverseSessions ?? new ReverseSessionTable();
-    this.#endpoints = endpointTable(deps.endpoints);
+    const { admit } = options;
+    this.#endpoints = endpointTable(deps.endpoints.map((each) => (admit ? withAdmission(each, admit) : each)));
     this.#meter = new CallMeter('listener', deps);
     this.#clusterKeyClients = new ClusterKeyClients(deps.logger);
     this.#checkSchemas();

@@ -1,7 +1,9 @@
 /**
- * Shared by the packages that offer handlers for HTTP servers. Not a public API.
+ * Shared with Steppe's other packages. Not a public API.
  * @packageDocumentation
  */
+export { heapLimitBytes } from '../heap/heap-limit.js';
+export { LiveHeap } from '../heap/live-heap.js';
 export { httpHandler, HttpRefusal } from '../http/http-handler.js';
 export type { HttpExchange, HttpHandler, HttpHandlerOptions } from '../http/http-handler.js';
 export { Operations } from '../waiting/operations.js';

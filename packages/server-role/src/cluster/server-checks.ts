@@ -1,24 +1,33 @@
 import type { HealthCheck, HealthResult } from '@steppe/agent-core';
 import { HEALTHY } from '@steppe/agent-core';
 import type { Leadership, StateEngine } from '@steppe/state';
+import type { ServerStartup } from '../state/server-startup.js';
 
-/** A server is healthy while it knows a leader. */
+/** A server is healthy while it has the state and knows a leader. */
 export class LeaderCheck implements HealthCheck {
   readonly name = 'leader';
   readonly role = 'server';
   readonly #leadership: Leadership;
   readonly #engine: Pick<StateEngine, 'trouble'> | undefined;
+  readonly #startup: Pick<ServerStartup, 'isStarting' | 'message'> | undefined;
 
-  constructor(leadership: Leadership, engine?: Pick<StateEngine, 'trouble'>) {
+  constructor(
+    leadership: Leadership,
+    engine?: Pick<StateEngine, 'trouble'>,
+    startup?: Pick<ServerStartup, 'isStarting' | 'message'>,
+  ) {
+    this.#startup = startup;
     this.#leadership = leadership;
     this.#engine = engine;
   }
 
   check({ stale }: { readonly stale: boolean }): HealthResult {
-    if (this.#leadership.leader() !== undefined) return HEALTHY;
+    const isStarting = this.#startup?.isStarting === true;
+    if (!isStarting && this.#leadership.leader() !== undefined) return HEALTHY;
     const trouble = this.#engine?.trouble;
     // The report shows one failed check, and the cause is more useful than its effect.
     if (trouble?.needsOperator === true) return { ok: false, message: trouble.message };
+    if (isStarting) return { ok: false, message: this.#startup.message };
     // Differs from Nomad: without `stale`, Nomad waits for a leader first; the text is the one after that wait.
     return { ok: false, message: stale ? 'no leader' : 'No cluster leader' };
   }

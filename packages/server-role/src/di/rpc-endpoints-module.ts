@@ -11,21 +11,31 @@ import { ClusterEndpoints } from '../rpc/cluster-endpoints.js';
 import { DiskEndpoints } from '../rpc/disk-endpoints.js';
 import { NodeConnections } from '../rpc/node-connections.js';
 import { RegisteredNodeKeys } from '../rpc/registered-node-keys.js';
+import { ServerStartup } from '../state/server-startup.js';
 
 /** The RPC listener, and the methods that nodes and servers call. */
 export const rpcEndpointsModule = new ContainerModule(({ bind }) => {
-  provide(bind(RpcServerOptions), { config: AgentConfig, addresses: AgentAddresses }, ({ config, addresses }) => ({
-    host: config.addresses.rpc,
-    port: config.ports.rpc,
-    maxSessionsPerAddress: config.limits.rpcMaxConnsPerClient,
-    handshakeTimeoutMs: config.limits.rpcHandshakeTimeoutMs,
-    keepAliveIntervalMs: config.rpc.keepAliveIntervalMs,
-    keepAliveTimeoutMs: config.rpc.connectionWriteTimeoutMs,
-    // Other programs may contribute methods that they defined before schemas existed.
-    withoutSchema: 'warn' as const,
-    onListening: (port: number) => addresses.rpcBound(port),
-  }));
-  provide(bind(NodeKeys), { state: StateStore }, ({ state }) => new RegisteredNodeKeys(state));
+  provide(
+    bind(RpcServerOptions),
+    { config: AgentConfig, addresses: AgentAddresses, startup: ServerStartup },
+    ({ config, addresses, startup }) => ({
+      host: config.addresses.rpc,
+      port: config.ports.rpc,
+      maxSessionsPerAddress: config.limits.rpcMaxConnsPerClient,
+      handshakeTimeoutMs: config.limits.rpcHandshakeTimeoutMs,
+      keepAliveIntervalMs: config.rpc.keepAliveIntervalMs,
+      keepAliveTimeoutMs: config.rpc.connectionWriteTimeoutMs,
+      // Other programs may contribute methods that they defined before schemas existed.
+      withoutSchema: 'warn' as const,
+      admit: startup.admitCall,
+      onListening: (port: number) => addresses.rpcBound(port),
+    }),
+  );
+  provide(
+    bind(NodeKeys),
+    { state: StateStore, startup: ServerStartup },
+    ({ state, startup }) => new RegisteredNodeKeys(state, startup),
+  );
   provide(
     bind(ClusterEndpoints),
     {

@@ -1,9 +1,11 @@
 import type { NodeKeys } from '@steppe/rpc';
 import type { StateStore } from '@steppe/state';
 import { NODE_SECRETS } from '@steppe/state';
+import type { ServerStartup } from '../state/server-startup.js';
 
 /** Well below the time limit of a handshake; a rejected node can retry. */
 const REGISTRATION_WAIT_MS = 3_000;
+const STATE_WAIT_MS = 1_000;
 
 /**
  * Reads the keys of nodes from the state, where the first registration of an id determines its key. A client agent
@@ -12,12 +14,16 @@ const REGISTRATION_WAIT_MS = 3_000;
  */
 export class RegisteredNodeKeys implements NodeKeys {
   readonly #state: StateStore;
+  readonly #startup: ServerStartup | undefined;
 
-  constructor(state: StateStore) {
+  constructor(state: StateStore, startup?: ServerStartup) {
+    this.#startup = startup;
     this.#state = state;
   }
 
   async keyOf(nodeId: string, signal: AbortSignal): Promise<string | undefined> {
+    // The error closes the connection without a refusal, and the node tries another server.
+    if (this.#startup?.isStarting === true) await this.#startup.requireState(STATE_WAIT_MS);
     const known = this.#digest(nodeId);
     if (known !== undefined) return known;
     const index = this.#state.snapshot().tableIndex(NODE_SECRETS);

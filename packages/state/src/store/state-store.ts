@@ -28,6 +28,8 @@ export interface StateStore {
   /** Index of the newest commit applied here. */
   readonly index: number;
   readonly engine: string;
+  /** `false` until the engine has delivered the state for the first time. Until then, all tables are empty. */
+  readonly isLoaded?: boolean;
   /** Upper bound on the staleness of the local state, in milliseconds; 0 on the leader. */
   readonly ageMs: number;
   /** All tables in their current state, without copying. */
@@ -141,6 +143,10 @@ export class EngineStateStore implements StateStore, Startable {
 
   get engine(): string {
     return this.#deps.engine.kind;
+  }
+
+  get isLoaded(): boolean {
+    return this.#isLoaded;
   }
 
   get ageMs(): number {

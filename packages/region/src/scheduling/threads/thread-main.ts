@@ -1,11 +1,13 @@
 // Runs in a separate thread, started by `spawnSchedulerThread`.
 import { SystemClock, SystemRandom } from '@steppe/runtime';
-import { parentPort } from 'node:worker_threads';
+import { LiveHeap } from '@steppe/runtime/internal';
+import { parentPort, workerData } from 'node:worker_threads';
 import { SchedulerThread } from './scheduler-thread.js';
 import type { ToThread } from './thread-messages.js';
 
 const port = parentPort;
 if (port === null) throw new Error('this module must run in a worker thread of a server');
+new LiveHeap(workerData as SharedArrayBuffer).measure();
 const thread = new SchedulerThread({
   clock: new SystemClock(),
   random: new SystemRandom(),

@@ -1,5 +1,6 @@
 import { errorMessage, isSteppeError } from '@steppe/domain';
-import type { Clock, LogFields, Logger } from '@steppe/runtime';
+import type { Clock, LogFields, Logger, Metrics } from '@steppe/runtime';
+import { STATE_METRICS } from '../../metrics.js';
 import type { EngineFault } from '../state-engine.js';
 import { ALARM, COMPACT, DEFRAGMENT, STATUS } from './etcd-calls.js';
 import type { EtcdClient } from './etcd-client.js';
@@ -27,6 +28,7 @@ export interface EtcdHousekeepingDeps {
   readonly keys: EtcdKeys;
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly metrics: Metrics;
   readonly isLeader: () => boolean;
   readonly hasLeader: () => boolean;
   /** Deletes unreachable generations; called on the leader. */
@@ -37,6 +39,9 @@ export interface EtcdHousekeepingDeps {
 const LOW_SPACE = 0.8;
 /** Timeout for compaction and defragmentation, during which a member does not respond, in milliseconds. */
 const WORK_MS = 300_000;
+/** A fault that lasts is logged again after this time, in milliseconds. */
+const REPEAT_MS = 3_600_000;
+const REMEDY = 'raise its quota and server.state.etcd.quota, or purge jobs';
 
 /**
  * Manages etcd's disk space. The leader compacts old history. If etcd exceeds its quota anyway, the leader defragments
@@ -58,6 +63,7 @@ export class EtcdHousekeeping {
   /** Calls that etcd's user may not make. */
   readonly #denied = new Set<string>();
   #lastLogged = '';
+  #faultLoggedAt = 0;
   #isBusy = false;
   #stop: () => void = () => undefined;
 
@@ -92,6 +98,7 @@ export class EtcdHousekeeping {
     try {
       const status = await this.#ifPermitted('Status', client.ask(STATUS, {}));
       const { alarms = [] } = (await this.#ifPermitted('Alarm', client.ask(ALARM, { action: ALARM_GET }))) ?? {};
+      if (status !== undefined) this.#measure(status);
       this.#assess(status, alarms);
       this.#note(status ?? (await client.range({ key: keys.format })));
       if (this.#historyMs === 0) return;
@@ -121,6 +128,13 @@ export class EtcdHousekeeping {
       this.#denied.add(call);
       return undefined;
     }
+  }
+
+  #measure({ dbSize, dbSizeInUse }: StatusResponse): void {
+    const { metrics } = this.#deps;
+    metrics.setGauge(STATE_METRICS.etcdUsed, dbSizeInUse);
+    metrics.setGauge(STATE_METRICS.etcdSize, dbSize);
+    metrics.setGauge(STATE_METRICS.etcdQuota, this.#quotaBytes);
   }
 
   #note({ header }: Pick<StatusResponse, 'header'>): void {
@@ -196,7 +210,7 @@ export class EtcdHousekeeping {
   }
 
   #assess(status: StatusResponse | undefined, alarms: readonly AlarmMember[]): void {
-    const { logger } = this.#deps;
+    const { clock, logger } = this.#deps;
     const before = this.#fault;
     const mebibytes = (bytes: number): string => `${Math.round(bytes / 2 ** 20)} MiB`;
     if (alarms.some(({ alarm }) => alarm === ALARM_NO_SPACE)) {
@@ -205,9 +219,11 @@ export class EtcdHousekeeping {
       this.#fault = { message: 'etcd reports corrupt data and rejects writes', isWritable: false };
     } else if (this.#isLow(status)) {
       const message = `etcd is nearly full: ${mebibytes(status.dbSizeInUse)} of ${mebibytes(this.#quotaBytes)}`;
-      this.#fault = { message, isWritable: true };
+      this.#fault = { message: `${message}; ${REMEDY}`, isWritable: true };
     } else this.#fault = undefined;
-    if (this.#fault?.isWritable === before?.isWritable) return;
+    const isDue = this.#fault !== undefined && clock.monotonic() - this.#faultLoggedAt >= REPEAT_MS;
+    if (this.#fault?.isWritable === before?.isWritable && !isDue) return;
+    this.#faultLoggedAt = clock.monotonic();
     this.#lastLogged = '';
     if (this.#fault === undefined) logger.info('etcd has recovered');
     else logger[this.#fault.isWritable ? 'warn' : 'error'](this.#fault.message);
