@@ -32,6 +32,8 @@ export interface StateStore {
   readonly engine: string;
   /** Limits of one transaction. */
   readonly limits?: EngineLimits;
+  /** `false` until the engine has delivered the state for the first time. Until then, all tables are empty. */
+  readonly isLoaded?: boolean;
   /** Upper bound on the staleness of the local state, in milliseconds; 0 on the leader. */
   readonly ageMs: number;
   /** All tables in their current state, without copying. */
@@ -162,6 +164,10 @@ export class EngineStateStore implements StateStore, Startable {
 
   get limits(): EngineLimits {
     return this.#deps.engine.limits;
+  }
+
+  get isLoaded(): boolean {
+    return this.#isLoaded;
   }
 
   get ageMs(): number {
