@@ -4,7 +4,7 @@ import { NODE_POOL_WIRE, Secret } from '@steppe/domain';
 import type { Leadership } from '@steppe/state';
 import { BUILT_IN_TABLES, EngineStateStore, MemoryEngine, NODE_POOLS, NODES } from '@steppe/state';
 import { noMetrics } from '@steppe/runtime';
-import { RecordingLogger, SeededRandom, SimClock } from '@steppe/testing';
+import { RecordingLogger, SeededRandom, StallingClock } from '@steppe/testing';
 import { NodeRegistry } from './node-registry.js';
 
 const ID = '0b7c4c3e-51a8-4a5c-8d0e-3f6f8d4b2a71';
@@ -32,8 +32,8 @@ const registration = (changes: Partial<NodeRegistration> = {}): NodeRegistration
   ...changes,
 });
 
-async function setUp({ leads = true, createsNodePools = true } = {}) {
-  const clock = new SimClock();
+async function setUp({ leads = true, createsNodePools = true, maxHeartbeatsPerSecond = 50 } = {}) {
+  const clock = new StallingClock();
   const logger = new RecordingLogger();
   const state = new EngineStateStore(
     { tables: BUILT_IN_TABLES },
@@ -56,7 +56,7 @@ async function setUp({ leads = true, createsNodePools = true } = {}) {
     const registry = new NodeRegistry(
       {
         minHeartbeatTtlMs: 10_000,
-        maxHeartbeatsPerSecond: 50,
+        maxHeartbeatsPerSecond,
         heartbeatGraceMs: 10_000,
         failoverHeartbeatTtlMs: 300_000,
         createsNodePools,
@@ -250,5 +250,79 @@ describe('NodeRegistry', () => {
     await registry.register(registration({ id: third, attributes: { 'cpu.arch': 'arm64' } }), secret);
     expect(node(other)?.computedClass).toBe(node(ID)?.computedClass);
     expect(node(third)?.computedClass).not.toBe(node(ID)?.computedClass);
+  });
+});
+
+describe('a leader that cannot listen', () => {
+  async function withReadyNode(options = {}) {
+    const region = await setUp(options);
+    await region.registry.start();
+    await region.registry.register(registration(), secret);
+    const beat = () => region.registry.updateStatus(ID, secret, 'ready');
+    const { heartbeatTtlMs } = await beat();
+    return { ...region, beat, heartbeatTtlMs, status: () => region.node(ID)?.status };
+  }
+
+  test.each([15_000, 60_000, 3_600_000])('waits for the retry of a node after a stall of %i ms', async (ms) => {
+    const { clock, heartbeatTtlMs, status } = await withReadyNode();
+    await clock.advance(heartbeatTtlMs);
+    await clock.stall(ms);
+    await clock.advance(Math.min(ms, 39_000));
+    expect(status()).toBe('ready');
+    await clock.advance(40_000);
+    expect(status()).toBe('down');
+  });
+
+  test('waits for the retry of a node that has given up on the heartbeat that was waiting', async () => {
+    const { clock, beat, status } = await withReadyNode();
+    await clock.stall(120_000, beat);
+    await clock.advance(39_000);
+    expect(status()).toBe('ready');
+  });
+
+  test('adds up short stalls, and still finds a dead node if they never end', async () => {
+    const { clock, heartbeatTtlMs, status } = await withReadyNode();
+    let turns = 0;
+    for (; status() === 'ready' && turns < 1_000; turns += 1) await clock.stall(2_000);
+    // Each turn of the event loop counts for half a second.
+    expect(turns).toBe(Math.ceil((heartbeatTtlMs + 10_000 + 40_000) / 500));
+  });
+
+  test('counts a heartbeat from its arrival, even if its write is slow', async () => {
+    const { clock, state, registry, heartbeatTtlMs, status } = await withReadyNode();
+    await clock.advance(heartbeatTtlMs);
+    const transact = state.transact.bind(state);
+    state.transact = () => new Promise(() => undefined);
+    void registry.updateStatus(ID, secret, 'initializing', 'busy');
+    state.transact = transact;
+    await clock.advance(60_000);
+    expect(status()).toBe('ready');
+  });
+
+  test('does not count a registration with the wrong secret', async () => {
+    const { clock, registry, heartbeatTtlMs, status } = await withReadyNode();
+    await expect(registry.register(registration(), new Secret('other'))).rejects.toThrow('does not match');
+    await clock.advance(heartbeatTtlMs + 10_000);
+    expect(status()).toBe('down');
+  });
+
+  test('marks a dead node down once writes succeed again', async () => {
+    const { clock, state, status } = await withReadyNode();
+    const transact = state.transact.bind(state);
+    state.transact = () => Promise.reject(new Error('disk full'));
+    await clock.advance(60_000);
+    state.transact = transact;
+    await clock.advance(10_000);
+    expect(status()).toBe('down');
+  });
+
+  test('grants the longest TTL of a large region after an election', async () => {
+    const { clock, lead, status } = await withReadyNode({ maxHeartbeatsPerSecond: 1 / 200 });
+    lead(false);
+    lead(true);
+    await clock.advance(409_999);
+    expect(status()).toBe('ready');
+    await clock.advance(1);
+    expect(status()).toBe('down');
   });
 });

@@ -3,21 +3,21 @@ import {
   errorMessage,
   isSameDigest,
   isTerminalAllocation,
-  isTerminalEvaluation,
   NODE_POOL_WIRE,
   secretDigest,
   SteppeError,
 } from '@steppe/domain';
 import type { Clock, Logger, Phase, Random, Startable, Timer } from '@steppe/runtime';
 import { TimeSlicer } from '@steppe/runtime';
+import { ListeningTimers } from '@steppe/runtime/internal';
 import { hasOpenWindow } from '@steppe/scheduler';
 import type { Leadership, StateReader, StateStore, StateTransaction } from '@steppe/state';
-import { ALLOCATIONS, NODE_POOLS, NODE_SECRETS, NODES } from '@steppe/state';
+import { ALLOCATIONS, EVALUATIONS, jobKey, NODE_POOLS, NODE_SECRETS, NODES } from '@steppe/state';
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { ensureRegionIdentity, regionIdentity, stampFor } from '../backups/region-identity.js';
 import { hasNodePool } from '../jobs/node-pools.js';
-import { evaluationsOfJob, jobVersion } from '../scheduling/job-rows.js';
+import { jobVersion } from '../scheduling/job-rows.js';
 import { transactWithEvaluations, writeEvaluations } from '../scheduling/region-writes.js';
 import { HeartbeatStagger } from './heartbeat-stagger.js';
 import type { NodeEvaluationContext } from './node-evaluations.js';
@@ -31,7 +31,7 @@ export interface NodeRegistryOptions {
   readonly minHeartbeatTtlMs: number;
   /** `server.max_heartbeats_per_second`. */
   readonly maxHeartbeatsPerSecond: number;
-  /** `server.failover_heartbeat_ttl`, milliseconds: how long nodes may take to find a new leader. */
+  /** `server.failover_heartbeat_ttl`, milliseconds: the least time that nodes get to find a new leader. */
   readonly failoverHeartbeatTtlMs: number;
   /** `server.heartbeat_grace`, milliseconds. */
   readonly heartbeatGraceMs: number;
@@ -52,6 +52,8 @@ export interface NodeRegistryDeps {
 const STATUSES: readonly NodeStatus[] = ['initializing', 'ready', 'down', 'disconnected'];
 /** The pool that contains all nodes, which nodes cannot register in. */
 const ALL_POOLS = 'all';
+/** How long a node may stay silent after failed heartbeats: its longest retry delay, and a call that times out. */
+const MAX_RETRY_MS = 40_000;
 
 const cluster = (message: string): NodeEventInput => ({ message, subsystem: 'Cluster' });
 
@@ -62,6 +64,7 @@ export class NodeRegistry implements Startable {
   readonly #options: NodeRegistryOptions;
   readonly #deps: NodeRegistryDeps;
   readonly #timers = new Map<string, Timer>();
+  readonly #listening: ListeningTimers;
   readonly #stagger: HeartbeatStagger;
   readonly #unlisten: (() => void)[] = [];
   /** Changes whenever leadership is gained or lost. */
@@ -70,6 +73,7 @@ export class NodeRegistry implements Startable {
   constructor(options: NodeRegistryOptions, deps: NodeRegistryDeps) {
     this.#options = options;
     this.#deps = deps;
+    this.#listening = new ListeningTimers(deps.clock, { maxRecoveryMs: MAX_RETRY_MS });
     this.#stagger = new HeartbeatStagger(options);
   }
 
@@ -93,6 +97,7 @@ export class NodeRegistry implements Startable {
     this.#requireLeader();
     validate(registration, secret);
     const { state, clock } = this.#deps;
+    if (hasNodeSecret(state.snapshot(), registration.id, secret)) this.#keepAliveDuringWrite(registration.id);
     let isNew = false;
     const { index } = await transactWithEvaluations(state, (tx) => {
       bindSecret(tx, registration.id, secret);
@@ -135,6 +140,7 @@ export class NodeRegistry implements Startable {
     // Most heartbeats change nothing and need no write.
     const isSame = nextStatus(state.snapshot(), node, status) === node.status && description === node.statusDescription;
     if (isSame && regionIdentity(state.snapshot()) !== undefined) return this.#resetHeartbeat(nodeId, 0);
+    this.#keepAliveDuringWrite(nodeId);
     const { index } = await transactWithEvaluations(state, (tx) => {
       ensureRegionIdentity(tx, this.#deps.random);
       const before = tx.get(NODES, nodeId);
@@ -148,6 +154,24 @@ export class NodeRegistry implements Startable {
     return this.#resetHeartbeat(nodeId, index);
   }
 
+  /** A node has been heard when its call arrives, even if the write for it is slow or fails. */
+  #keepAliveDuringWrite(nodeId: string): void {
+    const status = this.#deps.state.snapshot().get(NODES, nodeId)?.status;
+    if (status === undefined || status === 'down') return;
+    this.#arm(nodeId, this.#longestSilenceMs() + MAX_RETRY_MS);
+  }
+
+  /** TTLs are between one and two times this. */
+  #baseTtlMs(nodeCount: number): number {
+    const { minHeartbeatTtlMs, maxHeartbeatsPerSecond } = this.#options;
+    return Math.max(minHeartbeatTtlMs, (nodeCount / maxHeartbeatsPerSecond) * 1_000);
+  }
+
+  /** The longest TTL that any leader may have granted, and its grace. */
+  #longestSilenceMs(): number {
+    return 2 * this.#baseTtlMs(this.#deps.state.snapshot().count(NODES)) + this.#options.heartbeatGraceMs;
+  }
+
   /**
    * Restarts the node's heartbeat timer.
    * @throws HEARTBEAT_NOT_RESET if leadership was lost after the write, so that no timer runs
@@ -157,15 +181,14 @@ export class NodeRegistry implements Startable {
     if (!this.#deps.leadership.isLeader) {
       throw invalid('HEARTBEAT_NOT_RESET', 'failed to reset heartbeat since server is not leader');
     }
-    const { minHeartbeatTtlMs, maxHeartbeatsPerSecond, heartbeatGraceMs } = this.#options;
-    const base = Math.max(minHeartbeatTtlMs, (this.#timers.size / maxHeartbeatsPerSecond) * 1_000);
+    const base = this.#baseTtlMs(this.#timers.size);
     const heartbeatTtlMs = Math.round(base + this.#deps.random.next() * base);
     this.#timers.get(nodeId)?.cancel();
     this.#timers.delete(nodeId);
     const { servers, state } = this.#deps;
     const snapshot = state.snapshot();
     const node = snapshot.get(NODES, nodeId);
-    if (node?.status !== 'down') this.#arm(nodeId, heartbeatTtlMs + heartbeatGraceMs);
+    if (node?.status !== 'down') this.#arm(nodeId, heartbeatTtlMs + this.#options.heartbeatGraceMs);
     const { status = 'initializing', schedulingEligibility = 'eligible' } = node ?? {};
     const nodeCount = snapshot.count(NODES);
     return {
@@ -189,10 +212,11 @@ export class NodeRegistry implements Startable {
     const { state, clock } = this.#deps;
     const turns = new TimeSlicer(clock);
     const term = (this.#term += 1);
+    const ttlMs = Math.max(this.#options.failoverHeartbeatTtlMs, this.#longestSilenceMs());
     for (const { id, status } of state.snapshot().rows(NODES)) {
       if (turns.isOver) await turns.next();
       if (term !== this.#term) return;
-      if (status !== 'down' && !this.#timers.has(id)) this.#arm(id, this.#options.failoverHeartbeatTtlMs);
+      if (status !== 'down' && !this.#timers.has(id)) this.#arm(id, ttlMs);
     }
     await this.#createMissingEvaluations();
   }
@@ -203,13 +227,17 @@ export class NodeRegistry implements Startable {
     const snapshot = state.snapshot();
     const turns = new TimeSlicer(clock);
     const missing: Evaluation[] = [];
+    const awaited = new Set<string>();
+    for (const { namespace, jobId } of snapshot.find(EVALUATIONS, 'open', 'true')) {
+      if (turns.isOver) await turns.next();
+      awaited.add(jobKey({ namespace, id: jobId }));
+    }
     for (const node of snapshot.find(NODES, 'status', 'down')) {
       if (turns.isOver) await turns.next();
       const left = [...snapshot.find(ALLOCATIONS, 'node', node.id)].filter((each) => !isTerminalAllocation(each));
       const keys = new Map(left.map(({ namespace, jobId }) => [`${namespace}/${jobId}`, { namespace, id: jobId }]));
       for (const key of keys.values()) {
-        if (![...evaluationsOfJob(snapshot, key)].every(isTerminalEvaluation)) continue;
-        missing.push(evaluationFor(snapshot, node, key, this.#context()));
+        if (!awaited.has(jobKey(key))) missing.push(evaluationFor(snapshot, node, key, this.#context()));
       }
     }
     try {
@@ -223,7 +251,7 @@ export class NodeRegistry implements Startable {
     this.#timers.get(nodeId)?.cancel();
     this.#timers.set(
       nodeId,
-      this.#deps.clock.setTimer(delayMs, () => void this.#expireHeartbeat(nodeId)),
+      this.#listening.setTimer(delayMs, () => void this.#expireHeartbeat(nodeId)),
     );
   }
 
@@ -238,6 +266,7 @@ export class NodeRegistry implements Startable {
     const { state, leadership, logger, clock } = this.#deps;
     const node = state.snapshot().get(NODES, nodeId);
     if (node === undefined || node.status === 'down' || !leadership.isLeader) return;
+    const term = this.#term;
     logger.warn('node TTL expired', { node_id: nodeId });
     try {
       await transactWithEvaluations(state, (tx) => {
@@ -249,12 +278,12 @@ export class NodeRegistry implements Startable {
         const missed = { ...before, lastMissedHeartbeatIndex: tx.index };
         return this.#setStatus(tx, missed, { status, message: 'Node heartbeat missed' });
       });
-      // Checks a disconnected node again while its allocations may reconnect.
-      const isDown = state.snapshot().get(NODES, nodeId)?.status === 'down';
-      if (!isDown && !this.#timers.has(nodeId)) this.#arm(nodeId, this.#options.minHeartbeatTtlMs);
     } catch (error) {
       logger.error('failed to mark node down', { node_id: nodeId, error: errorMessage(error) });
     }
+    // Checks again if the write has failed, or while the allocations of a disconnected node may reconnect.
+    const isDown = state.snapshot().get(NODES, nodeId)?.status === 'down';
+    if (!isDown && term === this.#term && !this.#timers.has(nodeId)) this.#arm(nodeId, this.#options.minHeartbeatTtlMs);
   }
 
   /** Whether a node pool exists; creates it if this region may. */
@@ -293,20 +322,20 @@ export class NodeRegistry implements Startable {
 
 /** Binds a node id to the secret of its first registration. */
 function bindSecret(tx: StateTransaction, nodeId: string, secret: Secret): void {
-  const known = tx.get(NODE_SECRETS, nodeId)?.digest;
-  if (known === undefined) tx.put(NODE_SECRETS, { nodeId, digest: secretDigest(secret) });
-  else requireSecret(known, secret, 'node secret ID does not match. Not registering node.');
+  if (tx.get(NODE_SECRETS, nodeId) === undefined) tx.put(NODE_SECRETS, { nodeId, digest: secretDigest(secret) });
+  else if (!hasNodeSecret(tx, nodeId, secret)) {
+    throw invalid('NODE_SECRET_MISMATCH', 'node secret ID does not match. Not registering node.');
+  }
 }
 
 /** @throws NODE_SECRET_MISMATCH */
 export function requireNodeSecret(reader: StateReader, nodeId: string, secret: Secret): void {
-  requireSecret(reader.get(NODE_SECRETS, nodeId)?.digest, secret, 'node secret ID does not match');
+  if (!hasNodeSecret(reader, nodeId, secret)) throw invalid('NODE_SECRET_MISMATCH', 'node secret ID does not match');
 }
 
-function requireSecret(known: string | undefined, secret: Secret, message: string): void {
-  if (known === undefined || !isSameDigest(known, secretDigest(secret))) {
-    throw invalid('NODE_SECRET_MISMATCH', message);
-  }
+function hasNodeSecret(reader: StateReader, nodeId: string, secret: Secret): boolean {
+  const known = reader.get(NODE_SECRETS, nodeId)?.digest;
+  return known !== undefined && isSameDigest(known, secretDigest(secret));
 }
 
 /** The next status of a node that reports its own status. */

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { Leadership } from '@steppe/state';
 import { VARIABLES } from '@steppe/state';
+import { StallingClock } from '@steppe/testing';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { readVariable } from './change-variable.js';
 import { VariableLocks } from './variable-locks.js';
@@ -152,4 +153,16 @@ describe('refuses', () => {
     await locked();
     expect(() => locks.renew(KEY, 'x')).toThrow('attempting to modify locked variable');
   });
+});
+
+test('a lock does not expire while the leader is stalled', async () => {
+  await locks.stop();
+  const clock = new StallingClock();
+  const { state, leadership, random, logger } = region;
+  locks = new VariableLocks({ state, leadership, clock, random, logger });
+  await locks.start();
+  const id = await locked();
+  await clock.stall(10 * TTL);
+  await clock.advance(TTL);
+  expect(locks.renew(KEY, id)).toMatchObject(KEY);
 });

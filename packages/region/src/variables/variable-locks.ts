@@ -1,6 +1,7 @@
 import type { Variable, VariableItems, VariableKey, VariableLock, VariableMetadata } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Phase, Random, Startable, Timer } from '@steppe/runtime';
+import { ListeningTime } from '@steppe/runtime/internal';
 import type { Leadership, StateStore, VariableRow } from '@steppe/state';
 import { variableKey, VARIABLES } from '@steppe/state';
 import { regionError } from '../errors.js';
@@ -27,7 +28,7 @@ export interface LockRequest extends VariableKey {
 /** When a lock was last renewed. */
 interface Renewal {
   readonly lockId: string;
-  /** Monotonic milliseconds. */
+  /** Milliseconds of listening time. */
   readonly atMs: number;
   /** The leader's term. Other leaders may have renewed the lock since an earlier one. */
   readonly term: number;
@@ -47,15 +48,19 @@ export class VariableLocks implements Startable {
   readonly phase: Phase = 'work';
   readonly #deps: VariableLocksDeps;
   readonly #renewals = new Map<string, Renewal>();
+  /** Holders cannot renew their locks while the leader is stalled. */
+  readonly #time: ListeningTime;
   #ticker: Timer | undefined;
   #unlisten: (() => void) | undefined;
 
   constructor(deps: VariableLocksDeps) {
     this.#deps = deps;
+    this.#time = new ListeningTime(deps.clock, CHECK_MS);
   }
 
   async start(): Promise<void> {
     const { clock, leadership } = this.#deps;
+    this.#time.tick();
     this.#ticker = clock.setTicker(CHECK_MS, () => this.#check());
     this.#unlisten = leadership.onDidChange(() => this.#renewals.clear());
   }
@@ -120,12 +125,12 @@ export class VariableLocks implements Startable {
   }
 
   #renew(key: string, lockId: string): void {
-    const { clock, leadership } = this.#deps;
-    this.#renewals.set(key, { lockId, atMs: clock.monotonic(), term: leadership.term });
+    this.#renewals.set(key, { lockId, atMs: this.#time.now(), term: this.#deps.leadership.term });
   }
 
   #check(): void {
     const { state, leadership } = this.#deps;
+    this.#time.tick();
     if (!leadership.isLeader) return;
     const locked = [...state.snapshot().find(VARIABLES, 'locked', 'true')];
     const keys = new Set(locked.map(variableKey));
@@ -138,9 +143,8 @@ export class VariableLocks implements Startable {
     const { id = '', ttlMs = 0 } = row.lock ?? {};
     const key = variableKey(row);
     const renewal = this.#renewals.get(key);
-    const { clock, leadership } = this.#deps;
-    if (renewal?.lockId === id && renewal.term === leadership.term)
-      return clock.monotonic() - renewal.atMs >= 2 * ttlMs;
+    const { term } = this.#deps.leadership;
+    if (renewal?.lockId === id && renewal.term === term) return this.#time.now() - renewal.atMs >= 2 * ttlMs;
     this.#renew(key, id);
     return false;
   }

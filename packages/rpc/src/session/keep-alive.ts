@@ -1,4 +1,5 @@
 import type { Clock, Timer } from '@steppe/runtime';
+import { ListeningTimers } from '@steppe/runtime/internal';
 import type { Http2Session } from 'node:http2';
 import type { ResolvedSessionOptions } from '../options.js';
 
@@ -17,7 +18,8 @@ export function keepAlive(
   let answer: Timer | undefined;
   const ticker = clock.setTicker(keepAliveIntervalMs, () => {
     if (answer !== undefined || session.destroyed) return;
-    answer = clock.setTimer(keepAliveTimeoutMs, onLost);
+    // After a stall of this process, the answer may be waiting in the socket.
+    answer = new ListeningTimers(clock).setTimer(keepAliveTimeoutMs, onLost);
     session.ping((error) => {
       // The session then either closes by itself or hangs, as in Node.js after bytes that are not HTTP/2. The timer
       // handles both cases.

@@ -1,0 +1,83 @@
+import { afterAll, afterEach, expect, jest, test } from '@jest/globals';
+import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
+import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { RunningAgent } from './cluster-agents.js';
+import { ClusterAgents, getJson } from './cluster-agents.js';
+
+jest.setTimeout(400_000);
+
+const testWithEtcd = skipUnless(test, HAS_ETCD, 'etcd is not installed');
+const agents = new ClusterAgents();
+afterEach(() => agents.killAll());
+afterAll(() => agents.removeFiles());
+
+interface Gauge {
+  readonly Name: string;
+  readonly Value: number;
+  readonly Labels: Readonly<Record<string, string>>;
+}
+
+const statusesAt = async ({ url }: RunningAgent): Promise<readonly string[]> =>
+  (await getJson<{ Status: string }[]>(`${url}/v1/nodes`)).map(({ Status }) => Status);
+
+/** The servers of a client agent, in calling order. */
+async function serversOf({ url }: RunningAgent): Promise<readonly string[]> {
+  const { stats } = await getJson<{ stats: { client: { known_servers: string } } }>(`${url}/v1/agent/self`);
+  return stats.client.known_servers.split(',');
+}
+
+async function nodesServedBy({ url }: RunningAgent): Promise<number> {
+  const { Gauges } = await getJson<{ Gauges: Gauge[] }>(`${url}/v1/metrics`);
+  const isReverse = ({ Name, Labels }: Gauge) => Name.endsWith('rpc.sessions') && Labels['direction'] === 'reverse';
+  return Gauges.find(isReverse)?.Value ?? 0;
+}
+
+test('a leader that was paused for longer than the TTL expires only the node that has died', async () => {
+  const host = ownLoopbackHost();
+  const settings = 'min_heartbeat_ttl = "1s" heartbeat_grace = "10s"';
+  const server = await agents.server({ name: 'paused', host, seeds: [host], region: 'one', server: settings });
+  const [, dying] = await Promise.all([
+    agents.worker('alive', ownLoopbackHost(), [host]),
+    agents.worker('dying', ownLoopbackHost(), [host]),
+  ]);
+  await eventually(90_000, async () => expect(await statusesAt(server)).toEqual(['ready', 'ready']));
+
+  await agents.end(server, 'SIGSTOP');
+  await agents.end(dying, 'SIGKILL');
+  // The length of the fault: more than the longest TTL and its grace.
+  await sleep(13_000);
+  server.program.kill('SIGCONT');
+
+  await eventually(180_000, async () => expect((await statusesAt(server)).toSorted()).toEqual(['down', 'ready']));
+  const nodes = await getJson<{ ID: string; Name: string }[]>(`${server.url}/v1/nodes`);
+  const id = nodes.find(({ Name }) => Name === 'alive')?.ID ?? '';
+  const { Events } = await getJson<{ Events: { Message: string }[] }>(`${server.url}/v1/node/${id}`);
+  expect(Events.map(({ Message }) => Message)).not.toContain('Node heartbeat missed');
+});
+
+testWithEtcd('nodes learn of added servers, and each is served by the one that it prefers', async () => {
+  const [a, b, c = '0'] = ownLoopbackHost().split('.');
+  const etcd = new EtcdCluster({ network: `${a}.${b}.${(Number(c) + 100) % 250}`, size: 1 });
+  await etcd.start();
+  try {
+    const seed = ownLoopbackHost();
+    const server = `min_heartbeat_ttl = "1s" heartbeat_grace = "5m"
+      state { engine = "etcd" etcd { addresses = ${JSON.stringify(etcd.addresses)} prefix = "/test" } }`;
+    const start = (name: string, host: string) => agents.server({ name, host, seeds: [seed], region: 'one', server });
+    const first = await start('s0', seed);
+    const workers = await Promise.all(['w0', 'w1', 'w2'].map((name) => agents.worker(name, ownLoopbackHost(), [seed])));
+    await eventually(90_000, async () => expect(await nodesServedBy(first)).toBe(workers.length));
+
+    const servers = [first, ...(await Promise.all(['s1', 's2'].map((name) => start(name, ownLoopbackHost()))))];
+    await eventually(180_000, async () => {
+      const lists = await Promise.all(workers.map(serversOf));
+      expect(lists.map(({ length }) => length)).toEqual([3, 3, 3]);
+      const preferring = servers.map(({ host }) => lists.filter(([current]) => current === `${host}:4647`).length);
+      expect(await Promise.all(servers.map(nodesServedBy))).toEqual(preferring);
+    });
+  } finally {
+    await agents.killAll();
+    await etcd.stop();
+  }
+});
