@@ -397,13 +397,19 @@ describe('server list', () => {
     expect(client.servers()).toEqual(['10.0.0.1:4647']);
   });
 
-  test('is rebalanced after 5 to 10 minutes', async () => {
-    const { clock, link, start } = create();
+  test('returns to a server that has failed within two minutes', async () => {
+    const { client, clock, link, start } = create();
+    link.reply = { ...link.reply, servers: ['10.0.0.1:4647', '10.0.0.2:4647'] };
     await start();
-    await clock.advance(450_000);
-    expect(link.calls.filter(({ method }) => method === 'ping')).toEqual([
-      { method: 'ping', server: '10.0.0.1:4647', atMs: 450_000 },
-    ]);
+    await clock.advance(1_000);
+    const [preferred] = client.servers();
+    link.onCall = ({ server }) => {
+      if (server === preferred && clock.monotonic() < 60_000) throw new Error('connection refused');
+    };
+    await clock.advance(59_000);
+    expect(client.servers()[0]).not.toBe(preferred);
+    await clock.advance(60_000);
+    expect(client.servers()[0]).toBe(preferred);
   });
 });
 

@@ -1,4 +1,4 @@
-import type { Clock, Random } from '@steppe/runtime';
+import type { Clock, Random, Timer } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
 import { clientError } from '../errors.js';
 import { isNodeNotFound, isNoLeader, isUnsent } from './server-failure.js';
@@ -10,8 +10,12 @@ export interface ServerCallerDeps {
   readonly random: Random;
 }
 
+type Query<Reply> = (server: string, options: { readonly signal: AbortSignal }) => Promise<Reply>;
+
 /** A retry waits up to the hold timeout divided by this. */
 const JITTER_FRACTION = 16;
+/** A blocking query follows the node to another server after this time, so that brief switches do not restart it. */
+const FOLLOW_DELAY_MS = 5_000;
 
 /** Calls the current server and switches to others on failure. */
 export class ServerCaller {
@@ -54,6 +58,44 @@ export class ServerCaller {
         if (!isNoLeader(error) || clock.monotonic() >= deadline) throw error;
       }
       await sleep(clock, (random.next() * this.#holdTimeoutMs) / JITTER_FRACTION, { signal });
+    }
+  }
+
+  /** Performs a blocking query like {@link call}, and repeats it on the new server if the node switches meanwhile. */
+  async poll<Reply>(perform: Query<Reply>, { signal }: { readonly signal: AbortSignal }): Promise<Reply> {
+    for (;;) {
+      const answer = await this.call((server) => this.#whileCurrent(server, perform, signal), { signal });
+      if (answer !== undefined) return answer.reply;
+    }
+  }
+
+  /** @returns `undefined` if the query was given up because the node uses another server */
+  async #whileCurrent<Reply>(
+    server: string,
+    perform: Query<Reply>,
+    signal: AbortSignal,
+  ): Promise<{ readonly reply: Reply } | undefined> {
+    const { servers, clock } = this.#deps;
+    signal.throwIfAborted();
+    const query = new AbortController();
+    const onAbort = (): void => query.abort(signal.reason);
+    signal.addEventListener('abort', onAbort, { once: true });
+    let timer: Timer | undefined;
+    const unlisten = servers.onDidSwitch(() => {
+      timer ??= clock.setTimer(FOLLOW_DELAY_MS, () => {
+        timer = undefined;
+        if (servers.first !== server) query.abort(new Error('the node has switched to another server'));
+      });
+    });
+    try {
+      return { reply: await perform(server, { signal: query.signal }) };
+    } catch (error) {
+      if (query.signal.aborted && !signal.aborted) return undefined;
+      throw error;
+    } finally {
+      unlisten();
+      timer?.cancel();
+      signal.removeEventListener('abort', onAbort);
     }
   }
 }

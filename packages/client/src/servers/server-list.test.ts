@@ -63,36 +63,41 @@ describe('server list', () => {
     expect(orders.size).toBeGreaterThan(10);
   });
 
+  test('clients spread evenly, and only those move that a new server attracts or a removed one had', () => {
+    const random = new SeededRandom(2);
+    const lists = Array.from({ length: 3_000 }, () => new ServerList({ random }));
+    const tell = (...servers: string[]) => lists.map((list) => (list.replace(servers) ? list.first : undefined));
+    tell('a');
+    const two = tell('a', 'b');
+    const three = tell('a', 'b', 'c');
+    for (const server of ['a', 'b', 'c']) {
+      expect(Math.abs(three.filter((first) => first === server).length - 1_000)).toBeLessThan(100);
+    }
+    expect(three.filter((first, i) => first !== 'c' && first !== two[i])).toEqual([]);
+    expect(tell('b', 'c').filter((first, i) => three[i] !== 'a' && first !== three[i])).toEqual([]);
+  });
+
   describe('rebalancing', () => {
-    test('switches to the first server that answers and asks no others', async () => {
+    const afterTwoFailures = (): ServerList => {
       const list = listOf('a', 'b', 'c');
+      list.failed('a');
+      list.failed('b');
+      return list;
+    };
+
+    test.each([
+      [['a', 'b'], ['a'], 'a'],
+      [['b'], ['a', 'b'], 'b'],
+      [[], ['a', 'b'], 'c'],
+    ])('returns to the most preferred server of %j', async (alive: string[], expected, first) => {
+      const list = afterTwoFailures();
       const asked: string[] = [];
-      await list.rebalance((server) => Promise.resolve(asked.push(server) === 2));
-      expect(asked).toEqual(['a', 'b']);
-      expect(list.all()).toEqual(['b', 'c', 'a']);
-    });
-
-    test('asks in random order', async () => {
-      const list = new ServerList({ random: new SeededRandom(3) });
-      list.replace(['a', 'b', 'c', 'd']);
-      const firsts = new Set<string>();
-      for (let i = 0; i < 40; i += 1) {
-        await list.rebalance(() => Promise.resolve(true));
-        firsts.add(list.first ?? '');
-      }
-      expect([...firsts].toSorted()).toEqual(['a', 'b', 'c', 'd']);
-    });
-
-    test('changes nothing if no server answers', async () => {
-      const list = new ServerList({ random: new SeededRandom(4) });
-      list.replace(['a', 'b', 'c', 'd']);
-      const before = list.all();
-      await list.rebalance(() => Promise.resolve(false));
-      expect(list.all()).toBe(before);
+      await list.rebalance((server) => Promise.resolve(asked.push(server) > 0 && alive.includes(server)));
+      expect([asked, list.first]).toEqual([expected, first]);
     });
 
     test('changes nothing if the list was replaced in the meantime', async () => {
-      const list = listOf('a', 'b');
+      const list = afterTwoFailures();
       await list.rebalance(() => Promise.resolve(list.replace(['x', 'y'])));
       expect(list.all()).toEqual(['x', 'y']);
     });

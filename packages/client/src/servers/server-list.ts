@@ -2,10 +2,14 @@ import type { Random } from '@steppe/runtime';
 
 /**
  * The servers that a client knows, without duplicates, as `host:port`. The client always calls the first one.
+ * Each client prefers the servers in a random order of its own, which spreads clients evenly.
  */
 export class ServerList {
   readonly #random: Random;
+  readonly #listeners = new Set<() => void>();
   #servers: readonly string[] = [];
+  /** The order without failures. */
+  #preferred: readonly string[] = [];
 
   constructor({ random }: { readonly random: Random }) {
     this.#random = random;
@@ -25,15 +29,28 @@ export class ServerList {
     return this.#servers;
   }
 
+  /** Calls `listener` when another server becomes the first. @returns a function that unsubscribes it */
+  onDidSwitch(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
   /**
    * Replaces the list. If it contains the same servers in any order, nothing changes, so that the client keeps its
-   * current server. Otherwise the new list is shuffled, so that clients spread over the servers.
+   * current server. New servers get a random rank, so that they attract their share of the clients and no others move.
    * @returns whether the list changed
    */
   replace(servers: readonly string[]): boolean {
     const unique = [...new Set(servers)];
     if (this.#holdsExactly(unique)) return false;
-    this.#servers = this.#shuffled(unique);
+    const order = this.#preferred.filter((server) => unique.includes(server));
+    for (const server of unique) {
+      if (order.includes(server)) continue;
+      const rank = order.length === 0 ? 0 : Math.floor(this.#random.next() * (order.length + 1));
+      order.splice(rank, 0, server);
+    }
+    this.#preferred = order;
+    this.#reorder(order);
     return true;
   }
 
@@ -41,18 +58,19 @@ export class ServerList {
   failed(server: string): void {
     const [first, ...others] = this.#servers;
     if (first === undefined || first !== server || others.length === 0) return;
-    this.#servers = [...others, first];
+    this.#reorder([...others, first]);
   }
 
   /**
-   * Switches to the first server that answers, trying all in random order. The list stays unchanged if none answers or
-   * if it was replaced in the meantime.
+   * Returns to the most preferred server that answers, asking only those that rank above the current one. The list
+   * stays unchanged if none answers or if it was replaced in the meantime.
    */
   async rebalance(answers: (server: string) => Promise<boolean>): Promise<void> {
-    const candidates = this.#shuffled(this.#servers);
+    const candidates = this.#preferred;
     for (const [asked, server] of candidates.entries()) {
+      if (server === this.first) return;
       if (!(await answers(server))) continue;
-      if (this.#holdsExactly(candidates)) this.#servers = [...candidates.slice(asked), ...candidates.slice(0, asked)];
+      if (candidates === this.#preferred) this.#reorder([...candidates.slice(asked), ...candidates.slice(0, asked)]);
       return;
     }
   }
@@ -62,13 +80,9 @@ export class ServerList {
     return unique.length === known.size && unique.every((server) => known.has(server));
   }
 
-  /** Fisher-Yates shuffle: all orders are equally likely. */
-  #shuffled(servers: readonly string[]): readonly string[] {
-    const order = [...servers];
-    for (let last = order.length - 1; last > 0; last -= 1) {
-      const other = Math.floor(this.#random.next() * (last + 1));
-      [order[last], order[other]] = [order[other] as string, order[last] as string];
-    }
-    return order;
+  #reorder(servers: readonly string[]): void {
+    const { first } = this;
+    this.#servers = servers;
+    if (this.first !== first) for (const listener of this.#listeners) listener();
   }
 }

@@ -12,6 +12,7 @@ const create = ({ chance = 0, servers: addresses = ['a:1', 'b:1'] } = {}) => {
   const link = new FakeServerLink({ clock });
   const servers = new ServerList({ random: new FixedRandom(0.999_999) });
   servers.replace(addresses);
+  servers.failed(servers.first ?? '');
   const random = new FixedRandom(chance);
   const rebalancer = new ServerRebalancer({ servers, link, clock, random, logger: new RecordingLogger() });
   const abort = new AbortController();
@@ -20,11 +21,11 @@ const create = ({ chance = 0, servers: addresses = ['a:1', 'b:1'] } = {}) => {
 
 describe('server rebalancing', () => {
   test.each([
-    [{ nodeCount: 0, chance: 0, servers: 1 }, 5 * MINUTE],
+    [{ nodeCount: 0, chance: 0, servers: 2 }, MINUTE],
     [{ nodeCount: 38_400, chance: 0, servers: 2 }, 5 * MINUTE],
     [{ nodeCount: 76_800, chance: 0, servers: 2 }, 10 * MINUTE],
     [{ nodeCount: 76_800, chance: 0.5, servers: 2 }, 15 * MINUTE],
-    [{ nodeCount: Number.MAX_SAFE_INTEGER, chance: 0, servers: 1 }, 24 * 60 * MINUTE],
+    [{ nodeCount: Number.MAX_SAFE_INTEGER, chance: 0, servers: 2 }, 24 * 60 * MINUTE],
   ])('waits for %j: %i ms', async ({ nodeCount, chance, servers: count }, waits) => {
     const addresses = Array.from({ length: count }, (_, i) => `s${i}:1`);
     const { abort, clock, link, rebalancer } = create({ chance, servers: addresses });
@@ -39,16 +40,16 @@ describe('server rebalancing', () => {
     expect(clock.pending).toBe(0);
   });
 
-  test('does not switch to a server that does not answer, and tries again later', async () => {
+  test('returns to the preferred server once it answers, and then stays there', async () => {
     const { abort, clock, link, rebalancer, servers } = create();
-    link.onCall = ({ server }) => {
-      if (server === 'a:1') throw new Error('connection refused');
+    link.onCall = () => {
+      if (clock.monotonic() <= MINUTE) throw new Error('connection refused');
     };
     const running = rebalancer.run(abort);
-    await clock.advance(5 * MINUTE);
-    expect(servers.all()).toEqual(['b:1', 'a:1']);
-    await clock.advance(5 * MINUTE);
-    expect(link.calls.map(({ server }) => server)).toEqual(['a:1', 'b:1', 'b:1']);
+    await clock.advance(MINUTE);
+    expect(servers.first).toBe('b:1');
+    await clock.advance(60 * MINUTE);
+    expect([servers.first, link.calls.map(({ server }) => server)]).toEqual(['a:1', ['a:1', 'a:1']]);
     abort.abort(new Error('stopping'));
     await running;
   });

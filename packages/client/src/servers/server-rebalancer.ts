@@ -12,13 +12,13 @@ export interface ServerRebalancerDeps {
   readonly logger: Logger;
 }
 
-const MIN_INTERVAL_MS = 5 * 60_000;
+const MIN_INTERVAL_MS = 60_000;
 /** Limits the interval whatever node count a server reports, because a timer must support twice this delay. */
 const MAX_INTERVAL_MS = 24 * 3_600_000;
 /** Maximum average number of nodes that switch to one server per second. */
 const NODES_PER_SERVER_AND_SECOND = 64;
 
-/** Switches to another server periodically, so that servers that join later get their share of the clients. */
+/** Periodically tries to return to the preferred server, so that one that has failed gets its clients back. */
 export class ServerRebalancer {
   readonly #deps: ServerRebalancerDeps;
   #nodeCount = 0;

@@ -97,7 +97,7 @@ export class HostVolumeManager {
   async #poll(minIndex: number, onChange: () => void, signal: AbortSignal): Promise<number> {
     const { caller, identity, link } = this.#deps;
     const query = { minIndex, maxWaitMs: MAX_WAIT_MS };
-    const { index, volumes } = await caller.call((server) => link.volumes(server, identity, query, { signal }), {
+    const { index, volumes } = await caller.poll((server, options) => link.volumes(server, identity, query, options), {
       signal,
     });
     const before = this.#volumes;

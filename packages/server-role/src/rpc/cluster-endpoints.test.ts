@@ -18,6 +18,8 @@ let leads: (leader: Leader | undefined) => void;
 /** Heartbeats handled by this server, and the addresses that others were forwarded to. */
 let handled: string[];
 let passedOn: string[];
+/** Timeout of the last forwarded call. */
+let passedTimeoutMs: number | undefined;
 /** Unreachable addresses, and whether the request may have been sent. */
 let lost: Map<string, { readonly wasSent: boolean }>;
 let endpoints: ClusterEndpoints['endpoints'];
@@ -49,8 +51,9 @@ beforeEach(() => {
     handled.push(nodeId);
     return Promise.resolve({ index: 0 });
   };
-  const call = (address: string) => {
+  const call = (address: string, _method: unknown, _request: unknown, options: { timeoutMs?: number }) => {
     passedOn.push(address);
+    passedTimeoutMs = options.timeoutMs;
     const loss = lost.get(address);
     if (loss === undefined) return Promise.resolve({ index: 0 });
     return Promise.reject(
@@ -170,4 +173,18 @@ test.each([
   const context = { peer: { role: 'client', id: 'n' }, signal: new AbortController().signal } as RpcCallContext;
   await endpoint.handle({ nodeId: 'n', secretId: 's', minIndex, maxWaitMs: 300_000 } as never, context);
   expect(passedOn).toEqual(asked);
+});
+
+test.each([
+  ['Node.UpdateStatus', 3_000, 2_000],
+  ['Node.UpdateStatus', 60_000, 59_000],
+  ['Node.GetVolumes', 330_000, 10_000],
+])('%s with a timeout of %i ms is forwarded a second later with %i ms', async (name, timeoutMs, expected) => {
+  const endpoint = endpoints.find(({ method }) => method.name === name) as RpcUnaryEndpoint;
+  const context = { peer: { role: 'client', id: 'n' }, signal: new AbortController().signal, timeoutMs };
+  const reply = endpoint.handle({ nodeId: 'n', secretId: 's', minIndex: 0 } as never, context as RpcCallContext);
+  await clock.advance(1_000);
+  leads(OTHER);
+  await reply;
+  expect(passedTimeoutMs).toBe(expected);
 });

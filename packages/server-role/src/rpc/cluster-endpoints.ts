@@ -36,6 +36,9 @@ export interface ClusterEndpointsDeps {
   readonly clock: Clock;
 }
 
+/** Timeout of a forwarded call whose caller has no deadline. */
+const FORWARD_TIMEOUT_MS = 10_000;
+
 /** Handles RPCs from other servers and client nodes, except forwarded API requests. */
 export class ClusterEndpoints implements RpcContribution {
   readonly endpoints: readonly RpcEndpoint[];
@@ -46,28 +49,36 @@ export class ClusterEndpoints implements RpcContribution {
       <Request, Reply>(
         method: RpcMethod<Request, Reply>,
         handle: (request: Request, context: RpcCallContext) => Promise<Reply>,
+        maxTimeoutMs = Infinity,
       ) =>
       async (request: Request, context: RpcCallContext): Promise<Reply> => {
         const { peer, signal } = context;
         // Calls are forwarded only once, so that two servers that consider each other the leader do not create a loop.
         const isForwarded = peer.role === 'server' && peer.id !== serverId;
         if (leadership.isLeader || isForwarded) return handle(request, context);
+        const deadlineMs = clock.monotonic() + (context.timeoutMs ?? FORWARD_TIMEOUT_MS);
         const retry = new LeaderRetry(leadership, clock);
         let leader = await awaitLeader(leadership, { clock, timeoutMs: RPC_HOLD_MS, signal });
         while (leader.id !== serverId) {
           try {
-            return await rpc.call(leader.rpcAddress, method, request, { signal });
+            const timeoutMs = Math.min(maxTimeoutMs, deadlineMs - clock.monotonic());
+            return await rpc.call(leader.rpcAddress, method, request, { signal, timeoutMs });
           } catch (error) {
             leader = await retry.next(error, signal);
           }
         }
         return handle(request, context);
       };
-    const leaderAllocs = onLeader(NodeGetClientAllocs, (request, { signal }) =>
-      allocations.indexes(credentials(request), { ...request, signal }),
+    // The leader answers these at once, so a frozen one must not hold them for the wait time of a blocking query.
+    const leaderAllocs = onLeader(
+      NodeGetClientAllocs,
+      (request, { signal }) => allocations.indexes(credentials(request), { ...request, signal }),
+      FORWARD_TIMEOUT_MS,
     );
-    const leaderVolumes = onLeader(NodeGetVolumes, (request, { signal }) =>
-      volumes.list(credentials(request), { ...request, signal }),
+    const leaderVolumes = onLeader(
+      NodeGetVolumes,
+      (request, { signal }) => volumes.list(credentials(request), { ...request, signal }),
+      FORWARD_TIMEOUT_MS,
     );
     this.endpoints = [
       rpcEndpoint(StatusPing, async () => ({ pong: true, resolvesTokenReferences: true }) as const),
@@ -104,7 +115,7 @@ export class ClusterEndpoints implements RpcContribution {
         }),
       ),
       rpcEndpoint(NodeGetVolumes, async (request, context) => {
-        // A blocking query would outlast the deadline of a forwarded call, so it waits here.
+        // A blocking query waits here, so that the leader does not hold one for every node.
         if (request.minIndex > 0) {
           const local = await volumes.list(credentials(request), { ...request, signal: context.signal });
           if (local.index >= request.minIndex) return local;
