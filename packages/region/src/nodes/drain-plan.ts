@@ -7,6 +7,8 @@ import { allocationsOfJob, jobOfAllocation, readJob } from '../scheduling/job-ro
 import { isJobUnreadable } from '../unreadable/unreadable-rows.js';
 import { availableFromMs } from './alloc-availability.js';
 import { diskDemandOf } from './disk-needs.js';
+import type { Some } from './group-by.js';
+import { groupBy } from './group-by.js';
 import { groupMigrations } from './group-migrations.js';
 
 /** Next steps for all draining nodes. */
@@ -17,6 +19,8 @@ export interface DrainPlan {
   readonly drainedNodeIds: readonly string[];
   /** When the plan changes even without a write, Unix milliseconds; `Infinity` for never. */
   readonly recheckAtMs: number;
+  /** Keys of the jobs with allocations on draining nodes. Other jobs and their allocations do not affect the plan. */
+  readonly jobs: ReadonlySet<string>;
 }
 
 /**
@@ -32,7 +36,7 @@ export function planDrains(reader: StateReader, nowMs: number): DrainPlan {
   const drainedNodeIds = nodes
     .filter(({ id, remaining }) => remaining?.length === 0 && !round.holdsDisks(id))
     .map(({ id }) => id);
-  return { migrate, drainedNodeIds, recheckAtMs: round.recheckAtMs };
+  return { migrate, drainedNodeIds, recheckAtMs: round.recheckAtMs, jobs: round.jobs };
 }
 
 /** Revalidates planned migrations against a state that may have changed since. */
@@ -54,9 +58,11 @@ interface NodeDrain {
 /** One pass over the state, in which each node and each job is read once. */
 class DrainPlanner {
   recheckAtMs = Infinity;
+  readonly jobs = new Set<string>();
   readonly #reader: StateReader;
   readonly #nowMs: number;
   readonly #drains = new Map<string, NodeDrain | undefined>();
+  readonly #leavingNodes = new Map<string, boolean>();
 
   constructor(reader: StateReader, nowMs: number) {
     this.#reader = reader;
@@ -101,9 +107,9 @@ class DrainPlanner {
   }
 
   #readDrain(nodeId: string, drain: DrainStrategy): NodeDrain {
-    const remaining = [...this.#reader.find(ALLOCATIONS, 'node', nodeId)].filter(
-      (allocation) => !isClientTerminal(allocation) && this.#mustLeave(allocation, drain),
-    );
+    const allocations = [...this.#reader.find(ALLOCATIONS, 'node', nodeId)];
+    for (const allocation of allocations) this.jobs.add(jobKey(keyOf(allocation)));
+    const remaining = allocations.filter((each) => !isClientTerminal(each) && this.#mustLeave(each, drain));
     this.#recheckAt(drainDeadlineMs(drain) ?? Infinity);
     const isFinal = isDrainForced(drain, this.#nowMs) || remaining.every((each) => this.#typeOf(each) === 'system');
     return { remaining, isFinal, ignoreSystemJobs: drain.ignoreSystemJobs };
@@ -125,23 +131,38 @@ class DrainPlanner {
   #chooseInPool(job: Job, candidates: Some<Allocation>, live: readonly Allocation[]): readonly Allocation[] {
     const group = groupOf(job, candidates[0]);
     if (group === undefined) return candidates;
-    const available = new Set(live.filter((each) => this.#isAvailable(each)).map(({ id }) => id));
+    const groups = new Map<number, TaskGroup | undefined>();
+    const isAvailable = (allocation: Allocation): boolean => {
+      const { jobModifyIndex: version } = allocation;
+      if (!groups.has(version)) groups.set(version, groupOf(jobOfAllocation(this.#reader, allocation), allocation));
+      return this.#isAvailable(allocation, groups.get(version));
+    };
     return groupMigrations(
-      candidates.map((allocation) => ({ allocation, isAvailable: available.has(allocation.id) })),
+      candidates.map((allocation) => ({ allocation, isAvailable: isAvailable(allocation) })),
       {
         desired: isCanary(candidates[0]) ? live.length : (group.count ?? 1),
-        available: available.size,
+        available: live.filter(isAvailable).length,
         maxParallel: group.migrate?.maxParallel ?? 1,
       },
     );
   }
 
-  #isAvailable(allocation: Allocation): boolean {
-    const { nodeId } = allocation;
-    if (isLeaving(allocation) || isGone(this.#reader.get(NODES, nodeId)) || this.drainOf(nodeId)?.isFinal) return false;
-    const fromMs = availableFromMs(allocation, groupOf(jobOfAllocation(this.#reader, allocation), allocation));
+  /** @param group - the group in the allocation's version of the job */
+  #isAvailable(allocation: Allocation, group: TaskGroup | undefined): boolean {
+    if (isLeaving(allocation) || this.#isNodeLeaving(allocation.nodeId)) return false;
+    const fromMs = availableFromMs(allocation, group);
     this.#recheckAt(fromMs);
     return fromMs <= this.#nowMs;
+  }
+
+  /** Whether a node is gone, or about to lose all its allocations. */
+  #isNodeLeaving(nodeId: string): boolean {
+    const known = this.#leavingNodes.get(nodeId);
+    if (known !== undefined) return known;
+    const node = this.#reader.get(NODES, nodeId);
+    const leaves = isGone(node) || (node?.drain !== undefined && this.drainOf(nodeId)?.isFinal === true);
+    this.#leavingNodes.set(nodeId, leaves);
+    return leaves;
   }
 
   #mustLeave(allocation: Allocation, { ignoreSystemJobs }: Pick<NodeDrain, 'ignoreSystemJobs'>): boolean {
@@ -174,15 +195,3 @@ const isCanary = ({ deploymentStatus }: Allocation): boolean => deploymentStatus
 /** Canaries take no live traffic before their promotion, so they cannot stand in for the others of their group. */
 const poolOf = (allocation: Allocation): string =>
   `${isCanary(allocation) ? 'canary' : 'live'} ${allocation.taskGroup}`;
-
-type Some<T> = [T, ...T[]];
-
-function groupBy<T>(items: readonly T[], key: (item: T) => string): ReadonlyMap<string, Some<T>> {
-  const groups = new Map<string, Some<T>>();
-  for (const item of items) {
-    const group = groups.get(key(item));
-    if (group === undefined) groups.set(key(item), [item]);
-    else group.push(item);
-  }
-  return groups;
-}

@@ -1,15 +1,13 @@
-import type { Allocation, JobKey } from '@steppe/domain';
-import { errorMessage, isTerminalAllocation, withTransition } from '@steppe/domain';
+import type { Allocation } from '@steppe/domain';
+import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Phase, Random, Startable, Timer } from '@steppe/runtime';
-import type { Leadership, StateStore, StateTransaction } from '@steppe/state';
+import type { Commit, Leadership, StateStore } from '@steppe/state';
 import { ALLOCATIONS, jobKey, JOBS, NODES } from '@steppe/state';
 import { inBatches } from '../scheduling/in-batches.js';
-import { allocationsOfJob } from '../scheduling/job-rows.js';
-import { putDesiredAllocations, putEvaluations } from '../scheduling/region-writes.js';
-import { confirmedMigrations, planDrains } from './drain-plan.js';
+import { planDrains } from './drain-plan.js';
+import { groupBy } from './group-by.js';
+import { groupByJob, markMigrations } from './mark-migrations.js';
 import type { NodeAvailability } from './node-availability.js';
-import { evaluationFor } from './node-evaluations.js';
-import { putNode } from './node-events.js';
 
 export interface NodeDrainerDeps {
   readonly state: StateStore;
@@ -36,6 +34,8 @@ export class NodeDrainer implements Startable {
   #deadline: Timer | undefined;
   #isChecking = false;
   #needsRecheck = false;
+  /** The jobs that the last plan depends on. */
+  #jobs: ReadonlySet<string> = new Set();
 
   constructor(deps: NodeDrainerDeps) {
     this.#deps = deps;
@@ -46,7 +46,8 @@ export class NodeDrainer implements Startable {
     this.#unlisten.push(
       leadership.onDidChange(() => this.#scheduleCheck()),
       state.onDidCommit((commit) => {
-        if (commit === undefined || commit.mutations.some(({ table }) => WATCHED.has(table))) this.#scheduleCheck();
+        if (!leadership.isLeader || this.#timer !== undefined) return;
+        if (commit === undefined || this.#affectsPlan(commit)) this.#scheduleCheck();
       }),
     );
     this.#scheduleCheck();
@@ -57,6 +58,21 @@ export class NodeDrainer implements Startable {
     this.#timer?.cancel();
     this.#deadline?.cancel();
     this.#timer = undefined;
+  }
+
+  #affectsPlan({ mutations }: Commit): boolean {
+    const snapshot = this.#deps.state.snapshot();
+    const [draining] = snapshot.find(NODES, 'draining', 'true');
+    return mutations.some(({ table, key }) => {
+      if (table === NODES.name) return true;
+      if (draining === undefined) return false;
+      if (table === JOBS.name) return this.#jobs.has(key);
+      if (table !== ALLOCATIONS.name) return false;
+      const allocation = snapshot.get(ALLOCATIONS, key);
+      if (allocation === undefined) return true;
+      const { namespace, jobId, nodeId } = allocation;
+      return this.#jobs.has(jobKey({ namespace, id: jobId })) || snapshot.get(NODES, nodeId)?.drain !== undefined;
+    });
   }
 
   #scheduleCheck(): void {
@@ -91,22 +107,25 @@ export class NodeDrainer implements Startable {
   async #drain(): Promise<number> {
     const { state, availability, clock, logger } = this.#deps;
     let retryAtMs = Infinity;
-    const failed = (error: unknown, fields: { readonly node_id?: string } = {}): void => {
+    const failed = (error: unknown, fields: NodeFields = {}): void => {
       logger.warn('failed to drain node', { ...fields, error: errorMessage(error) });
       retryAtMs = clock.now() + RETRY_MS;
     };
     try {
-      const { migrate, drainedNodeIds, recheckAtMs } = planDrains(state.snapshot(), clock.now());
-      for (const id of drainedNodeIds) {
-        await availability.completeDrain(id).then(
-          () => logger.info('node drain complete', { node_id: id }),
-          (error: unknown) => failed(error, { node_id: id }),
-        );
-      }
-      for (const [id, allocations] of migrate) {
-        await inBatches(allocations, (part) => this.#mark(id, part)).catch((error: unknown) =>
-          failed(error, { node_id: id }),
-        );
+      const { migrate, drainedNodeIds, recheckAtMs, jobs } = planDrains(state.snapshot(), clock.now());
+      this.#jobs = jobs;
+      await Promise.all(
+        drainedNodeIds.map((id) =>
+          availability.completeDrain(id).then(
+            () => logger.info('node drain complete', { node_id: id }),
+            (error: unknown) => failed(error, { node_id: id }),
+          ),
+        ),
+      );
+      // Ordered by job, because each batch counts all allocations of its jobs.
+      const allocations = groupByJob([...migrate.values()].flat()).flat();
+      for (let start = 0; start < allocations.length; start += BATCH_SIZE) {
+        await this.#markBatch(allocations.slice(start, start + BATCH_SIZE), failed);
       }
       return Math.min(recheckAtMs, retryAtMs);
     } catch (error) {
@@ -115,43 +134,30 @@ export class NodeDrainer implements Startable {
     }
   }
 
-  /** @returns the index of the write */
-  async #mark(nodeId: string, allocations: readonly Allocation[]): Promise<number> {
+  /** Marks allocations together. If that fails, each node is tried alone. */
+  async #markBatch(batch: readonly Allocation[], failed: (error: unknown, fields: NodeFields) => void): Promise<void> {
+    try {
+      await this.#mark(batch);
+    } catch {
+      for (const [id, allocations] of groupBy(batch, ({ nodeId }) => nodeId)) {
+        await this.#mark(allocations).catch((error: unknown) => failed(error, { node_id: id }));
+      }
+    }
+  }
+
+  async #mark(allocations: readonly Allocation[]): Promise<void> {
     const { state, clock, random } = this.#deps;
-    const ids = allocations.map(({ id }) => id);
-    const { index } = await state.transact((tx) => {
-      const nowMs = clock.now();
-      // Meanwhile the drain may have been canceled, an allocation may have failed, or an earlier leader may have written.
-      const confirmed = confirmedMigrations(tx, ids, nowMs);
-      putDesiredAllocations(
-        tx,
-        confirmed.map((allocation) => ({ ...withTransition(allocation, { migrate: true }), modifyTimeMs: nowMs })),
-      );
-      const keys = confirmed.map(({ namespace, jobId }): JobKey => ({ namespace, id: jobId }));
-      const jobs = new Map(keys.map((key) => [jobKey(key), key]));
-      for (const key of jobs.values()) recordUnhealthy(tx, nodeId, key, nowMs);
-      const context = { trigger: 'node-drain', nowMs, random } as const;
-      putEvaluations(
-        tx,
-        [...jobs.values()].map((key) => evaluationFor(tx, { id: nodeId }, key, context)),
-      );
-    });
-    return index;
+    await inBatches(
+      allocations.map(({ id }) => id),
+      async (ids) => (await state.transact((tx) => markMigrations(tx, ids, { nowMs: clock.now(), random }))).index,
+    );
   }
 }
 
-/** Tells the operator that a drain continues past `healthy_deadline`, which can take a service down. */
-function recordUnhealthy(tx: StateTransaction, nodeId: string, job: JobKey, nowMs: number): void {
-  const node = tx.get(NODES, nodeId);
-  const unhealthy = [...allocationsOfJob(tx, job)].find(
-    (each) => each.nodeId !== nodeId && each.deploymentStatus?.healthy === false && !isTerminalAllocation(each),
-  );
-  if (node === undefined || unhealthy === undefined) return;
-  const message = `Drain continues although allocation ${unhealthy.id.slice(0, 8)} (${unhealthy.name}) is unhealthy`;
-  if (node.events.at(-1)?.message !== message) putNode(node, { message, subsystem: 'Drain' }, { tx, nowMs });
-}
+type NodeFields = { readonly node_id?: string };
 
-const WATCHED: ReadonlySet<string> = new Set([NODES.name, ALLOCATIONS.name, JOBS.name]);
+/** Maximum number of allocations that one transaction marks. */
+const BATCH_SIZE = 100;
 const RETRY_MS = 5_000;
 /** Deadlines are wall-clock times, which a long timer would miss if the clock is adjusted. */
 const MAX_DELAY_MS = 60_000;

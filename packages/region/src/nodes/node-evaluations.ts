@@ -3,8 +3,8 @@ import { newEvaluation } from '@steppe/domain';
 import type { Random } from '@steppe/runtime';
 import { isNodeOf } from '@steppe/scheduler';
 import type { StateReader } from '@steppe/state';
-import { ALLOCATIONS, jobKey, JOBS, NODES } from '@steppe/state';
-import { jobOfRow, readJob } from '../scheduling/job-rows.js';
+import { ALLOCATIONS, JOB_VERSIONS, jobKey, JOBS, NODES } from '@steppe/state';
+import { readJob } from '../scheduling/job-rows.js';
 
 /** Common properties of the evaluations that a node causes. */
 export interface NodeEvaluationContext {
@@ -33,9 +33,10 @@ export function systemEvaluationsOfNode(reader: StateReader, node: Node, context
 }
 
 function withSystemJobs(reader: StateReader, node: Node, jobs: Map<string, JobKey>): Map<string, JobKey> {
-  for (const row of reader.rows(JOBS)) {
-    const job = jobOfRow(reader, row);
-    if (job.type === 'system' && !job.stop && isNodeOf(node, job)) jobs.set(jobKey(job), job);
+  for (const job of reader.find(JOB_VERSIONS, 'system', 'true')) {
+    const key = jobKey(job);
+    const isCurrent = reader.get(JOBS, key)?.version === job.version;
+    if (isCurrent && isNodeOf(node, job)) jobs.set(key, job);
   }
   return jobs;
 }

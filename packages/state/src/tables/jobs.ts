@@ -90,7 +90,11 @@ export const JOB_VERSIONS = defineTable<Job>({
       statusDescription,
     };
   },
-  indexes: { job: { values: jobKey }, dispatch: { values: dispatchKey } },
+  indexes: {
+    job: { values: jobKey },
+    dispatch: { values: dispatchKey },
+    system: { values: ({ type, stop }) => (type === 'system' && !stop ? 'true' : undefined) },
+  },
 });
 
 /** Source text of job versions, by {@link jobVersionKey}, if it was submitted. */
