@@ -155,7 +155,6 @@ test('a server pings every keep_alive_interval, and drops a node after connectio
     proxy.setFault('held');
     server.clock.shift(7 * HOUR_MS);
     await server.clock.fireHours(7);
-    server.clock.shift(70 * HOUR_MS);
     await server.clock.fireHours(70);
     await soon(async () => expect((await server.ask(stats)).text).toMatch(/No path to node/));
   } finally {
