@@ -4,7 +4,7 @@ import { defineRpcMethod, defineRpcStream } from './method/rpc-method.js';
 import { RPC_METRICS } from './metrics.js';
 import type { ReverseSessionChange } from './server/reverse-sessions.js';
 import { addressOf, CLIENT, SERVER, TestAgents, until } from './testing/test-agents.js';
-import { SimClock } from '@steppe/testing';
+import { eventually, SimClock } from '@steppe/testing';
 
 const Name = defineRpcMethod<null, string>('Agent.Name', { callers: ['server'] });
 const ForClients = defineRpcMethod<null, string>('Agent.ForClients', { callers: ['client'] });
@@ -127,6 +127,31 @@ describe('reverse calls to a client agent', () => {
     link.rebalance();
     await until(() => back.reverseSessions.get('node-1') !== undefined);
     await until(() => other.reverseSessions.get('node-1') === undefined);
+  });
+
+  test('the link moves to the server that is now preferred, and a running stream keeps the old session', async () => {
+    const clock = new SimClock();
+    const old = await agents.server([]);
+    const next = await agents.server([], { self: { ...SERVER, id: 'server-2' } });
+    let servers = [addressOf(old), addressOf(next)];
+    const options = { clock, keepAliveIntervalMs: 0, dialTimeoutMs: 3_600_000 };
+    const link = await agents.link(() => servers, endpointsOf('a'), options);
+    await clock.advance(0);
+    await until(() => old.reverseSessions.get('node-1') !== undefined && link.server === addressOf(old));
+    const session = old.reverseSessions.get('node-1');
+    const stream = session?.stream(Follow, null)[Symbol.asyncIterator]();
+    await stream?.next();
+    servers = servers.toReversed();
+    await clock.advance(15_000);
+    await until(() => next.reverseSessions.get('node-1') !== undefined && link.server === addressOf(next));
+    await clock.advance(60_000);
+    await expect(session?.call(Name, null)).resolves.toBe('a');
+    await stream?.return?.();
+    await eventually(20_000, async () => {
+      await clock.advance(15_000);
+      expect(old.reverseSessions.get('node-1')).toBeUndefined();
+    });
+    await expect(next.reverseSessions.get('node-1')?.call(Name, null)).resolves.toBe('a');
   });
 
   test('delays between failed rounds grow to their limit, each between half and all of its maximum', async () => {

@@ -23,3 +23,4 @@ export { isLinearizable } from './linearizability/check-register.js';
 export type { RegisterAction, RegisterOperation } from './linearizability/check-register.js';
 export { RegisterHistory } from './linearizability/register-history.js';
 export type { FailedOutcome } from './linearizability/register-history.js';
+export { StallingClock } from './stalling-clock.js';

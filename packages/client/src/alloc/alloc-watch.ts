@@ -97,7 +97,7 @@ export class AllocWatch {
     const askedMs = clock.monotonic();
     let reply: Awaited<ReturnType<AllocLink['clientAllocs']>>;
     try {
-      reply = await caller.call((server) => link.clientAllocs(server, identity, query, waiting), waiting);
+      reply = await caller.poll((server, options) => link.clientAllocs(server, identity, query, options), waiting);
     } catch (error) {
       if (ofCall.aborted) return 0;
       throw error;

@@ -17,6 +17,8 @@ import { DEFAULT_DIAL_TIMEOUT_MS } from './rpc-client.js';
 
 /** Delays between failed rounds through all servers, in milliseconds. */
 const DEFAULT_RETRY: BackoffOptions = { baseMs: 500, maxMs: 30_000 };
+/** How often the link checks that it uses the preferred server, in milliseconds. */
+const FOLLOW_INTERVAL_MS = 15_000;
 
 export interface ReverseLinkOptions extends RpcSessionOptions {
   readonly dialTimeoutMs?: number;
@@ -48,7 +50,8 @@ export interface ReverseLinkDeps {
 
 /**
  * Maintains a connection on which a server can call this agent, so that the agent needs no open port. Reconnects when a
- * session is lost. The delays increase while no server can be reached or none keeps the session.
+ * session is lost. The delays increase while no server can be reached or none keeps the session. If another server
+ * becomes the preferred one, the link moves there, and running calls finish on the old session.
  */
 export class ReverseLink implements Startable {
   readonly name = 'rpc-reverse-link';
@@ -60,10 +63,11 @@ export class ReverseLink implements Startable {
   readonly #dialler: Dialler;
   readonly #backoff: Backoff;
   #current: { readonly address: string; readonly session: ServeSession } | undefined;
-  /** Replaced sessions, which the server closes. */
+  /** Replaced sessions, which may still have calls. */
   readonly #former = new Set<ServeSession>();
   #isRenewing = false;
   #retry: Timer | undefined;
+  #following: Timer | undefined;
   #round: Promise<void> | undefined;
   #isRunning = false;
 
@@ -91,12 +95,14 @@ export class ReverseLink implements Startable {
   async start(): Promise<void> {
     this.#isRunning = true;
     this.#dialSoon(0);
+    this.#following = this.#deps.clock.setTicker(FOLLOW_INTERVAL_MS, () => void this.#follow());
   }
 
   async stop(): Promise<void> {
     this.#isRunning = false;
     this.#dialler.close();
     this.#retry?.cancel();
+    this.#following?.cancel();
     for (const session of [this.#current?.session, ...this.#former]) session?.close();
     await this.#round;
   }
@@ -130,25 +136,44 @@ export class ReverseLink implements Startable {
     if (this.#isRunning) this.#dialSoon(this.#backoff.next());
   }
 
+  /** Moves to the preferred server. Never rejects. */
+  async #follow(): Promise<void> {
+    for (const session of this.#former) if (session.isIdle) session.close();
+    const current = this.#current;
+    // A server closes the older session of a node, so returning to it would interrupt the calls that still run there.
+    if (current === undefined || this.#former.size > 0 || this.#isRenewing) return;
+    const [preferred = current.address] = this.#deps.servers();
+    if (preferred === current.address) return;
+    this.#isRenewing = true;
+    await this.#replace(current.session, preferred);
+    this.#isRenewing = false;
+  }
+
   /** Opens a replacement for a session that is running out of stream ids. Never rejects. */
   async #renew(address: string, exhausted: ServeSession): Promise<void> {
-    const node = this.#deps.self();
-    if (this.#isRenewing || this.#current?.session !== exhausted || node === undefined) return;
+    if (this.#isRenewing || this.#current?.session !== exhausted) return;
     this.#isRenewing = true;
+    if (!(await this.#replace(exhausted, address))) await sleep(this.#deps.clock, this.#backoff.next());
+    this.#isRenewing = false;
+  }
+
+  /** Opens a session that takes over from the current one. @returns whether the server was reached */
+  async #replace(session: ServeSession, address: string): Promise<boolean> {
+    const node = this.#deps.self();
+    if (node === undefined) return false;
     try {
       const connection = await this.#dialler.dial({ address, direction: 'reverse', nodeSecret: node.secret });
-      // The session has been lost in the meantime, and perhaps replaced.
-      if (this.#current?.session !== exhausted) {
+      if (this.#current?.session === session) {
+        this.#former.add(session);
+        this.#serve(address, connection);
+      } else {
+        // The session has been lost in the meantime, and perhaps replaced.
         connection.socket.destroy();
-        return;
       }
-      this.#former.add(exhausted);
-      this.#serve(address, connection);
+      return true;
     } catch (error) {
       this.#deps.logger.debug('rpc reverse session not renewed', { address, error: errorMessage(error) });
-      await sleep(this.#deps.clock, this.#backoff.next());
-    } finally {
-      this.#isRenewing = false;
+      return false;
     }
   }
 

@@ -4,6 +4,8 @@ import type { RpcMethod, RpcStream } from './rpc-method.js';
 export interface RpcCallContext {
   /** Aborts when the caller has stopped or disconnected, or when the deadline has passed. */
   readonly signal: AbortSignal;
+  /** How long the caller waits for the reply, in milliseconds from the arrival of the call; absent without a deadline. */
+  readonly timeoutMs?: number | undefined;
   /** The caller. */
   readonly peer: RpcPeerIdentity;
   /**

@@ -50,12 +50,12 @@ class CallerStopped extends Error {
 /** The server side of one stream. */
 export class IncomingCall implements RpcCallContext {
   readonly peer: RpcPeerIdentity;
+  readonly timeoutMs: number | undefined;
   readonly #stream: ServerHttp2Stream;
   readonly #endpoint: RpcEndpoint;
   readonly #deps: IncomingCallDeps;
   readonly #decoder: FrameDecoder;
   readonly #metered: MeteredCall;
-  readonly #timeoutMs: number | undefined;
   /** The body for the handler; `undefined` for a method without one. */
   readonly #body: ItemQueue<Uint8Array> | undefined;
   #deadline: Timer | undefined;
@@ -80,13 +80,13 @@ export class IncomingCall implements RpcCallContext {
     this.#body = takesBody ? this.#bodyQueue() : undefined;
     const kinds = takesBody ? [FrameKind.message, FrameKind.bytes, FrameKind.end] : [FrameKind.message];
     this.#decoder = new FrameDecoder(kinds, (kind, payload) => this.#onFrame(kind, payload));
-    this.#timeoutMs = timeoutMs;
+    this.timeoutMs = timeoutMs;
   }
 
   /** Reads the request. Can be called once. */
   receive(): void {
     const stream = this.#stream;
-    const timeoutMs = this.#timeoutMs;
+    const { timeoutMs } = this;
     if (timeoutMs !== undefined) this.#deadline = this.#deps.clock.setTimer(timeoutMs, this.#onDeadline);
     stream.on('data', this.#onData);
     // The caller ends the request to signal that it wants no more.

@@ -77,6 +77,11 @@ export class ServeSession {
     });
   }
 
+  /** Whether closing the session would interrupt no call. */
+  get isIdle(): boolean {
+    return this.#running === 0 && this.#answered.size === 0 && this.#lingering.size === 0;
+  }
+
   /** Closes the session. Handlers are aborted, and callers see a closed connection. */
   close(): void {
     this.#session.destroy();

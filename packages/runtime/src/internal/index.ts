@@ -7,3 +7,5 @@ export type { HttpExchange, HttpHandler, HttpHandlerOptions } from '../http/http
 export { Operations } from '../waiting/operations.js';
 export { FairSemaphore } from '../waiting/fair-semaphore.js';
 export { WakeableSleep } from '../waiting/wakeable-sleep.js';
+export { ListeningTime } from '../clock/listening-time.js';
+export { ListeningTimers } from '../clock/listening-timers.js';

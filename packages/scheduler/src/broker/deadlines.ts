@@ -1,4 +1,5 @@
 import type { Clock, Timer } from '@steppe/runtime';
+import { ListeningTime } from '@steppe/runtime/internal';
 
 export interface DeadlinesDeps {
   readonly clock: Clock;
@@ -15,19 +16,22 @@ const MAX_TIMER_MS = 1_000;
  */
 export class Deadlines {
   readonly #deps: DeadlinesDeps;
-  /** Expiry times on the monotonic clock by id, earliest first; a restarted deadline moves to the end. */
+  /** Expiry times in listening time by id, earliest first; a restarted deadline moves to the end. */
   readonly #dueMs = new Map<string, number>();
+  readonly #time: ListeningTime;
   #timer: Timer | undefined;
 
   constructor(deps: DeadlinesDeps) {
     this.#deps = deps;
+    this.#time = new ListeningTime(deps.clock, MAX_TIMER_MS);
   }
 
   /** Starts or restarts a deadline. */
   begin(id: string): void {
-    const { clock, afterMs } = this.#deps;
+    const { afterMs } = this.#deps;
+    if (this.#timer === undefined) this.#time.tick();
     this.#dueMs.delete(id);
-    this.#dueMs.set(id, clock.monotonic() + afterMs);
+    this.#dueMs.set(id, this.#time.now() + afterMs);
     this.#arm(afterMs);
   }
 
@@ -47,9 +51,10 @@ export class Deadlines {
   }
 
   #fire(): void {
-    const { clock, onOver } = this.#deps;
+    const { onOver } = this.#deps;
     this.#timer = undefined;
-    const now = clock.monotonic();
+    this.#time.tick();
+    const now = this.#time.now();
     for (const [id, dueMs] of this.#dueMs) {
       if (dueMs > now) {
         this.#arm(dueMs - now);

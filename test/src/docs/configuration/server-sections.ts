@@ -53,7 +53,7 @@ export const SERVER_SECTIONS: readonly Section[] = [
       min_heartbeat_ttl: 'Lowest base value.',
       max_heartbeats_per_second: 'Raises the base value in large regions, so that all nodes stay below this rate.',
       heartbeat_grace: 'Time beyond its TTL after which a silent node is marked down.',
-      failover_heartbeat_ttl: 'Time that nodes have to reach a new leader.',
+      failover_heartbeat_ttl: 'Time that nodes have to reach a new leader; at least the longest TTL and its grace.',
     },
   },
   {
