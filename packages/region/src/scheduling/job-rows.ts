@@ -16,12 +16,15 @@ import { deleteDerivedRows, putDerivedRows } from '../launches/derived-rows.js';
 import { isUnreadable } from '../unreadable/unreadable-rows.js';
 import { deleteClaimsOfJob } from '../volumes/volume-claims.js';
 import { deleteAllocations } from './allocation-deletes.js';
+import { anyLiveAllocation, mostOpenEvaluation } from './job-activity.js';
 import { versionsToDrop } from './kept-versions.js';
 import { deleteScalingEvents } from './scaling-events.js';
 import { keptMarks, markVersion, withMarks } from './version-marks.js';
 
 /** Caches composed jobs as long as their rows exist, because schedulers read the same jobs repeatedly. */
 const composed = new WeakMap<JobRow, Job>();
+/** The same for versions, which are read for each allocation. */
+const indexed = new WeakMap<Job, Job>();
 
 /** Reads a job: its newest version, with its status and indexes. */
 export function readJob(reader: StateReader, key: JobKey): Job | undefined {
@@ -72,7 +75,12 @@ export function jobOfAllocation(
 const isPlaceholder = (reader: StateReader, job: Job): boolean =>
   job.taskGroups.length === 0 && isUnreadable(reader, JOB_VERSIONS, jobVersionKey(job, job.version));
 
-const withJobModifyIndex = (version: Job): Job => ({ ...version, jobModifyIndex: version.modifyIndex });
+function withJobModifyIndex(version: Job): Job {
+  let job = indexed.get(version);
+  if (job === undefined)
+    indexed.set(version, (job = Object.freeze({ ...version, jobModifyIndex: version.modifyIndex })));
+  return job;
+}
 
 export const evaluationsOfJob = (reader: StateReader, key: JobKey): Iterable<Evaluation> =>
   reader.find(EVALUATIONS, 'job', jobKey(key));
@@ -105,21 +113,21 @@ export function putJobVersion(
   const { namespace, id } = job;
   const dropped = dropVersions(tx, job, keep);
   const row = { namespace, id, version, ...keptMarks(before, tx.find(JOB_VERSIONS, 'job', jobKey(job))) };
-  const status = statusOf(tx, job);
+  const status = statusOf(tx, job, before ?? job);
   tx.put(JOBS, { ...row, status, ...(dropped.length > 0 ? { dropped } : {}) });
   putDerivedRows(tx, job, { before: before?.status, after: status });
   if (isStable) markVersion(tx, job, version, { stable: true });
 }
 
-const statusOf = (reader: StateReader, job: Job): string =>
-  jobStatus(job, allocationsOfJob(reader, job), evaluationsOfJob(reader, job), deploymentsOfJob(reader, job));
+const statusOf = (reader: StateReader, job: Job, row: JobRow): string =>
+  jobStatus(job, anyLiveAllocation(reader, row), mostOpenEvaluation(reader, job), deploymentsOfJob(reader, job));
 
 /** Updates a job's status after its deployments, evaluations or allocations have changed. */
 export function refreshJobStatus(tx: StateTransaction, key: JobKey): void {
   const row = tx.get(JOBS, jobKey(key));
   if (row === undefined) return;
   const job = jobOfRow(tx, row);
-  const status = statusOf(tx, job);
+  const status = statusOf(tx, job, row);
   if (status === row.status) return;
   tx.put(JOBS, { ...row, status });
   countChild(tx, job, { before: row.status, after: status });

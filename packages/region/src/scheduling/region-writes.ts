@@ -1,20 +1,26 @@
 import type { Allocation, Evaluation, JobKey } from '@steppe/domain';
-import { isClientTerminal } from '@steppe/domain';
+import { isClientTerminal, isTerminalAllocation } from '@steppe/domain';
 import { obsoletedBy } from '@steppe/scheduler/internal';
-import type { Indexed, PreparedRow, StateStore, StateTransaction } from '@steppe/state';
+import type { Indexed, PreparedRow, StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { ALLOCATIONS, EVALUATIONS, jobKey, prepareRow } from '@steppe/state';
 import { deleteServices } from '../services/service-writes.js';
 import { inBatches } from './in-batches.js';
-import { evaluationsOfJob, refreshJobStatus } from './job-rows.js';
+import { waitingEvaluations } from './job-activity.js';
+import { refreshJobStatus } from './job-rows.js';
 
 /** Writes evaluations, cancels the blocked evaluations they supersede, and updates the status of their jobs. */
 export function putEvaluations(tx: StateTransaction, evaluations: readonly Evaluation[]): void {
   for (const evaluation of evaluations) {
-    const others = [...evaluationsOfJob(tx, { namespace: evaluation.namespace, id: evaluation.jobId })];
-    for (const each of [evaluation, ...obsoletedBy(evaluation, others)]) tx.put(EVALUATIONS, each);
+    for (const each of [evaluation, ...supersededBy(tx, evaluation)]) tx.put(EVALUATIONS, each);
   }
   refreshJobsOf(tx, evaluations);
 }
+
+const supersededBy = (reader: StateReader, evaluation: Evaluation): readonly Evaluation[] =>
+  obsoletedBy(
+    evaluation,
+    waitingEvaluations(reader, { namespace: evaluation.namespace, id: evaluation.jobId }, 'blocked'),
+  );
 
 /** Marks an allocation as changed by a server, so that the write's index notifies its node. */
 export const asDesired = (allocation: Allocation): Allocation => ({ ...allocation, allocModifyIndex: 0 });
@@ -28,21 +34,29 @@ export function putDesiredAllocations(
   allocations: readonly Allocation[],
   prepared: ReadonlyMap<Allocation, PreparedRow<Allocation>> = new Map(),
 ): void {
+  const decisive = allocations.filter((each) => affectsJobStatus(tx, each));
   for (const allocation of allocations) {
     tx.putPrepared(prepared.get(allocation) ?? prepareRow(ALLOCATIONS, asDesired(allocation)));
     // The node of a lost allocation cannot deregister its services.
     if (isClientTerminal(allocation)) deleteServices(tx, allocation.id);
   }
-  refreshJobsOf(tx, allocations);
+  refreshJobsOf(tx, decisive);
 }
 
 /** Writes allocations that nodes reported, and updates the status of their jobs. */
 export function putReportedAllocations(tx: StateTransaction, allocations: readonly Allocation[]): void {
+  const decisive = allocations.filter((each) => affectsJobStatus(tx, each));
   for (const allocation of allocations) {
     tx.put(ALLOCATIONS, allocation);
     if (isClientTerminal(allocation)) deleteServices(tx, allocation.id);
   }
-  refreshJobsOf(tx, allocations);
+  refreshJobsOf(tx, decisive);
+}
+
+/** Whether writing an allocation starts or ends it, which is all that the status of its job depends on. */
+function affectsJobStatus(reader: StateReader, allocation: Allocation): boolean {
+  const before = reader.get(ALLOCATIONS, allocation.id);
+  return before === undefined || isTerminalAllocation(before) !== isTerminalAllocation(allocation);
 }
 
 /** Maximum number of evaluations written together with their change; more might be too large for the engine. */
@@ -68,7 +82,22 @@ export async function transactWithEvaluations(
 
 /** Writes evaluations, in one transaction if the engine can. */
 export async function writeEvaluations(state: StateStore, evaluations: readonly Evaluation[]): Promise<void> {
+  for (const evaluation of evaluations) {
+    // A system job can have a blocked evaluation for each node, which is too many for one transaction.
+    const superseded = supersededBy(state.snapshot(), evaluation);
+    if (superseded.length > MAX_INLINE_EVALUATIONS) await cancelBlocked(state, superseded);
+  }
   await inBatches(evaluations, async (batch) => (await state.transact((tx) => putEvaluations(tx, batch))).index);
+}
+
+async function cancelBlocked(state: StateStore, canceled: readonly Evaluation[]): Promise<void> {
+  await inBatches(canceled, async (batch) => {
+    const { index } = await state.transact((tx) => {
+      const unchanged = batch.filter(({ id, modifyIndex }) => tx.get(EVALUATIONS, id)?.modifyIndex === modifyIndex);
+      putEvaluations(tx, unchanged);
+    });
+    return index;
+  });
 }
 
 function refreshJobsOf(tx: StateTransaction, rows: readonly { namespace: string; jobId: string }[]): void {

@@ -14,6 +14,6 @@ export interface SchedulingStore extends PlanStore, EvalWriter {
   state(): SchedulingState;
   /** All evaluations of the newest state that have not ended. */
   openEvaluations(): Iterable<Evaluation>;
-  /** Highest modify index of any evaluation of a job; 0 if it has none. */
+  /** The highest modify index of any evaluation of a job, or a later index of the state; 0 if it has none. */
   jobEvalIndex(namespace: string, jobId: string): number;
 }

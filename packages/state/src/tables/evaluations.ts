@@ -15,5 +15,10 @@ export const EVALUATIONS = defineTable<Evaluation>({
     job: { values: ({ namespace, jobId }) => jobKey({ namespace, id: jobId }) },
     created: { values: ({ createIndex }) => orderedNumber(createIndex) },
     open: { values: (row) => (isTerminalEvaluation(row) ? undefined : 'true') },
+    // The job key, a space and the status.
+    openOfJob: {
+      values: (row) =>
+        isTerminalEvaluation(row) ? undefined : `${jobKey({ namespace: row.namespace, id: row.jobId })} ${row.status}`,
+    },
   },
 });
