@@ -72,7 +72,7 @@ function awayAllocations(
   const surplus = away.filter(({ allocation }) => !names.has(allocation.name));
   return {
     stops: surplus.map(({ allocation }) => ({ allocation, stop: endOf(allocation, node) })),
-    notes: away.filter((each) => !surplus.includes(each)).flatMap(({ note }) => note ?? []),
+    notes: away.filter(({ allocation }) => names.has(allocation.name)).flatMap(({ note }) => note ?? []),
   };
 }
 

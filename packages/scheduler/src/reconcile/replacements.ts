@@ -50,6 +50,7 @@ export function newVersions(
   { kept, names }: { readonly kept: readonly Allocation[]; readonly names: NameIndex },
   { group }: GroupInput,
 ): readonly Wanted[] {
+  if (outdated.length === 0) return [];
   const holders = new Map([...grouped(kept, ({ name }) => name)].map(([name, same]) => [name, same.length]));
   return outdated.map((previous) => {
     const left = holders.get(previous.name) ?? 1;

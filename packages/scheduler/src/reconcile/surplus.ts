@@ -15,12 +15,20 @@ export function withoutSurplus(
   { node }: Pick<GroupInput, 'node'>,
 ): { readonly kept: readonly Allocation[]; readonly stops: readonly StoppedAllocation[] } {
   const replaced = replacedByCanaries(kept).slice(0, Math.max(0, kept.length + migrating - room));
-  const rest = kept.filter((each) => !replaced.includes(each)).toSorted(byIndex);
+  const gone = new Set(replaced);
+  const rest = sortedByIndex(kept.filter((each) => !gone.has(each)));
   const stops = [...replaced, ...rest.slice(room)]
     .filter((each) => !isClientTerminal(each))
     .map((allocation) => ({ allocation, stop: endOf(allocation, node) }));
   return { kept: rest.slice(0, room), stops };
 }
+
+/** Parses each name once, not in every comparison. */
+export const sortedByIndex = (allocations: readonly Allocation[]): readonly Allocation[] =>
+  allocations
+    .map((allocation) => ({ allocation, index: allocationIndex(allocation) }))
+    .toSorted((a, b) => a.index - b.index)
+    .map(({ allocation }) => allocation);
 
 export const byIndex = (a: Allocation, b: Allocation): number => allocationIndex(a) - allocationIndex(b);
 

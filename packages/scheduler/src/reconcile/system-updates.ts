@@ -33,5 +33,7 @@ export function systemUpdateStep(work: GroupWork, outdated: number): SystemUpdat
   return { limit: Math.max(0, Math.min(limit, lacking)), isCanarying: true, progress };
 }
 
-const liveCanaries = ({ placedCanaries }: GroupDeployment, allocations: readonly Allocation[]): number =>
-  allocations.filter((each) => placedCanaries.includes(each.id) && !isTerminalAllocation(each)).length;
+function liveCanaries({ placedCanaries }: GroupDeployment, allocations: readonly Allocation[]): number {
+  const canaries = new Set(placedCanaries);
+  return allocations.filter((each) => canaries.has(each.id) && !isTerminalAllocation(each)).length;
+}

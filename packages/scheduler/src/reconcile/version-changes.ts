@@ -2,7 +2,7 @@ import type { Allocation } from '@steppe/domain';
 import { isClientTerminal } from '@steppe/domain';
 import { needsReplacement } from './needs-replacement.js';
 import type { GroupInput } from './reconciliation.js';
-import { byIndex } from './surplus.js';
+import { sortedByIndex } from './surplus.js';
 
 /** Allocations that must be updated to the current version of their job. */
 export interface VersionChanges {
@@ -46,6 +46,7 @@ export function versionChanges(
  * @param kept - all allocations of the group that keep their slot
  */
 export function withOwnNames({ inPlace, destructive }: VersionChanges, kept: readonly Allocation[]): VersionChanges {
+  if (inPlace.length === 0) return { inPlace, destructive };
   const changing = new Set([...inPlace, ...destructive]);
   const names = new Set(kept.filter((each) => !changing.has(each)).map(({ name }) => name));
   const duplicates = inPlace.filter(({ name }) => {
@@ -54,8 +55,9 @@ export function withOwnNames({ inPlace, destructive }: VersionChanges, kept: rea
     return isTaken;
   });
   if (duplicates.length === 0) return { inPlace, destructive };
+  const renamed = new Set(duplicates);
   return {
-    inPlace: inPlace.filter((each) => !duplicates.includes(each)),
-    destructive: [...destructive, ...duplicates].toSorted(byIndex),
+    inPlace: inPlace.filter((each) => !renamed.has(each)),
+    destructive: sortedByIndex([...destructive, ...duplicates]),
   };
 }
