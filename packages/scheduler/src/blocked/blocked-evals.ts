@@ -1,5 +1,7 @@
 import type { Evaluation } from '@steppe/domain';
 import type { Clock, Timer } from '@steppe/runtime';
+import type { Blocked } from './blocked-set.js';
+import { BlockedSet } from './blocked-set.js';
 import { UnblockIndexes } from './unblock-indexes.js';
 
 export interface BlockedEvalsDeps {
@@ -14,11 +16,6 @@ export interface BlockedStats {
   readonly quotaLimit: number;
 }
 
-interface Blocked {
-  readonly evaluation: Evaluation;
-  readonly token: string;
-}
-
 const PRUNE_INTERVAL_MS = 5 * 60_000;
 const MAX_AGE_MS = 15 * 60_000;
 const RETRY_TRIGGER = 'max-plan-attempts';
@@ -31,7 +28,7 @@ const RETRY_TRIGGER = 'max-plan-attempts';
  */
 export class BlockedEvals {
   readonly #deps: BlockedEvalsDeps;
-  readonly #byJob = new Map<string, Blocked>();
+  readonly #blocked = new BlockedSet();
   readonly #memory = new UnblockIndexes();
   #duplicates: Evaluation[] = [];
   #enabled = false;
@@ -49,7 +46,7 @@ export class BlockedEvals {
     this.#pruning = enabled
       ? this.#deps.clock.setTicker(PRUNE_INTERVAL_MS, () => this.#memory.prune(this.#deps.clock.now() - MAX_AGE_MS))
       : undefined;
-    this.#byJob.clear();
+    this.#blocked.clear();
     this.#memory.clear();
     this.#duplicates = [];
   }
@@ -60,63 +57,55 @@ export class BlockedEvals {
    */
   block(evaluation: Evaluation, token = ''): void {
     if (!this.#enabled) return;
-    const key = keyOf(evaluation);
-    const known = this.#byJob.get(key);
-    if (known !== undefined && known.evaluation.id !== evaluation.id) {
-      if (ageOf(known.evaluation) > ageOf(evaluation)) {
+    const known = this.#blocked.rivalOf(evaluation);
+    if (known !== undefined && known.id !== evaluation.id) {
+      if (ageOf(known) > ageOf(evaluation)) {
         this.#duplicates.push(evaluation);
         return;
       }
-      this.#duplicates.push(known.evaluation);
-      this.#byJob.delete(key);
+      this.#duplicates.push(known);
+      this.#blocked.delete(known);
     }
     if (this.#memory.hasMissed(evaluation)) {
-      this.#byJob.delete(key);
+      this.#blocked.delete(evaluation);
       this.#deps.enqueue(evaluation, token);
-    } else this.#byJob.set(key, { evaluation, token });
+    } else this.#blocked.set({ evaluation, token });
   }
 
   /** Handles new or freed capacity on nodes of a computed class. @param index - state index of the change */
   unblockClass(computedClass: string, index: number): void {
-    this.#unblock(
-      'class',
-      computedClass,
-      index,
-      ({ escapedComputedClass, classEligibility }) =>
-        // A class that the evaluation has not seen may be eligible.
-        escapedComputedClass || classEligibility[computedClass] !== false,
-    );
+    this.#note('class', computedClass, index);
+    this.#release(this.#blocked.takeForClass(computedClass));
   }
 
   unblockQuota(quota: string, index: number): void {
-    this.#unblock(
-      'quota',
-      quota,
-      index,
-      ({ escapedComputedClass, quotaLimitReached }) =>
-        !escapedComputedClass && (quotaLimitReached === quota || quotaLimitReached === ''),
+    this.#note('quota', quota, index);
+    this.#release(
+      this.#blocked.take(
+        ({ escapedComputedClass, quotaLimitReached }) =>
+          !escapedComputedClass && (quotaLimitReached === quota || quotaLimitReached === ''),
+      ),
     );
   }
 
   unblockResource(id: string, index: number): void {
-    this.#unblock('resource', id, index, ({ missingNonNodeResources }) => missingNonNodeResources.includes(id));
+    this.#note('resource', id, index);
+    this.#release(this.#blocked.take(({ missingNonNodeResources }) => missingNonNodeResources.includes(id)));
   }
 
   /** Handles freed capacity on one node, for system jobs blocked on that node. */
   unblockNode(nodeId: string): void {
-    this.#release((evaluation) => isPerNode(evaluation) && evaluation.nodeId === nodeId);
+    this.#release(this.#blocked.takeOfNode(nodeId));
   }
 
   /** Retries evaluations that were blocked only by plan conflicts. */
   unblockFailed(): void {
-    this.#release(({ triggeredBy }) => triggeredBy === RETRY_TRIGGER);
+    this.#release(this.#blocked.take(({ triggeredBy }) => triggeredBy === RETRY_TRIGGER));
   }
 
   /** Stops tracking the evaluations of a job that needs no more capacity. @returns the removed evaluations */
   untrack(namespace: string, jobId: string): readonly Evaluation[] {
-    return this.#take((evaluation) => evaluation.namespace === namespace && evaluation.jobId === jobId).map(
-      ({ evaluation }) => evaluation,
-    );
+    return this.#blocked.takeOfJob({ namespace, jobId }).map(({ evaluation }) => evaluation);
   }
 
   /** Takes up to `count` of the duplicates found so far. */
@@ -127,42 +116,20 @@ export class BlockedEvals {
   stats(): BlockedStats {
     let escaped = 0;
     let quotaLimit = 0;
-    for (const { evaluation } of this.#byJob.values()) {
+    for (const { evaluation } of this.#blocked.values()) {
       if (evaluation.escapedComputedClass) escaped += 1;
       if (evaluation.quotaLimitReached !== '') quotaLimit += 1;
     }
-    return { blocked: this.#byJob.size, escaped, quotaLimit };
+    return { blocked: this.#blocked.size, escaped, quotaLimit };
   }
 
-  #unblock(
-    kind: 'class' | 'quota' | 'resource',
-    id: string,
-    index: number,
-    matches: (evaluation: Evaluation) => boolean,
-  ): void {
-    if (!this.#enabled) return;
-    this.#memory.note(kind, id, { index, atMs: this.#deps.clock.now() });
-    this.#release(matches);
+  #note(kind: 'class' | 'quota' | 'resource', id: string, index: number): void {
+    if (this.#enabled) this.#memory.note(kind, id, { index, atMs: this.#deps.clock.now() });
   }
 
-  #release(matches: (evaluation: Evaluation) => boolean): void {
-    for (const { evaluation, token } of this.#take(matches)) this.#deps.enqueue(evaluation, token);
-  }
-
-  #take(matches: (evaluation: Evaluation) => boolean): readonly Blocked[] {
-    const taken: Blocked[] = [];
-    for (const [key, blocked] of this.#byJob) {
-      if (!matches(blocked.evaluation)) continue;
-      this.#byJob.delete(key);
-      taken.push(blocked);
-    }
-    return taken;
+  #release(taken: readonly Blocked[]): void {
+    for (const { evaluation, token } of taken) this.#deps.enqueue(evaluation, token);
   }
 }
-
-const isPerNode = ({ type }: Evaluation): boolean => type === 'system' || type === 'sysbatch';
-
-const keyOf = (evaluation: Evaluation): string =>
-  `${evaluation.namespace}\0${evaluation.jobId}${isPerNode(evaluation) ? `\0${evaluation.nodeId}` : ''}`;
 
 const ageOf = ({ createIndex, snapshotIndex }: Evaluation): number => Math.max(createIndex, snapshotIndex);
