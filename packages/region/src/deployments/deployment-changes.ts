@@ -90,7 +90,8 @@ export async function changeDeploymentInBatches(
   const { value: ids } = await state.transact((tx) => allocationsIn(tx).map((each) => each.id));
   await inBatches(ids, async (part) => {
     const { index } = await state.transact((tx) => {
-      const allocations = allocationsIn(tx).filter((each) => part.includes(each.id));
+      const wanted = new Set(part);
+      const allocations = allocationsIn(tx).filter((each) => wanted.has(each.id));
       putDesiredAllocations(
         tx,
         allocations.map((each) => changedAt(each, stamp.nowMs)),

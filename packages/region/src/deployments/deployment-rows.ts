@@ -1,7 +1,7 @@
-import type { Deployment, Job, JobKey } from '@steppe/domain';
+import type { Allocation, Deployment, Evaluation, Job, JobKey } from '@steppe/domain';
 import type { DeploymentView } from '@steppe/scheduler';
 import type { StateReader, StateTransaction } from '@steppe/state';
-import { DEPLOYMENTS, jobKey } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, jobKey } from '@steppe/state';
 import { revertibleVersions } from '../jobs/stable-versions.js';
 import {
   allocationsOfJob,
@@ -12,17 +12,30 @@ import {
 } from '../scheduling/job-rows.js';
 import { markVersion } from '../scheduling/version-marks.js';
 
-/** Reads a deployment with its job, revertible versions, allocations and evaluations. */
+/**
+ * Reads a deployment with its job. Versions, allocations and evaluations are read on first use, because most decisions
+ * need none of them: in a transaction, use them before writing.
+ */
 export function readDeployment(reader: StateReader, id: string): DeploymentView | undefined {
   const deployment = reader.get(DEPLOYMENTS, id);
   if (deployment === undefined) return undefined;
   const key = jobOf(deployment);
+  let versions: readonly Job[] | undefined;
+  let allocations: readonly Allocation[] | undefined;
+  let evaluations: readonly Evaluation[] | undefined;
   return {
     deployment,
     job: readJob(reader, key),
-    versions: revertibleVersions(reader, key),
-    allocations: [...allocationsOfJob(reader, key)].filter(({ deploymentId }) => deploymentId === id),
-    evaluations: [...evaluationsOfJob(reader, key)],
+    unhealthy: [...reader.find(ALLOCATIONS, 'unhealthy', id)],
+    get versions() {
+      return (versions ??= revertibleVersions(reader, key));
+    },
+    get allocations() {
+      return (allocations ??= [...allocationsOfJob(reader, key)].filter(({ deploymentId }) => deploymentId === id));
+    },
+    get evaluations() {
+      return (evaluations ??= [...evaluationsOfJob(reader, key)]);
+    },
   };
 }
 

@@ -51,7 +51,9 @@ export class DeploymentService implements Startable {
     const snapshot = state.snapshot();
     for (const { table, key } of commit.mutations) {
       if (table === DEPLOYMENTS.name) watcher.deploymentChanged(key);
-      if (table === ALLOCATIONS.name) watcher.allocationChanged(snapshot.get(ALLOCATIONS, key)?.deploymentId ?? '');
+      const allocation = table === ALLOCATIONS.name ? snapshot.get(ALLOCATIONS, key) : undefined;
+      // No step of a deployment depends on an allocation whose health is still open.
+      if (allocation?.deploymentStatus?.healthy !== undefined) watcher.allocationChanged(allocation.deploymentId);
     }
   }
 }

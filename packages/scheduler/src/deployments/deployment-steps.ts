@@ -30,7 +30,7 @@ export function nextStep(view: DeploymentView): DeploymentChange | undefined {
   if (!isFollowed(view)) return undefined;
   const unmarked = unhealthyAllocations(view).filter(({ desiredTransition }) => desiredTransition?.reschedule !== true);
   if (unmarked.length > 0) return { allocations: unmarked.map((each) => withTransition(each, { reschedule: true })) };
-  const seen = Math.max(0, ...view.evaluations.map(seenIndex));
+  const seen = view.evaluations.reduce((highest, each) => Math.max(highest, seenIndex(each)), 0);
   const isNews = view.allocations.some(
     ({ deploymentStatus: health }) => health?.healthy === true && health.modifyIndex > seen,
   );
@@ -50,8 +50,9 @@ const seenIndex = ({ status, snapshotIndex, createIndex }: Evaluation): number =
 /**
  * Unhealthy allocations, except stopped ones, which had no chance to become healthy and say nothing about the version.
  */
-const unhealthyAllocations = ({ allocations }: DeploymentView): readonly Allocation[] =>
-  allocations.filter((each) => each.deploymentStatus?.healthy === false && !isServerTerminal(each));
+const unhealthyAllocations = (view: DeploymentView): readonly Allocation[] =>
+  view.unhealthy ??
+  view.allocations.filter((each) => each.deploymentStatus?.healthy === false && !isServerTerminal(each));
 
 /** Whether an unhealthy allocation is replaced, or will be once it fails. */
 function mayBeReplaced({ deployment, job }: DeploymentView, allocation: Allocation): boolean {

@@ -9,6 +9,8 @@ export interface DeploymentView {
   readonly versions: readonly Job[];
   /** Allocations that belong to the deployment, including terminal ones. */
   readonly allocations: readonly Allocation[];
+  /** Those that are unhealthy and not stopped, which spares reading the others; default: found among them. */
+  readonly unhealthy?: readonly Allocation[];
   /** All evaluations of the job. */
   readonly evaluations: readonly Evaluation[];
 }

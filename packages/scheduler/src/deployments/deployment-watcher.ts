@@ -86,7 +86,7 @@ export class DeploymentWatcher {
     this.#reconcileTimer ??= clock.setTimer(Math.max(0, this.#nextReadMs - clock.monotonic()), () => this.#reconcile());
   }
 
-  /** Call this after each write of an allocation that belongs to a deployment. */
+  /** Call this after each write of an allocation that belongs to a deployment and has reported its health. */
   allocationChanged(deploymentId: string): void {
     if (this.#watched.has(deploymentId)) this.deploymentChanged(deploymentId);
   }
@@ -111,7 +111,10 @@ export class DeploymentWatcher {
       void this.#write([id], (newest) => urgentStep(newest, nowMs));
       return;
     }
-    if (nextStep(view) !== undefined) watched.coalescing ??= clock.setTimer(COALESCE_MS, () => this.#collect(id));
+    // Finding the next step reads all allocations of the job, which is needless while one is scheduled.
+    if (watched.coalescing === undefined && nextStep(view) !== undefined) {
+      watched.coalescing = clock.setTimer(COALESCE_MS, () => this.#collect(id));
+    }
     this.#reconcileAt(id, nextReconcileMs(view));
   }
 

@@ -1,5 +1,5 @@
 import type { Allocation } from '@steppe/domain';
-import { STORED_ALLOCATION_WIRE } from '@steppe/domain';
+import { isServerTerminal, STORED_ALLOCATION_WIRE } from '@steppe/domain';
 import { defineTable, orderedNumber } from '../table/table.js';
 import { schemaCodec } from '../table/wire-codec.js';
 import { jobKey } from './jobs.js';
@@ -18,5 +18,10 @@ export const ALLOCATIONS = defineTable<Allocation>({
     node: { values: ({ nodeId }) => nodeId },
     evaluation: { values: ({ evalId }) => evalId },
     created: { values: ({ createIndex }) => orderedNumber(createIndex) },
+    // By deployment, and only until they are stopped.
+    unhealthy: {
+      values: (row) =>
+        row.deploymentStatus?.healthy === false && !isServerTerminal(row) ? row.deploymentId : undefined,
+    },
   },
 });
