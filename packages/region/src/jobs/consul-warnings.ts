@@ -16,7 +16,8 @@ export function consulWarnings(reader: StateReader, { taskGroups }: Job): readon
     .flatMap((group) => [...group.services, ...group.tasks.flatMap((task) => task.services)])
     .filter(({ provider }) => provider === 'consul');
   if (services.length === 0) return [];
-  if (reader.rows(NODES).some(({ attributes }) => attributes['consul.configured'] === 'true')) return [];
+  const [withConsul] = reader.find(NODES, 'consul', 'true');
+  if (withConsul !== undefined) return [];
   const ignored = ONLY_IN_CONSUL.filter(([, isIn]) => services.some(isIn)).map(([key]) => key);
   return [
     'no Consul is configured: services of this job are registered with Steppe itself',

@@ -1,5 +1,7 @@
 import type { JobKey } from '@steppe/domain';
 import { EVALUATION_WIRE } from '@steppe/domain';
+import type { Clock } from '@steppe/runtime';
+import { SystemClock, TimeSlicer } from '@steppe/runtime';
 import type { Indexed, StateReader, StateStore, StateTransaction } from '@steppe/state';
 import {
   compileFilter,
@@ -18,9 +20,11 @@ export const MAX_DELETED = 7_281;
 /** Deletes evaluations on request while scheduling is paused. */
 export class EvaluationDeletes {
   readonly #state: StateStore;
+  readonly #clock: Clock;
 
-  constructor(state: StateStore) {
+  constructor(state: StateStore, clock: Clock = new SystemClock()) {
     this.#state = state;
+    this.#clock = clock;
   }
 
   /**
@@ -42,8 +46,13 @@ export class EvaluationDeletes {
     const filter = compileFilter(expression);
     const snapshot = this.#state.snapshot();
     assertPaused(snapshot);
-    const found = snapshot.rows(EVALUATIONS).filter((row) => filter.matches(EVALUATION_WIRE.encode(row)));
-    return this.#delete(found.map(({ id }) => id));
+    const turns = new TimeSlicer(this.#clock);
+    const ids: string[] = [];
+    for (const row of snapshot.range(EVALUATIONS)) {
+      if (turns.isOver) await turns.next();
+      if (filter.matches(EVALUATION_WIRE.encode(row))) ids.push(row.id);
+    }
+    return this.#delete(ids);
   }
 
   async #delete(ids: readonly string[]): Promise<Indexed<number>> {

@@ -27,9 +27,11 @@ export const hasNodePool = (reader: StateReader, name: string): boolean =>
 
 /** Objects that still use a node pool. */
 export function usersOfPool(reader: StateReader, name: string): 'nodes' | 'non-terminal jobs' | undefined {
-  if (reader.rows(NODES).some(({ nodePool }) => nodePool === name)) return 'nodes';
-  const isUsed = reader.rows(JOBS).some((row) => row.status !== 'dead' && jobOfRow(reader, row).nodePool === name);
-  return isUsed ? 'non-terminal jobs' : undefined;
+  for (const { nodePool } of reader.range(NODES)) if (nodePool === name) return 'nodes';
+  for (const row of reader.range(JOBS)) {
+    if (row.status !== 'dead' && jobOfRow(reader, row).nodePool === name) return 'non-terminal jobs';
+  }
+  return undefined;
 }
 
 /** Writes node pools. */

@@ -14,7 +14,7 @@ export async function backfillJobs(state: StateStore, clock: Clock): Promise<voi
   const snapshot = state.snapshot();
   const turns = new TimeSlicer(clock);
   const found: JobKey[] = [];
-  for (const row of snapshot.rows(JOBS)) {
+  for (const row of snapshot.range(JOBS)) {
     if (turns.isOver) await turns.next();
     if (needsBackfill(snapshot, jobOfRow(snapshot, row))) found.push(row);
   }

@@ -2,6 +2,7 @@ import type { Allocation } from '@steppe/domain';
 import { errorMessage, identitiesOf, isClientTerminal, Secret } from '@steppe/domain';
 import { CLOCK_LEEWAY_MS } from '@steppe/region-client/internal';
 import type { Clock, Logger, Phase, Random, Startable, Timer } from '@steppe/runtime';
+import { TimeSlicer } from '@steppe/runtime';
 import type { Indexed, Leadership, SigningKey, StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { ALLOCATIONS, SIGNING_KEYS, VARIABLES } from '@steppe/state';
 import { exportJWK, exportPKCS8, generateKeyPair } from 'jose';
@@ -125,7 +126,7 @@ export class SigningKeys implements Startable {
       if (key.state === 'active') {
         throw regionError('ROOT_KEY_REFUSED', 'active root key cannot be deleted - call rotate first');
       }
-      const hasTokens = !force && this.#tokenUses(tx)(key, 0);
+      const hasTokens = !force && this.#hasTokens(tx, key);
       if (hasTokens || encryptsVariables(tx, key)) {
         throw regionError('ROOT_KEY_REFUSED', 'root key in use, cannot delete');
       }
@@ -193,27 +194,34 @@ export class SigningKeys implements Startable {
     const { state, clock } = this.#deps;
     const isOld = ({ retiredAtMs }: SigningKey): boolean =>
       retiredAtMs > 0 && clock.now() - retiredAtMs >= this.#options.gcThresholdMs;
-    if (!state.snapshot().rows(SIGNING_KEYS).some(isOld)) return;
-    await state.transact((tx) => {
-      const hasTokens = this.#tokenUses(tx);
-      for (const key of tx.rows(SIGNING_KEYS)) {
-        // A server may have signed with the old key until it learned about the new one.
-        if (!isOld(key) || hasTokens(key, this.#options.gcThresholdMs) || encryptsVariables(tx, key)) continue;
-        tx.delete(SIGNING_KEYS, key.id);
-      }
-    });
+    const snapshot = state.snapshot();
+    for (const key of snapshot.rows(SIGNING_KEYS).filter(isOld)) {
+      if (encryptsVariables(snapshot, key) || (await this.#hasLateTokens(snapshot, key))) continue;
+      await state.transact((tx) => {
+        // A restore may have brought back another state of the key.
+        const isUnchanged = tx.get(SIGNING_KEYS, key.id)?.retiredAtMs === key.retiredAtMs;
+        if (isUnchanged && !encryptsVariables(tx, key)) tx.delete(SIGNING_KEYS, key.id);
+      });
+    }
   }
 
-  /** Returns whether valid tokens may exist that a retired key signed, up to `signedForMs` after it retired. */
-  #tokenUses(reader: StateReader): (key: SigningKey, signedForMs: number) => boolean {
-    const uses = reader
-      .rows(ALLOCATIONS)
-      .map((each) => ({ createTimeMs: each.createTimeMs, untilMs: tokenLifetimeMs(reader, each) }));
-    const nowMs = this.#deps.clock.now();
-    return ({ retiredAtMs }, signedForMs) =>
-      uses.some(
-        ({ createTimeMs, untilMs }) => createTimeMs <= retiredAtMs && nowMs - retiredAtMs - signedForMs < untilMs,
-      );
+  /** Whether valid tokens may exist that a key signed until it retired. The oldest allocations are the likeliest. */
+  #hasTokens(reader: StateReader, { retiredAtMs }: SigningKey): boolean {
+    const signing = { retiredAtMs, ageMs: this.#deps.clock.now() - retiredAtMs };
+    for (const each of reader.ordered(ALLOCATIONS, 'created')) if (mayHaveToken(reader, each, signing)) return true;
+    return false;
+  }
+
+  /** The same in slices, and including tokens of servers that learned about the new key late. */
+  async #hasLateTokens(reader: StateReader, { retiredAtMs }: SigningKey): Promise<boolean> {
+    const { clock } = this.#deps;
+    const signing = { retiredAtMs, ageMs: clock.now() - retiredAtMs - this.#options.gcThresholdMs };
+    const turns = new TimeSlicer(clock);
+    for (const each of reader.ordered(ALLOCATIONS, 'created')) {
+      if (turns.isOver) await turns.next();
+      if (mayHaveToken(reader, each, signing)) return true;
+    }
+    return false;
   }
 }
 
@@ -231,6 +239,13 @@ function encryptsVariables(reader: StateReader, { id }: SigningKey): boolean {
   // An unreadable variable may still be repaired.
   return unreadableIn(reader, VARIABLES).some(({ value }) => value.includes(id));
 }
+
+/** Whether an allocation may hold a valid token of a retired key, which last signed `ageMs` ago. */
+const mayHaveToken = (
+  reader: StateReader,
+  allocation: Allocation,
+  { retiredAtMs, ageMs }: { readonly retiredAtMs: number; readonly ageMs: number },
+): boolean => allocation.createTimeMs <= retiredAtMs && ageMs < tokenLifetimeMs(reader, allocation);
 
 /**
  * How long an allocation's tokens can be valid after signing, milliseconds. Third parties do not know when an

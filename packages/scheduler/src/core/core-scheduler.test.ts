@@ -210,6 +210,8 @@ describe('deployment-gc', () => {
   const deployment = (id: string, modifyTimeMs: number, status = 'successful'): Deployment => ({
     ...DEPLOYMENT_WIRE.empty,
     id,
+    namespace: 'default',
+    jobId: 'web',
     status,
     modifyTimeMs,
   });

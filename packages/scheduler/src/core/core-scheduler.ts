@@ -3,8 +3,10 @@ import { CORE_NAMESPACE, CORE_PRIORITY, newEvaluation } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { TimeSlicer } from '@steppe/runtime';
 import type { SchedulerContribution } from '../worker/scheduler-contribution.js';
-import type { Collectable, CoreState, Cutoffs } from './collectable.js';
-import { collectableDeployments, collectableEvaluations, collectableJobs, collectableNodes } from './collectable.js';
+import type { Collectable, Cutoffs } from './collectable.js';
+import { collectableEvaluation, collectableJob, isCollectableDeployment, isCollectableNode } from './collectable.js';
+import type { CoreLookup, CoreState } from './core-state.js';
+import { lookupOf } from './core-state.js';
 
 /** Region state as the core scheduler needs it. The leader performs the deletions. */
 export interface CoreStore {
@@ -116,43 +118,79 @@ export class CoreScheduler implements SchedulerContribution {
     };
   }
 
-  async #evaluations(cutoffs: Cutoffs): Promise<void> {
-    const { store, clock } = this.#deps;
-    await this.#delete(await collectableEvaluations(store.state(), cutoffs, new TimeSlicer(clock)));
+  #evaluations(cutoffs: Cutoffs): Promise<void> {
+    return this.#sweep(
+      (state) => state.evaluations(),
+      (evaluation, lookup) => collectableEvaluation(evaluation, lookup, cutoffs),
+      (found) => this.#delete(found),
+    );
   }
 
-  async #jobs(cutoffs: Cutoffs): Promise<void> {
-    const { store, clock } = this.#deps;
-    await this.#delete(await collectableJobs(store.state(), cutoffs, new TimeSlicer(clock)));
+  #jobs(cutoffs: Cutoffs): Promise<void> {
+    return this.#sweep(
+      (state) => state.jobs(),
+      (job, lookup, state) => (state.hasTag?.(job) === true ? undefined : collectableJob(job, lookup, cutoffs)),
+      (found) => this.#delete(found),
+    );
   }
 
-  async #nodes(cutoffs: Cutoffs): Promise<void> {
-    const { store, clock, logger } = this.#deps;
-    const ids = await collectableNodes(store.state(), cutoffs, new TimeSlicer(clock));
-    if (ids.length > 0) logger.debug('collecting unused nodes', { nodes: ids.length });
-    for (let at = 0; at < ids.length; at += BATCH) await store.deleteNodes(ids.slice(at, at + BATCH));
+  #nodes(cutoffs: Cutoffs): Promise<void> {
+    const { store, logger } = this.#deps;
+    return this.#sweep(
+      (state) => state.nodes(),
+      (node, lookup) => (isCollectableNode(node, lookup, cutoffs) ? node.id : undefined),
+      (ids) => {
+        logger.debug('collecting unused nodes', { nodes: ids.length });
+        return store.deleteNodes(ids);
+      },
+    );
   }
 
-  async #deployments(cutoffs: Cutoffs): Promise<void> {
-    const { store, clock, logger } = this.#deps;
-    const ids = await collectableDeployments(store.state(), cutoffs, new TimeSlicer(clock));
-    if (ids.length > 0) logger.debug('collecting terminal deployments', { deployments: ids.length });
-    for (let at = 0; at < ids.length; at += BATCH) await store.deleteDeployments?.(ids.slice(at, at + BATCH));
+  #deployments(cutoffs: Cutoffs): Promise<void> {
+    const { store, logger } = this.#deps;
+    return this.#sweep(
+      (state) => state.deployments?.() ?? [],
+      (deployment, lookup) => (isCollectableDeployment(deployment, lookup, cutoffs) ? deployment.id : undefined),
+      async (ids) => {
+        logger.debug('collecting terminal deployments', { deployments: ids.length });
+        await store.deleteDeployments?.(ids);
+      },
+    );
+  }
+
+  /** Walks one table in slices, and deletes what it finds on the way, so that it holds only one batch at a time. */
+  async #sweep<Row, Found>(
+    rowsOf: (state: CoreState) => Iterable<Row>,
+    examine: (row: Row, lookup: CoreLookup, state: CoreState) => Found | undefined,
+    remove: (batch: readonly Found[]) => Promise<void>,
+  ): Promise<void> {
+    const state = this.#deps.store.state();
+    const turns = new TimeSlicer(this.#deps.clock);
+    const lookup = await lookupOf(state, turns);
+    const batch: Found[] = [];
+    for (const row of rowsOf(state)) {
+      if (turns.isOver) await turns.next();
+      const found = examine(row, lookup, state);
+      if (found !== undefined) batch.push(found);
+      if (batch.length === BATCH) await remove(batch.splice(0));
+    }
+    if (batch.length > 0) await remove(batch);
   }
 
   /**
    * Deletes allocations before their evaluations, and evaluations before their jobs, so that an interrupted run can
    * find the rest.
    */
-  async #delete({ jobs, evaluationIds, allocationIds }: Collectable): Promise<void> {
+  async #delete(found: readonly Collectable[]): Promise<void> {
     const { store, logger } = this.#deps;
-    if (evaluationIds.length + jobs.length > 0) {
-      logger.debug('collecting unused jobs and evaluations', {
-        jobs: jobs.length,
-        evaluations: evaluationIds.length,
-        allocations: allocationIds.length,
-      });
-    }
+    const jobs = found.flatMap((each) => each.jobs);
+    const evaluationIds = found.flatMap((each) => each.evaluationIds);
+    const allocationIds = found.flatMap((each) => each.allocationIds);
+    logger.debug('collecting unused jobs and evaluations', {
+      jobs: jobs.length,
+      evaluations: evaluationIds.length,
+      allocations: allocationIds.length,
+    });
     for (let at = 0; at < allocationIds.length; at += BATCH) {
       await store.deleteEvaluations([], allocationIds.slice(at, at + BATCH));
     }

@@ -1,0 +1,66 @@
+import type { Evaluation, JobKey } from '@steppe/domain';
+import type { StateReader, StateStore, StateTransaction } from '@steppe/state';
+import { DEPLOYMENTS, EVALUATIONS, VOLUME_CLAIMS } from '@steppe/state';
+import { deleteAllocations } from '../scheduling/allocation-deletes.js';
+import { inBatches } from '../scheduling/in-batches.js';
+import { waitingEvaluations } from '../scheduling/job-activity.js';
+import { allocationsOfJob, deleteJob, deploymentsOfJob, readJob } from '../scheduling/job-rows.js';
+import { claimsOfJob } from '../volumes/volume-claims.js';
+
+/** A purge of more rows would block the event loop for too long. */
+const MAX_ROWS_AT_ONCE = 500;
+
+type Identified = { readonly id: string };
+
+/** A kind of row of which a job can have any number. */
+interface JobPart {
+  rows(reader: StateReader, key: JobKey): Iterable<Identified>;
+  remove(tx: StateTransaction, id: string, nowMs: number): void;
+}
+
+const PARTS: readonly JobPart[] = [
+  { rows: deploymentsOfJob, remove: (tx, id) => tx.delete(DEPLOYMENTS, id) },
+  { rows: allocationsOfJob, remove: (tx, id) => deleteAllocations(tx, [{ id }]) },
+  { rows: claimsOfJob, remove: (tx, id) => tx.delete(VOLUME_CLAIMS, id) },
+  {
+    rows: (reader, key) => waitingEvaluations(reader, key, 'pending'),
+    remove: (tx, id, nowMs) => complete(tx, tx.get(EVALUATIONS, id), nowMs),
+  },
+];
+
+/** Deletes a job, and completes its pending evaluations. */
+export function purgeJob(tx: StateTransaction, key: JobKey, nowMs: number): void {
+  deleteJob(tx, key);
+  for (const each of waitingEvaluations(tx, key, 'pending')) complete(tx, each, nowMs);
+}
+
+/** Whether {@link purgeJob} needs {@link purgeJobParts} first, whatever the engine's limit. */
+export function isLargeJob(reader: StateReader, key: JobKey): boolean {
+  if (readJob(reader, key) === undefined) return false;
+  let count = 0;
+  for (const part of PARTS) {
+    for (const _ of part.rows(reader, key)) {
+      count += 1;
+      if (count > MAX_ROWS_AT_ONCE) return true;
+    }
+  }
+  return false;
+}
+
+/** Does most of the work of {@link purgeJob} in batches. The job must be stopped, or its allocations are replaced. */
+export async function purgeJobParts(state: StateStore, key: JobKey, nowMs: number): Promise<void> {
+  for (const part of PARTS) {
+    await inBatches([...part.rows(state.snapshot(), key)], async (batch) => {
+      const { index } = await state.transact((tx) => {
+        for (const { id } of batch) part.remove(tx, id, nowMs);
+      });
+      return index;
+    });
+  }
+}
+
+function complete(tx: StateTransaction, evaluation: Evaluation | undefined, nowMs: number): void {
+  if (evaluation?.status !== 'pending') return;
+  const statusDescription = `job ${evaluation.jobId} deleted`;
+  tx.put(EVALUATIONS, { ...evaluation, status: 'complete', statusDescription, modifyTimeMs: nowMs });
+}
