@@ -20,18 +20,10 @@ import {
 } from '@steppe/domain';
 import type { Clock, Random } from '@steppe/runtime';
 import type { StateReader, StateStore, StateTransaction } from '@steppe/state';
-import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS } from '@steppe/state';
+import { ALLOCATIONS } from '@steppe/state';
 import { regionError } from '../errors.js';
 import { inBatches } from '../scheduling/in-batches.js';
-import {
-  allocationsOfJob,
-  deleteJob,
-  deploymentsOfJob,
-  evaluationsOfJob,
-  jobVersions,
-  readJob,
-} from '../scheduling/job-rows.js';
-import { deleteAllocations } from '../scheduling/allocation-deletes.js';
+import { allocationsOfJob, jobVersions, readJob } from '../scheduling/job-rows.js';
 import { putDesiredAllocations, putEvaluations } from '../scheduling/region-writes.js';
 import { putScalingEvent } from '../scheduling/scaling-events.js';
 import type { WithAdmissions } from './admission/job-admissions.js';
@@ -43,6 +35,7 @@ import { admitJob, admitSubmittedJob, scalingProblem } from './admit-job.js';
 import type { JobSettings } from './job-settings.js';
 import type { PreservedParts } from './preserved-parts.js';
 import { withPreserved } from './preserved-parts.js';
+import { isLargeJob, purgeJob, purgeJobParts } from './purge-job.js';
 import type { PutJobOptions } from './put-job.js';
 import { putJob, putSubmission, sourceOf, stopJob } from './put-job.js';
 import { scaleProblem } from './scale-problem.js';
@@ -161,14 +154,15 @@ export class JobRegistry {
     if (noShutdownDelay && !purge && readJob(this.#deps.state.snapshot(), key) !== undefined) {
       await this.#setDesiredTransition(key, { noShutdownDelay: true }, (each) => !isTerminalAllocation(each));
     }
+    const { state, clock } = this.#deps;
     try {
-      return await this.#stopOrPurge(key, options);
+      if (!purge || !isLargeJob(state.snapshot(), key)) return await this.#stopOrPurge(key, options);
     } catch (error) {
       if (!purge || !isSteppeError(error, 'STATE_TRANSACTION_TOO_LARGE')) throw error;
     }
     // The job is stopped first, so that no scheduler replaces the allocations that are deleted before it.
     await this.#stopOrPurge(key, { ...options, purge: false });
-    await this.#deleteAllocationsAndDeployments(key);
+    await purgeJobParts(state, key, clock.now());
     return this.#stopOrPurge(key, options);
   }
 
@@ -178,10 +172,7 @@ export class JobRegistry {
       if (job === undefined) return { jobModifyIndex: 0, evaluation: undefined };
       const { trackedVersions } = this.#settings;
       const jobModifyIndex = purge ? tx.index : stopJob(tx, job, { nowMs: stamp.nowMs, trackedVersions });
-      if (purge) {
-        deleteJob(tx, job);
-        completeEvaluations(tx, job, stamp.nowMs);
-      }
+      if (purge) purgeJob(tx, job, stamp.nowMs);
       const priority = evalPriority || job.priority || UNSET_PRIORITY;
       const evaluated = { ...job, type: STOPPING_TYPE, priority, jobModifyIndex };
       return { jobModifyIndex, evaluation: evaluationOf(evaluated, stamp.of('job-deregister')) };
@@ -323,23 +314,6 @@ export class JobRegistry {
     });
   }
 
-  /** Deletes a job's allocations and deployments, in as many writes as the engine needs. */
-  async #deleteAllocationsAndDeployments(key: JobKey): Promise<void> {
-    const { state } = this.#deps;
-    await inBatches([...deploymentsOfJob(state.snapshot(), key)], async (batch) => {
-      const { index } = await state.transact((tx) => {
-        for (const { id } of batch) tx.delete(DEPLOYMENTS, id);
-      });
-      return index;
-    });
-    await inBatches([...allocationsOfJob(state.snapshot(), key)], async (batch) => {
-      const { index } = await state.transact((tx) => {
-        deleteAllocations(tx, batch);
-      });
-      return index;
-    });
-  }
-
   #writeReviewed(
     author: JobAuthor,
     work: (tx: StateTransaction, stamp: Stamp, review: Review) => JobChange,
@@ -402,15 +376,6 @@ interface JobChange {
 /** Creates the evaluation of a changed job; `undefined` for periodic and parameterized jobs. */
 const evaluationOf = (job: Job, details: NewEvaluation): Evaluation | undefined =>
   isLaunchedOnly(job) ? undefined : newEvaluation(job, details);
-
-/** Completes the pending evaluations of a purged job. */
-function completeEvaluations(tx: StateTransaction, key: JobKey, nowMs: number): void {
-  const statusDescription = `job ${key.id} deleted`;
-  for (const each of evaluationsOfJob(tx, key)) {
-    if (each.status !== 'pending') continue;
-    tx.put(EVALUATIONS, { ...each, status: 'complete', statusDescription, modifyTimeMs: nowMs });
-  }
-}
 
 /** @throws JOB_REQUEST_INVALID for a system job with a scaling block */
 function assertScalable(job: Job): void {

@@ -1,6 +1,6 @@
 import type { Allocation, Deployment, Evaluation, Job, JobKey, Node, SchedulerConfiguration } from '@steppe/domain';
 import { DEFAULT_SCHEDULER_CONFIGURATION } from '@steppe/domain';
-import type { CoreState, SchedulingState, VolumeState } from '@steppe/scheduler';
+import type { CoreLookup, CoreState, SchedulingState, VolumeState } from '@steppe/scheduler';
 import type { StateReader } from '@steppe/state';
 import {
   ALLOCATIONS,
@@ -15,6 +15,7 @@ import {
   VOLUME_CLAIMS,
 } from '@steppe/state';
 import { claimsOfJob } from '../volumes/volume-claims.js';
+import { coreLookup } from './core-lookup.js';
 import { allocationsOfJob, jobOfRow, jobVersion, readJob } from './job-rows.js';
 
 /** Tables that decide where allocations can be placed. */
@@ -82,15 +83,19 @@ export class SchedulingStateView implements SchedulingState, CoreState {
   }
 
   evaluations(): Iterable<Evaluation> {
-    return this.#reader.rows(EVALUATIONS);
+    return this.#reader.range(EVALUATIONS);
   }
 
   allocations(): Iterable<Allocation> {
-    return this.#reader.rows(ALLOCATIONS);
+    return this.#reader.range(ALLOCATIONS);
   }
 
   deployments(): Iterable<Deployment> {
-    return this.#reader.rows(DEPLOYMENTS);
+    return this.#reader.range(DEPLOYMENTS);
+  }
+
+  lookup(): CoreLookup {
+    return coreLookup(this.#reader);
   }
 
   hasTag(job: JobKey): boolean {
@@ -99,7 +104,7 @@ export class SchedulingStateView implements SchedulingState, CoreState {
   }
 
   *jobs(): Iterable<Job> {
-    for (const row of this.#reader.rows(JOBS)) yield jobOfRow(this.#reader, row);
+    for (const row of this.#reader.range(JOBS)) yield jobOfRow(this.#reader, row);
   }
 }
 

@@ -27,7 +27,8 @@ import { putDeployments } from '../deployments/deployment-rows.js';
 import { requireReadableInputs } from '../unreadable/readable-job.js';
 import { claimVolumes, deleteVolume } from '../volumes/volume-claims.js';
 import { inBatches } from './in-batches.js';
-import { deleteJob, deletePurgedVersions, evaluationsOfJob, readJob } from './job-rows.js';
+import { jobEvalIndex } from './job-activity.js';
+import { deleteJob, deletePurgedVersions, readJob } from './job-rows.js';
 import { deleteServices } from '../services/service-writes.js';
 import { asDesired, putDesiredAllocations, putEvaluations, writeEvaluations } from './region-writes.js';
 import { SchedulingStateView } from './scheduling-state-view.js';
@@ -76,11 +77,7 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
   }
 
   jobEvalIndex(namespace: string, jobId: string): number {
-    let index = 0;
-    for (const { modifyIndex } of evaluationsOfJob(this.#state.snapshot(), { namespace, id: jobId })) {
-      index = Math.max(index, modifyIndex);
-    }
-    return index;
+    return jobEvalIndex(this.#state.snapshot(), { namespace, id: jobId });
   }
 
   writeEvaluations(evaluations: readonly Evaluation[]): Promise<void> {

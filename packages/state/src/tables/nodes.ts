@@ -32,5 +32,6 @@ export const NODES = defineTable<Node>({
   indexes: {
     status: { values: ({ status }) => status },
     draining: { values: ({ drain }) => (drain === undefined ? undefined : 'true') },
+    consul: { values: ({ attributes }) => (attributes['consul.configured'] === 'true' ? 'true' : undefined) },
   },
 });

@@ -42,7 +42,10 @@ export async function openLmdb(directory: string): Promise<LmdbStorage> {
   try {
     // All writes are transactions. LMDB would reject its implicit batches along with them, as unhandled rejections.
     const batching = { eventTurnBatching: false };
-    root = open<string, string>({ path: file, noSubdir: true, maxDbs: 4, encoding: 'string', ...batching });
+    // Freeing a page takes time in proportion to the list of free pages in memory, which mass deletions make long.
+    const freePages = { maxFreeSpaceToLoad: 2_000, maxFreeSpaceToRetain: 3_000 };
+    const options = { noSubdir: true, maxDbs: 4, ...batching, ...freePages };
+    root = open<string, string>({ path: file, encoding: 'string', ...options });
   } catch (error) {
     const message = errorMessage(error);
     throw stateError({ code: 'STATE_STORAGE_FAILED' }, `${file} cannot be opened: ${message}`, error);
