@@ -1,5 +1,5 @@
 import type { Allocation } from '@steppe/domain';
-import { STORED_ALLOCATION_WIRE } from '@steppe/domain';
+import { isServerTerminal, STORED_ALLOCATION_WIRE } from '@steppe/domain';
 import { sharingCodec } from '../table/sharing-codec.js';
 import { defineTable, orderedNumber } from '../table/table.js';
 import { schemaCodec } from '../table/wire-codec.js';
@@ -21,5 +21,10 @@ export const ALLOCATIONS = defineTable<Allocation>({
     node: { values: ({ nodeId }) => nodeId },
     evaluation: { values: ({ evalId }) => evalId },
     created: { values: ({ createIndex }) => orderedNumber(createIndex) },
+    // By deployment, and only until they are stopped.
+    unhealthy: {
+      values: (row) =>
+        row.deploymentStatus?.healthy === false && !isServerTerminal(row) ? row.deploymentId : undefined,
+    },
   },
 });
