@@ -95,7 +95,7 @@ export class RegionFixture {
     this.pool = new WorkerPoolImpl(
       { numSchedulers: 2, enabledSchedulers: ['service', 'batch', 'system', 'sysbatch'], cpuCount: 2 },
       {
-        source: entrance,
+        source: spawn === undefined ? entrance : this.threads.whenLoaded(entrance),
         link,
         schedulers: [...builtIn, new CoreScheduler({}, { store: this.store, clock, logger })],
         clock,

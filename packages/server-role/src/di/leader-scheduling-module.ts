@@ -3,6 +3,7 @@ import { AgentConfig } from '@steppe/config/di';
 import {
   LeaderSchedulingClient,
   NodeAvailability,
+  SchedulerThreads,
   SchedulingEndpoints,
   SchedulingService,
   StateBackedSchedulingStore,
@@ -77,7 +78,9 @@ export const leaderSchedulingModule = new ContainerModule(({ bind }) => {
         clock,
       }),
   );
-  bind(EvalSource).toService(LeaderSchedulingClient);
+  provide(bind(EvalSource), { client: LeaderSchedulingClient, threads: SchedulerThreads }, ({ client, threads }) =>
+    threads.whenLoaded(client),
+  );
   bind(PlannerBackend).toService(LeaderSchedulingClient);
   provide(
     bind(SchedulingEndpoints),

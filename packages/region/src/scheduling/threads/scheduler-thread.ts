@@ -1,15 +1,28 @@
-import type { Evaluation, PlanResult } from '@steppe/domain';
+import type { Evaluation } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Random } from '@steppe/runtime';
-import type { DraftPlan, Planner, PlanOutcome, SchedulerContribution, SchedulerDeps } from '@steppe/scheduler';
+import type {
+  DraftPlan,
+  Planner,
+  PlanOutcome,
+  SchedulerContribution,
+  SchedulerDeps,
+  SchedulingState,
+} from '@steppe/scheduler';
 import { BUILT_IN_SCHEDULERS, builtInScheduler } from '@steppe/scheduler';
-import type { ImagePiece, StateSnapshot } from '@steppe/state';
-import { imageOf, Projection } from '@steppe/state';
-import { SchedulingStateView } from '../scheduling-state-view.js';
 import type { loadThreadRules } from './load-thread-rules.js';
-import { SCHEDULING_TABLES } from './scheduling-tables.js';
+import { fullResult } from './omitted-fields.js';
 import { threadLogger } from './thread-logger.js';
-import type { FromThread, PlannerCall, ThreadRecord, ThreadRules, ToThread } from './thread-messages.js';
+import type {
+  FromThread,
+  JobState,
+  PlanAnswer,
+  PlannerCall,
+  ThreadRecord,
+  ThreadRules,
+  ToThread,
+} from './thread-messages.js';
+import { ThreadState } from './thread-state.js';
 
 export interface SchedulerThreadDeps {
   readonly clock: Clock;
@@ -23,70 +36,52 @@ const MAX_RECORDS = 1_000;
 
 type Schedulers = ReadonlyMap<string, SchedulerContribution>;
 
-interface IndexWaiter {
-  readonly index: number;
-  resolve(snapshot: StateSnapshot): void;
-}
-
 interface Call {
-  resolve(result: PlanResult | undefined): void;
+  resolve(answer: PlanAnswer | undefined): void;
   reject(error: unknown): void;
 }
 
 /**
- * Runs schedulers outside the server's event loop. It keeps its own copy of the tables that schedulers read, and
- * processes one evaluation at a time. Its requests go to the worker that sent the evaluation.
+ * Runs schedulers outside the server's event loop. While one evaluation waits for the leader, it works on others. The
+ * requests of each go to the worker that sent it.
  */
 export class SchedulerThread {
   readonly #deps: SchedulerThreadDeps;
-  readonly #projection: Projection;
-  readonly #waiters = new Set<IndexWaiter>();
+  readonly #state = new ThreadState();
   readonly #calls = new Map<number, Call>();
+  /** For the evaluations in progress. */
+  readonly #aborting = new Map<number, AbortController>();
   readonly #records: ThreadRecord[] = [];
   /** A string says why the rules could not be loaded. */
   #schedulers: Promise<Schedulers | string>;
-  /** Pieces of a state that is being received. */
-  #pieces: ImagePiece[] = [];
+  #hasRules = false;
   #lastCall = 0;
-  #aborting = new AbortController();
 
   constructor(deps: SchedulerThreadDeps) {
     this.#deps = deps;
-    const wake = (): void => this.#wake();
-    this.#projection = new Projection(SCHEDULING_TABLES, { didCommit: wake, didReset: wake });
     this.#schedulers = Promise.resolve(schedulersWith(deps));
   }
 
   receive(message: ToThread): void {
     switch (message.kind) {
       case 'rules':
+        this.#hasRules = true;
         this.#schedulers = this.#loadRules(message.rules);
         return;
-      case 'load':
-        this.#pieces = [];
-        return;
-      case 'piece':
-        this.#pieces.push(message.piece);
-        return;
-      case 'loaded':
-        this.#projection.reset(imageOf(message.index, this.#pieces));
-        this.#pieces = [];
-        return;
-      case 'commit':
-        this.#projection.commit(message.commit);
-        return;
       case 'process':
-        void this.#process(message.evaluation, message.index);
+        void this.#process(message.work, message.evaluation, message.state);
         return;
       case 'answer':
-        this.#take(message.call)?.resolve(message.result);
+        this.#take(message.call)?.resolve(message.answer);
         return;
       case 'refused':
         this.#take(message.call)?.reject(new Error(message.message));
         return;
       case 'abort':
-        this.#aborting.abort(new Error(message.message));
+        this.#aborting.get(message.work)?.abort(new Error(message.message));
         return;
+      default:
+        this.#state.receive(message);
     }
   }
 
@@ -111,51 +106,58 @@ export class SchedulerThread {
     this.#deps.post(this.#records.length === 0 ? message : { ...message, records: this.#records.splice(0) });
   }
 
-  async #process(evaluation: Evaluation, index: number): Promise<void> {
-    this.#aborting = new AbortController();
+  async #process(work: number, evaluation: Evaluation, state: JobState): Promise<void> {
+    const aborting = new AbortController();
+    this.#aborting.set(work, aborting);
     try {
+      const planner = this.#planner(work, state);
       const schedulers = await this.#schedulers;
       if (typeof schedulers === 'string') {
-        this.#post({ kind: 'failed', message: schedulers, isUnusable: true });
+        this.#post({ kind: 'failed', work, message: schedulers, isUnusable: true });
         return;
       }
       const scheduler = schedulers.get(evaluation.type);
       if (scheduler === undefined) throw new Error(`no scheduler for evaluations of type ${evaluation.type}`);
-      const planner = await this.#planner(index);
-      await scheduler.process(evaluation, planner, { signal: this.#aborting.signal });
-      this.#post({ kind: 'done' });
+      await scheduler.process(evaluation, planner, { signal: aborting.signal });
+      this.#post({ kind: 'done', work });
     } catch (error) {
-      this.#post({ kind: 'failed', message: errorMessage(error) });
+      this.#post({ kind: 'failed', work, message: errorMessage(error) });
+    } finally {
+      this.#aborting.delete(work);
     }
   }
 
-  async #planner(index: number): Promise<Planner> {
-    const state = new SchedulingStateView(await this.#stateAt(index));
+  #planner(work: number, state: JobState): Planner {
     const send = async (ask: PlannerCall): Promise<void> => {
-      await this.#call(ask);
+      await this.#call(work, ask);
     };
     return {
-      state,
-      submitPlan: (plan) => this.#submit(plan),
+      state: this.#view(state),
+      submitPlan: (plan) => this.#submit(work, plan),
       updateEval: (evaluation) => send({ method: 'updateEval', evaluation }),
       createEval: (evaluation) => send({ method: 'createEval', evaluation }),
       reblockEval: (evaluation) => send({ method: 'reblockEval', evaluation }),
     };
   }
 
-  async #submit(plan: DraftPlan): Promise<PlanOutcome> {
-    const result = await this.#call({ method: 'submitPlan', plan });
-    if (result === undefined) throw new Error('no result for the submitted plan');
-    if (result.refreshIndex === 0) return { result, newState: undefined };
-    return { result, newState: new SchedulingStateView(await this.#stateAt(result.refreshIndex)) };
+  #view(state: JobState): SchedulingState {
+    // As on the main thread, a rule cannot change the job.
+    if (this.#hasRules) freezeAll([state.job, state.versions]);
+    return this.#state.viewFor(state);
   }
 
-  #call(ask: PlannerCall): Promise<PlanResult | undefined> {
+  async #submit(work: number, plan: DraftPlan): Promise<PlanOutcome> {
+    const answer = await this.#call(work, { method: 'submitPlan', plan });
+    if (answer === undefined) throw new Error('no result for the submitted plan');
+    return { result: fullResult(answer.result, plan), newState: answer.refreshed && this.#view(answer.refreshed) };
+  }
+
+  #call(work: number, ask: PlannerCall): Promise<PlanAnswer | undefined> {
     this.#lastCall += 1;
     const call = this.#lastCall;
     return new Promise((resolve, reject) => {
       this.#calls.set(call, { resolve, reject });
-      this.#post({ kind: 'call', call, ask });
+      this.#post({ kind: 'call', work, call, ask });
     });
   }
 
@@ -164,24 +166,11 @@ export class SchedulerThread {
     this.#calls.delete(call);
     return waiting;
   }
+}
 
-  /** Waits for an index; its commits are already on their way if the server has them. */
-  #stateAt(index: number): Promise<StateSnapshot> {
-    const { snapshot } = this.#projection;
-    if (snapshot.index >= index) return Promise.resolve(snapshot);
-    return new Promise((resolve) => {
-      this.#waiters.add({ index, resolve });
-    });
-  }
-
-  #wake(): void {
-    const { snapshot } = this.#projection;
-    for (const waiting of this.#waiters) {
-      if (snapshot.index < waiting.index) continue;
-      this.#waiters.delete(waiting);
-      waiting.resolve(snapshot);
-    }
-  }
+function freezeAll(value: unknown): void {
+  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value) || Object.isFrozen(value)) return;
+  for (const part of Object.values(Object.freeze(value))) freezeAll(part);
 }
 
 const schedulersWith = (deps: SchedulerDeps): Schedulers =>

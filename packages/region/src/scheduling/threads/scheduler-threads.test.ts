@@ -1,5 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { ACL_POLICIES } from '@steppe/state';
+import type { Allocation } from '@steppe/domain';
+import { ALLOCATION_WIRE } from '@steppe/domain';
+import { ACL_POLICIES, ALLOCATIONS } from '@steppe/state';
 import { InProcessThread } from '../../testing/in-process-thread.js';
 import { RegionFixture } from '../../testing/region-fixture.js';
 
@@ -94,11 +96,56 @@ test('sends threads only the tables that schedulers need', async () => {
   };
   const policy = { name: 'secret-policy', description: '', rules: '', hash: '', jobAcl: undefined };
   await region.state.transact((tx) => tx.put(ACL_POLICIES, policy as never));
-  const { index } = region.state;
-  // An idle thread receives commits with its next evaluation.
-  expect(received).toEqual([]);
   await region.run();
   await region.settle();
-  expect(received[0]).toBe(JSON.stringify({ kind: 'commit', commit: { index, mutations: [] } }));
+  expect(received).not.toEqual([]);
   expect(received.join()).not.toContain('secret-policy');
+});
+
+test('all workers share one thread', async () => {
+  await region.addNode('n1');
+  await Promise.all(['a', 'b', 'c'].map((ID) => region.run({ ID })));
+  await region.settle();
+  expect(['a', 'b', 'c'].map((id) => region.live(id).length)).toEqual([1, 1, 1]);
+  expect(threads).toHaveLength(1);
+});
+
+test('loads a large state before any evaluation, keeps the thread, and replaces it if it dies', async () => {
+  expect(threads).toEqual([]);
+  const ended = { nodeId: 'n9', namespace: 'default', jobId: 'old', desiredStatus: 'stop', clientStatus: 'complete' };
+  await region.state.transact((tx) => {
+    for (let i = 0; i < 1_000; i += 1)
+      tx.put(ALLOCATIONS, { ...ALLOCATION_WIRE.empty, ...ended, jobModifyIndex: 1, id: `a${i}` });
+  });
+  await region.settle();
+  expect(threads[0]?.received.at(-1)).toBe('loaded');
+  await region.run({}, { Update: { MaxParallel: 0 } });
+  await region.settle(11 * 60_000);
+  expect([threads.length, region.threads.count]).toEqual([1, 1]);
+  threads[0]?.die('out of memory');
+  await region.settle();
+  expect(threads[1]?.received).toContain('loaded');
+});
+
+test('sends only the changed allocations of a large job', async () => {
+  await region.addNode('n1');
+  const Tasks = [{ Name: 'main', Driver: 'raw_exec', Resources: { CPU: 10, MemoryMB: 10 } }];
+  const group = { Count: 60, Tasks, Update: { MaxParallel: 0 } };
+  await region.run({}, group);
+  await region.settle();
+  const thread = threads[0] as InProcessThread;
+  const post = thread.post.bind(thread);
+  let rows = 0;
+  thread.post = (message) => {
+    if (message.kind === 'allocations') rows += message.put.length;
+    post(message);
+  };
+  const [first, second] = region.live();
+  await region.report(first as Allocation, 'failed');
+  await region.settle();
+  rows = 0;
+  await region.report(second as Allocation, 'failed');
+  await region.settle();
+  expect(rows).toBeGreaterThan(0);
+  expect(rows).toBeLessThan(10);
 });

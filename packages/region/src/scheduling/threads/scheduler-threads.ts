@@ -1,11 +1,10 @@
-import type { Evaluation, PlanResult } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
+import type { Evaluation } from '@steppe/domain';
 import type { Clock, LogFields, Logger, Phase, Startable, Timer } from '@steppe/runtime';
-import type { Planner, SchedulerContribution } from '@steppe/scheduler';
+import type { EvalSource, Planner, SchedulerContribution } from '@steppe/scheduler';
 import type { StateStore } from '@steppe/state';
-import { schedulingCommit } from './scheduling-tables.js';
-import { StateFeed } from './state-feed.js';
-import type { PlannerCall, SchedulerThreadPort, ThreadRecord, ThreadRules } from './thread-messages.js';
+import { ALLOCATIONS, NODES } from '@steppe/state';
+import { ThreadLink } from './thread-link.js';
+import type { SchedulerThreadPort, ThreadRules } from './thread-messages.js';
 
 export interface SchedulerThreadsDeps {
   readonly state: StateStore;
@@ -19,40 +18,25 @@ export interface SchedulerThreadsDeps {
   readonly logger: Logger;
 }
 
-/** An evaluation that a thread is processing. */
-interface Work {
-  readonly planner: Planner;
-  readonly resolve: () => void;
-  readonly reject: (error: unknown) => void;
-}
-
-interface Thread {
-  readonly port: SchedulerThreadPort;
-  readonly feed: StateFeed;
-  work: Work | undefined;
-  /** Terminates the thread after the idle timeout. */
-  idle: Timer | undefined;
-  /** Terminates a thread with rules that computes for too long. */
-  watchdog: Timer | undefined;
-}
-
-/** Idle threads are terminated because each holds a copy of the state. */
+/** From this many nodes and allocations on, loading a thread takes long enough to do it in advance, and only once. */
+const LARGE_STATE_ROWS = 1_000;
+/** With a smaller state, an idle thread is terminated to free its memory. */
 const IDLE_MS = 10 * 60_000;
-/** By then, the broker has taken the evaluation back. */
-const STUCK_MS = 60_000;
 /** How long threads are not used after one could not load the rules. */
 const UNUSABLE_MS = 10 * 60_000;
 
 /**
- * Runs schedulers in threads to keep the server's event loop free, one thread for each evaluation in progress. If a
- * thread dies, only its evaluation fails, and another thread processes it again.
+ * Runs schedulers in a thread to keep the server's event loop free. All workers share one thread, because writing a
+ * placement costs the main thread more than finding it costs this one. If the thread dies, its evaluations fail, and a
+ * new thread processes them again.
  */
 export class SchedulerThreads implements Startable {
   readonly name = 'scheduler-threads';
   /** Starts before the workers, which start and stop with the work phase. */
   readonly phase: Phase = 'membership';
   readonly #deps: SchedulerThreadsDeps;
-  readonly #threads = new Set<Thread>();
+  #link: ThreadLink | undefined;
+  #idle: Timer | undefined;
   #unlisten: (() => void) | undefined;
   #unusableUntilMs = Number.NEGATIVE_INFINITY;
 
@@ -67,7 +51,7 @@ export class SchedulerThreads implements Startable {
 
   /** Number of running threads. */
   get count(): number {
-    return this.#threads.size;
+    return this.#running() === undefined ? 0 : 1;
   }
 
   async start(): Promise<void> {
@@ -75,144 +59,75 @@ export class SchedulerThreads implements Startable {
     if (ruleObstacle !== undefined) {
       logger.warn('scheduling on the main thread, because threads cannot load all placement rules', ruleObstacle);
     }
-    this.#unlisten = state.onDidCommit((commit) => {
-      if (this.#threads.size === 0) return;
-      if (commit === undefined) {
-        for (const { feed } of this.#threads) void feed.load(state.snapshot());
-        return;
-      }
-      const message = { kind: 'commit', commit: schedulingCommit(commit) } as const;
-      for (const { feed, work } of this.#threads) {
-        if (work === undefined) feed.postWithNext(message);
-        else feed.post(message);
-      }
-    });
+    this.#unlisten = state.onDidCommit((commit) => this.#running()?.didCommit(commit));
   }
 
   async stop(): Promise<void> {
     this.#unlisten?.();
-    await Promise.all([...this.#threads].map((thread) => this.#terminate(thread)));
+    this.#idle?.cancel();
+    await this.#running()?.end('the server is stopping');
   }
 
-  /** Creates a scheduler of this type that runs in the threads. */
+  /** Creates a scheduler of this type that runs in the thread. */
   schedulerOf(type: string): SchedulerContribution {
     return { type, process: (evaluation, planner, { signal }) => this.#process(evaluation, planner, signal) };
   }
 
+  /** Wraps a source so that no evaluation is dequeued, and none times out, while the thread loads a large state. */
+  whenLoaded(source: EvalSource): EvalSource {
+    return {
+      dequeue: async (types, options) => {
+        if (this.areAvailable && this.#isStateLarge()) await this.#thread().loaded();
+        return options.signal.aborted ? undefined : source.dequeue(types, options);
+      },
+      ack: (evalId, token) => source.ack(evalId, token),
+      nack: (evalId, token) => source.nack(evalId, token),
+    };
+  }
+
   async #process(evaluation: Evaluation, planner: Planner, signal: AbortSignal): Promise<void> {
     signal.throwIfAborted();
-    const thread = this.#idleThread() ?? this.#spawn();
-    const abort = (): void => thread.feed.post({ kind: 'abort', message: errorMessage(signal.reason) });
-    signal.addEventListener('abort', abort, { once: true });
+    const link = this.#thread();
+    this.#idle?.cancel();
     try {
-      await new Promise<void>((resolve, reject) => {
-        thread.work = { planner, resolve, reject };
-        thread.feed.post({ kind: 'process', evaluation, index: planner.state.index });
-        this.#watch(thread);
-      });
+      await link.process(evaluation, planner, signal);
     } finally {
-      signal.removeEventListener('abort', abort);
-      thread.work = undefined;
-      thread.watchdog?.cancel();
-      if (this.#threads.has(thread)) {
-        thread.idle = this.#deps.clock.setTimer(IDLE_MS, () => void this.#terminate(thread));
-      }
+      if (!link.hasEnded && link.isIdle) this.#endLater(link);
     }
   }
 
-  #idleThread(): Thread | undefined {
-    for (const thread of this.#threads) {
-      if (thread.work !== undefined) continue;
-      thread.idle?.cancel();
-      thread.idle = undefined;
-      return thread;
-    }
-    return undefined;
+  #endLater(link: ThreadLink): void {
+    this.#idle?.cancel();
+    this.#idle = this.#deps.clock.setTimer(IDLE_MS, () => {
+      if (!link.hasEnded && !this.#isStateLarge()) void link.end('the scheduler thread was idle');
+    });
   }
 
-  #spawn(): Thread {
+  #isStateLarge(): boolean {
+    const snapshot = this.#deps.state.snapshot();
+    return snapshot.count(NODES) + snapshot.count(ALLOCATIONS) >= LARGE_STATE_ROWS;
+  }
+
+  #running(): ThreadLink | undefined {
+    if (this.#link?.hasEnded === true) this.#link = undefined;
+    return this.#link;
+  }
+
+  /** Starts the thread unless it is running. */
+  #thread(): ThreadLink {
     const { spawn, rules, state, clock, logger } = this.#deps;
     if (spawn === undefined) throw new Error('scheduler threads are not available');
-    const port = spawn();
-    const feed = new StateFeed({ send: (message) => port.post(message), clock });
-    const thread: Thread = { port, feed, work: undefined, idle: undefined, watchdog: undefined };
-    port.onMessage((message) => {
-      for (const record of message.records ?? []) this.#log(record);
-      switch (message.kind) {
-        case 'call':
-          void this.#answer(thread, message.call, message.ask);
-          return;
-        case 'done':
-          thread.work?.resolve();
-          return;
-        case 'failed':
-          if (message.isUnusable === true) this.#giveUp(thread, message.message);
-          else thread.work?.reject(new Error(message.message));
-          return;
-      }
-    });
-    port.onExit((reason) => {
-      thread.idle?.cancel();
-      feed.end();
-      if (!this.#threads.delete(thread)) return;
-      logger.error('scheduler thread exited', { reason });
-      thread.work?.reject(new Error(`scheduler thread exited: ${reason}`));
-    });
-    if (rules !== undefined) feed.post({ kind: 'rules', rules });
-    void feed.load(state.snapshot());
-    this.#threads.add(thread);
-    return thread;
+    const onUnusable = (error: string): void => this.#giveUp(error);
+    this.#link = this.#running() ?? new ThreadLink({ port: spawn(), state, rules, clock, logger, onUnusable });
+    return this.#link;
   }
 
-  async #answer(thread: Thread, call: number, ask: PlannerCall): Promise<void> {
-    const { feed, work } = thread;
-    if (work === undefined) return;
-    thread.watchdog?.cancel();
-    try {
-      feed.post({ kind: 'answer', call, result: await callPlanner(work.planner, ask) });
-    } catch (error) {
-      feed.post({ kind: 'refused', call, message: errorMessage(error) });
-    }
-    if (thread.work === work) this.#watch(thread);
-  }
-
-  /** Only the end of its thread stops a rule that loops forever. */
-  #watch(thread: Thread): void {
-    const { rules, clock, logger } = this.#deps;
-    if (rules === undefined) return;
-    thread.watchdog?.cancel();
-    thread.watchdog = clock.setTimer(STUCK_MS, () => {
-      logger.error('terminating a scheduler thread that does not answer', { rules: rules.names.join(', ') });
-      void this.#terminate(thread, 'the scheduler thread did not answer; a placement rule may hang');
-    });
-  }
-
-  #giveUp(thread: Thread, error: string): void {
+  #giveUp(error: string): void {
     const { rules, clock, logger } = this.#deps;
     this.#unusableUntilMs = clock.monotonic() + UNUSABLE_MS;
     logger.error('scheduling on the main thread, because a thread failed to load the placement rules', {
       extensions: rules?.extensions.map(({ name }) => name).join(', '),
       error,
     });
-    void this.#terminate(thread, `the scheduler thread failed to load the placement rules: ${error}`);
   }
-
-  #log({ level, name, message, fields }: ThreadRecord): void {
-    const { logger } = this.#deps;
-    (name === '' ? logger : logger.named(name))[level](message, fields);
-  }
-
-  async #terminate(thread: Thread, reason = 'the server is stopping'): Promise<void> {
-    this.#threads.delete(thread);
-    thread.idle?.cancel();
-    thread.feed.end();
-    thread.work?.reject(new Error(reason));
-    await thread.port.end();
-  }
-}
-
-async function callPlanner(planner: Planner, ask: PlannerCall): Promise<PlanResult | undefined> {
-  if (ask.method === 'submitPlan') return (await planner.submitPlan(ask.plan)).result;
-  await planner[ask.method](ask.evaluation);
-  return undefined;
 }

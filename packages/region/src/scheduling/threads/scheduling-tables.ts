@@ -1,35 +1,13 @@
 import type { Commit, Table } from '@steppe/state';
-import {
-  ALLOCATIONS,
-  DEPLOYMENTS,
-  EVALUATIONS,
-  HOST_VOLUMES,
-  JOB_VERSIONS,
-  JOBS,
-  NODES,
-  SCHEDULER_CONFIGURATION,
-  VOLUME_CLAIMS,
-} from '@steppe/state';
+import { HOST_VOLUMES, NODES, SCHEDULER_CONFIGURATION, VOLUME_CLAIMS } from '@steppe/state';
 
-/** The tables that schedulers read. None of them contains credentials. */
-export const SCHEDULING_TABLES: readonly Table[] = [
-  NODES,
-  JOBS,
-  JOB_VERSIONS,
-  EVALUATIONS,
-  ALLOCATIONS,
-  DEPLOYMENTS,
-  HOST_VOLUMES,
-  VOLUME_CLAIMS,
-  SCHEDULER_CONFIGURATION,
-];
+/** The tables that a scheduler thread copies whole. None of them contains credentials. */
+export const SCHEDULING_TABLES: readonly Table[] = [NODES, HOST_VOLUMES, VOLUME_CLAIMS, SCHEDULER_CONFIGURATION];
 
 const NAMES: ReadonlySet<string> = new Set(SCHEDULING_TABLES.map(({ name }) => name));
 
-/**
- * Limits a commit to the tables that schedulers read. The result may have no mutations, and then only advances the
- * index.
- */
-export function schedulingCommit({ index, mutations }: Commit): Commit {
-  return { index, mutations: mutations.filter(({ table }) => NAMES.has(table)) };
+/** Limits a commit to the tables that a thread copies; `undefined` if it changes none of them. */
+export function schedulingCommit({ index, mutations }: Commit): Commit | undefined {
+  const copied = mutations.filter(({ table }) => NAMES.has(table));
+  return copied.length === 0 ? undefined : { index, mutations: copied };
 }

@@ -1,101 +1,108 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import { EVALUATION_WIRE } from '@steppe/domain';
+import type { Allocation } from '@steppe/domain';
+import { ALLOCATION_WIRE } from '@steppe/domain';
 import { noMetrics, silentLogger } from '@steppe/runtime';
-import type { StateSnapshot } from '@steppe/state';
-import { BUILT_IN_TABLES, EngineStateStore, EVALUATIONS, imageOf, imagePieces, MemoryEngine } from '@steppe/state';
+import { ALLOCATIONS, BUILT_IN_TABLES, EngineStateStore, MemoryEngine } from '@steppe/state';
 import { SimClock } from '@steppe/testing';
-import { SCHEDULING_TABLES } from './scheduling-tables.js';
 import { StateFeed } from './state-feed.js';
 import type { ToThread } from './thread-messages.js';
 
 const clock = new SimClock();
 let sent: ToThread[];
 let feed: StateFeed;
-beforeEach(() => {
+let state: EngineStateStore;
+beforeEach(async () => {
   sent = [];
   feed = new StateFeed({ send: (message) => sent.push(message), clock });
-});
-
-async function stateOf(rows: number): Promise<StateSnapshot> {
-  const state = new EngineStateStore(
+  state = new EngineStateStore(
     { tables: BUILT_IN_TABLES },
     { engine: new MemoryEngine(), clock, logger: silentLogger, metrics: noMetrics },
   );
   await state.start();
+  state.onDidCommit((commit) => commit && feed.didCommit(commit, state.snapshot()));
+});
+
+const abort: ToThread = { kind: 'abort', work: 1, message: 'enough' };
+const PENDING = { nodeId: 'n1', namespace: 'default', jobId: 'web', desiredStatus: 'run', clientStatus: 'pending' };
+
+async function place(count: number, prefix = 'a'): Promise<void> {
   await state.transact((tx) => {
-    for (let i = 0; i < rows; i += 1) tx.put(EVALUATIONS, { ...EVALUATION_WIRE.empty, id: `e${i}` });
+    for (let i = 0; i < count; i += 1)
+      tx.put(ALLOCATIONS, { ...ALLOCATION_WIRE.empty, ...PENDING, jobModifyIndex: 1, id: `${prefix}${i}` });
   });
-  return state.snapshot();
 }
 
-const commit = (index: number): ToThread => ({ kind: 'commit', commit: { index, mutations: [] } });
-const abort: ToThread = { kind: 'abort', message: 'enough' };
-const rowsSent = (): number[] =>
-  sent.flatMap((message) =>
-    message.kind === 'piece' && message.piece.table === EVALUATIONS.name ? [message.piece.rows.length] : [],
-  );
+async function report(id: string, clientStatus: string): Promise<void> {
+  await state.transact((tx) => tx.put(ALLOCATIONS, { ...(tx.get(ALLOCATIONS, id) as Allocation), clientStatus }));
+}
+
+async function load(): Promise<void> {
+  const loading = feed.load(state.snapshot());
+  await clock.advance(0);
+  await loading;
+}
+
+/** The messages without the pieces of tables; changes of the occupancy as the numbers put and deleted. */
+const summary = (): string[] =>
+  sent
+    .filter(({ kind }) => kind !== 'piece')
+    .map((each) =>
+      each.kind === 'occupancy' ? `+${each.change.put.length} -${each.change.deleted.length}` : each.kind,
+    );
 
 test('sends a large state in pieces, each in its own event loop turn', async () => {
-  const snapshot = await stateOf(450);
-  const loading = feed.load(snapshot);
-  // Only the first piece is sent before other work gets its turn.
+  await place(1_100);
+  const loading = feed.load(state.snapshot());
   expect(sent.map(({ kind }) => kind)).toEqual(['load', 'piece']);
   await clock.advance(0);
   await loading;
-  expect(rowsSent()).toEqual([200, 200, 50]);
-  expect(sent.at(-1)).toEqual({ kind: 'loaded', index: snapshot.index });
-  const pieces = sent.flatMap((message) => (message.kind === 'piece' ? [message.piece] : []));
-  expect(imageOf(snapshot.index, pieces)).toEqual(
-    imageOf(snapshot.index, imagePieces(snapshot, { tables: SCHEDULING_TABLES })),
-  );
+  expect(summary()).toEqual(['load', '+500 -0', '+500 -0', '+100 -0', 'loaded']);
 });
 
-test('holds back messages until the state is sent', async () => {
-  const loading = feed.load(await stateOf(1));
-  feed.post(commit(7));
+test('holds back changes and messages until the state is sent', async () => {
+  const loading = feed.load(state.snapshot());
+  await place(2);
   feed.post(abort);
-  expect(sent.map(({ kind }) => kind)).toEqual(['load', 'piece']);
+  expect(summary()).toEqual(['load']);
   await clock.advance(0);
   await loading;
-  expect(sent.slice(-3)).toEqual([expect.objectContaining({ kind: 'loaded' }), commit(7), abort]);
-  feed.post(commit(8));
-  expect(sent.at(-1)).toEqual(commit(8));
+  expect(summary()).toEqual(['load', 'loaded', '+2 -0', 'abort']);
 });
 
-test('a newer state replaces the one being sent and the commits in between', async () => {
-  const first = feed.load(await stateOf(450));
-  feed.post(commit(7));
+test('a newer state replaces the one being sent and the changes in between', async () => {
+  const first = feed.load(state.snapshot());
+  await place(2);
   feed.post(abort);
-  const newer = await stateOf(2);
-  const second = feed.load(newer);
-  feed.post(commit(9));
-  await clock.advance(0);
-  await Promise.all([first, second]);
-  const begun = sent.findLastIndex(({ kind }) => kind === 'load');
-  expect(sent.slice(begun).filter(({ kind }) => kind !== 'piece')).toEqual([
-    { kind: 'load' },
-    { kind: 'loaded', index: newer.index },
-    abort,
-    commit(9),
-  ]);
-  expect(sent.slice(0, begun).map(({ kind }) => kind)).toEqual(['load', 'piece']);
+  await Promise.all([first, load()]);
+  expect(summary()).toEqual(['load', 'load', '+2 -0', 'loaded', 'abort']);
 });
 
 test('sends nothing after the end', async () => {
-  const loading = feed.load(await stateOf(450));
+  const loading = feed.load(state.snapshot());
   feed.end();
-  feed.post(commit(7));
+  feed.post(abort);
   await clock.advance(0);
   await loading;
-  expect(sent.map(({ kind }) => kind)).toEqual(['load', 'piece']);
+  expect(summary()).toEqual(['load']);
 });
 
-test('sends messages that can wait before the next one, or when there are many', () => {
-  feed.postWithNext(commit(1));
-  feed.postWithNext(commit(2));
+test('sends changes before the next message, or when there are many', async () => {
+  await load();
+  sent = [];
+  await place(2);
   expect(sent).toEqual([]);
   feed.post(abort);
-  expect(sent).toEqual([commit(1), commit(2), abort]);
-  for (let index = 3; index <= 103; index += 1) feed.postWithNext(commit(index));
-  expect(sent.slice(3)).toEqual(Array.from({ length: 101 }, (_, i) => commit(i + 3)));
+  await place(500, 'b');
+  expect(summary()).toEqual(['+2 -0', 'abort', '+500 -0']);
+});
+
+test('skips reports that change nothing for placement', async () => {
+  await place(2);
+  await load();
+  sent = [];
+  await report('a0', 'running');
+  feed.post(abort);
+  await report('a1', 'complete');
+  feed.post(abort);
+  expect(summary()).toEqual(['abort', '+0 -1', 'abort']);
 });

@@ -1,8 +1,10 @@
+import type { Allocation } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
-import type { StateSnapshot } from '@steppe/state';
-import { imagePieces } from '@steppe/state';
-import { SCHEDULING_TABLES } from './scheduling-tables.js';
+import type { Commit, StateSnapshot } from '@steppe/state';
+import { ALLOCATIONS, imagePieces } from '@steppe/state';
+import { addedOccupants, occupancyChange } from './occupants.js';
+import { SCHEDULING_TABLES, schedulingCommit } from './scheduling-tables.js';
 import type { ToThread } from './thread-messages.js';
 
 export interface StateFeedDeps {
@@ -12,49 +14,67 @@ export interface StateFeedDeps {
 
 /** Rows prepared at once, which takes a few milliseconds. */
 const ROWS_PER_PIECE = 200;
-/** Maximum number of buffered messages. */
+const OCCUPANTS_PER_PIECE = 500;
+/** Maximum number of commits that wait for the next message. */
 const MAX_BUFFERED = 100;
 
+/** Commits that the thread has not received yet. */
+interface Backlog {
+  readonly before: StateSnapshot;
+  after: StateSnapshot;
+  readonly allocationIds: Set<string>;
+  /** Limited to the copied tables. */
+  readonly commits: Commit[];
+  /** Also counts the commits to other tables, because `before` keeps their old rows in memory. */
+  length: number;
+}
+
 /**
- * Sends messages to one thread in order. A complete state is sent in pieces, each in its own event loop turn; later
- * messages are held back until it is complete.
+ * Keeps the nodes and the occupancy of one thread current, and sends it messages in order. Changes wait for the next
+ * message, so that an idle thread does not wake up for each. A complete state is sent in pieces, each in its own event
+ * loop turn; later messages are held back until it is complete.
  */
 export class StateFeed {
   readonly #deps: StateFeedDeps;
   /** Messages held back while a state is being sent. */
   #held: ToThread[] | undefined;
-  /** Messages buffered until the next `post`. */
-  #buffered: ToThread[] = [];
+  /** `undefined` before the first state. */
+  #backlog: Backlog | undefined;
 
   constructor(deps: StateFeedDeps) {
     this.#deps = deps;
   }
 
+  /** Sends a message, after all changes so far. */
   post(message: ToThread): void {
-    for (const each of [...this.#buffered.splice(0), message]) {
-      if (this.#held === undefined) this.#deps.send(each);
-      else this.#held.push(each);
-    }
+    this.#flush();
+    this.#send(message);
   }
 
-  /** Buffers a message until the next `post`, so that an idle thread does not wake up for each. */
-  postWithNext(message: ToThread): void {
-    if (this.#buffered.length < MAX_BUFFERED) this.#buffered.push(message);
-    else this.post(message);
+  /** @param after - the state that results from the commit */
+  didCommit(commit: Commit, after: StateSnapshot): void {
+    const backlog = this.#backlog;
+    if (backlog === undefined) return;
+    const copied = schedulingCommit(commit);
+    if (copied !== undefined) backlog.commits.push(copied);
+    for (const { table, key } of commit.mutations) if (table === ALLOCATIONS.name) backlog.allocationIds.add(key);
+    backlog.after = after;
+    backlog.length += 1;
+    if (backlog.length >= MAX_BUFFERED || backlog.allocationIds.size >= OCCUPANTS_PER_PIECE) this.#flush();
   }
 
   /**
-   * Sends a complete state. Replaces a state that is still being sent, and the commits after it, because this one is
+   * Sends a complete state. Replaces a state that is still being sent, and the changes after it, because this one is
    * newer.
    */
   async load(snapshot: StateSnapshot): Promise<void> {
     const { send, clock } = this.#deps;
-    this.#buffered = this.#buffered.filter(({ kind }) => kind !== 'commit');
-    const held = this.#held?.filter(({ kind }) => kind !== 'commit') ?? [];
+    const held = this.#held?.filter(({ kind }) => kind !== 'commit' && kind !== 'occupancy') ?? [];
     this.#held = held;
+    this.#backlog = emptyBacklog(snapshot);
     send({ kind: 'load' });
-    for (const piece of imagePieces(snapshot, { tables: SCHEDULING_TABLES, rows: ROWS_PER_PIECE })) {
-      send({ kind: 'piece', piece });
+    for (const message of statePieces(snapshot)) {
+      send(message);
       await sleep(clock, 0);
       if (this.#held !== held) return;
     }
@@ -66,5 +86,41 @@ export class StateFeed {
   /** Stops sending, because the thread has ended. */
   end(): void {
     this.#held = [];
+    this.#backlog = undefined;
   }
+
+  #flush(): void {
+    if (this.#backlog === undefined || this.#backlog.length === 0) return;
+    const { before, after, allocationIds, commits } = this.#backlog;
+    this.#backlog = emptyBacklog(after);
+    for (const commit of commits) this.#send({ kind: 'commit', commit });
+    const change = occupancyChange(allocationIds, before, after);
+    if (change.put.length + change.deleted.length > 0) this.#send({ kind: 'occupancy', change });
+  }
+
+  #send(message: ToThread): void {
+    if (this.#held === undefined) this.#deps.send(message);
+    else this.#held.push(message);
+  }
+}
+
+const emptyBacklog = (snapshot: StateSnapshot): Backlog => ({
+  before: snapshot,
+  after: snapshot,
+  allocationIds: new Set(),
+  commits: [],
+  length: 0,
+});
+
+function* statePieces(snapshot: StateSnapshot): Generator<ToThread> {
+  for (const piece of imagePieces(snapshot, { tables: SCHEDULING_TABLES, rows: ROWS_PER_PIECE })) {
+    yield { kind: 'piece', piece };
+  }
+  const rows: Allocation[] = [];
+  // Ordered by job, so that a piece needs few outlines.
+  for (const allocation of snapshot.ordered(ALLOCATIONS, 'job')) {
+    if (rows.push(allocation) < OCCUPANTS_PER_PIECE) continue;
+    yield { kind: 'occupancy', change: addedOccupants(rows.splice(0), snapshot) };
+  }
+  if (rows.length > 0) yield { kind: 'occupancy', change: addedOccupants(rows, snapshot) };
 }

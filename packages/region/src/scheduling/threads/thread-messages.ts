@@ -1,10 +1,12 @@
-import type { Evaluation, PlanResult } from '@steppe/domain';
+import type { Allocation, Deployment, Evaluation, Job, JobKey } from '@steppe/domain';
 import type { ExtensionContext } from '@steppe/extension';
 import type { ExtensionSource } from '@steppe/extension/internal';
 import type { LogFields, RecordLevel } from '@steppe/runtime';
 import type { DraftPlan } from '@steppe/scheduler';
 import type { Commit, ImagePiece } from '@steppe/state';
 import type { ThreadPort } from '../../threads/spawn-thread.js';
+import type { OccupancyChange } from './occupants.js';
+import type { BriefResult } from './omitted-fields.js';
 
 /** A scheduler's request to the worker that sent the evaluation. */
 export type PlannerCall =
@@ -27,23 +29,59 @@ export interface ThreadRecord {
   readonly fields: LogFields;
 }
 
-/** Messages to a scheduler thread: the rules if there are any, a complete state, then every later commit in order. */
-export type ToThread =
-  | { readonly kind: 'rules'; readonly rules: ThreadRules }
-  /** Starts a new state; pieces received before are discarded. */
+/** The rows of the job that is evaluated. */
+export interface JobState {
+  /** Index of the state that they are from. */
+  readonly index: number;
+  readonly key: JobKey;
+  /** Id of the copy that has its allocations. */
+  readonly copy: number;
+  /** `undefined` once the job is purged. */
+  readonly job: Job | undefined;
+  readonly versions: readonly Job[];
+  /** The newest first. */
+  readonly deployments: readonly Deployment[];
+  /** The evaluations that its allocations refer to. */
+  readonly followUps: readonly Evaluation[];
+}
+
+/** The response to a plan. */
+export interface PlanAnswer {
+  readonly result: BriefResult;
+  /** Present if the plan was based on an outdated state. */
+  readonly refreshed: JobState | undefined;
+}
+
+/** Messages that change the state of a scheduler thread: a complete state, then every later change in order. */
+export type StateMessage =
+  /** Starts a new state; pieces and occupants received before are discarded. */
   | { readonly kind: 'load' }
   | { readonly kind: 'piece'; readonly piece: ImagePiece }
   /** Completes the state, which has this index. */
   | { readonly kind: 'loaded'; readonly index: number }
   | { readonly kind: 'commit'; readonly commit: Commit }
-  /** Processes one evaluation at a time, on a state at `index` or later. */
-  | { readonly kind: 'process'; readonly evaluation: Evaluation; readonly index: number }
-  | { readonly kind: 'answer'; readonly call: number; readonly result: PlanResult | undefined }
+  | { readonly kind: 'occupancy'; readonly change: OccupancyChange }
+  /** Changes a copy of a job's allocations, which is empty at first. */
+  | {
+      readonly kind: 'allocations';
+      readonly copy: number;
+      readonly put: readonly Allocation[];
+      readonly deleted: readonly string[];
+    }
+  | { readonly kind: 'forget'; readonly copy: number };
+
+/** Messages to a scheduler thread. `work` identifies one of the evaluations in progress. */
+export type ToThread =
+  | StateMessage
+  /** The first message, if there are rules. */
+  | { readonly kind: 'rules'; readonly rules: ThreadRules }
+  | { readonly kind: 'process'; readonly work: number; readonly evaluation: Evaluation; readonly state: JobState }
+  | { readonly kind: 'answer'; readonly call: number; readonly answer: PlanAnswer | undefined }
   | { readonly kind: 'refused'; readonly call: number; readonly message: string }
-  | { readonly kind: 'abort'; readonly message: string };
+  | { readonly kind: 'abort'; readonly work: number; readonly message: string };
 
 /** Messages from a scheduler thread. Each carries the records that were logged since the previous one. */
-export type FromThread = { readonly records?: readonly ThreadRecord[] } & (
+export type FromThread = { readonly work: number; readonly records?: readonly ThreadRecord[] } & (
   | { readonly kind: 'call'; readonly call: number; readonly ask: PlannerCall }
   | { readonly kind: 'done' }
   /** `isUnusable`: the thread could not load its rules, and processes nothing. */

@@ -1,0 +1,94 @@
+import type { AllocatedResources, Job } from '@steppe/domain';
+import type { Interned } from './interned-json.js';
+import { InternedJson } from './interned-json.js';
+import type { OccupancyChange, Occupant, SentOccupant } from './occupants.js';
+import { versionKey } from './occupants.js';
+
+/** A version of a job that has occupants. They share its strings. */
+interface Version extends Pick<Occupant, 'namespace' | 'jobId'> {
+  readonly outline: Interned<Job>;
+  occupants: number;
+}
+
+interface StoredOccupant extends Occupant {
+  readonly interned: Interned<AllocatedResources>;
+}
+
+const NONE: readonly StoredOccupant[] = Object.freeze([]);
+
+/** The allocations that hold resources on each node, as a scheduler thread knows them. */
+export class Occupancy {
+  readonly #byNode = new Map<string, readonly StoredOccupant[]>();
+  readonly #versions = new Map<string, Version>();
+  readonly #resources = new InternedJson<AllocatedResources>();
+  readonly #outlines = new InternedJson<Job>();
+
+  /** In the order of their ids; the same frozen array until one of them changes. */
+  ofNode(nodeId: string): readonly Occupant[] {
+    return this.#byNode.get(nodeId) ?? NONE;
+  }
+
+  /** The job version of an occupant, with only `priority` and the `name`, `migrate` and `volumes` of its groups. */
+  outline(namespace: string, jobId: string, jobModifyIndex: number): Job | undefined {
+    return this.#versions.get(versionKey({ namespace, jobId, jobModifyIndex }))?.outline.value;
+  }
+
+  apply({ deleted, put, outlines }: OccupancyChange): void {
+    for (const { id, nodeId } of deleted) this.#delete(id, nodeId);
+    for (const sent of put) this.#add(sent, outlines);
+  }
+
+  #add(sent: SentOccupant, outlines: OccupancyChange['outlines']): void {
+    const { namespace, jobId } = this.#joinVersion(sent, outlines);
+    const others = this.#byNode.get(sent.nodeId) ?? NONE;
+    const interned = this.#resources.take(sent.resources);
+    const { value } = interned;
+    const { id, ports } = sent;
+    const occupant: StoredOccupant = {
+      id,
+      name: sent.name,
+      nodeId: others[0]?.nodeId ?? sent.nodeId,
+      namespace,
+      jobId,
+      jobModifyIndex: sent.jobModifyIndex,
+      taskGroup: sent.taskGroup,
+      desiredStatus: sent.desiredStatus,
+      clientStatus: sent.clientStatus,
+      allocatedResources: ports && value?.shared ? { ...value, shared: { ...value.shared, ports } } : value,
+      interned,
+    };
+    const at = others.findLastIndex((other) => other.id < id) + 1;
+    this.#byNode.set(occupant.nodeId, Object.freeze(others.toSpliced(at, 0, occupant)));
+  }
+
+  #delete(id: string, nodeId: string): void {
+    const all = this.#byNode.get(nodeId) ?? NONE;
+    const occupant = all.find((each) => each.id === id);
+    if (occupant === undefined) return;
+    if (all.length === 1) this.#byNode.delete(nodeId);
+    else this.#byNode.set(nodeId, Object.freeze(all.filter((each) => each !== occupant)));
+    this.#resources.release(occupant.interned);
+    this.#leaveVersion(occupant);
+  }
+
+  #joinVersion(sent: SentOccupant, outlines: OccupancyChange['outlines']): Version {
+    const key = versionKey(sent);
+    let version = this.#versions.get(key);
+    if (version === undefined) {
+      const outline = this.#outlines.take(outlines.get(key) ?? 'null');
+      version = { namespace: sent.namespace, jobId: sent.jobId, outline, occupants: 0 };
+      this.#versions.set(key, version);
+    }
+    version.occupants += 1;
+    return version;
+  }
+
+  #leaveVersion(occupant: Occupant): void {
+    const key = versionKey(occupant);
+    const version = this.#versions.get(key) as Version;
+    version.occupants -= 1;
+    if (version.occupants > 0) return;
+    this.#versions.delete(key);
+    this.#outlines.release(version.outline);
+  }
+}

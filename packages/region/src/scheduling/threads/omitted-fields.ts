@@ -1,0 +1,52 @@
+// What is left out on the way to a scheduler thread, and how it is put back.
+import type { Allocation, Evaluation, PlanResult } from '@steppe/domain';
+import type { DraftPlan } from '@steppe/scheduler';
+
+type Lookup = (id: string) => Allocation | undefined;
+
+/** A plan's result with only the ids of the allocations, because the thread still has its plan. */
+export interface BriefResult extends Omit<PlanResult, 'nodeAllocation'> {
+  readonly allocationIds: readonly string[];
+}
+
+/** Leaves out the placement metrics and the task events, which are most of a row and which no scheduler reads. */
+export const withoutHistory = (allocation: Allocation): Allocation => ({
+  ...allocation,
+  metrics: undefined,
+  taskStates: mapValues(allocation.taskStates, (state) => ({ ...state, events: [] })),
+});
+
+/** Reverts {@link withoutHistory} for the allocations that a plan updates. */
+export function withHistory(plan: DraftPlan, original: Lookup): DraftPlan {
+  const restore = (allocation: Allocation): Allocation => {
+    const before = original(allocation.id);
+    if (before === undefined) return allocation;
+    return { ...allocation, metrics: before.metrics, taskStates: before.taskStates };
+  };
+  return { ...plan, nodeAllocation: mapValues(plan.nodeAllocation, (placed) => placed.map(restore)) };
+}
+
+/** Replaces the occupants that an evaluation lists as preempted with their allocations. */
+export function withPreempted(evaluation: Evaluation, original: Lookup): Evaluation {
+  const { planAnnotations } = evaluation;
+  if (planAnnotations?.preemptedAllocs === undefined) return evaluation;
+  const preemptedAllocs = planAnnotations.preemptedAllocs.flatMap(({ id }) => original(id) ?? []);
+  return { ...evaluation, planAnnotations: { ...planAnnotations, preemptedAllocs } };
+}
+
+export const briefResult = ({ nodeAllocation, ...rest }: PlanResult): BriefResult => ({
+  ...rest,
+  allocationIds: Object.values(nodeAllocation).flatMap((placed) => placed.map(({ id }) => id)),
+});
+
+/** Reverts {@link briefResult}. */
+export function fullResult({ allocationIds, ...rest }: BriefResult, plan: DraftPlan): PlanResult {
+  const ids = new Set(allocationIds);
+  const accepted = Object.entries(plan.nodeAllocation)
+    .map(([nodeId, placed]) => [nodeId, placed.filter(({ id }) => ids.has(id))] as const)
+    .filter(([, placed]) => placed.length > 0);
+  return { ...rest, nodeAllocation: Object.fromEntries(accepted) };
+}
+
+const mapValues = <T>(record: Readonly<Record<string, T>>, change: (value: T) => T): Record<string, T> =>
+  Object.fromEntries(Object.entries(record).map(([key, value]) => [key, change(value)]));
