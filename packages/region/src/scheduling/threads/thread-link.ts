@@ -4,14 +4,15 @@ import type { Clock, Logger, Timer } from '@steppe/runtime';
 import type { Planner } from '@steppe/scheduler';
 import type { Commit, StateStore } from '@steppe/state';
 import { ALLOCATIONS } from '@steppe/state';
+import type { ThreadPort } from '../../threads/spawn-thread.js';
 import type { JobCopy } from './job-feed.js';
 import { JobFeed } from './job-feed.js';
 import { briefResult, withHistory, withPreempted } from './omitted-fields.js';
 import { StateFeed } from './state-feed.js';
-import type { FromThread, PlanAnswer, PlannerCall, SchedulerThreadPort, ThreadRules } from './thread-messages.js';
+import type { FromThread, PlanAnswer, PlannerCall, ThreadRules, ToThread } from './thread-messages.js';
 
 export interface ThreadLinkDeps {
-  readonly port: SchedulerThreadPort;
+  readonly port: ThreadPort<ToThread, FromThread>;
   readonly state: StateStore;
   readonly rules: ThreadRules | undefined;
   readonly clock: Clock;

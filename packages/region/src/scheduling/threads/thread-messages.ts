@@ -88,5 +88,6 @@ export type FromThread = { readonly work: number; readonly records?: readonly Th
   | { readonly kind: 'failed'; readonly message: string; readonly isUnusable?: boolean }
 );
 
-/** The caller's side of a scheduler thread. */
-export type SchedulerThreadPort = ThreadPort<ToThread, FromThread>;
+/** The caller's side of a scheduler thread. Its messages are private to one build: a port only passes them on. */
+// oxlint-disable-next-line typescript/no-explicit-any -- a port must fit whatever the messages of a release are
+export type SchedulerThreadPort = ThreadPort<any, any>;
