@@ -1,6 +1,7 @@
 import type { JobKey } from '@steppe/domain';
 import { EVALUATION_WIRE } from '@steppe/domain';
-import { filterInSteps, REQUEST_SLICER } from '@steppe/runtime/internal';
+import type { Clock } from '@steppe/runtime';
+import { SystemClock, TimeSlicer } from '@steppe/runtime';
 import type { Indexed, StateReader, StateStore, StateTransaction } from '@steppe/state';
 import {
   compileFilter,
@@ -21,9 +22,11 @@ const BATCH_SIZE = 128;
 /** Deletes evaluations on request while scheduling is paused. */
 export class EvaluationDeletes {
   readonly #state: StateStore;
+  readonly #clock: Clock;
 
-  constructor(state: StateStore) {
+  constructor(state: StateStore, clock: Clock = new SystemClock()) {
     this.#state = state;
+    this.#clock = clock;
   }
 
   /**
@@ -45,12 +48,13 @@ export class EvaluationDeletes {
     const filter = compileFilter(expression);
     const snapshot = this.#state.snapshot();
     assertPaused(snapshot);
-    const found = await REQUEST_SLICER.run(
-      filterInSteps(snapshot.range(EVALUATIONS), (row) =>
-        filter.matches(EVALUATION_WIRE.encodeFields(row, filter.fields)),
-      ),
-    );
-    return this.#delete(found.map(({ id }) => id));
+    const turns = new TimeSlicer(this.#clock);
+    const ids: string[] = [];
+    for (const row of snapshot.range(EVALUATIONS)) {
+      if (turns.isOver) await turns.next();
+      if (filter.matches(EVALUATION_WIRE.encodeFields(row, filter.fields))) ids.push(row.id);
+    }
+    return this.#delete(ids);
   }
 
   async #delete(ids: readonly string[]): Promise<Indexed<number>> {

@@ -27,7 +27,8 @@ import { putDeployments } from '../deployments/deployment-rows.js';
 import { requireReadableInputs } from '../unreadable/readable-job.js';
 import { claimVolumes, deleteVolume } from '../volumes/volume-claims.js';
 import { batchSizeOf, inBatches } from './in-batches.js';
-import { deleteJob, deletePurgedVersions, evaluationsOfJob, readJob } from './job-rows.js';
+import { jobEvalIndex } from './job-activity.js';
+import { deleteJob, deletePurgedVersions, readJob } from './job-rows.js';
 import { deleteServices } from '../services/service-writes.js';
 import { asDesired, putDesiredAllocations, putEvaluations, writeEvaluations } from './region-writes.js';
 import { SchedulingStateView } from './scheduling-state-view.js';
@@ -76,11 +77,7 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
   }
 
   jobEvalIndex(namespace: string, jobId: string): number {
-    let index = 0;
-    for (const { modifyIndex } of evaluationsOfJob(this.#state.snapshot(), { namespace, id: jobId })) {
-      index = Math.max(index, modifyIndex);
-    }
-    return index;
+    return jobEvalIndex(this.#state.snapshot(), { namespace, id: jobId });
   }
 
   writeEvaluations(evaluations: readonly Evaluation[]): Promise<void> {
@@ -154,58 +151,74 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
       ...evaluationIds.map((key) => ({ table: EVALUATIONS, key })),
       ...allocationIds.map((key) => ({ table: ALLOCATIONS, key })),
     ];
-    await inBatches(rows, async (part) => {
-      const { index } = await this.#state.transact((tx) => {
-        const jobs = new Map<string, JobKey>();
-        for (const { table, key } of part) {
-          const allocation = table === ALLOCATIONS ? tx.get(ALLOCATIONS, key) : undefined;
-          tx.delete(table, key);
-          if (allocation === undefined) continue;
-          deleteServices(tx, key);
-          const job = { namespace: allocation.namespace, id: allocation.jobId };
-          jobs.set(jobKey(job), job);
-        }
-        for (const job of jobs.values()) deletePurgedVersions(tx, job);
-      });
-      return index;
-    });
+    await inBatches(
+      rows,
+      async (part) => {
+        const { index } = await this.#state.transact((tx) => {
+          const jobs = new Map<string, JobKey>();
+          for (const { table, key } of part) {
+            const allocation = table === ALLOCATIONS ? tx.get(ALLOCATIONS, key) : undefined;
+            tx.delete(table, key);
+            if (allocation === undefined) continue;
+            deleteServices(tx, key);
+            const job = { namespace: allocation.namespace, id: allocation.jobId };
+            jobs.set(jobKey(job), job);
+          }
+          for (const job of jobs.values()) deletePurgedVersions(tx, job);
+        });
+        return index;
+      },
+      batchSizeOf(this.#state),
+    );
   }
 
   async deleteJobs(jobs: readonly JobKey[]): Promise<void> {
-    await inBatches(jobs, async (part) => {
-      const { index } = await this.#state.transact((tx) => {
-        for (const job of part) if (readJob(tx, job)?.status === 'dead') deleteJob(tx, job);
-      });
-      return index;
-    });
+    await inBatches(
+      jobs,
+      async (part) => {
+        const { index } = await this.#state.transact((tx) => {
+          for (const job of part) if (readJob(tx, job)?.status === 'dead') deleteJob(tx, job);
+        });
+        return index;
+      },
+      batchSizeOf(this.#state),
+    );
   }
 
   async deleteNodes(ids: readonly string[]): Promise<void> {
-    await inBatches(ids, async (part) => {
-      const { index } = await this.#state.transact((tx) => {
-        for (const id of part) {
-          const node = tx.get(NODES, id);
-          if (node?.status !== 'down') continue;
-          const volumes = node.gcVolumesOnNodeGc === true ? [...tx.find(HOST_VOLUMES, 'node', id)] : [];
-          for (const volume of volumes) deleteVolume(tx, volume.id);
-          tx.delete(NODES, id);
-          tx.delete(NODE_SECRETS, id);
-        }
-      });
-      return index;
-    });
+    await inBatches(
+      ids,
+      async (part) => {
+        const { index } = await this.#state.transact((tx) => {
+          for (const id of part) {
+            const node = tx.get(NODES, id);
+            if (node?.status !== 'down') continue;
+            const volumes = node.gcVolumesOnNodeGc === true ? [...tx.find(HOST_VOLUMES, 'node', id)] : [];
+            for (const volume of volumes) deleteVolume(tx, volume.id);
+            tx.delete(NODES, id);
+            tx.delete(NODE_SECRETS, id);
+          }
+        });
+        return index;
+      },
+      batchSizeOf(this.#state),
+    );
   }
 
   async deleteDeployments(ids: readonly string[]): Promise<void> {
-    await inBatches(ids, async (part) => {
-      const { index } = await this.#state.transact((tx) => {
-        for (const id of part) {
-          const deployment = tx.get(DEPLOYMENTS, id);
-          if (deployment !== undefined && !isActiveDeployment(deployment)) tx.delete(DEPLOYMENTS, id);
-        }
-      });
-      return index;
-    });
+    await inBatches(
+      ids,
+      async (part) => {
+        const { index } = await this.#state.transact((tx) => {
+          for (const id of part) {
+            const deployment = tx.get(DEPLOYMENTS, id);
+            if (deployment !== undefined && !isActiveDeployment(deployment)) tx.delete(DEPLOYMENTS, id);
+          }
+        });
+        return index;
+      },
+      batchSizeOf(this.#state),
+    );
   }
 }
 

@@ -1,7 +1,9 @@
 /**
- * Shared by the packages that offer handlers for HTTP servers. Not a public API.
+ * Shared with Steppe's other packages. Not a public API.
  * @packageDocumentation
  */
+export { heapLimitBytes } from '../heap/heap-limit.js';
+export { LiveHeap } from '../heap/live-heap.js';
 export { httpHandler, HttpRefusal } from '../http/http-handler.js';
 export type { HttpExchange, HttpHandler, HttpHandlerOptions } from '../http/http-handler.js';
 export { Operations } from '../waiting/operations.js';
@@ -11,3 +13,5 @@ export { REQUEST_SLICER, SharedSlicer } from '../clock/shared-slicer.js';
 export type { SliceLane, SliceOptions } from '../clock/shared-slicer.js';
 export { eachInSteps, filterInSteps, runSync, SharedSteps } from '../clock/steps.js';
 export type { Steps } from '../clock/steps.js';
+export { ListeningTime } from '../clock/listening-time.js';
+export { ListeningTimers } from '../clock/listening-timers.js';
