@@ -30,10 +30,31 @@ describe('MessageCodec', () => {
     expect(RangeResponse.decode(Buffer.alloc(0))).toEqual({ header: undefined, kvs: [], more: false });
   });
 
-  test.each(['0a', '0aff01', '5a05', '18ffffffffffffffffffff7f', '28ffffffffffffff7f', '1a00', '0b', 'f90fff'])(
-    'rejects bytes that are not a valid message: %s',
-    (hex) => {
-      expect(() => WatchResponse.decode(Buffer.from(hex, 'hex'))).toThrow(RangeError);
-    },
-  );
+  test('round-trips integers and nested lengths on both sides of every varint size', () => {
+    const inner = new MessageCodec<{ n: number; text: string }>({
+      n: { number: 1, kind: 'int' },
+      text: { number: 2, kind: 'text' },
+    });
+    const outer = new MessageCodec<{ items: readonly { n: number; text: string }[] }>({
+      items: { number: 1, kind: () => inner as never, repeated: true },
+    });
+    const items = Array.from({ length: 53 }, (_, bits) => [2 ** bits - 1, 2 ** bits, -(2 ** bits)])
+      .flat()
+      .map((n) => ({ n, text: n > 0 && n < 40_000 ? 'x'.repeat(n) : 'ä€😀' }));
+    expect(outer.decode(outer.encode({ items }))).toEqual({ items });
+  });
+
+  test.each([
+    '0a02188001',
+    '0a',
+    '0aff01',
+    '5a05',
+    '18ffffffffffffffffffff7f',
+    '28ffffffffffffff7f',
+    '1a00',
+    '0b',
+    'f90fff',
+  ])('rejects bytes that are not a valid message: %s', (hex) => {
+    expect(() => WatchResponse.decode(Buffer.from(hex, 'hex'))).toThrow(RangeError);
+  });
 });

@@ -7,102 +7,189 @@ export interface Field {
   readonly repeated?: boolean;
 }
 
+const DEFAULTS = { int: 0, int64: 0n, bool: false, bytes: Buffer.alloc(0), text: '' } as const;
+const VARINT = 0;
+const LENGTH_DELIMITED = 2;
+
 /** The part of protocol buffers (version 3) that etcd's messages need. */
 export class MessageCodec<T extends object> {
   readonly #fields: Readonly<Record<string, Field>>;
-  readonly #byNumber: ReadonlyMap<number, readonly [string, Field]>;
+  readonly #byNumber: ReadonlyMap<number, Field & { readonly name: string }>;
+  readonly #defaults: Readonly<Record<string, unknown>>;
+  readonly #repeated: readonly string[];
 
   constructor(fields: { readonly [Name in keyof T]-?: Field }) {
     this.#fields = fields;
-    this.#byNumber = new Map(Object.entries(this.#fields).map((entry) => [entry[1].number, entry]));
+    const named = Object.entries(this.#fields).map(([name, field]) => ({ ...field, name }));
+    this.#byNumber = new Map(named.map((field) => [field.number, field]));
+    this.#defaults = Object.fromEntries(
+      named.map(({ name, kind }) => [name, typeof kind === 'function' ? undefined : DEFAULTS[kind]]),
+    );
+    this.#repeated = named.filter(({ repeated }) => repeated === true).map(({ name }) => name);
   }
 
   /** Omits fields that are absent or have their default value. */
   encode(message: Partial<T>): Buffer {
-    const out: Buffer[] = [];
-    for (const [name, value] of Object.entries(message)) {
-      const field = this.#fields[name] as Field;
-      for (const each of field.repeated === true ? (value as unknown[]) : [value]) {
-        if (each !== undefined) encodeField(out, field, each);
-      }
-    }
-    return Buffer.concat(out);
+    const writer = new Writer();
+    this.#write(writer, message);
+    return writer.finish();
   }
 
   /** Gives absent fields their default value, and skips unknown ones. @throws RangeError for an invalid message */
   decode(bytes: Buffer): T {
-    const message = Object.fromEntries(Object.entries(this.#fields).map(([name, field]) => [name, defaultOf(field)]));
-    const reader = new Reader(bytes);
+    return this.#read(new Reader(bytes));
+  }
+
+  #write(writer: Writer, message: Readonly<Record<string, unknown>>): void {
+    for (const name of Object.keys(message)) {
+      const field = this.#fields[name] as Field;
+      const value = message[name];
+      if (field.repeated !== true) this.#writeField(writer, field, value);
+      else for (const each of value as readonly unknown[]) this.#writeField(writer, field, each);
+    }
+  }
+
+  #writeField(writer: Writer, { number, kind, repeated }: Field, value: unknown): void {
+    if (value === undefined) return;
+    if (typeof kind === 'function') {
+      writer.integer(number * 8 + LENGTH_DELIMITED);
+      const opened = writer.open();
+      kind().#write(writer, value as Readonly<Record<string, unknown>>);
+      writer.close(opened);
+    } else if (kind === 'bytes' || kind === 'text') {
+      const content = value as string | Uint8Array;
+      if (content.length === 0 && repeated !== true) return;
+      writer.integer(number * 8 + LENGTH_DELIMITED);
+      writer.bytes(content);
+    } else {
+      const integer = typeof value === 'bigint' ? value : Number(value);
+      if (Number(integer) === 0 && repeated !== true) return;
+      writer.integer(number * 8 + VARINT);
+      writer.integer(integer);
+    }
+  }
+
+  #read(reader: Reader): T {
+    const message = { ...this.#defaults };
+    for (const name of this.#repeated) message[name] = [];
     while (!reader.isDone) {
       const tag = reader.int();
-      const [name, field] = this.#byNumber.get(Math.floor(tag / 8)) ?? [];
-      if (name === undefined || field === undefined) {
-        reader.skip(tag % 8);
-        continue;
-      }
-      const value = decodeField(reader, field, tag % 8);
-      if (field.repeated === true) (message[name] as unknown[]).push(value);
-      else message[name] = value;
+      const field = this.#byNumber.get(Math.floor(tag / 8));
+      if (field === undefined) reader.skip(tag % 8);
+      else if (field.repeated === true)
+        (message[field.name] as unknown[]).push(this.#readField(reader, field, tag % 8));
+      else message[field.name] = this.#readField(reader, field, tag % 8);
     }
     return message as T;
   }
-}
 
-function defaultOf({ kind, repeated }: Field): unknown {
-  if (repeated === true) return [];
-  if (typeof kind === 'function') return undefined;
-  return { int: 0, int64: 0n, bool: false, bytes: Buffer.alloc(0), text: '' }[kind];
-}
-
-function encodeField(out: Buffer[], { number, kind, repeated }: Field, value: unknown): void {
-  if (typeof kind === 'function' || kind === 'bytes' || kind === 'text') {
-    const bytes =
-      typeof kind === 'function' ? kind().encode(value as never) : Buffer.from(value as string | Uint8Array as never);
-    if (bytes.length === 0 && typeof kind !== 'function' && repeated !== true) return;
-    out.push(varint(BigInt(number * 8 + 2)), varint(BigInt(bytes.length)), bytes);
-    return;
+  #readField(reader: Reader, { kind }: Field, wireType: number): unknown {
+    const expected = typeof kind === 'function' || kind === 'bytes' || kind === 'text' ? LENGTH_DELIMITED : VARINT;
+    if (wireType !== expected) throw new RangeError(`expected wire type ${expected}, got ${wireType}`);
+    if (typeof kind === 'function') return kind().#read(reader.nested());
+    if (kind === 'bytes') return reader.bytes();
+    if (kind === 'text') return reader.bytes().toString('utf8');
+    if (kind === 'int64') return BigInt.asIntN(64, reader.varint());
+    return kind === 'bool' ? reader.varint() !== 0n : reader.int();
   }
-  const integer = BigInt(value as number | bigint | boolean);
-  if (integer === 0n && repeated !== true) return;
-  out.push(varint(BigInt(number * 8)), varint(integer));
 }
 
-function decodeField(reader: Reader, { kind }: Field, wireType: number): unknown {
-  const expected = typeof kind === 'function' || kind === 'bytes' || kind === 'text' ? 2 : 0;
-  if (wireType !== expected) throw new RangeError(`expected wire type ${expected}, got ${wireType}`);
-  if (typeof kind === 'function') return kind().decode(reader.bytes());
-  if (kind === 'bytes') return reader.bytes();
-  if (kind === 'text') return reader.bytes().toString('utf8');
-  if (kind === 'int64') return BigInt.asIntN(64, reader.varint());
-  return kind === 'bool' ? reader.varint() !== 0n : reader.int();
+/** A nested message whose length is not known yet. */
+interface Opened {
+  /** Position of the part that will hold the length. */
+  readonly part: number;
+  readonly sizeBefore: number;
 }
 
-function varint(value: bigint): Buffer {
+/** Collects the parts of a message, so that each is copied only once, however deeply it is nested. */
+class Writer {
+  /** Numbers are varints. */
+  readonly #parts: (number | string | Uint8Array)[] = [];
+  #size = 0;
+
+  integer(value: number | bigint): void {
+    if (typeof value === 'number' && value >= 0 && Number.isSafeInteger(value)) this.#add(value, varintSize(value));
+    else {
+      const bytes = wideVarint(BigInt(value));
+      this.#add(bytes, bytes.length);
+    }
+  }
+
+  bytes(content: string | Uint8Array): void {
+    const size = Buffer.byteLength(content);
+    this.integer(size);
+    this.#add(content, size);
+  }
+
+  open(): Opened {
+    return { part: this.#parts.push(0) - 1, sizeBefore: this.#size };
+  }
+
+  close({ part, sizeBefore }: Opened): void {
+    const size = this.#size - sizeBefore;
+    this.#parts[part] = size;
+    this.#size += varintSize(size);
+  }
+
+  finish(): Buffer {
+    const out = Buffer.allocUnsafe(this.#size);
+    let at = 0;
+    for (const part of this.#parts) {
+      if (typeof part === 'string') at += out.write(part, at);
+      else if (typeof part === 'number') {
+        let rest = part;
+        for (; rest > 0x7f; rest = Math.floor(rest / 0x80)) out[at++] = (rest % 0x80) | 0x80;
+        out[at++] = rest;
+      } else {
+        out.set(part, at);
+        at += part.length;
+      }
+    }
+    return out;
+  }
+
+  #add(part: number | string | Uint8Array, size: number): void {
+    this.#parts.push(part);
+    this.#size += size;
+  }
+}
+
+function varintSize(value: number): number {
+  let size = 1;
+  for (let limit = 0x80; value >= limit; limit *= 0x80) size += 1;
+  return size;
+}
+
+function wideVarint(value: bigint): Uint8Array {
   const bytes: number[] = [];
   let rest = BigInt.asUintN(64, value);
   for (; rest > 0x7fn; rest >>= 7n) bytes.push(Number(rest & 0x7fn) | 0x80);
   bytes.push(Number(rest));
-  return Buffer.from(bytes);
+  return Uint8Array.from(bytes);
 }
+
+/** A varint of up to this many bytes is a safe integer. */
+const SAFE_VARINT_BYTES = 7;
 
 class Reader {
   readonly #bytes: Buffer;
-  #at = 0;
+  readonly #end: number;
+  #at: number;
 
-  constructor(bytes: Buffer) {
+  constructor(bytes: Buffer, start = 0, end = bytes.length) {
     this.#bytes = bytes;
+    this.#at = start;
+    this.#end = end;
   }
 
   get isDone(): boolean {
-    return this.#at >= this.#bytes.length;
+    return this.#at >= this.#end;
   }
 
   varint(): bigint {
     let value = 0n;
     for (let shift = 0n; shift < 70n; shift += 7n) {
-      const byte = this.#bytes[this.#at];
-      if (byte === undefined) throw new RangeError('truncated varint');
-      this.#at += 1;
+      const byte = this.#byte();
       value |= BigInt(byte & 0x7f) << shift;
       if (byte < 0x80) return value;
     }
@@ -110,30 +197,44 @@ class Reader {
   }
 
   int(): number {
-    // Nearly all numbers take one byte.
-    const byte = this.#bytes[this.#at];
-    if (byte !== undefined && byte < 0x80) {
-      this.#at += 1;
-      return byte;
+    const start = this.#at;
+    for (let value = 0, scale = 1; this.#at - start < SAFE_VARINT_BYTES; scale *= 0x80) {
+      const byte = this.#byte();
+      value += (byte & 0x7f) * scale;
+      if (byte < 0x80) return value;
     }
-    const value = Number(BigInt.asIntN(64, this.varint()));
-    if (!Number.isSafeInteger(value)) throw new RangeError('integer exceeds 2^53');
-    return value;
+    this.#at = start;
+    const wide = Number(BigInt.asIntN(64, this.varint()));
+    if (!Number.isSafeInteger(wide)) throw new RangeError('integer exceeds 2^53');
+    return wide;
   }
 
   bytes(): Buffer {
-    const length = this.int();
-    if (length < 0 || length > this.#bytes.length - this.#at) throw new RangeError('truncated field');
-    const bytes = this.#bytes.subarray(this.#at, this.#at + length);
-    this.#at += length;
-    return bytes;
+    const start = this.#advance(this.int());
+    return this.#bytes.subarray(start, this.#at);
+  }
+
+  nested(): Reader {
+    const start = this.#advance(this.int());
+    return new Reader(this.#bytes, start, this.#at);
   }
 
   skip(wireType: number): void {
-    if (wireType === 0) this.varint();
-    else if (wireType === 2) this.bytes();
-    else if (wireType === 1 || wireType === 5) this.#at += wireType === 1 ? 8 : 4;
+    if (wireType === VARINT) this.varint();
+    else if (wireType === LENGTH_DELIMITED) this.#advance(this.int());
+    else if (wireType === 1 || wireType === 5) this.#advance(wireType === 1 ? 8 : 4);
     else throw new RangeError(`unknown wire type ${wireType}`);
-    if (this.#at > this.#bytes.length) throw new RangeError('truncated field');
+  }
+
+  #byte(): number {
+    if (this.isDone) throw new RangeError('truncated varint');
+    return this.#bytes[this.#at++] as number;
+  }
+
+  /** @returns the previous position */
+  #advance(length: number): number {
+    if (length < 0 || length > this.#end - this.#at) throw new RangeError('truncated field');
+    this.#at += length;
+    return this.#at - length;
   }
 }
