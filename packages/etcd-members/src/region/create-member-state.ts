@@ -141,7 +141,7 @@ export function createMemberState(
 
   const { engine, leadership } = new DeferredState(
     {
-      limits: { mutations: 127, bytes: 1_048_576 },
+      limits: { mutations: 512, bytes: 1_048_576 },
       rpcAddress: server.rpcAddress,
       openMs: () => (member.isMember ? OPEN_MS : 0),
     },

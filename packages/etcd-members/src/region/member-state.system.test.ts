@@ -59,7 +59,7 @@ suite('servers that run their own etcd members', () => {
     await single.write('alone');
     const index = single.store.index;
     const first = await restart(2);
-    expect(first.state.engine.limits.mutations).toBe(127);
+    expect(first.state.engine.limits.mutations).toBe(512);
     expect(first.notes).toEqual(['alone']);
     expect(first.store.index).toBeGreaterThan(index);
     // Its member is needed until it has been removed.

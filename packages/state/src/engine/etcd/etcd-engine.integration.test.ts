@@ -54,6 +54,25 @@ suite('EtcdEngine', () => {
     await Promise.all([leader.close(), follower.close()]);
   });
 
+  test.each([127, 128, 512])('commits %i rows atomically, with the default limits of etcd', async (length) => {
+    const prefix = engines.newPrefix();
+    const fence = await engines.seize(prefix);
+    const leader = engines.engineAt(prefix, () => fence);
+    const follower = engines.engineAt(prefix, () => undefined);
+    const followed = new Recorder();
+    await leader.open(new Recorder());
+    await follower.open(followed);
+    const puts = Array.from({ length }, (_, i) => put(`k${i}`, 'x'.repeat(2_000)));
+    const deletes = puts.map(({ table, key }) => ({ op: 'delete', table, key }) as const);
+    const indexes = [await leader.append(puts), await leader.append(deletes)];
+    await follower.catchUp();
+    expect(followed.commits).toEqual([
+      { index: indexes[0], mutations: puts },
+      { index: indexes[1], mutations: deletes },
+    ]);
+    await Promise.all([leader.close(), follower.close()]);
+  });
+
   test('reads the state only once when it is asked to catch up meanwhile', async () => {
     let opened: () => void = () => undefined;
     const opening = new Promise<void>((resolve) => (opened = resolve));

@@ -7,8 +7,20 @@ import type { EtcdHead } from './etcd-keys.js';
 import type { KeyValue, RequestOp, WatchEvent } from './wire/etcd-messages.js';
 import { EVENT_PUT } from './wire/etcd-messages.js';
 
-/** Limits of one etcd transaction: 128 operations, one of which is the head, and 1.5 MiB with keys and comparisons. */
-export const ETCD_LIMITS: EngineLimits = { mutations: 127, bytes: 1_048_576 };
+/** Limits of one commit. etcd accepts requests of 1.5 MiB, with keys and comparisons. */
+export const ETCD_LIMITS: EngineLimits = { mutations: 512, bytes: 1_048_576 };
+/** etcd accepts 128 operations in one transaction, one of which is the head. */
+const FLAT_CHANGES = 127;
+/** Each nested transaction may have as many operations as its parent leaves unused. */
+const NESTED_CHANGES = 64;
+
+/** Nests changes that are too many for one transaction. etcd still applies them atomically, with one revision. */
+export function withinOperationLimit(changes: readonly Partial<RequestOp>[]): readonly Partial<RequestOp>[] {
+  if (changes.length <= FLAT_CHANGES) return changes;
+  return Array.from({ length: Math.ceil(changes.length / NESTED_CHANGES) }, (_, i) => ({
+    txn: { success: changes.slice(i * NESTED_CHANGES, (i + 1) * NESTED_CHANGES) },
+  }));
+}
 
 /** The newest commit, and its revision. */
 export interface Position extends EtcdHead {
@@ -69,7 +81,7 @@ export function* batches(image: StateImage, prefix: string): Generator<Partial<R
   for (const [table, { rows }] of image.tables) {
     for (const row of rows) {
       const size = mutationBytes({ op: 'put', table, ...row });
-      if (batch.length === ETCD_LIMITS.mutations || (batch.length > 0 && bytes + size > ETCD_LIMITS.bytes)) {
+      if (batch.length === FLAT_CHANGES || (batch.length > 0 && bytes + size > ETCD_LIMITS.bytes)) {
         yield batch;
         batch = [];
         bytes = 0;

@@ -4,7 +4,7 @@ import type { EtcdClient } from './etcd-client.js';
 import type { EtcdHead, EtcdKeys } from './etcd-keys.js';
 import { rangeEnd } from './etcd-keys.js';
 import type { Position } from './etcd-rows.js';
-import { parseHead } from './etcd-rows.js';
+import { parseHead, withinOperationLimit } from './etcd-rows.js';
 import type { RequestOp, TxnRequest } from './wire/etcd-messages.js';
 import { COMPARE_CREATE_REVISION, COMPARE_MOD_REVISION } from './wire/etcd-messages.js';
 
@@ -44,7 +44,7 @@ export class EtcdWriter {
    */
   async commit(known: number, head: EtcdHead, changes: Changes): Promise<number> {
     const put = { put: { key: this.#deps.keys.head, value: JSON.stringify(head) } };
-    return this.#write(known, [...changes, put], head.id);
+    return this.#write(known, [...withinOperationLimit(changes), put], head.id);
   }
 
   /**

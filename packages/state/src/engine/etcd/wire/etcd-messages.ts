@@ -87,11 +87,13 @@ export interface RequestOp {
   range: Partial<RangeRequest>;
   put: Partial<PutRequest>;
   deleteRange: Partial<DeleteRangeRequest>;
+  txn: Partial<TxnRequest>;
 }
-const RequestOp = new MessageCodec<RequestOp>({
+const RequestOp: MessageCodec<RequestOp> = new MessageCodec<RequestOp>({
   range: one(1, () => RangeRequest),
   put: one(2, () => PutRequest),
   deleteRange: one(3, () => DeleteRangeRequest),
+  txn: one(4, () => TxnRequest),
 });
 
 interface ResponseOp {
