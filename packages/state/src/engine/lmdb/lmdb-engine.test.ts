@@ -1,8 +1,8 @@
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { silentLogger, SystemClock } from '@steppe/runtime';
-import { RecordingLogger } from '@steppe/testing';
+import { RecordingLogger, SimClock, skipUnless } from '@steppe/testing';
 import { open } from 'lmdb';
-import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Mutation, StateImage } from '../../change/commit.js';
@@ -62,6 +62,69 @@ describe('LmdbEngine', () => {
     expect(await second.append([put('b')])).toBe(3);
     await second.close();
     await first.close();
+  });
+
+  test.each([
+    ['appended', (engine: LmdbEngine) => engine.append([put('a')])],
+    ['replaced the state', (engine: LmdbEngine) => engine.replace({ index: 7, tables: new Map() })],
+  ])('writes nothing after a second process has %s since the newest log entry', async (_, interfere) => {
+    const directory = newDir();
+    const first = engineIn(directory);
+    const second = engineIn(directory);
+    await opened(first);
+    await first.append([put('shared')]);
+    const told = await opened(second);
+    const index = await interfere(first);
+    await expect(second.append([put('b')])).rejects.toMatchObject({ code: 'STATE_CONFLICT' });
+    await second.catchUp();
+    expect(told.image?.index).toBe(index);
+    expect(told.image?.tables.get('t')?.rows.map(({ key }) => key) ?? []).not.toContain('b');
+    await second.close();
+    await first.close();
+  });
+
+  describe('after many rows', () => {
+    async function filled() {
+      const folder = newDir();
+      const clock = new SimClock();
+      const engine = new LmdbEngine({ folder }, { logger: silentLogger, clock });
+      const told = await opened(engine);
+      for (const value of ['x', 'y']) {
+        await engine.append(Array.from({ length: 600 }, (_, i) => put(`k${i}`, value.repeat(1_500))));
+      }
+      return { folder, clock, engine, told };
+    }
+
+    skipUnless(
+      test,
+      process.platform === 'linux',
+      'needs /proc',
+    )('releases the pages of its file', async () => {
+      const { folder, clock, engine } = await filled();
+      const residentKib = (): number[] =>
+        readFileSync('/proc/self/smaps', 'utf8')
+          .split(`${folder}/state.mdb\n`)
+          .slice(1)
+          .map((map) => Number(/^Rss: +(\d+)/m.exec(map)?.[1]));
+      const before = residentKib();
+      expect(before).toHaveLength(1);
+      await clock.advance(5_000);
+      await engine.catchUp();
+      expect(residentKib()[0]).toBeLessThan(before[0] ?? 0);
+      expect(await engine.append([put('more')])).toBe(4);
+      await engine.close();
+      expect(residentKib()).toEqual([]);
+    });
+
+    test('does not replace a deleted file with an empty one', async () => {
+      const { folder, clock, engine, told } = await filled();
+      rmSync(folder, { recursive: true });
+      await clock.advance(5_000);
+      await engine.catchUp();
+      expect(await engine.append([put('more')])).toBe(4);
+      expect(told.commits).toEqual([2, 3, 4]);
+      await engine.close();
+    });
   });
 
   test('compacts a mostly unused file when opening it, and keeps all live data', async () => {

@@ -1,5 +1,6 @@
 import { errorMessage, isSteppeError } from '@steppe/domain';
-import type { Logger } from '@steppe/runtime';
+import type { Clock, Logger, Timer } from '@steppe/runtime';
+import { SystemClock } from '@steppe/runtime';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Commit, Mutation, StateImage, StoredRow } from '../../change/commit.js';
 import { FIRST_INDEX } from '../../change/commit.js';
@@ -12,7 +13,7 @@ import { LogTail, logTailLimits } from '../log-tail.js';
 import type { EngineSink, EngineFault, StateEngine } from '../state-engine.js';
 import { readLog } from './lmdb-log.js';
 import type { LmdbStorage } from './lmdb-storage.js';
-import { commitFailure, compactLmdb, diskFull, isFull, lmdbFileBytes, openLmdb } from './lmdb-storage.js';
+import { commitFailure, compactLmdb, diskFull, isFull, isInPlace, lmdbFileBytes, openLmdb } from './lmdb-storage.js';
 
 export interface LmdbEngineOptions {
   /** Directory of the database, created if missing. Only one server at a time may use it. */
@@ -20,6 +21,16 @@ export interface LmdbEngineOptions {
   /** A file of at least this size that is mostly unused is compacted when it is opened. Bytes, default 64 MiB. */
   readonly compactFromBytes?: number;
 }
+
+interface LmdbEngineDeps {
+  readonly logger: Logger;
+  readonly logCommits?: number | undefined;
+  /** Default: the system's. */
+  readonly clock?: Clock;
+}
+
+/** The file is mapped anew this long after so many rows were read or written. */
+const REMAP = { rows: 1_024, delayMs: 5_000 };
 
 /**
  * State on the disk of a region's only server. Acknowledged writes are flushed to the disk, and survive a crash of the
@@ -33,24 +44,31 @@ export class LmdbEngine implements StateEngine {
   readonly #options: LmdbEngineOptions;
   readonly #logger: Logger;
   readonly #tail: LogTail;
-  #opened: Opened | undefined;
+  readonly #clock: Clock;
+  /** `undefined` unless the engine is open. */
+  #sink: EngineSink | undefined;
+  /** `undefined` also if the file could not be opened again; the next access then retries. */
+  #storage: LmdbStorage | undefined;
+  /** Rows read or written since the file was mapped. */
+  #touchedRows = 0;
+  #remapTimer: Timer | undefined;
+  /** Whether the latest write has failed. Closing the file would then wait for its flush for ever. */
+  #hasFailed = false;
   /** Tail of the queue that serializes accesses. */
   #access: Promise<unknown> = Promise.resolve();
   #index = FIRST_INDEX;
   /** Log entries that the next commit deletes. */
   #expired: readonly number[] = [];
 
-  constructor(
-    options: LmdbEngineOptions,
-    { logger, logCommits }: { readonly logger: Logger; readonly logCommits?: number | undefined },
-  ) {
+  constructor(options: LmdbEngineOptions, { logger, logCommits, clock = new SystemClock() }: LmdbEngineDeps) {
+    this.#clock = clock;
     this.#tail = new LogTail(FIRST_INDEX, logTailLimits(logCommits));
     this.#options = options;
     this.#logger = logger;
   }
 
   get isWritable(): boolean {
-    return this.#opened !== undefined;
+    return this.#sink !== undefined;
   }
 
   get trouble(): EngineFault | undefined {
@@ -74,7 +92,8 @@ export class LmdbEngine implements StateEngine {
         }
       }
       await this.#load({ storage, sink });
-      this.#opened = { storage, sink };
+      this.#storage = storage;
+      this.#sink = sink;
     } catch (error) {
       await storage.root.close();
       throw asStorageError(error);
@@ -101,39 +120,65 @@ export class LmdbEngine implements StateEngine {
   }
 
   async close(): Promise<void> {
-    const opened = this.#opened;
-    this.#opened = undefined;
+    this.#sink = undefined;
     await this.#access;
-    await opened?.storage.root.close();
+    this.#remapTimer?.cancel();
+    this.#remapTimer = undefined;
+    await this.#closeStorage();
   }
 
   /** Serializes accesses, because disk and memory differ while one is in progress. */
   #exclusively<T>(work: (opened: Opened) => Promise<T>): Promise<T> {
-    const done = this.#access.then(() => {
-      if (this.#opened === undefined) throw stateError({ code: 'STATE_CLOSED' }, 'the state is not open');
-      return work(this.#opened);
+    const done = this.#access.then(async () => {
+      const sink = this.#sink;
+      if (sink === undefined) throw stateError({ code: 'STATE_CLOSED' }, 'the state is not open');
+      return work({ storage: this.#storage ?? (await this.#reopenStorage()), sink });
     });
     this.#access = done.catch(() => undefined);
     return done;
   }
 
+  async #closeStorage(): Promise<void> {
+    const storage = this.#storage;
+    this.#storage = undefined;
+    await storage?.root.close();
+  }
+
+  async #reopenStorage(): Promise<LmdbStorage> {
+    try {
+      this.#storage = await openLmdb(this.#options.folder);
+      return this.#storage;
+    } catch (error) {
+      throw asStorageError(error);
+    }
+  }
+
+  #didTouch(rows: number): void {
+    this.#touchedRows += rows;
+    if (this.#touchedRows < REMAP.rows) return;
+    this.#remapTimer ??= this.#clock.setTimer(REMAP.delayMs, () => {
+      this.#remapTimer = undefined;
+      this.#touchedRows = 0;
+      this.#exclusively(({ storage }) => this.#remap(storage)).catch((error: unknown) => {
+        if (this.isWritable) this.#logger.warn('failed to reopen state file', { error: errorMessage(error) });
+      });
+    });
+  }
+
+  /**
+   * Every page that LMDB has touched counts towards the resident size until the file is closed, although reads are
+   * served from the heap. The pages stay in the system's cache.
+   */
+  async #remap(storage: LmdbStorage): Promise<void> {
+    if (this.#hasFailed || !(await isInPlace(this.#options.folder, storage))) return;
+    await this.#closeStorage();
+    await this.#reopenStorage();
+  }
+
   async #append({ storage, sink }: Opened, mutations: readonly Mutation[]): Promise<number> {
     const commit: Commit = { index: this.#index + 1, mutations };
-    const expired = this.#expired;
-    await this.#write(storage, ({ meta, rows, log }) => {
-      const { index } = commit;
-      for (const mutation of mutations) {
-        const id = `${mutation.table}/${mutation.key}`;
-        if (mutation.op === 'put')
-          void rows.put(id, packRow({ ...mutation, modifyIndex: index, createIndex: mutation.createIndex || index }));
-        else void rows.remove(id);
-      }
-      for (const table of new Set(mutations.map((mutation) => mutation.table)))
-        void meta.put(`table/${table}`, `${index}`);
-      for (const old of expired) void log.remove(old);
-      void log.put(index, JSON.stringify(mutations));
-      void meta.put('index', `${index}`);
-    });
+    await this.#write(storage, () => putCommit(storage, commit, this.#expired));
+    this.#didTouch(mutations.length);
     this.#index = commit.index;
     this.#expired = this.#tail.add(commit);
     sink.commit(commit);
@@ -159,13 +204,15 @@ export class LmdbEngine implements StateEngine {
     this.#index = index;
     this.#tail.reset(index);
     this.#expired = [];
+    this.#didTouch(rowCount(image));
     sink.reset({ index, tables: new Map([...image.tables].map(([name, table]) => [name, { ...table, index }])) });
     return index;
   }
 
   /**
    * Runs `work` atomically, and resolves once it is flushed. `work` must not throw, because LMDB would commit its
-   * partial writes.
+   * partial writes. A conditional batch would save the callback, but LMDB then tends to overflow the buffer of its error
+   * message when the disk is full, which ends the process.
    */
   async #write(storage: LmdbStorage, work: (storage: LmdbStorage) => void | Promise<void>): Promise<void> {
     const expected = this.#index;
@@ -178,7 +225,9 @@ export class LmdbEngine implements StateEngine {
       if (!isOurs)
         throw stateError({ code: 'STATE_CONFLICT' }, `another process is writing to ${this.#options.folder}`);
       await storage.root.flushed;
+      this.#hasFailed = false;
     } catch (error) {
+      this.#hasFailed = true;
       throw isSteppeError(error) ? error : await commitFailure(this.#options.folder, error);
     }
   }
@@ -193,6 +242,7 @@ export class LmdbEngine implements StateEngine {
     this.#expired = log.flatMap((commit) => this.#tail.add(commit));
     this.#index = image.index;
     sink.reset(image);
+    this.#didTouch(rowCount(image));
   }
 
   *#readRows(storage: LmdbStorage): Steps<StateImage> {
@@ -225,6 +275,28 @@ interface Opened {
   readonly storage: LmdbStorage;
   readonly sink: EngineSink;
 }
+
+/** @param expired - log entries to delete */
+function putCommit({ meta, rows, log }: LmdbStorage, { index, mutations }: Commit, expired: readonly number[]): void {
+  const tables = new Set<string>();
+  for (const mutation of mutations) {
+    const id = `${mutation.table}/${mutation.key}`;
+    tables.add(mutation.table);
+    if (mutation.op === 'delete') void rows.remove(id);
+    else
+      void rows.put(
+        id,
+        packRow({ createIndex: mutation.createIndex || index, modifyIndex: index, value: mutation.value }),
+      );
+  }
+  for (const table of tables) void meta.put(`table/${table}`, `${index}`);
+  for (const old of expired) void log.remove(old);
+  void log.put(index, JSON.stringify(mutations));
+  void meta.put('index', `${index}`);
+}
+
+const rowCount = ({ tables }: StateImage): number =>
+  [...tables.values()].reduce((sum, { rows }) => sum + rows.length, 0);
 
 const storedIndex = ({ meta }: LmdbStorage): number => Number(meta.get('index') ?? FIRST_INDEX);
 

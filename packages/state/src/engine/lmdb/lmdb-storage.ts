@@ -13,6 +13,8 @@ const FORMAT = 'steppe-state 1';
 const FILE = 'state.mdb';
 /** Below this much free space, commits are likely to fail. */
 const MIN_FREE_BYTES = 1_024 * 1_024;
+/** Address space that is reserved beyond the end of the file, in bytes. */
+const MAP_RESERVE = 512 * 1_024 * 1_024;
 /** Position and value of the magic number in an LMDB file. */
 const MAGIC_OFFSET = 24;
 const MAGIC = Buffer.from('dec0efbe', 'hex');
@@ -26,6 +28,8 @@ export interface LmdbStorage {
   readonly rows: Database<string, string>;
   /** The mutations of each commit as JSON, by index. */
   readonly log: Database<string, number>;
+  /** Inode of the file that was opened. */
+  readonly inode: bigint;
 }
 
 /**
@@ -42,7 +46,14 @@ export async function openLmdb(directory: string): Promise<LmdbStorage> {
   try {
     // All writes are transactions. LMDB would reject its implicit batches along with them, as unhandled rejections.
     const batching = { eventTurnBatching: false };
-    root = open<string, string>({ path: file, noSubdir: true, maxDbs: 4, encoding: 'string', ...batching });
+    root = open<string, string>({
+      path: file,
+      noSubdir: true,
+      maxDbs: 4,
+      encoding: 'string',
+      ...batching,
+      ...(await mapOptions(directory)),
+    });
   } catch (error) {
     const message = errorMessage(error);
     throw stateError({ code: 'STATE_STORAGE_FAILED' }, `${file} cannot be opened: ${message}`, error);
@@ -60,11 +71,20 @@ export async function openLmdb(directory: string): Promise<LmdbStorage> {
       await meta.put('format', FORMAT);
       await root.flushed;
     }
-    return { root, meta, rows, log };
+    return { root, meta, rows, log, inode: (await stat(file, { bigint: true })).ino };
   } catch (error) {
     await root.close();
     throw error;
   }
+}
+
+/**
+ * LMDB maps a file again when it outgrows its map, and keeps the earlier maps, so that a page counts towards the resident
+ * size once for each. Nothing is reserved on Windows, where the file would take that size, or with 32-bit addresses.
+ */
+async function mapOptions(directory: string): Promise<{ readonly mapSize?: number }> {
+  if (process.platform === 'win32' || !process.arch.endsWith('64')) return {};
+  return { mapSize: MAP_RESERVE + (await lmdbFileBytes(directory).catch(() => 0)) };
 }
 
 /**
@@ -88,6 +108,13 @@ async function requireLmdbFile(file: string): Promise<void> {
     await handle.close();
   }
 }
+
+/** Whether opening the directory again would yield the same file, which may have been moved or deleted since. */
+export const isInPlace = (directory: string, { inode }: LmdbStorage): Promise<boolean> =>
+  stat(join(directory, FILE), { bigint: true }).then(
+    ({ ino }) => ino === inode,
+    () => false,
+  );
 
 /** Size of the database file in bytes. */
 export async function lmdbFileBytes(directory: string): Promise<number> {
