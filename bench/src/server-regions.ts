@@ -3,13 +3,19 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MAIN } from './agent-process.js';
 import type { Product } from './compared-agents.js';
+import { cpuMsOf } from './process-tree.js';
 
-const SIZE = 3;
 const ASK_AGAIN_MS = 20;
 
 export const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
-/** One of three servers that store the state of a region together. */
+interface RegionOptions {
+  /** Number of servers; default 3. */
+  readonly size?: number;
+  readonly hasAcl?: boolean;
+}
+
+/** One of the servers that store the state of a region together. */
 export class BenchServer {
   readonly url: string;
   readonly rpcAddress: string;
@@ -29,6 +35,11 @@ export class BenchServer {
     const nomad = programOnPath('nomad') ?? '';
     this.#program = this.#product === 'Steppe' ? new Program(MAIN, args) : new Program(nomad, args, { runner: [] });
     await this.#program.waitFor('agent started!');
+  }
+
+  /** CPU time of the server and its helper processes so far, in milliseconds. */
+  cpuMs(): number {
+    return this.#program === undefined ? 0 : cpuMsOf(this.#program.pid);
   }
 
   /** Kills everything that belongs to the server, as if its machine had lost power. */
@@ -60,13 +71,17 @@ function helpersIn(directory: string): readonly number[] {
   }
 }
 
-/** Starts three servers of either product with the same configuration. */
-export async function startServers(product: Product, parent: string): Promise<readonly BenchServer[]> {
-  const hosts = Array.from({ length: SIZE }, () => ownLoopbackHost());
+/** Starts servers of either product with the same configuration. */
+export async function startServers(
+  product: Product,
+  parent: string,
+  { size = 3, hasAcl = false }: RegionOptions = {},
+): Promise<readonly BenchServer[]> {
+  const hosts = Array.from({ length: size }, () => ownLoopbackHost());
   const servers = hosts.map((host, i) => {
     const folder = join(parent, `${product}-${i}`);
     mkdirSync(folder);
-    writeFileSync(join(folder, 'agent.hcl'), configuration(`server-${i}`, host, { folder, seeds: hosts }));
+    writeFileSync(join(folder, 'agent.hcl'), configuration(`server-${i}`, host, { folder, seeds: hosts, hasAcl }));
     return new BenchServer(product, host, folder);
   });
   await Promise.all(servers.map((server) => server.start()));
@@ -88,7 +103,7 @@ export async function agreedLeader(servers: readonly BenchServer[]): Promise<Ben
 const configuration = (
   name: string,
   host: string,
-  { folder, seeds }: { readonly folder: string; readonly seeds: readonly string[] },
+  { folder, seeds, hasAcl }: { readonly folder: string; readonly seeds: readonly string[]; readonly hasAcl: boolean },
 ): string => `
   name = "${name}"
   bind_addr = "${host}"
@@ -99,14 +114,12 @@ const configuration = (
   }
   data_dir = "${folder}/data"
   disable_update_check = true
+  acl { enabled = ${hasAcl} }
   server {
     enabled = true
-    bootstrap_expect = ${SIZE}
+    bootstrap_expect = ${seeds.length}
     encrypt = "${Buffer.alloc(32, 5).toString('base64')}"
-    server_join {
-      retry_join = ${JSON.stringify(seeds)}
-      retry_interval = "1s"
-    }
+    ${seeds.length > 1 ? `server_join {\nretry_join = ${JSON.stringify(seeds)}\nretry_interval = "1s"\n}` : ''}
   }
   consul {
     address = "unix://${folder}/no-consul.sock"

@@ -1,0 +1,86 @@
+import { eventually } from '@steppe/testing';
+import { randomUUID } from 'node:crypto';
+import { Agent, request } from 'node:http';
+import type { BenchServer } from './server-regions.js';
+import { pause } from './server-regions.js';
+
+const WITHIN_MS = 300_000;
+const CHECK_MS = 200;
+const POLICY = { Name: 'jobs', Rules: 'namespace "default" { policy = "write" }' };
+
+/** Registers jobs in a region without nodes, using a token with a policy. */
+export class JobRegistrar {
+  readonly servers: readonly BenchServer[];
+  /** Costs less than `fetch`, which matters because the benchmark shares the cores with the servers. */
+  readonly #agent = new Agent({ keepAlive: true });
+  #token: string = randomUUID();
+  #registered = 0;
+
+  constructor(servers: readonly BenchServer[]) {
+    this.servers = servers;
+  }
+
+  /** Number of jobs whose registration has begun. */
+  get registered(): number {
+    return this.#registered;
+  }
+
+  async bootstrapAcl(): Promise<void> {
+    await eventually(WITHIN_MS, () => this.#ask(0, '/v1/acl/bootstrap', { BootstrapSecret: this.#token }));
+    await eventually(WITHIN_MS, () => this.#ask(0, `/v1/acl/policy/${POLICY.Name}`, POLICY));
+    const token = await this.#ask(0, '/v1/acl/token', { Type: 'client', Policies: [POLICY.Name] });
+    this.#token = (token as { readonly SecretID: string }).SecretID;
+    for (const i of this.servers.keys()) await eventually(WITHIN_MS, () => this.#ask(i, '/v1/jobs?stale'));
+  }
+
+  /** @param writer - chooses the server */
+  async register(writer = 0): Promise<void> {
+    const id = `job-${this.#registered}`;
+    this.#registered += 1;
+    const task = { Name: 'main', Driver: 'raw_exec', Config: { command: '/bin/true' } };
+    const group = { Name: 'main', Count: 0, Tasks: [task] };
+    const job = { ID: id, Name: id, Type: 'batch', Datacenters: ['*'], TaskGroups: [group] };
+    await this.#ask(writer, '/v1/jobs', { Job: job });
+  }
+
+  /** Registers jobs with concurrent writers until the region has this many. */
+  async growTo(jobs: number, writers: number): Promise<void> {
+    await Promise.all(
+      Array.from({ length: writers }, async (_, writer) => {
+        while (this.#registered < jobs) await this.register(writer);
+      }),
+    );
+  }
+
+  /** Resolves once the schedulers have processed all evaluations. */
+  async evaluated(): Promise<void> {
+    await eventually(WITHIN_MS, async () => {
+      await pause(CHECK_MS);
+      const pending = (await this.#ask(0, '/v1/evaluations?status=pending&per_page=1')) as readonly unknown[];
+      if (pending.length > 0) throw new Error('evaluations are pending');
+    });
+  }
+
+  close(): void {
+    this.#agent.destroy();
+  }
+
+  #ask(writer: number, path: string, body?: object): Promise<unknown> {
+    const { url } = this.servers[writer % this.servers.length] as BenchServer;
+    const headers = { 'X-Nomad-Token': this.#token };
+    const options = { method: body === undefined ? 'GET' : 'PUT', agent: this.#agent, headers };
+    return new Promise((resolve, reject) => {
+      request(url + path, options, (reply) => {
+        let text = '';
+        reply.setEncoding('utf8').on('error', reject);
+        reply.on('data', (chunk: string) => (text += chunk));
+        reply.on('end', () => {
+          if (reply.statusCode === 200) resolve(JSON.parse(text || 'null'));
+          else reject(new Error(`${path}: ${reply.statusCode} ${text}`));
+        });
+      })
+        .on('error', reject)
+        .end(body && JSON.stringify(body));
+    });
+  }
+}
