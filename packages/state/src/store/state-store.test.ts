@@ -169,8 +169,27 @@ describe('transactions', () => {
         clock.work(4);
         tx.put(SHELVES, { id });
       });
-    const asked = await Promise.all(['a', 'b', 'c', 'd', 'e'].map(slowly));
-    expect(asked.map(({ index }) => index)).toEqual([2, 2, 2, 3, 3]);
+    const firstTurn = new Promise((resolve) => setImmediate(() => resolve(clock.monotonic() - begunMs)));
+    const begunMs = clock.monotonic();
+    const asked = await Promise.all(Array.from({ length: 14 }, (_, i) => slowly(`${i}`)));
+    expect(await firstTurn).toBe(12);
+    expect(asked.map(({ index }) => index)).toEqual([...Array.from({ length: 12 }, () => 2), 3, 3]);
+  });
+
+  test('run again if a commit arrives while their group yields', async () => {
+    const engine = new MemoryEngine();
+    const { clock, store } = await setUp({ engine });
+    setImmediate(() => void engine.append([{ op: 'delete', table: SHELVES.name, key: 'late' }]));
+    const slowly = (id: string) =>
+      store.transact((tx) => {
+        clock.work(10);
+        tx.put(SHELVES, { id });
+        return tx.index;
+      });
+    expect(await Promise.all(['a', 'b'].map(slowly))).toEqual([
+      { index: 3, value: 3 },
+      { index: 3, value: 3 },
+    ]);
   });
 
   test('take no index if they write nothing', async () => {

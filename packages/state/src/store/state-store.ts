@@ -1,5 +1,6 @@
 import { isSteppeError } from '@steppe/domain';
 import type { Clock, Logger, Metrics, Phase, Startable } from '@steppe/runtime';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Commit, StateImage } from '../change/commit.js';
 import type { EngineLimits, StateEngine } from '../engine/state-engine.js';
 import { stateError } from '../errors.js';
@@ -88,12 +89,19 @@ interface Evaluated {
   readonly value: unknown;
 }
 
+interface Group {
+  readonly draft: GroupDraft;
+  readonly evaluated: Evaluated[];
+}
+
 /** Maximum number of retries of a group after a write conflict. */
 const MAX_CONFLICTS = 5;
 /** Maximum size of a group. A larger one would only delay its first transactions. */
 const MAX_GROUP: EngineLimits = { mutations: 4_096, bytes: 8 * 1_024 * 1_024 };
-/** Time budget for the transactions of a group, in milliseconds, because they block the event loop. */
+/** Time for which transactions may block the event loop, in milliseconds. */
 const MAX_EVALUATION_MS = 10;
+/** Turns of the event loop that one group may take. A commit costs more than many transactions. */
+const MAX_EVALUATION_TURNS = 4;
 
 /** The store on top of a {@link StateEngine}, which it opens and closes. */
 export class EngineStateStore implements StateStore, Startable {
@@ -260,8 +268,16 @@ export class EngineStateStore implements StateStore, Startable {
       taken = [];
       try {
         await this.#assertWritable();
-        const group = this.#evaluate();
-        taken = group.evaluated.map(({ waiting }) => waiting);
+        const group = this.#newGroup();
+        for (let turns = 1; ; turns += 1) {
+          const hasMore = this.#evaluate(group);
+          taken = group.evaluated.map(({ waiting }) => waiting);
+          if (!hasMore || turns === MAX_EVALUATION_TURNS) break;
+          await nextTurn();
+          this.#assertLeading();
+          if (group.draft.base !== this.#projection.tables)
+            throw stateError({ code: 'STATE_CONFLICT' }, 'the state has changed during a transaction');
+        }
         if (taken.length === 0) return;
         const index = group.draft.mutations.length === 0 ? this.index : await this.#append(group.draft, taken.length);
         for (const { waiting, value } of group.evaluated) waiting.resolve({ index, value });
@@ -284,28 +300,38 @@ export class EngineStateStore implements StateStore, Startable {
     }
   }
 
-  async #assertWritable(): Promise<void> {
+  #assertLeading(): void {
     const { engine, leadership } = this.#deps;
     if (!engine.isWritable || leadership?.isLeader === false)
       throw stateError({ code: 'STATE_NOT_LEADER' }, 'No cluster leader');
+  }
+
+  async #assertWritable(): Promise<void> {
+    this.#assertLeading();
     if (!this.#mustCatchUp) return;
-    await engine.catchUp();
+    await this.#deps.engine.catchUp();
     this.#mustCatchUp = false;
   }
 
-  /** Runs transactions from the head of the queue, each on top of the previous ones. Those that throw are rejected at once. */
-  #evaluate(): { readonly draft: GroupDraft; readonly evaluated: readonly Evaluated[] } {
-    const { clock, engine } = this.#deps;
-    const { limits } = engine;
-    const begunMs = clock.monotonic();
-    const group = new GroupDraft(this.index + 1, this.#projection.tables, {
+  #newGroup(): Group {
+    const { limits } = this.#deps.engine;
+    const draft = new GroupDraft(this.index + 1, this.#projection.tables, {
       mutations: Math.min(limits.mutations, MAX_GROUP.mutations),
       bytes: Math.min(limits.bytes, MAX_GROUP.bytes),
     });
-    const evaluated: Evaluated[] = [];
-    while (evaluated.length === 0 || clock.monotonic() - begunMs < MAX_EVALUATION_MS) {
-      const [waiting] = this.#queue;
-      if (waiting === undefined) break;
+    return { draft, evaluated: [] };
+  }
+
+  /**
+   * Runs transactions from the head of the queue, each on top of the previous ones. Those that throw are rejected at once.
+   * @returns whether the time is up while more transactions may fit into the group
+   */
+  #evaluate({ draft: group, evaluated }: Group): boolean {
+    const { clock, engine } = this.#deps;
+    const { limits } = engine;
+    const begunMs = clock.monotonic();
+    for (let [waiting] = this.#queue; waiting !== undefined; [waiting] = this.#queue) {
+      if (evaluated.length > 0 && clock.monotonic() - begunMs >= MAX_EVALUATION_MS) return true;
       const draft = group.next();
       try {
         const value = waiting.work(draft);
@@ -318,7 +344,7 @@ export class EngineStateStore implements StateStore, Startable {
       }
       this.#queue.shift();
     }
-    return { draft: group, evaluated };
+    return false;
   }
 
   async #append(draft: GroupDraft, transactions: number): Promise<number> {
