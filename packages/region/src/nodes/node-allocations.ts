@@ -70,7 +70,7 @@ export class NodeAllocations {
     requireNodeSecret(this.#state.snapshot(), node.id, node.secret);
     const deadline = this.#clock.monotonic() + Math.min(maxWaitMs, MAX_WAIT_MS);
     const isRolledBack = epoch !== undefined && minIndex > this.#index && (await this.#isBehind(minIndex));
-    const own: WatchTarget = { ...SERVER_CHANGES, where: { index: 'node', value: node.id } };
+    const own: WatchTarget = { where: { index: 'node', value: node.id }, ...SERVER_CHANGES };
     // Without a count, only the store can tell that an allocation was removed before the request.
     const hasMissed = count === undefined && (this.#state.changeIndex?.(own) ?? 0) > minIndex;
     let known = count;

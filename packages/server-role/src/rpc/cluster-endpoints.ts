@@ -52,10 +52,11 @@ export class ClusterEndpoints implements RpcContribution {
         maxTimeoutMs = Infinity,
       ) =>
       async (request: Request, context: RpcCallContext): Promise<Reply> => {
-        const { peer, signal } = context;
+        const { peer } = context;
         // Calls are forwarded only once, so that two servers that consider each other the leader do not create a loop.
         const isForwarded = peer.role === 'server' && peer.id !== serverId;
         if (leadership.isLeader || isForwarded) return handle(request, context);
+        const { signal } = context;
         const deadlineMs = clock.monotonic() + (context.timeoutMs ?? FORWARD_TIMEOUT_MS);
         const retry = new LeaderRetry(leadership, clock);
         let leader = await awaitLeader(leadership, { clock, timeoutMs: RPC_HOLD_MS, signal });
@@ -72,12 +73,12 @@ export class ClusterEndpoints implements RpcContribution {
     // The leader answers these at once, so a frozen one must not hold them for the wait time of a blocking query.
     const leaderAllocs = onLeader(
       NodeGetClientAllocs,
-      (request, { signal }) => allocations.indexes(credentials(request), { ...request, signal }),
+      (request, { signal }) => allocations.indexes(credentials(request), { signal, ...request }),
       FORWARD_TIMEOUT_MS,
     );
     const leaderVolumes = onLeader(
       NodeGetVolumes,
-      (request, { signal }) => volumes.list(credentials(request), { ...request, signal }),
+      (request, { signal }) => volumes.list(credentials(request), { signal, ...request }),
       FORWARD_TIMEOUT_MS,
     );
     this.endpoints = [
@@ -99,10 +100,10 @@ export class ClusterEndpoints implements RpcContribution {
         // The first list determines which allocations a node keeps, so it must come from the leader and not from a
         // server that may lag behind.
         if (request.minIndex === 0) return leaderAllocs(request, context);
-        return allocations.poll(credentials(request), { ...request, signal: context.signal });
+        return allocations.poll(credentials(request), { signal: context.signal, ...request });
       }),
       rpcEndpoint(AllocGetAllocs, async (request, { signal }) => ({
-        allocations: await allocations.allocations(credentials(request), { ...request, signal }),
+        allocations: await allocations.allocations(credentials(request), { signal, ...request }),
       })),
       rpcEndpoint(AllocSignIdentities, async ({ allocId, names, minIndex, ...proof }, { signal }) => ({
         identities: await allocations.signIdentities(credentials(proof), { allocId, names, minIndex, signal }),
@@ -117,7 +118,7 @@ export class ClusterEndpoints implements RpcContribution {
       rpcEndpoint(NodeGetVolumes, async (request, context) => {
         // A blocking query waits here, so that the leader does not hold one for every node.
         if (request.minIndex > 0) {
-          const local = await volumes.list(credentials(request), { ...request, signal: context.signal });
+          const local = await volumes.list(credentials(request), { signal: context.signal, ...request });
           if (local.index >= request.minIndex) return local;
         }
         // The first list, or this server is behind the node.
