@@ -28,7 +28,7 @@ const TEXTS = {
   /** The server lost leadership while the plan was queued. */
   PLAN_QUEUE_FLUSHED: 'plan queue flushed',
   /** A volume became unavailable while a plan was written. The plan applier checks the plan again. */
-  PLAN_OUTDATED: 'plan uses a volume that is no longer available',
+  PLAN_OUTDATED: 'plan uses a volume or node that is no longer available',
   /** A dequeue request names no scheduler type. */
   DEQUEUE_WITHOUT_TYPE: 'dequeue requires at least one scheduler type',
   /** Workers have no access to the region's state. */

@@ -62,3 +62,22 @@ test('refuses a plan that was made while its job was unreadable, also after the 
   await write(region.state.index);
   expect(region.live().map(({ id }) => id)).not.toContain(allocation?.id);
 });
+
+test('places nothing on a node that has gone down since the plan was checked', async () => {
+  await region.addNode('n');
+  await region.run();
+  await region.settle();
+  await region.state.transact((tx) => {
+    for (const node of tx.rows(NODES)) tx.put(NODES, { ...node, status: 'down' });
+  });
+  const placed = region.allocations().map((each) => ({ ...each, id: 'new', createIndex: 0 }));
+  const changes = { nodeUpdate: {}, nodeAllocation: { n: placed } };
+  const job = { namespace: 'default', id: 'web' };
+  const written = region.store.write(
+    { evalId: 'e', evalToken: 't', priority: 50, allAtOnce: false, job, snapshotIndex: 1, ...changes },
+    { rejectedNodes: [], refreshIndex: 0, allocIndex: 0, ...changes },
+    new TimeSlicer(region.clock),
+  );
+  await expect(written).rejects.toMatchObject({ code: 'PLAN_OUTDATED' });
+  expect(region.allocations()).toHaveLength(1);
+});

@@ -12,7 +12,7 @@ import {
   volumeConflicts,
 } from '@steppe/scheduler';
 import { preemptionWrites } from '@steppe/scheduler/internal';
-import type { PreparedRow, StateStore } from '@steppe/state';
+import type { PreparedRow, StateReader, StateStore } from '@steppe/state';
 import {
   ALLOCATIONS,
   DEPLOYMENTS,
@@ -85,7 +85,7 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
   }
 
   /**
-   * Writes a plan, in batches if it is too large for the engine. Each batch also updates the index of the plan's
+   * Writes a plan, in batches if it is large; an all-at-once plan only if the engine requires it. Each batch also updates the index of the plan's
    * evaluation.
    */
   async write(plan: Plan, result: PlanResult, turns: TimeSlicer): Promise<number> {
@@ -102,8 +102,9 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
           requireReadableInputs(tx, plan);
           const view = new SchedulingStateView(tx);
           const part = resultOf(steps);
-          // A volume may have been deleted since the plan was checked, by a write in the same commit.
-          if (volumeConflicts(view, { ...plan, ...part }).size > 0) return false;
+          // A volume or node may have gone since the plan was checked, by a write in this commit or between two batches.
+          if (volumeConflicts(view, { ...plan, ...part }).size > 0 || steps.some((step) => hasLostNode(tx, step)))
+            return false;
           const writes = planWrites(view, plan, { ...result, ...part }, nowMs, place);
           claimVolumes(tx, writes, view);
           const deployments = deploymentWrites(view, { job: plan.job, ...part }, writes, nowMs);
@@ -118,7 +119,7 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
         if (!isWritten) throw planOutdated();
         return index;
       },
-      batchSizeOf(this.#state),
+      plan.allAtOnce ? Number.POSITIVE_INFINITY : batchSizeOf(this.#state),
     );
   }
 
@@ -221,6 +222,13 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
     );
   }
 }
+
+/** A node that goes down before it has an allocation of a job causes no evaluation of that job. */
+const hasLostNode = (reader: StateReader, step: PlanStep): boolean =>
+  'placed' in step &&
+  step.placed.clientStatus === 'pending' &&
+  reader.get(NODES, step.nodeId)?.status !== 'ready' &&
+  reader.get(ALLOCATIONS, step.placed.id) === undefined;
 
 function stepsOf({ deployment, deploymentUpdates = [], ...changes }: PlanResult): readonly PlanStep[] {
   const { nodeUpdate, nodeAllocation, nodePreemptions } = changes;
