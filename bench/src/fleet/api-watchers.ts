@@ -17,10 +17,10 @@ export class ApiWatchers {
     this.#region = region;
   }
 
-  /** Follows all topics. */
+  /** Follows all topics, which only a management token may. */
   stream(): void {
     this.#run(async () => {
-      const reply = await this.#get('/v1/event/stream?namespace=*');
+      const reply = await this.#get('/v1/event/stream?namespace=*', this.#region.managementToken);
       await finished(reply.on('data', ({ length }: Buffer) => (this.streamedBytes += length)));
     });
   }
@@ -46,8 +46,8 @@ export class ApiWatchers {
     watch().then(ended, ended);
   }
 
-  #get(path: string): Promise<IncomingMessage> {
-    const { first, token } = this.#region;
+  #get(path: string, token: string = this.#region.token): Promise<IncomingMessage> {
+    const { first } = this.#region;
     return new Promise((resolve, reject) => {
       get(first.url + path, { agent: this.#agent, headers: { 'X-Nomad-Token': token } }, (reply) =>
         reply.statusCode === 200 ? resolve(reply) : reject(new Error(`${path}: ${reply.statusCode}`)),

@@ -4,6 +4,8 @@ import { AGENT_METRICS } from './agent-metrics.js';
 
 /** How often the delay of the event loop is sampled. */
 const RESOLUTION_MS = 20;
+const MANY_RESOURCES = 2_000;
+const RECOUNT_MS = 30_000;
 
 /** Measures memory, garbage collections, event loop delay and uptime of the process, at the start and at each interval. */
 export class RuntimeGauges implements Startable {
@@ -18,6 +20,7 @@ export class RuntimeGauges implements Startable {
   readonly #collections = new PerformanceObserver((list) => {
     for (const { duration } of list.getEntries()) this.#collected(duration * 1e6);
   });
+  #nextCountMs = 0;
   #gcRuns = 0;
   #gcPauseNs = 0;
 
@@ -44,7 +47,7 @@ export class RuntimeGauges implements Startable {
 
   #collect(): void {
     this.#collectMemory();
-    this.#metrics.setGauge(AGENT_METRICS.activeResources, process.getActiveResourcesInfo().length);
+    this.#countResources();
     this.#metrics.setGauge(AGENT_METRICS.gcRuns, this.#gcRuns);
     this.#metrics.setGauge(AGENT_METRICS.gcPauseTotal, this.#gcPauseNs);
     this.#metrics.setGauge(AGENT_METRICS.uptime, (this.#clock.monotonic() - this.#startedAt) / 1_000);
@@ -52,6 +55,15 @@ export class RuntimeGauges implements Startable {
     const delayMs = this.#delay.percentile(99) / 1e6 - RESOLUTION_MS;
     if (Number.isFinite(delayMs)) this.#metrics.setGauge(AGENT_METRICS.loopDelay, Math.max(0, delayMs) / 1e3);
     this.#delay.reset();
+  }
+
+  /** Node.js lists every socket and timer for this, so large counts are taken less often. */
+  #countResources(): void {
+    const nowMs = this.#clock.monotonic();
+    if (nowMs < this.#nextCountMs) return;
+    const { length } = process.getActiveResourcesInfo();
+    this.#metrics.setGauge(AGENT_METRICS.activeResources, length);
+    if (length > MANY_RESOURCES) this.#nextCountMs = nowMs + RECOUNT_MS;
   }
 
   #collected(pauseNs: number): void {

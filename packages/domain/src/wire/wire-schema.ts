@@ -129,7 +129,7 @@ function createSchema<F extends AnyFields>(
     ...Object.keys(unsupported).map((name) => [name, '', undefined] as const),
   ]
     .toSorted(([a], [b]) => compareBytes(a, b))
-    .map(([name, key, field]) => ({ name, key, field, head: `${JSON.stringify(name)}:` }));
+    .map(([name, key, field]) => ({ name, key, field, first: `{${quote(name)}:`, next: `,${quote(name)}:` }));
   const writerByName = new Map(writers.map((writer) => [writer.name, writer]));
   return {
     fields,
@@ -181,19 +181,22 @@ function createSchema<F extends AnyFields>(
       }
       return result;
     },
+    // Concatenation copies the text once, when it is used. Joining would copy it at every level.
     write: (value) => {
-      const pieces = writers.map(
-        ({ key, field, head }) => head + (field === undefined ? 'null' : field.write(valueIn(value, key, field))),
-      );
-      return `{${pieces.join(',')}}`;
+      let text = '';
+      for (const { key, field, first, next } of writers) {
+        text += (text === '' ? first : next) + (field === undefined ? 'null' : field.write(valueIn(value, key, field)));
+      }
+      return text === '' ? '{}' : `${text}}`;
     },
     writeSparse: (value) => {
-      const pieces: string[] = [];
-      for (const { key, field, head } of writers) {
-        if (field !== undefined && !field.isZero(valueIn(value, key, field)))
-          pieces.push(head + field.write(valueIn(value, key, field)));
+      let text = '';
+      for (const { key, field, first, next } of writers) {
+        if (field === undefined) continue;
+        const part = valueIn(value, key, field);
+        if (!field.isZero(part)) text += (text === '' ? first : next) + field.write(part);
       }
-      return `{${pieces.join(',')}}`;
+      return text === '' ? '{}' : `${text}}`;
     },
   };
 }
@@ -415,7 +418,11 @@ export function listOf<T>(name: string, { type, decode, encode, write }: Item<T>
       return value.map((item, index) => decode(item, `${path}[${index}]`));
     },
     encode: (value) => (value.length === 0 ? null : value.map(encode)),
-    write: (value) => (value.length === 0 ? 'null' : `[${value.map((item) => write(item)).join(',')}]`),
+    write: (value) => {
+      let text = '';
+      for (const item of value) text += (text === '' ? '[' : ',') + write(item);
+      return text === '' ? 'null' : `${text}]`;
+    },
     isZero: (value) => value.length === 0,
   };
 }
@@ -468,9 +475,9 @@ export function mapOf<T>(
       return entries.length === 0 ? null : Object.fromEntries(entries.map(([key, item]) => [key, encode(item)]));
     },
     write: (value) => {
-      const keys = sortedKeys(value);
-      if (keys.length === 0) return 'null';
-      return `{${keys.map((key) => `${quote(key)}:${write(value[key] as T)}`).join(',')}}`;
+      let text = '';
+      for (const key of sortedKeys(value)) text += `${text === '' ? '{' : ','}${quote(key)}:${write(value[key] as T)}`;
+      return text === '' ? 'null' : `${text}}`;
     },
     isZero: (value) => Object.keys(value).length === 0,
   };

@@ -64,9 +64,12 @@ function refusedNodes(state: SchedulingState, plan: Plan): ReadonlyMap<string, s
 
 /** Why a node rejects its part of a plan; `undefined` if it accepts it. */
 export function nodeProblem(state: SchedulingState, plan: Plan, nodeId: string): string | undefined {
-  const known = new Map(state.allocationsOfNode(nodeId).map((allocation) => [allocation.id, allocation]));
+  const ofNode = state.allocationsOfNode(nodeId);
+  const planned = plan.nodeAllocation[nodeId] ?? [];
+  const plannedIds = new Set(planned.map(({ id }) => id));
+  const known = new Map(ofNode.filter(({ id }) => plannedIds.has(id)).map((allocation) => [allocation.id, allocation]));
   // Differs from Nomad: updates to terminal allocations are accepted whatever the state of their node.
-  const placed = (plan.nodeAllocation[nodeId] ?? []).filter(({ id }) => {
+  const placed = planned.filter(({ id }) => {
     const before = known.get(id);
     return before === undefined || !isClientTerminal(before);
   });
@@ -89,7 +92,7 @@ export function nodeProblem(state: SchedulingState, plan: Plan, nodeId: string):
   if (placed.some(({ id, clientStatus }) => clientStatus === 'unknown' && known.get(id)?.clientStatus !== 'unknown')) {
     return 'node is connected again';
   }
-  return readyNodeProblem(plan, node, [...known.values()], placed);
+  return readyNodeProblem(plan, node, ofNode, placed);
 }
 
 /** Whether the allocation is lost, or waits for its node without being replaced. */
@@ -108,15 +111,15 @@ function readyNodeProblem(
   placed: readonly Allocation[],
 ): string | undefined {
   const live = known.filter((allocation) => !isTerminalAllocation(allocation));
-  const liveIds = new Set(live.map(({ id }) => id));
+  const placedIds = new Set(placed.map(({ id }) => id));
   // These allocations already have their resources.
-  if (placed.every(({ id }) => liveIds.has(id))) return undefined;
+  if (live.filter(({ id }) => placedIds.has(id)).length === placedIds.size) return undefined;
   if (node.schedulingEligibility !== 'eligible' || node.drain !== undefined) return 'node is not eligible';
   const gone = new Set([
     ...[...(plan.nodeUpdate[node.id] ?? []), ...(plan.nodePreemptions?.[node.id] ?? [])].map(
       ({ allocationId }) => allocationId,
     ),
-    ...placed.map(({ id }) => id),
+    ...placedIds,
   ]);
   const staying = live.filter(({ id }) => !gone.has(id));
   return fitProblem(node, [...staying, ...placed.filter((allocation) => !isTerminalAllocation(allocation))]);

@@ -1,5 +1,5 @@
-import type { Allocation, Node } from '@steppe/domain';
-import { totalsOf } from '@steppe/domain';
+import type { AllocatedResources, Allocation, Node, ResourceTotals } from '@steppe/domain';
+import { allPortsOf, totalsOf } from '@steppe/domain';
 import { CoreSet } from './core-set.js';
 import { PortSet } from './port-set.js';
 
@@ -29,6 +29,25 @@ export function capacityOf({ resources, reserved }: Node): Capacity {
   };
 }
 
+interface Demand {
+  readonly totals: ResourceTotals;
+  /** Whether it includes ports or cores. */
+  readonly isExclusive: boolean;
+}
+
+/** Stored resources are frozen, and many allocations share them. */
+const demands = new WeakMap<AllocatedResources, Demand>();
+
+function demandOf(resources: AllocatedResources): Demand {
+  const known = demands.get(resources);
+  if (known !== undefined) return known;
+  const totals = totalsOf(resources);
+  const demand = { totals, isExclusive: totals.reservedCores > 0 || allPortsOf(resources).length > 0 };
+  // Resources with ports are not shared, and a cache entry for each would take more memory than it is worth.
+  if (!demand.isExclusive && Object.isFrozen(resources)) demands.set(resources, demand);
+  return demand;
+}
+
 /** Total resources of allocations. */
 export function usedBy(allocations: Iterable<Allocation>): Usage {
   let cpuShares = 0;
@@ -40,7 +59,7 @@ export function usedBy(allocations: Iterable<Allocation>): Usage {
   for (const { allocatedResources } of allocations) {
     count += 1;
     if (allocatedResources === undefined) continue;
-    const totals = totalsOf(allocatedResources);
+    const { totals } = demandOf(allocatedResources);
     cpuShares += totals.cpuShares;
     memoryMb += totals.memoryMb;
     diskMb += totals.diskMb;
@@ -104,6 +123,7 @@ export function fitProblem(node: Node, allocations: readonly Allocation[]): stri
   const ports = new PortSet(node);
   const cores = new CoreSet();
   for (const allocation of allocations) {
+    if (allocation.allocatedResources === undefined || !demandOf(allocation.allocatedResources).isExclusive) continue;
     const collision = ports.takeOf(allocation);
     if (collision !== undefined) return `reserved alloc port collision: ${collision}`;
     if (!cores.takeOf(allocation)) return 'cores';

@@ -72,10 +72,24 @@ function inOrder(keys: readonly string[]): boolean {
   return true;
 }
 
+/** Up to this many keys, `sort` spends more time on setting itself up than on sorting. */
+const FEW_KEYS = 8;
+
+function insertionSorted(keys: string[]): readonly string[] {
+  for (let i = 1; i < keys.length; i += 1) {
+    const key = keys[i] as string;
+    let at = i;
+    for (; at > 0 && (keys[at - 1] as string) > key; at -= 1) keys[at] = keys[at - 1] as string;
+    keys[at] = key;
+  }
+  return keys;
+}
+
 /** Returns the keys in byte order. */
 export function sortedKeys(object: object): readonly string[] {
   const keys = Object.keys(object);
-  return inOrder(keys) ? keys : keys.sort();
+  if (inOrder(keys)) return keys;
+  return keys.length > FEW_KEYS ? keys.sort() : insertionSorted(keys);
 }
 
 const withToJson = (value: object): unknown =>
