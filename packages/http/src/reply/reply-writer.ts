@@ -118,11 +118,14 @@ async function writeStream(
 /** Sends a body in chunks, with backpressure. */
 async function writeChunks(
   res: ServerResponse,
-  { status, headers, body }: ChunkedReply,
+  { status, headers, body, signal }: ChunkedReply,
   options: WriteOptions,
 ): Promise<void> {
   const out = openBody(res, { status, headers, isShared: false }, options);
+  const close = (): void => void res.destroy();
+  signal?.addEventListener('abort', close, { once: true });
   try {
+    signal?.throwIfAborted();
     for await (const chunk of body) {
       if (res.destroyed) return;
       if (res.req.method === 'HEAD') break;
@@ -131,7 +134,9 @@ async function writeChunks(
     if (!res.destroyed) out.end();
   } catch {
     // The source was interrupted; ending the reply normally would make it look complete.
-    res.destroy();
+    close();
+  } finally {
+    signal?.removeEventListener('abort', close);
   }
 }
 

@@ -36,6 +36,8 @@ export interface ChunkedReply {
   readonly status: number;
   readonly headers: ReplyHeaders;
   readonly body: AsyncIterable<Uint8Array>;
+  /** Closes the connection when it aborts, even if the caller is not reading. */
+  readonly signal?: AbortSignal;
 }
 
 export type ReplyHeaders = Readonly<Record<string, string>>;

@@ -104,6 +104,23 @@ describe('a large list', () => {
     }
     await expect(chunks.next()).rejects.toMatchObject({ code: 'READER_STALLED' });
   });
+
+  test.each([
+    ['stalls', [60_000], 'read nothing for 60 seconds'],
+    ['takes ten minutes', [...numbers(10).map(() => 59_000), 10_000], 'within 10 minutes'],
+  ])('expires without a further read if its reader %s', async (_, pauses, message) => {
+    const clock = new SimClock();
+    const rows = runSync(shownAs({ rows: numbers(20_000) }, () => 'x'.repeat(1_000)));
+    const reader = new ListReader(new ListChunks(rows, COMPACT), {}, clock);
+    const chunks = reader[Symbol.asyncIterator]();
+    for (const ms of pauses) {
+      await chunks.next();
+      expect(reader.expired.aborted).toBe(false);
+      await clock.advance(ms);
+    }
+    expect(reader.expired.aborted).toBe(true);
+    await expect(chunks.next()).rejects.toThrow(message);
+  });
 });
 
 test('a list whose first caller has gone is read again for the next one', async () => {

@@ -48,5 +48,6 @@ function replyOf(
 ): Reply {
   const headers = { 'Content-Type': JSON_TYPE, ...readHeaders(read, nextToken) };
   if (body instanceof Uint8Array) return { kind: 'bytes', status: 200, body, headers, isShared };
-  return { kind: 'chunks', status: 200, headers, body: new ListReader(body, request) };
+  const reader = new ListReader(body, request);
+  return { kind: 'chunks', status: 200, headers, body: reader, signal: reader.expired };
 }
