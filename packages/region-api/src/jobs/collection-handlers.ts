@@ -27,7 +27,11 @@ interface CollectionHandlersDeps {
 /** A caller needs one of these capabilities to register a job. */
 const REGISTER_CAPABILITIES = ['submit-job', 'register-job'];
 
-const JOB_STATUSES: WatchTarget<JobRow> = { table: JOBS, matters: (before, after) => before?.status !== after?.status };
+const JOB_STATUSES: WatchTarget<JobRow> = {
+  table: JOBS,
+  mattersName: 'statuses',
+  matters: (before, after) => before?.status !== after?.status,
+};
 
 export function collectionHandlers({ reads, jobs }: CollectionHandlersDeps): RouteHandlers<typeof COLLECTION_ROUTES> {
   const listed = new TableList(

@@ -10,11 +10,13 @@ const MAX_WATCHED_JOBS = 64;
 
 const COUNTED_ALLOCATIONS: WatchTarget<Allocation> = {
   table: ALLOCATIONS,
+  mattersName: 'counted',
   matters: (before, after) => before?.clientStatus !== after?.clientStatus,
 };
 
 const QUEUING_EVALUATIONS: WatchTarget<Evaluation> = {
   table: EVALUATIONS,
+  mattersName: 'queuing',
   matters: onlyRows(({ queuedAllocations }) => Object.keys(queuedAllocations).length > 0),
 };
 
@@ -28,11 +30,13 @@ const isLive = (allocation: Allocation | undefined): boolean =>
 
 const LIVE_ALLOCATIONS: WatchTarget<Allocation> = {
   table: ALLOCATIONS,
+  mattersName: 'live',
   matters: (before, after) => isLive(before) !== isLive(after) || (isLive(after) && !isSameStatus(before, after)),
 };
 
 const ALLOCATION_STATUSES: WatchTarget<Allocation> = {
   table: ALLOCATIONS,
+  mattersName: 'statuses',
   matters: (before, after) =>
     !isSameStatus(before, after) ||
     before?.jobVersion !== after?.jobVersion ||

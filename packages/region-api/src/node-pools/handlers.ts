@@ -15,7 +15,7 @@ import { jsonList } from '../shared/list-reply.js';
 import { rowsWhere, shownAs } from '../shared/listing.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readRows, visibleNamespaces } from '../shared/scheduling-reads.js';
-import { existenceOf, onlyRows } from '../shared/watch-targets.js';
+import { existenceOf } from '../shared/watch-targets.js';
 import type { NODE_POOLS_API } from './contract.js';
 
 interface NodePoolHandlersDeps {
@@ -88,7 +88,7 @@ export class NodePoolHandlers implements HandlersOf<typeof NODE_POOLS_API> {
   async nodes(request: ApiRequest<NodeStubOptions>): Promise<Reply> {
     const name = nameOf(request);
     const isInPool = ({ nodePool }: Node): boolean => name === ALL_NODE_POOL || nodePool === name;
-    const members = { table: NODES, matters: onlyRows(isInPool) };
+    const members = name === ALL_NODE_POOL ? { table: NODES } : { table: NODES, where: { index: 'pool', value: name } };
     const read = await readRows(this.#deps.reads, request, [existenceOf(NODE_POOLS, name), members]);
     poolIn(read.value, request);
     const nodes = rowsWhere(read.value.range(NODES), isInPool);

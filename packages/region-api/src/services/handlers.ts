@@ -15,7 +15,7 @@ import type { Page } from '../shared/listing.js';
 import { shownAs } from '../shared/listing.js';
 import { listQuery } from '../shared/read-options.js';
 import { readRows, visibleNamespaces } from '../shared/scheduling-reads.js';
-import { inNamespace, onlyRows } from '../shared/watch-targets.js';
+import { inNamespace } from '../shared/watch-targets.js';
 import type { SERVICES_API } from './contract.js';
 import { serviceError } from './errors.js';
 import { encodeInstance, instancesNamed, serviceList } from './instances.js';
@@ -78,7 +78,7 @@ function segmentsOf({ path }: ApiRequest, maxSegments: number): readonly string[
 /** The row of a service changes with each of its instances. */
 const serviceTarget = (namespace: string, serviceName: string): WatchTarget =>
   namespace === '*'
-    ? { table: SERVICE_INSTANCES, matters: onlyRows<StoredService>((row) => row.serviceName === serviceName) }
+    ? { table: SERVICES, where: { index: 'name', value: serviceName } }
     : { table: SERVICES, key: serviceKey({ namespace, serviceName }) };
 
 /** Returns in which namespaces the caller may see services. @throws PERMISSION_DENIED for a single one */

@@ -6,7 +6,7 @@ import { bytes, empty, json, jsonBody, namespaceOf } from '@steppe/http';
 import { JSON_HEADERS } from '@steppe/http/internal';
 import type { StateReads, VariableLocks, VariableObstacle, Variables } from '@steppe/region';
 import { readVariable, variableMetadata } from '@steppe/region';
-import type { VariableRow } from '@steppe/state';
+import type { VariableRow, WatchTarget } from '@steppe/state';
 import { variableKey, VARIABLES } from '@steppe/state';
 import { listSteps } from '@steppe/state/internal';
 import type { HandlersOf } from '../resource.js';
@@ -43,7 +43,7 @@ export class VariableHandlers implements HandlersOf<typeof VARIABLES_API> {
     const hasPrefix = ({ path }: VariableRow): boolean => path.startsWith(common.prefix);
     const target =
       namespace === '*' && common.prefix !== ''
-        ? { table: VARIABLES, matters: onlyRows(hasPrefix) }
+        ? inAnyNamespace(common.prefix)
         : listed(VARIABLES, namespace, common.prefix === '' ? '' : prefix);
     const read = await readRows(this.#deps.reads, request, [target]);
     const page = listSteps(
@@ -153,3 +153,10 @@ const seenBy = <T extends VariableMetadata>(acl: Acl, variable: T): T =>
   acl.isManagement() ? variable : { ...variable, lock: undefined };
 
 const indexHeader = (index: number) => ({ 'X-Nomad-Index': `${index}` });
+
+/** The store keeps the predicate, which therefore must not be a closure of the request. */
+const inAnyNamespace = (prefix: string): WatchTarget<VariableRow> => ({
+  table: VARIABLES,
+  mattersName: `path ${prefix}`,
+  matters: onlyRows(({ path }) => path.startsWith(prefix)),
+});

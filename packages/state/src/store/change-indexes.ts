@@ -2,6 +2,7 @@ import type { Commit } from '../change/commit.js';
 import type { RowIndexes } from '../table/table.js';
 import type { TableData } from '../table/table-data.js';
 import { RecentIndexes } from './recent-indexes.js';
+import { RelevantChanges } from './relevant-changes.js';
 import type { StateSnapshot } from './state-snapshot.js';
 import type { WatchTarget } from './watch-target.js';
 import { BY_NAMESPACE, valuesOf } from './watch-target.js';
@@ -21,6 +22,7 @@ class TableHistory {
   readonly deleted: RecentIndexes;
   /** The last change of any kind, since a namespace has too many rows to look at. */
   readonly namespaces: RecentIndexes;
+  readonly relevant = new RelevantChanges();
   readonly #floor: number;
   readonly #moved = new Map<string, RecentIndexes>();
 
@@ -71,6 +73,12 @@ export class ChangeIndexes {
     return history.deleted.withPrefix(prefix, newest(snapshot.range(table, { prefix }), MAX_PREFIX_ROWS));
   }
 
+  /** False if it is known that no change after `index` mattered to the target. */
+  mayHaveMattered(snapshot: StateSnapshot, target: WatchTarget, index: number): boolean {
+    const tableIndex = snapshot.tableIndex(target.table);
+    return (this.#histories.get(target.table.name)?.relevant.lastOf(target, tableIndex) ?? tableIndex) > index;
+  }
+
   didReset(tables: ReadonlyMap<string, TableData>): void {
     this.#histories.clear();
     for (const [name, { index }] of tables) this.#histories.set(name, new TableHistory(index));
@@ -89,6 +97,7 @@ export class ChangeIndexes {
       const [before, after] = [old.get(key), now.get(key)];
       for (const row of [before, after])
         for (const name of valuesOf(BY_NAMESPACE, row)) history.namespaces.set(name, index);
+      history.relevant.didChange(before, after, index);
       if (before === undefined) continue;
       if (after === undefined) history.deleted.set(key, index);
       for (const [name, definition] of Object.entries(now.table.indexes)) {

@@ -264,7 +264,7 @@ export class EngineStateStore implements StateStore, Startable {
     const snapshot = this.snapshot();
     if (where !== undefined && !Object.hasOwn(snapshot.declaration(table).indexes, where.index))
       throw new RangeError(`table ${table.name} has no index ${where.index}`);
-    return snapshot.tableIndex(table) > index && this.changeIndex(target) > index;
+    return this.#changeIndexes.mayHaveMattered(snapshot, target, index) && this.changeIndex(target) > index;
   }
 
   /** Runs `work` exclusively, with no other write in progress. */

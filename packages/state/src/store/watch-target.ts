@@ -16,6 +16,11 @@ export interface WatchTarget<Row extends RowIndexes = RowIndexes> {
    * throw. Runs once per change for all callers that pass the same function.
    */
   matters?(this: void, before: Row | undefined, after: Row | undefined): boolean;
+  /**
+   * Names `matters`; equal names in a table must mean equal predicates. The store then keeps running it between waits,
+   * so that a wait does not end at once for an earlier change that did not matter. Not used with `key` or `prefix`.
+   */
+  readonly mattersName?: string;
   /** Index of the last update of a row that mattered; default: its `modifyIndex`. Not used with `namespace`. */
   rowIndex?(this: void, row: Row): number;
 }

@@ -137,6 +137,46 @@ test('a change runs a shared predicate once, however many callers wait', async (
   expect([calls, woken]).toEqual([2, 100]);
 });
 
+test('a wait with a named predicate ends at once if and only if an earlier change mattered', () =>
+  fc.assert(
+    fc.asyncProperty(fc.array(commit, { maxLength: 25 }), async (commits) => {
+      const store = await open();
+      await put(store, 'other', 'z');
+      const atOnce = { ...FOREVER, signal: AbortSignal.abort() };
+      const cases = TARGETS.filter(([{ key, prefix }]) => (key ?? prefix) === undefined);
+      const endsAtOnce = (index: number): Promise<boolean[]> =>
+        Promise.all(
+          cases.map(([target]) =>
+            store.waitBeyond({ ...target, matters: resized, mattersName: 'size' }, index, atOnce),
+          ),
+        );
+      const sizes = (): readonly string[] =>
+        cases.map(([, isSelected]) => {
+          const rows = store.snapshot().rows(ROWS).filter(isSelected);
+          return JSON.stringify(rows.map(({ id, size }) => [id, size]));
+        });
+      await endsAtOnce(store.index);
+      for (const writes of commits) {
+        const [seen, before] = [store.index, sizes()];
+        await write(store, writes);
+        expect(await endsAtOnce(seen)).toEqual(sizes().map((view, at) => view !== before[at]));
+      }
+    }),
+    { seed: 39, numRuns: 150 },
+  ));
+
+test('few named predicates are kept, and a forgotten one misses no change', async () => {
+  const store = await open();
+  const { index } = await put(store, 'a1', 'x');
+  let calls = 0;
+  const matters = (): boolean => (calls += 1) > 0;
+  const hasChanged = (mattersName: string): Promise<boolean> =>
+    store.waitBeyond({ table: ROWS, matters, mattersName }, index, { ...FOREVER, signal: AbortSignal.abort() });
+  for (let at = 0; at < 100; at += 1) await hasChanged(`${at}`);
+  await put(store, 'a1', 'x', 1);
+  expect([calls, await hasChanged('0')]).toEqual([16, true]);
+});
+
 test('a watch of an unknown index is refused', async () => {
   const store = await open();
   const target = { table: ROWS, where: { index: 'colour', value: 'red' } };

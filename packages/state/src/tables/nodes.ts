@@ -31,6 +31,7 @@ export const NODES = defineTable<Node>({
   codec: checkedJsonCodec(STORED_NODE, ['status', 'schedulingEligibility', 'resources', 'reserved']),
   indexes: {
     status: { values: ({ status }) => status },
+    pool: { values: ({ nodePool }) => nodePool },
     draining: { values: ({ drain }) => (drain === undefined ? undefined : 'true') },
     consul: { values: ({ attributes }) => (attributes['consul.configured'] === 'true' ? 'true' : undefined) },
   },

@@ -46,4 +46,5 @@ export const SERVICES = defineTable<ServiceRow>({
   codec: checkedJsonCodec(wireSchema({ ...fieldsOf(text, 'namespace', 'serviceName'), instances: decimal('') }), [
     'instances',
   ]),
+  indexes: { name: { values: ({ serviceName }) => serviceName } },
 });
