@@ -8,6 +8,7 @@ import type { ReverseSessions, RpcClient } from '@steppe/rpc';
 import { restrictNodeHead } from './node-reply.js';
 import type { RelayHead, RelayRequest } from './relay-method.js';
 import { AgentApi, readRelayReply } from './relay-method.js';
+import { ResendableBody } from './resendable-body.js';
 
 /** Replaces a token before it is sent to a client node, which must not learn its secret. */
 export interface TokenSubstitution {
@@ -26,23 +27,7 @@ export interface ApiRelayDeps {
 
 interface RelayOptions {
   readonly signal: AbortSignal;
-  readonly body?: RelayedBody;
-}
-
-/** The body of a forwarded request. It can be sent to another agent as long as nothing has been read from it. */
-class RelayedBody implements AsyncIterable<Uint8Array> {
-  readonly #call: ApiCall;
-  isStarted = false;
-
-  constructor(call: ApiCall) {
-    this.#call = call;
-  }
-
-  [Symbol.asyncIterator](): AsyncIterator<Uint8Array> {
-    this.isStarted = true;
-    // The target agent enforces its own limit.
-    return this.#call.bodyStream({ maxBytes: Infinity })[Symbol.asyncIterator]();
-  }
+  readonly body?: AsyncIterable<Uint8Array>;
 }
 
 /** Maximum number of hops: client, its server, a server of the other region or one connected to the node, the node. */
@@ -52,6 +37,11 @@ const TRY_NEXT_SERVER = ['RPC_UNREACHABLE', 'RPC_PEER_REFUSED', 'NO_LEADER'];
 
 /** Whether a request has a body. For a WebSocket, the client's messages are the body. */
 const hasBody = (call: ApiCall): boolean => !['GET', 'HEAD'].includes(call.method) || call.header('upgrade') !== '';
+
+/** Opened when it is first read. The target agent enforces its own limit. */
+const bodyOf = (call: ApiCall): AsyncIterable<Uint8Array> => ({
+  [Symbol.asyncIterator]: () => call.bodyStream({ maxBytes: Infinity })[Symbol.asyncIterator](),
+});
 
 /** Forwards requests to their target agents. */
 export class ApiRelay {
@@ -78,7 +68,7 @@ export class ApiRelay {
     };
     const options: RelayOptions = {
       signal: call.signal,
-      ...(hasBody(call) ? { body: new RelayedBody(call) } : {}),
+      ...(hasBody(call) ? { body: bodyOf(call) } : {}),
     };
     switch (to.kind) {
       case 'server':
@@ -100,16 +90,23 @@ export class ApiRelay {
   }
 
   async #forwardToKnownServers(request: RelayRequest, options: RelayOptions): Promise<Reply> {
+    const body = options.body && new ResendableBody(options.body);
     let unreachable: unknown;
-    for (const server of this.#deps.knownServers()) {
-      try {
-        return withRpcErrorPrefix(await this.#readReply(this.#deps.rpc.stream(server, AgentApi, request, options)));
-      } catch (error) {
-        if (!TRY_NEXT_SERVER.some((code) => isSteppeError(error, code))) throw error;
-        // The part of the body that has already been read cannot be sent again.
-        if (options.body?.isStarted === true) throw new Error(`rpc error: ${errorMessage(error)}`, { cause: error });
-        unreachable = error;
+    try {
+      for (const server of this.#deps.knownServers()) {
+        const attempt = { ...options, ...(body && { body: body.fromStart() }) };
+        try {
+          return withRpcErrorPrefix(await this.#readReply(this.#deps.rpc.stream(server, AgentApi, request, attempt)));
+        } catch (error) {
+          if (!TRY_NEXT_SERVER.some((code) => isSteppeError(error, code))) throw error;
+          // A starting server has executed nothing. After any other failure, a write that was sent may have happened.
+          const mayResend = body?.isStarted !== true || (isSteppeError(error, 'NO_LEADER') && body.isWhole);
+          if (!mayResend) throw new Error(`rpc error: ${errorMessage(error)}`, { cause: error });
+          unreachable = error;
+        }
       }
+    } finally {
+      body?.release();
     }
     throw unreachable === undefined ? apiError('NO_SERVERS') : new Error(`rpc error: ${errorMessage(unreachable)}`);
   }

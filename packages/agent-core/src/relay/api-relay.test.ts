@@ -1,0 +1,66 @@
+import { expect, test } from '@jest/globals';
+import { SteppeError } from '@steppe/domain';
+import type { Reply } from '@steppe/http';
+import { ApiRelay } from './api-relay.js';
+import { encodeRelayHead } from './relay-method.js';
+
+type Server = (body: AsyncIterable<Uint8Array>) => Promise<void>;
+
+const failure = (code: string): Error => new SteppeError({ code }, code);
+
+async function textOf(body: AsyncIterable<Uint8Array>): Promise<string> {
+  let text = '';
+  for await (const chunk of body) text += Buffer.from(chunk).toString();
+  return text;
+}
+
+const failsAfterBody =
+  (code: string): Server =>
+  async (body) => {
+    await textOf(body);
+    throw failure(code);
+  };
+
+/** Fails while it waits for the first chunk. */
+const failsEarly: Server = async (body) => {
+  const chunks = body[Symbol.asyncIterator]();
+  void chunks.next();
+  await chunks.return?.();
+  throw failure('NO_LEADER');
+};
+
+const unreachable: Server = () => Promise.reject(failure('RPC_UNREACHABLE'));
+
+/** Sends a write to the failing servers and then a healthy one, which adds its body to `received`. */
+function forward(parts: readonly string[], failing: readonly Server[], received: string[]): Promise<Reply> {
+  const servers: readonly Server[] = [...failing, async (body) => void received.push(await textOf(body))];
+  async function* stream(server: string, ...[, , { body }]: [unknown, unknown, { body: AsyncIterable<Uint8Array> }]) {
+    await servers[Number(server)]?.(body);
+    yield encodeRelayHead({ status: 200, headers: {}, isEmpty: true });
+  }
+  const source = (async function* chunks() {
+    for (const part of parts) yield Buffer.from(part);
+  })();
+  const call = { id: 'id', method: 'PUT', url: '/v1/jobs', hops: 0, header: () => '', bodyStream: () => source };
+  const relay = new ApiRelay({ rpc: { stream } as never, nodes: undefined, knownServers: () => Object.keys(servers) });
+  return relay.forward(call as never, { kind: 'known-server' });
+}
+
+test.each([
+  ['has read the body', [failsAfterBody('NO_LEADER')]],
+  ['is waiting for the body', [failsEarly]],
+  ['is followed by other failing ones', [failsEarly, unreachable, failsAfterBody('NO_LEADER')]],
+])('a write goes to the next server if a starting one %s', async (_, failing) => {
+  const received: string[] = [];
+  await expect(forward(['a', 'b', 'c'], failing, received)).resolves.toMatchObject({ status: 200 });
+  expect(received).toEqual(['abc']);
+});
+
+test.each([
+  ['may have been executed', 'RPC_UNREACHABLE', ['a']],
+  ['is too large to keep', 'NO_LEADER', ['a'.repeat(2_000_000), 'b']],
+])('a write that %s is not sent again', async (_, code, parts) => {
+  const received: string[] = [];
+  await expect(forward(parts, [failsAfterBody(code)], received)).rejects.toThrow(`rpc error: ${code}`);
+  expect(received).toEqual([]);
+});
