@@ -9,13 +9,17 @@ export type Line = readonly Uint8Array[];
 /** Large enough for few system calls, and small enough to be compressed within a slice. */
 const CHUNK_LENGTH = 128 * 1_024;
 
-/** The lines for one commit. Each event is encoded once, and each selection of events is assembled once. */
+/** The lines that are kept for partial selections have, together, at most this many times the events of the commit. */
+const MAX_COPIES = 4;
+
+/** The lines for one commit. Each event is encoded once, and the first selections of events are assembled once. */
 export class CommitLines {
   readonly events: readonly StateEvent<string>[];
   readonly #index: number;
   readonly #onGrown: (bytes: number) => void;
   readonly #texts = new Map<number, string>();
   readonly #lines = new Map<string, SharedSteps<Line>>();
+  #copiedEvents = 0;
 
   /** @param onGrown - reports the memory that has been added */
   constructor(index: number, events: readonly StateEvent<string>[], onGrown: (bytes: number) => void) {
@@ -24,19 +28,29 @@ export class CommitLines {
     this.#onGrown = onGrown;
   }
 
-  /** @param selection - ascending positions in {@link events}; at least one */
+  /**
+   * The line may be the caller's own, so another call may start anew.
+   * @param selection - ascending positions in {@link events}; at least one
+   */
   lineOf(selection: readonly number[]): SharedSteps<Line> {
     const key = selection.length === this.events.length ? 'all' : selection.join();
-    const line = this.#lines.get(key) ?? new SharedSteps(this.#assemble(selection));
-    this.#lines.set(key, line);
+    const known = this.#lines.get(key);
+    if (known !== undefined) return known;
+    const copiedEvents = this.#copiedEvents + (key === 'all' ? 0 : selection.length);
+    const isKept = copiedEvents <= MAX_COPIES * this.events.length;
+    const line = new SharedSteps(this.#assemble(selection, { isKept }));
+    if (isKept) {
+      this.#lines.set(key, line);
+      this.#copiedEvents = copiedEvents;
+    }
     return line;
   }
 
-  *#assemble(selection: readonly number[]): Steps<Line> {
+  *#assemble(selection: readonly number[], { isKept }: { readonly isKept: boolean }): Steps<Line> {
     const chunks: Uint8Array[] = [];
     const addChunk = (text: string): void => {
       chunks.push(Buffer.from(text));
-      this.#onGrown(text.length);
+      if (isKept) this.#onGrown(text.length);
     };
     let text = '{"Events":[';
     for (const position of selection) {

@@ -1,9 +1,10 @@
 import type { VariableKey } from '@steppe/domain';
 import type { EventFilter } from '@steppe/region-client';
 import type { Clock } from '@steppe/runtime';
-import type { SliceLane, Steps } from '@steppe/runtime/internal';
+import type { SharedSteps, SliceLane, Steps } from '@steppe/runtime/internal';
 import { SharedSlicer, WakeableSleep } from '@steppe/runtime/internal';
 import type { Commit, StateStore } from '@steppe/state';
+import { isDeepStrictEqual } from 'node:util';
 import { regionError } from '../errors.js';
 import type { ByteSink } from './byte-sink.js';
 import type { Line } from './commit-lines.js';
@@ -140,10 +141,12 @@ export class FeedStream {
   /** @returns whether the commit has events for this reader */
   async #send(commit: Commit, sink: ByteSink, signal: AbortSignal): Promise<boolean> {
     const lines = await this.#inSlices(this.#deps.feed.linesOf(commit));
+    let own: { readonly visible: readonly number[]; readonly line: SharedSteps<Line> } | undefined;
     for (;;) {
       const visible = await this.#visible(lines.events);
       if (visible.length === 0 || signal.aborted) return false;
-      const line = lines.lineOf(visible);
+      if (own === undefined || !isDeepStrictEqual(own.visible, visible)) own = { visible, line: lines.lineOf(visible) };
+      const { line } = own;
       if (line.result !== undefined) {
         await this.#writeLine(sink, line.result, signal);
         return true;
