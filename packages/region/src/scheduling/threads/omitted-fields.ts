@@ -1,5 +1,6 @@
 // What is left out on the way to a scheduler thread, and how it is put back.
 import type { Allocation, Evaluation, PlanResult } from '@steppe/domain';
+import { ALLOC_METRIC_WIRE } from '@steppe/domain';
 import type { DraftPlan } from '@steppe/scheduler';
 
 type Lookup = (id: string) => Allocation | undefined;
@@ -9,12 +10,18 @@ export interface BriefResult extends Omit<PlanResult, 'nodeAllocation'> {
   readonly allocationIds: readonly string[];
 }
 
-/** Leaves out the placement metrics and the task events, which are most of a row and which no scheduler reads. */
+/** Leaves out the task events and nearly all placement metrics, which are most of a row. No scheduler reads them. */
 export const withoutHistory = (allocation: Allocation): Allocation => ({
   ...allocation,
-  metrics: undefined,
+  metrics: ownScore(allocation),
   taskStates: mapValues(allocation.taskStates, (state) => ({ ...state, events: [] })),
 });
+
+/** The score of an allocation's own node decides whether it survives a reconnect. */
+function ownScore({ metrics, nodeId }: Allocation): Allocation['metrics'] {
+  const own = metrics?.scoreMetaData.find((score) => score.nodeId === nodeId);
+  return own && { ...ALLOC_METRIC_WIRE.empty, scoreMetaData: [{ ...own, scores: {} }] };
+}
 
 /** Reverts {@link withoutHistory} for the allocations that a plan updates. */
 export function withHistory(plan: DraftPlan, original: Lookup): DraftPlan {

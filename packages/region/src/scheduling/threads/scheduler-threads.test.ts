@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import type { Allocation } from '@steppe/domain';
-import { ALLOCATION_WIRE } from '@steppe/domain';
+import { ALLOC_METRIC_WIRE, ALLOCATION_WIRE } from '@steppe/domain';
 import { ACL_POLICIES, ALLOCATIONS } from '@steppe/state';
 import { InProcessThread } from '../../testing/in-process-thread.js';
 import { RegionFixture } from '../../testing/region-fixture.js';
@@ -125,6 +125,56 @@ test('loads a large state before any evaluation, keeps the thread, and replaces 
   threads[0]?.die('out of memory');
   await region.settle();
   expect(threads[1]?.received).toContain('loaded');
+});
+
+test('waits longer each time before it replaces a thread that keeps dying, until one has run for a while', async () => {
+  const ended = { nodeId: 'n9', namespace: 'default', jobId: 'old', desiredStatus: 'stop', clientStatus: 'complete' };
+  await region.state.transact((tx) => {
+    for (let i = 0; i < 1_000; i += 1)
+      tx.put(ALLOCATIONS, { ...ALLOCATION_WIRE.empty, ...ended, jobModifyIndex: 1, id: `a${i}` });
+  });
+  await region.run({}, { Update: { MaxParallel: 0 } });
+  await region.settle();
+  const secondsToReplace = async (): Promise<number> => {
+    const { length } = threads;
+    threads.at(-1)?.die('out of memory');
+    let seconds = 0;
+    for (; threads.length === length && seconds < 60; seconds += 1) await region.settle();
+    return seconds;
+  };
+  const delays: number[] = [];
+  for (let i = 0; i < 8; i += 1) delays.push(await secondsToReplace());
+  expect(delays).toEqual([1, 1, 2, 4, 8, 16, 30, 30]);
+  await region.settle(5 * 60_000);
+  expect(await secondsToReplace()).toBe(1);
+});
+
+test('keeps a replacement with a better score when a node reconnects', async () => {
+  await region.addNode('n1');
+  const Disconnect = { LostAfter: 3_600e9, Replace: true, Reconcile: 'best_score' };
+  // The thread's clock stands still, so the replacement must be due at once.
+  const ReschedulePolicy = { Unlimited: true, Delay: 1e6, DelayFunction: 'constant' };
+  await region.run({}, { Update: { MaxParallel: 0 }, Disconnect, ReschedulePolicy });
+  await region.settle();
+  await region.startAll();
+  await region.addNode('n2');
+  for (let i = 0; i < 60 && region.allocations().length < 2; i += 1) {
+    await region.beat('n2');
+    await region.settle(5_000);
+  }
+  const on = (node: string): Allocation => region.allocations().find(({ nodeId }) => nodeId === node) as Allocation;
+  await region.report(on('n2'), 'running');
+  await region.state.transact((tx) => {
+    for (const [nodeId, normScore] of Object.entries({ n1: 0.1, n2: 0.9 })) {
+      const metrics = { ...ALLOC_METRIC_WIRE.empty, scoreMetaData: [{ nodeId, normScore, scores: {} }] };
+      tx.put(ALLOCATIONS, { ...on(nodeId), metrics });
+    }
+  });
+  await region.addNode('n1');
+  await region.report(on('n1'), 'running');
+  await region.beat('n1');
+  await region.settle();
+  expect([on('n1').desiredStatus, on('n2').desiredStatus]).toEqual(['stop', 'run']);
 });
 
 test('sends only the changed allocations of a large job', async () => {

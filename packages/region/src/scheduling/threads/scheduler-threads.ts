@@ -1,5 +1,6 @@
 import type { Evaluation } from '@steppe/domain';
 import type { Clock, LogFields, Logger, Phase, Startable, Timer } from '@steppe/runtime';
+import { sleep } from '@steppe/runtime';
 import type { EvalSource, Planner, SchedulerContribution } from '@steppe/scheduler';
 import type { StateStore } from '@steppe/state';
 import { ALLOCATIONS, NODES } from '@steppe/state';
@@ -24,6 +25,12 @@ const LARGE_STATE_ROWS = 1_000;
 const IDLE_MS = 10 * 60_000;
 /** How long threads are not used after one could not load the rules. */
 const UNUSABLE_MS = 10 * 60_000;
+/** A thread that dies is replaced at once. If that happens again, the delay starts here, and doubles each time. */
+const MIN_BACKOFF_MS = 1_000;
+/** Well below the time after which the broker takes an evaluation back. */
+const MAX_BACKOFF_MS = 30_000;
+/** The death of a thread that has run this long counts as the first one. */
+const STABLE_MS = 5 * 60_000;
 
 /**
  * Runs schedulers in a thread to keep the server's event loop free. All workers share one thread, because writing a
@@ -39,6 +46,8 @@ export class SchedulerThreads implements Startable {
   #idle: Timer | undefined;
   #unlisten: (() => void) | undefined;
   #unusableUntilMs = Number.NEGATIVE_INFINITY;
+  #respawnAtMs = Number.NEGATIVE_INFINITY;
+  #deaths = 0;
 
   constructor(deps: SchedulerThreadsDeps) {
     this.#deps = deps;
@@ -77,7 +86,8 @@ export class SchedulerThreads implements Startable {
   whenLoaded(source: EvalSource): EvalSource {
     return {
       dequeue: async (types, options) => {
-        if (this.areAvailable && this.#isStateLarge()) await this.#thread().loaded();
+        if (this.#backoffMs() > 0) await this.#backOff(options.signal);
+        if (!options.signal.aborted && this.areAvailable && this.#isStateLarge()) await this.#thread().loaded();
         return options.signal.aborted ? undefined : source.dequeue(types, options);
       },
       ack: (evalId, token) => source.ack(evalId, token),
@@ -86,6 +96,7 @@ export class SchedulerThreads implements Startable {
   }
 
   async #process(evaluation: Evaluation, planner: Planner, signal: AbortSignal): Promise<void> {
+    if (this.#backoffMs() > 0) await this.#backOff(signal);
     signal.throwIfAborted();
     const link = this.#thread();
     this.#idle?.cancel();
@@ -94,6 +105,26 @@ export class SchedulerThreads implements Startable {
     } finally {
       if (!link.hasEnded && link.isIdle) this.#endLater(link);
     }
+  }
+
+  #backoffMs(): number {
+    return this.#respawnAtMs - this.#deps.clock.monotonic();
+  }
+
+  /** Resolves when a thread may be started, or the signal aborts. */
+  async #backOff(signal: AbortSignal): Promise<void> {
+    try {
+      await sleep(this.#deps.clock, this.#backoffMs(), { signal });
+    } catch (error) {
+      if (!signal.aborted) throw error;
+    }
+  }
+
+  #didDie(startedMs: number): void {
+    const nowMs = this.#deps.clock.monotonic();
+    this.#deaths = nowMs - startedMs >= STABLE_MS ? 1 : this.#deaths + 1;
+    if (this.#deaths > 1)
+      this.#respawnAtMs = nowMs + Math.min(MAX_BACKOFF_MS, MIN_BACKOFF_MS * 2 ** (this.#deaths - 2));
   }
 
   #endLater(link: ThreadLink): void {
@@ -118,7 +149,9 @@ export class SchedulerThreads implements Startable {
     const { spawn, rules, state, clock, logger } = this.#deps;
     if (spawn === undefined) throw new Error('scheduler threads are not available');
     const onUnusable = (error: string): void => this.#giveUp(error);
-    this.#link = this.#running() ?? new ThreadLink({ port: spawn(), state, rules, clock, logger, onUnusable });
+    const startedMs = clock.monotonic();
+    const onDied = (): void => this.#didDie(startedMs);
+    this.#link = this.#running() ?? new ThreadLink({ port: spawn(), state, rules, clock, logger, onUnusable, onDied });
     return this.#link;
   }
 

@@ -19,6 +19,8 @@ export interface ThreadLinkDeps {
   readonly logger: Logger;
   /** Called if the thread could not load the rules, before it is ended. */
   readonly onUnusable: (error: string) => void;
+  /** Called if the thread exits by itself. */
+  readonly onDied: () => void;
 }
 
 /** An evaluation that the thread is processing. */
@@ -56,6 +58,7 @@ export class ThreadLink {
     port.onExit((reason) => {
       if (this.#hasEnded) return;
       logger.error('scheduler thread exited', { reason });
+      deps.onDied();
       this.#close(`scheduler thread exited: ${reason}`);
     });
     if (rules !== undefined) this.#feed.post({ kind: 'rules', rules });
