@@ -34,6 +34,7 @@ export interface DiallerDeps {
 export interface Connection {
   readonly socket: Socket;
   readonly peer: RpcPeerIdentity;
+  readonly isOnStandby: boolean;
 }
 
 export interface DialOptions {
@@ -43,6 +44,8 @@ export interface DialOptions {
   readonly region?: string;
   /** Secret of this agent's node, for the direction `reverse`. */
   readonly nodeSecret?: Secret;
+  /** Whether to offer standby, for the direction `reverse`. */
+  readonly canStandBy?: boolean;
 }
 
 /** Opens authenticated connections to listeners. */
@@ -59,7 +62,7 @@ export class Dialler {
   }
 
   /** @throws RPC_UNREACHABLE, RPC_PEER_REFUSED */
-  async dial({ address, direction, region, nodeSecret }: DialOptions): Promise<Connection> {
+  async dial({ address, direction, region, nodeSecret, canStandBy }: DialOptions): Promise<Connection> {
     const { security, clock } = this.#deps;
     const now = securityNow(security);
     const self = this.#deps.self();
@@ -75,8 +78,9 @@ export class Dialler {
       timer = clock.setTimer(this.#options.dialTimeoutMs, () => opened.destroy(new Error('i/o timeout')));
       await connected(socket, now.tls === undefined ? 'connect' : 'secureConnect');
       const proof = nodeSecret === undefined ? {} : { nodeSecret };
-      const peer = await greetListener(socket, { self, direction, security: now, region: expected, ...proof });
-      return { socket, peer };
+      const handshake = { self, direction, security: now, region: expected, canStandBy, ...proof };
+      const { peer, isOnStandby } = await greetListener(socket, handshake);
+      return { socket, peer, isOnStandby };
     } catch (error) {
       // A refusal closes the socket itself after it has told the peer.
       if (!(error instanceof Refusal)) socket?.destroy();

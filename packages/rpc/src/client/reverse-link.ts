@@ -126,7 +126,7 @@ export class ReverseLink implements Startable {
       for (const address of servers()) {
         if (!this.#isRunning) return;
         try {
-          this.#serve(address, await this.#dialler.dial({ address, direction: 'reverse', nodeSecret: node.secret }));
+          this.#serve(address, await this.#dial(address, node));
           return;
         } catch (error) {
           logger.debug('rpc reverse session not opened', { address, error: errorMessage(error) });
@@ -162,7 +162,7 @@ export class ReverseLink implements Startable {
     const node = this.#deps.self();
     if (node === undefined) return false;
     try {
-      const connection = await this.#dialler.dial({ address, direction: 'reverse', nodeSecret: node.secret });
+      const connection = await this.#dial(address, node);
       if (this.#current?.session === session) {
         this.#former.add(session);
         this.#serve(address, connection);
@@ -177,7 +177,11 @@ export class ReverseLink implements Startable {
     }
   }
 
-  #serve(address: string, { socket, peer }: Connection): void {
+  #dial(address: string, { secret }: ReverseNode): Promise<Connection> {
+    return this.#dialler.dial({ address, direction: 'reverse', nodeSecret: secret, canStandBy: true });
+  }
+
+  #serve(address: string, { socket, peer, isOnStandby }: Connection): void {
     if (!this.#isRunning) {
       socket.destroy();
       return;
@@ -186,7 +190,7 @@ export class ReverseLink implements Startable {
     const openedMs = clock.monotonic();
     const session: ServeSession = new ServeSession(
       socket,
-      { ...this.#session, peer, direction: 'reverse' },
+      { limits: this.#session, isOnStandby, peer, direction: 'reverse' },
       {
         endpoints: this.#endpoints,
         clock,

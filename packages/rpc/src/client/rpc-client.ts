@@ -203,7 +203,14 @@ export class Http2RpcClient implements RpcClient, Startable {
       });
       const session = new CallSession(
         socket,
-        { ...this.#session, peer, direction: 'forward', target: address, defaultTimeoutMs: this.#defaultTimeoutMs },
+        {
+          limits: this.#session,
+          isOnStandby: false,
+          peer,
+          direction: 'forward',
+          target: address,
+          defaultTimeoutMs: this.#defaultTimeoutMs,
+        },
         { clock, meter: this.#meter, onClose: () => this.#onClosed(target, session) },
       );
       target.backoff.reset();

@@ -22,6 +22,13 @@ export interface DiallerHandshake {
   readonly region: string;
   /** Secret of this agent's node, which proves its identity on a reverse session. */
   readonly nodeSecret?: Secret;
+  /** Whether to offer standby, on a reverse link. */
+  readonly canStandBy?: boolean | undefined;
+}
+
+export interface GreetedListener {
+  readonly peer: RpcPeerIdentity;
+  readonly isOnStandby: boolean;
 }
 
 /**
@@ -30,7 +37,7 @@ export interface DiallerHandshake {
  * connected. On a reverse session, the dialler also proves its node id.
  * @throws Refusal, PeerRefusedUs, ConnectionEnded, errors of the socket
  */
-export async function greetListener(socket: Socket, handshake: DiallerHandshake): Promise<RpcPeerIdentity> {
+export async function greetListener(socket: Socket, handshake: DiallerHandshake): Promise<GreetedListener> {
   const channel = new HandshakeChannel(socket);
   try {
     return await greet(channel, socket, handshake);
@@ -43,10 +50,16 @@ export async function greetListener(socket: Socket, handshake: DiallerHandshake)
 async function greet(
   channel: HandshakeChannel,
   socket: Socket,
-  { self, direction, security, region, nodeSecret }: DiallerHandshake,
-): Promise<RpcPeerIdentity> {
+  { self, direction, security, region, nodeSecret, canStandBy }: DiallerHandshake,
+): Promise<GreetedListener> {
   const { authentication, tls, clientKeys } = security;
-  const ours = encodeHello({ identity: self, direction, authentication, hasClientKey: clientKeys.length > 0 });
+  const ours = encodeHello({
+    identity: self,
+    direction,
+    authentication,
+    hasClientKey: clientKeys.length > 0,
+    canStandBy,
+  });
   channel.writePreface();
   channel.writeBytes(ours);
   const theirs = await channel.read();
@@ -66,7 +79,12 @@ async function greet(
   const { accepted } = fieldsOf((await channel.read()).value);
   if (accepted !== true) throw new Refusal('protocol', 'it does not speak this protocol');
   await channel.flushed();
-  return { ...identity, authentication, remoteAddress: socket.remoteAddress ?? '' };
+  return { peer: peerOf(hello, socket), isOnStandby: canStandBy === true && hello.canStandBy === true };
+}
+
+/** Lists the fields, because `{ ...identity, more }` would create a hidden class for each session. */
+export function peerOf({ identity: { role, region, id }, authentication }: Hello, socket: Socket): RpcPeerIdentity {
+  return { role, region, id, authentication, remoteAddress: socket.remoteAddress ?? '' };
 }
 
 /** Both sides must use the same type of authentication, which prevents downgrade attacks. */

@@ -16,6 +16,8 @@ export interface Hello {
   readonly authentication: RpcAuthentication;
   /** Whether the dialler authenticates with a client key instead of a cluster key. Earlier releases do not send it. */
   readonly hasClientKey: boolean;
+  /** Whether this side can keep a reverse link on standby. Earlier releases do not send it. */
+  readonly canStandBy?: boolean | undefined;
   /** Random bytes in base64, new for each handshake. */
   readonly nonce: string;
 }
@@ -24,12 +26,12 @@ export interface Hello {
 const MAX_NAME_LENGTH = 256;
 
 export function encodeHello(hello: Omit<Hello, 'nonce'>): Buffer {
-  return Buffer.from(JSON.stringify({ ...hello, nonce: randomBytes(NONCE_BYTES).toString('base64') }));
+  return Buffer.from(JSON.stringify({ nonce: randomBytes(NONCE_BYTES).toString('base64'), ...hello }));
 }
 
 /** @throws Refusal `protocol` */
 export function decodeHello(value: unknown): Hello {
-  const { identity, direction, authentication, hasClientKey, nonce } = fieldsOf(value);
+  const { identity, direction, authentication, hasClientKey, canStandBy, nonce } = fieldsOf(value);
   const { role, region, id } = fieldsOf(identity);
   if (
     (role === 'server' || role === 'client') &&
@@ -41,7 +43,14 @@ export function decodeHello(value: unknown): Hello {
     typeof nonce === 'string' &&
     Buffer.from(nonce, 'base64').length === NONCE_BYTES
   ) {
-    return { identity: { role, region, id }, direction, authentication, hasClientKey: hasClientKey === true, nonce };
+    return {
+      identity: { role, region, id },
+      direction,
+      authentication,
+      hasClientKey: hasClientKey === true,
+      canStandBy: canStandBy === true,
+      nonce,
+    };
   }
   throw new Refusal('protocol', 'the first message is not a hello of this protocol');
 }

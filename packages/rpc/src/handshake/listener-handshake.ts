@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { checkCertificate } from './peer-certificate.js';
 import { transcriptOf } from './challenge.js';
-import { checkAuthentication } from './dialler-handshake.js';
+import { checkAuthentication, peerOf } from './dialler-handshake.js';
 import { HandshakeChannel } from './handshake-channel.js';
 import type { Direction, Hello } from './hello.js';
 import { decodeHello, encodeHello, fieldsOf } from './hello.js';
@@ -18,12 +18,15 @@ export interface ListenerHandshake {
   readonly security: ConnectionSecurity;
   /** Without it, no node can prove its identity, so there are no reverse sessions. */
   readonly nodeKeys?: NodeKeys | undefined;
+  /** Whether to offer standby for reverse links. */
+  readonly canStandBy?: boolean;
 }
 
 export interface AcceptedPeer {
   readonly peer: RpcPeerIdentity;
   readonly direction: Direction;
   readonly hasClientKey: boolean;
+  readonly isOnStandby: boolean;
 }
 
 /**
@@ -46,7 +49,7 @@ export async function greetDialler(socket: Socket, handshake: ListenerHandshake)
 async function greet(
   channel: HandshakeChannel,
   socket: Socket,
-  { self, security, nodeKeys }: ListenerHandshake,
+  { self, security, nodeKeys, canStandBy }: ListenerHandshake,
 ): Promise<AcceptedPeer> {
   const { authentication, tls, keys, insecure } = security;
   await channel.readPreface();
@@ -57,7 +60,7 @@ async function greet(
   if (authentication === 'none' && !insecure && !isLocal(socket)) {
     throw new Refusal('remote', 'it is on another machine, and this agent has neither TLS nor a cluster key');
   }
-  const ours = encodeHello({ identity: self, direction, authentication, hasClientKey: false });
+  const ours = encodeHello({ identity: self, direction, authentication, hasClientKey: false, canStandBy });
   channel.writeBytes(ours);
   checkAuthentication(hello, security);
   checkIdentity(hello, self);
@@ -66,11 +69,14 @@ async function greet(
   if (direction === 'reverse') {
     const { node } = fieldsOf((await channel.read()).value);
     const gone = new AbortController();
-    socket.once('close', () => gone.abort());
+    const onClose = (): void => gone.abort();
+    socket.once('close', onClose);
     const proof = Buffer.from(typeof node === 'string' ? node : '', 'base64');
     await checkNode(nodeKeys, { nodeId: identity.id, proof, transcript }, gone.signal);
+    socket.off('close', onClose);
   }
-  return { peer: { ...identity, authentication, remoteAddress: socket.remoteAddress ?? '' }, direction, hasClientKey };
+  const isOnStandby = direction === 'reverse' && canStandBy === true && hello.canStandBy === true;
+  return { peer: peerOf(hello, socket), direction, hasClientKey, isOnStandby };
 }
 
 /** Servers of all regions may connect, but clients must belong to the region of the server. */

@@ -23,11 +23,11 @@ export const contextOptions = ({ ca, cert, key, minVersion = 'TLSv1.2', ciphers 
 export function acceptTls(raw: Socket, tls: RpcTls): Promise<TLSSocket> {
   return new Promise((resolve, reject) => {
     const server = createServer({
-      ...contextOptions(tls),
       requestCert: true,
       // Node.js would close the connection without a reason. `checkCertificate` refuses it with one.
       rejectUnauthorized: false,
       ALPNProtocols: [ALPN],
+      ...contextOptions(tls),
     });
     server.once('secureConnection', resolve);
     server.once('tlsClientError', reject);

@@ -157,7 +157,7 @@ export class RpcServer implements Startable {
       const security = securityNow(this.#deps.security);
       const socket = security.tls === undefined ? raw : await acceptTls(raw, security.tls);
       const { self, nodeKeys } = this.#deps;
-      const accepted = await greetDialler(socket, { self: self(), security, nodeKeys });
+      const accepted = await greetDialler(socket, { self: self(), security, nodeKeys, canStandBy: true });
       this.#clusterKeyClients.check(accepted);
       if (this.#server === undefined) socket.destroy();
       else if (!socket.destroyed) this.#open(socket, accepted);
@@ -196,19 +196,23 @@ export class RpcServer implements Startable {
     });
   }
 
-  #open(socket: Socket, { peer, direction }: AcceptedPeer): void {
+  #open(socket: Socket, { peer, direction, isOnStandby }: AcceptedPeer): void {
     const { clock, logger } = this.#deps;
     const meter = this.#meter;
     if (direction === 'forward') {
       const deps = { endpoints: this.#endpoints, clock, logger, meter, onClose: () => this.#sessions.delete(session) };
-      const session: ServeSession = new ServeSession(socket, { ...this.#session, peer, direction }, deps);
+      const session: ServeSession = new ServeSession(
+        socket,
+        { limits: this.#session, isOnStandby, peer, direction },
+        deps,
+      );
       this.#sessions.add(session);
       return;
     }
     const target = `node ${peer.id}`;
     const session: CallSession = new CallSession(
       socket,
-      { ...this.#session, peer, direction, target, defaultTimeoutMs: DEFAULT_TIMEOUT_MS },
+      { limits: this.#session, isOnStandby, peer, direction, target, defaultTimeoutMs: DEFAULT_TIMEOUT_MS },
       {
         clock,
         meter,

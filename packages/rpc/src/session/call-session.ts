@@ -1,6 +1,7 @@
 import type { Clock } from '@steppe/runtime';
 import type { ClientHttp2Session, ClientHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
+import type { RpcError } from '../errors.js';
 import { rpcError } from '../errors.js';
 import type { Direction } from '../handshake/hello.js';
 import type { RpcPeerIdentity } from '../handshake/peer-identity.js';
@@ -14,6 +15,7 @@ import { NO_BODY } from './no-body.js';
 import { keepAlive } from './keep-alive.js';
 import { OutgoingCall } from './outgoing-call.js';
 import { openCallingSession } from './session-settings.js';
+import { Standby } from './standby.js';
 
 /** Header with the remaining time until the deadline, in milliseconds. Relative, because clocks differ. */
 export const TIMEOUT_HEADER = 'steppe-timeout-ms';
@@ -52,7 +54,11 @@ export interface RpcCaller {
   ): AsyncIterableIterator<Item>;
 }
 
-export interface CallSessionOptions extends ResolvedSessionOptions {
+export interface CallSessionOptions {
+  /** Shared by all sessions of an agent. */
+  readonly limits: ResolvedSessionOptions;
+  /** Whether HTTP/2 only starts with the first call. */
+  readonly isOnStandby: boolean;
   readonly peer: RpcPeerIdentity;
   readonly direction: Direction;
   /** The peer's name in error messages: its address, or `node <id>`. */
@@ -72,7 +78,10 @@ export class CallSession implements RpcCaller {
   readonly peer: RpcPeerIdentity;
   readonly #options: CallSessionOptions;
   readonly #deps: CallSessionDeps;
-  readonly #session: ClientHttp2Session;
+  readonly #onClosed: () => void;
+  #link: ClientHttp2Session | Standby;
+  /** Calls that wait for the link to wake, each with the function that sends it. */
+  #waiting: Map<OutgoingCall, () => void> | undefined;
   #open = 0;
   #isExhausted = false;
 
@@ -80,24 +89,14 @@ export class CallSession implements RpcCaller {
     this.peer = options.peer;
     this.#options = options;
     this.#deps = deps;
-    const session = openCallingSession(socket);
-    this.#session = session;
-    const onClosed = deps.meter.sessionOpened(options.direction);
-    // Callers are notified by their own streams, which all fail with the session.
-    session.on('error', () => undefined);
-    session.once('close', () => {
-      onClosed();
-      deps.onClose();
-    });
-    keepAlive(session, options, deps.clock, () => {
-      deps.meter.keepAliveLost();
-      session.destroy();
-    });
+    this.#link = options.isOnStandby ? this.#standBy(socket) : this.#startHttp2(socket);
+    this.#onClosed = deps.meter.sessionOpened(options.direction);
   }
 
   /** Whether new calls can be made. */
   get isOpen(): boolean {
-    return !this.#session.closed && !this.#session.destroyed;
+    const link = this.#link;
+    return link instanceof Standby ? link.isOpen : !link.closed && !link.destroyed;
   }
 
   /** Whether the session should be replaced, because it is running out of stream ids. */
@@ -107,12 +106,13 @@ export class CallSession implements RpcCaller {
 
   /** Drains the session: accepts no more calls, and closes it when the open ones have ended. */
   retire(): void {
-    this.#session.close();
+    this.#link.close();
   }
 
   /** Closes the session. Open calls fail with RPC_UNREACHABLE. */
   close(): void {
-    this.#session.destroy();
+    if (this.#link instanceof Standby) this.#link.close();
+    else this.#link.destroy();
   }
 
   async call<Request, Reply>(
@@ -122,22 +122,27 @@ export class CallSession implements RpcCaller {
   ): Promise<Reply> {
     signal?.throwIfAborted();
     const frame = encodeRequest(method.name, request);
-    const stream = this.#request(method.name, timeoutMs, this.#options.maxQueuedCalls);
-    const { target, stopGraceMs } = this.#options;
+    const { target } = this.#options;
+    const { maxQueuedCalls, stopGraceMs } = this.#options.limits;
+    this.#admit(method.name, maxQueuedCalls);
     const { name } = method;
     let reply: Buffer | undefined;
     await new Promise<void>((resolve, reject) => {
-      const call = new OutgoingCall(
-        stream,
+      const call: OutgoingCall = new OutgoingCall(
         { method: name, target, timeoutMs, signal, stopGraceMs, answer: FrameKind.message, isUnary: true },
         {
           clock: this.#deps.clock,
           meter: this.#deps.meter,
           onAnswer: (payload) => (reply = payload),
-          onEnd: (error) => (error === undefined ? resolve() : reject(error)),
+          onEnd: (error) => {
+            this.#waiting?.delete(call);
+            if (error === undefined) resolve();
+            else reject(error);
+          },
         },
       );
-      call.send(frame);
+      call.start();
+      this.#send(call, name, frame, timeoutMs);
     });
     return decodeMessage(name, target, reply) as Reply;
   }
@@ -149,8 +154,9 @@ export class CallSession implements RpcCaller {
   ): AsyncIterableIterator<Item> {
     signal?.throwIfAborted();
     const frame = encodeRequest(method.name, request);
-    const stream = this.#request(method.name, timeoutMs, Math.ceil(this.#options.maxQueuedCalls * STREAM_SHARE));
-    const { target, stopGraceMs } = this.#options;
+    const { target } = this.#options;
+    const { maxQueuedCalls, stopGraceMs } = this.#options.limits;
+    this.#admit(method.name, Math.ceil(maxQueuedCalls * STREAM_SHARE));
     const { name, items, takesBody } = method;
     const answer = items === 'bytes' ? FrameKind.bytes : FrameKind.message;
     const queue = new ItemQueue<Item>({
@@ -159,41 +165,100 @@ export class CallSession implements RpcCaller {
       resume: () => call.resume(),
       stop: () => call.stop(undefined),
     });
-    const call = new OutgoingCall(
-      stream,
+    const call: OutgoingCall = new OutgoingCall(
       { method: name, target, timeoutMs, signal, stopGraceMs, answer, isUnary: false },
       {
         clock: this.#deps.clock,
         meter: this.#deps.meter,
         onAnswer: (payload) => queue.push(payload),
-        onEnd: (error) => queue.close(error),
+        onEnd: (error) => {
+          this.#waiting?.delete(call);
+          queue.close(error);
+        },
       },
     );
-    call.send(frame, takesBody ? (body ?? NO_BODY) : undefined);
+    call.start(takesBody ? (body ?? NO_BODY) : undefined);
+    this.#send(call, name, frame, timeoutMs);
     return queue;
   }
 
+  #standBy(socket: Socket): Standby {
+    const { clock, meter } = this.#deps;
+    const onAwake = (): void => {
+      this.#link = this.#startHttp2(socket);
+      for (const send of this.#waiting?.values() ?? []) send();
+      this.#waiting = undefined;
+    };
+    return new Standby(
+      socket,
+      { side: 'caller', limits: this.#options.limits },
+      { clock, meter, onAwake, onLost: () => this.#lost(), onClose: () => this.#closed() },
+    );
+  }
+
+  #startHttp2(socket: Socket): ClientHttp2Session {
+    const session = openCallingSession(socket);
+    // Callers are notified by their own streams, which all fail with the session.
+    session.on('error', () => undefined);
+    session.once('close', () => this.#closed());
+    keepAlive(session, this.#options.limits, this.#deps.clock, () => this.#lost());
+    return session;
+  }
+
+  #lost(): void {
+    this.#deps.meter.keepAliveLost();
+    this.close();
+  }
+
+  #closed(): void {
+    for (const call of this.#waiting?.keys() ?? []) call.stop(closedError(this.#options.target));
+    this.#onClosed();
+    this.#deps.onClose();
+  }
+
   /** @throws RPC_UNREACHABLE, RPC_TOO_MANY_CALLS */
-  #request(method: string, timeoutMs: number | undefined, maxOpen: number): ClientHttp2Stream {
+  #admit(method: string, maxOpen: number): void {
     const { target } = this.#options;
-    if (!this.isOpen) {
-      const detail = { code: 'RPC_UNREACHABLE', address: target, wasSent: false } as const;
-      throw rpcError(detail, `rpc: the connection to ${target} is closed`);
-    }
-    if (this.#open >= maxOpen) {
+    if (!this.isOpen) throw closedError(target);
+    if (this.#open + (this.#waiting?.size ?? 0) >= maxOpen) {
       throw rpcError({ code: 'RPC_TOO_MANY_CALLS', method }, `rpc: more than ${maxOpen} calls to ${target} are open`);
     }
-    const stream = this.#session.request({
+  }
+
+  #send(call: OutgoingCall, method: string, frame: Buffer, timeoutMs: number | undefined): void {
+    const link = this.#link;
+    if (!(link instanceof Standby)) {
+      try {
+        call.send(this.#request(link, method, timeoutMs), frame);
+      } catch (error) {
+        call.stop(error);
+      }
+      return;
+    }
+    const { clock } = this.#deps;
+    const dueMs = timeoutMs === undefined ? undefined : clock.monotonic() + timeoutMs;
+    this.#waiting ??= new Map();
+    this.#waiting.set(call, () =>
+      this.#send(call, method, frame, dueMs === undefined ? undefined : dueMs - clock.monotonic()),
+    );
+    link.wake();
+  }
+
+  #request(session: ClientHttp2Session, method: string, timeoutMs: number | undefined): ClientHttp2Stream {
+    const stream = session.request({
       ':method': 'POST',
       ':path': `/${method}`,
       ...(timeoutMs === undefined ? {} : { [TIMEOUT_HEADER]: Math.max(0, Math.ceil(timeoutMs)) }),
     });
-    this.#isExhausted ||= (stream.id ?? 0) > this.#options.lastStreamId;
+    this.#isExhausted ||= (stream.id ?? 0) > this.#options.limits.lastStreamId;
     this.#open += 1;
     stream.once('close', () => (this.#open -= 1));
     return stream;
   }
 }
+
+const closedError = (target: string): RpcError =>
+  rpcError({ code: 'RPC_UNREACHABLE', address: target, wasSent: false }, `rpc: the connection to ${target} is closed`);
 
 /** @throws RPC_MESSAGE_TOO_LARGE */
 function encodeRequest(method: string, request: unknown): Buffer {

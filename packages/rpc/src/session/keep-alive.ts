@@ -10,26 +10,46 @@ import type { ResolvedSessionOptions } from '../options.js';
  */
 export function keepAlive(
   session: Http2Session,
-  { keepAliveIntervalMs, keepAliveTimeoutMs }: ResolvedSessionOptions,
+  limits: ResolvedSessionOptions,
   clock: Clock,
   onLost: () => void,
 ): void {
-  if (keepAliveIntervalMs <= 0) return;
+  const ping = (onPong: () => void): void => {
+    if (session.destroyed) return;
+    session.ping((error) => {
+      // After an error, the session either closes by itself or hangs, as in Node.js after bytes that are not HTTP/2.
+      // The timeout handles both cases.
+      if (error === null) onPong();
+    });
+  };
+  const pinging = startPinging(ping, limits, clock, () => {
+    if (!session.destroyed) onLost();
+  });
+  session.once('close', () => pinging.cancel());
+}
+
+/** Calls `ping` at each interval, unless the last ping is unanswered, and `onLost` if one times out. */
+export function startPinging(
+  ping: (onPong: () => void) => void,
+  { keepAliveIntervalMs, keepAliveTimeoutMs }: ResolvedSessionOptions,
+  clock: Clock,
+  onLost: () => void,
+): Timer {
+  if (keepAliveIntervalMs <= 0) return { cancel: () => undefined };
   let answer: Timer | undefined;
   const ticker = clock.setTicker(keepAliveIntervalMs, () => {
-    if (answer !== undefined || session.destroyed) return;
+    if (answer !== undefined) return;
     // After a stall of this process, the answer may be waiting in the socket.
     answer = new ListeningTimers(clock).setTimer(keepAliveTimeoutMs, onLost);
-    session.ping((error) => {
-      // The session then either closes by itself or hangs, as in Node.js after bytes that are not HTTP/2. The timer
-      // handles both cases.
-      if (error !== null) return;
+    ping(() => {
       answer?.cancel();
       answer = undefined;
     });
   });
-  session.once('close', () => {
-    ticker.cancel();
-    answer?.cancel();
-  });
+  return {
+    cancel: () => {
+      ticker.cancel();
+      answer?.cancel();
+    },
+  };
 }

@@ -34,7 +34,8 @@ export interface OutgoingCallDeps {
  * a session whose peer resets about a thousand streams in a short time.
  */
 export class OutgoingCall {
-  readonly #stream: ClientHttp2Stream;
+  /** `undefined` while the call waits for its link to wake. */
+  #stream: ClientHttp2Stream | undefined;
   readonly #options: OutgoingCallOptions;
   readonly #deps: OutgoingCallDeps;
   readonly #decoder: FrameDecoder;
@@ -44,11 +45,10 @@ export class OutgoingCall {
   #isOver = false;
   /** Blocks the producer of the body while the stream applies backpressure. */
   readonly #gate = new Gate();
-  /** Closes the iterator that produces the body. */
-  #closeBody: (() => void) | undefined;
+  /** Produces the body; `undefined` once it has ended. */
+  #body: AsyncIterator<Uint8Array> | undefined;
 
-  constructor(stream: ClientHttp2Stream, options: OutgoingCallOptions, deps: OutgoingCallDeps) {
-    this.#stream = stream;
+  constructor(options: OutgoingCallOptions, deps: OutgoingCallDeps) {
     this.#options = options;
     this.#deps = deps;
     this.#metered = deps.meter.made(options.method);
@@ -59,14 +59,19 @@ export class OutgoingCall {
   }
 
   /**
-   * Starts the call. Can be called once.
+   * Starts the call: from now on, its deadline and signal apply. Can be called once.
    * @param body - data after the request, for a method that takes a body
    */
-  send(request: Buffer, body?: AsyncIterable<Uint8Array>): void {
-    const stream = this.#stream;
+  start(body?: AsyncIterable<Uint8Array>): void {
+    this.#body = body?.[Symbol.asyncIterator]();
     const { timeoutMs, signal } = this.#options;
     if (timeoutMs !== undefined) this.#deadline = this.#deps.clock.setTimer(timeoutMs, this.#onDeadline);
     signal?.addEventListener('abort', this.#onAbort, { once: true });
+  }
+
+  /** Sends the request of a call that has started and not ended. Can be called once. */
+  send(stream: ClientHttp2Stream, request: Buffer): void {
+    this.#stream = stream;
     stream.once('response', this.#onResponse);
     stream.on('data', this.#onData);
     stream.once('end', () => this.#lost(undefined));
@@ -77,7 +82,7 @@ export class OutgoingCall {
       this.#grace?.cancel();
     });
     stream.write(request);
-    if (body !== undefined) void this.#sendBody(body);
+    if (this.#body !== undefined) void this.#sendBody(stream, this.#body);
   }
 
   /** Ends the call early. Nothing more is delivered. */
@@ -86,38 +91,35 @@ export class OutgoingCall {
   }
 
   pause(): void {
-    this.#stream.pause();
+    this.#stream?.pause();
   }
 
   resume(): void {
-    this.#stream.resume();
+    this.#stream?.resume();
   }
 
   /** Sends the body as fast as the peer accepts it, until the call ends. Never rejects. */
-  async #sendBody(body: AsyncIterable<Uint8Array>): Promise<void> {
-    const chunks = body[Symbol.asyncIterator]();
-    const close = async (): Promise<unknown> => chunks.return?.();
-    this.#closeBody = () => void close().catch(() => undefined);
+  async #sendBody(stream: ClientHttp2Stream, chunks: AsyncIterator<Uint8Array>): Promise<void> {
     try {
       for (;;) {
         const { done, value } = await chunks.next();
         if (this.#isEnded()) return;
         if (done === true) break;
-        if (!writeBytes(this.#stream, value)) await this.#room();
+        if (!writeBytes(stream, value)) await this.#room(stream);
         if (this.#isEnded()) return;
       }
-      this.#stream.write(encodeFrameHeader(FrameKind.end, 0));
-      this.#closeBody = undefined;
+      stream.write(encodeFrameHeader(FrameKind.end, 0));
+      this.#body = undefined;
     } catch (error) {
-      this.#closeBody = undefined;
+      this.#body = undefined;
       this.stop(error);
     }
   }
 
   /** Resolves when the stream can accept more data, or never will. */
-  #room(): Promise<void> {
+  #room(stream: ClientHttp2Stream): Promise<void> {
     this.#gate.shut();
-    this.#stream.once('drain', () => this.#gate.open());
+    stream.once('drain', () => this.#gate.open());
     return this.#gate.passed();
   }
 
@@ -195,9 +197,10 @@ export class OutgoingCall {
     this.#options.signal?.removeEventListener('abort', this.#onAbort);
     this.#metered.end(error !== undefined);
     this.#gate.close();
-    this.#closeBody?.();
+    if (this.#body !== undefined) closeBody(this.#body).catch(() => undefined);
     const stream = this.#stream;
-    if (!stream.destroyed) {
+    if (stream === undefined) this.#deadline?.cancel();
+    else if (!stream.destroyed) {
       stream.end();
       // The remaining data must be read; otherwise the stream would never end.
       stream.resume();
@@ -214,8 +217,10 @@ export class OutgoingCall {
   }
 
   #reset(code: number): void {
-    if (this.#stream.closed || this.#stream.destroyed) return;
+    if (this.#stream === undefined || this.#stream.closed || this.#stream.destroyed) return;
     this.#deps.meter.streamReset();
     this.#stream.close(code);
   }
 }
+
+const closeBody = async (chunks: AsyncIterator<Uint8Array>): Promise<unknown> => chunks.return?.();

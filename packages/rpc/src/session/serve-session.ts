@@ -1,5 +1,5 @@
 import { errorMessage } from '@steppe/domain';
-import type { Clock, Logger } from '@steppe/runtime';
+import type { Clock, Logger, Timer } from '@steppe/runtime';
 import type { IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
 import type { RpcError } from '../errors.js';
@@ -14,8 +14,13 @@ import { TIMEOUT_HEADER } from './call-session.js';
 import { abandon, IncomingCall, isOpen } from './incoming-call.js';
 import { keepAlive } from './keep-alive.js';
 import { openServingSession } from './session-settings.js';
+import { Standby } from './standby.js';
 
-export interface ServeSessionOptions extends ResolvedSessionOptions {
+export interface ServeSessionOptions {
+  /** Shared by all sessions of an agent. */
+  readonly limits: ResolvedSessionOptions;
+  /** Whether HTTP/2 only starts with the first call. */
+  readonly isOnStandby: boolean;
   readonly peer: RpcPeerIdentity;
   readonly direction: Direction;
 }
@@ -47,34 +52,22 @@ export class ServeSession {
   readonly peer: RpcPeerIdentity;
   readonly #options: ServeSessionOptions;
   readonly #deps: ServeSessionDeps;
-  readonly #session: ServerHttp2Session;
+  readonly #onClosed: () => void;
+  #link: ServerHttp2Session | Standby;
   /** Running handlers, including those whose callers have stopped, so that a caller cannot accumulate them. */
   #running = 0;
   /** Streams answered since the last sweep, and those answered in the interval before it. */
   #answered = new Set<ServerHttp2Stream>();
   #lingering = new Set<ServerHttp2Stream>();
+  /** Only runs while an answered stream is open. */
+  #sweeping: Timer | undefined;
 
   constructor(socket: Socket, options: ServeSessionOptions, deps: ServeSessionDeps) {
     this.peer = options.peer;
     this.#options = options;
     this.#deps = deps;
-    const { logger, meter, clock } = deps;
-    const session = openServingSession(socket, options.maxConcurrentCalls);
-    this.#session = session;
-    const onClosed = meter.sessionOpened(options.direction);
-    session.on('stream', (stream, headers) => this.#serve(stream, headers));
-    session.on('error', (error) => logger.debug('rpc session failed', { peer: options.peer, error }));
-    const sweep = clock.setTicker(options.stopGraceMs, () => this.#sweep());
-    session.once('close', () => {
-      sweep.cancel();
-      onClosed();
-      deps.onClose();
-    });
-    keepAlive(session, options, clock, () => {
-      meter.keepAliveLost();
-      logger.warn('rpc session closed: the peer does not respond', { peer: options.peer });
-      session.destroy();
-    });
+    this.#link = options.isOnStandby ? this.#standBy(socket) : this.#startHttp2(socket);
+    this.#onClosed = deps.meter.sessionOpened(options.direction);
   }
 
   /** Whether closing the session would interrupt no call. */
@@ -84,7 +77,42 @@ export class ServeSession {
 
   /** Closes the session. Handlers are aborted, and callers see a closed connection. */
   close(): void {
-    this.#session.destroy();
+    if (this.#link instanceof Standby) this.#link.close();
+    else this.#link.destroy();
+  }
+
+  #standBy(socket: Socket): Standby {
+    const { clock, meter } = this.#deps;
+    const onAwake = (): void => {
+      this.#link = this.#startHttp2(socket);
+    };
+    return new Standby(
+      socket,
+      { side: 'callee', limits: this.#options.limits },
+      { clock, meter, onAwake, onLost: () => this.#lost(), onClose: () => this.#closed() },
+    );
+  }
+
+  #startHttp2(socket: Socket): ServerHttp2Session {
+    const { limits } = this.#options;
+    const session = openServingSession(socket, limits.maxConcurrentCalls);
+    session.on('stream', (stream, headers) => this.#serve(stream, headers));
+    session.on('error', (error) => this.#deps.logger.debug('rpc session failed', { peer: this.peer, error }));
+    session.on('close', () => this.#closed());
+    keepAlive(session, limits, this.#deps.clock, () => this.#lost());
+    return session;
+  }
+
+  #lost(): void {
+    this.#deps.meter.keepAliveLost();
+    this.#deps.logger.warn('rpc session closed: the peer does not respond', { peer: this.peer });
+    this.close();
+  }
+
+  #closed(): void {
+    this.#sweeping?.cancel();
+    this.#onClosed();
+    this.#deps.onClose();
   }
 
   #serve(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void {
@@ -92,8 +120,8 @@ export class ServeSession {
     const { peer } = this.#options;
     // Without this listener, a reset stream would cause an uncaught exception.
     stream.on('error', (error) => logger.debug('rpc stream failed', { peer, error }));
-    stream.once('finish', () => this.#answered.add(stream));
-    if ((stream.id ?? 0) > this.#options.lastStreamId) this.#deps.onExhausted?.();
+    stream.once('finish', () => this.#watch(stream));
+    if ((stream.id ?? 0) > this.#options.limits.lastStreamId) this.#deps.onExhausted?.();
     stream.once('close', () => this.#forget(stream));
     const name = (headers[':path'] ?? '').slice(1, 1 + MAX_NAME_LENGTH);
     const timeoutMs = parseTimeout(headers[TIMEOUT_HEADER]);
@@ -136,7 +164,7 @@ export class ServeSession {
       );
       return { reason: 'malformed', error };
     }
-    if (this.#running >= this.#options.maxConcurrentCalls) {
+    if (this.#running >= this.#options.limits.maxConcurrentCalls) {
       const error = rpcError({ code: 'RPC_TOO_MANY_CALLS', method: name }, `rpc: too many calls are running`);
       return { reason: 'too-many', error };
     }
@@ -154,9 +182,16 @@ export class ServeSession {
     stream.end(encodeFailure(error));
   }
 
+  #watch(stream: ServerHttp2Stream): void {
+    if (stream.destroyed) return;
+    this.#answered.add(stream);
+    this.#sweeping ??= this.#deps.clock.setTicker(this.#options.limits.stopGraceMs, () => this.#sweep());
+  }
+
   #forget(stream: ServerHttp2Stream): void {
     this.#answered.delete(stream);
     this.#lingering.delete(stream);
+    this.#stopSweepingIfDone();
   }
 
   /** Closes streams that the caller has left open for at least one interval after the reply. */
@@ -167,6 +202,13 @@ export class ServeSession {
     }
     this.#lingering = this.#answered;
     this.#answered = new Set();
+    this.#stopSweepingIfDone();
+  }
+
+  #stopSweepingIfDone(): void {
+    if (this.#answered.size > 0 || this.#lingering.size > 0) return;
+    this.#sweeping?.cancel();
+    this.#sweeping = undefined;
   }
 }
 
