@@ -197,7 +197,7 @@ export class OutgoingCall {
     this.#options.signal?.removeEventListener('abort', this.#onAbort);
     this.#metered.end(error !== undefined);
     this.#gate.close();
-    if (this.#body !== undefined) closeBody(this.#body).catch(() => undefined);
+    if (this.#body !== undefined) closeBody(this.#body);
     const stream = this.#stream;
     if (stream === undefined) this.#deadline?.cancel();
     else if (!stream.destroyed) {
@@ -223,4 +223,7 @@ export class OutgoingCall {
   }
 }
 
-const closeBody = async (chunks: AsyncIterator<Uint8Array>): Promise<unknown> => chunks.return?.();
+function closeBody(chunks: AsyncIterator<Uint8Array>): void {
+  const close = async (): Promise<unknown> => chunks.return?.();
+  close().catch(() => undefined);
+}
