@@ -44,7 +44,7 @@ export class BenchServer {
 
   /** Kills everything that belongs to the server, as if its machine had lost power. */
   async kill(): Promise<void> {
-    for (const pid of helpersIn(join(this.#directory, 'data', 'server', 'etcd'))) process.kill(pid, 'SIGKILL');
+    for (const pid of helpersIn(join(this.#directory, 'data', 'server', 'etcd'))) killIfRunning(pid);
     this.#program?.kill('SIGKILL');
     await this.#program?.exit;
   }
@@ -57,6 +57,15 @@ export class BenchServer {
       if (ok) return refused;
       await pause(ASK_AGAIN_MS);
     }
+  }
+}
+
+/** etcd exits with its keeper, so it may be gone by the time it is killed. */
+function killIfRunning(pid: number): void {
+  try {
+    process.kill(pid, 'SIGKILL');
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
   }
 }
 
