@@ -68,7 +68,9 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
   }
 
   async stateAt(index: number, options: AwaitIndexOptions): Promise<SchedulingStateView> {
-    await awaitIndex(index, () => this.#state.index, { ...options, clock: this.#clock });
+    const state = this.#state;
+    const onDidChange = (listener: () => void): (() => void) => state.onDidCommit(listener);
+    await awaitIndex(index, () => state.index, { onDidChange, clock: this.#clock, ...options });
     return this.state();
   }
 
