@@ -17,7 +17,8 @@ let region: RegionFixture;
 beforeEach(async () => {
   region = new RegionFixture();
   await region.start();
-  await region.addNode(NODE.id, { attributes: { 'kernel.name': 'linux', 'plugins.secrets.nomad.version': '1' } });
+  const attributes = { 'kernel.name': 'linux', 'nomad.version': '2.0.6', 'plugins.secrets.nomad.version': '1' };
+  await region.addNode(NODE.id, { attributes });
 });
 afterEach(() => region.stop());
 
