@@ -65,7 +65,7 @@ export type { SchedulerDeps } from './generic/generic-scheduler.js';
 export { SystemScheduler } from './system/system-scheduler.js';
 export { CORE_JOBS, coreEvaluation, CoreScheduler, FORCE_GC } from './core/core-scheduler.js';
 export type { CoreSchedulerDeps, CoreSchedulerOptions, CoreStore } from './core/core-scheduler.js';
-export type { CoreLookup, CoreState } from './core/core-state.js';
+export type { CoreState } from './core/core-state.js';
 
 export { RegionScheduling } from './leader/region-scheduling.js';
 export type { RegionSchedulingDeps } from './leader/region-scheduling.js';

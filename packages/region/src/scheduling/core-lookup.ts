@@ -1,4 +1,4 @@
-import type { CoreLookup } from '@steppe/scheduler';
+import type { CoreLookup } from '@steppe/scheduler/internal';
 import type { StateReader } from '@steppe/state';
 import { ALLOCATIONS } from '@steppe/state';
 import { allocationsOfJob, evaluationsOfJob, readJob } from './job-rows.js';

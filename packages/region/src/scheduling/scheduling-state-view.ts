@@ -1,6 +1,7 @@
 import type { Allocation, Deployment, Evaluation, Job, JobKey, Node, SchedulerConfiguration } from '@steppe/domain';
 import { DEFAULT_SCHEDULER_CONFIGURATION } from '@steppe/domain';
-import type { CoreLookup, CoreState, SchedulingState, VolumeState } from '@steppe/scheduler';
+import type { CoreState, SchedulingState, VolumeState } from '@steppe/scheduler';
+import type { CoreLookup } from '@steppe/scheduler/internal';
 import type { StateReader } from '@steppe/state';
 import {
   ALLOCATIONS,

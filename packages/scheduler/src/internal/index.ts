@@ -3,5 +3,6 @@
  * @packageDocumentation
  */
 export { preemptionWrites } from '../plan/preemption-writes.js';
+export type { CoreLookup } from '../core/core-state.js';
 export { diskDemand } from '../core/disk-demand.js';
 export { obsoletedBy } from '../leader/eval-feed.js';
