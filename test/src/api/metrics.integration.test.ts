@@ -89,7 +89,9 @@ describe('metrics for Prometheus', () => {
   beforeAll(async () => {
     const telemetry = { prometheusMetrics: true, publishAllocationMetrics: true, publishNodeMetrics: true };
     agent = await startDevAgent({ settings: { telemetry }, modules: [realTasksModule] });
-    await runJob(agent, 'web', [shellTask('main', 'sleep 1000')]);
+    // Too large to arrive with the node's poll, so that the node calls `Alloc.GetAllocs`.
+    const Templates = [{ EmbeddedTmpl: 'x'.repeat(600_000), DestPath: 'local/large' }];
+    await runJob(agent, 'web', [shellTask('main', 'sleep 1000', { Templates })]);
     const Tasks = [shellTask('main', 'true', { Resources: { CPU: 1, MemoryMB: 100_000_000 } })];
     const body = JSON.stringify({ Job: jobOf('large', { TaskGroups: [{ Name: 'g', Count: 1, Tasks }] }) });
     expect((await agent.request('/v1/jobs', { method: 'PUT', body })).status).toBe(200);
