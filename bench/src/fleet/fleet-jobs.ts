@@ -1,6 +1,6 @@
 import type { FleetRegion } from './fleet-region.js';
 
-export interface FleetJobOptions {
+interface FleetJobOptions {
   readonly count?: number;
   readonly type?: 'service' | 'batch' | 'system';
   /** Number of allocations that an update replaces at once; default: no deployment. */
@@ -10,7 +10,7 @@ export interface FleetJobOptions {
 }
 
 /** The request that registers a job of one small task. */
-export const fleetJob = (
+const fleetJob = (
   id: string,
   { count = 1, type = 'service', maxParallel = 0, version = 0 }: FleetJobOptions = {},
 ): { readonly Job: object } => ({
