@@ -22,7 +22,7 @@ import { ServeSession } from './session/serve-session.js';
 import { Standby, StandbyByte } from './session/standby.js';
 import { addressOf, CLIENT, NODE_SECRET, SERVER, TestAgents, testTls, until } from './testing/test-agents.js';
 
-const { ping, pong, wake, awake } = StandbyByte;
+const { ping, pong, wake, awake, busyPong } = StandbyByte;
 const callers = ['server'] as const;
 const Echo = defineRpcMethod<number, number>('Test.Echo', { callers });
 const TimeLeft = defineRpcMethod<null, number | undefined>('Test.TimeLeft', { callers });
@@ -250,4 +250,45 @@ test('a peer that pings without reading fills no buffer, and HTTP/2 waits for un
   }
   await until(() => onAwake.mock.calls.length === 1);
   standby.close();
+});
+
+/** A standby on a socket that only records what is written. */
+function recordedStandby(side: 'caller' | 'callee') {
+  const sent: number[] = [];
+  const socket = new Duplex({
+    read: () => undefined,
+    write: (chunk: Buffer, _encoding, done) => {
+      sent.push(...chunk);
+      done();
+    },
+  });
+  const deps = { ...sessionDeps(), clock: new SimClock(), onAwake: () => undefined, onLost: jest.fn() };
+  const standby = new Standby(socket as Socket, { side, limits: { ...limits, keepAliveIntervalMs: 5_000 } }, deps);
+  ends.push(standby.close);
+  const receive = async (byte: number) => {
+    socket.push(Buffer.of(byte));
+    await until(() => socket.readableLength === 0);
+  };
+  return { ...deps, sent, receive };
+}
+
+test('a server with many links says that it is busy', async () => {
+  const { meter, receive, sent } = recordedStandby('caller');
+  for (let links = 0; links < 500; links += 1) meter.sessionOpened('reverse');
+  await receive(ping);
+  meter.sessionOpened('reverse');
+  await receive(ping);
+  expect(sent).toEqual([pong, busyPong]);
+});
+
+test('a node pings a busy server less often, and still detects when it freezes', async () => {
+  const { clock, onLost, receive, sent } = recordedStandby('callee');
+  await clock.advance(5_000);
+  await receive(busyPong);
+  await clock.advance(24_999);
+  expect(sent).toEqual([ping]);
+  expect(onLost).not.toHaveBeenCalled();
+  await clock.advance(1 + limits.keepAliveTimeoutMs);
+  expect(sent).toEqual([ping, ping]);
+  expect(onLost).toHaveBeenCalledTimes(1);
 });

@@ -49,6 +49,11 @@ export class CallMeter {
     this.#metrics.incrCounter(RPC_METRICS.reset);
   }
 
+  /** Number of open sessions. */
+  sessions(direction: Direction): number {
+    return this.#sessions[direction];
+  }
+
   /** @returns a function to call when the session is closed */
   sessionOpened(direction: Direction): () => void {
     this.#countSession(direction, 1);

@@ -5,7 +5,12 @@ import type { CallMeter } from './call-meter.js';
 import { startPinging } from './keep-alive.js';
 
 /** The messages of a link on standby, one byte each. */
-export const StandbyByte = { ping: 1, pong: 2, wake: 3, awake: 4 } as const;
+export const StandbyByte = { ping: 1, pong: 2, wake: 3, awake: 4, busyPong: 5 } as const;
+
+/** With more reverse links, a server asks for fewer pings, which would otherwise be most of its idle load. */
+const BUSY_LINKS = 500;
+const BUSY_PAUSE_MS = 25_000;
+const KEEP_ALIVE: readonly number[] = [StandbyByte.ping, StandbyByte.pong, StandbyByte.busyPong];
 
 /** A peer has at most one unanswered ping, so it is not reading if this many bytes wait for it. */
 const MAX_UNSENT_BYTES = 8;
@@ -36,6 +41,8 @@ export class Standby {
   readonly #deps: StandbyDeps;
   readonly #pinging: Timer;
   #onPong: (() => void) | undefined;
+  /** No ping is sent before this monotonic time. */
+  #quietUntilMs = 0;
   #pendingWrites = 0;
   #hasSentLast = false;
   #hasReadLast = false;
@@ -47,7 +54,8 @@ export class Standby {
     // While the link is waking, no ping is sent, but its timeout still runs and so limits the wait.
     const ping = (onPong: () => void): void => {
       this.#onPong = onPong;
-      this.#send(StandbyByte.ping);
+      if (deps.clock.monotonic() < this.#quietUntilMs) onPong();
+      else this.#send(StandbyByte.ping);
     };
     this.#pinging = startPinging(ping, limits, deps.clock, () => deps.onLost());
     // An error also closes the socket.
@@ -82,17 +90,21 @@ export class Standby {
   };
 
   #receive(chunk: Buffer): void {
-    const end = chunk.findIndex((byte) => byte !== StandbyByte.ping && byte !== StandbyByte.pong);
+    const end = chunk.findIndex((byte) => !KEEP_ALIVE.includes(byte));
     const pings = end === -1 ? chunk : chunk.subarray(0, end);
-    if (pings.includes(StandbyByte.pong)) this.#onPong?.();
+    const { clock, meter } = this.#deps;
+    const isPeerBusy = this.#side === 'callee' && pings.includes(StandbyByte.busyPong);
+    if (isPeerBusy) this.#quietUntilMs = clock.monotonic() + BUSY_PAUSE_MS;
+    if (isPeerBusy || pings.includes(StandbyByte.pong)) this.#onPong?.();
     if (pings.includes(StandbyByte.ping) && this.#socket.writableLength < MAX_UNSENT_BYTES) {
-      this.#send(StandbyByte.pong);
+      const isBusy = this.#side === 'caller' && meter.sessions('reverse') > BUSY_LINKS;
+      this.#send(isBusy ? StandbyByte.busyPong : StandbyByte.pong);
     }
     if (end === -1) return;
     const isLast =
       this.#side === 'caller' ? chunk[end] === StandbyByte.awake && this.#hasSentLast : chunk[end] === StandbyByte.wake;
     if (!isLast) {
-      this.#deps.meter.frameRefused('malformed');
+      meter.frameRefused('malformed');
       this.close();
       return;
     }
