@@ -47,7 +47,7 @@ function costTable(small: Measured, medium: Measured, large: Measured): string {
       row('RSS without nodes', (each) => `${whole(each.emptyMb)} MB`),
       row('RSS with the nodes', (each) => `${whole(each.connectedMb)} MB`),
       row(
-        'RSS with the allocations',
+        'RSS with the allocations, 20 s later',
         (each) => `${whole(each.filledMb)} MB`,
         budgetCell('≤ 1,000 MB', large.filledMb <= 1_000),
       ),
@@ -64,7 +64,7 @@ export async function run(): Promise<string> {
     'Simulated nodes use the session, connections and RPC of a client agent, with a client key and without TLS. ACLs are on. ' +
       `Each allocation is scheduled, in a service job of ${JOB_SIZE} without a deployment, and counts once its node's report that it ` +
       'runs is stored. Its task uses no identity token. CPU is that of all threads of the server; for a job of one allocation, ' +
-      'without the idle rate. The simulator shares the cores. Nomad has no column, because it does not speak this RPC.',
+      'without the idle rate. The simulator shares the cores, at the lowest priority. Nomad has no column, because it does not speak this RPC.',
     costs,
     table(
       [nameOf(LARGE), 'result', 'budget'],

@@ -58,11 +58,11 @@ export const measureCosts = ({ nodes, allocations }: RegionSize): Promise<Region
     const connect = await spent(pid, () => region.fleet.growTo(nodes));
     const connectedMb = memoryMb(pid, 'VmRSS');
     const filling = await spent(pid, () => fill(region, allocations));
-    const filledMb = memoryMb(pid, 'VmRSS');
     const placeSmall = (name: string, jobs: number): Promise<void> =>
       placeJobs(region, name, { jobs, count: 1, backlog: SMALL_JOBS.atOnce });
     await placeSmall('warm-up', SMALL_JOBS.warmUp);
     const idle = await spent(pid, () => pause(IDLE_SECONDS * 1_000));
+    const filledMb = memoryMb(pid, 'VmRSS');
     const small = await spent(pid, () => placeSmall('small', SMALL_JOBS.measured));
     const idleMsPerSecond = idle.cpuMs / idle.seconds;
     return {

@@ -1,6 +1,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
+import { constants, setPriority } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { FleetRequest, FleetSettings, FleetStatus } from './fleet-messages.js';
 
@@ -18,6 +19,8 @@ export class Fleet {
     this.#child = fork(new URL('fleet.main.js', import.meta.url), [JSON.stringify(settings)], {
       execArgv: ['--max-semi-space-size=64'],
     });
+    // Real nodes do not compete with their servers for cores.
+    setPriority(this.pid, constants.priority.PRIORITY_LOW);
     this.#child.on('message', (status: FleetStatus) => this.#waiting.shift()?.(status));
   }
 
