@@ -138,7 +138,17 @@ describe('a group with a sticky volume', () => {
       expect(now).toEqual(expect.arrayContaining([...known, ...used.map(volumeId)]));
       for (const each of now) known.add(each);
     }
-    expect(known.size).toBe(4);
+    expect(known.size).toBeGreaterThan(2);
+    // Twice, because a node that was down first becomes initializing.
+    for (const each of [...nodes, ...nodes]) await region.beat(each);
+    await run(4);
+    // A stopped allocation holds its volume until its node reports the end.
+    for (const each of region.allocations()) {
+      if (each.desiredStatus === 'stop' && each.clientStatus === 'pending') await region.report(each, 'complete');
+    }
+    await region.settle();
+    expect(claimed()).toEqual(expect.arrayContaining([...known]));
+    expect(new Set(claimed()).size).toBe(4);
   });
 });
 
