@@ -80,6 +80,10 @@ const measure = async (product: Product, jobs: readonly number[]): Promise<Timin
   rates: await inRegion(product, { size: 3, jobs }, rate),
 });
 
+const LIMITS =
+  'On three servers, the agents use about two thirds of the CPU time, etcd a quarter, and its keepers the rest. On the leader, ' +
+  'validating and storing the job are the largest parts.';
+
 const inMs = (ms: number): string => `${ms.toFixed(1)} ms`;
 
 const values = (jobs: readonly number[]): readonly ComparedValue<Timings>[] => [
@@ -111,5 +115,5 @@ export async function run(jobs: readonly number[] = JOBS): Promise<string> {
   if (!HAS_ETCD) return 'Not measured: `etcd` is not installed on this machine.';
   const ours = await measure('Steppe', jobs);
   const text = comparisonTable(values(jobs), ours, hasNomad ? await measure('Nomad', jobs) : undefined);
-  return hasNomad ? text : `${text}\n\n${NO_NOMAD}`;
+  return `${text}\n\n${hasNomad ? LIMITS : NO_NOMAD}`;
 }

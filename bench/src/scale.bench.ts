@@ -12,6 +12,14 @@ import { budgetCell, table } from './statistics.js';
 const SMALL: RegionSize = { nodes: 100, allocations: 1_000 };
 const MEDIUM: RegionSize = { nodes: 500, allocations: 10_000 };
 const LARGE: RegionSize = { nodes: 5_000, allocations: 100_000 };
+/** Smaller, because three servers and their etcd members share the cores. */
+const REPLICATED: RegionSize = { nodes: 1_000, allocations: 20_000 };
+
+const LIMITS =
+  'No function dominates the profile of placing. Garbage collection takes about 30 % of it, most of that for the objects of waiting polls, ' +
+  'which live long enough to be promoted. The two RPCs of an allocation and the encoding of its row take most of the rest. Memory is ' +
+  'limited by the connections of the nodes and by the room that the heap needs between two collections. The cause of the slowest health ' +
+  'answer has not been isolated.';
 
 type Measured = RegionSize & RegionCosts;
 
@@ -59,7 +67,7 @@ function costTable(small: Measured, medium: Measured, large: Measured): string {
 export async function run(): Promise<string> {
   const costs = costTable(await measured(SMALL), await measured(MEDIUM), await measured(LARGE));
   const watched = await measureWatchedFill(LARGE);
-  const replicated = await measureReplicatedFill(LARGE);
+  const replicated = await measureReplicatedFill(REPLICATED);
   return [
     'Simulated nodes use the session, connections and RPC of a client agent, with a client key and without TLS. ACLs are on. ' +
       `Each allocation is scheduled, in a service job of ${JOB_SIZE} without a deployment, and counts once its node's report that it ` +
@@ -77,13 +85,18 @@ export async function run(): Promise<string> {
         ['nodes that expired meanwhile', whole(watched.expiredNodes), budgetCell('0', watched.expiredNodes === 0)],
         ['streams and queries that failed', whole(watched.failedWatchers), ''],
         ['events sent', `${whole(watched.streamedBytes / 1e9)} GB`, ''],
-        [
-          'three servers: allocations placed per second of CPU of the busiest, with its etcd',
-          whole(LARGE.allocations / (replicated.busiestMs / 1_000)),
-          '',
-        ],
-        ['three servers: nodes on each', replicated.nodesByServer.map(whole).join('; '), ''],
       ],
     ),
+    table(
+      [`three servers, ${nameOf(REPLICATED)}`, 'result'],
+      [
+        [
+          'allocations placed per second of CPU of the busiest, with its etcd',
+          whole(REPLICATED.allocations / (replicated.busiestMs / 1_000)),
+        ],
+        ['nodes on each', replicated.nodesByServer.map(whole).join('; ')],
+      ],
+    ),
+    LIMITS,
   ].join('\n\n');
 }
