@@ -10,7 +10,7 @@ export const StandbyByte = { ping: 1, pong: 2, wake: 3, awake: 4, busyPong: 5 } 
 /** With more reverse links, a server asks for fewer pings, which would otherwise be most of its idle load. */
 const BUSY_LINKS = 500;
 const BUSY_PAUSE_MS = 25_000;
-const KEEP_ALIVE: readonly number[] = [StandbyByte.ping, StandbyByte.pong, StandbyByte.busyPong];
+const KEEP_ALIVE: ReadonlySet<number> = new Set([StandbyByte.ping, StandbyByte.pong, StandbyByte.busyPong]);
 
 /** A peer has at most one unanswered ping, so it is not reading if this many bytes wait for it. */
 const MAX_UNSENT_BYTES = 8;
@@ -90,7 +90,7 @@ export class Standby {
   };
 
   #receive(chunk: Buffer): void {
-    const end = chunk.findIndex((byte) => !KEEP_ALIVE.includes(byte));
+    const end = chunk.findIndex((byte) => !KEEP_ALIVE.has(byte));
     const pings = end === -1 ? chunk : chunk.subarray(0, end);
     const { clock, meter } = this.#deps;
     const isPeerBusy = this.#side === 'callee' && pings.includes(StandbyByte.busyPong);
