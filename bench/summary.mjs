@@ -14,7 +14,7 @@ const HEADLINES = [
   ['Leader failover', 'leader', 'time until the next leader has written, median of 6'],
   ['Writes per second on three servers', 'leader', 'acknowledged writes per second of 32 writers', true],
   ['Response time of a job registration', 'tasks', 'response to the registration of a job, idle agent'],
-  ['CPU time of a metrics request', 'http', '/v1/metrics'],
+  ['Metrics requests per second', 'metrics', 'empty server, JSON', true],
   ['Time of a CLI command', 'start', 'time of `node status`'],
 ];
 
