@@ -1,4 +1,4 @@
-// What an agent and its task supervisor hold during a long run with light, steady work.
+// Resource use of an agent and its task supervisor during a long run with light, steady work.
 import { eventually, ownLoopbackHost, Program, removeDirectory } from '@steppe/testing';
 import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -4,7 +4,7 @@ import type { AllocReporter, NodeSessionDeps } from '@steppe/client/internal';
 import type { TaskEvent } from '@steppe/domain';
 import { isTerminalAllocation } from '@steppe/domain';
 
-/** What the nodes of a fleet have done so far. */
+/** Progress counters of a fleet. */
 export interface AllocationCounts {
   /** Allocations whose last report that a server has stored says so. */
   running: number;

@@ -1,7 +1,7 @@
 import type { Clock, Logger } from '@steppe/runtime';
 
 export interface LimitWarningOptions {
-  /** What runs out, such as `the heap`. */
+  /** The resource that runs out, such as `the heap`. */
   readonly subject: string;
   /** Share of the limit from which the warning applies. */
   readonly threshold: number;

@@ -5,7 +5,7 @@ const MAX_KEPT_BYTES = 1_024 * 1_024;
 
 /** One transmission of the body. */
 interface Attempt {
-  /** What earlier attempts have read, and this one has yet to send. */
+  /** Data that earlier attempts have read, and this one has yet to send. */
   readonly backlog: Read[];
   isStarted: boolean;
   isClosed: boolean;

@@ -44,12 +44,12 @@ export class JsonWriter {
     this.#pretty = pretty;
   }
 
-  /** What precedes an item. */
+  /** Text before an item. */
   before(position: number): string {
     return `${position === 0 ? '[' : ','}${this.#newline(1)}`;
   }
 
-  /** What follows the last item. */
+  /** Text after the last item. */
   end(length: number): string {
     return `${length === 0 ? '[' : this.#newline(0)}]${this.#pretty ? '\n' : ''}`;
   }
