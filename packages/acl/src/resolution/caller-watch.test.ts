@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { Secret } from '@steppe/domain';
 import { SimClock } from '@steppe/runtime/simulation';
 import type { Acl } from '../decision/acl.js';
@@ -31,6 +31,20 @@ describe('watching callers', () => {
     start();
     await clock.advance(59_000);
     expect(reasons).toEqual([]);
+  });
+
+  test('resolves a token once for all its streams, and checks each of them', async () => {
+    const resolver = new ServerTokenResolver({ aclEnabled: true }, { clock, source });
+    const resolve = jest.spyOn(resolver, 'resolve');
+    watch = new CallerWatch({}, { clock, resolver });
+    start();
+    watch.watch(
+      new Secret(idOf('b')),
+      () => false,
+      (reason) => reasons.push(reason),
+    );
+    await clock.advance(500);
+    expect([resolve.mock.calls.length, reasons.length, watch.size]).toEqual([1, 1, 1]);
   });
 
   test('ends a stream within a second after its token expires', async () => {

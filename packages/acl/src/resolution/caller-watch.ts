@@ -25,6 +25,8 @@ interface Watched {
   isAsking: boolean;
 }
 
+type ResolvedBySecret = Map<string | undefined, ReturnType<TokenResolver['resolve']>>;
+
 /**
  * Ends the streams of callers that lose the right to them: their token expires or is deleted, or one of their policies or
  * roles changes. All watches share one timer, which only runs while there are any.
@@ -61,15 +63,19 @@ export class CallerWatch {
   }
 
   #lookAtAll(): void {
+    // Most watches share a few tokens, and resolving one hashes its secret.
+    const callers: ResolvedBySecret = new Map();
     for (const watched of this.#watched) {
-      if (!watched.isAsking) this.#lookAt(watched);
+      if (!watched.isAsking) this.#lookAt(watched, callers);
     }
   }
 
-  #lookAt(watched: Watched): void {
-    const maxAgeMs = this.#intervalMs;
+  #lookAt(watched: Watched, callers: ResolvedBySecret): void {
+    const { secret } = watched;
     try {
-      const caller = this.#deps.resolver.resolve(watched.secret, { maxAgeMs });
+      const caller =
+        callers.get(secret?.reveal()) ?? this.#deps.resolver.resolve(secret, { maxAgeMs: this.#intervalMs });
+      callers.set(secret?.reveal(), caller);
       if (!('then' in caller)) {
         this.#judge(watched, caller);
         return;
