@@ -50,7 +50,7 @@ function limitGrowth(): void {
   if (hasFlag(/--heap-growing-percent/)) return;
   const timer = setInterval(() => {
     if (getHeapStatistics().used_heap_size < LARGE_HEAP_BYTES) return;
-    setFlagsFromString('--heap-growing-percent=50');
+    setFlagsFromString('--heap-growing-percent=30');
     clearInterval(timer);
   }, CHECK_MS).unref();
 }
