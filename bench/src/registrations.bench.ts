@@ -81,8 +81,9 @@ const measure = async (product: Product, jobs: readonly number[]): Promise<Timin
 });
 
 const LIMITS =
-  'On three servers, the agents use about two thirds of the CPU time, etcd a quarter, and its keepers the rest. On the leader, ' +
-  'validating and storing the job are the largest parts.';
+  'A single registration is limited by JavaScript on the main thread. Decoding, validating and encoding the job take about 3 ms before the ' +
+  'commit begins, with no function above 5 %; the commit takes about 2 ms. Three servers are limited by the two cores that their nine ' +
+  'processes share: the agents use about two thirds of the CPU time, etcd a quarter, and its keepers the rest.';
 
 const inMs = (ms: number): string => `${ms.toFixed(1)} ms`;
 

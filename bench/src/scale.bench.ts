@@ -16,10 +16,10 @@ const LARGE: RegionSize = { nodes: 5_000, allocations: 100_000 };
 const REPLICATED: RegionSize = { nodes: 1_000, allocations: 20_000 };
 
 const LIMITS =
-  'No function dominates the profile of placing. Garbage collection takes about 30 % of it, most of that for the objects of waiting polls, ' +
-  'which live long enough to be promoted. The two RPCs of an allocation and the encoding of its row take most of the rest. Memory is ' +
-  'limited by the connections of the nodes and by the room that the heap needs between two collections. The cause of the slowest health ' +
-  'answer has not been isolated.';
+  'Placing is limited by garbage collection, which takes about 30 % of the profile. A larger young generation or heap reduces it, at the cost ' +
+  'of the memory budget. No other part dominates: encoding and decoding the two versions of a row take about 15 %, RPC and scheduling about ' +
+  'as much each. The slowest health answers coincide with garbage collection, during which the main thread waits for helper threads that ' +
+  'share two cores with the readers. Bursts of RPCs and of new requests also cause turns of up to 350 ms of CPU.';
 
 type Measured = RegionSize & RegionCosts;
 
