@@ -107,6 +107,7 @@ async function samples(): Promise<Readonly<Record<string, unknown>>> {
     'Node.Register': { node: registration, secretId: proof.secretId },
     'Node.UpdateStatus': { ...proof, status: 'ready' },
     'Node.GetClientAllocs': { ...proof, minIndex: 0, maxWaitMs: 0, count: 0 },
+    'Node.WatchAllocs': { ...proof, minIndex: 0, maxWaitMs: 0, count: 0 },
     'Alloc.GetAllocs': { ...proof, ids: [allocId], minIndex: 0 },
     'Alloc.SignIdentities': signing,
     'Alloc.GetPredecessors': { ...proof, allocId, minIndex: 0, maxWaitMs: 0 },

@@ -70,9 +70,17 @@ export class UntrustedNode {
   }
 
   /** Calls a method or reads a stream. */
-  send({ name, kind }: { readonly name: string; readonly kind: string }, request: unknown): Promise<unknown> {
+  async send(
+    { name, kind, items }: { readonly name: string; readonly kind: string; readonly items?: string },
+    request: unknown,
+  ): Promise<unknown> {
     const callers = ['client'] as const;
     if (kind === 'unary') return this.#rpc.call(this.#address, { kind, name, callers }, request);
+    if (items === 'json') {
+      const watch = { kind: 'stream', name, callers, items, takesBody: false } as const;
+      for await (const first of this.#rpc.stream(this.#address, watch, request)) return first;
+      return null;
+    }
     const method = { kind: 'stream', name, callers, items: 'bytes', takesBody: name === 'Agent.Api' } as const;
     return buffer(this.#rpc.stream(this.#address, method, request) as AsyncIterable<Uint8Array>).then(String);
   }

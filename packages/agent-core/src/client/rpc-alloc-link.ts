@@ -12,6 +12,8 @@ import { isSteppeError } from '@steppe/domain';
 import type { RpcClient } from '@steppe/rpc';
 import type { Logger } from '@steppe/runtime';
 import { AllocGetAllocs, AllocSignIdentities, NodeGetClientAllocs, NodeUpdateAlloc } from '../rpc/cluster-methods.js';
+import type { AllocationsRequest } from './allocation-stream.js';
+import { AllocationStream } from './allocation-stream.js';
 import { rpcDiskLink } from './rpc-disk-link.js';
 
 interface CallOptions {
@@ -26,6 +28,9 @@ export class RpcAllocLink {
   readonly disks: ReturnType<typeof rpcDiskLink>;
   readonly #rpc: RpcClient;
   readonly #logger: Logger;
+  /** Servers of earlier releases, which only answer single polls. */
+  readonly #withoutStreams = new Set<string>();
+  #stream: AllocationStream | undefined;
 
   constructor(rpc: RpcClient, logger: Logger) {
     this.disks = rpcDiskLink(rpc);
@@ -42,7 +47,8 @@ export class RpcAllocLink {
     const options = { signal, timeoutMs: query.maxWaitMs + RESPONSE_TIMEOUT_MS };
     const request = { ...proof(node), ...query };
     try {
-      return await this.#rpc.call(server, NodeGetClientAllocs, request, options);
+      const streamed = await this.#streamed(server, request, options);
+      return streamed ?? (await this.#rpc.call(server, NodeGetClientAllocs, request, options));
     } catch (error) {
       if (query.withChanged !== true || !isSteppeError(error, 'RPC_MESSAGE_TOO_LARGE')) throw error;
       return this.#rpc.call(server, NodeGetClientAllocs, { ...request, withChanged: false }, options);
@@ -88,6 +94,29 @@ export class RpcAllocLink {
       this.#logger.warn('reporting only the status of an allocation: the rest is too large', { alloc_id: id });
       return send([{ id, clientStatus, clientDescription, taskStates: {}, ...(health && { health }) }]);
     });
+  }
+
+  /** @returns `undefined` if the query needs a call of its own */
+  async #streamed(
+    server: string,
+    request: AllocationsRequest,
+    options: CallOptions & { readonly timeoutMs: number },
+  ): Promise<AllocationIndexes | undefined> {
+    const open = this.#stream;
+    const continued = open?.answers(server, request) === true ? await open.next(options.signal) : undefined;
+    if (continued !== undefined) return continued;
+    open?.close();
+    this.#stream = undefined;
+    // The first list comes from the leader.
+    if (request.minIndex === 0 || this.#withoutStreams.has(server)) return undefined;
+    this.#stream = new AllocationStream(this.#rpc, server, request, options);
+    try {
+      return await this.#stream.next(options.signal);
+    } catch (error) {
+      if (!isSteppeError(error, 'RPC_METHOD_UNKNOWN')) throw error;
+      this.#withoutStreams.add(server);
+      return undefined;
+    }
   }
 }
 

@@ -11,7 +11,7 @@ import type {
   VolumeReport,
   VolumesQuery,
 } from '@steppe/domain';
-import { defineRpcMethod } from '@steppe/rpc';
+import { defineRpcMethod, defineRpcStream } from '@steppe/rpc';
 import * as v from 'valibot';
 import { nodeId, nodeRegistration } from './node-schema.js';
 import { allocReport, volumeReport } from './report-schemas.js';
@@ -69,23 +69,26 @@ export const NodeUpdateStatus = defineRpcMethod<StatusRequest, HeartbeatReply>('
     }),
   ),
 });
+const allocationsQuery = request(
+  fields<NodeProof & AllocationsQuery>({
+    ...proof,
+    minIndex: count,
+    maxWaitMs: waitMs,
+    count: v.exactOptional(count),
+    epoch,
+    withChanged: option,
+    onlyDeclaredTokens: option,
+  }),
+);
 export const NodeGetClientAllocs = defineRpcMethod<NodeProof & AllocationsQuery, AllocationIndexes>(
   'Node.GetClientAllocs',
-  {
-    callers,
-    schema: request(
-      fields<NodeProof & AllocationsQuery>({
-        ...proof,
-        minIndex: count,
-        maxWaitMs: waitMs,
-        count: v.exactOptional(count),
-        epoch,
-        withChanged: option,
-        onlyDeclaredTokens: option,
-      }),
-    ),
-  },
+  { callers, schema: allocationsQuery },
 );
+/** The replies to a query and to each `nextAllocationsQuery`, until `maxWaitMs` has passed. Earlier releases lack it. */
+export const NodeWatchAllocs = defineRpcStream<NodeProof & AllocationsQuery, AllocationIndexes>('Node.WatchAllocs', {
+  callers,
+  schema: allocationsQuery,
+});
 export const AllocGetAllocs = defineRpcMethod<
   AllocationsRequest,
   { readonly allocations: readonly AssignedAllocation[] }

@@ -216,19 +216,26 @@ export class IncomingCall implements RpcCallContext {
       const close = async (): Promise<unknown> => items.return?.();
       close().catch((error: unknown) => this.#deps.onFailed(error));
     };
-    for (;;) {
-      const { done, value } = await items.next();
-      if (this.#isStopped() || !isOpen(this.#stream)) return;
-      if (done === true) break;
-      this.#respond();
-      const hasRoom = isBytes ? writeBytes(this.#stream, value as Uint8Array) : this.#stream.write(this.#encode(value));
-      if (!hasRoom) await this.#room();
-      if (this.#isStopped()) return;
-    }
-    this.#closeItems = undefined;
+    // No variable holds an item, since it would stay in memory until the next one arrives.
+    const send = (item: IteratorResult<unknown>): boolean | Promise<boolean> => this.#send(item, { isBytes });
+    while (await Promise.resolve(items.next()).then(send));
+  }
+
+  /** @returns whether the stream takes further items */
+  #send(
+    { done, value }: IteratorResult<unknown>,
+    { isBytes }: { readonly isBytes: boolean },
+  ): boolean | Promise<boolean> {
+    if (this.#isStopped() || !isOpen(this.#stream)) return false;
     this.#respond();
-    this.#end(encodeFrameHeader(FrameKind.end, 0));
-    this.#answered(false);
+    if (done === true) {
+      this.#closeItems = undefined;
+      this.#end(encodeFrameHeader(FrameKind.end, 0));
+      this.#answered(false);
+      return false;
+    }
+    const hasRoom = isBytes ? writeBytes(this.#stream, value as Uint8Array) : this.#stream.write(this.#encode(value));
+    return hasRoom ? !this.#isStopped() : this.#room().then(() => !this.#isStopped());
   }
 
   /** Resolves when the stream can accept more data, or never will. */

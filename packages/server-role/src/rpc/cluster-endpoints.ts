@@ -7,6 +7,7 @@ import {
   NodeUpdateAlloc,
   NodeUpdateStatus,
   NodeUpdateVolumes,
+  NodeWatchAllocs,
   StatusHasNodeConnection,
   StatusPing,
 } from '@steppe/agent-core/internal';
@@ -16,12 +17,13 @@ import type { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes } from '@
 import type { SelfDrains } from '@steppe/region/internal';
 import { awaitLeader, RPC_HOLD_MS } from '@steppe/region';
 import type { RpcCallContext, RpcClient, RpcContribution, RpcEndpoint, RpcMethod } from '@steppe/rpc';
-import { rpcEndpoint } from '@steppe/rpc';
+import { rpcEndpoint, rpcStreamEndpoint } from '@steppe/rpc';
 import type { Clock } from '@steppe/runtime';
 import type { Leadership } from '@steppe/state';
 import { LeaderRetry } from '../cluster/leader-retry.js';
 import { drainEndpoints } from './drain-endpoints.js';
 import type { NodeConnections } from './node-connections.js';
+import { watchAllocations } from './watch-allocations.js';
 
 export interface ClusterEndpointsDeps {
   readonly serverId: string;
@@ -102,6 +104,9 @@ export class ClusterEndpoints implements RpcContribution {
         if (request.minIndex === 0) return leaderAllocs(request, context);
         return allocations.poll(credentials(request), { signal: context.signal, ...request });
       }),
+      rpcStreamEndpoint(NodeWatchAllocs, (request, { signal }) =>
+        watchAllocations(credentials(request), { signal, ...request }, deps),
+      ),
       rpcEndpoint(AllocGetAllocs, async (request, { signal }) => ({
         allocations: await allocations.allocations(credentials(request), { signal, ...request }),
       })),
