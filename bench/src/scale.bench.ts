@@ -72,7 +72,8 @@ export async function run(): Promise<string> {
     'Simulated nodes use the session, connections and RPC of a client agent, with a client key and without TLS. ACLs are on. ' +
       `Each allocation is scheduled, in a service job of ${JOB_SIZE} without a deployment, and counts once its node's report that it ` +
       'runs is stored. Its task uses no identity token. CPU is that of all threads of the server; for a job of one allocation, ' +
-      'without the idle rate. The simulator shares the cores, at the lowest priority. Nomad has no column, because it does not speak this RPC.',
+      'without the idle rate. The simulator shares the cores, at the lowest priority where CPU time is measured. ' +
+      'Nomad has no column, because it does not speak this RPC.',
     costs,
     table(
       [nameOf(LARGE), 'result', 'budget'],

@@ -53,6 +53,7 @@ const HEALTH_INTERVAL_MS = 50;
 /** Connects the nodes, places the allocations, and then jobs of one allocation. */
 export const measureCosts = ({ nodes, allocations }: RegionSize): Promise<RegionCosts> =>
   withRegion({}, async (region) => {
+    region.fleet.lowerPriority();
     const { pid } = region.first;
     const emptyMb = memoryMb(pid, 'VmRSS');
     const connect = await spent(pid, () => region.fleet.growTo(nodes));
@@ -102,6 +103,7 @@ export const measureWatchedFill = ({ nodes, allocations }: RegionSize): Promise<
 /** Places the allocations in a region with three servers. */
 export const measureReplicatedFill = ({ nodes, allocations }: RegionSize): Promise<ReplicatedFill> =>
   withRegion({ servers: 3 }, async (region) => {
+    region.fleet.lowerPriority();
     await region.fleet.growTo(nodes);
     const before = region.servers.map(({ pid }) => cpuMsOf(pid));
     await fill(region, allocations);

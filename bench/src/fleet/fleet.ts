@@ -19,13 +19,16 @@ export class Fleet {
     this.#child = fork(new URL('fleet.main.js', import.meta.url), [JSON.stringify(settings)], {
       execArgv: ['--max-semi-space-size=64'],
     });
-    // Real nodes do not compete with their servers for cores.
-    setPriority(this.pid, constants.priority.PRIORITY_LOW);
     this.#child.on('message', (status: FleetStatus) => this.#waiting.shift()?.(status));
   }
 
   get pid(): number {
     return this.#child.pid ?? 0;
+  }
+
+  /** Real nodes do not compete with their servers for cores. If all cores are busy, heartbeats then come too late. */
+  lowerPriority(): void {
+    setPriority(this.pid, constants.priority.PRIORITY_LOW);
   }
 
   status(): Promise<FleetStatus> {
