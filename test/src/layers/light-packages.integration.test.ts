@@ -10,6 +10,7 @@ const HCL = ['@steppe/hcl', '@steppe/values', 'bcryptjs', 'ipaddr.js', 'picomatc
 /** What installing a package installs besides. A new entry costs every user of that package. */
 const INSTALLED: Readonly<Record<string, readonly string[]>> = {
   acl: [...BASE, ...HCL, '@steppe/domain', '@noble/hashes'],
+  api: [],
   domain: HCL,
   gossip: [...BASE, 'ipaddr.js'],
   'log-stream': [...BASE, 'sonic-boom', 'atomic-sleep'],

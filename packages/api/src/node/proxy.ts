@@ -1,3 +1,4 @@
+import { proxyTls } from '#client-tls';
 import type { Agent } from 'node:http';
 import { BlockList, isIP } from 'node:net';
 
@@ -34,8 +35,8 @@ export async function proxyAgent(proxy: URL, { isSecure }: { readonly isSecure: 
     return new SocksProxyAgent(proxy.href.replace(/^socks5:/, 'socks5h:'));
   }
   return isSecure
-    ? new (await import('#https-proxy-agent')).HttpsProxyAgent(proxy)
-    : new (await import('#http-proxy-agent')).HttpProxyAgent(proxy);
+    ? new (await import('#https-proxy-agent')).HttpsProxyAgent(proxy, proxyTls(proxy))
+    : new (await import('#http-proxy-agent')).HttpProxyAgent(proxy, proxyTls(proxy));
 }
 
 const variable = (environment: Environment, name: string): string =>

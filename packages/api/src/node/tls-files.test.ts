@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from '@jest/globals';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { tlsOptions } from './tls-files.js';
@@ -20,6 +20,15 @@ test('passes certificates and keys on', () => {
   const options = tlsOptions({ ...NONE, caCert: CERTIFICATE, clientCert: CERTIFICATE, clientKey: KEY });
   const certificate = readFileSync(CERTIFICATE, 'utf8');
   expect(options).toMatchObject({ ca: [certificate], cert: certificate, key: readFileSync(KEY, 'utf8') });
+});
+
+test('follows the links in a directory of CAs, and refuses one without any', () => {
+  const caPath = join(directory, 'cas');
+  mkdirSync(caPath);
+  symlinkSync(join(directory, 'nothing'), join(caPath, 'broken.pem'));
+  expect(() => tlsOptions({ ...NONE, caPath })).toThrow(`-ca-path: ${caPath} contains no certificate`);
+  symlinkSync(CERTIFICATE, join(caPath, 'ca.pem'));
+  expect(tlsOptions({ ...NONE, caPath }).ca).toEqual([readFileSync(CERTIFICATE, 'utf8')]);
 });
 
 test.each([

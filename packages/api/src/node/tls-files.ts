@@ -1,4 +1,5 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { clientTls } from '#client-tls';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import type { RequestOptions } from 'node:https';
 import { join } from 'node:path';
 import type { ConnectionOptions } from './connection-options.js';
@@ -17,15 +18,13 @@ export function tlsOptions(files: TlsFiles): RequestOptions {
     ...(caPath === '' ? [] : readDirectory('-ca-path', caPath)),
   ];
   return {
-    ...(authorities.length === 0 ? {} : { ca: authorities }),
-    ...(clientCert === ''
-      ? {}
-      : {
-          cert: readPem('-client-cert', clientCert, 'CERTIFICATE'),
-          key: readPem('-client-key', clientKey, 'PRIVATE KEY'),
-        }),
+    ...clientTls({
+      ca: authorities.length === 0 ? undefined : authorities,
+      cert: clientCert === '' ? undefined : readPem('-client-cert', clientCert, 'CERTIFICATE'),
+      key: clientKey === '' ? undefined : readPem('-client-key', clientKey, 'PRIVATE KEY'),
+      verify: !tlsSkipVerify,
+    }),
     ...(tlsServerName === '' ? {} : { servername: tlsServerName }),
-    rejectUnauthorized: !tlsSkipVerify,
   };
 }
 
@@ -41,16 +40,24 @@ function readPem(option: string, path: string, label: 'CERTIFICATE' | 'PRIVATE K
   } catch (error) {
     throw new Error(`${option}: cannot read ${path}`, { cause: error });
   }
-  if (new RegExp(`-----BEGIN ([A-Z0-9 ]+ )?${label}-----`).test(text)) return text;
+  if (hasPem(text, label)) return text;
   throw new Error(`${option}: ${path} contains no ${label.toLowerCase()} in PEM format`);
 }
 
+/** Follows links, of which directories of CAs and mounted secrets mostly consist. */
 function readDirectory(option: string, path: string): readonly string[] {
+  let texts: readonly string[];
   try {
-    return readdirSync(path, { withFileTypes: true })
-      .filter((entry) => entry.isFile())
-      .map((entry) => asciiOf(readFileSync(join(path, entry.name))));
+    texts = readdirSync(path)
+      .map((name) => join(path, name))
+      .filter((file) => statSync(file, { throwIfNoEntry: false })?.isFile() === true)
+      .map((file) => asciiOf(readFileSync(file)));
   } catch (error) {
     throw new Error(`${option}: cannot read ${path}`, { cause: error });
   }
+  if (texts.some((text) => hasPem(text, 'CERTIFICATE'))) return texts;
+  throw new Error(`${option}: ${path} contains no certificate in PEM format`);
 }
+
+const hasPem = (text: string, label: string): boolean =>
+  new RegExp(`-----BEGIN ([A-Z0-9 ]+ )?${label}-----`).test(text);

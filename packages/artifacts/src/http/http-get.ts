@@ -1,3 +1,4 @@
+import { clientTls, proxyTls, withTrustProblems } from '@steppe/runtime/tls/internal';
 import { HttpProxyAgent } from 'http-proxy-agent';
 import { HttpsProxyAgent } from 'https-proxy-agent';
 import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
@@ -5,7 +6,6 @@ import http from 'node:http';
 import https from 'node:https';
 import { getProxyForUrl } from 'proxy-from-env';
 import { notSupported } from '../source/full-address.js';
-import { trustedCertificates } from './trusted-certificates.js';
 
 export interface HttpRequest {
   readonly url: URL;
@@ -66,12 +66,11 @@ function getOnce(url: URL, { url: first, headers, insecure, credentials, signal 
     // The variables `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`.
     const proxy = getProxyForUrl(url.href);
     const options = { headers: sent, ...(signal === undefined ? {} : { signal }) };
-    const secure = { ...options, rejectUnauthorized: !insecure, ca: trustedCertificates() };
-    const asked =
-      url.protocol === 'https:'
-        ? https.get(url, proxy === '' ? secure : { ...secure, agent: new HttpsProxyAgent(proxy) })
-        : http.get(url, proxy === '' ? options : { ...options, agent: new HttpProxyAgent(proxy) });
-    asked.once('response', resolve).once('error', reject);
+    const isSecure = url.protocol === 'https:';
+    const ProxyAgent = isSecure ? HttpsProxyAgent : HttpProxyAgent;
+    const routed = proxy === '' ? options : { ...options, agent: new ProxyAgent(proxy, proxyTls(new URL(proxy))) };
+    const asked = isSecure ? https.get(url, { ...routed, ...clientTls({ verify: !insecure }) }) : http.get(url, routed);
+    asked.once('response', resolve).once('error', (error) => reject(withTrustProblems(error)));
   });
 }
 

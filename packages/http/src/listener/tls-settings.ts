@@ -40,7 +40,8 @@ export async function loadTlsOptions(settings: TlsSettings): Promise<TlsOptions>
     );
   }
   const options: TlsOptions = {
-    ...(ca === undefined ? {} : { ca }),
+    // Without a list, Node.js would accept the client certificates of public CAs.
+    ca: ca === undefined ? [] : [ca],
     cert,
     key,
     minVersion: VERSIONS[settings.minVersion] ?? 'TLSv1.2',

@@ -8,7 +8,8 @@ import type { RpcTls } from './security.js';
 export const ALPN = 'steppe-rpc/1';
 
 export const contextOptions = ({ ca, cert, key, minVersion = 'TLSv1.2', ciphers }: RpcTls): SecureContextOptions => ({
-  ca,
+  // A list, because Node.js takes an empty string as a request for its own CAs.
+  ca: [ca],
   cert,
   key,
   minVersion,

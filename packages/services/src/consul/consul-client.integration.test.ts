@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, test } from '@jest/globals';
+import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import type { ConsulSettings } from '@steppe/config';
 import { Secret } from '@steppe/domain';
 import { SystemClock } from '@steppe/runtime';
@@ -16,6 +16,7 @@ const fixture = (name: string): string =>
 
 const open: { close(): unknown }[] = [];
 afterEach(() => {
+  jest.restoreAllMocks();
   for (const each of open.splice(0)) each.close();
 });
 
@@ -40,6 +41,16 @@ describe('with TLS', () => {
   ])('%s lets the node in', async (_, settings) => {
     const client = clientOf({ address: await listen(), ssl: true, ...settings });
     expect(await client.read('/v1/agent/services')).toEqual({});
+  });
+
+  test("trusts the system's CAs, unless one is configured", async () => {
+    jest.replaceProperty(process, 'env', { SSL_CERT_FILE: fixture('ca.pem') });
+    const address = await listen();
+    const read = (settings: object) => clientOf({ address, ssl: true, ...settings }).read('/v1/agent/services');
+    expect(await read(own)).toEqual({});
+    await expect(read({ ...own, caFile: fixture('stranger.pem') })).rejects.toThrow('certificate');
+    // The open connection has a client certificate, and must not be used.
+    await expect(read({})).rejects.toThrow('Consul did not respond');
   });
 
   test.each([

@@ -3,6 +3,7 @@ import type { ConsulSettings } from '@steppe/config';
 import { consulUrl } from '@steppe/config';
 import { errorMessage } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
+import { clientTls } from '@steppe/runtime/tls/internal';
 import { readFile } from 'node:fs/promises';
 import type { IncomingMessage, RequestOptions } from 'node:http';
 import { request as httpRequest } from 'node:http';
@@ -122,12 +123,7 @@ export class ConsulClient implements ConsulApi {
     const [ca, cert, key] = await Promise.all(
       [caFile, certFile, keyFile].map(async (file) => (file === '' ? undefined : readFile(file))),
     );
-    return {
-      rejectUnauthorized: verifySsl,
-      ...(ca !== undefined && { ca }),
-      ...(cert !== undefined && { cert }),
-      ...(key !== undefined && { key }),
-    };
+    return clientTls({ ca, cert, key, verify: verifySsl });
   }
 
   #withoutSecrets(text: string): string {

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { Secret } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import { noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runtime';
@@ -154,6 +154,15 @@ describeWithTls('etcd with TLS', () => {
       write(clientOf({ addresses, tls: { ...tls, ca: pem('client.pem') } }), 'k', 500),
     ).rejects.toMatchObject(refused);
     await expect(write(clientOf({ addresses }), 'k', 500)).rejects.toMatchObject(refused);
+  });
+
+  test("is trusted through the system's CAs if none is configured", async () => {
+    const environment = jest.replaceProperty(process, 'env', { SSL_CERT_FILE: join(directory, 'server.pem') });
+    const tls = { certificate: pem('client.pem'), key: new Secret(pem('client.key')) };
+    const result = await write(clientOf({ addresses: [`${host}:2379`], tls }), 'k').finally(() =>
+      environment.restore(),
+    );
+    expect(result.succeeded).toBe(true);
   });
 
   test('presents a renewed certificate on the next connection', async () => {

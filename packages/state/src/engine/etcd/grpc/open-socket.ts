@@ -1,4 +1,5 @@
 import type { Clock } from '@steppe/runtime';
+import { clientTls } from '@steppe/runtime/tls/internal';
 import type { Secret } from '@steppe/domain';
 import { request } from 'node:http';
 import type { Socket } from 'node:net';
@@ -10,7 +11,7 @@ import { proxyFor } from './proxy-settings.js';
 
 /** PEM strings. */
 export interface ClientTls {
-  /** Certificate authority of the servers; default: those that Node.js trusts. */
+  /** Certificate authority of the servers; default: those of the system. */
   readonly ca?: string;
   readonly certificate?: string;
   readonly key?: Secret;
@@ -64,9 +65,7 @@ async function openUnixSocket(path: string, stepMs: number, clock: Clock): Promi
 }
 
 const contextOf = ({ ca, certificate, key }: ClientTls) => ({
-  ...(ca === undefined ? {} : { ca }),
-  ...(certificate === undefined ? {} : { cert: certificate }),
-  ...(key === undefined ? {} : { key: key.reveal() }),
+  ...clientTls({ ca, cert: certificate, key: key?.reveal() }),
   ALPNProtocols: ['h2'],
 });
 

@@ -1,0 +1,85 @@
+import type { ConnectionOptions, SecureContext } from 'node:tls';
+import tls from 'node:tls';
+import type { TrustedCas } from './trusted-cas.js';
+import { readTrustedCas, TRUST_VARIABLES } from './trusted-cas.js';
+
+type Pem = string | Buffer;
+
+interface ClientTlsSettings {
+  /** The only CAs to trust, even if it is empty; default: the system's. */
+  readonly ca?: Pem | readonly Pem[] | undefined;
+  readonly cert?: Pem | undefined;
+  readonly key?: Pem | undefined;
+  /** Default true. */
+  readonly verify?: boolean;
+}
+
+type ClientTlsOptions = Pick<ConnectionOptions, 'ca' | 'cert' | 'key' | 'rejectUnauthorized' | 'secureContext'>;
+
+interface SystemTrust extends TrustedCas {
+  /** The values of the variables when the CAs were read. */
+  readonly variables: string;
+  /** By client certificate and key, oldest first. */
+  readonly contexts: Map<string, SecureContext>;
+}
+
+/** Each context holds a copy of all CAs, and rotated client certificates leave theirs behind. */
+const MAX_CONTEXTS = 8;
+const UNKNOWN_CA = /^(?:UNABLE_TO_(?:VERIFY_LEAF|GET_ISSUER)|SELF_SIGNED_CERT|DEPTH_ZERO_SELF_SIGNED)/;
+
+let system: SystemTrust | undefined;
+
+/**
+ * Options for a TLS connection to anything outside of the cluster's mutual TLS. The system's CAs are read and parsed when
+ * the first connection needs them.
+ * @throws if the client certificate is unusable, or the process is out of file descriptors
+ */
+export function clientTls({ ca, cert, key, verify = true }: ClientTlsSettings = {}): ClientTlsOptions {
+  // HTTP agents pool connections by these options, and not by `secureContext`.
+  const own = { ...(cert !== undefined && { cert }), ...(key !== undefined && { key }) };
+  // Always a list: Node.js takes an empty string as a request for its own CAs.
+  if (ca !== undefined || !verify) return { ...own, ca: [ca ?? []].flat(), rejectUnauthorized: verify };
+  return { ...own, secureContext: systemContext(own), rejectUnauthorized: true };
+}
+
+/** Options for the connection to a proxy itself. */
+export const proxyTls = (proxy: URL): ClientTlsOptions => (proxy.protocol === 'https:' ? clientTls() : {});
+
+/** If a server's CA is unknown and some of the system's could not be read, returns an error that says both. */
+export function withTrustProblems(error: Error): Error {
+  const problems = system?.problems ?? [];
+  if (problems.length === 0 || !UNKNOWN_CA.test((error as NodeJS.ErrnoException).code ?? '')) return error;
+  return new Error([error.message, ...problems].join('; '), { cause: error });
+}
+
+/** Makes `fetch` and other clients of this process trust the system's CAs, if Node.js can (22.19, 24.5). */
+export function trustSystemByDefault(): void {
+  const { setDefaultCACertificates: set } = tls as { setDefaultCACertificates?: (cas: readonly string[]) => void };
+  try {
+    set?.(systemTrust().certificates);
+  } catch (error) {
+    // Unlike a secure context, it refuses the whole list for one invalid certificate.
+    warn(`extensions do not trust the system's CAs: ${(error as Error).message}`);
+  }
+}
+
+function systemContext(own: Pick<ConnectionOptions, 'cert' | 'key'>): SecureContext {
+  const { certificates, contexts } = systemTrust();
+  const id = JSON.stringify([own.cert, own.key]);
+  const context = contexts.get(id) ?? tls.createSecureContext({ ...own, ca: [...certificates] });
+  contexts.delete(id);
+  contexts.set(id, context);
+  for (const oldest of [...contexts.keys()].slice(0, -MAX_CONTEXTS)) contexts.delete(oldest);
+  return context;
+}
+
+function systemTrust(): SystemTrust {
+  const variables = TRUST_VARIABLES.map((name) => process.env[name]).join('\0');
+  if (system?.variables === variables) return system;
+  system = { ...readTrustedCas({ environment: process.env }), variables, contexts: new Map() };
+  // The other CAs stay in use: a stale variable must not break connections that do not depend on it.
+  for (const problem of system.problems) warn(problem);
+  return system;
+}
+
+const warn = (message: string): void => process.emitWarning(message, 'TlsWarning');

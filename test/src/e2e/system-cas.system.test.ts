@@ -1,0 +1,85 @@
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { Program } from '@steppe/testing';
+import { once } from 'node:events';
+import { copyFileSync, mkdirSync, readFileSync } from 'node:fs';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import { connect } from 'node:net';
+import { join } from 'node:path';
+import { pipeline } from 'node:stream';
+import { BuiltNode, shell } from '../settings/built-node.js';
+import { root } from '../workspace/workspace-dirs.js';
+import { finished, steppePath } from './built-agent.js';
+
+const fixture = (name: string): string => join(root, 'packages/agent/test-fixtures/tls', `${name}.pem`);
+const UNSET = Object.fromEntries(
+  ['SSL_CERT_FILE', 'SSL_CERT_DIR', 'NODE_EXTRA_CA_CERTS', 'https_proxy', 'no_proxy', 'NO_PROXY'].map((name) => [
+    name,
+    '',
+  ]),
+);
+
+/** A site with a certificate of a private CA, and a proxy that leads only to this site. */
+const server = createServer(
+  { cert: readFileSync(fixture('server-global')), key: readFileSync(fixture('server-global-key')) },
+  (_request, response) => response.end('"from the site"'),
+).on('connect', (_request, socket) => {
+  socket.write('HTTP/1.1 200 OK\r\n\r\n');
+  pipeline(socket, connect(port(), '127.0.0.1'), socket, () => undefined);
+});
+const port = (): number => (server.address() as AddressInfo).port;
+const site = (): string => `https://127.0.0.1:${port()}`;
+const BEHIND_PROXY = 'https://server.global.nomad';
+
+const node = new BuiltNode();
+const directory = join(node.directory, 'cas');
+beforeAll(async () => {
+  mkdirSync(directory);
+  copyFileSync(fixture('ca'), join(directory, 'company.crt'));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+});
+afterAll(async () => {
+  await node.remove();
+  server.close();
+});
+
+async function ask(variables: Readonly<Record<string, string>>): Promise<string> {
+  const environment = { ...UNSET, STEPPE_ADDR: site(), ...variables };
+  return (await finished(new Program(steppePath, ['operator', 'api', '/v1/status/leader'], { environment }))).text;
+}
+
+test.each([
+  ['SSL_CERT_FILE', fixture('ca')],
+  ['SSL_CERT_DIR', directory],
+  ['NODE_EXTRA_CA_CERTS', fixture('ca')],
+])('the command line trusts the CAs in %s', async (name, value) => {
+  expect(await ask({ [name]: value })).toContain('from the site');
+});
+
+test('the command line trusts them for a proxy too', async () => {
+  const variables = { SSL_CERT_DIR: directory, STEPPE_ADDR: BEHIND_PROXY, HTTPS_PROXY: site() };
+  expect(await ask(variables)).toContain('from the site');
+});
+
+test('a CA for the command line excludes those of the system', async () => {
+  expect(await ask({ SSL_CERT_DIR: directory, STEPPE_CACERT: fixture('stranger') })).toContain('unable to verify');
+});
+
+test('the command line names a file of CAs that it cannot read, but only if it uses TLS', async () => {
+  const variables = { SSL_CERT_FILE: fixture('missing') };
+  expect(await ask(variables)).toMatch(/SSL_CERT_FILE: cannot read .*missing\.pem.*unable to verify/s);
+  expect(await ask({ ...variables, STEPPE_ADDR: `http://127.0.0.1:${port()}` })).not.toContain('SSL_CERT_FILE');
+});
+
+test("artifacts trust the CAs in the agent's environment, also through a proxy", async () => {
+  await node.start(
+    `plugin "raw_exec" { config { enabled = true } }
+     client { artifact { set_environment_variables = "HTTPS_PROXY,NO_PROXY" } }`,
+    { ...UNSET, SSL_CERT_DIR: directory, HTTPS_PROXY: site(), NO_PROXY: '127.0.0.1' },
+  );
+  const Artifacts = [`${site()}/a`, `${BEHIND_PROXY}/b`].map((GetterSource) => ({ GetterSource }));
+  expect(await node.run('raw_exec', shell('cat local/a local/b'), { Artifacts })).toMatchObject({
+    status: 'complete',
+    output: '"from the site"'.repeat(2),
+  });
+});
