@@ -45,7 +45,8 @@ describe('an HTTP check', () => {
     const port = await serve((request, response) => {
       const { headers, method, url } = request;
       seen.push([method, url, headers.host, headers['x-two']].join(' '));
-      if (request.url === '/a') response.writeHead(301, { Location: '/b' }).end();
+      if (url === '/a') response.writeHead(307, { Location: '/b' }).end();
+      else if (url === '/b') response.writeHead(301, { Location: '/c' }).end();
       else response.end('ok');
     });
     const check = checkOf({
@@ -55,7 +56,34 @@ describe('an HTTP check', () => {
       Header: { Host: ['web.example'], 'X-Two': ['1', '2'] },
     });
     expect((await runHttpCheck(check, target(port))).status).toBe('success');
-    expect(seen).toEqual(['PUT /a web.example 1, 2', 'PUT /b web.example 1, 2']);
+    expect(seen).toEqual(['PUT /a web.example 1, 2', 'PUT /b web.example 1, 2', 'GET /c web.example 1, 2']);
+  });
+
+  test('does not send its host name and credentials to another host', async () => {
+    const seen: unknown[] = [];
+    const port = await serve(({ headers, url }, response) => {
+      seen.push([headers.host, headers.authorization]);
+      response.writeHead(url === '/' ? 302 : 200, { Location: `http://localhost:${port}/next` }).end();
+    });
+    await runHttpCheck(checkOf({ Header: { Host: ['web.example'], Authorization: ['Bearer x'] } }), target(port));
+    expect(seen).toEqual([
+      ['web.example', 'Bearer x'],
+      [`localhost:${port}`, undefined],
+    ]);
+  });
+
+  test.each([
+    [{ Header: { 'X-A': ['1\r\nX-B: 2'] } }, 'Invalid character in header content'],
+    [{ Header: { 'X A': ['1'] } }, 'must be a valid HTTP token'],
+    [{ Method: 'GET /x' }, 'invalid method'],
+    [{ Path: '/ftp' }, 'cannot follow the redirect to "ftp://localhost"'],
+    [{}, 'stopped after 10 redirects'],
+  ])('fails with %j', async (settings, reason) => {
+    const port = await serve(({ url }, response) =>
+      response.writeHead(302, { Location: url === '/' ? '/' : 'ftp://localhost' }).end(),
+    );
+    const outcome = await runHttpCheck(checkOf(settings), target(port));
+    expect(outcome).toMatchObject({ status: 'failure', output: expect.stringContaining(reason) });
   });
 
   test('shows only the beginning of a long reply', async () => {

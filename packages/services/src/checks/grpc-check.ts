@@ -1,5 +1,6 @@
 import type { ServiceCheck } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
+import { clientTls, withTrustProblems } from '@steppe/runtime/tls/internal';
 import type { IncomingHttpHeaders } from 'node:http2';
 import { connect } from 'node:http2';
 import { isIPv6 } from 'node:net';
@@ -11,12 +12,15 @@ const STATUSES = ['UNKNOWN', 'SERVING', 'NOT_SERVING', 'SERVICE_UNKNOWN'] as con
 const MAX_REPLY = 1_024;
 
 /** Asks a server for its health with the standard protocol `grpc.health.v1.Health`. */
-export function runGrpcCheck(check: ServiceCheck, { host, port, signal }: CheckTarget): Promise<CheckOutcome> {
+export const runGrpcCheck = (check: ServiceCheck, target: CheckTarget): Promise<CheckOutcome> =>
+  ask(check, target).catch((error: unknown) => failed(`nomad: ${errorMessage(error)}`));
+
+function ask(check: ServiceCheck, { host, port, signal }: CheckTarget): Promise<CheckOutcome> {
   const scheme = check.grpcUseTls ? 'https' : 'http';
   const authority = `${isIPv6(host) ? `[${host}]` : host}:${port}`;
   return new Promise((resolve) => {
     const session = connect(`${scheme}://${authority}`, {
-      rejectUnauthorized: !check.tlsSkipVerify,
+      ...(check.grpcUseTls && clientTls({ verify: !check.tlsSkipVerify })),
       ...(check.tlsServerName === '' ? {} : { servername: check.tlsServerName }),
     });
     const end = (outcome: CheckOutcome): void => {
@@ -26,7 +30,7 @@ export function runGrpcCheck(check: ServiceCheck, { host, port, signal }: CheckT
     const fail = (error: unknown): void =>
       end(failed(`nomad: ${signal.aborted ? `connection to ${authority} timed out` : errorMessage(error)}`));
     signal.addEventListener('abort', () => fail(signal.reason), { once: true });
-    session.on('error', fail);
+    session.on('error', (error: Error) => fail(withTrustProblems(error)));
     const stream = session.request({
       ':method': 'POST',
       ':path': '/grpc.health.v1.Health/Check',
@@ -41,7 +45,8 @@ export function runGrpcCheck(check: ServiceCheck, { host, port, signal }: CheckT
     };
     stream.on('response', noteStatus);
     stream.on('trailers', noteStatus);
-    stream.on('error', fail);
+    // A failed connection cancels the stream, with the reason as its cause.
+    stream.on('error', (error: Error) => fail(withTrustProblems((error.cause as Error | undefined) ?? error)));
     stream.on('data', (chunk: Buffer) => {
       reply = Buffer.concat([reply, chunk]);
       if (reply.length > MAX_REPLY) fail(new Error('the reply is too long'));
