@@ -75,7 +75,12 @@ export function startFleetNode(number: number, deps: FleetNodeDeps): FleetNode {
     hooks: [],
     discovery: createDiscovery({ ...base, resolve: systemResolver }),
     rebalancer: createRebalancer(base),
-    localNode: { refresh: () => registration, watchFingerprints: unchanging, watchDrivers: unchanging },
+    localNode: {
+      refresh: () => registration,
+      whyNotReady: undefined,
+      watchFingerprints: unchanging,
+      watchDrivers: unchanging,
+    },
     volumes: new HostVolumeManager({ ...base, caller, link: new RpcVolumeLink(rpc), plugins: [], file: undefined }),
   });
   const reverse = new ReverseLink(REVERSE_PINGS, {

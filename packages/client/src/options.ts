@@ -91,7 +91,7 @@ export interface ClientRuntimeOptions {
   readonly dataFolder?: string;
   /** How long a call is retried while the region has no leader, milliseconds; default 5000, like `rpc_hold_timeout`. */
   readonly rpcHoldTimeoutMs?: number;
-  /** Timeout of one fingerprinter, milliseconds; default 10 000. Keeps a broken one from blocking the start. */
+  /** How long the start waits for a fingerprinter, and when it counts as failed, milliseconds; default 10 000. */
   readonly fingerprintTimeoutMs?: number;
   /**
    * Parent of the allocation directories; default: `alloc` in `dataFolder`, or else in `stateFolder`. Without

@@ -32,3 +32,19 @@ export class RegionCheck implements HealthCheck {
     return message === undefined ? HEALTHY : { ok: false, message };
   }
 }
+
+/** A client is healthy while it has resources to offer. Other fingerprints that fail are a warning. */
+export class FingerprintCheck implements HealthCheck {
+  readonly name = 'fingerprints';
+  readonly role = 'client';
+  readonly #client: Pick<ClientRuntime, 'fingerprintProblem'>;
+
+  constructor(client: Pick<ClientRuntime, 'fingerprintProblem'>) {
+    this.#client = client;
+  }
+
+  check(): HealthResult {
+    const problem = this.#client.fingerprintProblem?.();
+    return problem === undefined ? HEALTHY : { ok: !problem.blocksPlacements, message: problem.message };
+  }
+}

@@ -8,7 +8,7 @@ import { MountedRoutes } from '@steppe/http/internal';
 import { RpcClient } from '@steppe/rpc/di';
 import { Clock, MetricSource, namedLogger, provide, Random } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
-import { KnownServersCheck, RegionCheck } from '../client/client-checks.js';
+import { FingerprintCheck, KnownServersCheck, RegionCheck } from '../client/client-checks.js';
 import { ClientStats } from '../client/client-stats.js';
 import { ShutdownDrain } from '../client/shutdown-drain.js';
 import { TaskApiCalls } from '../client/task-api-calls.js';
@@ -55,6 +55,7 @@ export const clientServicesModule = new ContainerModule(({ bind }) => {
   provide(bind(KnownServersCheck), { client: ClientRuntime }, ({ client }) => new KnownServersCheck(client));
   bind(HealthCheck).toService(KnownServersCheck);
   provide(bind(HealthCheck), { client: ClientRuntime }, ({ client }) => new RegionCheck(client));
+  provide(bind(HealthCheck), { client: ClientRuntime }, ({ client }) => new FingerprintCheck(client));
   provide(
     bind(ClientMetrics),
     { config: AgentConfig, client: ClientRuntime },

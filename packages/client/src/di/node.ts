@@ -31,6 +31,7 @@ export function bindNode(bind: Bind): void {
     {
       ...COMMON,
       identity: NodeIdentity,
+      storage: NodeStorage,
       fingerprinters: many(Fingerprinter),
       drivers: many(TaskDriver),
       enabledDrivers: EnabledDrivers,

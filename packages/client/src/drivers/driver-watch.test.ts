@@ -103,3 +103,18 @@ test('logs when a driver stops and starts to be healthy', async () => {
     ['driver is healthy'],
   ]);
 });
+
+test('uses an answer that comes after the timeout, and then waits longer for that driver', async () => {
+  const { clock, driver, watch } = create();
+  const healthy = await driver.fingerprint();
+  driver.fingerprint = () => new Promise((resolve) => clock.setTimer(12_000, () => resolve(healthy)));
+  const drivers = watch(driver);
+  await Promise.all([drivers.start(), clock.advance(1_000)]);
+  const end = new AbortController();
+  const health: unknown[] = [];
+  const running = drivers.run(() => health.push(drivers.found.drivers['fake']?.healthy), end);
+  await clock.advance(120_000);
+  expect(health).toEqual([false, true]);
+  end.abort();
+  await running;
+});

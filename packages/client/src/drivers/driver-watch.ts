@@ -27,13 +27,15 @@ const UNKNOWN = { attributes: {}, detected: false, healthy: false, healthDescrip
 
 /**
  * Fingerprints the drivers of a node regularly. A driver that fails or takes too long is logged, counted and listed as
- * unhealthy. A usable driver gets the attribute `driver.<name>`.
+ * unhealthy, until it answers. A usable driver gets the attribute `driver.<name>`.
  */
 export class DriverWatch {
   readonly #drivers: readonly TaskDriver[];
   readonly #options: DriverWatchOptions;
   readonly #deps: FingerprintNodeDeps;
   readonly #infos = new Map<string, DriverInfo>();
+  /** When the latest answered fingerprint of each driver began, and how long it took. */
+  readonly #answers = new Map<string, { readonly startMs: number; readonly durationMs: number }>();
   /** Whether something changed between {@link DriverWatch.start} and {@link DriverWatch.run}. */
   #hasChanged = false;
   #onChange: () => void = () => {
@@ -89,29 +91,44 @@ export class DriverWatch {
   async #fingerprintOne(driver: TaskDriver): Promise<void> {
     const { name } = driver;
     const { clock, logger, metrics } = this.#deps;
-    const before = this.#infos.get(name);
-    const update = (info: Omit<DriverInfo, 'updateTimeMs'>): boolean => {
-      if (before !== undefined && isDeepStrictEqual({ ...before, updateTimeMs: 0 }, { ...info, updateTimeMs: 0 })) {
-        return false;
-      }
-      this.#infos.set(name, { ...info, updateTimeMs: clock.now() });
-      this.#onChange();
-      return true;
+    // A driver that is always slow would otherwise change its health twice in every round.
+    const timeoutMs = Math.max(this.#options.timeoutMs, 2 * (this.#answers.get(name)?.durationMs ?? 0));
+    const startMs = clock.monotonic();
+    const isOutdated = (): boolean => (this.#answers.get(name)?.startMs ?? startMs) > startMs;
+    // Goes on after the timeout, so that a late result is used.
+    const find = async (): Promise<void> => {
+      const info = await driver.fingerprint({ id: this.#options.nodeId });
+      if (isOutdated()) return;
+      this.#answers.set(name, { startMs, durationMs: Math.round(clock.monotonic() - startMs) });
+      this.#accept(name, info);
     };
     try {
-      const { nodeId, timeoutMs } = this.#options;
-      const info = await withTimeout({ name, timeoutMs }, () => driver.fingerprint({ id: nodeId }), clock);
-      const { healthy, healthDescription: reason } = info;
-      if (update(info) && before !== undefined && before.healthy !== healthy) {
-        if (healthy) logger.info('driver is healthy', { driver: name });
-        else logger.warn('driver is not healthy', { driver: name, reason });
-      }
+      await withTimeout({ name, timeoutMs }, find, clock);
     } catch (error) {
+      if (isOutdated()) return;
       const healthDescription = errorMessage(error);
+      const detected = this.#infos.get(name)?.detected ?? false;
       metrics.incrCounter(CLIENT_METRICS.fingerprintFailed, 1, { fingerprinter: `driver.${name}` });
-      if (update({ attributes: {}, detected: before?.detected ?? false, healthy: false, healthDescription })) {
+      if (this.#update(name, { attributes: {}, detected, healthy: false, healthDescription })) {
         logger.warn('driver fingerprint failed', { driver: name, error: healthDescription });
       }
     }
+  }
+
+  #accept(name: string, info: Omit<DriverInfo, 'updateTimeMs'>): void {
+    const { healthy, healthDescription: reason } = info;
+    const wasHealthy = this.#infos.get(name)?.healthy ?? healthy;
+    this.#update(name, info);
+    if (healthy === wasHealthy) return;
+    if (healthy) this.#deps.logger.info('driver is healthy', { driver: name });
+    else this.#deps.logger.warn('driver is not healthy', { driver: name, reason });
+  }
+
+  /** @returns whether something has changed */
+  #update(name: string, info: Omit<DriverInfo, 'updateTimeMs'>): boolean {
+    if (isDeepStrictEqual({ ...this.#infos.get(name), updateTimeMs: 0 }, { ...info, updateTimeMs: 0 })) return false;
+    this.#infos.set(name, { ...info, updateTimeMs: this.#deps.clock.now() });
+    this.#onChange();
+    return true;
   }
 }

@@ -19,3 +19,11 @@ test.each([
 ])('offers none for %s', async (_, isRoot, run) => {
   await expect(new BridgeFingerprinter({}, { run, isRoot }).fingerprint()).resolves.toEqual({ attributes: {} });
 });
+
+test.each([
+  new Error('sh -c ...: ended with SIGKILL'),
+  Object.assign(new Error('spawn sh EAGAIN'), { code: 'EAGAIN' }),
+])('fails after %s, so that it is repeated', async (reason) => {
+  const fingerprinter = new BridgeFingerprinter({}, { run: () => Promise.reject(reason), isRoot: true });
+  await expect(fingerprinter.fingerprint()).rejects.toThrow('cannot probe for bridge networking');
+});

@@ -46,7 +46,13 @@ export class BridgeFingerprinter implements Fingerprinter {
 }
 
 const isDone = (): boolean => true;
-const isNotDone = (): boolean => false;
+
+/** A probe that was killed or could not be started says nothing about the machine, so the fingerprint fails. */
+function isNotDone(error: NodeJS.ErrnoException): boolean {
+  const isInterrupted = /ended with SIG\w+$/.test(error.message) || (error.code ?? 'ENOENT') !== 'ENOENT';
+  if (isInterrupted) throw new Error(`cannot probe for bridge networking: ${error.message.split(': ').at(-1)}`);
+  return false;
+}
 
 /** The fingerprint of a node that supports bridge networking. */
 export const offeredBridge = ({ hairpinMode = false, ...options }: BridgeOptions): Fingerprint => ({

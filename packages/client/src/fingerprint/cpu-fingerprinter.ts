@@ -1,8 +1,12 @@
 import type { NodeResources, ReservedResources } from '@steppe/domain';
-import { cpus } from 'node:os';
+import { readFile } from 'node:fs/promises';
+import { availableParallelism, cpus } from 'node:os';
+import type { BytesReader } from './cpu-speed.js';
+import { estimateSpeed, parseCpuSpeeds } from './cpu-speed.js';
 import type { Fingerprint, Fingerprinter } from './fingerprinter.js';
 import { readText } from '../host/text-reader.js';
 import type { TextReader } from '../host/text-reader.js';
+import { unlessAbsent, unlessUnsupported } from './unless-absent.js';
 
 export interface CpuFingerprinterOptions {
   /** MHz over all cores; default 0: measured. */
@@ -13,42 +17,47 @@ export interface CpuFingerprinterOptions {
   readonly reserved?: Partial<Pick<ReservedResources, 'cpuShares' | 'cores'>>;
 }
 
+interface Processor {
+  readonly model: string;
+  readonly speed: number;
+}
+
 export interface CpuFingerprinterDeps {
   /** The logical processors; default: those from `node:os`. */
-  readonly processors?: () => readonly { readonly model: string; readonly speed: number }[];
+  readonly processors?: () => readonly Processor[];
   readonly read?: TextReader;
+  readonly readBytes?: BytesReader;
   /** Numbers of the cores that the agent can reserve for a task; default: none. */
   readonly cgroups?: { readonly cores: readonly number[] } | undefined;
 }
 
 /**
  * `cpu.numcores`, `cpu.reservablecores`, `cpu.modelname`, `cpu.frequency`, `cpu.totalcompute` and `cpu.usablecompute`
- * (MHz). Uses each core's maximum frequency if the kernel reports it, otherwise the current one. Unknown values, as on some
- * ARM machines, are left out.
+ * (MHz). Uses each core's maximum frequency if the kernel reports it, otherwise the current one, and otherwise an
+ * estimate.
  */
 export class CpuFingerprinter implements Fingerprinter {
   readonly name = 'cpu';
   readonly #options: CpuFingerprinterOptions;
   readonly #processors: NonNullable<CpuFingerprinterDeps['processors']>;
   readonly #read: TextReader;
+  readonly #readBytes: BytesReader;
   readonly #cgroups: CpuFingerprinterDeps['cgroups'];
 
   constructor(
     options: CpuFingerprinterOptions = {},
-    { processors = cpus, read = readText, cgroups }: CpuFingerprinterDeps = {},
+    { processors = logicalProcessors, read = readText, readBytes = readFile, cgroups }: CpuFingerprinterDeps = {},
   ) {
     this.#options = options;
     this.#processors = processors;
     this.#read = read;
+    this.#readBytes = readBytes;
     this.#cgroups = cgroups;
   }
 
   async fingerprint(): Promise<Fingerprint> {
     const processors = this.#processors();
-    const current = await this.#read('/proc/cpuinfo').then(parseCpuSpeeds, () => []);
-    const speeds = await Promise.all(
-      processors.map(async ({ speed }, index) => (await this.#highestMhz(index)) ?? (speed || (current[index] ?? 0))),
-    );
+    const { speeds, warnings } = await this.#speeds(processors);
     const frequency = Math.max(0, ...speeds);
     const measured = speeds.reduce((sum, speed) => sum + speed, 0);
     const { totalComputeMhz = 0, reserved = {} } = this.#options;
@@ -76,7 +85,24 @@ export class CpuFingerprinter implements Fingerprinter {
         reservableCores,
         ...(disabledCores.length > 0 && { disabledCores }),
       },
+      ...(warnings && { warnings }),
     };
+  }
+
+  /** MHz of each processor; 0 if the kernel reports none and the total is configured. */
+  async #speeds(
+    processors: readonly Processor[],
+  ): Promise<{ readonly speeds: readonly number[]; readonly warnings?: readonly string[] }> {
+    const current = parseCpuSpeeds((await unlessAbsent(this.#read('/proc/cpuinfo'))) ?? '');
+    const speeds = await Promise.all(
+      processors.map(async ({ speed }, index) => (await this.#highestMhz(index)) ?? (speed || (current[index] ?? 0))),
+    );
+    const known = speeds.filter((speed) => speed > 0);
+    if (known.length > 0) return { speeds: speeds.map((speed) => speed || Math.min(...known)) };
+    if ((this.#options.totalComputeMhz ?? 0) > 0) return { speeds };
+    const { mhz, source } = await estimateSpeed(this.#read, this.#readBytes);
+    const warning = `the kernel reports no CPU speed; using ${mhz} MHz per core (${source}) unless client.cpu_total_compute is set`;
+    return { speeds: speeds.map(() => mhz), warnings: [warning] };
   }
 
   #cores(count: number): Required<Pick<NodeResources, 'reservableCores' | 'disabledCores'>> {
@@ -92,22 +118,16 @@ export class CpuFingerprinter implements Fingerprinter {
     };
   }
 
+  /** The file does not exist on machines without frequency scaling. */
   async #highestMhz(processor: number): Promise<number | undefined> {
-    try {
-      const kilohertz = Number(await this.#read(`/sys/devices/system/cpu/cpu${processor}/cpufreq/cpuinfo_max_freq`));
-      return kilohertz > 0 ? kilohertz / 1_000 : undefined;
-    } catch {
-      // The file does not exist on machines without frequency scaling.
-      return undefined;
-    }
+    const path = `/sys/devices/system/cpu/cpu${processor}/cpufreq/cpuinfo_max_freq`;
+    const kilohertz = Number(await unlessUnsupported(this.#read(path)));
+    return kilohertz > 0 ? kilohertz / 1_000 : undefined;
   }
 }
 
-/**
- * Current frequency of each logical processor, MHz. Needed because Node.js reads another source, which is empty on
- * machines without frequency scaling.
- * @param text - in the format of `/proc/cpuinfo`
- */
-export function parseCpuSpeeds(text: string): readonly number[] {
-  return [...text.matchAll(/^cpu MHz\s*:\s*([\d.]+)/gm)].map(([, mhz]) => Number(mhz));
+/** Node.js lists none if it cannot read or parse `/proc`. */
+function logicalProcessors(): readonly Processor[] {
+  const listed = cpus();
+  return listed.length > 0 ? listed : Array.from({ length: availableParallelism() }, () => ({ model: '', speed: 0 }));
 }

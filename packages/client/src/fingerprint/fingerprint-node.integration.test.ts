@@ -3,19 +3,29 @@ import { MetricsRegistry, SystemClock } from '@steppe/runtime';
 import { RecordingLogger, SimClock } from '@steppe/testing';
 import { tmpdir } from 'node:os';
 import { builtInFingerprinters } from './built-in-fingerprinters.js';
-import { fingerprintNode } from './fingerprint-node.js';
+import type { FingerprintNodeDeps } from './fingerprint-node.js';
+import { FingerprintWatch } from './fingerprint-watch.js';
 import type { Fingerprint, Fingerprinter } from './fingerprinter.js';
 import { nodeRegistration } from './node-registration.js';
 
 const named = (name: string, fingerprint: () => Promise<Fingerprint>): Fingerprinter => ({ name, fingerprint });
 const network = (device: string) => ({ device, ip: '10.0.0.1', cidr: '10.0.0.1/32', mbits: 1_000 });
 
+const RESERVED = { cpuShares: 0, memoryMb: 0, diskMb: 0, ports: '' };
+
+async function fingerprintNode(fingerprinters: readonly Fingerprinter[], deps: FingerprintNodeDeps) {
+  const options = { timeoutMs: 10_000, reserved: RESERVED };
+  const watch = new FingerprintWatch(fingerprinters, options, { ...deps, store: undefined });
+  await watch.start();
+  return watch.found;
+}
+
 const create = () => {
   const clock = new SimClock();
   const logger = new RecordingLogger();
   const metrics = new MetricsRegistry({ prefix: 'nomad' }, { clock });
   const run = (...fingerprinters: readonly Fingerprinter[]) =>
-    fingerprintNode(fingerprinters, { timeoutMs: 10_000 }, { clock, logger, metrics });
+    fingerprintNode(fingerprinters, { clock, logger, metrics });
   return { clock, logger, metrics, run };
 };
 
@@ -70,9 +80,9 @@ describe('fingerprinting a node', () => {
   test('describes this machine completely with the built-in fingerprinters', async () => {
     const { logger, metrics } = create();
     const options = { storageFolder: tmpdir(), version: '2.0.6', revision: 'abc', networkInterface: 'lo' };
-    const fingerprinters = builtInFingerprinters(options);
+    const fingerprinters = builtInFingerprinters({ ...options, cpuTotalCompute: 4_000 });
     const deps = { clock: new SystemClock(), logger, metrics };
-    const { attributes, resources } = await fingerprintNode(fingerprinters, { timeoutMs: 10_000 }, deps);
+    const { attributes, resources } = await fingerprintNode(fingerprinters, deps);
     expect(logger.lines).toEqual([]);
     expect(Object.keys(attributes)).toEqual(
       expect.arrayContaining([

@@ -1,9 +1,8 @@
 import type { NodeResources } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
+import { Deferred } from '@steppe/runtime';
 import { clientError } from '../errors.js';
-import { CLIENT_METRICS } from '../metrics.js';
-import type { Fingerprint, Fingerprinter } from './fingerprinter.js';
+import type { Fingerprint } from './fingerprinter.js';
 
 export interface FingerprintNodeDeps {
   readonly clock: Clock;
@@ -26,27 +25,8 @@ export function withFingerprint(found: NodeFingerprint, { attributes, resources 
   };
 }
 
-/**
- * Runs all fingerprinters in parallel and merges their results; later ones take precedence. Never rejects: a
- * fingerprinter that fails or takes too long is logged, counted and left out.
- */
-export async function fingerprintNode(
-  fingerprinters: readonly Fingerprinter[],
-  { timeoutMs }: { readonly timeoutMs: number },
-  { clock, logger, metrics }: FingerprintNodeDeps,
-): Promise<NodeFingerprint> {
-  const found = await Promise.all(
-    fingerprinters.map(async (fingerprinter): Promise<Fingerprint> => {
-      const { name } = fingerprinter;
-      try {
-        return await withTimeout({ name, timeoutMs }, () => fingerprinter.fingerprint(), clock);
-      } catch (error) {
-        logger.warn('fingerprint failed', { fingerprinter: name, error: errorMessage(error) });
-        metrics.incrCounter(CLIENT_METRICS.fingerprintFailed, 1, { fingerprinter: name });
-        return { attributes: {} };
-      }
-    }),
-  );
+/** Merges the results of several fingerprinters; later ones take precedence. */
+export function combined(found: readonly Fingerprint[]): NodeFingerprint {
   const resources = found.map((fingerprint) => fingerprint.resources ?? {});
   const interfaces = resources.flatMap((each) => each.interfaces ?? []);
   return {
@@ -59,19 +39,29 @@ export async function fingerprintNode(
   };
 }
 
-/** Resolves like `find`. Rejects with CLIENT_FINGERPRINT_FAILED after the timeout. */
-export function withTimeout<T>(
-  { name, timeoutMs }: { readonly name: string; readonly timeoutMs: number },
+interface TimeLimit {
+  readonly name: string;
+  readonly timeoutMs: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Resolves like `find`. Rejects with CLIENT_FINGERPRINT_FAILED after the timeout, or when the signal aborts. */
+export async function withTimeout<T>(
+  { name, timeoutMs, signal }: TimeLimit,
   find: () => Promise<T>,
   clock: Clock,
 ): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const timer = clock.setTimer(timeoutMs, () =>
-      reject(
-        clientError({ code: 'CLIENT_FINGERPRINT_FAILED', fingerprinter: name }, `took longer than ${timeoutMs} ms`),
-      ),
-    );
-    const settled = (async () => find())();
-    settled.then(resolve, reject).finally(() => timer.cancel());
-  });
+  const reason = new Deferred<string>();
+  const failure = reason.promise.then((text) =>
+    Promise.reject(clientError({ code: 'CLIENT_FINGERPRINT_FAILED', fingerprinter: name }, text)),
+  );
+  const abort = (): void => reason.resolve('was cancelled');
+  const timer = clock.setTimer(timeoutMs, () => reason.resolve(`took longer than ${timeoutMs} ms`));
+  signal?.addEventListener('abort', abort);
+  try {
+    return await Promise.race([find(), failure]);
+  } finally {
+    timer.cancel();
+    signal?.removeEventListener('abort', abort);
+  }
 }

@@ -7,12 +7,15 @@ export interface Fingerprint {
   readonly attributes: Readonly<Record<string, string>>;
   /** The node resources that this fingerprinter detects; networks from several fingerprinters are combined. */
   readonly resources?: Partial<NodeResources>;
+  /** Logged once, for example if a value is only an estimate. */
+  readonly warnings?: readonly string[];
 }
 
 /**
- * Contribution point: detects properties of the machine. All fingerprinters run once at start, in parallel. One that
- * rejects or takes longer than `fingerprintTimeoutMs` is logged, counted and left out. If two set the same attribute or
- * resource, the one with the higher `order` wins. Duplicate names prevent the start.
+ * Contribution point: detects properties of the machine. All fingerprinters run at start, in parallel. One that
+ * rejects or takes longer than `fingerprintTimeoutMs` is logged, counted and called again until it succeeds, even while
+ * an earlier call is pending. If two set the same attribute or resource, the one with the higher `order` wins. Duplicate
+ * names prevent the start.
  */
 export interface Fingerprinter extends Contribution {
   /** Key of the contribution; shown in logs and metrics. */

@@ -1,14 +1,18 @@
 import { describe, expect, test } from '@jest/globals';
 import { hostname, machine, release, totalmem } from 'node:os';
 import { ArchFingerprinter } from './arch-fingerprinter.js';
-import { CpuFingerprinter, parseCpuSpeeds } from './cpu-fingerprinter.js';
+import { CpuFingerprinter } from './cpu-fingerprinter.js';
+import { parseCpuSpeeds } from './cpu-speed.js';
 import { HostFingerprinter } from './host-fingerprinter.js';
 import { KernelFingerprinter } from './kernel-fingerprinter.js';
 import { MemoryFingerprinter } from './memory-fingerprinter.js';
 import { NomadFingerprinter } from './nomad-fingerprinter.js';
 import { OsFingerprinter, parseOsRelease } from './os-fingerprinter.js';
 import { SignalsFingerprinter } from './signals-fingerprinter.js';
+import { processorStructure, smbiosTable } from '../testing/smbios-table.js';
 import { textFiles } from '../testing/text-files.js';
+
+const failing = (code: string) => () => Promise.reject(Object.assign(new Error(code), { code }));
 
 describe('arch', () => {
   test.each([
@@ -93,13 +97,14 @@ describe('os', () => {
     ],
     ['a distribution without releases', { '/etc/os-release': ROLLING }, { 'os.name': 'arch' }],
     ['the copy of the vendor', { '/usr/lib/os-release': DEBIAN }, { 'os.name': 'debian', 'os.version': '12' }],
-    ['an empty file', { '/etc/os-release': '' }, { 'os.name': 'linux' }],
+    ['an empty file', { '/etc/os-release': '' }, { 'os.name': process.platform }],
+    ['no file', {}, { 'os.name': process.platform }],
   ])('%s', async (_, files, attributes) => {
     await expect(new OsFingerprinter({ read: textFiles(files) }).fingerprint()).resolves.toEqual({ attributes });
   });
 
-  test('fails without an os-release file', async () => {
-    await expect(new OsFingerprinter({ read: textFiles({}) }).fingerprint()).rejects.toThrow('ENOENT');
+  test('fails if the file cannot be read at the moment', async () => {
+    await expect(new OsFingerprinter({ read: failing('EMFILE') }).fingerprint()).rejects.toThrow('EMFILE');
   });
 
   test('accepts all shell quoting styles', () => {
@@ -152,13 +157,47 @@ describe('cpu', () => {
     expect(resources?.cpuShares).toBe(5_193);
   });
 
-  test('leaves out unknown values', async () => {
-    const read = textFiles({ [maxFreq(0)]: 'unknown' });
-    const fingerprinter = new CpuFingerprinter({}, { processors: () => [{ model: '', speed: 0 }], read });
-    await expect(fingerprinter.fingerprint()).resolves.toEqual({
-      attributes: { 'cpu.numcores': '1', 'cpu.reservablecores': '0' },
-      resources: { cpuShares: 0, totalCores: 1, coreMhz: 0, reservableCores: [] },
+  test.each([
+    [
+      's390x',
+      'bogomips per cpu: 3241.00\n\ncpu number      : 0\ncpu MHz dynamic : 4000\ncpu MHz static  : 5200\n',
+      5_200,
+    ],
+    ['POWER', 'processor\t: 0\ncpu\t\t: POWER9\nclock\t\t: 2750.000000MHz\n\ntimebase\t: 512000000\n', 2_750],
+    ['LoongArch', 'processor\t\t: 0\nCPU MHz\t\t\t: 2500.00\nBogoMIPS\t\t: 5000.00\n', 2_500],
+  ])('reads /proc/cpuinfo of %s, also for cores that it does not list', async (_, table, mhz) => {
+    const read = textFiles({ '/proc/cpuinfo': table });
+    const found = await new CpuFingerprinter({}, { processors: processors(0, 0), read }).fingerprint();
+    expect([found.resources?.cpuShares, found.warnings]).toEqual([2 * mhz, undefined]);
+  });
+
+  const ARM = { '/proc/cpuinfo': 'processor\t: 0\nBogoMIPS\t: 243.75\nCPU part\t: 0xd0c\n', [maxFreq(0)]: 'unknown' };
+  const CPPC = '/sys/devices/system/cpu/cpu0/acpi_cppc/nominal_freq';
+  const smbios = async (): Promise<Buffer> => smbiosTable(processorStructure({ current: 2_500 }));
+
+  test.each([
+    [3_000, 'from ACPI CPPC', { [CPPC]: '3000\n' }, smbios],
+    [2_500, 'from SMBIOS', { [CPPC]: '0\n' }, smbios],
+    [2_000, 'a default', { [CPPC]: '3000000\n' }, failing('EACCES')],
+    [2_000, 'a default', {}, failing('ENOENT')],
+  ])('estimates %i MHz (%s) if the kernel reports no speed', async (mhz, source, files, readBytes) => {
+    const deps = { processors: processors(0, 0), read: textFiles({ ...ARM, ...files }), readBytes };
+    await expect(new CpuFingerprinter({}, deps).fingerprint()).resolves.toMatchObject({
+      attributes: { 'cpu.frequency': `${mhz}`, 'cpu.totalcompute': `${2 * mhz}` },
+      resources: { cpuShares: 2 * mhz, coreMhz: mhz },
+      warnings: [expect.stringContaining(`${mhz} MHz per core (${source}) unless client.cpu_total_compute`)],
     });
+  });
+
+  test('needs no estimate with a configured total', async () => {
+    const deps = { processors: processors(0, 0), read: textFiles(ARM) };
+    const { resources, warnings } = await new CpuFingerprinter({ totalComputeMhz: 6_000 }, deps).fingerprint();
+    expect([resources?.cpuShares, resources?.coreMhz, warnings]).toEqual([6_000, 3_000, undefined]);
+  });
+
+  test('does not settle for an estimate when a read fails', async () => {
+    const fingerprinter = new CpuFingerprinter({}, { processors: processors(0), read: failing('EIO') });
+    await expect(fingerprinter.fingerprint()).rejects.toThrow('EIO');
   });
 
   test('uses the configured total compute but keeps the detected frequency', async () => {

@@ -6,6 +6,7 @@ import type { InterfaceAddress } from './host-networks.js';
 import { addressesWithAliases, usableAddresses } from './host-networks.js';
 import { readText } from '../host/text-reader.js';
 import type { TextReader } from '../host/text-reader.js';
+import { unlessAbsent } from './unless-absent.js';
 
 export interface NetworkFingerprinterOptions {
   /** Default `''`: the interface of the default route, otherwise the first with a non-loopback address. */
@@ -99,7 +100,7 @@ export class NetworkFingerprinter implements Fingerprinter {
   }
 
   async #automatic(interfaces: Interfaces): Promise<string> {
-    const routed = await this.#read('/proc/net/route').then(defaultRouteDevice, () => undefined);
+    const routed = defaultRouteDevice((await unlessAbsent(this.#read('/proc/net/route'))) ?? '');
     if (routed !== undefined && (interfaces[routed] ?? []).length > 0) return routed;
     const found = Object.entries(interfaces).find(([, addresses]) => addresses?.some(({ internal }) => !internal));
     // A machine without a network can still run tasks that need none.

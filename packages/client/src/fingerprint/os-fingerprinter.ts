@@ -2,6 +2,7 @@ import type { Fingerprint, Fingerprinter } from './fingerprinter.js';
 import { parseMounts } from '../host/mount-table.js';
 import { readText } from '../host/text-reader.js';
 import type { TextReader } from '../host/text-reader.js';
+import { unlessAbsent } from './unless-absent.js';
 
 /** The second path is the vendor's copy, used if an administrator removed the first. */
 const PATHS = ['/etc/os-release', '/usr/lib/os-release'] as const;
@@ -25,8 +26,8 @@ export class OsFingerprinter implements Fingerprinter {
   }
 
   async fingerprint(): Promise<Fingerprint> {
-    const text = await this.#read(PATHS[0]).catch(() => this.#read(PATHS[1]));
-    const { ID = 'linux', VERSION_ID } = parseOsRelease(text);
+    const text = (await this.#text(PATHS[0])) ?? (await this.#text(PATHS[1])) ?? '';
+    const { ID = process.platform, VERSION_ID } = parseOsRelease(text);
     const version = (await this.#pointRelease(ID)) ?? VERSION_ID;
     const cgroups = await this.#cgroupsVersion();
     return {
@@ -41,14 +42,18 @@ export class OsFingerprinter implements Fingerprinter {
   /** `undefined` if there is none, as in Debian's testing release. */
   async #pointRelease(id: string): Promise<string | undefined> {
     const path = POINT_RELEASES[id];
-    const text = path === undefined ? '' : await this.#read(path).catch(() => '');
+    const text = path === undefined ? '' : ((await this.#text(path)) ?? '');
     return /(?:^|release )(\d+(?:\.\d+)+)/.exec(text)?.[1];
   }
 
   async #cgroupsVersion(): Promise<string | undefined> {
-    const mounts = parseMounts(await this.#read('/proc/self/mounts').catch(() => ''));
+    const mounts = parseMounts((await this.#text('/proc/self/mounts')) ?? '');
     if (mounts.some(({ type }) => type === 'cgroup')) return '1';
     return mounts.some(({ type }) => type === 'cgroup2') ? '2' : undefined;
+  }
+
+  #text(path: string): Promise<string | undefined> {
+    return unlessAbsent(this.#read(path));
   }
 }
 

@@ -6,6 +6,8 @@ import { readText } from '../host/text-reader.js';
 import type { TextReader } from '../host/text-reader.js';
 
 const MEBIBYTE = 1024n * 1024n;
+/** Each call to a file system that hangs keeps one of the four threads that Node.js has for all files. */
+const MAX_PENDING = 2;
 
 export interface StorageFingerprinterOptions {
   /** Directory whose file system is measured. If it does not exist, its nearest existing parent is used. */
@@ -24,6 +26,7 @@ export class StorageFingerprinter implements Fingerprinter {
   readonly name = 'storage';
   readonly #options: StorageFingerprinterOptions;
   readonly #read: TextReader;
+  #pending = 0;
 
   constructor(options: StorageFingerprinterOptions, { read = readText }: { readonly read?: TextReader } = {}) {
     this.#options = options;
@@ -31,6 +34,12 @@ export class StorageFingerprinter implements Fingerprinter {
   }
 
   async fingerprint(): Promise<Fingerprint> {
+    if (this.#pending === MAX_PENDING) throw new Error(`the file system of ${this.#options.folder} does not respond`);
+    this.#pending += 1;
+    return this.#measure().finally(() => (this.#pending -= 1));
+  }
+
+  async #measure(): Promise<Fingerprint> {
     const { diskTotalMb = 0, diskFreeMb = 0 } = this.#options;
     const directory = await nearestExisting(this.#options.folder);
     const { bsize, blocks, bavail } = await statfs(directory, { bigint: true });

@@ -69,6 +69,8 @@ export class HeartbeatLoop {
   #isDisconnected = false;
   /** The node's state as the servers saw it last. */
   #status: HeartbeatReply['status'];
+  /** The reason for not being ready in the last accepted heartbeat. */
+  #description: string | undefined;
   /** Failed calls in a row. */
   #failures = 0;
 
@@ -135,6 +137,8 @@ export class HeartbeatLoop {
     logger.info('node registration complete', { node_id: identity.id });
     const again = this.#registrationState === 'forgotten';
     this.#registrationState = 'registered';
+    // A registration leaves the node's status as it is; only a heartbeat changes it.
+    if (this.#deps.whyNotReady?.() !== this.#description) return 0;
     return delays.afterRegistering({ again, withinMs });
   }
 
@@ -155,6 +159,7 @@ export class HeartbeatLoop {
         ? link.updateStatus(server, identity, 'ready', options)
         : link.updateStatus(server, identity, 'initializing', { ...options, description });
     const reply = await this.#call(beat, { isHeartbeat: true, signal });
+    this.#description = description;
     metrics.incrCounter(CLIENT_METRICS.heartbeat);
     logger.trace('heartbeat accepted', { index: reply.index, ttl_ms: reply.heartbeatTtlMs });
     this.#hasContactedServers = true;

@@ -4,7 +4,7 @@ import { RecordingLogger, SeededRandom, SimClock } from '@steppe/testing';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Fingerprinter } from '../fingerprint/fingerprinter.js';
+import type { Fingerprint, Fingerprinter } from '../fingerprint/fingerprinter.js';
 import type { ClientRuntimeOptions, NodeDescription } from '../options.js';
 import { FakeServerLink } from '../testing/fake-server-link.js';
 import { FakeTaskDriver } from '../testing/fake-task-driver.js';
@@ -466,5 +466,99 @@ describe('identity', () => {
     expect(ids[0]).toBe(ids[1]);
     writeFileSync(join(directory, 'client-id'), 'corrupt');
     expect(() => create({ stateFolder: directory })).toThrow(join(directory, 'client-id'));
+  });
+});
+
+describe('fingerprints that fail', () => {
+  const CPU: Fingerprint = {
+    attributes: { 'cpu.numcores': '2' },
+    resources: { cpuShares: 4_000 },
+    warnings: ['a guess'],
+  };
+  const named = (name: string, fingerprint: () => Promise<Fingerprint>): Fingerprinter => ({ name, fingerprint });
+  const broken = (): Promise<Fingerprint> => Promise.reject(new Error('busy'));
+
+  test('are repeated with backoff, and the node is not ready until it knows its resources', async () => {
+    const calls: number[] = [];
+    const cpu = named('cpu', () => (calls.push(clock.monotonic()) < 8 ? broken() : Promise.resolve(CPU)));
+    const { client, clock, link, logger, start } = create({ fingerprinters: [ARCH, cpu] });
+    await start();
+    expect(link.statuses).toEqual(['initializing']);
+    expect(client.fingerprintProblem()).toEqual({ message: 'fingerprint "cpu" failed: busy', blocksPlacements: true });
+    await clock.advance(91_000);
+    expect(link.timeline().slice(-2)).toEqual(['register@91000', 'updateStatus@91000']);
+    expect(link.statuses.indexOf('ready')).toBe(link.statuses.length - 1);
+    expect(link.registrations.map(({ registration }) => registration.resources.cpuShares)).toEqual([0, 4_000]);
+    await clock.advance(120_000);
+    expect(calls).toEqual([0, 1_000, 3_000, 7_000, 15_000, 31_000, 61_000, 91_000]);
+    expect(client.fingerprintProblem()).toBeUndefined();
+    expect(logger.messages('warn')).toEqual(['fingerprint failed', 'node gets no new allocations', 'a guess']);
+  });
+
+  test('count when they answer late, with their usual precedence', async () => {
+    const found = { ...CPU, attributes: { 'cpu.arch': 'late' } };
+    const cpu = named('cpu', () => new Promise((resolve) => clock.setTimer(12_000, () => resolve(found))));
+    const { client, clock, link, start } = create({ fingerprinters: [cpu, ARCH] });
+    await Promise.all([start(), clock.advance(10_000)]);
+    await clock.advance(2_000);
+    expect(link.statuses).toEqual(['initializing', 'ready']);
+    expect(client.node()).toMatchObject({ attributes: { 'cpu.arch': 'amd64' }, resources: { cpuShares: 4_000 } });
+  });
+
+  test('do not keep a node from work if they find no resources, nor from stopping', async () => {
+    const answers = [broken];
+    const os = named('os', () => answers.pop()?.() ?? new Promise(() => undefined));
+    const { client, clock, link, start } = create({ devMode: true, fingerprinters: [ARCH, os] });
+    await start();
+    expect([link.statuses, client.fingerprintProblem()?.blocksPlacements]).toEqual([['ready'], false]);
+    await clock.advance(1_000);
+    await client.stop();
+    expect(clock.pending).toBe(0);
+  });
+
+  test('keep the values from before a restart, unless those are unreadable', async () => {
+    const stateFolder = mkdtempSync(join(tmpdir(), 'steppe-fingerprints-'));
+    const firstRegistration = async (fingerprint: () => Promise<Fingerprint>) => {
+      const { client, link, start } = create({ stateFolder, fingerprinters: [ARCH, named('cpu', fingerprint)] });
+      await start();
+      await client.stop();
+      const { attributes, resources } = link.registrations[0]?.registration ?? {};
+      return [attributes?.['cpu.numcores'], resources?.cpuShares, client.fingerprintProblem()?.blocksPlacements];
+    };
+    try {
+      expect(await firstRegistration(async () => CPU)).toEqual(['2', 4_000, undefined]);
+      expect(await firstRegistration(broken)).toEqual(['2', 4_000, true]);
+      expect(await firstRegistration(broken)).toEqual(['2', 4_000, true]);
+      const damaged = { format: 1, fingerprints: { cpu: { resources: { cpuShares: 'many' } } } };
+      writeFileSync(join(stateFolder, 'fingerprints.json'), JSON.stringify(damaged));
+      expect(await firstRegistration(broken)).toEqual([undefined, 0, true]);
+    } finally {
+      rmSync(stateFolder, { recursive: true });
+    }
+  });
+
+  test.each([
+    [{ memoryMb: 0 }, {}, 'no memory is available (client.memory_total_mb overrides the detected amount)'],
+    [{ diskMb: 900 }, { diskMb: 1_000 }, '1000 of 900 MiB are withheld by client.reserved.disk'],
+    [{ cpuShares: 4_000, coreMhz: 2_000, disabledCores: [0] }, { cpuShares: 2_000 }, '4000 of 4000 MHz are withheld'],
+  ])('include %j with the reservation %j, which leaves nothing', async (little, reserved, reason) => {
+    let resources: Fingerprint['resources'] = little;
+    const machine = named('machine', async () => ({ attributes: {}, ...(resources && { resources }) }));
+    const node = { ...NODE, reserved: { ...NODE.reserved, ...reserved } };
+    const { client, clock, link, start } = create({ node, fingerprinters: [ARCH, machine] });
+    await start();
+    await clock.advance(60_000);
+    expect(client.fingerprintProblem()?.message).toContain(reason);
+    expect([link.registrations.length, link.statuses.includes('ready')]).toEqual([1, false]);
+    resources = { cpuShares: 9_000, memoryMb: 9_000, diskMb: 9_000 };
+    await clock.advance(30_000);
+    expect(link.statuses.at(-1)).toBe('ready');
+  });
+
+  test('are not the same as disabled ones, which cause a warning', async () => {
+    const lists = { 'fingerprint.denylist': 'cpu' };
+    const { link, logger, start } = create({ devMode: true, lists, fingerprinters: [ARCH, named('cpu', broken)] });
+    await start();
+    expect([link.statuses, logger.messages('warn')]).toEqual([['ready'], [expect.stringContaining('no job fits')]]);
   });
 });

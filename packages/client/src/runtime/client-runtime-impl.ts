@@ -6,6 +6,7 @@ import type { TaskRestart, TaskSignal } from '../alloc/alloc-runner.js';
 import type { AllocationUsage } from '../alloc/allocation-usage.js';
 import type { AllocationState } from '../alloc/allocations.js';
 import { AllocFiles } from '../files/alloc-files.js';
+import type { FingerprintProblem } from '../fingerprint/readiness.js';
 import type { HostUsage } from '../host/host-meter.js';
 import type { ClientRuntimeOptions } from '../options.js';
 import type { NodeRegion } from '../region/node-region.js';
@@ -135,6 +136,10 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
   node(): OwnNode | undefined {
     const { localNode, session } = this.#parts;
     return localNode.registration && { ...localNode.registration, ...session.state };
+  }
+
+  fingerprintProblem(): FingerprintProblem | undefined {
+    return this.#parts.localNode.problem;
   }
 
   servers(): readonly string[] {

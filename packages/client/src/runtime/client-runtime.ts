@@ -5,6 +5,7 @@ import type { AllocationState } from '../alloc/allocations.js';
 import type { AllocationUsage } from '../alloc/allocation-usage.js';
 import type { HostedTask } from '../task/hosted-task.js';
 import type { AllocFiles } from '../files/alloc-files.js';
+import type { FingerprintProblem } from '../fingerprint/readiness.js';
 import type { HostUsage } from '../host/host-meter.js';
 import type { NodeRegion } from '../region/node-region.js';
 
@@ -23,6 +24,8 @@ export interface ClientRuntime {
   readonly region?: NodeRegion;
   /** The node as it registered, and its state as of the last heartbeat; `undefined` before the start. */
   node(): OwnNode | undefined;
+  /** Fingerprints that still fail, or resources of which nothing is left; `undefined` if there are none. */
+  fingerprintProblem?(): FingerprintProblem | undefined;
   /** The servers that this client knows, as `ip:port` in calling order, the current one first. */
   servers(): readonly string[];
   /**

@@ -5,18 +5,24 @@ import type { DriverWatch } from '../drivers/driver-watch.js';
 import type { TaskDriver } from '../drivers/task-driver.js';
 import { offeredBridge } from '../fingerprint/bridge-fingerprinter.js';
 import type { NodeFingerprint } from '../fingerprint/fingerprint-node.js';
-import { fingerprintNode, withFingerprint } from '../fingerprint/fingerprint-node.js';
-import type { Fingerprint, Fingerprinter } from '../fingerprint/fingerprinter.js';
+import { withFingerprint } from '../fingerprint/fingerprint-node.js';
+import { FileFingerprintStore } from '../fingerprint/fingerprint-store.js';
+import { FingerprintWatch } from '../fingerprint/fingerprint-watch.js';
+import type { Fingerprinter } from '../fingerprint/fingerprinter.js';
 import { nodeRegistration } from '../fingerprint/node-registration.js';
+import type { FingerprintProblem } from '../fingerprint/readiness.js';
+import { fingerprintProblem, missingSources } from '../fingerprint/readiness.js';
 import type { NodeIdentity } from '../identity/node-identity.js';
 import type { ClientRuntimeOptions } from '../options.js';
 import { DEFAULT_FINGERPRINT_TIMEOUT_MS } from '../options.js';
 import type { HostVolumeManager } from '../volumes/host-volume-manager.js';
 import { FingerprintLists } from './fingerprint-lists.js';
+import type { NodeStorage } from './node-storage.js';
 import { allowlist, warnAboutUnknownNames } from './permitted-names.js';
 
 export interface LocalNodeDeps {
   readonly identity: NodeIdentity;
+  readonly storage: Pick<NodeStorage, 'statePath'>;
   readonly fingerprinters: readonly Fingerprinter[];
   /** All drivers, including those that the configuration denies. */
   readonly drivers: readonly TaskDriver[];
@@ -33,8 +39,8 @@ export class LocalNode {
   readonly #options: ClientRuntimeOptions;
   readonly #deps: LocalNodeDeps;
   readonly #lists: FingerprintLists;
-  readonly #fingerprinters: readonly Fingerprinter[];
-  #found: NodeFingerprint | undefined;
+  readonly #fingerprints: FingerprintWatch;
+  #problem: FingerprintProblem | undefined;
   #registration: NodeRegistration | undefined;
 
   /** @throws an `Error` if two fingerprinters have the same name */
@@ -43,7 +49,23 @@ export class LocalNode {
     this.#deps = deps;
     this.#lists = new FingerprintLists(options.lists ?? {});
     const fingerprinters = collectByKey('Fingerprinter', deps.fingerprinters, ({ name }) => name);
-    this.#fingerprinters = this.#lists.select([...fingerprinters.values()]);
+    const { fingerprintTimeoutMs: timeoutMs = DEFAULT_FINGERPRINT_TIMEOUT_MS, node } = options;
+    const file = deps.storage.statePath('fingerprints.json');
+    this.#fingerprints = new FingerprintWatch(
+      this.#lists.select([...fingerprinters.values()]),
+      { timeoutMs, reserved: node.reserved },
+      { ...deps, store: file === undefined ? undefined : new FileFingerprintStore(file, deps) },
+    );
+  }
+
+  /** As of the current registration. */
+  get problem(): FingerprintProblem | undefined {
+    return this.#problem;
+  }
+
+  /** Why the node must not get allocations; `undefined` if it may. */
+  get whyNotReady(): string | undefined {
+    return this.#problem?.blocksPlacements === true ? this.#problem.message : undefined;
   }
 
   /** `undefined` before the start. */
@@ -53,28 +75,24 @@ export class LocalNode {
 
   /** Fingerprints the host and the drivers, and restores the volumes. */
   async start({ signal }: { readonly signal: AbortSignal }): Promise<NodeRegistration> {
-    const { fingerprintTimeoutMs: timeoutMs = DEFAULT_FINGERPRINT_TIMEOUT_MS } = this.#options;
-    [this.#found] = await Promise.all([
-      fingerprintNode(this.#fingerprinters, { timeoutMs }, this.#deps),
-      this.#deps.driverWatch.start(),
-    ]);
+    await Promise.all([this.#fingerprints.start(), this.#deps.driverWatch.start()]);
     signal.throwIfAborted();
     this.#warnAboutUnknownNames();
+    this.#warnAboutDisabledResources();
     this.#warnAboutNodeDriver();
     await this.#deps.volumes?.restore();
     return this.refresh();
   }
 
-  /** Applies later fingerprints until the signal aborts. @param onChange - called when `refresh` is due */
-  watchFingerprints(onChange: () => void, options: { readonly signal: AbortSignal }): Promise<unknown> {
-    const onFingerprint = (fingerprint: Fingerprint): void => {
-      this.#found = withFingerprint(this.#fingerprint, fingerprint);
-      onChange();
-    };
-    return Promise.all(this.#fingerprinters.flatMap((each) => each.follow?.(onFingerprint, options) ?? []));
+  /**
+   * Repeats failed fingerprints and follows changes, until the signal aborts. Reports a change since the start at once.
+   * @param onChange - called when `refresh` is due
+   */
+  watchFingerprints(onChange: () => void, options: { readonly signal: AbortSignal }): Promise<void> {
+    return this.#fingerprints.run(onChange, options);
   }
 
-  /** Like `watchFingerprints`, for drivers. Reports a change since the start at once. */
+  /** Like `watchFingerprints`, for drivers. */
   watchDrivers(onChange: () => void, options: { readonly signal: AbortSignal }): Promise<void> {
     return this.#deps.driverWatch.run(onChange, options);
   }
@@ -83,18 +101,37 @@ export class LocalNode {
   refresh(): NodeRegistration {
     const { driverWatch, identity, volumes } = this.#deps;
     const { drivers, attributes } = driverWatch.found;
-    const found = this.#withBridge(this.#fingerprint, drivers);
+    const found = this.#withBridge(this.#fingerprints.found, drivers);
     const permitted = this.#lists.withoutDenied({ ...found.attributes, ...attributes, ...volumes?.attributes });
     const all = { ...found, drivers, attributes: permitted };
     const { node } = this.#options;
     const hostVolumes = { ...volumes?.volumes, ...node.hostVolumes };
     this.#registration = nodeRegistration(identity.id, { ...node, hostVolumes }, all);
+    this.#updateProblem(found);
     return this.#registration;
   }
 
-  get #fingerprint(): NodeFingerprint {
-    if (this.#found === undefined) throw new Error('the node has not been fingerprinted');
-    return this.#found;
+  #updateProblem({ resources }: NodeFingerprint): void {
+    const { logger } = this.#deps;
+    const before = this.whyNotReady;
+    this.#problem = fingerprintProblem(resources, this.#options.node.reserved, this.#fingerprints.failures);
+    const reason = this.whyNotReady;
+    if (reason === before) return;
+    if (reason === undefined) logger.info('node has resources to offer');
+    else logger.warn('node gets no new allocations', { reason });
+  }
+
+  #warnAboutDisabledResources(): void {
+    const { fingerprinters, logger } = this.#deps;
+    const { found, failures } = this.#fingerprints;
+    for (const source of missingSources(found.resources)) {
+      const isSource = ({ name }: { readonly name: string }): boolean => name === source;
+      if (!fingerprinters.some(isSource) || failures.some(isSource)) continue;
+      logger.warn('no job fits on this node, because a fingerprinter of its resources is disabled', {
+        fingerprinter: source,
+        fix: 'check the client options "fingerprint.allowlist" and "fingerprint.denylist"',
+      });
+    }
   }
 
   #warnAboutUnknownNames(): void {

@@ -26,7 +26,7 @@ export interface NodeSessionDeps {
   readonly discovery: ServerDiscovery;
   readonly rebalancer: ServerRebalancer;
   readonly region: RegionGuard;
-  readonly localNode: Pick<LocalNode, 'refresh' | 'watchDrivers' | 'watchFingerprints'>;
+  readonly localNode: Pick<LocalNode, 'refresh' | 'watchDrivers' | 'watchFingerprints' | 'whyNotReady'>;
   readonly allocations: Pick<Allocations, 'apply' | 'contact' | 'ids' | 'outdated' | 'resync' | 'suspend'>;
   readonly hooks: readonly Pick<AllocationHook, 'onlyDeclaredTokens'>[];
   readonly volumes: HostVolumeManager | undefined;
@@ -51,13 +51,13 @@ export class NodeSession {
   #state: NodeState = { status: 'initializing', schedulingEligibility: 'eligible' };
 
   constructor({ devMode = false }: { readonly devMode?: boolean }, deps: NodeSessionDeps) {
-    const { allocations, allocLink, discovery, region } = deps;
+    const { allocations, allocLink, discovery, localNode, region } = deps;
     this.#deps = deps;
     this.#heartbeats = new HeartbeatLoop({
       ...deps,
       delays: new HeartbeatDelays({ devMode }, deps),
       prepare: () => discovery.seed(),
-      whyNotReady: () => region.mismatch,
+      whyNotReady: () => region.mismatch ?? localNode.whyNotReady,
       onReply: (reply, contact) => this.#applyReply(reply, contact),
     });
     this.#allocWatch =
@@ -101,9 +101,9 @@ export class NodeSession {
     const { localNode, rebalancer } = this.#deps;
     const onChange = (): void => this.#heartbeats.update(localNode.refresh());
     return Promise.all([
-      localNode.watchFingerprints(onChange, lifetime),
       this.#heartbeats.run(registration, lifetime),
       // After the heartbeat loop, which would otherwise overwrite an immediate update with `registration`.
+      localNode.watchFingerprints(onChange, lifetime),
       localNode.watchDrivers(onChange, lifetime),
       this.#watchVolumes(onChange, lifetime),
       rebalancer.run(lifetime),

@@ -5,5 +5,6 @@ export const textFiles =
   (files: Readonly<Record<string, string | undefined>>): TextReader =>
   (path) => {
     const text = files[path];
-    return text === undefined ? Promise.reject(new Error(`ENOENT: ${path}`)) : Promise.resolve(text);
+    if (text !== undefined) return Promise.resolve(text);
+    return Promise.reject(Object.assign(new Error(`ENOENT: ${path}`), { code: 'ENOENT' }));
   };
