@@ -477,6 +477,9 @@ importers:
 
   packages/api:
     devDependencies:
+      '@steppe/runtime':
+        specifier: workspace:*
+        version: link:../runtime
       '@types/ws':
         specifier: 8.18.2
         version: 8.18.2

@@ -2,6 +2,7 @@ import type { AgentConfig } from '@steppe/config';
 import { errorMessage } from '@steppe/domain';
 import type { LoadedExtension } from '@steppe/extension';
 import { extensionError } from '@steppe/extension/internal';
+import { trustSystemByDefault } from '@steppe/runtime/tls/internal';
 import { loadForAgent } from './configured-extensions.js';
 import { Watchdog } from './watchdog.js';
 
@@ -14,6 +15,8 @@ const WATCHDOG_DELAY_MS = 2_000;
  */
 export async function loadInProcess(config: AgentConfig, process: NodeJS.Process): Promise<readonly LoadedExtension[]> {
   if ((config.extension ?? []).length === 0) return [];
+  // Extensions connect with `fetch` or libraries of their own.
+  trustSystemByDefault();
   const watchdog = new Watchdog();
   let current = '';
   let fail: (error: Error) => void;

@@ -1,5 +1,6 @@
 import type { Clock, Logger } from '@steppe/runtime';
 import { programFile } from '@steppe/runtime';
+import { TRUST_VARIABLES } from '@steppe/runtime/tls/internal';
 import { existsSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { placeDownload } from '../files/place-files.js';
@@ -84,7 +85,7 @@ export class DownloadProgram {
 
   #environment({ temporaryFolder }: DownloadRequest): Readonly<Record<string, string>> {
     const { settings, environment } = this.#deps;
-    const passed = settings.variables.flatMap((name) => {
+    const passed = [...TRUST_VARIABLES, ...settings.variables].flatMap((name) => {
       const value = environment[name];
       return value === undefined ? [] : [[name, value] as const];
     });

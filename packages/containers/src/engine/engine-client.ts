@@ -1,5 +1,6 @@
 import { isSteppeError } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
+import { clientTls } from '@steppe/runtime/tls/internal';
 import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
 import { request as plainRequest } from 'node:http';
 import { request as tlsRequest } from 'node:https';
@@ -143,7 +144,7 @@ export class EngineClient {
       ...(signal === undefined ? {} : { signal }),
     };
     return new Promise((resolve, reject) => {
-      const request = tls === undefined ? plainRequest(options) : tlsRequest({ ...options, ...tls });
+      const request = tls === undefined ? plainRequest(options) : tlsRequest({ ...options, ...clientTls(tls) });
       const timer =
         timeoutMs === Number.POSITIVE_INFINITY
           ? undefined

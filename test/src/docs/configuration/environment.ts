@@ -8,10 +8,14 @@ export const ENVIRONMENT: readonly (readonly [names: string, effect: string])[] 
   ],
   ['CONTAINER_HOST', 'Address of Podman, if `plugin "podman"` has no `socket_path`.'],
   ['HTTPS_PROXY NO_PROXY', 'HTTP proxy for connections to etcd, and the hosts that bypass it; loopback always does.'],
+  [
+    'SSL_CERT_FILE SSL_CERT_DIR NODE_EXTRA_CA_CERTS',
+    "Select [the system's CAs](../operating/certificates.md#the-systems-cas), also for artifact downloads.",
+  ],
   ['PATH', 'Where the agent looks for etcd, system tools and the commands of tasks.'],
   ['HOME', 'Where artifact downloads look for `.netrc` and `.aws/credentials`.'],
   [
-    'NETRC SSL_CERT_FILE AWS_REGION AWS_PROFILE AWS_SHARED_CREDENTIALS_FILE',
+    'NETRC AWS_REGION AWS_PROFILE AWS_SHARED_CREDENTIALS_FILE',
     'Reach artifact downloads, like proxy variables and AWS keys, only if `client.artifact.set_environment_variables` names them.',
   ],
   [
