@@ -1,4 +1,5 @@
 import { errorMessage } from '@steppe/domain';
+import { withoutServiceVariables } from '@steppe/runtime/internal';
 import { execFile } from 'node:child_process';
 import { userInfo } from 'node:os';
 import { promisify } from 'node:util';
@@ -90,6 +91,6 @@ async function lookUp(user: string): Promise<ProcessUser | undefined> {
 }
 
 async function ids(which: string, user: string): Promise<readonly number[]> {
-  const { stdout } = await promisify(execFile)('id', [which, '--', user]);
+  const { stdout } = await promisify(execFile)('id', [which, '--', user], { env: withoutServiceVariables() });
   return stdout.trim().split(/\s+/).map(Number);
 }

@@ -1,10 +1,11 @@
 import { isSecretName } from '@steppe/domain';
+import { withoutServiceVariables } from '@steppe/runtime/internal';
 
 /** Settings of the agent's own process. */
 const isAgentSetting = (name: string): boolean => name === 'NODE_OPTIONS' || /^(NOMAD|STEPPE)_/.test(name);
 
 /**
- * Returns the part of the agent's environment that tasks may see: no secrets and no settings of the agent itself.
+ * Returns the part of the agent's environment that tasks may see: no secrets, and nothing that is meant for the agent itself.
  * @param denied - the names of the secrets; default: every name that looks like that of a secret
  */
 export function visibleHostEnvironment(
@@ -13,7 +14,7 @@ export function visibleHostEnvironment(
 ): Record<string, string> {
   const isDenied = (name: string): boolean =>
     denied?.has(name) ?? (name === 'GOOGLE_APPLICATION_CREDENTIALS' || isSecretName(name));
-  const visible = Object.entries(env).filter(
+  const visible = Object.entries(withoutServiceVariables(env)).filter(
     (entry): entry is [string, string] => entry[1] !== undefined && !isAgentSetting(entry[0]) && !isDenied(entry[0]),
   );
   return Object.fromEntries(visible);

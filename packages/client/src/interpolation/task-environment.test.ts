@@ -160,6 +160,13 @@ test('hides the secrets and settings of the agent from tasks', () => {
   expect(visibleHostEnvironment({ ...host, GONE: undefined })).toEqual({ PATH: '/bin', LANG: 'C' });
 });
 
+test('tasks do not get the variables of a service manager, whatever the denylist', () => {
+  const own = { LISTEN_ADDR: ':80', WATCHDOG_URL: 'x' };
+  const host = { ...own, NOTIFY_SOCKET: 'x', LISTEN_FDS: '1', WATCHDOG_USEC: '1', CREDENTIALS_DIRECTORY: 'x' };
+  expect(visibleHostEnvironment(host)).toEqual(own);
+  expect(visibleHostEnvironment(host, new Set())).toEqual(own);
+});
+
 const withPorts = (...labels: readonly string[]) => {
   const ports = labels.map((label, n) => ({ label, value: 9_000 + n, to: 0, hostIp: '10.0.0.1' }));
   return { allocation: { allocatedResources: { tasks: {}, shared: { diskMb: 0, networks: [], ports } } } };

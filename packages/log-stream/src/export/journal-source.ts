@@ -1,3 +1,4 @@
+import { withoutServiceVariables } from '@steppe/runtime/internal';
 import { errorMessage, formatGoDuration } from '@steppe/values';
 import { spawn } from 'node:child_process';
 import type { ChildProcessByStdio } from 'node:child_process';
@@ -53,7 +54,7 @@ export class JournalSource implements LogSource {
       `${formatGoDuration(sinceNanoseconds)} ago`,
       ...(follow ? ['-f'] : []),
     ];
-    const child = spawn(COMMAND, args, { stdio: ['ignore', 'pipe', 'pipe'], ...(env === undefined ? {} : { env }) });
+    const child = spawn(COMMAND, args, { stdio: ['ignore', 'pipe', 'pipe'], env: env ?? withoutServiceVariables() });
     try {
       await once(child, 'spawn');
     } catch (error) {

@@ -1,5 +1,6 @@
 import type { Clock, Metrics, RecordLevel, Timer } from '@steppe/runtime';
 import { noMetrics } from '@steppe/runtime';
+import { withoutServiceVariables } from '@steppe/runtime/internal';
 import { spawn } from 'node:child_process';
 import type { ChildProcessByStdio } from 'node:child_process';
 import type { Writable } from 'node:stream';
@@ -96,7 +97,7 @@ export class SyslogSink implements LogSink {
     const { env } = this.#options;
     const program = spawn(COMMAND, ['--prio-prefix', '--tag', TAG], {
       stdio: ['pipe', 'ignore', 'ignore'],
-      ...(env === undefined ? {} : { env }),
+      env: env ?? withoutServiceVariables(),
     });
     this.#program = program;
     // Writing to a process that has just exited fails; its exit is reported below.
