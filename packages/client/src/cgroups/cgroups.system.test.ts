@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { coresText } from '@steppe/domain';
-import { SystemClock } from '@steppe/runtime';
-import { RecordingLogger, skipUnless } from '@steppe/testing';
+import { isAlive, SystemClock } from '@steppe/runtime';
+import { eventually, RecordingLogger, skipUnless } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { rmdir } from 'node:fs/promises';
@@ -99,6 +99,38 @@ describe('a simulated system', () => {
     expect(joinFiles(plan)).toEqual([join(root, 'apps.slice/share.slice/a.web.scope/cgroup.procs')]);
   });
 
+  test('passes the controllers through each level of a nested parent', () => {
+    writeFileSync(join(root, 'cgroup.controllers'), 'cpu memory');
+    prepareCgroups({ root, parent: 'apps/steppe' });
+    expect(readdirSync(join(root, 'apps')).toSorted()).toEqual(['cgroup.subtree_control', 'steppe.slice']);
+  });
+
+  test('names a controller that is missing', () => {
+    for (const controller of ['cpu', 'freezer']) mkdirSync(join(root, controller));
+    expect(() => prepareCgroups({ root })).toThrow(`${root} lacks the memory controller`);
+    writeFileSync(join(root, 'cgroup.controllers'), 'memory pids');
+    expect(() => prepareCgroups({ root })).toThrow(`${root} lacks the cpu controller`);
+  });
+
+  test("leaves the processes of the machine's root, and of a cgroup that is not the agent's, where they are", () => {
+    writeFileSync(join(root, 'cgroup.controllers'), 'cpu memory');
+    writeFileSync(join(root, 'cgroup.procs'), '1\n2\n');
+    prepareCgroups({ root });
+    writeFileSync(join(root, 'cgroup.type'), 'domain\n');
+    expect(() => prepareCgroups({ root })).toThrow("it is not the root of the agent's cgroup namespace");
+    expect(existsSync(join(root, 'init'))).toBe(false);
+  });
+
+  test('protects as much memory in the ancestors as in their tasks', () => {
+    writeFileSync(join(root, 'cgroup.controllers'), 'cpu memory');
+    const place = prepareCgroups({ root });
+    const files = ['', 'share.slice', 'reserve.slice'].map((name) => join(root, 'nomad.slice', name, 'memory.low'));
+    for (const file of files) writeFileSync(file, '0');
+    const tasks = { a: { memoryMaxMb: 128 }, b: { memoryMaxMb: -1 }, c: { memoryMaxMb: 128, cores: [0] }, d: {} };
+    for (const [name, limits] of Object.entries(tasks)) createCgroup(cgroupPlan(place, name, { ...LIMITS, ...limits }));
+    expect(files.map((file) => Number(readFileSync(file, 'utf8')) / MIB)).toEqual([192, 128, 64]);
+  });
+
   /** A system with version 1 and four cores. */
   const withControllers = (): void => {
     for (const controller of ['cpu', 'memory', 'freezer', 'cpuset']) mkdirSync(join(root, controller));
@@ -176,6 +208,9 @@ describe('a simulated system', () => {
 const TEST_GROUP = `steppe-test-${process.pid}`;
 const { problem, cores: realCores } = new TaskCgroups({ parent: TEST_GROUP }, { logger: new RecordingLogger() });
 const testWithCgroups = skipUnless(test, problem === undefined, 'needs root and cgroups');
+const canMount = problem === undefined && spawnSync('unshare', ['--mount', 'true']).status === 0;
+const testWithMounts = skipUnless(test, canMount, 'needs root and cgroups');
+const testWithVersion2 = skipUnless(test, canMount && cgroupVersion() === 2, 'needs root and cgroup v2');
 const testWithCores = skipUnless(test, realCores.length > 1, 'needs root and the cpuset controller with two cores');
 
 describe('real cgroups', () => {
@@ -208,6 +243,49 @@ describe('real cgroups', () => {
     expect(await endCgroup(plan, clock)).toBe(true);
     expect(plan.folders.filter((directory) => existsSync(directory))).toEqual([]);
     expect(await endCgroup(plan, clock)).toBe(false);
+  });
+
+  testWithCgroups('are removed with the cgroups that the task has made, also frozen ones', async () => {
+    const plan = cgroupPlan(prepareCgroups({ parent: TEST_GROUP }), 'a.nesting', LIMITS);
+    createCgroup(plan);
+    const inner = plan.folders.map((directory) => join(directory, 'outer', 'inner'));
+    for (const directory of inner) mkdirSync(directory, { recursive: true });
+    const pid = Number(run({ ...plan, folders: inner }, '(setsid sleep 100 >/dev/null 2>&1 & echo $!)').stdout);
+    const [file, frozen] = plan.version === 1 ? ['freezer.state', 'FROZEN'] : ['cgroup.freeze', '1'];
+    writeFileSync(join(inner[0] ?? '', file), frozen);
+    expect(isAlive(pid)).toBe(true);
+    await eventually(30_000, async () => {
+      await endCgroup(plan, clock);
+      expect([isAlive(pid), ...plan.folders.filter((directory) => existsSync(directory))]).toEqual([false]);
+    });
+  });
+
+  /** Prepares the cgroups in a new mount namespace, after a script. @returns the problem, or the process's cgroup */
+  function prepareAfter(script: string): string {
+    const module = new URL('../../dist/cgroups/cgroup-hierarchy.js', import.meta.url).href;
+    const code = `import(process.argv[1]).then((cgroups) => cgroups.prepareCgroups({ parent: '${TEST_GROUP}' }))
+      .then(() => console.log(fs.readFileSync('/proc/self/cgroup', 'utf8')), (error) => console.log(error.message))`;
+    const args = ['--mount', '/bin/sh', '-ec', script, 'sh', process.execPath, '-e', code, module];
+    const { stdout, stderr } = spawnSync('unshare', args, { encoding: 'utf8' });
+    return (stdout + stderr).trim();
+  }
+
+  testWithMounts('name a read-only mount as the cause', () => {
+    const mount = cgroupVersion() === 1 ? '/sys/fs/cgroup/freezer' : '/sys/fs/cgroup';
+    expect(prepareAfter(`mount -o remount,bind,ro ${mount}; exec "$@"`)).toContain('is mounted read-only');
+  });
+
+  testWithVersion2.each([
+    ['new', 'true'],
+    ['left by an earlier release', 'echo +cpu >/sys/fs/cgroup/cgroup.subtree_control'],
+  ])('can be used in a container with its own cgroup namespace: %s', async (_name, before) => {
+    const plan = cgroupPlan(prepareCgroups({ parent: TEST_GROUP }), 'container', { ...LIMITS, memoryMb: 512 });
+    createCgroup(plan);
+    const inside = `umount /sys/fs/cgroup; mount -t cgroup2 none /sys/fs/cgroup; ${before}; "$@"`;
+    const enter = `echo 0 >${joinFiles(plan)[0]}; exec unshare --cgroup /bin/sh -ec '${inside}' sh "$@"`;
+    const outcome = prepareAfter(enter);
+    await endCgroup(plan, clock);
+    expect(outcome).toBe('0::/init');
   });
 
   testWithCores('give a process the cores that it has reserved, and all others the rest', async () => {

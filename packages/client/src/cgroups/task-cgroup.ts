@@ -1,8 +1,10 @@
 import type { Clock } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
+import { isWritten, subtreeOf, textOf } from './cgroup-files.js';
 import type { CgroupPlan } from './cgroup-plan.js';
+import { protectionOf, sumUpProtection } from './memory-protection.js';
 
 const RETRY_MS = 10;
 /** Processes in uninterruptible sleep cannot be killed, and must not block the end of their task. */
@@ -25,7 +27,12 @@ export function createCgroup({ version, folders, files, joined = [] }: CgroupPla
       if (!isOptional) throw error;
     }
   }
+  for (const slice of protectingSlices({ version, folders })) sumUpProtection(slice);
 }
+
+/** The parent of a task's cgroup, if the task has memory protection. */
+const protectingSlices = ({ version, folders }: Pick<CgroupPlan, 'version' | 'folders'>): readonly string[] =>
+  version === 2 ? folders.filter((directory) => protectionOf(directory) > 0).map((each) => dirname(each)) : [];
 
 /** Copies a value of the parent group, unless the group already has one. */
 export function inherit(directory: string, file: string): void {
@@ -39,17 +46,21 @@ export const joinFiles = ({ folders, joined = [] }: CgroupPlan): readonly string
   [...folders, ...joined].map((directory) => join(directory, 'cgroup.procs'));
 
 /**
- * Kills the remaining processes in a task's cgroups, and removes the cgroups.
+ * Kills the remaining processes in a task's cgroups, and removes the cgroups with those that the task has made in them.
  * @returns whether the task was OOM-killed
  */
 export async function endCgroup(plan: CgroupPlan, clock: Clock): Promise<boolean> {
-  const oomKilled = plan.folders.some((directory) => oomKills(directory) > 0);
+  let cgroups = plan.folders.flatMap(subtreeOf);
+  const oomKilled = cgroups.some((directory) => oomKills(directory) > 0);
+  const slices = protectingSlices(plan);
   for (let tries = 0; tries < MAX_RETRIES; tries += 1) {
-    killAll(plan);
+    killAll(plan, cgroups);
     // The kernel removes a group only after its last process has ended.
-    if (plan.folders.map(isRemoved).every((removed) => removed)) break;
+    if (cgroups.map(isRemoved).every((removed) => removed)) break;
     await sleep(clock, RETRY_MS);
+    cgroups = plan.folders.flatMap(subtreeOf);
   }
+  for (const slice of slices) sumUpProtection(slice);
   return oomKilled;
 }
 
@@ -58,22 +69,23 @@ function oomKills(directory: string): number {
   return Number(/^oom_kill (\d+)$/m.exec(counters)?.[1] ?? 0);
 }
 
-function killAll({ version, folders: [first = ''] }: CgroupPlan): void {
+function killAll({ version, folders: [first = ''] }: CgroupPlan, cgroups: readonly string[]): void {
   if (version === 2 && isWritten(join(first, 'cgroup.kill'), '1')) return;
   // Frozen processes cannot fork while they are being killed.
   const state = version === 1 ? ['freezer.state', 'FROZEN', 'THAWED'] : ['cgroup.freeze', '1', '0'];
   const [file = '', frozen = '', thawed = ''] = state;
-  const pids = processesIn(first);
+  const pids = cgroups.flatMap(processesIn);
   if (pids.length === 0) return;
   isWritten(join(first, file), frozen);
-  for (const pid of new Set([...pids, ...processesIn(first)])) {
+  for (const pid of new Set([...pids, ...cgroups.flatMap(processesIn)])) {
     try {
       process.kill(pid, 'SIGKILL');
     } catch {
       // The process has exited in the meantime.
     }
   }
-  isWritten(join(first, file), thawed);
+  // The task may have frozen its own cgroups, and in version 1 a frozen process does not die.
+  for (const directory of cgroups) isWritten(join(directory, file), thawed);
 }
 
 /** Pids in a cgroup. 0 stands for processes in another PID namespace. */
@@ -90,22 +102,4 @@ function isRemoved(directory: string): boolean {
     return (error as NodeJS.ErrnoException).code === 'ENOENT';
   }
   return true;
-}
-
-function isWritten(path: string, text: string): boolean {
-  try {
-    // Must not create a file where the kernel has none.
-    writeFileSync(path, text, { flag: 'r+' });
-    return true;
-  } catch {
-    return false;
-  }
-}
-
-function textOf(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
 }

@@ -84,7 +84,7 @@ export class TaskCgroups {
     if (this.#place !== undefined) return this.#place;
     try {
       const { root, parent } = this.#options;
-      this.#place = { place: prepareCgroups({ root, parent: nameOf(parent) }) };
+      this.#place = { place: prepareCgroups({ root, parent: nameOf(parent), logger: this.#logger }) };
     } catch (error) {
       this.#place = { problem: errorMessage(error) };
     }
