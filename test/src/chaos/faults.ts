@@ -56,9 +56,8 @@ async function killed(region: ChaosRegion, member: Member): Promise<Fault> {
 
 /** Its tasks have to go on without it. */
 function supervisorKilled({ name, dataFolder }: Member): Fault {
-  const supervisors = processes().filter(
-    ({ args }) =>
-      args.some((each) => each.includes('task-supervisor')) && args.some((each) => each.startsWith(dataFolder)),
+  const supervisors = processes().filter(({ args: [title = ''] }) =>
+    title.startsWith(`steppe-task-supervisor ${dataFolder}`),
   );
   signalAll(
     supervisors.map(({ pid }) => pid),

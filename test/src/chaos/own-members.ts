@@ -147,7 +147,7 @@ function pidsOf(dataDir: string, part: Part): readonly number[] {
     .filter(({ args, folder }) =>
       part === 'etcd'
         ? basename(args[0] ?? '') === 'etcd' && folder.startsWith(inside)
-        : args.some((each) => each.includes('etcd-keeper')) && args.at(-1)?.startsWith(inside) === true,
+        : args[0]?.startsWith(`steppe-etcd-keeper ${inside}`) === true,
     )
     .map(({ pid }) => pid);
 }

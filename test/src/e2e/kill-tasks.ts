@@ -10,7 +10,11 @@ const PROC = '/proc';
  */
 export function killTasksIn(directory: string): void {
   const inside = directory + sep;
-  killWhere((pid) => readFileSync(join(PROC, pid, 'cmdline'), 'utf8').includes(`\0${inside}`));
+  killWhere((pid) => {
+    const line = readFileSync(join(PROC, pid, 'cmdline'), 'utf8');
+    // The title of a supervisor is a single argument.
+    return line.includes(`${line.startsWith('steppe-') ? ' ' : '\0'}${inside}`);
+  });
   killWhere((pid) => readlinkSync(join(PROC, pid, 'cwd')).startsWith(inside));
 }
 

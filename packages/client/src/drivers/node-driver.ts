@@ -1,6 +1,7 @@
 import type { DriverInfo } from '@steppe/domain';
 import { isSteppeError, nanosecondsToMs, parseGoDuration } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
+import { taskProcessTitle } from '@steppe/runtime/internal';
 import { isAbsolute, join } from 'node:path';
 import type { TaskCgroups } from '../cgroups/task-cgroups.js';
 import { limitsOf } from '../cgroups/task-cgroups.js';
@@ -72,6 +73,7 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
       args: config.texts('args'),
       from: process.cwd(),
       heartbeatMs: heartbeatOf(config),
+      title: taskProcessTitle('node', start),
     };
     const { network, cores = [] } = start.surroundings ?? {};
     if (config.oneOf('isolation', ['process', 'thread'], 'process') === 'thread') {

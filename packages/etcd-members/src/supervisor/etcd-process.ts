@@ -1,5 +1,6 @@
 import type { Clock, ProcessId, Timer } from '@steppe/runtime';
 import { Backoff, isSameProcess, processId, sleep } from '@steppe/runtime';
+import { titledShell } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { ChildProcess } from 'node:child_process';
 import { spawn } from 'node:child_process';
@@ -142,7 +143,9 @@ function spawnWatchdog(pid: number): ChildProcess {
     // The disk is full. etcd will report that.
   }
   const stdio = ['pipe', 'ignore', 'ignore'] as const;
-  const guard = spawn('/bin/sh', ['-c', 'read -r _; kill -KILL "$0"', `${pid}`], { stdio: [...stdio], detached: true });
+  const watchdog = { title: `steppe-etcd-watchdog ${pid}`, script: 'read -r _; kill -KILL "$1"' };
+  const { words, env } = titledShell(watchdog, [`${pid}`]);
+  const guard = spawn(words[0], words.slice(1), { env, stdio: [...stdio], detached: true });
   guard.once('error', () => undefined);
   return guard;
 }

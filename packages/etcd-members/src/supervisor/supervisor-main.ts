@@ -6,8 +6,10 @@ import { connect, createServer } from 'node:net';
 import { EtcdSupervisor } from './etcd-supervisor.js';
 import { SUPERVISOR_SOCKET } from './supervisor-messages.js';
 
+const [directory = '.'] = process.argv.slice(2);
+process.title = `steppe-etcd-keeper ${directory}`;
 // Socket paths have a length limit, so all of them are relative.
-process.chdir(process.argv[2] ?? '.');
+process.chdir(directory);
 const supervisor = new EtcdSupervisor({ clock: new SystemClock(), onEnd: () => process.exit(0) });
 // This process is detached from the agent's terminal. SIGINT and SIGTERM come from service managers that stop every
 // process of a service.

@@ -1,4 +1,5 @@
 import { errorMessage } from '@steppe/domain';
+import { taskProcessTitle, titledShell } from '@steppe/runtime/internal';
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -7,12 +8,13 @@ import { delimiter, resolve } from 'node:path';
 import { joinFiles } from '../../cgroups/task-cgroup.js';
 import { clientError } from '../../errors.js';
 import { isFile } from '../../host/file-checks.js';
+import type { Launch } from '../supervisor/launch.js';
 import { launchOf } from '../supervisor/launch.js';
 import { childOf, killGroup } from '../supervisor/process-group.js';
 import { shellWord } from '../supervisor/shell-word.js';
 import type { SystemTools } from '../../host/system-tools.js';
 import { findSystemTools, TOOL_PATH } from '../../host/system-tools.js';
-import type { RunningCommand, TaskCommand } from '../task-driver.js';
+import type { RunningCommand, TaskCommand, TaskStart } from '../task-driver.js';
 import type { ExecContext } from './exec-context.js';
 import { resizeTerminal } from './terminal.js';
 
@@ -20,7 +22,7 @@ let tools: SystemTools | undefined;
 
 /** Executes a command in a task that runs as host processes. Rejects with DRIVER_START_FAILED. */
 export async function execInTask(
-  task: string,
+  { taskName: task, allocId }: Pick<TaskStart, 'taskName' | 'allocId'>,
   { command, hasTerminal }: TaskCommand,
   place: ExecContext,
 ): Promise<RunningCommand> {
@@ -31,17 +33,15 @@ export async function execInTask(
     { ...place, command: [...(place.prefix ?? []), ...command], env: { PATH: TOOL_PATH, ...place.env } },
     tools,
   );
-  const child = spawn(
-    '/bin/sh',
-    ['-c', joining(place), 'steppe-command', ...(hasTerminal ? inTerminal(words) : words)],
-    {
-      cwd,
-      env,
-      stdio: 'pipe',
-      // Signals then reach everything that the command starts.
-      detached: true,
-    },
-  );
+  const title = taskProcessTitle('command', { taskName: task, allocId });
+  const line = hasTerminal ? inTerminal(words, title) : { words, env: {} };
+  const child = spawn('/bin/sh', ['-c', joining(place), title, ...line.words], {
+    cwd,
+    env: { ...env, ...line.env },
+    stdio: 'pipe',
+    // Signals then reach everything that the command starts.
+    detached: true,
+  });
   // The command may end before it has read everything.
   child.stdin.on('error', () => undefined);
   try {
@@ -71,15 +71,12 @@ function isMissing(program: string, { launcher, env, folder = '/' }: ExecContext
   return !directories.some((directory) => isFile(resolve(folder, directory, program)));
 }
 
-/** `script` runs a command in a pseudo-terminal and passes its exit code on. */
-const inTerminal = (line: readonly string[]): readonly string[] => [
-  'script',
-  '--quiet',
-  '--return',
-  '--command',
-  `exec ${line.map(shellWord).join(' ')}`,
-  '/dev/null',
-];
+/** `script` runs a command in a pseudo-terminal, waits for it and passes its exit code on. */
+function inTerminal(line: readonly string[], title: string): Pick<Launch, 'words' | 'env'> {
+  const { words, env } = titledShell({ title, script: 'exec "$@"' }, line);
+  const command = `exec ${words.map(shellWord).join(' ')}`;
+  return { words: ['script', '--quiet', '--return', '--command', command, '/dev/null'], env };
+}
 
 /** A script that joins the task's cgroups before anything forks. They are gone if the task has just exited. */
 const joining = ({ cgroup }: ExecContext): string =>

@@ -288,6 +288,15 @@ if (detected) {
       expect(stdout.trim().split('\n').toSorted()).toEqual(['PATH=/usr/bin:/bin', 'odd.name=kept']);
     });
 
+    test('gets no files from the privileged part of a command', async () => {
+      // `/proc/self` of the lower root leads here.
+      const task = await driver.start(startOf('mkdir -p /task/proc/self; : >/local/ready; exec sleep 100'));
+      await eventually(30_000, () => expect(existsSync(join(allocation, 'main', 'local', 'ready'))).toBe(true));
+      const files = await beside(task, 'ls -A /task/proc/self');
+      await task.stop({ signal: 'SIGKILL', timeoutMs: 0 });
+      expect(files).toBe('');
+    });
+
     test('is killed if it needs more memory than it may use', async () => {
       const { exit } = await run('exec tail /dev/zero');
       expect(exit).toMatchObject({ exitCode: 137, signal: 9, oomKilled: true });

@@ -1,6 +1,7 @@
 import type { DriverInfo } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
+import { taskProcessTitle } from '@steppe/runtime/internal';
 import { execFile } from 'node:child_process';
 import { dirname, isAbsolute, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -109,7 +110,13 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
       hiddenPaths: [dirname(surroundings.folders.allocation), ...(this.#options.hiddenPaths ?? [])],
       resolverFile: await resolverFile(taskFolder, surroundings),
     });
-    const namespaces = createNamespaces({ rootScript, pidMode, ipcMode, network: surroundings.network?.namespace });
+    const namespaces = createNamespaces({
+      title: taskProcessTitle('exec', task),
+      rootScript,
+      pidMode,
+      ipcMode,
+      network: surroundings.network?.namespace,
+    });
     const { launcher, prefix } = this.#confine(confinement);
     const { path, source } = findInRoot(command, { system, binds }, task.taskName);
     if (source !== undefined) makeExecutable(taskFolder, source);
@@ -143,9 +150,10 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
       return { ...common, launcher: enterLegacyTask(shell, user), folder: workFolder };
     }
     const { launcher, prefix } = this.#confine(confinement);
+    const title = taskProcessTitle('command', task);
     return {
       ...common,
-      launcher: [...enterNamespaces(shell, { hasTerminal, user: confinement.user }), ...launcher],
+      launcher: [...enterNamespaces(shell, { title, hasTerminal, user: confinement.user }), ...launcher],
       prefix,
       folder: undefined,
     };
@@ -189,7 +197,7 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
     if (this.#canIsolate) return undefined;
     if (process.platform !== 'linux') return 'Driver needs Linux';
     if (process.getuid?.() !== 0) return 'Driver must run as root';
-    if (this.#cgroups.problem !== undefined) return 'Failed to discover cgroup mount point';
+    if (this.#cgroups.problem !== undefined) return `Driver cannot limit tasks: ${this.#cgroups.problem}`;
     try {
       await promisify(execFile)('/bin/sh', ['-c', CHECK], { env: { PATH: TOOL_PATH } });
     } catch (error) {

@@ -1,3 +1,4 @@
+import { titledShellPrefix } from '@steppe/runtime/internal';
 import { constants } from 'node:os';
 import type { ProcessUser } from '../process-user.js';
 import { shellWord } from '../supervisor/shell-word.js';
@@ -6,6 +7,8 @@ import { hasCapability } from './capabilities.js';
 import type { NamespaceMode } from './exec-options.js';
 
 export interface Isolation {
+  /** What process lists show for the waiting shell. */
+  readonly title: string;
   /** Builds the root directory of the task, see {@link rootDirScript}. */
   readonly rootScript: string;
   readonly pidMode: NamespaceMode;
@@ -34,10 +37,10 @@ const CATCHABLE = Object.entries(constants.signals)
 
 /**
  * Command prefix that creates the namespaces of a task. It involves two shells: the first waits outside the PID
- * namespace and survives signals to the process group; the second is PID 1 inside, and execs the command.
+ * namespace and survives signals to the process group; its subshell is PID 1 inside, and execs the command.
  */
-export function createNamespaces({ rootScript, pidMode, ipcMode, network }: Isolation): readonly string[] {
-  const waiting = `trap : ${[...new Set(CATCHABLE)].join(' ')}; (exec /bin/sh -c "$0" steppe-exec "$@"); exit $?`;
+export function createNamespaces({ title, rootScript, pidMode, ipcMode, network }: Isolation): readonly string[] {
+  const waiting = `trap : ${[...new Set(CATCHABLE)].join(' ')}; build=$1; shift; (eval "$build"); exit $?`;
   return [
     ...(network === undefined ? [] : ['nsenter', `--net=${network}`, '--']),
     'unshare',
@@ -47,9 +50,7 @@ export function createNamespaces({ rootScript, pidMode, ipcMode, network }: Isol
     ...(pidMode === 'host' ? [] : ['--pid']),
     ...(ipcMode === 'host' ? [] : ['--ipc']),
     '--',
-    '/bin/sh',
-    '-c',
-    waiting,
+    ...titledShellPrefix({ title, script: waiting }),
     `${rootScript}\nexec "$@"`,
   ];
 }
@@ -60,14 +61,18 @@ export function createNamespaces({ rootScript, pidMode, ipcMode, network }: Isol
  */
 export function enterNamespaces(
   waitingShell: number,
-  { hasTerminal, user }: { readonly hasTerminal: boolean; readonly user: ProcessUser | undefined },
+  {
+    title,
+    hasTerminal,
+    user,
+  }: Pick<Isolation, 'title'> & Pick<Confinement, 'user'> & { readonly hasTerminal: boolean },
 ): readonly string[] {
   // Programs open their terminal again as `/dev/stderr`.
   const giveTerminal = `chown ${shellWord(`+${user?.uid ?? 0}`)} /proc/self/fd/0; exec "$@"`;
   return [
     ...(hasTerminal ? ['/bin/sh', '-c', giveTerminal, 'steppe-command'] : []),
-    ...nsenter(waitingShell),
-    '--',
+    // `nsenter` waits for the command. The shell behind it comes from the read-only root with the node's programs.
+    ...titledShellPrefix({ title, script: 'exec "$@"' }, [...nsenter(waitingShell), '--']),
     // Job control needs a session inside the namespace.
     ...(hasTerminal ? ['setsid', '--ctty', '--wait'] : []),
   ];

@@ -9,6 +9,8 @@ export interface ModuleTask {
   /** Base directory for relative modules and packages. */
   readonly from: string;
   readonly heartbeatMs: number;
+  /** What process lists show for its process. */
+  readonly title?: string;
 }
 
 const SHORTEST_BEAT_MS = 10;

@@ -6,6 +6,7 @@ import { beatMs, runModule } from './module-task.js';
 
 const LIFE = 3;
 const task = JSON.parse(process.argv[2] ?? '{}') as ModuleTask;
+if (task.title !== undefined) process.title = task.title;
 // Gives the module its own arguments in `process.argv`.
 process.argv.splice(2, 1, ...task.args);
 

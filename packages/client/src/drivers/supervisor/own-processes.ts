@@ -6,8 +6,8 @@ import { join } from 'node:path';
 const PROGRAM = /task-supervisor\.m?js$/;
 
 /**
- * The directory that a supervisor was started for; `undefined` for other processes. A task can spoof its command line,
- * so only processes that an agent may have started count.
+ * The directory that a supervisor of an earlier release was started for; `undefined` for other processes. A task can
+ * spoof its command line, so only processes that an agent may have started count.
  */
 export function supervisorDirOf(pid: number): string | undefined {
   if (!isBesideAgent(pid) || statOf(pid, '.')?.uid !== process.getuid?.()) return undefined;

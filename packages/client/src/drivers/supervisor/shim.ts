@@ -1,3 +1,4 @@
+import { titledShell } from '@steppe/runtime/internal';
 import type { ChildProcess } from 'node:child_process';
 import { spawn, spawnSync } from 'node:child_process';
 import { accessSync, constants, statSync } from 'node:fs';
@@ -28,8 +29,6 @@ export const SHIM_HEARTBEAT = 3;
 export const SHIM_STDERR = 5;
 const SHIM_CONTROL = 4;
 export const SHIM_EXIT = 6;
-/** `$0` of a shim's shell. */
-const SHIM_NAME = 'steppe-task';
 
 /** Status reported by a shim. */
 export interface ShimStatus {
@@ -66,7 +65,7 @@ export function runShim(shim: ChildProcess): ShimStatus {
  * ended, it stays to preserve the last output, until its supervisor or a later one kills the rest of the group.
  */
 export function startShim(command: SupervisedCommand, files: ShimFiles, tools: SystemTools): ChildProcess {
-  const { user, folder, isolated } = command;
+  const { user, folder, isolated, title = 'steppe-task' } = command;
   const isSwitched = user !== undefined && tools.hasUserSwitch;
   const launcher = [...(isSwitched ? ['chroot', ...userSwitch(user)] : []), ...(isolated?.launcher ?? [])];
   const { command: program, args } = isolated ?? command;
@@ -75,9 +74,10 @@ export function startShim(command: SupervisedCommand, files: ShimFiles, tools: S
     { launcher, command: [program, ...args], env: command.env, folder: entersDir ? folder : undefined },
     tools,
   );
-  return spawn('/bin/sh', ['-c', script(command), SHIM_NAME, ...words], {
+  const shell = titledShell({ title, script: script(command) }, words);
+  return spawn(shell.words[0], shell.words.slice(1), {
     cwd,
-    env: { ...env },
+    env: { ...env, ...shell.env },
     detached: true,
     // Without `chroot`, Node.js switches the user, but without supplementary groups.
     ...(user === undefined || isSwitched ? {} : { uid: user.uid, gid: user.gid }),

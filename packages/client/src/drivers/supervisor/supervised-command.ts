@@ -35,6 +35,8 @@ export interface SupervisedCommand {
    * it instead of starting another. Default: always starts.
    */
   readonly after?: string | undefined;
+  /** What process lists show for the shim. */
+  readonly title?: string;
   readonly command: string;
   readonly args: readonly string[];
   /** A command with a launcher that isolates it. `command` is then empty. */

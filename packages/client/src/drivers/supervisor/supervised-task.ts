@@ -1,5 +1,6 @@
 import type { Clock, ProcessId } from '@steppe/runtime';
 import { isSameProcess, sleep } from '@steppe/runtime';
+import { taskProcessTitle } from '@steppe/runtime/internal';
 import { randomUUID } from 'node:crypto';
 import { constants } from 'node:os';
 import { dirname } from 'node:path';
@@ -182,6 +183,7 @@ function supervised(task: TaskStart, command: TaskCommand, stateFile: RunStateFi
   return {
     run: randomUUID(),
     after: runBefore(task),
+    title: taskProcessTitle('task', task),
     ...commandLine(command, folder),
     env: command.env,
     heartbeatMs: command.heartbeatMs,

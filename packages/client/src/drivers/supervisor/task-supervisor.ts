@@ -13,8 +13,10 @@ import { findSystemTools } from '../../host/system-tools.js';
 // Signals that terminate the agent must not terminate the tasks.
 for (const signal of ['SIGINT', 'SIGHUP', 'SIGTERM', 'SIGPIPE'] as const) process.on(signal, () => undefined);
 
+const [directory = '.'] = process.argv.slice(2);
+process.title = `steppe-task-supervisor ${directory}`;
 // Uses a relative path, because socket paths must be short.
-process.chdir(process.argv[2] ?? '.');
+process.chdir(directory);
 const agents = new Set<Socket>();
 const pipes = new PipeStore('.');
 const supervisor = new NodeSupervisor({
