@@ -69,9 +69,14 @@ export class BuiltNode {
     };
   }
 
-  async stop(): Promise<void> {
+  /** Leaves the tasks running. */
+  async stopAgent(): Promise<void> {
     this.#program?.kill('SIGTERM');
     await this.#program?.exit;
+  }
+
+  async stop(): Promise<void> {
+    await this.stopAgent();
     killTasksIn(this.directory);
   }
 

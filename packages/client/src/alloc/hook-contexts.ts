@@ -111,7 +111,10 @@ export class HookContexts {
       running: () => runner.running,
       execute: async (command) => {
         const task = runner.requireRunning();
-        if (task.execute !== undefined) return task.execute(command);
+        if (task.execute !== undefined) {
+          const env = await starts.environmentWithTokens(name);
+          return task.execute(env === undefined ? command : { ...command, env });
+        }
         const { driver } = runner.task;
         const message = `the driver ${JSON.stringify(driver)} cannot run commands in its tasks`;
         throw clientError({ code: 'CLIENT_COMMAND_UNSUPPORTED', task: name }, message);

@@ -1,12 +1,14 @@
 import type { AssignedAllocation, NodeRegistration, Task, TaskGroup } from '@steppe/domain';
-import { portsOfNetworks, TASK_RESOURCES_WIRE } from '@steppe/domain';
+import { identitiesOf, portsOfNetworks, TASK_RESOURCES_WIRE } from '@steppe/domain';
 import type { TaskDriver, TaskStart } from '../drivers/task-driver.js';
 import type { DriverAbilities } from '../drivers/alloc-context.js';
 import { PLAIN_DRIVER } from '../drivers/alloc-context.js';
 import type { Variables } from '../hooks/allocation-hook.js';
+import { tokenVariable } from '../identity/token-destinations.js';
 import type { GroupInput } from '../interpolation/alloc-variables.js';
 import { InterpolationBudget, interpolateText } from '../interpolation/references.js';
 import { scopeOf } from '../interpolation/scope.js';
+import type { TaskEnvironment } from '../interpolation/task-environment.js';
 import { taskEnvironment } from '../interpolation/task-environment.js';
 import type { AllocDirs, TaskFolders } from '../alloc-fs/alloc-dirs.js';
 import type { AllocNetwork } from './alloc-network.js';
@@ -28,6 +30,11 @@ export interface TaskStartsDeps {
   readonly tokens: (task: Task) => Promise<Variables>;
 }
 
+interface HookVariables {
+  readonly added: Variables;
+  readonly references: Variables;
+}
+
 const DIRECTORIES_IN_CONTAINER = { shared: '/alloc', local: '/local', secrets: '/secrets' } as const;
 const TASK_RESOURCES = { ...TASK_RESOURCES_WIRE.empty, cpu: 100, memoryMb: 300 } as const;
 const DEFAULT_LOGS = { maxFiles: 10, maxFileSizeMb: 10, disabled: false } as const;
@@ -36,6 +43,8 @@ const DEFAULT_LOGS = { maxFiles: 10, maxFileSizeMb: 10, disabled: false } as con
 export class TaskStarts {
   readonly #deps: TaskStartsDeps;
   readonly #environments = new Map<string, Variables>();
+  /** What the hooks have contributed to the environments that lack tokens. */
+  readonly #withoutTokens = new Map<string, HookVariables>();
 
   constructor(deps: TaskStartsDeps) {
     this.#deps = deps;
@@ -44,6 +53,18 @@ export class TaskStarts {
   /** The latest environment of a task; empty before the first one. */
   environment(name: string): Variables {
     return this.#environments.get(name) ?? {};
+  }
+
+  /**
+   * The environment for commands in a task that was recovered before the servers had sent its tokens; `undefined` for
+   * other tasks.
+   */
+  async environmentWithTokens(name: string): Promise<Variables | undefined> {
+    const fromHooks = this.#withoutTokens.get(name);
+    if (fromHooks === undefined) return undefined;
+    // A token file that cannot be written must not fail commands and checks. The identity hook logs that.
+    const built = await this.#environmentOf(name, fromHooks).catch(() => undefined);
+    return built?.env;
   }
 
   /** Values for the variables of the group that depend on the agent. */
@@ -64,26 +85,15 @@ export class TaskStarts {
 
   /** @param added - variables that replace those of the job */
   async build(name: string, added: Variables = {}, references: Variables = {}): Promise<TaskStart> {
-    const { assigned, folders: disk, host, network, node, parentCgroup, tokens } = this.#deps;
+    const { assigned, folders: disk, network, node } = this.#deps;
     const { allocation, job } = assigned();
     const { group, task } = taskOf(assigned(), name);
     const directories = disk.task(allocation.id, name);
     const abilities = this.abilities(task);
-    await turnForEnvironment({ job, group, task });
-    const { env, config } = taskEnvironment({
-      allocation,
-      job,
-      group,
-      task,
-      node: node(),
-      folders: this.folderNames(task, allocation.id),
-      groupAddress: network.current?.address ?? '',
-      host: abilities.environment === 'own' ? {} : host,
-      parentCgroup,
-      tokens: await tokens(task),
-      added,
-      references,
-    });
+    const { env, config } = await this.#environmentOf(name, { added, references });
+    const lacksTokens = identitiesOf(task).some((each) => each.env && !Object.hasOwn(env, tokenVariable(each)));
+    if (lacksTokens) this.#withoutTokens.set(name, { added, references });
+    else this.#withoutTokens.delete(name);
     this.#environments.set(name, env);
     const scope = scopeOf({ job, node: node() }, env);
     const budget = new InterpolationBudget();
@@ -129,6 +139,26 @@ export class TaskStarts {
         processors: node().resources,
       },
     };
+  }
+
+  async #environmentOf(name: string, fromHooks: HookVariables): Promise<TaskEnvironment> {
+    const { assigned, host, network, node, parentCgroup, tokens } = this.#deps;
+    const { allocation, job } = assigned();
+    const { group, task } = taskOf(assigned(), name);
+    await turnForEnvironment({ job, group, task });
+    return taskEnvironment({
+      allocation,
+      job,
+      group,
+      task,
+      node: node(),
+      folders: this.folderNames(task, allocation.id),
+      groupAddress: network.current?.address ?? '',
+      host: this.abilities(task).environment === 'own' ? {} : host,
+      parentCgroup,
+      tokens: await tokens(task),
+      ...fromHooks,
+    });
   }
 }
 

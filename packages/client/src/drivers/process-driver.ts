@@ -33,7 +33,7 @@ export abstract class ProcessDriver implements Pick<TaskDriver, 'recover' | 'fin
     if (running === undefined) return running;
     const pid = Number(running.handle['pid']);
     const execute: RunningTask['execute'] = async (command) =>
-      execInTask(task.taskName, command, await this.commandPlace(task, pid, command));
+      execInTask(task, command, await this.commandPlace({ ...task, env: command.env ?? task.env }, pid, command));
     return Object.assign(running, { execute });
   }
 }

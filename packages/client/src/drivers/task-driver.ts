@@ -85,6 +85,11 @@ export interface TaskCommand {
   readonly command: readonly string[];
   /** Allocates a pseudo-terminal. All output then goes to `stdout`. */
   readonly hasTerminal: boolean;
+  /**
+   * Replaces the `env` with which the task was recovered, if that lacks its identity tokens: the servers send them only
+   * afterwards. Drivers that take the environment from the running task can ignore it.
+   */
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 /** A command that has been exec'd in a task. */

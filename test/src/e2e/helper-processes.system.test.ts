@@ -1,0 +1,158 @@
+import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { TaskCgroups } from '@steppe/client';
+import { eventually, Program, RecordingLogger, skipUnless } from '@steppe/testing';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { processes } from '../chaos/processes.js';
+import { BuiltNode } from '../settings/built-node.js';
+import { steppePath } from './built-agent.js';
+import { getJson, request } from './cluster-agents.js';
+
+jest.setTimeout(180_000);
+
+const canIsolate = new TaskCgroups({}, { logger: new RecordingLogger() }).problem === undefined;
+
+skipUnless(
+  describe,
+  canIsolate,
+  'needs root and cgroups',
+)('the processes of a node', () => {
+  let node: BuiltNode;
+  let ofServiceManager: Record<string, string>;
+  let allocId = '';
+  const TASKS = ['plain', 'isolated', 'module'];
+  /** Never answers, so that a download stays. */
+  const stalling = createServer(() => undefined);
+
+  const start = () =>
+    node.start('plugin "raw_exec" { config { enabled = true } } client { options { "env.denylist" = "OTHER" } }', {
+      ...ofServiceManager,
+      LISTEN_ADDR: 'kept',
+      PATH: `${join(node.directory, 'bin')}:${process.env['PATH']}`,
+    });
+
+  async function submit(ID: string, tasks: readonly object[]): Promise<string> {
+    const Tasks = tasks.map((task) => ({ Resources: { CPU: 1, MemoryMB: 128 }, ...task }));
+    await request(`${node.url}/v1/jobs`, { method: 'PUT', body: { Job: { ID, TaskGroups: [{ Name: 'g', Tasks }] } } });
+    return eventually(60_000, async () => {
+      const [alloc] = await getJson<{ ID: string }[]>(`${node.url}/v1/job/${ID}/allocations`);
+      if (alloc === undefined) throw new Error('not placed');
+      return alloc.ID;
+    });
+  }
+
+  const exec = (task: string, ...command: readonly string[]): Program =>
+    new Program(steppePath, [
+      'alloc',
+      'exec',
+      `-address=${node.url}`,
+      '-i=false',
+      `-task=${task}`,
+      allocId,
+      ...command,
+    ]);
+
+  async function environmentIn(task: string): Promise<string> {
+    const program = exec(task, 'env');
+    await program.exit;
+    expect(program.stdout).toContain(`NOMAD_TASK_NAME=${task}`);
+    return program.stdout;
+  }
+
+  /** The lines of `ps` that contain a text. */
+  const linesWith = (text: string): readonly string[] =>
+    processes()
+      .map(({ args }) => args.join(' ').trim())
+      .filter((line) => line.includes(text))
+      .toSorted();
+
+  beforeAll(async () => {
+    node = new BuiltNode();
+    const inside = (name: string): string => join(node.directory, name);
+    ofServiceManager = {
+      NOTIFY_SOCKET: inside('notify'),
+      CREDENTIALS_DIRECTORY: inside('credentials'),
+      INVOCATION_ID: '1',
+      JOURNAL_STREAM: '1:1',
+      LISTEN_FDS: '0',
+      WATCHDOG_USEC: '1',
+    };
+    mkdirSync(inside('bin'));
+    const notify = `#!/bin/sh\necho "$NOTIFY_SOCKET $1" >>${inside('notified')}`;
+    writeFileSync(inside('bin/systemd-notify'), notify, { mode: 0o755 });
+    writeFileSync(inside('module.mjs'), 'setInterval(() => {}, 1000)');
+    await start();
+    const common = { Config: { command: '/bin/sleep', args: ['600'] }, Identity: { Env: true } };
+    allocId = await submit('shop', [
+      { ...common, Name: 'plain', Driver: 'raw_exec' },
+      { ...common, Name: 'isolated', Driver: 'exec' },
+      { ...common, Name: 'module', Driver: 'node', Config: { module: inside('module.mjs') } },
+    ]);
+    await eventually(60_000, async () => {
+      const { TaskStates } = await getJson<{ TaskStates: object }>(`${node.url}/v1/allocation/${allocId}`);
+      expect(TaskStates).toMatchObject(Object.fromEntries(TASKS.map((task) => [task, { State: 'running' }])));
+    });
+  });
+
+  afterAll(async () => {
+    stalling.close().closeAllConnections();
+    try {
+      await request(`${node.url}/v1/job/shop`, { method: 'DELETE' });
+      await eventually(60_000, () => expect(linesWith(` ${allocId.slice(0, 8)}`)).toEqual([]));
+    } finally {
+      await node.remove();
+    }
+  });
+
+  test('each helper of a task has one short line', async () => {
+    const id = allocId.slice(0, 8);
+    const shell = '/bin/sh -c eval "$STEPPE_SH"';
+    await eventually(60_000, () =>
+      expect(linesWith(id)).toEqual([
+        `${shell} steppe-exec isolated ${id}`,
+        ...TASKS.toSorted().map((task) => `${shell} steppe-task ${task} ${id}`),
+        `steppe-node module ${id}`,
+      ]),
+    );
+    expect(linesWith(`steppe-task-supervisor ${node.directory}`)).toHaveLength(1);
+  });
+
+  test('so has a download', async () => {
+    await new Promise<void>((resolve) => void stalling.listen(0, node.host, resolve));
+    const Artifacts = [{ GetterSource: `http://${node.host}:${(stalling.address() as AddressInfo).port}/file` }];
+    const id = await submit('slow', [{ Name: 'main', Driver: 'raw_exec', Config: { command: 'true' }, Artifacts }]);
+    const short = id.slice(0, 8);
+    await eventually(60_000, () => expect(linesWith(short)).toEqual([`steppe-download main ${short}`]));
+    await request(`${node.url}/v1/job/slow`, { method: 'DELETE' });
+  });
+
+  test("only the agent's notifications get the variables of its service manager", async () => {
+    const names = new RegExp(`^(${Object.keys(ofServiceManager).join('|')}|STEPPE_SH\\w*)=`, 'm');
+    const ofTasks = await eventually(60_000, () => {
+      const found = processes().filter(({ environment }) => environment.includes(`NOMAD_ALLOC_ID=${allocId}`));
+      expect(found).toHaveLength(TASKS.length);
+      return found.map(({ environment }) => environment.join('\n'));
+    });
+    for (const environment of [...ofTasks, ...(await Promise.all(TASKS.map(environmentIn)))]) {
+      expect(environment).not.toMatch(names);
+      expect(environment).toContain('LISTEN_ADDR=kept');
+    }
+    await eventually(60_000, () =>
+      expect(readFileSync(join(node.directory, 'notified'), 'utf8')).toContain(
+        `${join(node.directory, 'notify')} READY=1`,
+      ),
+    );
+  });
+
+  test('commands get the token of their task after a restart of the agent', async () => {
+    await node.stopAgent();
+    await start();
+    for (const task of TASKS) {
+      await eventually(60_000, async () => expect(await environmentIn(task)).toMatch(/^NOMAD_TOKEN=ey/m));
+    }
+    const { TaskStates } = await getJson<{ TaskStates: object }>(`${node.url}/v1/allocation/${allocId}`);
+    expect(TaskStates).toMatchObject(Object.fromEntries(TASKS.map((task) => [task, { Restarts: 0 }])));
+  });
+});
