@@ -1,5 +1,6 @@
 import type { TaskExit } from '@steppe/client';
 import type { Clock, Logger } from '@steppe/runtime';
+import { withoutServiceVariables } from '@steppe/runtime/internal';
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
@@ -118,7 +119,7 @@ const DISK_CREDENTIALS: CredentialSources = {
   readFile: (path) => readFile(path, 'utf8'),
   run: (program, args, input) =>
     new Promise((resolve, reject) => {
-      const child = execFile(program, [...args], (error, stdout, stderr) => {
+      const child = execFile(program, [...args], { env: withoutServiceVariables() }, (error, stdout, stderr) => {
         if (error === null) resolve(stdout);
         else reject(new Error(`${program} with input ${JSON.stringify(input)} failed with stderr: ${stderr.trim()}`));
       });

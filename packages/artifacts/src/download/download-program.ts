@@ -24,6 +24,8 @@ interface DownloadContext {
   readonly folder: string;
   /** The directory that contains all allocations, whose secrets the program does not need to see. */
   readonly allocations?: string;
+  /** What process lists show for the program. */
+  readonly title?: string;
   readonly signal: AbortSignal;
 }
 
@@ -41,12 +43,14 @@ export class DownloadProgram {
   }
 
   /** Rejects with the reason if the download fails, takes too long or is aborted. */
-  async run(request: DownloadRequest, { folder, allocations, signal }: DownloadContext): Promise<void> {
+  async run(request: DownloadRequest, context: DownloadContext): Promise<void> {
+    const { folder, allocations, title = 'steppe-download', signal } = context;
     const location = { packageName: '@steppe/artifacts', name: 'artifact-download', from: import.meta.url };
     const { clock, program = programFile(location) } = this.#deps;
-    const plain = [process.execPath, program] as const;
+    const plain = [process.execPath, program, title] as const;
     const isolated = (command: readonly string[]) =>
       isolatedCommand(command, {
+        title,
         mountPoint: request.temporaryFolder,
         withoutMounts: allocations === undefined ? '' : realpathSync(allocations),
         writable: [folder, ...this.#deps.settings.writable].filter(existsSync).map((path) => realpathSync(path)),

@@ -1,7 +1,8 @@
 import type { TaskHookContext } from '@steppe/client';
 import { findUser } from '@steppe/client';
 import { Directory, recordsDirectory, taskOwner } from '@steppe/client/files';
-import { dirname, join } from 'node:path';
+import { taskProcessTitle } from '@steppe/runtime/internal';
+import { basename, dirname, join } from 'node:path';
 import type { DownloadSettings } from './download-settings.js';
 import { findDestination } from './find-destination.js';
 import type { Artifact } from './artifact.js';
@@ -62,7 +63,8 @@ export class Downloads {
       allowsOutsideLinks: this.#settings.allowsOutsideLinks,
       limits: this.#settings.limits,
     };
-    await this.#program.run(request, { folder: temporaryFolder, allocations: dirname(dirname(root)), signal });
+    const title = taskProcessTitle('download', { taskName: task.name, allocId: basename(dirname(root)) });
+    await this.#program.run(request, { folder: temporaryFolder, allocations: dirname(dirname(root)), title, signal });
   }
 }
 

@@ -1,3 +1,5 @@
+import { titledShellPrefix } from '@steppe/runtime/internal';
+
 /**
  * Makes everything read-only for a command, except the given directories. Runs in its own mount namespace, which ends
  * with the command. `-n` skips `/etc/mtab`, which unprivileged users cannot write. Only harmless devices remain,
@@ -37,6 +39,8 @@ done
 exec setpriv --bounding-set=-all,+chown,+dac_override,+fowner --inh-caps=-all --no-new-privs -- "$@"`;
 
 export interface Isolation {
+  /** What process lists show until the command starts. */
+  readonly title: string;
   /** Any directory. It is used for a moment, and the command sees it unchanged. */
   readonly mountPoint: string;
   /** A directory whose mounts the command does not see; may be empty. */
@@ -48,7 +52,7 @@ export interface Isolation {
 /** Command prefix that isolates a command, on Linux. Unprivileged users need a user namespace to create mounts. */
 export const isolatedCommand = (
   command: readonly string[],
-  { mountPoint, withoutMounts, writable }: Isolation,
+  { title, mountPoint, withoutMounts, writable }: Isolation,
 ): readonly [string, ...string[]] => [
   'unshare',
   ...(process.getuid?.() === 0 ? [] : ['--user', '--map-root-user']),
@@ -56,10 +60,7 @@ export const isolatedCommand = (
   '--propagation',
   'private',
   '--',
-  '/bin/sh',
-  '-c',
-  SCRIPT,
-  'steppe-download',
+  ...titledShellPrefix({ title, script: SCRIPT }),
   mountPoint,
   withoutMounts,
   ...writable,

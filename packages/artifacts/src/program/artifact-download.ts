@@ -22,6 +22,7 @@ async function reply(line: string): Promise<DownloadReply> {
   }
 }
 
+process.title = process.argv[2] ?? 'steppe-download';
 process.once('SIGTERM', () => process.exit(1));
 createInterface({ input: process.stdin })
   .once('line', (line) => {

@@ -15,3 +15,6 @@ export { eachInSteps, filterInSteps, runSync, SharedSteps } from '../clock/steps
 export type { Steps } from '../clock/steps.js';
 export { ListeningTime } from '../clock/listening-time.js';
 export { ListeningTimers } from '../clock/listening-timers.js';
+export { taskProcessTitle } from '../program/process-title.js';
+export { withoutServiceVariables } from '../program/service-variables.js';
+export { titledShell, titledShellPrefix } from '../program/titled-shell.js';
