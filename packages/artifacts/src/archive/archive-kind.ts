@@ -27,17 +27,22 @@ const KINDS: ReadonlyMap<string, ArchiveKind> = new Map([
  * Recognises an archive by the longest matching extension.
  * @param option - the `archive` option: a kind, or a false value to skip unpacking
  * @returns `undefined` for other files
+ * @throws an `Error` for an unknown kind
  */
 export function archiveKind(fileName: string, option: string | undefined): ArchiveKind | undefined {
-  if (option !== undefined && option !== '') {
-    // Any other value, such as `true`, means detection by extension.
-    if (/^(?:false|f|0)$/i.test(option)) return undefined;
+  if (option !== undefined && !/^(?:true|t|1|)$/i.test(option)) {
+    if (isFalse(option)) return undefined;
     const named = KINDS.get(option);
     if (named !== undefined) return named;
+    throw new Error(
+      `unsupported archive ${JSON.stringify(option)}; use false or one of ${[...KINDS.keys()].join(', ')}`,
+    );
   }
   const ending = endingOf(fileName);
   return ending === undefined ? undefined : KINDS.get(ending);
 }
+
+export const isFalse = (option: string): boolean => /^(?:false|f|0)$/i.test(option);
 
 /** The name of a compressed file after it has been unpacked. */
 export function unpackedName(fileName: string): string {

@@ -23,10 +23,9 @@ async function place(files: Directory, { destination, isFile, owner }: DownloadR
     if (path.length === 0 && files.lstat(OWN_FOLDER) !== undefined) throw reservedName();
     return using(openDestination(destination, options), (target) => moveContents(files, target));
   }
-  const names = listNamesSync(files, 3);
-  const [only] = names;
-  if (only === undefined || names.length > 1 || files.lstat(only)?.isFile() !== true) {
-    throw new Error(`expected a single file: ${names.toSorted().join(', ')}`);
+  const [only, other] = files.names();
+  if (only === undefined || other !== undefined || files.lstat(only)?.isFile() !== true) {
+    throw new Error(`expected a single file: ${listNamesSync(files, 3).toSorted().join(', ')}`);
   }
   const name = path.at(-1);
   if (name === undefined) throw new Error('the destination is a directory');

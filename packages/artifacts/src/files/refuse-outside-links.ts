@@ -1,34 +1,38 @@
-import { lstatSync, readdirSync, readlinkSync } from 'node:fs';
-import { isAbsolute, join } from 'node:path';
+import { readlinkSync } from 'node:fs';
+import { isAbsolute } from 'node:path';
+import type { BytePath } from './byte-path.js';
+import { bytePath, bytesOf, namesOf, statsOf, textOf, walk } from './byte-path.js';
 
 /**
  * @throws an `Error` if a symbolic link below the directory could lead out of it, now or after another artifact has been
  * unpacked over it
  */
-export function refuseOutsideLinks(directory: string, at: readonly string[] = []): void {
-  for (const entry of readdirSync(join(directory, ...at), { withFileTypes: true })) {
-    const names = [...at, entry.name];
-    if (entry.isDirectory()) refuseOutsideLinks(directory, names);
-    else if (entry.isSymbolicLink() && !staysInside(directory, at, readlinkSync(join(directory, ...names)))) {
-      throw new Error(`artifact includes symlink that resolves outside of sandbox: ${names.join('/')}`);
-    }
-  }
+export function refuseOutsideLinks(directory: string): void {
+  const root = bytePath(directory);
+  walk(root, (path, stats) => {
+    if (!stats.isSymbolicLink()) return;
+    const name = path.slice(root.length + 1);
+    if (!staysInside(root, namesOf(name).slice(0, -1), readlinkSync(bytesOf(path), 'latin1'))) throw outsideLink(name);
+  });
 }
+
+export const outsideLink = (name: BytePath): Error =>
+  new Error(`artifact includes symlink that resolves outside of sandbox: ${textOf(name)}`);
 
 /**
  * `..` may only leave real directories, which no later artifact can replace. Any other name could become a symlink, and
  * `link/..` is not its lexical parent. Symlinks that all follow this rule cannot escape in any combination.
  */
-function staysInside(directory: string, from: readonly string[], target: string): boolean {
+function staysInside(root: BytePath, from: readonly BytePath[], target: BytePath): boolean {
   const reached = [...from];
-  const parts = target.split('/').filter((part) => part !== '' && part !== '.');
+  const parts = namesOf(target);
   for (const part of parts.slice(0, parts.lastIndexOf('..') + 1)) {
     if (part === '..') {
       if (reached.pop() === undefined) return false;
       continue;
     }
     reached.push(part);
-    if (lstatSync(join(directory, ...reached), { throwIfNoEntry: false })?.isDirectory() !== true) return false;
+    if (statsOf([root, ...reached].join('/'))?.isDirectory() !== true) return false;
   }
   return !isAbsolute(target);
 }

@@ -1,5 +1,8 @@
-import { lstatSync, mkdirSync, readdirSync, renameSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import type { Stats } from 'node:fs';
+import { chmodSync, lstatSync, mkdirSync, renameSync } from 'node:fs';
+import { basename, dirname } from 'node:path';
+import type { BytePath } from './byte-path.js';
+import { bytePath, bytesOf, namesIn, statsOf, walk } from './byte-path.js';
 
 /**
  * Finds the wanted part of unpacked files. @param part - path in the directory, whose names may contain `*`; empty for
@@ -8,27 +11,33 @@ import { basename, join } from 'node:path';
  */
 export function selectPart(directory: string, part: string): string {
   if (part === '') return directory;
-  let found = directory;
-  for (const pattern of part.split('/')) found = join(found, onlyMatch(found, pattern, part));
-  refuseLinks(found);
-  if (lstatSync(found).isDirectory()) return found;
+  let found = bytePath(directory);
+  for (const pattern of bytePath(part).split('/')) found = `${found}/${onlyMatch(found, pattern, part)}`;
+  const stats = lstatSync(bytesOf(found));
+  refuseLink(found, stats);
   const own = `${directory}-part`;
-  mkdirSync(own);
-  renameSync(found, join(own, basename(found)));
+  // Only root can move a read-only directory, or an entry of one.
+  chmodSync(bytesOf(dirname(found)), 0o700);
+  if (stats.isDirectory()) {
+    walk(found, refuseLink);
+    chmodSync(bytesOf(found), 0o700);
+    renameSync(bytesOf(found), own);
+  } else {
+    mkdirSync(own);
+    renameSync(bytesOf(found), bytesOf(`${bytePath(own)}/${basename(found)}`));
+  }
   return own;
 }
 
-function onlyMatch(directory: string, pattern: string, part: string): string {
+function onlyMatch(directory: BytePath, pattern: BytePath, part: string): BytePath {
   const expression = new RegExp(`^${pattern.replace(/[\\^$+?.()|[\]{}]/g, '\\$&').replaceAll('*', '.*')}$`, 's');
-  const names = lstatSync(directory).isDirectory() ? readdirSync(directory) : [];
+  const names = statsOf(directory)?.isDirectory() === true ? namesIn(directory) : [];
   const [name, ...others] = names.filter((each) => each === pattern || expression.test(each));
   if (name === undefined) throw new Error(`subdir "${part}" not found`);
   if (others.length > 0) throw new Error(`subdir "${part}" matches multiple paths`);
   return name;
 }
 
-function refuseLinks(path: string): void {
-  const found = lstatSync(path);
-  if (found.isSymbolicLink()) throw new Error('copying of symlinks is disabled');
-  if (found.isDirectory()) for (const name of readdirSync(path)) refuseLinks(join(path, name));
+function refuseLink(_path: BytePath, stats: Stats): void {
+  if (stats.isSymbolicLink()) throw new Error('copying of symlinks is disabled');
 }

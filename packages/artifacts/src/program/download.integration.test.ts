@@ -19,6 +19,8 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import type { DownloadRequest } from '../download/download-request.js';
 import type { ExampleEntry } from '../testing/example-archives.js';
 import { exampleTarGz, exampleZip } from '../testing/example-archives.js';
+import { rawTar } from '../testing/raw-tar.js';
+import { treeListing } from '../testing/tree-listing.js';
 import { EXAMPLE_LIMITS, exampleRequest } from '../testing/example-request.js';
 import type { ExampleServer } from '../testing/example-server.js';
 import { startServer } from '../testing/example-server.js';
@@ -104,6 +106,7 @@ describe('a file', () => {
     ['/missing', 'bad response code: 404'],
     ['/lost', "download not supported for scheme 'file'"],
     ['/app?checksum=crc32:00', 'unsupported checksum type: crc32'],
+    ['/app?archive=rar', 'unsupported archive "rar"; use false or one of tar, '],
     ['/', 'the source has no usable file name: ""'],
     ['/app?filename=..%2Fx', 'the source has no usable file name: "../x"'],
   ])('%s is refused', async (path, problem) => {
@@ -169,6 +172,16 @@ describe('an archive', () => {
     await expect(unpack(entries)).rejects.toThrow(problem);
     expect(readdirSync(directory)).toEqual(['tmp']);
     expect(readdirSync(join(directory, 'tmp'))).toEqual([]);
+  });
+
+  test('keeps names that are not UTF-8, also in a part, and their links are checked', async () => {
+    const owner = { uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0 };
+    files.set('/app.tar', rawTar({ name: 'v\xff', flag: '5', mode: 0o555 }, { name: 'v\xff/\xe9', body: 'x' }));
+    await get('/app.tar//v*', { owner });
+    await get('/app.tar//v*/*', { isFile: true, destination: { root: directory, path: ['local', 'one'] } });
+    expect(treeListing(join(directory, 'local'))).toEqual({ '\xe9': 'x', one: 'x' });
+    files.set('/app.tar', rawTar({ name: '\xff/\xe9', flag: '2', target: 'a/../b' }));
+    await expect(get('/app.tar')).rejects.toThrow('resolves outside');
   });
 
   test('may be a zip file', async () => {

@@ -1,0 +1,30 @@
+import type { BytePath } from '../files/byte-path.js';
+
+/** Bytes of a file, and where they belong. The gaps between pieces are holes. */
+export interface Piece {
+  readonly offset: number;
+  readonly data: Buffer;
+}
+
+export interface EntryAttributes {
+  readonly name: BytePath;
+  readonly mode: number;
+  /** Seconds since 1970. */
+  readonly mtime: number;
+}
+
+export interface FileEntry extends EntryAttributes {
+  readonly type: 'file';
+  /** Including holes. */
+  readonly size: number;
+  /** Must be read to its end before the next entry. */
+  readonly content: AsyncIterable<Piece>;
+}
+
+export interface LinkEntry extends EntryAttributes {
+  readonly type: 'symlink' | 'hard link';
+  readonly target: BytePath;
+}
+
+/** An entry of a tar or zip archive. Its names are unchecked. */
+export type ArchiveEntry = FileEntry | LinkEntry | (EntryAttributes & { readonly type: 'directory' });
