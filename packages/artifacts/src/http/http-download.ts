@@ -1,58 +1,89 @@
 import { createHash } from 'node:crypto';
 import { createWriteStream } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
-import { Transform } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
+import { decompress } from '../archive/decompress.js';
+import { codingsOf } from './content-encoding.js';
 import type { HttpRequest } from './http-get.js';
 import { httpGet } from './http-get.js';
 
-export interface HttpDownload extends HttpRequest {
+interface SaveOptions {
   /** Name of a hash function. */
   readonly hash?: string | undefined;
-  readonly timeoutMs: number;
   readonly maxBytes: number;
 }
 
-/** Downloads a URL into a new file. @returns the hash of the file in hexadecimal; empty if none was asked for */
-export async function downloadFile(path: string, request: HttpDownload): Promise<string> {
-  const { timeoutMs, maxBytes, hash } = request;
-  const signal = AbortSignal.timeout(timeoutMs);
+export interface HttpDownload extends HttpRequest, SaveOptions {
+  readonly timeoutMs: number;
+}
+
+export interface SavedFile {
+  readonly path: string;
+  readonly size: number;
+  /** In hexadecimal; empty if no hash was asked for. */
+  readonly sum: string;
+}
+
+/** Downloads a URL into a new file, as the server sends it. `encoding` is the response's `Content-Encoding`. */
+export async function downloadFile(
+  path: string,
+  request: HttpDownload,
+): Promise<SavedFile & { readonly encoding: string | undefined }> {
+  const signal = AbortSignal.timeout(request.timeoutMs);
   try {
     const answer = await httpGet({ ...request, signal });
-    refuseLarge(Number(answer.headers['content-length'] ?? 0), maxBytes);
-    const sum = hash === undefined ? undefined : createHash(hash);
-    await pipeline(answer, meter(maxBytes, sum), createWriteStream(path, { flags: 'wx' }), { signal });
-    return sum?.digest('hex') ?? '';
+    refuseLarge(Number(answer.headers['content-length'] ?? 0), request.maxBytes);
+    return { ...(await saveFile(path, bodyOf(answer), request)), encoding: answer.headers['content-encoding'] };
   } catch (error) {
     throw signal.aborted ? new Error('the download took longer than this node allows') : error;
   }
 }
 
-/** Downloads a small file into a string. */
-export async function downloadText(request: HttpRequest, maxBytes: number): Promise<string> {
-  const answer: IncomingMessage = await httpGet(request);
-  let text = '';
-  for await (const chunk of answer.setEncoding('utf8')) {
-    text += chunk;
-    refuseLarge(text.length, maxBytes);
+/** Writes a stream into a new file. */
+export async function saveFile(
+  path: string,
+  content: AsyncIterable<Buffer>,
+  { hash, maxBytes }: SaveOptions,
+): Promise<SavedFile> {
+  const sum = hash === undefined ? undefined : createHash(hash);
+  let size = 0;
+  async function* measured(): AsyncGenerator<Buffer> {
+    for await (const chunk of limited(content, maxBytes)) {
+      size += chunk.length;
+      sum?.update(chunk);
+      yield chunk;
+    }
   }
-  return text;
+  await pipeline(measured(), createWriteStream(path, { flags: 'wx' }));
+  return { path, size, sum: sum?.digest('hex') ?? '' };
 }
 
-function meter(maxBytes: number, sum: { update(chunk: Buffer): unknown } | undefined): Transform {
+/** Downloads a small file into a string. */
+export async function downloadText(request: HttpRequest, maxBytes: number): Promise<string> {
+  const answer = await httpGet(request);
+  const codings = codingsOf(answer.headers['content-encoding']);
+  return text(limited(decompress(limited(bodyOf(answer), maxBytes), codings), maxBytes));
+}
+
+async function* bodyOf(answer: IncomingMessage): AsyncGenerator<Buffer> {
+  // Node.js undoes only `chunked`, and passes any other coding on.
+  const { 'transfer-encoding': transfer = 'chunked' } = answer.headers;
+  if (!/^(?:chunked|identity)$/i.test(transfer)) throw new Error(`unsupported Transfer-Encoding: ${transfer}`);
+  try {
+    yield* answer;
+  } catch (error) {
+    throw new Error('the connection ended before the download was complete', { cause: error });
+  }
+}
+
+async function* limited(chunks: AsyncIterable<Buffer>, maxBytes: number): AsyncGenerator<Buffer> {
   let bytes = 0;
-  return new Transform({
-    transform: (chunk: Buffer, _encoding, done) => {
-      bytes += chunk.length;
-      try {
-        refuseLarge(bytes, maxBytes);
-        sum?.update(chunk);
-        done(null, chunk);
-      } catch (error) {
-        done(error as Error);
-      }
-    },
-  });
+  for await (const chunk of chunks) {
+    bytes += chunk.length;
+    refuseLarge(bytes, maxBytes);
+    yield chunk;
+  }
 }
 
 function refuseLarge(bytes: number, maxBytes: number): void {

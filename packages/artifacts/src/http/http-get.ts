@@ -19,7 +19,7 @@ export interface HttpRequest {
 
 const MAX_REDIRECTS = 10;
 /** Headers that are dropped on a redirect to another host. */
-const PRIVATE = /^(?:authorization|www-authenticate|cookie2?)$/i;
+const PRIVATE = /^(?:authorization|www-authenticate|cookie2?|x-amz-security-token)$/i;
 
 /** A response with a status other than 200. */
 export class BadResponse extends Error {

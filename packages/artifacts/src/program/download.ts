@@ -1,11 +1,14 @@
-import { lchownSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { join, relative, sep } from 'node:path';
+import { openBelow, removeTree, using } from '@steppe/client/files';
+import { lchownSync, mkdirSync, mkdtempSync } from 'node:fs';
+import { basename, join, relative, sep } from 'node:path';
 import type { DownloadRequest, FileOwner } from '../download/download-request.js';
+import { bytePath, bytesOf, walk } from '../files/byte-path.js';
 import { refuseOutsideLinks } from '../files/refuse-outside-links.js';
 import { selectPart } from '../files/select-part.js';
 import { cloneRepository } from '../git/clone-repository.js';
 import type { ArtifactSource } from '../source/artifact-source.js';
 import { parseSource } from '../source/artifact-source.js';
+import { refuseFileOptions } from '../source/source-options.js';
 import type { WorkDirs } from './fetch-file.js';
 import { fetchFile } from './fetch-file.js';
 import { fetchObjects } from './fetch-objects.js';
@@ -22,7 +25,8 @@ export async function download(request: DownloadRequest): Promise<readonly strin
     wanted = await stage(source, request, { work, files: join(work, 'files') });
     return wanted === undefined ? undefined : relative(request.temporaryFolder, wanted).split(sep);
   } finally {
-    if (wanted === undefined) rmSync(work, { recursive: true, force: true });
+    if (wanted === undefined)
+      await using(openBelow(request.temporaryFolder, []), (parent) => removeTree(parent, basename(work)));
   }
 }
 
@@ -45,10 +49,10 @@ async function stage(
 /** @returns the wanted part of the repository */
 async function fetchRepository(
   source: ArtifactSource,
-  { isFile, insecure, limits }: DownloadRequest,
+  { isFile, insecure, headers, limits }: DownloadRequest,
   { work, files }: WorkDirs,
 ): Promise<string> {
-  if (source.options['checksum'] !== undefined) throw new Error('checksum cannot be specified for directory download');
+  refuseFileOptions(source);
   const url = new URL(source.url);
   let { folder } = source;
   if (isFile && folder === '') {
@@ -57,16 +61,12 @@ async function fetchRepository(
     folder = decodeURIComponent(url.pathname.slice(end + 1));
     url.pathname = url.pathname.slice(0, end);
   }
-  const options = { folder: files, keyFile: join(work, 'key'), insecure, timeoutMs: limits.gitTimeoutMs };
+  const options = { folder: files, keyFile: join(work, 'key'), insecure, headers, timeoutMs: limits.gitTimeoutMs };
   await cloneRepository({ ...source, url }, options);
   return folder;
 }
 
 /** Changes the owner of a directory's contents, recursively. */
-function changeOwner(directory: string, owner: FileOwner): void {
-  for (const entry of readdirSync(directory, { withFileTypes: true })) {
-    const path = join(directory, entry.name);
-    if (entry.isDirectory()) changeOwner(path, owner);
-    lchownSync(path, owner.uid, owner.gid);
-  }
+function changeOwner(directory: string, { uid, gid }: FileOwner): void {
+  walk(bytePath(directory), (path) => lchownSync(bytesOf(path), uid, gid));
 }

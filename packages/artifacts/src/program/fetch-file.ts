@@ -14,6 +14,7 @@ import { netrcCredentials } from '../http/netrc.js';
 import { signRequest } from '../s3/sign-request.js';
 import type { ArtifactSource } from '../source/artifact-source.js';
 import { fileNameOf } from '../source/artifact-source.js';
+import { decodeDownload } from './decode-download.js';
 
 const MAX_LIST_BYTES = 10 * 1024 * 1024;
 
@@ -36,34 +37,43 @@ export async function fetchFile(
 ): Promise<boolean> {
   const { limits } = request;
   const isS3 = source.kind === 's3';
-  const http: HttpRequest = {
-    url: source.url,
-    headers: isS3 ? await signRequest(source, process.env) : request.headers,
-    insecure: request.insecure,
-    credentials: isS3 ? () => undefined : netrcCredentials,
-  };
   const name = fileNameOf(source);
-  const checksum = await wantedChecksum(source.options['checksum'], name, http);
   const kind = archiveKind(name, source.options['archive']);
+  const checksum = await wantedChecksum(source, name, request);
   if (checksum !== undefined && kind === undefined && (await isPresent(name, request, checksum))) return false;
 
-  const packed = join(work, 'download');
+  const http = await httpRequest(source.url, source, request);
   const timeoutMs = isS3 ? limits.s3TimeoutMs : limits.httpReadTimeoutMs;
-  const sum = await downloadFile(packed, { ...http, hash: checksum?.type, timeoutMs, maxBytes: limits.httpMaxBytes });
-  if (checksum !== undefined) assertSame(checksum, sum, name);
-  await unpack({ packed, name, kind }, files, limits);
+  const options = { hash: checksum?.type, timeoutMs, maxBytes: limits.httpMaxBytes };
+  const { encoding, ...sent } = await downloadFile(join(work, 'download'), { ...http, ...options });
+  // As in Nomad, S3 objects arrive as they are stored, and a job that negotiates the encoding gets what is sent.
+  const isKept = isS3 || Object.keys(request.headers).some((header) => /^accept-encoding$/i.test(header));
+  const file =
+    encoding === undefined || isKept ? sent : await decodeDownload(sent, encoding, { name, kind, checksum, limits });
+  if (checksum !== undefined) assertSame(checksum, file.sum, name);
+  await unpack({ packed: file.path, name, kind }, files, limits);
   return true;
 }
 
-async function wantedChecksum(option: string | undefined, name: string, http: HttpRequest) {
+/** The job's headers and keys are meant for the server of the artifact, and no other gets them. */
+async function httpRequest(
+  url: URL,
+  source: ArtifactSource,
+  { headers, insecure }: DownloadRequest,
+): Promise<HttpRequest> {
+  const isS3 = source.kind === 's3';
+  const common = { url, insecure, credentials: isS3 ? () => undefined : netrcCredentials };
+  if (url.host !== source.url.host) return { ...common, headers: {} };
+  return { ...common, headers: isS3 ? await signRequest({ ...source, url }, process.env, headers) : headers };
+}
+
+async function wantedChecksum(source: ArtifactSource, name: string, request: DownloadRequest) {
+  const option = source.options['checksum'];
   if (option === undefined) return undefined;
   if (!option.startsWith('file:')) return parseChecksum(option);
   const address = option.slice('file:'.length);
   if (!/^https?:/.test(address) || !URL.canParse(address)) throw new Error('the checksum file must be a URL');
-  const url = new URL(address);
-  // The headers are meant for the server of the artifact.
-  const headers = url.host === http.url.host ? http.headers : {};
-  return findChecksum(await downloadText({ ...http, url, headers }, MAX_LIST_BYTES), name);
+  return findChecksum(await downloadText(await httpRequest(new URL(address), source, request), MAX_LIST_BYTES), name);
 }
 
 /** Whether the destination already has the file. */

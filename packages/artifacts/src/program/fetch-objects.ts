@@ -1,12 +1,15 @@
-import { mkdirSync } from 'node:fs';
+import { lstatSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { UnpackLimits } from '../archive/unpack-limits.js';
 import type { DownloadRequest } from '../download/download-request.js';
 import { downloadFile } from '../http/http-download.js';
 import { BadResponse } from '../http/http-get.js';
+import type { FoundObject } from '../s3/list-objects.js';
 import { listObjects } from '../s3/list-objects.js';
 import { signRequest } from '../s3/sign-request.js';
 import type { ArtifactSource } from '../source/artifact-source.js';
+import { fileNameOf } from '../source/artifact-source.js';
+import { fileOptionOf, refuseFileOptions } from '../source/source-options.js';
 import type { WorkDirs } from './fetch-file.js';
 import { fetchFile } from './fetch-file.js';
 
@@ -19,28 +22,59 @@ export async function fetchObjects(
   request: DownloadRequest,
   directories: WorkDirs,
 ): Promise<boolean> {
-  let missing = new BadResponse(404);
-  if (!source.url.pathname.endsWith('/')) {
-    try {
-      return await fetchFile(source, request, directories);
-    } catch (error) {
-      if (!(error instanceof BadResponse) || error.status !== 404 || request.isFile) throw error;
-      missing = error;
-    }
-  }
+  if (source.url.pathname.endsWith('/')) refuseFileOptions(source);
+  else if (request.isFile || fileOptionOf(source) !== undefined) return fetchFile(source, request, directories);
+  else if (await fetchIfObject(source, request, directories)) return true;
+
   const { insecure, limits } = request;
-  const http = { insecure, credentials: () => undefined };
-  const deadline = AbortSignal.timeout(limits.s3TimeoutMs);
+  const { s3TimeoutMs: timeoutMs, httpMaxBytes: maxBytes } = limits;
   const counted = new UnpackLimits(limits);
-  for await (const { source: object, path } of listObjects(source, { ...http, signal: deadline })) {
+  for await (const { source: object, path } of objectsBelow(source, request)) {
     if (path.split('/').some((name) => /^\.{0,2}$/.test(name))) throw new Error(`entry contains '..': ${path}`);
     counted.addFile('the directory');
     const target = join(directories.files, path);
     mkdirSync(dirname(target), { recursive: true });
-    const headers = await signRequest(object, process.env);
-    const { s3TimeoutMs: timeoutMs, httpMaxBytes: maxBytes } = limits;
-    await downloadFile(target, { ...http, url: object.url, headers, timeoutMs, maxBytes });
+    const headers = await signRequest(object, process.env, request.headers);
+    await downloadFile(target, { url: object.url, headers, insecure, credentials, timeoutMs, maxBytes });
   }
-  if (counted.files === 0) throw missing;
+  if (counted.files === 0) throw new BadResponse(404);
   return true;
 }
+
+/** Tries the object first, because many keys may read objects but not list them. */
+async function fetchIfObject(
+  source: ArtifactSource,
+  request: DownloadRequest,
+  directories: WorkDirs,
+): Promise<boolean> {
+  try {
+    await fetchFile(source, request, directories);
+  } catch (error) {
+    if (error instanceof BadResponse && error.status === 404) return false;
+    throw error;
+  }
+  // Some servers, such as SeaweedFS, answer with an empty object for a directory.
+  const path = join(directories.files, fileNameOf(source));
+  const stats = lstatSync(path, { throwIfNoEntry: false });
+  if (stats?.isFile() !== true || stats.size > 0 || !(await hasObjectsBelow(source, request))) return true;
+  rmSync(path);
+  return false;
+}
+
+async function hasObjectsBelow(source: ArtifactSource, request: DownloadRequest): Promise<boolean> {
+  try {
+    return (await objectsBelow(source, request).next()).done !== true;
+  } catch (error) {
+    if (error instanceof BadResponse && error.status < 500) return false;
+    throw error;
+  }
+}
+
+const objectsBelow = (
+  source: ArtifactSource,
+  { headers, insecure, limits }: DownloadRequest,
+): AsyncGenerator<FoundObject> =>
+  listObjects(source, { headers, insecure, credentials, signal: AbortSignal.timeout(limits.s3TimeoutMs) });
+
+/** `.netrc` is not for S3. */
+const credentials = (): undefined => undefined;

@@ -1,6 +1,7 @@
 import { downloadText } from '../http/http-download.js';
 import type { HttpRequest } from '../http/http-get.js';
 import type { ArtifactSource } from '../source/artifact-source.js';
+import { splitBucket } from './s3-address.js';
 import { signRequest } from './sign-request.js';
 
 const MAX_PAGE_BYTES = 10 * 1024 * 1024;
@@ -14,10 +15,10 @@ export interface FoundObject {
 /** Lists the objects below a key. @param http - settings for the requests */
 export async function* listObjects(
   source: ArtifactSource,
-  http: Omit<HttpRequest, 'url' | 'headers'>,
+  http: Omit<HttpRequest, 'url'>,
 ): AsyncGenerator<FoundObject> {
-  const { bucket, key } = split(source.url);
-  const prefix = key.replace(/\/*$/, '/');
+  const { bucket, key } = splitBucket(source.url);
+  const prefix = key === '' ? '' : key.replace(/\/*$/, '/');
   for (let next: string | undefined = ''; next !== undefined; ) {
     const url = new URL(bucket);
     const query = {
@@ -27,7 +28,7 @@ export async function* listObjects(
       ...(next === '' ? {} : { 'continuation-token': next }),
     };
     for (const [name, value] of Object.entries(query)) url.searchParams.set(name, value);
-    const headers = await signRequest({ ...source, url }, process.env);
+    const headers = await signRequest({ ...source, url }, process.env, http.headers);
     const page = await downloadText({ ...http, url, headers }, MAX_PAGE_BYTES);
     for (const [, encoded = ''] of page.matchAll(/<Key>([^<]*)<\/Key>/g)) {
       const name = decodeURIComponent(encoded.replaceAll('+', ' '));
@@ -39,13 +40,4 @@ export async function* listObjects(
     }
     next = /<NextContinuationToken>([^<]+)</.exec(page)?.[1];
   }
-}
-
-/** The name of the bucket is part of the host or the first part of the path. */
-function split(url: URL): { readonly bucket: URL; readonly key: string } {
-  const bucket = new URL('/', url);
-  const [first = '', ...rest] = decodeURIComponent(url.pathname.slice(1)).split('/');
-  if (/^[^.]+.*\.s3[.-].*amazonaws\.com$/.test(url.hostname)) return { bucket, key: [first, ...rest].join('/') };
-  bucket.pathname = `/${first}/`;
-  return { bucket, key: rest.join('/') };
 }

@@ -2,6 +2,7 @@ import { AwsV4Signer } from 'aws4fetch';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ArtifactSource } from '../source/artifact-source.js';
+import { isPresigned, regionOf } from './s3-address.js';
 
 interface AwsCredentials {
   readonly accessKeyId: string;
@@ -12,32 +13,30 @@ interface AwsCredentials {
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
- * Returns the SigV4 headers for an S3 request, with credentials from the job's options, the environment or the shared
- * credentials file. Without credentials there are none, because the object may be public.
+ * Adds a SigV4 signature to the headers of an S3 request, with credentials from the job's options, the environment or the
+ * shared credentials file. Without credentials there is none, because the object may be public.
  */
 export async function signRequest(
   { url, options }: ArtifactSource,
   environment: Environment,
+  ownHeaders: Readonly<Record<string, string>>,
 ): Promise<Readonly<Record<string, string>>> {
   const credentials = credentialsOf(options, environment);
-  if (credentials === undefined) return {};
+  if (credentials === undefined || isPresigned(url)) return ownHeaders;
   const { accessKeyId, secretAccessKey, sessionToken } = credentials;
-  const region = options['region'] ?? regionOf(url.hostname) ?? environment['AWS_REGION'] ?? 'us-east-1';
+  const region = options['region'] || regionOf(url.hostname) || environment['AWS_REGION'] || 'us-east-1';
   const signer = new AwsV4Signer({
     url: url.href,
+    headers: ownHeaders,
     service: 's3',
     region,
     accessKeyId,
     secretAccessKey,
-    ...(sessionToken === undefined ? {} : { sessionToken }),
+    ...(sessionToken ? { sessionToken } : {}),
   });
   const { headers } = await signer.sign();
   return Object.fromEntries([...headers].filter(([name]) => name !== 'host'));
 }
-
-/** Finds the region in hosts such as `s3.eu-west-1.amazonaws.com` and `bucket.s3-eu-west-1.amazonaws.com`. */
-const regionOf = (host: string): string | undefined =>
-  /(?:^|\.)s3[.-]([a-z]+(?:-[a-z]+)+-\d+)\.amazonaws\.com/.exec(host)?.[1];
 
 function credentialsOf(options: ArtifactSource['options'], environment: Environment): AwsCredentials | undefined {
   const {
@@ -46,13 +45,20 @@ function credentialsOf(options: ArtifactSource['options'], environment: Environm
     aws_access_token: sessionToken,
     aws_profile: profile,
   } = options;
-  if (accessKeyId !== undefined && secretAccessKey !== undefined) return { accessKeyId, secretAccessKey, sessionToken };
+  if (accessKeyId || secretAccessKey || sessionToken) {
+    if (profile) throw new Error('aws_profile cannot be combined with keys');
+    if (!accessKeyId || !secretAccessKey)
+      throw new Error('both aws_access_key_id and aws_access_key_secret are needed');
+    return { accessKeyId, secretAccessKey, sessionToken };
+  }
   const { AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: secret, AWS_SESSION_TOKEN: token } = environment;
-  if (profile === undefined && id !== undefined && secret !== undefined) {
+  if (!profile && id !== undefined && secret !== undefined) {
     return { accessKeyId: id, secretAccessKey: secret, sessionToken: token };
   }
   const file = environment['AWS_SHARED_CREDENTIALS_FILE'] ?? join(environment['HOME'] ?? '/', '.aws/credentials');
-  return inFile(file, profile ?? environment['AWS_PROFILE'] ?? 'default');
+  const found = inFile(file, profile || environment['AWS_PROFILE'] || 'default');
+  if (found === undefined && profile) throw new Error(`${file} has no keys for aws_profile ${JSON.stringify(profile)}`);
+  return found;
 }
 
 function inFile(path: string, profile: string): AwsCredentials | undefined {

@@ -14,6 +14,12 @@ test.each([
   ['git::bitbucket.org/o/r?ref=v1', 'git https://bitbucket.org/o/r.git', { ref: 'v1' }],
   ['s3::http://h:9000/b/k?region=x', 's3 http://h:9000/b/k', { region: 'x' }],
   ['s3.eu-west-1.amazonaws.com/b/k', 's3 https://s3.eu-west-1.amazonaws.com/b/k', {}],
+  ['s3://b.s3-us-west-2.amazonaws.com/k', 's3 https://b.s3-us-west-2.amazonaws.com/k', {}],
+  ['s3://b.s3-eu-north-1.amazonaws.com/k', 's3 https://b.s3.eu-north-1.amazonaws.com/k', {}],
+  ['s3://a.b.s3.eu-west-1.amazonaws.com/k', 's3 https://s3.eu-west-1.amazonaws.com/a.b/k', {}],
+  ['s3::s3://h:9000/b/k.zip//d', 's3 https://h:9000/b/k.zip [d]', {}],
+  ['s3::http://h/b/1+2?version=a%2Bb', 's3 http://h/b/1%2B2?versionId=a%2Bb', { version: 'a+b' }],
+  ['s3::http://h/b/1+2?X-Amz-Signature=a%20b', 's3 http://h/b/1+2?X-Amz-Signature=a%20b', {}],
 ])('%s means %s', (source, expected, options) => {
   const found = parseSource({ source, options: {} });
   const part = found.folder === '' ? '' : ` [${found.folder}]`;
@@ -38,6 +44,16 @@ test.each([
   ['ftp://h/x', 'ftp'],
 ])('%s is refused', (source, scheme) => {
   expect(() => parseSource({ source, options: {} })).toThrow(`download not supported for scheme '${scheme}'`);
+});
+
+test.each([
+  ['s3://bucket/key', 's3:// needs a host, as in s3://bucket.s3.REGION.amazonaws.com/KEY'],
+  ['s3::https://h/b/k?verison=1', 'unknown option "verison"; s3 sources have checksum, archive, filename, version'],
+  ['s3::https://h/b/k?version=1&versionId=2', 'version and versionId differ'],
+  ['git::https://h/r?branch=v1', 'unknown option "branch"; git sources have ref, depth, sshkey'],
+  ['git::https://h/r?ref=a&ref=b', 'the option ref has several values'],
+])('%s is refused, because a part of it would have no effect', (source, problem) => {
+  expect(() => parseSource({ source, options: {} })).toThrow(problem);
 });
 
 test('a part that leads out of the archive is refused', () => {

@@ -1,6 +1,8 @@
 import type { DownloadRequest } from '../download/download-request.js';
+import { objectUrl } from '../s3/s3-address.js';
 import type { SourceKind } from './full-address.js';
 import { fullAddress } from './full-address.js';
+import { takeOptions } from './source-options.js';
 import { splitDirectory } from './split-directory.js';
 
 /** Where an artifact comes from, without the options that are meant for the downloader. */
@@ -13,14 +15,6 @@ export interface ArtifactSource {
   readonly options: Readonly<Record<string, string>>;
 }
 
-/** Options that the downloader takes out of the URL. */
-const COMMON_OPTIONS = ['checksum', 'archive', 'filename'];
-const OPTIONS: Readonly<Record<SourceKind, readonly string[]>> = {
-  http: [],
-  git: ['ref', 'depth', 'sshkey'],
-  s3: ['region', 'aws_access_key_id', 'aws_access_key_secret', 'aws_access_token', 'aws_profile'],
-};
-
 /** @throws an `Error` for a source that cannot be downloaded */
 export function parseSource({ source, options }: Pick<DownloadRequest, 'source' | 'options'>): ArtifactSource {
   const { kind, address } = fullAddress(source);
@@ -28,15 +22,8 @@ export function parseSource({ source, options }: Pick<DownloadRequest, 'source' 
   if (!URL.canParse(rest)) throw new Error('the source is not a valid URL');
   const url = new URL(rest);
   for (const [name, value] of Object.entries(options)) url.searchParams.set(name, value);
-  const taken: Record<string, string> = {};
-  for (const name of [...COMMON_OPTIONS, ...OPTIONS[kind]]) {
-    const value = url.searchParams.get(name);
-    if (value === null) continue;
-    taken[name] = value;
-    // Deleting a missing parameter would still re-encode the query, which could break a signature.
-    url.searchParams.delete(name);
-  }
-  return { kind, url, folder, options: taken };
+  const taken = takeOptions(kind, url);
+  return { kind, url: kind === 's3' ? objectUrl(url, taken['version']) : url, folder, options: taken };
 }
 
 /** The name of a downloaded file: the option `filename`, or the last part of the path. */

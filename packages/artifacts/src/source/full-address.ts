@@ -33,6 +33,9 @@ function kindOf(prefix: string): SourceKind {
 }
 
 function written(source: string): FullAddress {
+  const [, endpoint = ''] = /^s3:\/\/([^/?]*)/i.exec(source) ?? [];
+  if (/[.:]|^localhost$/.test(endpoint)) return { kind: 's3', address: source.replace(/^s3/i, 'https') };
+  if (endpoint !== '') throw new Error(`s3:// needs a host, as in s3://${endpoint}.s3.REGION.amazonaws.com/KEY`);
   if (/^[a-z][a-z0-9+.-]*:\/\//i.test(source)) {
     const isOfGit = /^(?:ssh|git):/i.test(source);
     return { kind: isOfGit ? 'git' : 'http', address: source };
