@@ -3,11 +3,14 @@ import { programFile } from '@steppe/runtime';
 import { existsSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { placeDownload } from '../files/place-files.js';
+import { fullAddress } from '../source/full-address.js';
 import type { DownloadReply, DownloadRequest } from './download-request.js';
 import type { DownloadSettings } from './download-settings.js';
-import { isolatedCommand } from './isolation.js';
+import type { Isolation } from './isolation.js';
+import { isolatedCommand, userMappings } from './isolation.js';
 import type { ProcessResult } from './run-process.js';
 import { runProcess } from './run-process.js';
+import { sshConfigFiles } from './ssh-config-files.js';
 
 export interface DownloadProgramDeps {
   readonly settings: DownloadSettings;
@@ -33,7 +36,7 @@ const SHORTEST_LIMIT_MS = 30 * MINUTE_MS;
 /** Runs the `artifact-download` program without the agent's environment, and moves the downloaded files to the task. */
 export class DownloadProgram {
   readonly #deps: DownloadProgramDeps;
-  #canIsolate: Promise<boolean> | undefined;
+  #mapping: Promise<readonly string[] | undefined> | undefined;
   #hasWarned = false;
 
   constructor(deps: DownloadProgramDeps) {
@@ -45,41 +48,50 @@ export class DownloadProgram {
     const location = { packageName: '@steppe/artifacts', name: 'artifact-download', from: import.meta.url };
     const { clock, program = programFile(location) } = this.#deps;
     const plain = [process.execPath, program] as const;
-    const isolated = (command: readonly string[]) =>
-      isolatedCommand(command, {
-        mountPoint: request.temporaryFolder,
-        withoutMounts: allocations === undefined ? '' : realpathSync(allocations),
-        writable: [folder, ...this.#deps.settings.writable].filter(existsSync).map((path) => realpathSync(path)),
-      });
-    this.#canIsolate ??= this.#tryIsolation(isolated(['true']));
-    const canIsolate = await this.#canIsolate;
+    const isolation: Isolation = {
+      mountPoint: request.temporaryFolder,
+      withoutMounts: allocations === undefined ? '' : realpathSync(allocations),
+      writable: [folder, ...this.#deps.settings.writable].filter(existsSync).map((path) => realpathSync(path)),
+      owned: [],
+    };
+    this.#mapping ??= this.#tryIsolation(isolation);
+    const mapping = await this.#mapping;
     // The failure may be transient, such as a lack of memory.
-    if (!canIsolate) this.#canIsolate = undefined;
-    const result = await runProcess(canIsolate ? isolated(plain) : plain, {
-      environment: this.#environment(request),
-      input: `${JSON.stringify(request)}\n`,
-      timeoutMs: longestMs(request),
-      signal,
-      clock,
-    });
+    if (mapping === undefined) this.#mapping = undefined;
+    const options = { environment: this.#environment(request), signal, clock };
+    const needsSshConfig = mapping !== undefined && mapping.length > 0 && isRepository(request);
+    const owned = needsSshConfig ? await sshConfigFiles({ ...options, input: '', timeoutMs: MINUTE_MS }) : [];
+    const command = mapping === undefined ? plain : isolatedCommand(plain, mapping, { ...isolation, owned });
+    const input = `${JSON.stringify(request)}\n`;
+    const result = await runProcess(command, { ...options, input, timeoutMs: longestMs(request) });
     const { problem, staged } = parseReply(result);
     if (problem !== undefined) throw new Error(problem);
     if (staged !== undefined) await placeDownload(staged, request);
   }
 
-  /** Whether this node lets the agent create mount namespaces, which some containers and systems forbid. */
-  async #tryIsolation(command: readonly [string, ...string[]]): Promise<boolean> {
+  /**
+   * Finds the user mapping with which this node lets the agent create mount namespaces.
+   * @returns `undefined` if there is none, as in some containers and systems
+   */
+  async #tryIsolation(isolation: Isolation): Promise<readonly string[] | undefined> {
     const { settings, clock, logger } = this.#deps;
-    if (process.platform !== 'linux' || settings.disableIsolation) return false;
+    if (process.platform !== 'linux' || settings.disableIsolation) return undefined;
     const options = { environment: { PATH: PROGRAMS }, input: '', timeoutMs: MINUTE_MS, clock };
-    const problem = await runProcess(command, options).then(
-      ({ code, problems }) => (code === 0 ? undefined : problems.trim()),
-      (error: Error) => error.message,
-    );
-    if (problem === undefined) return true;
+    let problem: string | undefined;
+    for (const mapping of userMappings()) {
+      const before = problem;
+      problem = await runProcess(isolatedCommand(['true'], mapping, isolation), options).then(
+        ({ code, problems }) => (code === 0 ? undefined : problems.trim()),
+        (error: Error) => error.message,
+      );
+      if (problem !== undefined) continue;
+      if (before !== undefined)
+        logger.warn('artifact downloads cannot use the ssh settings of the agent', { error: before });
+      return mapping;
+    }
     if (!this.#hasWarned) logger.warn('artifact downloads are not isolated from the node', { error: problem });
     this.#hasWarned = true;
-    return false;
+    return undefined;
   }
 
   #environment({ temporaryFolder }: DownloadRequest): Readonly<Record<string, string>> {
@@ -97,6 +109,15 @@ const PROGRAMS = '/usr/local/bin:/usr/bin:/bin';
 
 const longestMs = ({ limits }: DownloadRequest): number =>
   Math.max(SHORTEST_LIMIT_MS, limits.httpReadTimeoutMs, limits.gitTimeoutMs, limits.s3TimeoutMs) + MINUTE_MS;
+
+function isRepository({ source }: DownloadRequest): boolean {
+  try {
+    return fullAddress(source).kind === 'git';
+  } catch {
+    // The program reports what is wrong with the source.
+    return false;
+  }
+}
 
 function parseReply({ output, problems }: ProcessResult): DownloadReply {
   if (output !== '') return JSON.parse(output) as DownloadReply;

@@ -8,11 +8,19 @@ set -e
 devices=$1
 hidden=$2
 shift 2
-mount -n -t tmpfs -o mode=0755,size=64k tmpfs "$devices"
+mount -n -t tmpfs -o mode=0755,size=16m tmpfs "$devices"
 for name in null zero full random urandom; do
   : >"$devices/$name"
   mount -n --bind "/dev/$name" "$devices/$name"
 done
+while [ "$1" != -- ]; do
+  copy=$devices/copy-$#
+  cat "$1" >"$copy"
+  chmod "$(stat -c %a "$1")" "$copy"
+  mount -n --bind "$copy" "$1"
+  shift
+done
+shift
 mount -n --move "$devices" /dev
 # Each task has a mount there. One bind hides them all, except in a user namespace.
 if [ -z "$hidden" ] || ! mount -n --bind "$hidden" "$hidden" 2>/dev/null; then hidden=/dev; fi
@@ -43,15 +51,30 @@ export interface Isolation {
   readonly withoutMounts: string;
   /** Existing directories and files without links in their paths. */
   readonly writable: readonly string[];
+  /** Files without links in their paths, which the command sees as copies that belong to its user. */
+  readonly owned: readonly string[];
 }
 
-/** Command prefix that isolates a command, on Linux. Unprivileged users need a user namespace to create mounts. */
+/**
+ * The options of `unshare` for a user namespace, best first. Only root can create mounts without one. ssh finds its
+ * user's files by the user id, so that should stay the same, which util-linux can do from 2.35 on.
+ */
+export const userMappings = (): readonly (readonly string[])[] =>
+  process.getuid?.() === 0
+    ? [[]]
+    : [
+        ['--user', '--map-current-user', '--keep-caps'],
+        ['--user', '--map-root-user'],
+      ];
+
+/** Command prefix that isolates a command, on Linux. @param mapping - one of {@link userMappings} */
 export const isolatedCommand = (
   command: readonly string[],
-  { mountPoint, withoutMounts, writable }: Isolation,
+  mapping: readonly string[],
+  { mountPoint, withoutMounts, writable, owned }: Isolation,
 ): readonly [string, ...string[]] => [
   'unshare',
-  ...(process.getuid?.() === 0 ? [] : ['--user', '--map-root-user']),
+  ...mapping,
   '--mount',
   '--propagation',
   'private',
@@ -62,6 +85,8 @@ export const isolatedCommand = (
   'steppe-download',
   mountPoint,
   withoutMounts,
+  ...owned,
+  '--',
   ...writable,
   '--',
   ...command,

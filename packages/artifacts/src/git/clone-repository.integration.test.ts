@@ -12,6 +12,7 @@ import { startServer } from '../testing/example-server.js';
 const directory = mkdtempSync(join(tmpdir(), 'steppe-git-'));
 const repository = join(directory, 'repository');
 let server: ExampleServer;
+let token: unknown;
 
 const git = (...args: readonly string[]): string =>
   execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@b', ...args], { cwd: repository, encoding: 'utf8' });
@@ -28,7 +29,8 @@ function commit(files: Readonly<Record<string, string>>): string {
 beforeAll(async () => {
   mkdirSync(join(repository, 'docs'), { recursive: true });
   git('init', '--quiet', '--initial-branch', 'main');
-  server = await startServer(({ url = '' }, response) => {
+  server = await startServer(({ url = '', headers }, response) => {
+    token = headers['x-token'];
     try {
       const path = new URL(url, 'http://localhost').pathname.replace('/r.git/', '/.git/');
       response.end(readFileSync(join(repository, path)));
@@ -69,6 +71,16 @@ test('a repository is cloned at a branch, tag or commit, whole or in part', asyn
 
 test('a reference that git could take for an option is refused', async () => {
   await expect(get('', { options: { ref: '--upload-pack=x' } })).rejects.toThrow('invalid ref');
+});
+
+test('the headers of the job are sent, and what cannot have an effect is refused', async () => {
+  commit({ d: 'd' });
+  await get('', { headers: { 'X-Token': 'abc' } });
+  expect(token).toBe('abc');
+  const overSsh = { source: `git::${server.url.replace('http', 'ssh')}/r.git`, headers: { 'X-Token': 'abc' } };
+  await expect(get('', overSsh)).rejects.toThrow('headers cannot be sent over ssh');
+  await expect(get('?archive=zip')).rejects.toThrow('archive cannot be specified for directory download');
+  await expect(get('?sshkey=abcd')).rejects.toThrow('sshkey is not a private key in base64');
 });
 
 test('the problem of git is the problem of the download', async () => {

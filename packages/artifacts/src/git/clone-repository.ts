@@ -1,8 +1,9 @@
 import { execFile } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { validateHeaderName, validateHeaderValue } from 'node:http';
 import { promisify } from 'node:util';
 import { errorMessage } from '@steppe/domain';
 import type { ArtifactSource } from '../source/artifact-source.js';
+import { sshCommand } from './ssh-command.js';
 
 export interface CloneOptions {
   /** An empty directory for the repository. */
@@ -10,6 +11,7 @@ export interface CloneOptions {
   /** Path of a new file for the private key of the job. */
   readonly keyFile: string;
   readonly insecure: boolean;
+  readonly headers: Readonly<Record<string, string>>;
   readonly timeoutMs: number;
 }
 
@@ -20,10 +22,12 @@ export async function cloneRepository({ url, options }: ArtifactSource, clone: C
   if (!/^\d+$/.test(depth)) throw new Error(`invalid depth ${JSON.stringify(depth)}`);
   const isShallow = Number(depth) > 0;
   const deadline = AbortSignal.timeout(clone.timeoutMs);
+  const ssh = await sshCommand(sshkey, clone);
   const env = {
     ...process.env,
     ...(clone.insecure ? { GIT_SSL_NO_VERIFY: '1' } : {}),
-    ...(sshkey === undefined ? {} : { GIT_SSH_COMMAND: sshCommand(sshkey, clone.keyFile) }),
+    ...headerSettings(url, clone.headers),
+    ...(ssh === undefined ? {} : { GIT_SSH_COMMAND: ssh }),
     GIT_TERMINAL_PROMPT: '0',
     // Neither the repository nor its submodules may come from the node itself.
     GIT_ALLOW_PROTOCOL: 'http:https:ssh:git',
@@ -41,9 +45,22 @@ export async function cloneRepository({ url, options }: ArtifactSource, clone: C
   await git('submodule', '--quiet', 'update', '--init', '--recursive', ...(isShallow ? ['--depth', depth] : []));
 }
 
-function sshCommand(key: string, file: string): string {
-  writeFileSync(file, Buffer.from(key, 'base64'), { mode: 0o600, flag: 'wx' });
-  return `ssh -o BatchMode=yes -i '${file.replaceAll("'", String.raw`'\''`)}'`;
+/** Variables that make git send the headers to the server of the repository, and not to those of submodules. */
+function headerSettings(url: URL, headers: CloneOptions['headers']): Readonly<Record<string, string>> {
+  const lines = Object.entries(headers).map(([name, value]) => {
+    validateHeaderName(name);
+    validateHeaderValue(name, value);
+    return `${name}: ${value}`;
+  });
+  if (lines.length === 0) return {};
+  if (!url.protocol.startsWith('http')) throw new Error(`headers cannot be sent over ${url.protocol.slice(0, -1)}`);
+  const first = Number(process.env['GIT_CONFIG_COUNT'] ?? 0);
+  const settings: Record<string, string> = { GIT_CONFIG_COUNT: `${first + lines.length}` };
+  for (const [index, line] of lines.entries()) {
+    settings[`GIT_CONFIG_KEY_${first + index}`] = `http.${url.origin}/.extraHeader`;
+    settings[`GIT_CONFIG_VALUE_${first + index}`] = line;
+  }
+  return settings;
 }
 
 function gitError(error: unknown): Error {
