@@ -516,9 +516,6 @@ importers:
       https-proxy-agent:
         specifier: 7.0.6
         version: 7.0.6(supports-color@8.1.1)
-      modern-tar:
-        specifier: 0.8.7
-        version: 0.8.7
       proxy-from-env:
         specifier: 2.1.0
         version: 2.1.0
@@ -538,6 +535,9 @@ importers:
       inversify:
         specifier: 8.2.3
         version: 8.2.3(reflect-metadata@0.2.2)
+      modern-tar:
+        specifier: 0.8.7
+        version: 0.8.7
       reflect-metadata:
         specifier: 0.2.2
         version: 0.2.2

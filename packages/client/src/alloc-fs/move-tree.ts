@@ -1,4 +1,4 @@
-import { symlinkSync } from 'node:fs';
+import { readlinkSync, symlinkSync } from 'node:fs';
 import type { Directory, EntryName } from './directory.js';
 import { hasCode, systemError, using } from './directory.js';
 import { Slices } from './listing.js';
@@ -66,7 +66,10 @@ function copy(from: Location, to: Location, walk: Walk): Promise<void> {
   const [[source, name], [target, newName]] = [from, to];
   return using(source.entry(name), async (entry) => {
     const { stats } = entry;
-    if (stats.isSymbolicLink()) return target.call(() => symlinkSync(source.readLink(name), target.pathOf(newName)));
+    if (stats.isSymbolicLink()) {
+      const link = source.call(() => readlinkSync(source.pathOf(name), 'buffer'));
+      return target.call(() => symlinkSync(link, target.pathOf(newName)));
+    }
     if (stats.isDirectory()) {
       target.mkdir(newName, stats.mode);
       using(target.directory(newName), (made) => made.chown(stats));
@@ -74,7 +77,7 @@ function copy(from: Location, to: Location, walk: Walk): Promise<void> {
     }
     const file = await openRegular(entry);
     try {
-      await replaceFile(target, newName.toString(), file.createReadStream({ autoClose: false }), stats);
+      await replaceFile(target, newName, file.createReadStream({ autoClose: false }), stats);
     } finally {
       await file.close();
     }

@@ -3,7 +3,7 @@ import type { Stats } from 'node:fs';
 import { closeSync, constants, fchownSync, fstatSync, openSync, readSync } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
 import { open } from 'node:fs/promises';
-import type { Directory, Entry, FileOwner } from './directory.js';
+import type { Directory, Entry, EntryName, FileOwner } from './directory.js';
 import { hasCode, ifPresent, systemError, using } from './directory.js';
 
 const { O_APPEND, O_CREAT, O_EXCL, O_NONBLOCK, O_RDONLY, O_WRONLY } = constants;
@@ -56,7 +56,7 @@ export function readRegularSync(entry: Entry, maxBytes: number): Buffer {
 /** Replaces a file atomically. A link in its place is replaced too, not followed. */
 export async function replaceFile(
   directory: Directory,
-  name: string,
+  name: EntryName,
   content: Uint8Array | AsyncIterable<Uint8Array>,
   { mode, uid = -1, gid = -1 }: FileAttributes,
 ): Promise<void> {
@@ -75,7 +75,10 @@ export async function replaceFile(
   } catch (error) {
     await directory.unlink(draft).catch(() => undefined);
     if ((error as NodeJS.ErrnoException).syscall === 'fchown' && hasCode(error, 'EPERM')) {
-      throw systemError('EPERM', `only an agent that runs as root can give ${name} to another user or group`);
+      throw systemError(
+        'EPERM',
+        `only an agent that runs as root can give ${name.toString()} to another user or group`,
+      );
     }
     throw directory.explain(error);
   }
