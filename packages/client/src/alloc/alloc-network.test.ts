@@ -1,7 +1,9 @@
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import type { TaskGroup } from '@steppe/domain';
 import { TASK_GROUP_WIRE } from '@steppe/domain';
+import { silentLogger } from '@steppe/runtime';
 import { SimClock } from '@steppe/testing';
+import { NetworkWatch } from '../networks/network-watch.js';
 import { ALLOC_ID, exampleTask } from '../testing/example-alloc.js';
 import { createRunner } from '../testing/example-runner.js';
 import { FakeGroupNetworks } from '../testing/fake-group-networks.js';
@@ -29,11 +31,13 @@ function create(
     ...options.group,
   };
   const allocatedResources = { tasks: {}, shared: { diskMb: 0, networks: [], ports: PORTS } };
+  const reconcile = jest.fn(async () => undefined);
+  const watch = new NetworkWatch({ reconcile, clock, logger: silentLogger });
   const created = createRunner(
     { ...options, group, allocation: { allocatedResources, ...options.allocation } },
-    { clock, ...rest, driver, networks: { own: networks } },
+    { clock, ...rest, driver, networks: { own: networks, watch } },
   );
-  return { ...created, networks };
+  return { ...created, networks, reconcile };
 }
 
 describe('a group with a network of its own', () => {
@@ -116,6 +120,39 @@ describe('a group with a network of its own', () => {
     await clock.advance(0);
     expect([...driver.processes.values()].map((task) => task.start.surroundings?.network)).toEqual([holder, holder]);
     expect(runner.report.networkStatus?.address).toBe('172.26.64.3');
+  });
+
+  test('notices that its container has died although no task has', async () => {
+    const networks = new FakeGroupNetworks();
+    let holder = { namespace: '/proc/77/ns/net', containerId: 'c1', address: '172.26.64.2', hostname: '' };
+    const created = jest.spyOn(networks, 'create').mockImplementation(async () => holder);
+    const files: Record<string, string> = { '/proc/77/cgroup': '0::/system.slice/docker-c1.scope' };
+    const { clock, driver, start } = create({ Mode: 'bridge' }, {}, { networks, files });
+    await start();
+    created.mockClear();
+    await clock.advance(10_000);
+    expect(created).not.toHaveBeenCalled();
+    delete files['/proc/77/cgroup'];
+    holder = { ...holder, namespace: '/proc/88/ns/net' };
+    await clock.advance(10_000);
+    expect([...driver.processes.values()].map((task) => task.start.surroundings?.network)).toEqual([holder]);
+  });
+
+  test.each(['stop', 'detach'] as const)('is reconciled periodically until the runner is told to %s', async (end) => {
+    const { clock, reconcile, runner, start } = create({ Mode: 'bridge' });
+    await start();
+    await clock.advance(20_000);
+    await runner[end]();
+    await clock.advance(60_000);
+    expect(reconcile).toHaveBeenCalledTimes(2);
+  });
+
+  test('warns once if it cannot reach any name server', async () => {
+    const files = { '/etc/resolv.conf': 'nameserver ::1' };
+    const tasks = [exampleTask('main'), exampleTask('other')];
+    const { logger, start } = create({ Mode: 'bridge' }, { tasks }, { files });
+    await start();
+    expect(logger.lines.filter(({ level }) => level === 'warn')).toHaveLength(1);
   });
 
   test('restarts tasks whose network was replaced while the agent was stopped', async () => {

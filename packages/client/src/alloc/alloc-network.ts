@@ -3,13 +3,16 @@ import { errorMessage, goQuote } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import type { GroupNetworks } from '../drivers/group-networks.js';
 import type { TaskDriver } from '../drivers/task-driver.js';
-import type { DnsSettings, GroupNetwork } from '../drivers/alloc-context.js';
+import type { DnsSettings, DriverAbilities, GroupNetwork } from '../drivers/alloc-context.js';
 import { PLAIN_DRIVER } from '../drivers/alloc-context.js';
 import type { CurrentAllocation } from '../hooks/allocation-hook.js';
-import type { TextReader } from '../host/text-reader.js';
+import type { NameLister, TextReader } from '../host/text-reader.js';
 import type { BridgeOptions } from '../networks/bridge-options.js';
 import { bridgesOf } from '../networks/bridge-options.js';
-import { resolverSettings } from '../drivers/resolver-settings.js';
+import type { EngineForwarding } from '../networks/engine-forwarding.js';
+import type { NetworkWatch } from '../networks/network-watch.js';
+import type { Resolver } from '../drivers/resolver-settings.js';
+import { resolverFor } from '../drivers/resolver-settings.js';
 import { GROUP_INTERFACE } from '../interpolation/port-variables.js';
 import { interpolateForGroup } from '../interpolation/group-scope.js';
 
@@ -19,6 +22,12 @@ type Drivers = ReadonlyMap<string, TaskDriver>;
 export interface NodeNetworks {
   /** For groups without a driver that creates its own; `undefined` if this node cannot create any. */
   readonly own?: GroupNetworks | undefined;
+  /** For networks that a container engine holds; `undefined` if the agent may not change the firewall. */
+  readonly engineForwarding?: Pick<EngineForwarding, 'add' | 'remove' | 'removeOthers'> | undefined;
+  /** Without it, networks are only checked when a task starts. */
+  readonly watch?: NetworkWatch | undefined;
+  /** Finds the configuration files of a local resolver. */
+  readonly list?: NameLister | undefined;
   readonly bridge: BridgeOptions;
   /** Whether the node has host networks, so that ports are bound to specific addresses. */
   readonly hasHostNetworks: boolean;
@@ -53,6 +62,7 @@ export class AllocNetwork {
   #mayExist: boolean;
   /** Whether this process has verified that the recorded network exists. */
   #isVerified = false;
+  #hasWarnedOfDns = false;
 
   constructor({ allocId, group, before, mayExist = false }: AllocNetworkOptions, deps: AllocNetworkDeps) {
     this.#allocId = allocId;
@@ -81,9 +91,35 @@ export class AllocNetwork {
     return { interfaceName: address === '' ? '' : GROUP_INTERFACE, address, addressIpv6: '', dns: this.#dns };
   }
 
-  /** DNS settings for tasks with filesystem isolation; `undefined` for the node's. */
-  async resolver(): Promise<DnsSettings | undefined> {
-    return this.#dns === undefined ? undefined : resolverSettings(this.#dns, this.#deps.read);
+  /** DNS settings for a task of a driver with these abilities. */
+  async resolver(abilities: DriverAbilities, interpolate: (text: string) => string): Promise<Resolver> {
+    const { logger, networks, read } = this.#deps;
+    if (this.#mode === 'host' && this.#dns === undefined) return {};
+    const wanted = this.#dns && {
+      servers: this.#dns.servers.map(interpolate),
+      searches: this.#dns.searches.map(interpolate),
+      options: this.#dns.options.map(interpolate),
+    };
+    const engineGateway = bridgesOf(networks.bridge).ofEngine.gateway;
+    const request = { wanted, mode: this.#mode, network: this.#network, engineGateway, abilities };
+    const resolver = await resolverFor(request, { read, list: networks.list });
+    if (resolver.isUnreachable === true && !this.#hasWarnedOfDns) {
+      this.#hasWarnedOfDns = true;
+      logger.warn('no name server of the node can be reached from the network of a task', {
+        alloc_id: this.#allocId,
+        remedy: 'set network { dns { servers } } in the group, or add a non-loopback IPv4 server to /etc/resolv.conf',
+      });
+    }
+    return resolver;
+  }
+
+  /** Whether the container that holds the network may have ended. Asking its engine would cost much more. */
+  async mayHaveLostHolder(): Promise<boolean> {
+    const { containerId, namespace = '' } = this.#network ?? {};
+    if (containerId === undefined) return false;
+    if (!this.#isVerified) return true;
+    const cgroups = await this.#deps.read(namespace.replace(/ns\/net$/, 'cgroup')).catch(() => '');
+    return !cgroups.includes(containerId);
   }
 
   /** Whether something may have to be removed. */
@@ -123,6 +159,7 @@ export class AllocNetwork {
     this.cancel();
     await this.#creation?.done.catch(() => undefined);
     try {
+      if (this.#creator !== this.#deps.networks.own) await this.#deps.networks.engineForwarding?.remove(this.#allocId);
       await this.#creator?.remove(this.#allocId);
     } catch (error) {
       this.#deps.logger.warn('failed to remove allocation network', {
@@ -157,6 +194,8 @@ export class AllocNetwork {
     };
     this.#network = await this.#creator.create(request, this.#network);
     this.#isVerified = true;
+    const { containerId, address } = this.#network;
+    if (containerId !== undefined && address !== '') await networks.engineForwarding?.add({ ...request, address });
   }
 }
 

@@ -1,7 +1,7 @@
 import type { AllocReport } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
-import type { AllocNetwork } from './alloc-network.js';
+import type { AllocNetwork, NodeNetworks } from './alloc-network.js';
 import { RUNNER_EVENTS, TASK_EVENTS } from '../task-events.js';
 import type {
   AttachedHook,
@@ -14,6 +14,7 @@ import { hookFailure } from '../hooks/hook-failure.js';
 
 export interface NetworkHookDeps {
   readonly network: AllocNetwork;
+  readonly networks: Pick<NodeNetworks, 'watch'>;
   /** Resolves when the record of the allocation is stored. */
   readonly onChange: () => Promise<void>;
   /** Called when the group's namespace or address has changed. */
@@ -22,13 +23,16 @@ export interface NetworkHookDeps {
 }
 
 /**
- * Creates a group's network before its first task, verifies it before each start, and removes it after the last task.
+ * Creates a group's network before its first task, verifies it before each start and periodically, and removes it
+ * after the last task.
  */
 export class NetworkHook implements AttachedHook {
   readonly #allocation: AllocHookContext;
   readonly #deps: NetworkHookDeps;
   /** Tasks whose process, if they have one, is in a namespace that is no longer connected to anything. */
   readonly #stranded = new Set<TaskHookContext>();
+  readonly #check = (): void => void this.#checkHolder();
+  #phase: 'running' | 'stopping' | 'over' = 'running';
 
   constructor(allocation: AllocHookContext, deps: NetworkHookDeps) {
     this.#allocation = allocation;
@@ -52,16 +56,23 @@ export class NetworkHook implements AttachedHook {
     } finally {
       signal.removeEventListener('abort', cancel);
     }
+    if (network.current !== undefined && this.#phase !== 'over') this.#deps.networks.watch?.add(this.#check);
+  }
+
+  async stopping(): Promise<void> {
+    if (this.#phase === 'running') this.#phase = 'stopping';
   }
 
   async tearDown(): Promise<void> {
     const { network, onChange } = this.#deps;
+    this.#unwatch();
     if (!network.isPresent) return;
     await network.remove();
     void onChange();
   }
 
   release(): void {
+    this.#unwatch();
     this.#deps.network.cancel();
   }
 
@@ -83,6 +94,22 @@ export class NetworkHook implements AttachedHook {
       // It may have been starting, or not yet recovered, when the network was replaced.
       started: async () => this.#restartIfStranded(task),
     };
+  }
+
+  #unwatch(): void {
+    this.#phase = 'over';
+    this.#deps.networks.watch?.delete(this.#check);
+  }
+
+  /** Host processes outlive a restart of the engine, so no task may start by which to notice it. */
+  async #checkHolder(): Promise<void> {
+    const { network, logger } = this.#deps;
+    try {
+      if ((await network.mayHaveLostHolder()) && this.#phase === 'running') await this.#ensure();
+    } catch (error) {
+      // The driver's fingerprint reports an engine that is down.
+      logger.debug('failed to check allocation network', { alloc_id: this.#allocation.id, error: errorMessage(error) });
+    }
   }
 
   #restartIfStranded(task: TaskHookContext): void {

@@ -16,7 +16,7 @@ import { AllocationHook, AllocLink, DefaultGroupNetworks, GroupNetworks, HostMet
 export function bindAllocations(bind: Bind): void {
   provide(bind(RunTimeLimit), { clock: Clock }, (deps) => new RunTimeLimit(deps));
   bind(AllocationHook).toService(RunTimeLimit);
-  provide(bind(DefaultGroupNetworks), {}, createGroupNetworks);
+  provide(bind(DefaultGroupNetworks), { logger: COMMON.logger }, createGroupNetworks);
   bind(GroupNetworks).toService(DefaultGroupNetworks);
   provide(
     bind(Allocations),

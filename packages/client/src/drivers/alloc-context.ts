@@ -23,6 +23,8 @@ export interface AllocContext {
   readonly network?: GroupNetwork | undefined;
   /** Name servers and search domains of the group; `undefined` for the node's. */
   readonly dns?: DnsSettings | undefined;
+  /** Replaces the node's `/etc/resolv.conf` in the group's network, if none of its servers can be reached from there. */
+  readonly fallbackDns?: DnsSettings | undefined;
   /** Numbers of the processor cores that are reserved for the task. */
   readonly cores: readonly number[];
   /** The node's CPU resources, to which the task's shares are relative. Always present when the agent starts a task. */

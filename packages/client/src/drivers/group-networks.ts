@@ -37,4 +37,6 @@ export interface GroupNetworks {
   remove(allocId: string): Promise<void>;
   /** Removes orphaned networks of this node. @param known - allocations that keep theirs */
   removeOthers?(nodeId: string, known: ReadonlySet<string>): Promise<void>;
+  /** Repairs what other programs have changed. Called periodically while the node has groups with their own network. */
+  reconcile?(): Promise<void>;
 }

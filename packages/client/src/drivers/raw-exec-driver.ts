@@ -16,6 +16,7 @@ import { driverProgram } from './program.js';
 import type { DriverAbilities } from './alloc-context.js';
 import { PLAIN_DRIVER } from './alloc-context.js';
 import { userSwitch } from '../host/system-tools.js';
+import { networkLauncher, processNetwork } from './resolver-file.js';
 import { SupervisedTasks } from './supervisor/supervised-task.js';
 import type { SupervisorDeps } from './supervisor/supervisor-client.js';
 import type { RunningTask, TaskDriver, TaskStart } from './task-driver.js';
@@ -91,7 +92,7 @@ export class RawExecDriver extends ProcessDriver implements TaskDriver {
       folder: workDir(config) || task.taskFolder,
       oomScoreAdj: config.count('oom_score_adj', { max: MAX_OOM_SCORE }),
       user: await processUser(task, config, denied),
-      network: task.surroundings?.network,
+      network: await processNetwork(task),
       cgroup: limitsOf(this.#cgroups, task),
       heartbeatMs: 0,
       notes: CGROUP_SETTINGS.filter((name) => config.has(name)).map((name) => `Started without ${name}: not supported`),
@@ -103,10 +104,10 @@ export class RawExecDriver extends ProcessDriver implements TaskDriver {
   protected async commandPlace(task: TaskStart): Promise<ExecContext> {
     const config = new DriverConfig(this.name, task.config, SETTINGS);
     const user = await processUser(task, config, this.#options.deniedIds);
-    const network = task.surroundings?.network;
+    const network = await processNetwork(task);
     return {
       launcher: [
-        ...(network === undefined ? [] : ['nsenter', `--net=${network.namespace}`, '--']),
+        ...(network === undefined ? [] : networkLauncher(network)),
         ...(user === undefined ? [] : ['chroot', ...userSwitch(user)]),
       ],
       env: this.#environment(task, config),

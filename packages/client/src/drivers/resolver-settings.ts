@@ -1,34 +1,75 @@
-import type { DnsSettings } from './alloc-context.js';
 import type { TextReader } from '../host/text-reader.js';
+import { isReachable, readResolvConf } from '../networks/resolv-conf.js';
+import type { NodeFiles } from '../networks/upstream-servers.js';
+import { upstreamServers } from '../networks/upstream-servers.js';
+import type { AllocContext, DnsSettings, DriverAbilities, GroupNetwork } from './alloc-context.js';
 
-/** Settings of a job; empty lists mean those of the node. */
-type Wanted = DnsSettings;
+/** The resolver ignores further servers. */
+const MAX_SERVERS = 3;
+/** Docker's resolver, in the network of a container. */
+const EMBEDDED_SERVER = '127.0.0.11';
 
-const NODE_FILE = '/etc/resolv.conf';
+export interface ResolverRequest {
+  /** The `dns` block of the group; empty lists mean those of the node. */
+  readonly wanted: DnsSettings | undefined;
+  readonly mode: 'host' | 'bridge' | 'none';
+  readonly network: GroupNetwork | undefined;
+  /** The node's address on the engine's bridge, at which Podman may serve DNS. */
+  readonly engineGateway: string;
+  readonly abilities: DriverAbilities;
+}
 
-/** Completes the resolver settings of a group with those of the node. */
-export async function resolverSettings(wanted: Wanted, read: TextReader): Promise<DnsSettings> {
-  const { servers, searches, options } = wanted;
-  if ([servers, searches, options].every((list) => list.length > 0)) return wanted;
-  const ofNode = parseResolvConf(await read(NODE_FILE).catch(() => ''));
+export interface Resolver extends Pick<AllocContext, 'dns' | 'fallbackDns'> {
+  /** Whether the task is left with servers that exist only in the node's network. */
+  readonly isUnreachable?: boolean;
+}
+
+/** Completes the resolver settings of a group with those of the node, replacing servers that a task cannot reach. */
+export async function resolverFor(request: ResolverRequest, files: NodeFiles): Promise<Resolver> {
+  const { read } = files;
+  const { wanted, mode, abilities } = request;
+  const takesBlock = wanted !== undefined && abilities.fileSystem === 'own';
+  if (mode !== 'bridge' && !takesBlock) return {};
+  const ofNode = await readResolvConf('/etc/resolv.conf', read);
+  const isFileUsable = ofNode.servers.slice(0, MAX_SERVERS).some(isReachable);
+  if (isFileUsable && !takesBlock) return {};
+
+  // A container has a network of its own by default, even if its group has none.
+  const isContainer = abilities.environment === 'own';
+  const isIsolated = mode === 'bridge' || (mode === 'host' && isContainer);
+  const engine = await engineResolver(request, read);
+  if (isContainer && !takesBlock && engine !== 'none') return {};
+  let servers = firstFilled(wanted?.servers, isIsolated ? ofNode.servers.filter(isReachable) : ofNode.servers);
+  if (servers.length === 0 && isIsolated) {
+    servers = firstFilled(await upstreamServers(ofNode.servers, files), typeof engine === 'string' ? [] : engine);
+  }
+  const settings = {
+    // Another task of the group may serve DNS on a loopback address.
+    servers: firstFilled(servers, ofNode.servers),
+    searches: firstFilled(wanted?.searches, ofNode.searches),
+    options: firstFilled(wanted?.options, ofNode.options),
+  };
   return {
-    servers: servers.length > 0 ? servers : ofNode.servers,
-    searches: searches.length > 0 ? searches : ofNode.searches,
-    options: options.length > 0 ? options : ofNode.options,
+    dns: takesBlock ? settings : undefined,
+    fallbackDns: mode === 'bridge' && !isFileUsable && servers.length > 0 ? settings : undefined,
+    isUnreachable: isIsolated && servers.length === 0,
   };
 }
 
-function parseResolvConf(text: string): DnsSettings {
-  const lines = text.split('\n').map((line) => line.trim().split(/\s+/));
-  const valuesOf = (key: string): readonly string[][] =>
-    lines.filter(([first]) => first === key).map(([, ...values]) => values);
-  return {
-    servers: valuesOf('nameserver').flatMap(([server = '']) => server),
-    // If there are several such lines, the resolver uses the last.
-    searches: valuesOf('search').at(-1) ?? [],
-    options: valuesOf('options').flat(),
-  };
+/** The servers that an engine runs for the group's network. They ask the node's resolver, whatever its address. */
+async function engineResolver(
+  { network, engineGateway }: ResolverRequest,
+  read: TextReader,
+): Promise<readonly string[] | 'none' | 'unknown'> {
+  if (network?.containerId === undefined) return 'none';
+  const { servers } = await readResolvConf(network.namespace.replace(/ns\/net$/, 'root/etc/resolv.conf'), read);
+  const own = servers.filter((server) => server === EMBEDDED_SERVER || server === engineGateway);
+  if (own.length > 0) return own;
+  return servers.length === 0 ? 'unknown' : 'none';
 }
+
+const firstFilled = (preferred: readonly string[] | undefined, other: readonly string[]): readonly string[] =>
+  preferred !== undefined && preferred.length > 0 ? preferred : other;
 
 /** Content of `/etc/resolv.conf`. */
 export const resolverText = ({ servers, searches, options }: DnsSettings): string =>

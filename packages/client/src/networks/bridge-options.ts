@@ -1,4 +1,5 @@
 import type { BridgeSettings } from '../drivers/group-networks.js';
+import { rangeOf, toAddress } from './ipv4.js';
 
 /** Settings of bridge networking. */
 export interface BridgeOptions {
@@ -24,9 +25,9 @@ export function bridgesOf({ name = '', subnet = '' }: BridgeOptions): {
   readonly ofAgent: BridgeSettings;
 } {
   const bridge = name || DEFAULT_NAME;
-  const [address = '', bits = ''] = (subnet || DEFAULT_SUBNET).split('/');
-  const length = Number(bits) + 1;
-  const first = Math.floor(toNumber(address) / 2 ** (32 - Number(bits))) * 2 ** (32 - Number(bits));
+  const range = subnet || DEFAULT_SUBNET;
+  const length = Number(range.split('/')[1]) + 1;
+  const [first] = rangeOf(range);
   const half = (start: number, device: string): BridgeSettings => ({
     name: device,
     subnet: `${toAddress(start)}/${length}`,
@@ -37,18 +38,10 @@ export function bridgesOf({ name = '', subnet = '' }: BridgeOptions): {
 
 /** The lowest address of a subnet that neither the gateway nor a group uses; `undefined` if there is none. */
 export function freeAddress({ subnet, gateway }: BridgeSettings, used: ReadonlySet<string>): string | undefined {
-  const [address = '', bits = ''] = subnet.split('/');
-  const first = toNumber(address);
-  const last = first + 2 ** (32 - Number(bits)) - 1;
+  const [first, last] = rangeOf(subnet);
   for (let next = first + 1; next < last; next += 1) {
     const candidate = toAddress(next);
     if (candidate !== gateway && !used.has(candidate)) return candidate;
   }
   return undefined;
 }
-
-const toNumber = (address: string): number =>
-  address.split('.').reduce((number, part) => number * 256 + Number(part), 0);
-
-const toAddress = (number: number): string =>
-  [24, 16, 8, 0].map((shift) => Math.floor(number / 2 ** shift) % 256).join('.');

@@ -1,10 +1,12 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { silentLogger } from '@steppe/runtime';
 import { spawn, spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { NamespaceNetworks } from './namespace-networks.js';
 import type { RunProgram } from '../host/run-program.js';
 import { runProgram } from '../host/run-program.js';
+import { inside } from '../testing/network-machine.js';
 
 /**
  * The tests take place in a namespace of their own that stands for the machine, so that the real one keeps its
@@ -12,10 +14,6 @@ import { runProgram } from '../host/run-program.js';
  */
 const MACHINE = `steppe-test-${process.pid}`;
 const OUTSIDE = `${MACHINE}-out`;
-const inside =
-  (namespace: string): RunProgram =>
-  (program, args, input) =>
-    runProgram('nsenter', [`--net=/run/netns/${namespace}`, '--', program, ...args], input);
 const onMachine = inside(MACHINE);
 
 /** Why these tests cannot run here; empty if they can. */
@@ -49,7 +47,7 @@ const reason = obstacle();
 (reason === '' ? describe : describe.skip)(
   `networks made of namespaces${reason === '' ? '' : ` (skipped: ${reason})`}`,
   () => {
-    const networks = new NamespaceNetworks({ run: onMachine });
+    const networks = new NamespaceNetworks({ run: onMachine, logger: silentLogger });
     const [web, other] = [randomUUID(), randomUUID()];
 
     beforeAll(async () => {
@@ -103,7 +101,7 @@ const reason = obstacle();
       const first = await networks.create(request(web, [port(5_000, 80, '')]));
       await networks.create(request(other));
       await onMachine('nft', ['flush', 'ruleset']);
-      const again = new NamespaceNetworks({ run: onMachine });
+      const again = new NamespaceNetworks({ run: onMachine, logger: silentLogger });
       await expect(again.create(request(web, [port(5_000, 80, '')]))).resolves.toEqual(first);
       await expect(onMachine('nft', ['list', 'table', 'ip', 'steppe'])).resolves.toContain(
         `5000 : ${first.address} . 80`,

@@ -1,10 +1,24 @@
+import type { AllocatedPort } from '@steppe/domain';
 import { errorMessage, isUuid } from '@steppe/domain';
-import type { BridgeSettings, GroupNetworkRequest, GroupNetworks } from '../drivers/group-networks.js';
+import type { Logger } from '@steppe/runtime';
+import { isIPv6 } from 'node:net';
+import { SerialQueue } from '../concurrency/serial-queue.js';
 import type { GroupNetwork } from '../drivers/alloc-context.js';
-import { freeAddress } from './bridge-options.js';
-import { portInUse } from './listening-ports.js';
-import { PortForwarding } from './port-forwarding.js';
+import type { BridgeSettings, GroupNetworkRequest, GroupNetworks } from '../drivers/group-networks.js';
 import type { RunProgram } from '../host/run-program.js';
+import { BridgeDevice } from './bridge-device.js';
+import { freeAddress } from './bridge-options.js';
+import { DriftCheck } from './drift-check.js';
+import { HostFirewall } from './firewall/host-firewall.js';
+import type { Link } from './links.js';
+import { ipList, readLinks } from './links.js';
+import { portInUse } from './listening-ports.js';
+import { NatTable } from './nat-table.js';
+import type { ForwardedGroup, PortEntry } from './port-entries.js';
+import { entryChanges } from './port-entries.js';
+import { PortForwarding } from './port-forwarding.js';
+import type { Problem } from './repair-log.js';
+import { RepairLog } from './repair-log.js';
 
 /** Directory in which `ip netns` keeps namespaces. */
 const NAMESPACES = '/run/netns';
@@ -12,38 +26,42 @@ const OWNER = 'steppe';
 /** The error of `ip` for a file in that directory that is no longer a mount point. */
 const DEAD_NAMESPACE = /setting the network namespace .* failed: Invalid argument/;
 
-/** An interface, as `ip -j link` shows it. */
-interface Link {
-  readonly ifname: string;
-  readonly master?: string;
-  readonly ifalias?: string;
-}
-
-/** The host end of a group's veth pair. */
-interface Port {
-  readonly device: string;
-  readonly bridge: string;
-  readonly address: string;
+interface ConnectedGroup extends ForwardedGroup {
+  readonly allocId: string;
+  readonly bridge: BridgeSettings;
 }
 
 /**
  * Creates a network namespace for each group and connects it to a bridge. The alias of each interface has its owner and
- * address, so no other state is needed.
+ * address, so nothing has to be stored.
  */
 export class NamespaceNetworks implements GroupNetworks {
   readonly #run: RunProgram;
-  /** The latest change; the next one waits for it, because both might choose the same address. */
-  #latest: Promise<unknown> = Promise.resolve();
+  readonly #log: RepairLog;
+  readonly #device: BridgeDevice;
+  readonly #forwarding: PortForwarding;
+  readonly #firewall: HostFirewall;
+  readonly #drift: DriftCheck;
+  /** Two changes at once might choose the same address. */
+  readonly #queue = new SerialQueue();
+  /** The groups that this process has created or found again, by allocation. */
+  readonly #groups = new Map<string, ConnectedGroup>();
 
-  constructor({ run }: { readonly run: RunProgram }) {
+  constructor({ run, logger }: { readonly run: RunProgram; readonly logger: Logger }) {
+    const deps = { run, log: new RepairLog(logger) };
     this.#run = run;
+    this.#log = deps.log;
+    this.#device = new BridgeDevice(run);
+    this.#forwarding = new PortForwarding(deps);
+    this.#firewall = new HostFirewall(deps);
+    this.#drift = new DriftCheck(deps);
   }
 
-  create(request: GroupNetworkRequest): Promise<GroupNetwork> {
-    return this.#serialized(async () => {
+  create(request: GroupNetworkRequest, before?: GroupNetwork): Promise<GroupNetwork> {
+    return this.#queue.run(async () => {
       const isThere = await this.#isUsable(request.allocId);
       try {
-        return await this.#create(request, isThere);
+        return await this.#create(request, isThere ? (before?.address ?? '') : undefined);
       } catch (error) {
         // Tasks may be running in a namespace that was there before.
         if (!isThere) await this.#remove(request.allocId).catch(() => undefined);
@@ -53,20 +71,36 @@ export class NamespaceNetworks implements GroupNetworks {
   }
 
   remove(allocId: string): Promise<void> {
-    return this.#serialized(() => this.#remove(allocId));
+    return this.#queue.run(() => this.#remove(allocId));
   }
 
   /**
-   * Removes networks left over from before the agent restarted.
+   * Removes networks left over from before the agent restarted. One that cannot be removed does not hold up the others.
    * @param known - allocations that keep their networks
    */
   removeOthers(nodeId: string, known: ReadonlySet<string>): Promise<void> {
-    return this.#serialized(async () => {
+    return this.#queue.run(async () => {
+      const problems: Problem[] = [];
       // Without the program `ip`, there cannot be any.
       for (const allocId of await this.#namespaces().catch(() => [])) {
         if (known.has(allocId) || !isUuid(allocId)) continue;
-        const [loopback] = await this.#links(['-n', allocId], ['dev', 'lo']);
-        if (loopback?.ifalias === `${OWNER}:${nodeId}`) await this.#remove(allocId);
+        // A namespace that cannot be entered belongs to a program with other mounts or privileges.
+        const links = await readLinks(this.#run, allocId).catch(() => []);
+        if (!links.some(({ name, alias }) => name === 'lo' && alias === `${OWNER}:${nodeId}`)) continue;
+        await this.#remove(allocId).catch((error: unknown) => {
+          const fields = { alloc_id: allocId, error: errorMessage(error) };
+          problems.push({ message: 'failed to remove allocation network', fields });
+        });
+      }
+      this.#log.problems('leftovers', problems);
+    });
+  }
+
+  reconcile(): Promise<void> {
+    return this.#queue.run(async () => {
+      const bridges = new Map(Array.from(this.#groups.values(), ({ bridge }) => [bridge.name, bridge]));
+      for (const bridge of bridges.values()) {
+        await this.#drift.run(this.#tableOf(bridge.name).name, () => this.#align(bridge));
       }
     });
   }
@@ -75,7 +109,7 @@ export class NamespaceNetworks implements GroupNetworks {
   async #isUsable(allocId: string): Promise<boolean> {
     if (!(await this.#namespaces()).includes(allocId)) return false;
     try {
-      await this.#links(['-n', allocId], ['dev', 'lo']);
+      await readLinks(this.#run, allocId);
       return true;
     } catch (error) {
       if (!DEAD_NAMESPACE.test(errorMessage(error))) throw error;
@@ -84,73 +118,111 @@ export class NamespaceNetworks implements GroupNetworks {
     }
   }
 
-  async #create(request: GroupNetworkRequest, isThere: boolean): Promise<GroupNetwork> {
+  /** @param recorded - the address that the namespace had, or empty; `undefined` if there is no namespace yet */
+  async #create(request: GroupNetworkRequest, recorded: string | undefined): Promise<GroupNetwork> {
     const { allocId, nodeId, mode, hostname, ports, bridge } = request;
-    if (!isThere) {
-      await this.#ip(['netns', 'add', allocId]);
-      await this.#ip(['-n', allocId, 'link', 'set', 'dev', 'lo', 'alias', `${OWNER}:${nodeId}`, 'up']);
+    if (recorded === undefined) {
+      await this.#run('ip', ['netns', 'add', allocId]);
+      await this.#run('ip', ['-n', allocId, 'link', 'set', 'dev', 'lo', 'alias', `${OWNER}:${nodeId}`, 'up']);
     }
     const network = { namespace: `${NAMESPACES}/${allocId}`, address: '', hostname };
     if (mode === 'none') return network;
-    const forwarding = new PortForwarding(bridge.name, this.#run);
-    await this.#prepare(bridge);
-    await forwarding.prepare(bridge);
-    const known = isThere ? await this.#portOf(allocId) : undefined;
-    const used = known === undefined ? await portInUse(ports, this.#run) : undefined;
-    if (used !== undefined) throw new Error(`port ${used.value} is already in use on this node`);
-    const address = known?.address ?? (await this.#connect(allocId, bridge));
-    await forwarding.set(address, ports);
+    const links = await readLinks(this.#run);
+    const known = addressOf(links.find(({ name }) => name === deviceOf(allocId)));
+    if (known === undefined) await this.#checkPorts(ports);
+    const used = new Set([...addressesOf(links), ...Array.from(this.#groups.values(), ({ address }) => address)]);
+    const address = known ?? (recorded && !used.has(recorded) ? recorded : freeAddress(bridge, used));
+    if (address === undefined) throw new Error(`no address is free in ${bridge.subnet}`);
+    const group = { allocId, bridge, address, ports, owner: '' };
+    // Tasks that kept running need repairs even if this attempt fails.
+    if (known !== undefined) this.#groups.set(allocId, group);
+    this.#drift.invalidate();
+    await this.#align(bridge, group);
+    this.#groups.set(allocId, group);
     return { ...network, address };
   }
 
-  /** Creates the bridge unless it exists. */
-  async #prepare({ name, subnet, gateway }: BridgeSettings): Promise<void> {
-    const bridges = await this.#links([], ['type', 'bridge']);
-    if (!bridges.some(({ ifname }) => ifname === name)) await this.#ip(['link', 'add', 'name', name, 'type', 'bridge']);
-    await this.#ip(['address', 'replace', `${gateway}/${bitsOf(subnet)}`, 'dev', name]);
-    await this.#ip(['link', 'set', 'dev', name, 'up']);
-    // The second setting allows connections from 127.0.0.1 to forwarded ports.
-    for (const setting of ['ip_forward', `conf/${name}/route_localnet`]) {
-      const file = `/proc/sys/net/ipv4/${setting}`;
-      await this.#run('sh', ['-c', `[ "$(cat ${file})" = 1 ] || echo 1 >${file}`]);
+  async #checkPorts(ports: readonly AllocatedPort[]): Promise<void> {
+    const unsupported = ports.find(({ hostIp }) => isIPv6(hostIp));
+    if (unsupported !== undefined) {
+      const { value, hostIp } = unsupported;
+      throw new Error(`port ${value} on ${hostIp} cannot be forwarded: group networks do not support IPv6`);
     }
+    const used = await portInUse(ports, this.#run);
+    if (used !== undefined) throw new Error(`port ${used.value} is already in use on this node`);
   }
 
-  /** Connects a namespace to the bridge. @returns its address */
-  async #connect(allocId: string, bridge: BridgeSettings): Promise<string> {
-    const used = (await this.#ports()).filter((port) => port.bridge === bridge.name).map(({ address }) => address);
-    const address = freeAddress(bridge, new Set(used));
-    if (address === undefined) throw new Error(`no address is free in ${bridge.subnet}`);
+  /**
+   * Brings the kernel in line with the groups of a bridge.
+   * @param created - the group that is being created. Only its problems are thrown; those of others are logged.
+   */
+  async #align(bridge: BridgeSettings, created?: ConnectedGroup): Promise<void> {
+    const running = [...this.#groups.values()].filter((group) => group.bridge.name === bridge.name);
+    const groups = created === undefined || running.includes(created) ? running : [...running, created];
+    const table = this.#tableOf(bridge.name);
+    // In this order, an entry that another agent adds meanwhile is not seen without its interface.
+    const content = await table.read();
+    const links = await readLinks(this.#run);
+    const restored = [...(await this.#device.prepare(bridge, links))];
+    const problems: Problem[] = [];
+    const report = (fields: Problem['fields']): void =>
+      void problems.push({ message: 'failed to repair a group network', fields });
+    for (const group of groups) {
+      try {
+        const isChanged = await this.#connect(group, links);
+        if (isChanged && running.includes(group)) restored.push(`interface ${deviceOf(group.allocId)}`);
+      } catch (error) {
+        if (group === created) throw error;
+        report({ alloc_id: group.allocId, error: errorMessage(error) });
+      }
+    }
+    const connected = new Set(addressesOf(links));
+    const changes = entryChanges(content?.entries ?? [], groups, ({ address }) => !connected.has(address));
+    for (const entry of changes.refused) {
+      if (entry.address === created?.address) throw new Error(takenPort(entry));
+      report({ address: entry.address, error: takenPort(entry) });
+    }
+    const addresses = running.map(({ address }) => address);
+    restored.push(...(await this.#forwarding.apply({ table, content, changes, bridge, running: addresses, links })));
+    if (running.length > 0) this.#log.repaired(bridge.name, restored);
+    this.#log.problems('groups', problems);
+    await this.#firewall.open(bridge, links);
+  }
+
+  /** @returns whether anything was missing */
+  async #connect({ allocId, bridge, address }: ConnectedGroup, links: readonly Link[]): Promise<boolean> {
     const device = deviceOf(allocId);
-    const inside = ['-n', allocId];
-    await this.#ip(['link', 'add', 'name', device, 'type', 'veth', 'peer', 'name', 'eth0', 'netns', allocId]);
-    await this.#ip(['link', 'set', 'dev', device, 'alias', `${OWNER}:${address}`, 'master', bridge.name, 'up']);
-    // Without hairpin mode, a group could not reach itself through a host port.
-    await this.#ip(['link', 'set', 'dev', device, 'type', 'bridge_slave', 'hairpin', 'on']);
-    await this.#ip([...inside, 'address', 'add', `${address}/${bitsOf(bridge.subnet)}`, 'dev', 'eth0']);
-    await this.#ip([...inside, 'link', 'set', 'dev', 'eth0', 'up']);
-    await this.#ip([...inside, 'route', 'add', 'default', 'via', bridge.gateway]);
-    return address;
+    const link = links.find(({ name }) => name === device);
+    if (link === undefined) {
+      await this.#device.connect(bridge, { namespace: allocId, device, alias: `${OWNER}:${address}`, address });
+      return true;
+    }
+    // A group stays on its bridge if the configured name has changed since its start.
+    if (link.master !== '' && link.isUp && link.isHairpin) return false;
+    await this.#device.attach(link.master || bridge.name, device);
+    return true;
   }
 
   /** Tries every step, even if another one fails. */
   async #remove(allocId: string): Promise<void> {
-    const port = await this.#portOf(allocId);
-    const isThere = (await this.#namespaces()).includes(allocId);
+    const group = this.#groups.get(allocId);
+    this.#groups.delete(allocId);
+    const links = await readLinks(this.#run);
+    const link = links.find(({ name }) => name === deviceOf(allocId));
+    const address = addressOf(link) ?? group?.address;
+    const bridge = links.find(({ name }) => name === (link?.master || group?.bridge.name));
+    const bridgeName = group?.bridge.name ?? bridge?.name;
     const steps = [
-      ...(port === undefined
-        ? []
-        : [
-            () => new PortForwarding(port.bridge, this.#run).clear(port.address),
-            // Would otherwise stay as long as a process uses the namespace.
-            () => this.#ip(['link', 'delete', 'dev', port.device]),
-          ]),
-      ...(isThere ? [() => this.#ip(['netns', 'delete', allocId])] : []),
+      bridge && (() => this.#device.pin(bridge)),
+      bridgeName !== undefined && (() => this.#closePorts(this.#tableOf(bridgeName), address)),
+      // Would otherwise stay as long as a process uses the namespace.
+      link?.kind === 'veth' && (() => this.#run('ip', ['link', 'delete', 'dev', link.name])),
+      (await this.#namespaces()).includes(allocId) && (() => this.#run('ip', ['netns', 'delete', allocId])),
     ];
     const problems: string[] = [];
     for (const step of steps) {
       try {
-        await step();
+        if (step) await step();
       } catch (error) {
         problems.push(errorMessage(error));
       }
@@ -158,42 +230,32 @@ export class NamespaceNetworks implements GroupNetworks {
     if (problems.length > 0) throw new Error(problems.join('; '));
   }
 
-  async #portOf(allocId: string): Promise<Port | undefined> {
-    return (await this.#ports()).find(({ device }) => device === deviceOf(allocId));
+  async #closePorts(table: NatTable, address: string | undefined): Promise<void> {
+    const entries = (await table.read())?.entries ?? [];
+    await this.#forwarding.delete(
+      table,
+      entries.filter((entry) => entry.address === address),
+    );
   }
 
-  async #ports(): Promise<readonly Port[]> {
-    return (await this.#links([], ['type', 'veth'])).flatMap(({ ifname, master = '', ifalias = '' }) => {
-      const [owner, address = ''] = ifalias.split(':');
-      return owner === OWNER ? [{ device: ifname, bridge: master, address }] : [];
-    });
-  }
-
-  async #links(options: readonly string[], filter: readonly string[]): Promise<readonly Link[]> {
-    return parsed(await this.#ip([...options, '-j', 'link', 'show', ...filter])) as readonly Link[];
+  #tableOf(bridge: string): NatTable {
+    return new NatTable(bridge === 'nomad-b' ? OWNER : `${OWNER}-${bridge}`, this.#run);
   }
 
   async #namespaces(): Promise<readonly string[]> {
-    const found = parsed(await this.#ip(['-j', 'netns', 'list'])) as readonly { readonly name: string }[];
-    return found.map(({ name }) => name);
-  }
-
-  #ip(args: readonly string[]): Promise<string> {
-    return this.#run('ip', args);
-  }
-
-  #serialized<T>(change: () => Promise<T>): Promise<T> {
-    const next = this.#latest.then(change);
-    this.#latest = next.catch(() => undefined);
-    return next;
+    return (await ipList<{ readonly name: string }>(this.#run, ['netns', 'list'])).map(({ name }) => name);
   }
 }
 
 /** Names of interfaces have at most 15 characters. */
 const deviceOf = (allocId: string): string => `v${allocId.slice(0, 8)}`;
 
-const bitsOf = (subnet: string): string => subnet.split('/')[1] ?? '';
+/** The address of the group behind the host end of a veth pair. */
+function addressOf(link: Link | undefined): string | undefined {
+  const [owner, address] = link?.kind === 'veth' ? link.alias.split(':') : [];
+  return owner === OWNER ? address : undefined;
+}
 
-/** `ip -j` prints nothing instead of an empty list, and empty objects for what a filter leaves out. */
-const parsed = (text: string): readonly object[] =>
-  text.trim() === '' ? [] : (JSON.parse(text) as readonly object[]).filter((item) => Object.keys(item).length > 0);
+const addressesOf = (links: readonly Link[]): readonly string[] => links.flatMap((link) => addressOf(link) ?? []);
+
+const takenPort = ({ hostPort }: PortEntry): string => `port ${hostPort} is already forwarded to another group`;

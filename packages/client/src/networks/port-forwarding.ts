@@ -1,119 +1,67 @@
-import type { AllocatedPort } from '@steppe/domain';
-import { errorMessage } from '@steppe/domain';
-import { isIPv6 } from 'node:net';
 import type { BridgeSettings } from '../drivers/group-networks.js';
 import type { RunProgram } from '../host/run-program.js';
+import type { Link } from './links.js';
+import type { NatTable, TableContent } from './nat-table.js';
+import { isComplete } from './nat-table.js';
+import type { EntryChanges } from './port-entries.js';
+import type { RepairLog } from './repair-log.js';
+import { UdpFlows } from './udp-flows.js';
 
-/** Maps of forwarded ports: `any_…` for those on every address, which are used if the others have no entry. */
-const MAPS = ['tcp_ports', 'udp_ports', 'any_tcp_ports', 'any_udp_ports'] as const;
+/** Prints the settings that were off. */
+const ENABLE = `
+cd /proc/sys/net/ipv4 || exit
+for name; do [ "$(cat "$name")" = 1 ] || { echo 1 >"$name" && echo "$name"; } || exit; done`;
 
-/** An entry of a map, as `nft -j` shows it. */
-type Element = readonly [key: number | Concat, target: Concat];
-interface Concat {
-  readonly concat: readonly (string | number)[];
+export interface ForwardingPlan {
+  readonly table: NatTable;
+  readonly content: TableContent | undefined;
+  readonly changes: EntryChanges;
+  readonly bridge: BridgeSettings;
+  /** Addresses of the groups that may have been sending while the rules were missing. */
+  readonly running: readonly string[];
+  readonly links: readonly Link[];
 }
-interface NftObject {
-  readonly map?: { readonly name: string; readonly elem?: readonly Element[] };
-}
 
-/** Forwards host ports to groups on a bridge, with its own nftables table. */
+/** Applies changes of forwarded ports, with the kernel settings, rules and conntrack entries that they depend on. */
 export class PortForwarding {
-  readonly #table: string;
   readonly #run: RunProgram;
+  readonly #flows: UdpFlows;
+  /** Rules from before the agent restarted may be for another subnet, so each process writes them once. */
+  #written = '';
 
-  /** @param bridge - name of the bridge; its default has the table `steppe` */
-  constructor(bridge: string, run: RunProgram) {
-    this.#table = bridge === 'nomad-b' ? 'steppe' : `steppe-${bridge}`;
-    this.#run = run;
+  constructor(deps: { readonly run: RunProgram; readonly log: RepairLog }) {
+    this.#run = deps.run;
+    this.#flows = new UdpFlows(deps);
   }
 
-  /** Creates or repairs the table; existing entries stay. */
-  async prepare({ name, subnet }: BridgeSettings): Promise<void> {
-    const table = `ip ${this.#table}`;
-    const target = 'ipv4_addr . inet_service';
-    await this.#nft(`
-add table ${table}
-${MAPS.map((map) => `add map ${table} ${map} { type ${map.startsWith('any') ? 'inet_service' : target} : ${target}; }`).join('\n')}
-add chain ${table} ports
-add chain ${table} prerouting { type nat hook prerouting priority -100; }
-add chain ${table} output { type nat hook output priority -100; }
-add chain ${table} postrouting { type nat hook postrouting priority 100; }
-flush chain ${table} ports
-flush chain ${table} prerouting
-flush chain ${table} output
-flush chain ${table} postrouting
-add rule ${table} ports dnat ip to ip daddr . tcp dport map @tcp_ports
-add rule ${table} ports dnat ip to ip daddr . udp dport map @udp_ports
-add rule ${table} ports dnat ip to tcp dport map @any_tcp_ports
-add rule ${table} ports dnat ip to udp dport map @any_udp_ports
-add rule ${table} prerouting fib daddr type local jump ports
-add rule ${table} output fib daddr type local jump ports
-add rule ${table} postrouting ip saddr ${subnet} oifname != "${name}" masquerade
-add rule ${table} postrouting ip saddr 127.0.0.0/8 oifname "${name}" masquerade
-add rule ${table} postrouting ip saddr ${subnet} oifname "${name}" ct status dnat masquerade
-`);
-    await this.#accept(name);
+  /** @returns the parts that were missing */
+  async apply({ table, content, changes, bridge, running, links }: ForwardingPlan): Promise<readonly string[]> {
+    // The last setting allows connections from 127.0.0.1 to forwarded ports.
+    const settings = ['ip_forward', `conf/${bridge.name}/forwarding`, `conf/${bridge.name}/route_localnet`];
+    const enabled = await this.enable(settings);
+    const hasRules = isComplete(content, bridge);
+    const version = JSON.stringify([table.name, bridge]);
+    await table.write(changes, hasRules && this.#written === version ? undefined : bridge);
+    this.#written = version;
+    const kept = hasRules ? [] : (content?.entries ?? []).filter((entry) => !changes.deleted.includes(entry));
+    const local = links.flatMap(({ addresses }) => addresses);
+    await this.#flows.follow({ deleted: changes.deleted, added: [...kept, ...changes.added] }, local);
+    if (!hasRules) await this.#flows.masquerade(running);
+    const ports = changes.added.filter(({ address }) => running.includes(address)).map(({ hostPort }) => hostPort);
+    return [
+      ...enabled,
+      ...(hasRules ? [] : [`table ${table.name}`]),
+      ...(ports.length === 0 ? [] : [`ports ${[...new Set(ports)].join(' ')}`]),
+    ];
   }
 
-  /** Forwards the ports of a group, and nothing else, to its address. */
-  async set(address: string, ports: readonly AllocatedPort[]): Promise<void> {
-    const unsupported = ports.find(({ hostIp }) => isIPv6(hostIp));
-    if (unsupported !== undefined) {
-      const { value, hostIp } = unsupported;
-      throw new Error(`port ${value} on ${hostIp} cannot be forwarded: group networks do not support IPv6`);
-    }
-    const lines = ports.flatMap(({ value, to, hostIp }) =>
-      ['tcp', 'udp'].map((protocol) => {
-        const [map, key] =
-          hostIp === '' ? [`any_${protocol}_ports`, value] : [`${protocol}_ports`, `${hostIp} . ${value}`];
-        return `add element ip ${this.#table} ${map} { ${key} : ${address} . ${to > 0 ? to : value} }`;
-      }),
-    );
-    const script = [...(await this.#deletions(address)), ...lines];
-    if (script.length === 0) return;
-    try {
-      // One transaction, which fails if a port belongs to another group.
-      await this.#nft(script.join('\n'));
-    } catch (error) {
-      const taken = /add element .*\{ (?:\S+ \. )?(\d+) :/.exec(errorMessage(error))?.[1];
-      if (taken === undefined || !errorMessage(error).includes('File exists')) throw error;
-      throw new Error(`port ${taken} is already forwarded to another group`, { cause: error });
-    }
+  /** Turns on settings in `net.ipv4`. @returns those that were off */
+  async enable(settings: readonly string[]): Promise<readonly string[]> {
+    return (await this.#run('sh', ['-c', ENABLE, 'sh', ...settings])).split('\n').filter(Boolean);
   }
 
-  async clear(address: string): Promise<void> {
-    const script = await this.#deletions(address);
-    if (script.length > 0) await this.#nft(script.join('\n'));
-  }
-
-  async #deletions(address: string): Promise<readonly string[]> {
-    const { nftables } = JSON.parse(await this.#run('nft', ['-j', 'list', 'table', 'ip', this.#table])) as {
-      readonly nftables: readonly NftObject[];
-    };
-    return nftables.flatMap(({ map }) =>
-      (map?.elem ?? [])
-        .filter(([, target]) => target.concat[0] === address)
-        .map(([key]) => {
-          const shown = typeof key === 'number' ? key : key.concat.join(' . ');
-          return `delete element ip ${this.#table} ${map?.name} { ${shown} }`;
-        }),
-    );
-  }
-
-  /** Docker and some firewalls drop forwarded packets unless a rule in their own table accepts them. */
-  async #accept(bridge: string): Promise<void> {
-    // Machines without this program have no such rules.
-    const rules = await this.#run('iptables', ['-w', '-S']).catch(() => '');
-    const isDropped = /^-P FORWARD DROP$/m.test(rules);
-    const chain = /^-N DOCKER-USER$/m.test(rules) ? 'DOCKER-USER' : 'FORWARD';
-    if (!isDropped && chain === 'FORWARD') return;
-    for (const side of ['-i', '-o']) {
-      const rule = [chain, side, bridge, '-j', 'ACCEPT'];
-      if (!rules.includes(`-A ${rule.join(' ')}\n`)) await this.#run('iptables', ['-w', '-I', ...rule]);
-    }
-  }
-
-  async #nft(script: string): Promise<void> {
-    await this.#run('nft', ['-f', '-'], script);
+  async delete(table: NatTable, deleted: EntryChanges['deleted']): Promise<void> {
+    await table.write({ deleted, added: [] });
+    await this.#flows.follow({ deleted, added: [] }, []);
   }
 }

@@ -2,10 +2,11 @@ import { lstatSync, readdirSync, readlinkSync, realpathSync } from 'node:fs';
 import { posix } from 'node:path';
 import { namesBelow } from '../../alloc-fs/resolve-path.js';
 import { clientError } from '../../errors.js';
+import { RESOLVER_DIRS } from '../resolver-file.js';
 
 /** Directories of the node with programs and libraries. */
 const PROGRAM_DIRS = ['/usr', '/bin', '/sbin', '/lib', '/lib32', '/lib64'];
-const DEFAULT_DIRS = [...PROGRAM_DIRS, '/etc', '/run/resolvconf', '/run/systemd/resolve'];
+const DEFAULT_DIRS = [...PROGRAM_DIRS, '/etc', ...RESOLVER_DIRS];
 /** Directories that the driver mounts itself. */
 const OWN_DIRECTORY = /^\/(alloc|local|secrets|tmp|proc|dev|sys)(\/|$)/;
 /** Levels and symlinks in one path. All paths of a task are looked up in one turn of the event loop. */
@@ -89,6 +90,12 @@ export class SystemView {
   onNode(path: string): string | undefined {
     const bind = this.binds.findLast(({ target }) => isAtOrBelow(target, path));
     return bind === undefined ? undefined : posix.join(bind.source, posix.relative(bind.target, path));
+  }
+
+  /** Whether a path is the same file for the task as on the node. */
+  showsOwn(path: string): boolean {
+    const shown = this.onNode(path);
+    return shown !== undefined && isLeaf(path) && realPaths([shown])[0] === realPaths([path])[0];
   }
 
   /** Whether the task finds a regular file at a path. */

@@ -1,5 +1,6 @@
 import type { NodeRegistration } from '@steppe/domain';
 import { collectByKey } from '@steppe/runtime';
+import type { NodeNetworks } from '../../alloc/alloc-network.js';
 import type { AllocationsDeps } from '../../alloc/allocations.js';
 import { Allocations } from '../../alloc/allocations.js';
 import { currentBoot } from '../../alloc/boot.js';
@@ -10,9 +11,12 @@ import type { GarbageCollectorOptions } from '../../gc/garbage-collector.js';
 import { GarbageCollector } from '../../gc/garbage-collector.js';
 import { DeniedUsers } from '../../hooks/denied-users.js';
 import { runProgram } from '../../host/run-program.js';
-import { readText } from '../../host/text-reader.js';
+import { listNames, readText } from '../../host/text-reader.js';
 import { visibleHostEnvironment } from '../../interpolation/host-environment.js';
+import { bridgesOf } from '../../networks/bridge-options.js';
+import { EngineForwarding } from '../../networks/engine-forwarding.js';
 import { NamespaceNetworks } from '../../networks/namespace-networks.js';
+import { NetworkWatch } from '../../networks/network-watch.js';
 import { diskServers } from '../../servers/disk-link.js';
 import { denylist, listOption } from '../permitted-names.js';
 import type { Parts } from './client-parts.js';
@@ -24,7 +28,25 @@ const DEFAULT_GC: GarbageCollectorOptions = { intervalMs: 60_000, maxDiskPercent
 type RpcParts = Parts<'allocLink' | 'identity' | 'servers' | 'caller' | 'region' | 'shutdown'>;
 type NodeParts = Parts<'options' | 'localNode' | 'storage' | 'enabledDrivers' | 'hooks' | 'groupNetworks'>;
 
-export const createGroupNetworks = (): GroupNetworks => new NamespaceNetworks({ run: runProgram });
+export const createGroupNetworks = ({ logger }: Parts<'logger'>): GroupNetworks =>
+  new NamespaceNetworks({ run: runProgram, logger: logger.named('network') });
+
+function nodeNetworks(parts: Parts<'options' | 'groupNetworks' | 'clock' | 'logger'>): NodeNetworks {
+  const { groupNetworks: own, options, clock } = parts;
+  const { bridge = {}, node } = options;
+  const logger = parts.logger.named('network');
+  const engineForwarding =
+    process.platform === 'linux' && process.getuid?.() === 0
+      ? new EngineForwarding(bridgesOf(bridge).ofEngine.name, { run: runProgram, logger })
+      : undefined;
+  const reconcile = async (): Promise<void> => {
+    await own.reconcile?.();
+    await engineForwarding?.reconcile();
+  };
+  const watch = new NetworkWatch({ reconcile, clock, logger });
+  const hasHostNetworks = Object.keys(node.hostNetworks ?? {}).length > 0;
+  return { own, engineForwarding, watch, list: listNames, bridge, hasHostNetworks };
+}
 
 /** @throws an `Error` if two hooks have the same name */
 export function createAllocations(
@@ -32,7 +54,7 @@ export function createAllocations(
 ): Allocations {
   const { options, localNode, storage, region, clock, random, logger } = parts;
   const { maxKillTimeoutMs = DEFAULT_MAX_KILL_TIMEOUT_MS, maxAllocs = DEFAULT_MAX_ALLOCS } = options;
-  const { node, bridge = {}, environment = {}, lists = {} } = options;
+  const { environment = {}, lists = {} } = options;
   const records = storage.statePath('allocs');
   return new Allocations(
     { maxKillTimeoutMs, maxAllocs },
@@ -42,7 +64,7 @@ export function createAllocations(
       hooks: [...collectByKey('AllocationHook', parts.hooks, ({ name }) => name).values()],
       folders: storage.folders,
       store: records === undefined ? noAllocStore : new FileAllocStore(records, parts),
-      networks: { own: parts.groupNetworks, bridge, hasHostNetworks: Object.keys(node.hostNetworks ?? {}).length > 0 },
+      networks: nodeNetworks(parts),
       // Allocations are restored and started only after the node has been fingerprinted.
       node: () => localNode.registration as NodeRegistration,
       host: visibleHostEnvironment(environment, denylist('env', lists)),

@@ -46,7 +46,7 @@ export interface ClientRuntimeDeps {
  * adds their order, which the compiler checks: each factory receives all parts above it.
  */
 export function createParts(options: ClientRuntimeOptions, deps: ClientRuntimeDeps): RuntimeParts {
-  const { allocLink, volumeLink, drivers = [], hooks = [], groupNetworks = createGroupNetworks() } = deps;
+  const { allocLink, volumeLink, drivers = [], hooks = [], groupNetworks = createGroupNetworks(deps) } = deps;
   const shutdown = new AbortController();
   return chain({ ...deps, options, allocLink, volumeLink, drivers, hooks, groupNetworks, shutdown })
     .add('servers', createServerList)

@@ -1,0 +1,65 @@
+import type { BridgeSettings } from '../drivers/group-networks.js';
+import type { RunProgram } from '../host/run-program.js';
+import { macOf } from './ipv4.js';
+import type { Link } from './links.js';
+
+/** The address of a bridge that has lost its last port. */
+const NO_MAC = '00:00:00:00:00:00';
+
+/** Creates and repairs a bridge, and the connections of groups to it. */
+export class BridgeDevice {
+  readonly #run: RunProgram;
+  /** Indexes of the bridges whose MAC address this process has pinned. */
+  readonly #pinned = new Set<number>();
+
+  constructor(run: RunProgram) {
+    this.#run = run;
+  }
+
+  /** @returns the parts that were missing */
+  async prepare({ name, subnet, gateway }: BridgeSettings, links: readonly Link[]): Promise<readonly string[]> {
+    const link = links.find((each) => each.name === name && each.kind === 'bridge');
+    if (link === undefined) await this.#ip('link', 'add', 'name', name, 'address', macOf(gateway), 'type', 'bridge');
+    else await this.pin(link.mac === NO_MAC ? { ...link, mac: macOf(gateway) } : link);
+    if (link?.isUp === true && link.addresses.includes(gateway)) return [];
+    await this.#ip('address', 'replace', `${gateway}/${bitsOf(subnet)}`, 'dev', name);
+    await this.#ip('link', 'set', 'dev', name, 'up');
+    return [`interface ${name}`];
+  }
+
+  /**
+   * Makes a bridge keep its current MAC address, which groups have in their ARP caches. It would otherwise take the
+   * lowest address of its ports whenever one comes or goes.
+   */
+  async pin({ index, name, mac }: Link): Promise<void> {
+    if (this.#pinned.has(index) || mac === NO_MAC) return;
+    await this.#ip('link', 'set', 'dev', name, 'address', mac);
+    this.#pinned.add(index);
+  }
+
+  /** Connects a namespace with a new veth pair. */
+  async connect(
+    bridge: BridgeSettings,
+    { namespace, device, alias, address }: Readonly<Record<'namespace' | 'device' | 'alias' | 'address', string>>,
+  ): Promise<void> {
+    const peer = ['name', 'eth0', 'address', macOf(address), 'netns', namespace];
+    await this.#ip('link', 'add', 'name', device, 'type', 'veth', 'peer', ...peer);
+    await this.#ip('link', 'set', 'dev', device, 'alias', alias);
+    await this.attach(bridge.name, device);
+    await this.#ip('-n', namespace, 'address', 'add', `${address}/${bitsOf(bridge.subnet)}`, 'dev', 'eth0');
+    await this.#ip('-n', namespace, 'link', 'set', 'dev', 'eth0', 'up');
+    await this.#ip('-n', namespace, 'route', 'add', 'default', 'via', bridge.gateway);
+  }
+
+  async attach(bridge: string, device: string): Promise<void> {
+    await this.#ip('link', 'set', 'dev', device, 'master', bridge, 'up');
+    // Without hairpin mode, a group could not reach itself through a host port.
+    await this.#ip('link', 'set', 'dev', device, 'type', 'bridge_slave', 'hairpin', 'on');
+  }
+
+  #ip(...args: readonly string[]): Promise<string> {
+    return this.#run('ip', args);
+  }
+}
+
+const bitsOf = (subnet: string): string => subnet.split('/')[1] ?? '';
