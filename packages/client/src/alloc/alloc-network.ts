@@ -159,7 +159,6 @@ export class AllocNetwork {
     this.cancel();
     await this.#creation?.done.catch(() => undefined);
     try {
-      if (this.#creator !== this.#deps.networks.own) await this.#deps.networks.engineForwarding?.remove(this.#allocId);
       await this.#creator?.remove(this.#allocId);
     } catch (error) {
       this.#deps.logger.warn('failed to remove allocation network', {
@@ -167,6 +166,8 @@ export class AllocNetwork {
         error: errorMessage(error),
       });
     }
+    const { own, engineForwarding } = this.#deps.networks;
+    if (this.#creator !== own) await engineForwarding?.remove(this.#allocId);
     this.#network = undefined;
     this.#mayExist = false;
   }
@@ -194,8 +195,10 @@ export class AllocNetwork {
     };
     this.#network = await this.#creator.create(request, this.#network);
     this.#isVerified = true;
-    const { containerId, address } = this.#network;
-    if (containerId !== undefined && address !== '') await networks.engineForwarding?.add({ ...request, address });
+    const { containerId, address, namespace } = this.#network;
+    if (containerId === undefined || address === '') return;
+    const mayHaveEnded = (): Promise<boolean> => this.mayHaveLostHolder();
+    await networks.engineForwarding?.add({ ...request, address, namespace, mayHaveEnded });
   }
 }
 

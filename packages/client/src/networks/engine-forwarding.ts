@@ -2,21 +2,26 @@ import { errorMessage } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import { isIPv6 } from 'node:net';
 import { SerialQueue } from '../concurrency/serial-queue.js';
-import type { GroupNetworkRequest } from '../drivers/group-networks.js';
+import type { BridgeSettings, GroupNetworkRequest } from '../drivers/group-networks.js';
 import type { RunProgram } from '../host/run-program.js';
 import { BridgeDevice } from './bridge-device.js';
 import { DriftCheck } from './drift-check.js';
 import { HostFirewall } from './firewall/host-firewall.js';
+import type { Link } from './links.js';
 import { readLinks } from './links.js';
 import { NatTable } from './nat-table.js';
 import type { ForwardedGroup, PortEntry } from './port-entries.js';
 import { entriesOf, entryChanges, keyOf } from './port-entries.js';
 import { PortForwarding } from './port-forwarding.js';
 import { RepairLog } from './repair-log.js';
+import { UdpFlows } from './udp-flows.js';
 
 /** A group whose network a container engine holds. */
 export interface EngineGroup extends Pick<GroupNetworkRequest, 'allocId' | 'nodeId' | 'ports' | 'bridge'> {
   readonly address: string;
+  readonly namespace: string;
+  /** Whether the container that holds the network may have ended, in which case the engine was right to drop its rules. */
+  readonly mayHaveEnded: () => Promise<boolean>;
 }
 
 /**
@@ -42,10 +47,13 @@ export class EngineForwarding {
   readonly #table: NatTable;
   readonly #device: BridgeDevice;
   readonly #forwarding: PortForwarding;
+  readonly #flows: UdpFlows;
   readonly #firewall: HostFirewall;
   readonly #drift: DriftCheck;
   readonly #queue = new SerialQueue();
   readonly #groups = new Map<string, EngineGroup>();
+  /** Groups for which outdated UDP flows have been deleted. Not every engine does that. */
+  readonly #redirected = new WeakSet<EngineGroup>();
 
   /** @param network - name of the engine's network */
   constructor(network: string, { run, logger }: { readonly run: RunProgram; readonly logger: Logger }) {
@@ -55,14 +63,16 @@ export class EngineForwarding {
     this.#table = new NatTable(`steppe-engine-${network}`, run);
     this.#device = new BridgeDevice(run);
     this.#forwarding = new PortForwarding(deps);
+    this.#flows = new UdpFlows(deps);
     this.#firewall = new HostFirewall(deps);
     this.#drift = new DriftCheck(deps);
   }
 
-  /** Adds a group, or updates its address. */
+  /** Adds a group, or updates one whose network was replaced. */
   add(group: EngineGroup): Promise<void> {
     return this.#queue.run(async () => {
-      if (this.#groups.get(group.allocId)?.address === group.address) return;
+      const known = this.#groups.get(group.allocId);
+      if (known?.address === group.address && known.namespace === group.namespace) return;
       this.#groups.set(group.allocId, group);
       this.#drift.invalidate();
       await this.#reconcile();
@@ -74,9 +84,12 @@ export class EngineForwarding {
   }
 
   remove(allocId: string): Promise<void> {
-    return this.#queue.run(() => {
+    return this.#queue.run(async () => {
+      const group = this.#groups.get(allocId);
       this.#groups.delete(allocId);
-      return this.#closePorts(({ owner }) => owner.endsWith(`/${allocId}`));
+      await this.#closePorts(({ owner }) => owner.endsWith(`/${allocId}`));
+      if (group === undefined || !this.#redirected.has(group)) return;
+      await this.#flows.follow({ deleted: entriesOf(forwarded(group)), added: [] }, []);
     });
   }
 
@@ -104,30 +117,41 @@ export class EngineForwarding {
     const bridge = { name: link.name, subnet, gateway };
     await this.#device.pin(link);
     const rules = await this.#run('sh', ['-c', FOREIGN_RULES]);
-    const all = Array.from(this.#groups.values(), forwarded);
-    const lost = all.filter((group) => !hasRules(group, subnet, rules));
+    const all = [...this.#groups.values()];
+    const withoutRules = all.filter((group) => !hasRules(forwarded(group), subnet, rules));
     if (link.alias !== HAD_RULES) {
-      if (lost.length === all.length) return;
+      if (withoutRules.length === all.length) return;
       await this.#run('ip', ['link', 'set', 'dev', link.name, 'alias', HAD_RULES]);
     }
-    const table = this.#table;
-    const content = await table.read().catch((error: unknown) => {
-      if (lost.length > 0) throw error;
-      return undefined;
-    });
-    if (lost.length > 0 || content !== undefined) {
-      // The engine has given these ports to the groups, so entries for anybody else are outdated.
-      const taken = new Set(all.flatMap(entriesOf).map(keyOf));
-      const groups = all.map((group) => (lost.includes(group) ? group : { ...group, ports: [] }));
-      const changes = entryChanges(content?.entries ?? [], groups, (entry) => taken.has(keyOf(entry)));
-      const running = lost.map(({ address }) => address);
-      this.#log.repaired(link.name, await this.#forwarding.apply({ table, content, changes, bridge, running, links }));
-      const ports = links.filter(({ master, isHairpin }) => master === link.name && !isHairpin);
-      for (const { name } of ports) await this.#device.attach(link.name, name);
-    } else {
-      this.#log.repaired(link.name, await this.#forwarding.enable(['ip_forward']));
-    }
+    const lost: EngineGroup[] = [];
+    for (const group of withoutRules) if (!(await group.mayHaveEnded())) lost.push(group);
+    this.#log.repaired(link.name, await this.#standIn(lost, bridge, links));
     await this.#firewall.open(bridge, links, { isOfEngine: true });
+    const added = all.filter((group) => !this.#redirected.has(group));
+    const local = links.flatMap(({ addresses }) => addresses);
+    await this.#flows.follow({ deleted: [], added: added.map(forwarded).flatMap(entriesOf) }, local);
+    for (const group of added) this.#redirected.add(group);
+  }
+
+  /** Forwards the ports of these groups, and no longer those of the others. @returns the parts that were missing */
+  async #standIn(
+    lost: readonly EngineGroup[],
+    bridge: BridgeSettings,
+    links: readonly Link[],
+  ): Promise<readonly string[]> {
+    const table = this.#table;
+    const content = lost.length > 0 ? await table.read() : await table.read().catch(() => undefined);
+    if (lost.length === 0 && content === undefined) return this.#forwarding.enable(['ip_forward']);
+    const all = [...this.#groups.values()];
+    // The engine has given these ports to the groups, so entries for anybody else are outdated.
+    const taken = new Set(all.map(forwarded).flatMap(entriesOf).map(keyOf));
+    const groups = all.map((group) => forwarded(lost.includes(group) ? group : { ...group, ports: [] }));
+    const changes = entryChanges(content?.entries ?? [], groups, (entry) => taken.has(keyOf(entry)));
+    const running = lost.map(({ address }) => address);
+    const restored = await this.#forwarding.apply({ table, content, changes, bridge, running, links });
+    const withoutHairpin = links.filter(({ master, isHairpin }) => master === bridge.name && !isHairpin);
+    if (lost.length > 0) for (const { name } of withoutHairpin) await this.#device.attach(bridge.name, name);
+    return restored;
   }
 
   async #closePorts(isClosed: (entry: PortEntry) => boolean): Promise<void> {

@@ -61,9 +61,9 @@ skipUnless(
     for (const [damage] of damages) {
       await machine.sh(damage);
       await networks.reconcile();
-      await machine.fetch(machine.outside, '10.99.0.5:5000');
-      await machine.fetch(machine.name, '127.0.0.1:5000');
-      await machine.fetch(web, '10.99.0.9');
+      await machine.reach(machine.outside, '10.99.0.5:5000');
+      await machine.reach(machine.name, '127.0.0.1:5000');
+      await machine.reach(web, '10.99.0.9');
     }
     await networks.reconcile();
     expect(logged('info').map(({ restored }) => restored)).toEqual(damages.map(([, restored]) => restored));
@@ -109,7 +109,7 @@ skipUnless(
 
     await new NamespaceNetworks({ run: machine.run, logger }).remove(first);
     await expect(mac()).resolves.toBe('02:00:00:00:00:01');
-    await machine.fetch(web, '172.26.72.1');
+    await machine.reach(web, '172.26.72.1');
   });
 
   skipUnless(
@@ -161,9 +161,9 @@ skipUnless(
     const bridge = { name: 'nomad', subnet: '172.26.64.0/21', gateway: '172.26.64.1' };
     const ENGINE_RULES =
       'iptables-nft -t nat -A PREROUTING -p tcp --dport 5000 -j DNAT --to-destination 172.26.64.2:80';
-    const start = async (): Promise<EngineForwarding> => {
+    const start = async (mayHaveEnded = async () => false): Promise<EngineForwarding> => {
       const forwarding = new EngineForwarding('nomad', { run: machine.run, logger });
-      await forwarding.add({ ...request(web, 5_000), bridge, address: '172.26.64.2' });
+      await forwarding.add({ ...request(web, 5_000), bridge, address: '172.26.64.2', namespace: '', mayHaveEnded });
       return forwarding;
     };
     const rules = () => machine.sh('nft list ruleset');
@@ -180,8 +180,8 @@ skipUnless(
 
       await machine.sh('nft flush ruleset');
       const restarted = await start();
-      await machine.fetch(machine.outside, '10.99.0.5:5000');
-      await machine.fetch(web, '10.99.0.9');
+      await machine.reach(machine.outside, '10.99.0.5:5000');
+      await machine.reach(web, '10.99.0.9');
       await restarted.reconcile();
       expect(logged('info')).toEqual([{ bridge: 'cni-podman1', restored: 'table steppe-engine-nomad, ports 5000' }]);
 
@@ -205,6 +205,14 @@ skipUnless(
       await expect(rules()).resolves.toContain(web);
       await forwarding.remove(web);
       await expect(rules()).resolves.not.toContain(web);
+    });
+
+    test('are not forwarded after their container has ended', async () => {
+      await machine.sh(ENGINE_RULES);
+      const forwarding = await start(async () => true);
+      await machine.sh('nft flush ruleset');
+      await forwarding.reconcile();
+      await expect(rules()).resolves.toBe('');
     });
 
     test('are left alone if the engine writes no rules', async () => {

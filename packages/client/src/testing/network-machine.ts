@@ -60,7 +60,12 @@ export class NetworkMachine {
   /** Starts a web server on port 80. */
   async serve(namespace: string): Promise<void> {
     this.spawn(namespace, ['busybox', 'httpd', '-f', '-p', '80', '-h', '/proc/sys/kernel']);
-    await eventually(30_000, () => this.fetch(namespace, '127.0.0.1'));
+    await this.reach(namespace, '127.0.0.1');
+  }
+
+  /** Retries {@link NetworkMachine.fetch}, because a new interface takes a moment to pass packets. */
+  reach(namespace: string, target: string): Promise<void> {
+    return eventually(60_000, () => this.fetch(namespace, target));
   }
 
   /** Resolves if a server of {@link NetworkMachine.serve} answers. */

@@ -39,8 +39,8 @@ skipUnless(
     await networks.reconcile();
     await networks.reconcile();
     expect(blocking()).toEqual([]);
-    await machine.fetch(machine.outside, '10.99.0.5:5000');
-    await machine.fetch(web, '10.99.0.9');
+    await machine.reach(machine.outside, '10.99.0.5:5000');
+    await machine.reach(web, '10.99.0.9');
   }
 
   beforeEach(async () => {
