@@ -91,8 +91,11 @@ export class Allocations implements WatchedAllocations {
     this.#leftovers = new Leftovers({
       ...deps,
       hasRunner: (id) => table.get(id) !== undefined,
-      removeNetworks: async (except) =>
-        deps.networks.own?.removeOthers?.(deps.node().id, new Set([...table.ids(), ...except])),
+      removeNetworks: async (except) => {
+        const known = new Set([...table.ids(), ...except]);
+        const { own, engineForwarding } = deps.networks;
+        await Promise.all([own, engineForwarding].map(async (each) => each?.removeOthers?.(deps.node().id, known)));
+      },
     });
     const shared = { handovers: this.handovers, leftovers: this.#leftovers, isRetained, isSuspended };
     this.#collector = new AllocCollector({

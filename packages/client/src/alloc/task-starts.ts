@@ -88,7 +88,7 @@ export class TaskStarts {
     const scope = scopeOf({ job, node: node() }, env);
     const budget = new InterpolationBudget();
     const interpolate = (text: string): string => interpolateText(text, scope, budget);
-    const dns = abilities.fileSystem === 'own' ? await network.resolver() : undefined;
+    const { dns, fallbackDns } = await network.resolver(abilities, interpolate);
     return {
       allocId: allocation.id,
       taskName: name,
@@ -120,11 +120,8 @@ export class TaskStarts {
         taskPorts: portsOfNetworks(allocation.allocatedResources?.tasks[name]?.networks),
         mounts: taskMounts({ allocation, group, task, node: node(), interpolate }),
         network: network.current,
-        dns: dns && {
-          servers: dns.servers.map(interpolate),
-          searches: dns.searches.map(interpolate),
-          options: dns.options.map(interpolate),
-        },
+        dns,
+        fallbackDns,
         cores: reservedCores(allocation, name),
         processors: node().resources,
       },

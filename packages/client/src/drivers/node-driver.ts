@@ -13,6 +13,7 @@ import { driverProgram } from './program.js';
 import type { ExecContext } from './commands/exec-context.js';
 import { ProcessDriver } from './process-driver.js';
 import { processAbilities } from './raw-exec-driver.js';
+import { networkLauncher, processNetwork } from './resolver-file.js';
 import { SupervisedTasks } from './supervisor/supervised-task.js';
 import type { RunningTask, TaskDriver, TaskStart } from './task-driver.js';
 
@@ -92,7 +93,7 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
         JSON.stringify(task),
       ],
       env: start.env,
-      network,
+      network: await processNetwork(start),
       cgroup,
       heartbeatMs: task.heartbeatMs,
     };
@@ -111,10 +112,9 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
     return Object.keys(handle).length === 0 ? undefined : super.recover(handle, start);
   }
 
-  protected async commandPlace({ env, surroundings, taskFolder }: TaskStart): Promise<ExecContext> {
-    const network = surroundings?.network;
-    const launcher = network === undefined ? [] : ['nsenter', `--net=${network.namespace}`, '--'];
-    return { launcher, env, folder: taskFolder };
+  protected async commandPlace(task: TaskStart): Promise<ExecContext> {
+    const network = await processNetwork(task);
+    return { launcher: network === undefined ? [] : networkLauncher(network), env: task.env, folder: task.taskFolder };
   }
 }
 

@@ -164,7 +164,8 @@ function environmentOf({ task, settings }: ContainerRequestInput): readonly stri
 
 /** How the container resolves names: with files that it mounts, or with settings of the engine. */
 function nameSettings({ task, surroundings, settings }: ContainerRequestInput, { isOfGroup }: ContainerNetwork) {
-  const { dns, network } = surroundings;
+  const { network } = surroundings;
+  const dns = surroundings.dns ?? (isOfGroup ? surroundings.fallbackDns : undefined);
   const files: Record<string, string> = {};
   const mounted: object[] = [];
   const records = recordsDirectory(task.taskFolder);

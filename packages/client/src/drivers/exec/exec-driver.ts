@@ -4,14 +4,13 @@ import type { Clock } from '@steppe/runtime';
 import { execFile } from 'node:child_process';
 import { dirname, isAbsolute, join } from 'node:path';
 import { promisify } from 'node:util';
-import { Directory, openBelow, using } from '../../alloc-fs/directory.js';
+import { openBelow } from '../../alloc-fs/directory.js';
 import { makeExecutable } from '../../alloc-fs/make-executable.js';
 import { recordsDirectory } from '../../alloc-fs/records.js';
-import { replaceFile } from '../../alloc-fs/regular-file.js';
 import { namesBelow } from '../../alloc-fs/resolve-path.js';
 import type { TaskCgroups } from '../../cgroups/task-cgroups.js';
 import { clientError } from '../../errors.js';
-import { resolverText } from '../resolver-settings.js';
+import { writeResolverFile } from '../resolver-file.js';
 import type { ExecContext } from '../commands/exec-context.js';
 import { DriverConfig } from '../driver-config.js';
 import { ProcessDriver } from '../process-driver.js';
@@ -107,7 +106,7 @@ export class ExecDriver extends ProcessDriver implements TaskDriver {
       system,
       binds,
       hiddenPaths: [dirname(surroundings.folders.allocation), ...(this.#options.hiddenPaths ?? [])],
-      resolverFile: await resolverFile(taskFolder, surroundings),
+      resolverFile: await resolverFile(taskFolder, surroundings, system),
     });
     const namespaces = createNamespaces({ rootScript, pidMode, ipcMode, network: surroundings.network?.namespace });
     const { launcher, prefix } = this.#confine(confinement);
@@ -224,11 +223,8 @@ function bindsOf(taskDir: string, surroundings: AllocContext, system: SystemView
 }
 
 /** Writes the name servers of the group to a file. @returns its path; empty if the group uses those of the node */
-async function resolverFile(taskDir: string, { dns }: AllocContext): Promise<string> {
-  if (dns === undefined) return '';
-  const path = recordsDirectory(taskDir);
-  await using(Directory.open(path, { createWithMode: 0o700 }), (records) =>
-    replaceFile(records, 'resolv.conf', Buffer.from(resolverText(dns)), { mode: 0o644 }),
-  );
-  return join(path, 'resolv.conf');
+async function resolverFile(taskDir: string, { dns, fallbackDns }: AllocContext, system: SystemView): Promise<string> {
+  // `chroot_env` may give tasks a file of the operator's choice.
+  const settings = dns ?? (system.showsOwn('/etc/resolv.conf') ? fallbackDns : undefined);
+  return settings === undefined ? '' : writeResolverFile(taskDir, settings);
 }

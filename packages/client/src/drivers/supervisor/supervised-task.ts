@@ -8,7 +8,7 @@ import { clientError } from '../../errors.js';
 import { handOver } from '../hand-over.js';
 import { usageOfGroup } from '../process-usage.js';
 import type { RunningTask, TaskExit, TaskStart, TaskUsage } from '../task-driver.js';
-import type { GroupNetwork } from '../alloc-context.js';
+import type { ProcessNetwork } from '../resolver-file.js';
 import type { LegacyRun } from './legacy-task.js';
 import { exitOfLegacyRun, findLegacyRuns, isLegacyRun } from './legacy-task.js';
 import { enterNetwork } from './enter-network.js';
@@ -31,7 +31,7 @@ export interface TaskCommand {
   readonly owner?: SupervisedCommand['owner'];
   readonly oomScoreAdj?: SupervisedCommand['oomScoreAdj'];
   /** Network of the group; default: the node's. */
-  readonly network?: GroupNetwork | undefined;
+  readonly network?: ProcessNetwork | undefined;
   readonly cgroup?: SupervisedCommand['cgroup'];
   /** Command prefix that isolates the command, whose path is then resolved inside the isolation. */
   readonly launcher?: readonly string[];
