@@ -160,11 +160,12 @@ describe('while the engine is away', () => {
       healthDescription: 'Healthy',
     });
     await engine.stop();
-    const away = { attributes: {}, healthy: false, healthDescription: 'Failed to connect to docker daemon' };
+    const healthDescription = `Failed to connect to docker daemon: ${engine.endpoint}: the socket does not exist`;
+    const away = { attributes: {}, healthy: false, healthDescription };
     await expect(driver.fingerprint()).resolves.toEqual({ ...away, detected: true });
     await expect(newDriver().fingerprint()).resolves.toEqual({ ...away, detected: false });
     await expect(newDriver({ endpoint: 'ftp://x' }).fingerprint()).resolves.toMatchObject({
-      healthDescription: 'Failed to initialize docker client',
+      healthDescription: expect.stringMatching(/^Failed to initialize docker client: invalid engine endpoint "ftp:/),
     });
   });
 });
@@ -358,6 +359,16 @@ test('keeps containers on the cores that are left, except those with cores of th
   expect(engine.calls.find(({ call }) => call === update)?.body).toEqual({ CpusetCpus: '0,2-3' });
   expect(engine.names.filter((name) => name.endsWith('/update'))).toHaveLength(2);
   for (const started of [shared, own]) await started.detach();
+});
+
+test('an error that only quotes a refusal of cores leaves the shared cores in force', async () => {
+  const message = 'invalid mode: Requested CPUs are not available';
+  engine.plan(`POST /containers/create?name=main-${task().allocId}`, { status: 500, answer: { message } });
+  const driver = newDriver();
+  driver.shareCores([1]);
+  await expect(driver.start(task())).rejects.toThrow(message);
+  await (await driver.start(task({}, { taskName: 'other' }))).detach();
+  expect(engine.containers.get('container1')?.body).toMatchObject({ HostConfig: { CpusetCpus: '1' } });
 });
 
 test('uses the API of Podman if the engine cannot change cores otherwise', async () => {

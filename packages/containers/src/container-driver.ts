@@ -22,6 +22,7 @@ import { ContainerLogs } from './logs/container-logs.js';
 import { EngineGroupNetworks } from './networks/engine-group-networks.js';
 import type { ContainerRequest } from './request/container-request.js';
 import { containerName, containerRequest } from './request/container-request.js';
+import { logConfig, logFileBytes } from './request/log-config.js';
 import { MountSources } from './request/mount-sources.js';
 import { containerNetwork } from './request/network.js';
 import type { PluginSettings } from './settings/plugin-settings.js';
@@ -114,44 +115,13 @@ export class ContainerDriver implements TaskDriver {
     const stateFile = this.#stateFile(task).importLegacy([task.before?.['containerId']]);
     const found = task.before === undefined ? undefined : await this.#find(task, stateFile);
     if (found !== undefined) return found;
-    const report = task.report ?? (() => undefined);
-    const imageId = await this.#images.require({
-      settings: asked,
-      taskFolder: task.taskFolder,
-      report,
-      signal: task.signal,
-    });
-    // An image from an archive has no name that the job knows.
-    const settings = asked.archive === '' ? asked : { ...asked, image: imageId };
-    const name = containerName(task);
-    const sources = new MountSources({ taskFolder: task.taskFolder, canMount: task.surroundings?.canMount === true });
-    this.#collector.use(imageId, name);
+    await this.#deps.health.completeAbilities();
+    const sharedCores = (task.surroundings?.cores ?? []).length === 0 ? this.#cores.shared : '';
     try {
-      const sharedCores = this.#cores.shared;
-      const request = this.#request(task, settings, { imageId, sharedCores, sources });
-      stateFile.writeFiles(request.files);
-      await sources.pin();
-      stateFile.write({ containerId: '', name, imageId });
-      const attempts = settings.containerExistsAttempts || this.#options.plugin.containerExistsAttempts;
-      const containerId = await this.#starter.create({ name, body: request.body, attempts });
-      stateFile.write({ containerId, name, imageId });
-      this.#known.add(containerId);
-      const logs = this.#logs(task, containerId, settings.tty);
-      try {
-        const container = await this.#starter.start(containerId, name);
-        const network = driverNetwork(container, request.network, settings);
-        return this.#follow({ task, containerId, name, imageId, network }, logs, sharedCores);
-      } catch (error) {
-        this.#known.delete(containerId);
-        await logs?.stop();
-        throw error;
-      }
+      return await this.#launch(task, asked, stateFile);
     } catch (error) {
-      this.#collector.release(imageId, name);
-      throw error;
-    } finally {
-      // Removing the allocation tries again.
-      await sources.release().catch(() => undefined);
+      if (!this.#cores.noteRefusal(sharedCores, error)) throw error;
+      return this.#launch(task, asked, stateFile);
     }
   }
 
@@ -195,6 +165,48 @@ export class ContainerDriver implements TaskDriver {
     return new ContainerStateFile(taskFolder, this.name, onUnreadableRecord);
   }
 
+  async #launch(task: TaskStart, asked: TaskSettings, stateFile: ContainerStateFile): Promise<RunningTask> {
+    const report = task.report ?? (() => undefined);
+    const imageId = await this.#images.require({
+      settings: asked,
+      taskFolder: task.taskFolder,
+      report,
+      signal: task.signal,
+    });
+    // An image from an archive has no name that the job knows.
+    const settings = asked.archive === '' ? asked : { ...asked, image: imageId };
+    const name = containerName(task);
+    const sources = new MountSources({ taskFolder: task.taskFolder, canMount: task.surroundings?.canMount === true });
+    this.#collector.use(imageId, name);
+    try {
+      const sharedCores = this.#cores.shared;
+      const request = this.#request(task, settings, { imageId, sharedCores, sources });
+      stateFile.writeFiles(request.files);
+      await sources.pin();
+      stateFile.write({ containerId: '', name, imageId });
+      const attempts = settings.containerExistsAttempts || this.#options.plugin.containerExistsAttempts;
+      const containerId = await this.#starter.create({ name, body: request.body, attempts });
+      stateFile.write({ containerId, name, imageId });
+      this.#known.add(containerId);
+      const logs = this.#logs(task, containerId, settings);
+      try {
+        const container = await this.#starter.start(containerId, name);
+        const network = driverNetwork(container, request.network, settings);
+        return this.#follow({ task, containerId, name, imageId, network }, logs, sharedCores);
+      } catch (error) {
+        this.#known.delete(containerId);
+        await logs?.stop();
+        throw error;
+      }
+    } catch (error) {
+      this.#collector.release(imageId, name);
+      throw error;
+    } finally {
+      // Removing the allocation tries again.
+      await sources.release().catch(() => undefined);
+    }
+  }
+
   /** Finds a container that was started, but not recorded, before the agent restarted. */
   async #find(task: TaskStart, stateFile: ContainerStateFile): Promise<RunningTask | undefined> {
     const record = stateFile.read();
@@ -230,7 +242,7 @@ export class ContainerDriver implements TaskDriver {
     const settings = this.#options.readSettings(task.config, task);
     const network = container === 'unknown' ? found.network : (found.network ?? networkOf(container, task, settings));
     const hasEnded = container !== 'unknown' && !container.isRunning;
-    return this.#follow({ ...found, task, network, hasEnded }, this.#logs(task, containerId, settings.tty));
+    return this.#follow({ ...found, task, network, hasEnded }, this.#logs(task, containerId, settings));
   }
 
   /** @param sharedCores - cores of the container, unless it has reserved some; empty if unknown */
@@ -276,19 +288,21 @@ export class ContainerDriver implements TaskDriver {
     await this.#dangling.check(nodeId);
   }
 
-  #logs(task: TaskStart, containerId: string, hasTerminal: boolean): ContainerLogs | undefined {
+  #logs(task: TaskStart, containerId: string, settings: TaskSettings): ContainerLogs | undefined {
     if (task.logs.disabled || this.#options.plugin.disableLogCollection) return undefined;
     const stateFile = this.#stateFile(task);
     const { allocId, taskName } = task;
+    const saved = stateFile.readLogs(containerId);
+    const fileBytes = logFileBytes(logConfig(settings, this.#options.plugin, this.#deps.health.abilities));
     const logs = new ContainerLogs(
-      { containerId, task, hasTerminal, positions: stateFile.readLogs(containerId) },
+      { containerId, task, hasTerminal: settings.tty, fileBytes, positions: saved },
       {
         ...this.#deps,
         logger: this.#deps.logger.with({ alloc_id: allocId, task: taskName }),
-        save: (positions) => stateFile.writeLogs(containerId, positions),
+        save: (positions) => stateFile.updateLogs(containerId, positions),
       },
     );
-    stateFile.writeLogs(containerId, logs.positions);
+    if (saved === undefined) stateFile.writeLogs(containerId, logs.positions);
     return logs;
   }
 
@@ -307,7 +321,7 @@ export class ContainerDriver implements TaskDriver {
     if (surroundings === undefined)
       throw startRefused(`driver ${JSON.stringify(this.name)} needs the task's directories`);
     const processors = surroundings.processors ?? { cpuShares: 0, totalCores: 0 };
-    const machine = { ...processors, sharedCores, hasSwappiness: health.hasSwappiness };
+    const machine = { ...processors, ...health.abilities, sharedCores };
     try {
       const request = containerRequest({
         task,

@@ -1,22 +1,25 @@
 import type { TaskExit } from '@steppe/client';
 import type { Clock, Logger } from '@steppe/runtime';
-import { execFile } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { accessSync, constants, readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { ContainerDriver } from './container-driver.js';
 import type { ContainerDriverOptions } from './container-driver.js';
+import type { SocketContext } from './engine/default-socket.js';
+import { dockerSocket } from './engine/default-socket.js';
 import type { EndpointSettings } from './engine/endpoint.js';
 import { engineEndpoint } from './engine/endpoint.js';
 import type { Container } from './engine/engine.js';
 import { Engine } from './engine/engine.js';
 import { EngineClient } from './engine/engine-client.js';
 import { textAt } from './engine/fields.js';
+import { engineAbilities } from './fingerprint/engine-abilities.js';
 import type { EngineFacts, HealthTexts } from './fingerprint/engine-health.js';
 import { bridgeAddress, EngineHealth, runtimes } from './fingerprint/engine-health.js';
-import type { CredentialSources } from './images/credentials.js';
+import { helperRunner } from './images/helper-program.js';
 import type { PluginSettings } from './settings/plugin-settings.js';
 import { readPluginSettings } from './settings/plugin-settings.js';
 import { readTaskSettings } from './settings/task-settings.js';
+import { agentCores } from './tasks/agent-cores.js';
 
 export interface ContainerDriverSettings {
   /** The `config` block of the driver's `plugin` block; `undefined` for the defaults. */
@@ -30,7 +33,6 @@ export interface ContainerRuntimeDeps {
   readonly logger: Logger;
 }
 
-const DOCKER_SOCKET = 'unix:///var/run/docker.sock';
 const TEXTS: HealthTexts = {
   healthy: 'Healthy',
   unreachable: 'Failed to connect to docker daemon',
@@ -53,7 +55,8 @@ export function dockerDriver(
     {
       endpoint: plugin,
       environment,
-      fallback: DOCKER_SOCKET,
+      engineVariables: environment,
+      defaultSocket: dockerSocket,
       texts: TEXTS,
       attributesOf: (facts) => attributesOf(facts, plugin),
     },
@@ -64,7 +67,9 @@ export function dockerDriver(
 export interface EngineDescription {
   readonly endpoint: EndpointSettings;
   readonly environment: Readonly<Record<string, string | undefined>>;
-  readonly fallback: string;
+  /** The variables that select the engine, under the names that Docker gives them. */
+  readonly engineVariables: Readonly<Record<string, string | undefined>>;
+  readonly defaultSocket: (context: SocketContext) => string;
   readonly texts: HealthTexts;
   readonly attributesOf: (facts: EngineFacts) => Readonly<Record<string, string>>;
   /** Timeout of calls, milliseconds; default 5 minutes. */
@@ -74,19 +79,33 @@ export interface EngineDescription {
 /** Connects a driver to its engine. */
 export function containerDriver(
   options: ContainerDriverOptions,
-  { endpoint, environment, fallback, texts, attributesOf: describe, timeoutMs }: EngineDescription,
-  { clock, logger }: ContainerRuntimeDeps,
+  {
+    endpoint,
+    environment,
+    engineVariables,
+    defaultSocket,
+    texts,
+    attributesOf: describe,
+    timeoutMs,
+  }: EngineDescription,
+  { clock, logger: parent }: ContainerRuntimeDeps,
 ): ContainerDriver {
-  const findEndpoint = () =>
-    engineEndpoint(endpoint, { environment, fallback, readFile: (path) => readFileSync(path) });
+  const logger = parent.named(options.name);
+  const findEndpoint = (answered?: string) =>
+    engineEndpoint(endpoint, {
+      environment: engineVariables,
+      fallback: answered ?? defaultSocket({ uid: process.getuid?.() ?? 0, environment, access: socketAccess }),
+      readFile: (path) => readFileSync(path),
+    });
   const engine = new Engine(new EngineClient(findEndpoint, { clock }, timeoutMs), { clock });
+  const isConfigured = endpoint.endpoint !== '';
   return new ContainerDriver(options, {
     engine,
-    health: new EngineHealth(engine, texts, describe),
-    credentials: DISK_CREDENTIALS,
+    health: new EngineHealth({ texts, attributesOf: describe, isConfigured }, { engine, logger }),
+    credentials: { readFile: (path) => readFile(path, 'utf8'), run: helperRunner({ environment, clock }) },
     sharedCores,
     clock,
-    logger: logger.named(options.name),
+    logger,
   });
 }
 
@@ -96,10 +115,10 @@ function dockerExit({ exitCode, oomKilled }: Container): TaskExit {
 }
 
 function attributesOf(
-  { version, info, networks }: EngineFacts,
+  { version, info, networks, podmanInfo }: EngineFacts,
   plugin: PluginSettings,
 ): Readonly<Record<string, string>> {
-  const isRoot = process.getuid?.() === 0;
+  const hasCpusets = process.getuid?.() === 0 && !engineAbilities(info, podmanInfo).lacks.includes('cpuset');
   const found = {
     version: textAt(version, 'Version'),
     bridge_ip: bridgeAddress(networks),
@@ -108,29 +127,29 @@ function attributesOf(
     'privileged.enabled': plugin.allowPrivileged ? '1' : '',
     'volumes.enabled': plugin.volumes.enabled ? '1' : '',
     'pids.limit': plugin.pidsLimit > 0 ? `${plugin.pidsLimit}` : '',
-    'cpuset_management.disabled': isRoot ? '' : '1',
+    'cpuset_management.disabled': hasCpusets ? '' : '1',
   };
   const known = Object.entries(found).filter(([, value]) => value !== '');
   return Object.fromEntries(known.map(([name, value]) => [`driver.docker.${name}`, value]));
 }
 
-const DISK_CREDENTIALS: CredentialSources = {
-  readFile: (path) => readFile(path, 'utf8'),
-  run: (program, args, input) =>
-    new Promise((resolve, reject) => {
-      const child = execFile(program, [...args], (error, stdout, stderr) => {
-        if (error === null) resolve(stdout);
-        else reject(new Error(`${program} with input ${JSON.stringify(input)} failed with stderr: ${stderr.trim()}`));
-      });
-      child.stdin?.on('error', () => undefined);
-      child.stdin?.end(input);
-    }),
-};
-
-/** Cores that this process may use. Containers that ask for others cannot start. */
-function sharedCores(): string {
+function socketAccess(path: string): ReturnType<SocketContext['access']> {
   try {
-    return /^Cpus_allowed_list:\s*(\S+)$/m.exec(readFileSync('/proc/self/status', 'utf8'))?.[1] ?? '';
+    accessSync(path, constants.W_OK);
+    return 'allowed';
+  } catch (error) {
+    return textAt(error, 'code') === 'EACCES' ? 'denied' : 'missing';
+  }
+}
+
+/** Confines containers like the agent, unless it is not root and so leaves cpusets alone. */
+function sharedCores(): string {
+  if (process.getuid?.() !== 0) return '';
+  try {
+    return agentCores(
+      readFileSync('/proc/self/status', 'utf8'),
+      readFileSync('/sys/devices/system/cpu/online', 'utf8'),
+    );
   } catch {
     return '';
   }

@@ -313,7 +313,7 @@ describe('jobs recorded with Nomad', () => {
         expect(failures).toEqual([]);
         const exit = await end(job, task, started, engine);
         expect(terminated(exit)).toBe(textsOf(job, task.Name, 'Terminated')[0]);
-        expect(engine.names).toContain(`DELETE /containers/container${at + 1}?force=1`);
+        expect(engine.names).toContain(`DELETE /containers/container${at + 1}?force=1&v=1`);
       }
     }
     for (const { call, registryAuth } of job.calls) {

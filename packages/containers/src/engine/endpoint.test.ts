@@ -10,6 +10,7 @@ const find = (endpoint: string, environment: Readonly<Record<string, string>> = 
       fallback: 'unix:///var/run/docker.sock',
       readFile: (path) => {
         if (path.startsWith('/missing')) throw new Error('no such file');
+        if (/^\/only-ca\/(?!ca)/.test(path)) throw Object.assign(new Error('no such file'), { code: 'ENOENT' });
         return Buffer.from(path);
       },
     },
@@ -34,7 +35,17 @@ test('files for TLS encrypt the connection', () => {
   });
 });
 
-test.each(['ftp://x', 'unix://relative', '/run/x.sock', 'tcp://a:b'])('refuses %s', (endpoint) => {
+test('every way to ask for TLS encrypts the connection', () => {
+  const tlsOf = (variables: object) => find('', { DOCKER_HOST: 'tcp://host', HOME: '/home/me', ...variables }).tls;
+  expect(String(tlsOf({ DOCKER_TLS_VERIFY: '1' })?.ca)).toBe('/home/me/.docker/ca.pem');
+  expect(tlsOf({ DOCKER_CERT_PATH: '/only-ca' })).toEqual({ ca: Buffer.from('/only-ca/ca.pem') });
+  expect(tlsOf({ DOCKER_HOST: 'unix:///run/own.sock', DOCKER_TLS_VERIFY: '1' })).toBeUndefined();
+  expect(find('https://host')).toMatchObject({ tls: {}, target: { port: 2_376 } });
+  expect(String(find('', { DOCKER_HOST: 'tcp://host' }, { ...NO_TLS, ca: '/ca.pem' }).tls?.ca)).toBe('/ca.pem');
+  expect(() => find('tcp://host', {}, { ...NO_TLS, cert: '/cert.pem' })).toThrow('both a certificate and its key');
+});
+
+test.each(['ftp://x', 'tcp://a:70000', 'unix://relative', '/run/x.sock', 'tcp://a:b'])('refuses %s', (endpoint) => {
   expect(() => find(endpoint)).toThrow(`invalid engine endpoint ${JSON.stringify(endpoint)}`);
 });
 

@@ -1,6 +1,8 @@
 import { errorMessage } from '@steppe/domain';
+import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { containersError } from '../errors.js';
+import { textAt } from './fields.js';
 
 /** Where an engine listens. */
 export interface EngineEndpoint {
@@ -27,53 +29,78 @@ export interface EndpointContext {
   readonly readFile: (path: string) => Buffer;
 }
 
+type TlsFiles = NonNullable<EngineEndpoint['tls']>;
+
 const PLAIN_PORT = 2_375;
 const TLS_PORT = 2_376;
+const MAX_PORT = 65_535;
 
 /**
  * Finds the engine from the plugin's settings or, if they name none, from the variables that Docker's own client uses.
  * @throws ENGINE_ENDPOINT_INVALID
  */
-export function engineEndpoint(
-  { endpoint, tls }: EndpointSettings,
-  { environment, fallback, readFile }: EndpointContext,
-): EngineEndpoint {
-  const directory = environment['DOCKER_CERT_PATH'] ?? '';
+export function engineEndpoint({ endpoint, tls }: EndpointSettings, context: EndpointContext): EngineEndpoint {
+  const { environment, fallback } = context;
   const isSet = endpoint !== '';
   const text = isSet ? endpoint : (environment['DOCKER_HOST'] ?? '') || fallback;
-  const isVerified = !isSet && (environment['DOCKER_TLS_VERIFY'] ?? '') !== '' && directory !== '';
-  const ofEnvironment = isVerified
-    ? { ca: join(directory, 'ca.pem'), cert: join(directory, 'cert.pem'), key: join(directory, 'key.pem') }
-    : { ca: '', cert: '', key: '' };
-  const files = Object.entries(isSet ? tls : ofEnvironment).filter(([, path]) => path !== '');
-  const read = ([name, path]: readonly [string, string]): readonly [string, Buffer] => {
-    try {
-      return [name, readFile(path)];
-    } catch (error) {
-      throw invalid(text, `cannot read ${path}: ${errorMessage(error)}`);
-    }
-  };
-  return {
-    text,
-    target: targetOf(text, { isEncrypted: files.length > 0 }),
-    tls: files.length === 0 ? undefined : Object.fromEntries(files.map(read)),
-    apiVersion: isSet ? '' : (environment['DOCKER_API_VERSION'] ?? ''),
-  };
-}
-
-function targetOf(text: string, { isEncrypted }: { readonly isEncrypted: boolean }): EngineEndpoint['target'] {
+  const apiVersion = isSet ? '' : (environment['DOCKER_API_VERSION'] ?? '');
   const socketPath = /^unix:\/\/(\/.+)$/.exec(text)?.[1];
-  if (socketPath !== undefined) return { socketPath };
-  const [, host, port] = /^(?:tcp|https?):\/\/(\[[^\]]+\]|[^:/]+)(?::(\d+))?\/?$/.exec(text) ?? [];
-  if (host === undefined) throw invalid(text, 'must start with unix://, tcp:// or http://');
-  return {
+  // Engines offer TLS only over TCP.
+  if (socketPath !== undefined) return { text, target: { socketPath }, apiVersion };
+  const [, scheme, host, port] = /^(tcp|https?):\/\/(\[[^\]]+\]|[^:/]+)(?::(\d+))?\/?$/.exec(text) ?? [];
+  if (host === undefined) throw invalidEndpoint(text, 'must start with unix://, tcp://, http:// or https://');
+  if (Number(port) > MAX_PORT) throw invalidEndpoint(text, `the port is above ${MAX_PORT}`);
+  const files =
+    configuredFiles(text, tls, context) ??
+    (isSet ? undefined : environmentFiles(text, context)) ??
+    (scheme === 'https' ? {} : undefined);
+  if ((files?.cert === undefined) !== (files?.key === undefined)) {
+    throw invalidEndpoint(text, 'TLS needs both a certificate and its key, or neither');
+  }
+  const target = {
     host: host.replace(/^\[|\]$/g, ''),
-    port: port === undefined ? (isEncrypted ? TLS_PORT : PLAIN_PORT) : Number(port),
+    port: Number(port ?? (files === undefined ? PLAIN_PORT : TLS_PORT)),
   };
+  return { text, target, tls: files, apiVersion };
 }
 
-const invalid = (endpoint: string, problem: string) =>
+function configuredFiles(text: string, tls: EndpointSettings['tls'], context: EndpointContext): TlsFiles | undefined {
+  const paths = Object.entries(tls).filter(([, path]) => path !== '');
+  if (paths.length === 0) return undefined;
+  return Object.fromEntries(paths.map(([name, path]) => [name, read(text, path, context)]));
+}
+
+/** Differs from Nomad, which accepts any certificate if `DOCKER_CERT_PATH` is set without `DOCKER_TLS_VERIFY`. */
+function environmentFiles(text: string, context: EndpointContext): TlsFiles | undefined {
+  const variable = (name: string): string => context.environment[name] ?? '';
+  if (['DOCKER_TLS_VERIFY', 'DOCKER_TLS', 'DOCKER_CERT_PATH'].every((name) => variable(name) === '')) return undefined;
+  const directory =
+    variable('DOCKER_CERT_PATH') || variable('DOCKER_CONFIG') || join(variable('HOME') || homedir(), '.docker');
+  const file = (name: string): Buffer => read(text, join(directory, `${name}.pem`), context);
+  const ca = file('ca');
+  // An engine need not ask for a client certificate.
+  const pair = ['cert', 'key'].flatMap((name) => {
+    try {
+      return [[name, file(name)] as const];
+    } catch (error) {
+      if (textAt((error as Error).cause, 'code') === 'ENOENT') return [];
+      throw error;
+    }
+  });
+  return { ca, ...Object.fromEntries(pair) };
+}
+
+function read(text: string, path: string, { readFile }: EndpointContext): Buffer {
+  try {
+    return readFile(path);
+  } catch (error) {
+    throw invalidEndpoint(text, `cannot read ${path}: ${errorMessage(error)}`, error);
+  }
+}
+
+export const invalidEndpoint = (endpoint: string, problem: string, cause?: unknown): Error =>
   containersError(
     { code: 'ENGINE_ENDPOINT_INVALID', endpoint },
     `invalid engine endpoint ${JSON.stringify(endpoint)}: ${problem}`,
+    cause,
   );

@@ -1,4 +1,4 @@
-import { isSteppeError } from '@steppe/domain';
+import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
 import { request as plainRequest } from 'node:http';
@@ -6,7 +6,9 @@ import { request as tlsRequest } from 'node:https';
 import type { Readable } from 'node:stream';
 import { Duplex, pipeline } from 'node:stream';
 import { containersError } from '../errors.js';
+import { connectionProblem } from './connection-problem.js';
 import type { EngineEndpoint } from './endpoint.js';
+import { invalidEndpoint } from './endpoint.js';
 import { parsedJson, textAt } from './fields.js';
 
 export interface EngineCall {
@@ -19,11 +21,21 @@ export interface EngineCall {
   readonly body?: unknown;
   readonly archive?: Readable;
   readonly headers?: Readonly<Record<string, string>>;
-  /** Until the response headers arrive; default: the client's. `Infinity` for calls that wait for a container. */
+  /**
+   * For the response headers, and again for a JSON body; by default, the client's for the headers only. `Infinity` for
+   * calls that wait for a container.
+   */
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal | undefined;
   /** Called instead of a response if the engine upgrades the connection. */
   readonly onUpgrade?: (socket: Duplex) => void;
+}
+
+/** What the response to a ping says about the engine. */
+interface Dialect {
+  /** Prefix of paths, such as `/v1.41`; empty if the server names no version of the API. */
+  readonly version: string;
+  readonly isPodman: boolean;
 }
 
 /** Nomad's timeout for calls. */
@@ -38,35 +50,58 @@ const MAX_ERROR_BYTES = 64 * 1_024;
  * wait for a container never block others.
  */
 export class EngineClient {
-  readonly #findEndpoint: () => EngineEndpoint;
+  readonly #findEndpoint: (answered?: string) => EngineEndpoint;
   readonly #clock: Clock;
   readonly #timeoutMs: number;
   #found: EngineEndpoint | undefined;
-  #version: Promise<string> | undefined;
+  /** The address at which an engine has responded. It stays, because another engine would not know the containers. */
+  #answered: string | undefined;
+  #dialect: Promise<Dialect> | undefined;
 
-  /** @param findEndpoint - called again until it succeeds, because its files may appear later */
-  constructor(findEndpoint: () => EngineEndpoint, { clock }: { readonly clock: Clock }, timeoutMs = TIMEOUT_MS) {
+  /** @param findEndpoint - called again for each ping, because sockets may appear later and certificates are renewed */
+  constructor(
+    findEndpoint: (answered?: string) => EngineEndpoint,
+    { clock }: { readonly clock: Clock },
+    timeoutMs = TIMEOUT_MS,
+  ) {
     this.#findEndpoint = findEndpoint;
     this.#clock = clock;
     this.#timeoutMs = timeoutMs;
   }
 
+  /** For messages. @throws ENGINE_ENDPOINT_INVALID */
+  get address(): string {
+    return this.#endpoint.text;
+  }
+
   /** Resolves if the engine responds. Rejects with the `ENGINE_…` errors. */
   async ping({ timeoutMs }: { readonly timeoutMs: number }): Promise<void> {
-    (await this.#send({ path: '/_ping', timeoutMs }, '')).resume();
+    this.#found = this.#findEndpoint(this.#answered);
+    this.#dialect = Promise.resolve(await this.#negotiate(timeoutMs));
+  }
+
+  /** Pings the engine unless it has responded before. Rejects with the `ENGINE_…` errors. */
+  dialect(): Promise<Dialect> {
+    this.#dialect ??= this.#negotiate(this.#timeoutMs).catch((error: unknown) => {
+      this.#dialect = undefined;
+      throw error;
+    });
+    return this.#dialect;
   }
 
   /** Returns the decoded response; `undefined` if it is empty. Rejects with the `ENGINE_…` errors. */
   async json(call: EngineCall): Promise<unknown> {
-    const text = await this.#textOf(await this.open(call));
+    const answer = await this.open(call);
+    const { timeoutMs = Number.POSITIVE_INFINITY } = call;
+    const timer = this.#limit(call, timeoutMs, answer);
+    const text = await this.#textOf(answer).finally(() => timer?.cancel());
     return text === '' ? undefined : parsedJson(text);
   }
 
   /** Hijacks the connection of a call for a bidirectional stream. Rejects as {@link EngineClient.open}. */
   async connect(call: EngineCall): Promise<Duplex> {
     const headers = { ...call.headers, connection: 'Upgrade', upgrade: 'tcp' };
-    this.#version ??= this.#negotiate();
-    const version = await this.#version;
+    const { version } = await this.dialect();
     return new Promise((resolve, reject) => {
       const onUpgrade = (socket: Duplex): void => resolve(socket);
       this.#send({ ...call, headers, onUpgrade }, version).then(
@@ -79,12 +114,12 @@ export class EngineClient {
 
   /** Returns the response as a stream, which the caller must consume. Rejects with the `ENGINE_…` errors. */
   async open(call: EngineCall): Promise<IncomingMessage> {
-    this.#version ??= this.#negotiate();
+    const { version } = await this.dialect();
     try {
-      return await this.#send(call, await this.#version);
+      return await this.#send(call, version);
     } catch (error) {
       // The engine may have another version next time.
-      if (!isSteppeError(error, 'ENGINE_REFUSED')) this.#version = undefined;
+      if (!isSteppeError(error, 'ENGINE_REFUSED')) this.#dialect = undefined;
       throw error;
     }
   }
@@ -97,24 +132,26 @@ export class EngineClient {
   }
 
   get #endpoint(): EngineEndpoint {
-    this.#found ??= this.#findEndpoint();
+    this.#found ??= this.#findEndpoint(this.#answered);
     return this.#found;
   }
 
   /** New engines refuse old versions and old engines new ones, so the version is never fixed. */
-  async #negotiate(): Promise<string> {
-    if (this.#endpoint.apiVersion !== '') return `/v${this.#endpoint.apiVersion}`;
-    const answer = await this.#send({ path: '/_ping' }, '');
-    answer.resume();
-    const offered = Number(answer.headers['api-version']);
-    return Number.isNaN(offered) ? '' : `/v${Math.min(offered, NEWEST_API).toFixed(2)}`;
+  async #negotiate(timeoutMs: number): Promise<Dialect> {
+    const { apiVersion, text } = this.#endpoint;
+    const { headers } = (await this.#send({ path: '/_ping', timeoutMs }, '')).resume();
+    this.#answered = text;
+    const offered = Number(headers['api-version']);
+    const version = apiVersion || (Number.isNaN(offered) ? '' : Math.min(offered, NEWEST_API).toFixed(2));
+    return { version: version === '' ? '' : `/v${version}`, isPodman: headers['libpod-api-version'] !== undefined };
   }
 
   async #send(call: EngineCall, version: string): Promise<IncomingMessage> {
     const answer = await this.#responseTo(call, version);
     const { statusCode: status = 0 } = answer;
     if (status < 400) return answer;
-    const text = await this.#textOf(answer, MAX_ERROR_BYTES);
+    const timer = this.#limit(call, call.timeoutMs ?? this.#timeoutMs, answer);
+    const text = await this.#textOf(answer, MAX_ERROR_BYTES).finally(() => timer?.cancel());
     const message = textAt(parsedJson(text), 'message') || text.trim() || `status ${status}`;
     throw containersError({ code: 'ENGINE_REFUSED', status }, `Error response from daemon: ${message}`);
   }
@@ -143,11 +180,8 @@ export class EngineClient {
       ...(signal === undefined ? {} : { signal }),
     };
     return new Promise((resolve, reject) => {
-      const request = tls === undefined ? plainRequest(options) : tlsRequest({ ...options, ...tls });
-      const timer =
-        timeoutMs === Number.POSITIVE_INFINITY
-          ? undefined
-          : this.#clock.setTimer(timeoutMs, () => request.destroy(this.#timedOut(`${method} ${path}`)));
+      const request = this.#request(options);
+      const timer = this.#limit(call, timeoutMs, request);
       request.on('response', (answer) => {
         timer?.cancel();
         resolve(answer);
@@ -163,6 +197,16 @@ export class EngineClient {
       });
       send(request, { content, archive });
     });
+  }
+
+  #request(options: RequestOptions): ClientRequest {
+    const { text, tls } = this.#endpoint;
+    if (tls === undefined) return plainRequest(options);
+    try {
+      return tlsRequest({ ...options, ...tls });
+    } catch (error) {
+      throw invalidEndpoint(text, `cannot use the TLS certificate and key: ${errorMessage(error)}`);
+    }
   }
 
   async #textOf(answer: IncomingMessage, maxBytes = Number.POSITIVE_INFINITY): Promise<string> {
@@ -181,15 +225,20 @@ export class EngineClient {
     return Buffer.concat(chunks).toString('utf8');
   }
 
-  #timedOut(call: string): Error {
-    return containersError({ code: 'ENGINE_TIMEOUT', call }, `the engine did not respond in time: ${call}`);
+  /** Ends a request or a response with ENGINE_TIMEOUT, unless the timer is cancelled. */
+  #limit({ method = 'GET', path }: EngineCall, timeoutMs: number, stream: { destroy(error: Error): unknown }) {
+    if (timeoutMs === Number.POSITIVE_INFINITY) return undefined;
+    const call = `${method} ${path}`;
+    return this.#clock.setTimer(timeoutMs, () =>
+      stream.destroy(containersError({ code: 'ENGINE_TIMEOUT', call }, `the engine did not respond in time: ${call}`)),
+    );
   }
 
   #failure(error: unknown, signal?: AbortSignal): unknown {
     if (signal?.aborted === true) return signal.reason;
     if (isSteppeError(error, 'ENGINE_TIMEOUT')) return error;
     const { text } = this.#endpoint;
-    const message = `Cannot connect to the Docker daemon at ${text}. Is the docker daemon running?`;
+    const message = `Cannot connect to the Docker daemon at ${text}: ${connectionProblem(error)}`;
     return containersError({ code: 'ENGINE_UNREACHABLE', endpoint: text }, message, error);
   }
 }

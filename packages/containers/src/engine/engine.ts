@@ -1,7 +1,6 @@
 import type { ContainerReadings, TaskCommand } from '@steppe/client';
 import type { Clock } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
-import type { IncomingMessage } from 'node:http';
 import type { Duplex, Readable } from 'node:stream';
 import { containersError, engineStatus, isUnanswered } from '../errors.js';
 import type { EngineClient } from './engine-client.js';
@@ -56,6 +55,21 @@ export interface PullRequest {
   readonly onProgress: (report: unknown) => void;
 }
 
+export interface LogRequest {
+  /** Unix seconds. */
+  readonly since: string;
+  /** Whether the stream lasts until the container ends. */
+  readonly follow: boolean;
+  readonly hasTerminal: boolean;
+  readonly signal: AbortSignal;
+}
+
+export interface LogResponse {
+  readonly body: Readable;
+  readonly hasFrames: boolean;
+  readonly isOfPodman: boolean;
+}
+
 interface TimeLimit {
   readonly timeoutMs: number;
 }
@@ -74,9 +88,19 @@ export class Engine {
     this.#clock = clock;
   }
 
+  /** The address that calls go to, for messages. @throws ENGINE_ENDPOINT_INVALID */
+  get address(): string {
+    return this.#client.address;
+  }
+
   /** Resolves if the engine responds in time. */
   async ping(limit: TimeLimit): Promise<void> {
     await this.#client.ping(limit);
+  }
+
+  /** Whether the server named a version of Docker's API when it was pinged. */
+  async namesApi(): Promise<boolean> {
+    return (await this.#client.dialect()).version !== '';
   }
 
   version(limit: TimeLimit): Promise<unknown> {
@@ -85,6 +109,11 @@ export class Engine {
 
   info(limit: TimeLimit): Promise<unknown> {
     return this.#client.json({ path: '/info', ...limit });
+  }
+
+  /** What Podman says about itself in its own API. */
+  podmanInfo(limit: TimeLimit): Promise<unknown> {
+    return this.#client.json({ path: '/libpod/info', ...limit });
   }
 
   networks(limit: TimeLimit): Promise<unknown> {
@@ -167,20 +196,29 @@ export class Engine {
     if (isSet === undefined) await set(`/libpod/containers/${id}/update`, { cpu: { cpus: cores } });
   }
 
-  /** Kills and removes a container, if it exists. */
+  /** Kills and removes a container with its anonymous volumes, if it exists. */
   async remove(id: string): Promise<void> {
+    const query = { force: '1', v: '1' };
     await this.#unlessMissing(() =>
-      this.#client.json({ method: 'DELETE', path: `/containers/${encodeURIComponent(id)}`, query: { force: '1' } }),
+      this.#client.json({ method: 'DELETE', path: `/containers/${encodeURIComponent(id)}`, query }),
     );
   }
 
-  /** Reads the output of a container, from a time in Unix seconds. With `follow`, the stream ends with the container. */
-  logs(
-    id: string,
-    { since, follow, signal }: { readonly since: string; readonly follow: boolean; readonly signal: AbortSignal },
-  ): Promise<IncomingMessage> {
+  /** Reads the output of a container, with a timestamp before each entry. */
+  async logs(id: string, { since, follow, hasTerminal, signal }: LogRequest): Promise<LogResponse> {
     const query = { follow: follow ? '1' : '0', since, stderr: '1', stdout: '1', timestamps: '1' };
-    return this.#client.open({ path: `/containers/${id}/logs`, query, signal });
+    const open = (api: string) => this.#client.open({ path: `${api}/containers/${id}/logs`, query, signal });
+    const { isPodman: isOfPodman } = await this.#client.dialect();
+    // Podman ends an entry wherever the program pauses, which only the frames of its own API show.
+    if (hasTerminal && isOfPodman) {
+      try {
+        return { body: await open('/libpod'), hasFrames: true, isOfPodman };
+      } catch (error) {
+        // A proxy may pass on only Docker's API.
+        if (![403, 404].includes(engineStatus(error))) throw error;
+      }
+    }
+    return { body: await open(''), hasFrames: !hasTerminal, isOfPodman };
   }
 
   async stats(id: string): Promise<ContainerStats> {

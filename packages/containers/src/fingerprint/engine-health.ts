@@ -1,13 +1,20 @@
 import type { DriverInfo } from '@steppe/domain';
-import { isSteppeError } from '@steppe/domain';
+import { errorMessage, isSteppeError } from '@steppe/domain';
+import type { Logger } from '@steppe/runtime';
+import { NO_SOCKET } from '../engine/connection-problem.js';
 import type { Engine } from '../engine/engine.js';
 import { fieldsAt, listAt, textAt } from '../engine/fields.js';
+import type { EngineAbilities } from './engine-abilities.js';
+import { engineAbilities, isPodman, isRootless } from './engine-abilities.js';
+import { engineProblem } from './engine-problem.js';
 
 /** Responses of a healthy engine; those that failed or never arrived are `undefined`. */
 export interface EngineFacts {
   readonly version: unknown;
   readonly info: unknown;
   readonly networks: unknown;
+  /** Only of a rootless Podman. */
+  readonly podmanInfo: unknown;
 }
 
 export interface HealthTexts {
@@ -18,82 +25,116 @@ export interface HealthTexts {
   readonly invalid: string;
 }
 
+export interface EngineHealthOptions {
+  readonly texts: HealthTexts;
+  readonly attributesOf: (facts: EngineFacts) => Readonly<Record<string, string>>;
+  /** Whether the agent's configuration names the engine. */
+  readonly isConfigured: boolean;
+}
+
 /** Timeouts for the ping, and then for the engine's details. A busy engine needs seconds for those. */
 const PING = { timeoutMs: 4_000 };
 const DESCRIPTION = { timeoutMs: 5_000 };
+/** For the details, when a container is waiting for them. */
+const NEEDED_DESCRIPTION = { timeoutMs: 60_000 };
 /** An engine may run many programs to collect its details, so they are only fetched at every nth check. */
 const CHECKS_PER_DETAILS = 20;
+/** Causes that are logged for one outage, in case their text keeps changing. */
+const MAX_LOGGED_CAUSES = 16;
 
 /** Checks the health of the engine, and caches its latest responses. */
 export class EngineHealth {
   readonly #engine: Engine;
-  readonly #texts: HealthTexts;
-  readonly #attributesOf: (facts: EngineFacts) => Readonly<Record<string, string>>;
+  readonly #options: EngineHealthOptions;
+  readonly #logger: Logger;
+  /** The causes that have been logged since the engine last responded. */
+  readonly #logged = new Set<string>();
   #facts: EngineFacts | undefined;
   #isHealthy = false;
   #checksSinceDetails = 0;
 
-  constructor(
-    engine: Engine,
-    texts: HealthTexts,
-    attributesOf: (facts: EngineFacts) => Readonly<Record<string, string>>,
-  ) {
+  constructor(options: EngineHealthOptions, { engine, logger }: { readonly engine: Engine; readonly logger: Logger }) {
+    this.#options = options;
     this.#engine = engine;
-    this.#texts = texts;
-    this.#attributesOf = attributesOf;
+    this.#logger = logger;
   }
 
   get isHealthy(): boolean {
     return this.#isHealthy;
   }
 
-  /** Whether the kernel supports per-container swappiness, which cgroups v2 does not. */
-  get hasSwappiness(): boolean {
-    return textAt(this.#facts?.info, 'CgroupVersion') === '1';
+  get abilities(): EngineAbilities {
+    return engineAbilities(this.#facts?.info, this.#facts?.podmanInfo);
+  }
+
+  /** Waits for the details of an engine that was too busy for them in every check so far. Never rejects. */
+  async completeAbilities(): Promise<void> {
+    const facts = this.#facts;
+    if (facts === undefined || facts.info !== undefined) return;
+    const info = await this.#engine.info(NEEDED_DESCRIPTION).catch(() => undefined);
+    if (info !== undefined) this.#facts = { ...facts, info };
   }
 
   async check(): Promise<Omit<DriverInfo, 'updateTimeMs'>> {
-    const engine = this.#engine;
-    const known = this.#knownDetails();
     try {
-      await engine.ping(PING);
-      const [version, info, networks] = await Promise.allSettled([
-        engine.version(DESCRIPTION),
-        Promise.resolve(known?.info ?? engine.info(DESCRIPTION)),
-        Promise.resolve(known?.networks ?? engine.networks(DESCRIPTION)),
-      ]);
-      if (version.status === 'rejected' && !isLate(version.reason)) throw version.reason;
-      const before = this.#facts;
-      this.#facts = {
-        version: valueOf(version, before?.version),
-        info: valueOf(info, before?.info),
-        networks: valueOf(networks, before?.networks),
-      };
+      await this.#engine.ping(PING);
+      this.#facts = await this.#describe();
       return this.#healthy(this.#facts);
     } catch (error) {
       return this.#unhealthy(error);
     }
   }
 
-  #unhealthy(error: unknown): Omit<DriverInfo, 'updateTimeMs'> {
-    this.#isHealthy = false;
-    const isInvalid = isSteppeError(error, 'ENGINE_ENDPOINT_INVALID');
+  async #describe(): Promise<EngineFacts> {
+    const engine = this.#engine;
+    const known = this.#knownDetails();
+    const before = this.#facts;
+    const namesApi = await engine.namesApi();
+    const [version, info, networks] = await Promise.allSettled([
+      engine.version(DESCRIPTION),
+      Promise.resolve(known?.info ?? engine.info(DESCRIPTION)),
+      Promise.resolve(known?.networks ?? engine.networks(DESCRIPTION)),
+    ]);
+    if (version.status === 'rejected' && !isLate(version.reason)) throw version.reason;
+    // Any web server may answer a ping.
+    if (version.status === 'fulfilled' && textAt(version.value, 'Version') === '' && !namesApi) {
+      throw new Error('not a container engine: it reports no version');
+    }
+    const details = valueOf(info, undefined) ?? this.#facts?.info;
+    const podmanInfo =
+      isPodman(details) && isRootless(details)
+        ? (known?.podmanInfo ?? (await engine.podmanInfo(DESCRIPTION).catch(() => before?.podmanInfo)))
+        : undefined;
     return {
-      attributes: {},
-      detected: this.#facts !== undefined,
-      healthy: false,
-      healthDescription: isInvalid ? this.#texts.invalid : this.#texts.unreachable,
+      version: valueOf(version, before?.version),
+      info: details,
+      networks: valueOf(networks, before?.networks),
+      podmanInfo,
     };
   }
 
+  #unhealthy(error: unknown): Omit<DriverInfo, 'updateTimeMs'> {
+    const { texts, isConfigured } = this.#options;
+    this.#isHealthy = false;
+    const detected = this.#facts !== undefined;
+    const isInvalid = isSteppeError(error, 'ENGINE_ENDPOINT_INVALID');
+    const cause = isInvalid ? errorMessage(error) : `${this.#engine.address}: ${engineProblem(error)}`;
+    if (!this.#logged.has(cause) && this.#logged.size < MAX_LOGGED_CAUSES) {
+      this.#logged.add(cause);
+      // Most machines have at most one of the engines.
+      const isAbsent = !detected && !isConfigured && cause.endsWith(NO_SOCKET);
+      if (isAbsent) this.#logger.info('no container engine found', { reason: cause });
+      else this.#logger.warn('cannot reach the container engine', { error: cause });
+    }
+    const healthDescription = `${isInvalid ? texts.invalid : texts.unreachable}: ${cause}`;
+    return { attributes: {}, detected, healthy: false, healthDescription };
+  }
+
   #healthy(facts: EngineFacts): Omit<DriverInfo, 'updateTimeMs'> {
+    const { texts, attributesOf } = this.#options;
     this.#isHealthy = true;
-    return {
-      attributes: this.#attributesOf(facts),
-      detected: true,
-      healthy: true,
-      healthDescription: this.#texts.healthy,
-    };
+    this.#logged.clear();
+    return { attributes: attributesOf(facts), detected: true, healthy: true, healthDescription: texts.healthy };
   }
 
   /** The cached details of a healthy engine. */

@@ -17,12 +17,14 @@ export interface Credentials {
 
 export interface CredentialSources {
   readonly readFile: (path: string) => Promise<string>;
-  /** Runs a program with a string as its stdin, and returns its stdout. */
+  /** Runs a program with a string as its stdin, and returns its stdout. The message of a failure includes that. */
   readonly run: (program: string, args: readonly string[], input: string) => Promise<string>;
 }
 
 /** Name under which `docker login` stores credentials for the default registry. */
 const DEFAULT_INDEX = 'https://index.docker.io/v1/';
+/** What helpers print, with a failing exit code, if they have no entry for a registry. */
+const NO_ENTRY = 'credentials not found in native keychain';
 
 /**
  * Finds credentials for an image: in the task's settings, in the file of the plugin's settings, or with its helper.
@@ -86,7 +88,13 @@ function storedCredentials(entry: unknown): Credentials | undefined {
 
 async function fromHelper(helper: string, key: string, { run }: CredentialSources): Promise<Credentials | undefined> {
   const program = `docker-credential-${helper}`;
-  const answer = parsedJson(await run(program, ['get'], key.startsWith('https://') ? key : hostOf(key)));
+  const output = await run(program, ['get'], key.startsWith('https://') ? key : hostOf(key)).catch((error: unknown) => {
+    if (errorMessage(error).includes(NO_ENTRY)) return '';
+    throw error;
+  });
+  if (['', NO_ENTRY].includes(output.trim())) return undefined;
+  const answer = parsedJson(output);
+  if (!isFields(answer)) throw new Error(`${program} did not answer with a JSON object`);
   const [username, secret] = [textAt(answer, 'Username'), textAt(answer, 'Secret')];
   // Helpers mark tokens with this name.
   if (username === '<token>') return { identitytoken: secret };

@@ -4,8 +4,10 @@ import { errorMessage, nanosecondsToMs, parseRfc3339 } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
 import { Backoff, sleep } from '@steppe/runtime';
 import type { Engine } from '../engine/engine.js';
+import { Backlog } from './backlog.js';
 import type { LogEntry } from './log-decoder.js';
-import { FrameDecoder, logEntry } from './log-decoder.js';
+import { readLog } from './log-reader.js';
+import { stampedOutput } from './stamped-output.js';
 import type { LogPosition } from './task-log.js';
 import { TaskLog } from './task-log.js';
 
@@ -18,8 +20,9 @@ export interface LogPositions {
 export interface ContainerLogsOptions {
   readonly containerId: string;
   readonly task: Pick<TaskStart, 'taskName' | 'logFolder' | 'logs'>;
-  /** A container with a terminal has one output without frames. */
   readonly hasTerminal: boolean;
+  /** Size at which the engine rotates its log. */
+  readonly fileBytes: number;
   /** Positions from before the agent restarted; `undefined` for a new container. */
   readonly positions?: LogPositions | undefined;
 }
@@ -32,11 +35,14 @@ export interface ContainerLogsDeps {
   readonly logger: Logger;
 }
 
+/** How a read has ended; `behind` if the next one must catch up without following. */
+type Outcome = 'ended' | 'behind' | 'failed' | 'unreadable';
+
 const MIB = 1_048_576;
-/** How often positions are saved while output arrives. */
-const SAVE_INTERVAL_MS = 1_000;
 /** How long the last output may take to arrive after the container has exited. */
 const LAST_OUTPUT_MS = 1_000;
+/** A container that keeps outrunning its log is reported at this interval. */
+const GAP_WARNING_MS = 60_000;
 /** Errors of engines whose log driver does not support reading. */
 const UNREADABLE = /does not support reading|not implemented|cannot read logs/;
 
@@ -54,27 +60,16 @@ export class ContainerLogs {
   #hasEnded = false;
   /** Whether the latest attempt to read failed, so that the same problem is logged once. */
   #isInterrupted = false;
-  #savedAtMs = 0;
-  /** Where to start reading, in Unix seconds. */
-  #since: string;
+  #gapWarnedAtMs = Number.NEGATIVE_INFINITY;
+  #isSaveDue = false;
+  #hasSaveFailed = false;
   #copying: Promise<void> = Promise.resolve();
 
   constructor(options: ContainerLogsOptions, deps: ContainerLogsDeps) {
     this.#options = options;
     this.#deps = deps;
-    const { task, positions } = options;
-    const open = (stream: LogEntry['stream']): TaskLog => {
-      const file = new RotatingFile({
-        folder: task.logFolder,
-        name: `${task.taskName}.${stream}`,
-        maxFiles: task.logs.maxFiles,
-        maxBytes: task.logs.maxFileSizeMb * MIB,
-      });
-      return new TaskLog(file, positions?.[stream]);
-    };
-    this.#stdout = open('stdout');
-    this.#stderr = open('stderr');
-    this.#since = secondOf(this.positions);
+    this.#stdout = openLog(options, 'stdout');
+    this.#stderr = openLog(options, 'stderr');
   }
 
   get positions(): LogPositions {
@@ -111,13 +106,24 @@ export class ContainerLogs {
 
   /** Output that was written after the saved positions is recognised by its length. */
   #save(): void {
+    this.#isSaveDue = false;
     // The positions must belong to the same moment.
     if (this.#isBehind) return;
     try {
       this.#deps.save(this.positions);
+      this.#hasSaveFailed = false;
     } catch (error) {
+      if (this.#hasSaveFailed) return;
+      this.#hasSaveFailed = true;
       this.#deps.logger.warn('failed to save container log position', { error: errorMessage(error) });
     }
+  }
+
+  /** Saves after each read from the socket: an older position may be rotated away while the agent is down. */
+  #saveSoon(): void {
+    if (this.#isSaveDue) return;
+    this.#isSaveDue = true;
+    queueMicrotask(() => this.#save());
   }
 
   #close(): void {
@@ -127,30 +133,29 @@ export class ContainerLogs {
 
   async #copy(): Promise<void> {
     const delays = new Backoff({ baseMs: 500, maxMs: 120_000 });
+    let outcome: Outcome = 'ended';
     while (!this.#stopped.signal.aborted) {
       const isLast = this.#hasEnded;
-      const isWhole = await this.#tryToRead({ follow: !isLast });
-      if (isLast || isWhole === undefined) return;
+      const follow: boolean = !isLast && outcome !== 'behind';
+      outcome = await this.#tryToRead({ follow, isLast });
+      if (isLast || outcome === 'unreadable') return;
       // Also after the end of the container: engines may end the stream before its last lines.
-      await this.#pause(delays.next());
-      if (!this.#isBehind) this.#since = secondOf(this.positions);
+      if (outcome === 'failed' || (follow && outcome === 'ended')) await this.#pause(delays.next());
       for (const log of [this.#stdout, this.#stderr]) log.rewind();
     }
   }
 
-  /** @returns whether the stream ended without an error; `undefined` if the output cannot be read at all */
-  async #tryToRead(options: { readonly follow: boolean }): Promise<boolean | undefined> {
+  async #tryToRead({ follow, isLast }: { readonly follow: boolean; readonly isLast: boolean }): Promise<Outcome> {
     try {
-      await this.#read(options);
-      return true;
+      return await this.#read({ follow });
     } catch (error) {
-      if (UNREADABLE.test(errorMessage(error))) return undefined;
+      if (UNREADABLE.test(errorMessage(error))) return 'unreadable';
       const isExpected = this.#stopped.signal.aborted || this.#hasEnded;
-      if (!options.follow || (!isExpected && !this.#isInterrupted)) {
+      if (isLast || (!isExpected && !this.#isInterrupted)) {
         this.#deps.logger.warn('failed to read container logs', { error: errorMessage(error) });
       }
       this.#isInterrupted = true;
-      return false;
+      return 'failed';
     }
   }
 
@@ -162,39 +167,63 @@ export class ContainerLogs {
     this.#waiting = undefined;
   }
 
-  async #read({ follow }: { readonly follow: boolean }): Promise<void> {
-    const { engine } = this.#deps;
-    const { containerId, hasTerminal } = this.#options;
+  async #read({ follow }: { readonly follow: boolean }): Promise<Outcome> {
+    const { clock, engine } = this.#deps;
+    const { containerId, fileBytes, hasTerminal } = this.#options;
     const reading = new AbortController();
     this.#reading = reading;
     this.#following = follow ? reading : undefined;
-    const answer = await engine.logs(containerId, { since: this.#since, follow, signal: reading.signal });
+    const { since, latest } = replayOf(this.positions);
+    const answer = await engine.logs(containerId, { since, follow, hasTerminal, signal: reading.signal });
     this.#isInterrupted = false;
-    const decoder = new FrameDecoder();
-    for await (const chunk of answer) {
-      const bytes = Buffer.from(chunk);
-      const entries = hasTerminal
-        ? [{ stream: 'stdout', time: '', data: bytes } as const]
-        : decoder.add(bytes).map(logEntry);
-      for (const entry of entries) (entry.stream === 'stderr' ? this.#stderr : this.#stdout).add(entry);
-      this.#saveThrottled();
-    }
+    const backlog = new Backlog(fileBytes, clock);
+    let isFirst = true;
+    const isWhole = await readLog(answer, (entry) => {
+      const log = entry.stream === 'stderr' ? this.#stderr : this.#stdout;
+      if (!answer.isOfPodman) {
+        // Docker's timestamps are in UTC and of one length, so they compare as text.
+        const isSafe = entry.time <= latest || backlog.add(entry);
+        if (follow && !isSafe) return false;
+        if (follow && log.isRepeated(entry, clock)) log.rewind();
+      }
+      if (isFirst && latest !== '' && parseRfc3339(entry.time) > parseRfc3339(latest)) this.#skipGap(entry.time);
+      isFirst = false;
+      log.add(entry);
+      this.#saveSoon();
+      return true;
+    });
+    if (follow) return isWhole ? 'ended' : 'behind';
+    for (const log of [this.#stdout, this.#stderr]) log.endReplay();
+    return backlog.isLarge ? 'behind' : 'ended';
   }
 
-  #saveThrottled(): void {
-    const nowMs = this.#deps.clock.monotonic();
-    if (nowMs - this.#savedAtMs < SAVE_INTERVAL_MS) return;
-    this.#savedAtMs = nowMs;
-    this.#save();
+  #skipGap(time: string): void {
+    const { clock, logger } = this.#deps;
+    for (const log of [this.#stdout, this.#stderr]) log.skipGap();
+    if (clock.monotonic() - this.#gapWarnedAtMs < GAP_WARNING_MS) return;
+    this.#gapWarnedAtMs = clock.monotonic();
+    logger.warn('container output may be missing, because the engine has rotated its log', { before: time });
   }
 }
 
+function openLog({ task, positions, hasTerminal }: ContainerLogsOptions, stream: LogEntry['stream']): TaskLog {
+  const { maxFiles, maxFileSizeMb } = task.logs;
+  const files = { folder: task.logFolder, name: `${task.taskName}.${stream}`, maxBytes: maxFileSizeMb * MIB };
+  const file = new RotatingFile({ ...files, maxFiles });
+  const position = positions?.[stream];
+  if (position === undefined || !hasTerminal || position.checksum !== undefined) return new TaskLog(file, position);
+  const bytes = position.count + file.writtenSince(position.file);
+  return new TaskLog(file, position, stampedOutput({ ...files, end: file.position }, bytes));
+}
+
 /**
- * The second before the latest entry, because some engines only have second resolution. Both streams arrive in a single
- * order, so nothing older is missing.
+ * Where to resume, in Unix seconds: the second before the latest entry, because some engines only have second
+ * resolution. Both streams arrive in a single order, so nothing older is missing, except for the rest of a long line,
+ * which has the time of its beginning.
  */
-function secondOf({ stdout, stderr }: LogPositions): string {
-  const times = [stdout.time, stderr.time].filter((time) => time !== '');
-  const latestMs = Math.max(0, ...times.map((time) => nanosecondsToMs(parseRfc3339(time))));
-  return `${Math.max(0, Math.floor(latestMs / 1_000) - 1)}`;
+function replayOf({ stdout, stderr }: LogPositions): { readonly since: string; readonly latest: string } {
+  const timeOf = ({ time }: LogPosition): bigint => (time === '' ? 0n : parseRfc3339(time));
+  const [earlier, latest] = timeOf(stdout) > timeOf(stderr) ? [stderr, stdout] : [stdout, stderr];
+  const fromMs = nanosecondsToMs(timeOf(earlier.isPartial === true ? earlier : latest));
+  return { since: `${Math.max(0, Math.floor(fromMs / 1_000) - 1)}`, latest: latest.time };
 }

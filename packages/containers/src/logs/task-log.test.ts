@@ -61,7 +61,20 @@ describe('output after an interruption', () => {
     expect(written()).toBe('a\nb\nc\nd\n');
   });
 
-  test('of a terminal is recognised by its length', () => {
+  test('lacks nothing that the engine has kept of the lines of one second', () => {
+    const lines = Array.from({ length: 12 }, (_, i) => entry(`${i}\n`, i < 10 ? 1 : 2));
+    for (let dropped = 0; dropped < lines.length; dropped += 1) {
+      const first = new TaskLog(open());
+      for (const line of lines.slice(0, 5)) first.add(line);
+      const second = new TaskLog(open(), first.position);
+      for (const line of lines.slice(dropped)) second.add(line);
+      const kept = lines.filter((_, i) => i < 5 || i >= dropped);
+      expect([dropped, written()]).toEqual([dropped, kept.map(({ data }) => data.toString()).join('')]);
+      for (const name of readdirSync(folder)) rmSync(join(folder, name));
+    }
+  });
+
+  test('without times is recognised by its length', () => {
     const log = new TaskLog(open());
     const piece = (text: string) => ({ time: '', data: Buffer.from(text) });
     for (const text of ['one ', 'two']) log.add(piece(text));

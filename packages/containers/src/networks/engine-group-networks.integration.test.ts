@@ -67,7 +67,7 @@ test('a group without a network has only its loopback interface', async () => {
 
 test('a network that the engine has failed to remove goes when the engine is healthy again', async () => {
   await driver.groupNetworks.create(REQUEST);
-  engine.plan('DELETE /containers/container1?force=1', { status: 500 });
+  engine.plan('DELETE /containers/container1?force=1&v=1', { status: 500 });
   await expect(driver.groupNetworks.remove(EXAMPLE_ALLOC)).rejects.toThrow('500');
   await driver.fingerprint();
   await eventually(10_000, async () => expect(engine.containers.size).toBe(0));

@@ -2,8 +2,10 @@ import type { TaskExit } from '@steppe/client';
 import type { ContainerDriver } from '../container-driver.js';
 import type { ContainerDriverSettings, ContainerRuntimeDeps } from '../docker-driver.js';
 import { containerDriver } from '../docker-driver.js';
+import { podmanSocket } from '../engine/default-socket.js';
 import type { Container } from '../engine/engine.js';
-import { listAt, textAt } from '../engine/fields.js';
+import { textAt } from '../engine/fields.js';
+import { isRootless } from '../fingerprint/engine-abilities.js';
 import type { EngineFacts, HealthTexts } from '../fingerprint/engine-health.js';
 import { blockOf, pluginInvalid, readPluginSettings } from '../settings/plugin-settings.js';
 import { SettingsReader } from '../settings/settings-reader.js';
@@ -13,8 +15,8 @@ import { logsOf, readPodmanTaskSettings } from './podman-task-settings.js';
 const PLUGIN = 'podman';
 const TEXTS: HealthTexts = {
   healthy: 'All Podman sockets are responding.',
-  unreachable: 'Cannot connect to any Podman socket.',
-  invalid: 'Cannot connect to any Podman socket.',
+  unreachable: 'Cannot connect to any Podman socket',
+  invalid: 'Cannot connect to any Podman socket',
 };
 
 /** Creates the driver `podman`. @throws PLUGIN_CONFIG_INVALID */
@@ -32,9 +34,10 @@ export function podmanDriver(
     },
     {
       endpoint: plugin,
+      environment,
       // The variable of podman's own client.
-      environment: { DOCKER_HOST: environment['CONTAINER_HOST'] },
-      fallback: defaultSocket(),
+      engineVariables: { DOCKER_HOST: environment['CONTAINER_HOST'] },
+      defaultSocket: podmanSocket,
       texts: TEXTS,
       attributesOf,
       ...(timeoutMs === undefined ? {} : { timeoutMs }),
@@ -88,11 +91,6 @@ export function readPodmanPlugin(config: unknown) {
 const PRIVATE_IPC = ['private', 'shareable', 'none'];
 const PRIVATE_USERS = ['auto*', 'keep-id*', 'nomap'];
 
-function defaultSocket(): string {
-  const uid = process.getuid?.() ?? 0;
-  return `unix:///run/${uid === 0 ? '' : `user/${uid}/`}podman/podman.sock`;
-}
-
 const podmanExit = ({ exitCode, oomKilled }: Container): TaskExit => ({
   exitCode,
   signal: 0,
@@ -103,7 +101,7 @@ const podmanExit = ({ exitCode, oomKilled }: Container): TaskExit => ({
 function attributesOf({ version, info }: EngineFacts): Readonly<Record<string, string>> {
   const found = {
     version: textAt(version, 'Version'),
-    rootless: `${listAt(info, 'SecurityOptions').includes('name=rootless')}`,
+    rootless: `${isRootless(info)}`,
     cgroupVersion: textAt(info, 'CgroupVersion').replace(/^(?=\d)/, 'v'),
     health: 'healthy',
     ociRuntime: textAt(info, 'DefaultRuntime'),

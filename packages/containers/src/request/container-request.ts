@@ -7,6 +7,7 @@ import { startRefused } from '../errors.js';
 import type { PluginSettings } from '../settings/plugin-settings.js';
 import type { TaskSettings } from '../settings/task-settings.js';
 import { capabilities } from './capabilities.js';
+import { enforceableLimits } from './enforceable-limits.js';
 import type { FileContext } from './files.js';
 import {
   bindMount,
@@ -23,6 +24,7 @@ import { ignoredSettings } from './ignored-settings.js';
 import { taskLabels } from './labels.js';
 import type { Machine } from './limits.js';
 import { cpuLimits, memoryLimits, pidsLimit, ulimits } from './limits.js';
+import { logConfig } from './log-config.js';
 import { hostsFile } from './name-files.js';
 import type { ContainerNetwork } from './network.js';
 import { checkedServers, containerNetwork } from './network.js';
@@ -53,8 +55,8 @@ export const containerName = ({ taskName, allocId }: Pick<TaskStart, 'taskName' 
 
 /** Translates a task into a request to the engine. @throws DRIVER_START_REFUSED if the task may not run like this */
 export function containerRequest(input: ContainerRequestInput): ContainerRequest {
-  const { task, surroundings, settings, plugin, machine, sources } = input;
-  const { taskFolder, resources } = task;
+  const { task, surroundings, settings, plugin, sources } = input;
+  const { taskFolder } = task;
   const files: FileContext = { taskFolder, folders: surroundings.folders, volumes: plugin.volumes, sources };
   assertAllowed(settings, plugin);
   requireHostAccess(settings, plugin);
@@ -62,12 +64,12 @@ export function containerRequest(input: ContainerRequestInput): ContainerRequest
   const network = containerNetwork(settings, surroundings);
   const names = nameSettings(input, network);
   const { add, drop } = capabilities({ add: settings.capAdd, drop: settings.capDrop }, plugin.allowCaps);
-  const usesDefaultLogs = settings.logging.type === '' && Object.keys(settings.logging.config).length === 0;
-  const { type, config } = usesDefaultLogs ? plugin.logging : settings.logging;
+  const { type, config } = logConfig(settings, plugin, input.machine);
   const labeled = surroundings.mounts.filter(
     ({ selinuxLabel }) => plugin.labelsHostVolumes && selinuxLabel !== undefined,
   );
   const unlabeled = surroundings.mounts.filter((mount) => !labeled.includes(mount));
+  const { limits, warnings } = limitsOf(input);
   const hostConfig = {
     Binds: [...binds(settings, files), ...labeledBinds(labeled)],
     Mounts: withoutSeparators([...mounts(settings.mounts, files), ...volumeMounts(unlabeled), ...names.mounts], files),
@@ -90,13 +92,7 @@ export function containerRequest(input: ContainerRequestInput): ContainerRequest
     GroupAdd: settings.groupAdd,
     Runtime: settings.runtime,
     CgroupnsMode: settings.cgroupns,
-    ...cpuLimits({ resources, cores: surroundings.cores }, settings, machine),
-    ...memoryLimits(resources, settings, machine),
-    ...(settings.memoryReservation > 0 ? { MemoryReservation: settings.memoryReservation } : {}),
-    ...(settings.memorySwap > 0 ? { MemorySwap: settings.memorySwap } : {}),
-    ...(settings.memorySwappiness === undefined ? {} : { MemorySwappiness: settings.memorySwappiness }),
-    PidsLimit: pidsLimit(settings.pidsLimit, plugin.pidsLimit),
-    OomScoreAdj: settings.oomScoreAdj ?? plugin.oomScoreAdj,
+    ...limits,
     LogConfig: { Type: type, Config: config },
     ...(settings.init ? { Init: true } : {}),
   };
@@ -121,10 +117,26 @@ export function containerRequest(input: ContainerRequestInput): ContainerRequest
     files: names.files,
     network,
     warnings: [
+      ...warnings,
       ...names.warnings,
       ...ignoredSettings(settings, { isOfGroup: network.isOfGroup, hasDns: surroundings.dns !== undefined }),
     ],
   };
+}
+
+function limitsOf({ task: { resources }, surroundings: { cores }, settings, plugin, machine }: ContainerRequestInput) {
+  const cpu = cpuLimits({ resources, cores }, settings, machine);
+  const asked = {
+    ...cpu.limits,
+    ...memoryLimits(resources, settings, machine),
+    ...(settings.memoryReservation > 0 ? { MemoryReservation: settings.memoryReservation } : {}),
+    ...(settings.memorySwap > 0 ? { MemorySwap: settings.memorySwap } : {}),
+    ...(settings.memorySwappiness === undefined ? {} : { MemorySwappiness: settings.memorySwappiness }),
+    PidsLimit: pidsLimit(settings.pidsLimit, plugin.pidsLimit),
+    OomScoreAdj: settings.oomScoreAdj ?? plugin.oomScoreAdj,
+  };
+  const { limits, warnings } = enforceableLimits(asked, machine);
+  return { limits, warnings: [...(machine.lacks.includes('quota') ? [] : cpu.warnings), ...warnings] };
 }
 
 function assertAllowed(settings: TaskSettings, plugin: PluginSettings): void {

@@ -1,16 +1,15 @@
 import type { TaskResources } from '@steppe/domain';
 import { startRefused } from '../errors.js';
+import type { EngineAbilities } from '../fingerprint/engine-abilities.js';
 import type { TaskSettings } from '../settings/task-settings.js';
 
 /** The machine on which the containers run. */
-export interface Machine {
+export interface Machine extends EngineAbilities {
   /** MHz over all cores. */
   readonly cpuShares: number;
   readonly totalCores: number;
   /** Cores that tasks without reserved ones use, such as `0-3`; empty for all. */
   readonly sharedCores: string;
-  /** Whether the kernel supports swappiness for single containers. */
-  readonly hasSwappiness: boolean;
 }
 
 export interface LimitedTask {
@@ -25,6 +24,8 @@ const MAX_SHARES = 262_144;
 const MIN_SHARES = 2;
 const DEFAULT_PERIOD = 100_000;
 const MAX_PERIOD = 1_000_000;
+/** Lowest period and quota that the kernel accepts, microseconds. */
+const MIN_CPU_TIME = 1_000;
 
 /** CPU limits. @throws DRIVER_START_REFUSED */
 export function cpuLimits(
@@ -35,16 +36,25 @@ export function cpuLimits(
   const ofCores = totalCores === 0 ? 0 : Math.floor((cores.length * cpuShares) / totalCores);
   const mhz = resources.cpu > 0 ? resources.cpu : ofCores;
   const shares = cpuShares >= MAX_SHARES ? Math.floor((mhz / cpuShares) * MAX_SHARES) : mhz;
-  const hard = { CpuPeriod: 0, CpuQuota: 0 };
-  if (cpuHardLimit) {
-    if (cpuCfsPeriod < 0 || cpuCfsPeriod > MAX_PERIOD) throw startRefused('invalid value for cpu_cfs_period');
-    hard.CpuPeriod = cpuCfsPeriod || DEFAULT_PERIOD;
-    hard.CpuQuota = cpuShares === 0 ? 0 : Math.floor((mhz / cpuShares) * hard.CpuPeriod) * totalCores;
-  }
-  return {
+  const limits = {
     CpuShares: Math.max(shares, MIN_SHARES),
     CpusetCpus: cores.length > 0 ? cores.join(',') : sharedCores,
-    ...(cpuHardLimit ? hard : {}),
+  };
+  if (!cpuHardLimit) return { limits, warnings: [] };
+  const period = cpuCfsPeriod || DEFAULT_PERIOD;
+  if (period < MIN_CPU_TIME || period > MAX_PERIOD) {
+    throw startRefused(`invalid value for cpu_cfs_period: must be from ${MIN_CPU_TIME} to ${MAX_PERIOD}`);
+  }
+  if (cpuShares === 0) {
+    const warnings = ['cpu_hard_limit has no effect; the speed of this node is unknown'];
+    return { limits: { ...limits, CpuPeriod: period }, warnings };
+  }
+  const quota = Math.floor((mhz / cpuShares) * period) * totalCores;
+  const lowestMhz = Math.ceil((MIN_CPU_TIME / period) * (cpuShares / totalCores));
+  return {
+    limits: { ...limits, CpuPeriod: period, CpuQuota: Math.max(quota, MIN_CPU_TIME) },
+    warnings:
+      mhz < lowestMhz ? [`cpu_hard_limit allows ${lowestMhz} MHz, the lowest limit for this cpu_cfs_period`] : [],
   };
 }
 

@@ -8,6 +8,11 @@ import { durationMs } from './task-settings.js';
 /** The `config` block of `plugin "docker"`. Durations are in milliseconds. */
 export type PluginSettings = ReturnType<typeof settingsFrom>;
 
+export const DEFAULT_LOGGING: { type: string; config: Readonly<Record<string, string>> } = {
+  type: 'json-file',
+  config: { 'max-file': '2', 'max-size': '2m' },
+};
+
 const MINUTE_MS = 60_000;
 const PAUSE_IMAGE = 'registry.k8s.io/pause';
 /** Devices that give access to neither the node's disks nor its memory. */
@@ -82,7 +87,7 @@ function settingsFrom(reader: SettingsReader, problem: (text: string) => void) {
     extraLabels: reader.texts('extra_labels'),
     logging: reader.has('logging')
       ? reader.block('logging', (block) => ({ type: block.text('type', 'json-file'), config: block.map('config') }))
-      : { type: 'json-file', config: { 'max-file': '2', 'max-size': '2m' } },
+      : DEFAULT_LOGGING,
     pidsLimit: reader.number('pids_limit'),
     containerExistsAttempts: reader.number('container_exists_attempts', 5),
     oomScoreAdj: reader.number('oom_score_adj'),

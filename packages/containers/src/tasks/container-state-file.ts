@@ -17,6 +17,9 @@ export interface ContainerRecord {
   readonly exit?: TaskExit | undefined;
 }
 
+/** More than any record of log positions, and not more than a disk writes at once. */
+const LOGS_RECORD_BYTES = 512;
+
 /**
  * The state of a task's latest container, among the agent's records. It is written ahead of every step that the agent
  * must know about after a crash.
@@ -83,6 +86,16 @@ export class ContainerStateFile {
     this.#write('logs', { containerId, ...positions });
   }
 
+  /** Overwrites the positions with a single write, which unlike a rename is cheap enough to follow all output. */
+  updateLogs(containerId: string, positions: LogPositions): void {
+    const record = JSON.stringify({ containerId, ...positions }).padEnd(LOGS_RECORD_BYTES);
+    try {
+      writeFileSync(this.#path('logs'), record, { flag: 'r+' });
+    } catch {
+      this.writeLogs(containerId, positions);
+    }
+  }
+
   /** Preserves and reports a file that exists but cannot be decoded. */
   #read(name: string): unknown {
     const path = this.#path(name);
@@ -137,5 +150,7 @@ const exitOf = (value: unknown): TaskExit => ({
 const positionOf = (value: unknown): LogPosition => ({
   time: textAt(value, 'time'),
   count: numberAt(value, 'count'),
+  checksum: valueAt(value, 'checksum') === undefined ? undefined : numberAt(value, 'checksum'),
+  isPartial: flagAt(value, 'isPartial'),
   file: { number: numberAt(value, 'file', 'number'), size: numberAt(value, 'file', 'size') },
 });

@@ -176,11 +176,13 @@ export class ContainerTask implements RunningTask {
   async #retry(call: () => Promise<void>): Promise<void> {
     const { clock, logger } = this.#deps;
     const delays = new Backoff({ baseMs: 500, maxMs: 10_000 });
+    let logged = '';
     while (!this.#isOver && !this.#detached.signal.aborted) {
       try {
         return await call();
       } catch (error) {
-        logger.warn('failed to stop container', { error: errorMessage(error) });
+        if (errorMessage(error) !== logged) logger.warn('failed to stop container', { error: errorMessage(error) });
+        logged = errorMessage(error);
         await sleep(clock, delays.next(), { signal: this.#detached.signal }).catch(() => undefined);
       }
     }

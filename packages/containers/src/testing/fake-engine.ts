@@ -1,5 +1,5 @@
 import type { ServerResponse } from 'node:http';
-import { fieldsAt } from '../engine/fields.js';
+import { fieldsAt, flagAt } from '../engine/fields.js';
 import type { EngineServer, ReceivedCall } from './engine-server.js';
 import { serveEngine } from './engine-server.js';
 
@@ -88,8 +88,8 @@ export class FakeEngine {
     const header = Buffer.alloc(8);
     header[0] = stream === 'stdout' ? 1 : 2;
     header.writeUInt32BE(content.length, 4);
-    const frame = Buffer.concat([header, content]);
     const container = this.containers.get(id);
+    const frame = flagAt(container?.body, 'Tty') ? content : Buffer.concat([header, content]);
     container?.output.push(frame);
     for (const answer of container?.following ?? []) answer.write(frame);
   }
