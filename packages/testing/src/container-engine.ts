@@ -5,18 +5,22 @@ import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { docker, podman } from './engine-programs.js';
+import type { EngineProgram, ProgramSettings } from './engine-programs.js';
+import { docker, podman, rootlessPodman } from './engine-programs.js';
 import { eventually } from './eventually.js';
 import { programOnPath } from './program-on-path.js';
 
 const run = promisify(execFile);
 
-const START_MS = 10_000;
+const START_MS = 60_000;
+const PROGRAMS = { podman, docker, 'rootless podman': rootlessPodman };
 
-/**
- * A container engine for tests, isolated from the rest of this machine: podman, or Docker if the environment variable
- * `STEPPE_TEST_ENGINE` is `docker`.
- */
+interface EngineOptions extends ProgramSettings {
+  /** Default: `podman`, or `docker` if the environment variable `STEPPE_TEST_ENGINE` says so. */
+  readonly kind?: 'podman' | 'docker' | 'rootless podman';
+}
+
+/** A container engine for tests, isolated from the rest of this machine. */
 export class ContainerEngine {
   /** An image with busybox, without a command. */
   readonly image = 'local/box:1';
@@ -25,14 +29,21 @@ export class ContainerEngine {
   /** An image whose programs run as user 1000. */
   readonly userImage = 'local/user:1';
   readonly folder = mkdtempSync(join(tmpdir(), 'steppe-engine-'));
-  readonly #program = (process.env['STEPPE_TEST_ENGINE'] === 'docker' ? docker : podman)(this);
+  readonly #program: EngineProgram;
   #helper: ChildProcess | undefined;
   #service: ChildProcess | undefined;
 
+  constructor({
+    kind = process.env['STEPPE_TEST_ENGINE'] === 'docker' ? 'docker' : 'podman',
+    ...settings
+  }: EngineOptions = {}) {
+    this.#program = PROGRAMS[kind](this, settings);
+  }
+
   /** Starts an engine. @returns the reason if this machine cannot run containers */
-  static async start(): Promise<ContainerEngine | string> {
+  static async start(options?: EngineOptions): Promise<ContainerEngine | string> {
     if (process.getuid?.() !== 0) return 'not run as root';
-    const engine = new ContainerEngine();
+    const engine = new ContainerEngine(options);
     try {
       await engine.#prepare();
       return engine;
@@ -55,7 +66,12 @@ export class ContainerEngine {
 
   /** Network in which containers can publish ports; empty for the engine's default. */
   get network(): string {
-    return this.#program.network;
+    return '';
+  }
+
+  /** What to put before a command so that it reaches published ports; empty if the engine uses this machine's network. */
+  get enter(): readonly string[] {
+    return this.#program.enter;
   }
 
   /** Runs a command of the engine's own client. @returns its output */
@@ -72,8 +88,10 @@ export class ContainerEngine {
 
   /** Starts the service. Containers do not depend on it. */
   async serve(): Promise<void> {
-    this.#service = this.#program.serve();
-    await eventually(START_MS, () => ping(this.socket));
+    const service = this.#program.serve();
+    this.#service = service;
+    await eventually(START_MS, () => (service.exitCode === null ? ping(this.socket) : undefined));
+    if (service.exitCode !== null) throw new Error(`the engine exited with code ${service.exitCode}`);
   }
 
   /** Kills the service, as if the engine had crashed. */
@@ -97,20 +115,23 @@ export class ContainerEngine {
     }
     await this.kill();
     await ended(this.#helper, 'SIGTERM');
+    try {
+      this.#program.cleanUp?.();
+    } catch {
+      // The engine did not get as far as starting them.
+    }
     for (const path of mountsBelow(this.folder)) await run('umount', ['-l', path]).catch(() => undefined);
     rmSync(this.folder, { recursive: true, force: true });
   }
 
   async #prepare(): Promise<void> {
-    const { needed, network, prepare } = this.#program;
+    const { needed, prepare, probe } = this.#program;
     const missing = [...needed, 'busybox'].find((name) => programOnPath(name, ['/usr/sbin']) === undefined);
     if (missing !== undefined) throw new Error(`no ${missing}`);
     this.#helper = prepare?.();
     await this.serve();
     await this.#importImages();
-    if (network !== '') await this.run('network', 'create', network);
-    const networks = network === '' ? [] : ['--network', network];
-    await this.run('run', '--rm', ...networks, '--publish=127.0.0.1::80', this.image, 'true');
+    await this.run('run', '--rm', ...probe, this.image, 'true');
   }
 
   async #importImages(): Promise<void> {

@@ -1,6 +1,6 @@
 import type { ChildProcess } from 'node:child_process';
-import { spawn } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { execFileSync, spawn } from 'node:child_process';
+import { chownSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** How to run one kind of engine, isolated from the rest of this machine. */
@@ -10,18 +10,48 @@ export interface EngineProgram {
   /** A command for the engine; the caller adds its arguments. */
   readonly command: readonly [program: string, ...args: readonly string[]];
   readonly environment: NodeJS.ProcessEnv;
-  /** Network in which containers can publish ports; empty for the engine's default. */
-  readonly network: string;
-  /** Starts what containers need to outlive the service. */
-  readonly prepare?: () => ChildProcess;
+  /** What to put before a command so that it runs in the engine's network namespace. */
+  readonly enter: readonly string[];
+  /** Arguments of `run` that show whether the engine's networks work. */
+  readonly probe: readonly string[];
+  /** Creates what the service needs. @returns a process that containers need to outlive the service */
+  readonly prepare?: () => ChildProcess | undefined;
   /** Starts the service. */
   readonly serve: () => ChildProcess;
+  /** Ends processes that the engine has left. */
+  readonly cleanUp?: () => void;
 }
 
 /** Files of an engine are in a directory, its API is at a socket. */
 interface Place {
   readonly folder: string;
   readonly socket: string;
+}
+
+export interface ProgramSettings {
+  /** Whether Podman gets a network namespace for its bridges and firewall rules. Docker always does. */
+  readonly ownNetwork?: boolean;
+  /** More flags for `dockerd`. */
+  readonly flags?: readonly string[];
+}
+
+const PUBLISH = ['--publish=127.0.0.1::80'];
+const NOBODY = 65_534;
+
+/** Without the variables that lead clients to other engines, and with the directories of system programs. */
+const plainEnvironment = (): NodeJS.ProcessEnv => ({
+  ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(?:DOCKER|CONTAINER)_/.test(name))),
+  PATH: `${process.env['PATH']}:/usr/sbin`,
+});
+
+/** A network namespace that is mounted in the engine's directory. `nsenter` fails until it has been created. */
+function networkNamespace(folder: string) {
+  const path = join(folder, 'network');
+  const create = (): void => {
+    writeFileSync(path, '');
+    execFileSync('unshare', [`--net=${path}`, 'ip', 'link', 'set', 'lo', 'up'], { env: plainEnvironment() });
+  };
+  return { create, enter: ['nsenter', `--net=${path}`] as const, needed: ['ip', 'nsenter', 'unshare'] };
 }
 
 /** podman's default runtime and limits fail where the tests themselves run in a container. */
@@ -33,23 +63,65 @@ runtime = "runc"
 network_config_dir = "${directory}/networks"
 `;
 
-export function podman({ folder, socket }: Place): EngineProgram {
-  const { CONTAINER_HOST: _, DOCKER_HOST: __, ...others } = process.env;
-  const environment = { ...others, CONTAINERS_CONF: join(folder, 'containers.conf') };
+export function podman({ folder, socket }: Place, { ownNetwork = false }: ProgramSettings): EngineProgram {
+  const environment = { ...plainEnvironment(), CONTAINERS_CONF: join(folder, 'containers.conf') };
   const roots = ['--root', join(folder, 'store'), '--runroot', join(folder, 'run')];
   writeFileSync(environment.CONTAINERS_CONF, configuration(folder));
-  const service = [...roots, 'system', 'service', '--time=0', `unix://${socket}`];
+  const network = ownNetwork ? networkNamespace(folder) : undefined;
+  const command: EngineProgram['command'] =
+    network === undefined ? ['podman', ...roots] : [...network.enter, 'podman', ...roots];
+  const [program, ...service] = [...command, 'system', 'service', '--time=0', `unix://${socket}`];
   return {
-    needed: ['podman', 'runc'],
-    command: ['podman', ...roots],
+    needed: ['podman', 'runc', ...(network?.needed ?? [])],
+    command,
     environment,
-    network: '',
-    serve: () => spawn('podman', service, { env: environment, stdio: 'ignore' }),
+    enter: network?.enter ?? [],
+    probe: PUBLISH,
+    prepare: () => {
+      network?.create();
+      return undefined;
+    },
+    serve: () => spawn(program, service, { env: environment, stdio: 'ignore' }),
   };
 }
 
-/** Docker without access to the machine's own networks and firewall. */
-export function docker({ folder, socket }: Place): EngineProgram {
+/** Podman as the user `nobody`, who has no subordinate ids: containers have only root, and no network. */
+export function rootlessPodman({ folder, socket }: Place): EngineProgram {
+  const runtime = join(folder, 'runtime');
+  const environment = {
+    PATH: plainEnvironment()['PATH'],
+    HOME: folder,
+    XDG_RUNTIME_DIR: runtime,
+    CONTAINERS_CONF: join(folder, 'containers.conf'),
+  };
+  const asNobody = [`--reuid=${NOBODY}`, `--regid=${NOBODY}`, '--clear-groups', 'env', `--chdir=${folder}`];
+  const args = [...asNobody, 'podman', '--storage-driver=vfs', '--cgroup-manager=cgroupfs'];
+  const service = [...args, 'system', 'service', '--time=0', `unix://${socket}`];
+  return {
+    needed: ['podman', 'runc', 'setpriv'],
+    command: ['setpriv', ...args],
+    environment,
+    enter: [],
+    probe: ['--network=none'],
+    prepare: () => {
+      writeFileSync(environment.CONTAINERS_CONF, configuration(folder));
+      mkdirSync(runtime, { mode: 0o700 });
+      for (const path of [folder, runtime]) chownSync(path, NOBODY, NOBODY);
+      return undefined;
+    },
+    serve: () => spawn('setpriv', service, { env: environment, stdio: 'ignore' }),
+    // This process holds the user namespace.
+    cleanUp: () => process.kill(Number(readFileSync(join(runtime, 'libpod/tmp/pause.pid'), 'utf8')), 'SIGKILL'),
+  };
+}
+
+/** Docker in a network namespace of its own, which has its bridges and its firewall rules. */
+export function docker({ folder, socket }: Place, { flags: more = [] }: ProgramSettings): EngineProgram {
+  const environment = { ...plainEnvironment(), DOCKER_CONFIG: join(folder, 'client') };
+  const network = networkNamespace(folder);
+  const [nsenter, namespace] = network.enter;
+  const inside = (...command: readonly string[]): ChildProcess =>
+    spawn(nsenter, [namespace, ...command], { env: environment, stdio: 'ignore' });
   const containerd = join(folder, 'containerd.sock');
   const file = join(folder, 'containerd.toml');
   writeFileSync(
@@ -57,31 +129,33 @@ export function docker({ folder, socket }: Place): EngineProgram {
     `version = 2
 root = "${folder}/containerd"
 state = "${folder}/containerd-state"
-disabled_plugins = ["io.containerd.grpc.v1.cri"]
+disabled_plugins = ["io.containerd.grpc.v1.cri", "io.containerd.internal.v1.opt"]
 [grpc]
 address = "${containerd}"
 `,
   );
   const flags = {
     containerd,
+    'config-file': join(folder, 'daemon.json'),
     'data-root': join(folder, 'store'),
     'exec-root': join(folder, 'run'),
     pidfile: join(folder, 'docker.pid'),
     host: `unix://${socket}`,
     'storage-driver': 'vfs',
-    bridge: 'none',
-    iptables: false,
-    ip6tables: false,
-    'ip-forward': false,
     'live-restore': true,
   };
   const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
   return {
-    needed: ['docker', 'dockerd', 'containerd', 'runc'],
+    needed: ['docker', 'dockerd', 'containerd', 'runc', 'iptables', ...network.needed],
     command: ['docker', '--host', `unix://${socket}`],
-    environment: process.env,
-    network: 'steppe-tests',
-    prepare: () => spawn('containerd', ['--config', file], { stdio: 'ignore' }),
-    serve: () => spawn('dockerd', args, { stdio: 'ignore' }),
+    environment,
+    enter: network.enter,
+    probe: PUBLISH,
+    prepare: () => {
+      writeFileSync(flags['config-file'], '{}');
+      network.create();
+      return inside('containerd', '--config', file);
+    },
+    serve: () => inside('dockerd', ...args, ...more),
   };
 }

@@ -7,7 +7,7 @@ import { ClusterAgents, getJson, request } from './cluster-agents.js';
 
 jest.setTimeout(120_000);
 
-const found = await ContainerEngine.start();
+const found = await ContainerEngine.start({ ownNetwork: true });
 const agents = new ClusterAgents();
 const COUNT = 2;
 const SETTLE_MS = 40_000;

@@ -2,18 +2,17 @@ import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals
 import { DRIVER_CONFORMANCE } from '@steppe/client/testing';
 import { dockerDriver } from '@steppe/containers';
 import { silentLogger, SystemClock } from '@steppe/runtime';
-import { ContainerEngine, eventually, ownLoopbackHost } from '@steppe/testing';
+import type { ContainerEngine } from '@steppe/testing';
+import { eventually, ownLoopbackHost, Program } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { steppePath } from './built-agent.js';
 import type { RunningAgent } from './cluster-agents.js';
 import { ClusterAgents, getJson, request } from './cluster-agents.js';
+import { describeEngines, relay } from './containers-engines.js';
 
 jest.setTimeout(120_000);
-
-const found = await ContainerEngine.start();
-const agents = new ClusterAgents();
 
 interface Alloc {
   readonly ID: string;
@@ -26,8 +25,8 @@ interface Alloc {
   >;
 }
 
-function suite(engine: ContainerEngine): void {
-  const { endpoint, image, network, pauseImage, socket, userImage } = engine;
+function suite(engine: ContainerEngine, agents: ClusterAgents): void {
+  const { endpoint, enter, image, pauseImage, socket, userImage } = engine;
   const host = ownLoopbackHost();
   const settings = {
     name: 'one',
@@ -38,15 +37,30 @@ function suite(engine: ContainerEngine): void {
     rest: `
       client {
         enabled = true
-        # Apart from the networks of other agents on this machine.
-        bridge_network_name = "steppe-e2e"
-        bridge_network_subnet = "172.26.192.0/20"
       }
       plugin "raw_exec" { config { enabled = true } }
       plugin "docker" { config { endpoint = "${endpoint}" infra_image = "${pauseImage}" gc { image = false } } }
       plugin "podman" { config { socket_path = "${socket}" } }`,
   };
   let agent: RunningAgent;
+  let closeRelay = (): void => undefined;
+
+  /** The agent shares the network of its engine. */
+  async function startAgent(): Promise<RunningAgent> {
+    const args = ['agent', `-config=${agents.serverFile(settings)}`];
+    const program = new Program(steppePath, args, { runner: [...enter, process.execPath] });
+    const started = { name: settings.name, host, url: `http://${host}:4646`, program };
+    agents.running.add(started);
+    await program.waitFor('==> Steppe agent started!');
+    return started;
+  }
+
+  /** Fetches the page at the first port of an allocation. */
+  function page({ AllocatedResources }: Alloc): string {
+    const [port] = AllocatedResources?.Shared.Ports ?? [];
+    const [program, ...args] = [...enter, 'busybox', 'wget', '-qO-', '-Yoff', `http://${port?.HostIP}:${port?.Value}/`];
+    return spawnSync(program, args, { encoding: 'utf8', timeout: 15_000 }).stdout;
+  }
 
   const ask = <T>(path: string): Promise<T> => getJson<T>(`${agent.url}${path}`);
   const logs = async (id: string, type = 'stdout'): Promise<string> =>
@@ -80,8 +94,10 @@ function suite(engine: ContainerEngine): void {
       return alloc;
     });
 
+  afterAll(() => closeRelay());
   beforeAll(async () => {
-    agent = await agents.server(settings);
+    closeRelay = (await relay(engine, { host, port: 4_646 }, { host, port: 4_646 })).close;
+    agent = await startAgent();
     await eventually(30_000, async () => {
       const [node] = await ask<{ Status: string; Drivers: Record<string, { Healthy: boolean }> }[]>('/v1/nodes');
       expect([node?.Status, node?.Drivers['docker']?.Healthy]).toEqual(['ready', true]);
@@ -119,12 +135,9 @@ function suite(engine: ContainerEngine): void {
     const script = 'mkdir /tmp/www; echo hello > /tmp/www/index.html; httpd -f -p 8080 -h /tmp/www';
     const group = { Networks: [{ DynamicPorts: [{ Label: 'http', To: 8_080 }] }] };
     const task = { KillTimeout: 1e9 };
-    const config = { command: 'sh', args: ['-c', script], ports: ['http'], network_mode: network };
+    const config = { command: 'sh', args: ['-c', script], ports: ['http'] };
     const alloc = await run('web', config, { group, task });
-    const [port] = alloc.AllocatedResources?.Shared.Ports ?? [];
-    await eventually(10_000, async () => {
-      expect((await request(`http://${port?.HostIP}:${port?.Value}/`)).text).toBe('hello\n');
-    });
+    await eventually(30_000, () => expect(page(alloc)).toBe('hello\n'));
     await request(`${agent.url}/v1/job/web`, { method: 'DELETE' });
     expect(events(await allocOf('web', 'complete'))).toContain('Task successfully killed');
   });
@@ -140,12 +153,11 @@ function suite(engine: ContainerEngine): void {
     ];
     const Networks = [{ Mode: 'bridge', DynamicPorts: [{ Label: 'http', To: 8_080 }] }];
     const alloc = await run('group', {}, { group: { Networks, Tasks } });
-    await eventually(10_000, async () => expect(await logs(alloc.ID)).toBe('hello\n'));
-    const [port] = alloc.AllocatedResources?.Shared.Ports ?? [];
-    expect((await request(`http://${port?.HostIP}:${port?.Value}/`)).text).toBe('hello\n');
+    await eventually(30_000, async () => expect(await logs(alloc.ID)).toBe('hello\n'));
+    expect(page(alloc)).toBe('hello\n');
     await request(`${agent.url}/v1/job/group`, { method: 'DELETE' });
     await allocOf('group', 'complete');
-    await eventually(10_000, async () => expect(await engine.run('ps', '-aq')).toBe(''));
+    await eventually(30_000, async () => expect(await engine.run('ps', '-aq')).toBe(''));
   });
 
   test('a container resolves the hostname of its group', async () => {
@@ -177,7 +189,7 @@ function suite(engine: ContainerEngine): void {
       task('main', serve(8_080), { Services: [service('driver', 'in-group')] }),
       task(
         'mapped',
-        { ...serve(81), network_mode: network, port_map: [{ old: 81 }] },
+        { ...serve(81), port_map: [{ old: 81 }] },
         {
           Resources: { ...Resources, Networks: [{ DynamicPorts: [{ Label: 'old' }] }] },
           Services: [service('driver', 'mapped', 'old')],
@@ -226,7 +238,7 @@ function suite(engine: ContainerEngine): void {
     const Templates = [{ EmbeddedTmpl, DestPath: 'local/conf', ChangeMode: 'noop', Wait: { Min: 1e6, Max: 1e9 } }];
     const script = 'grep search /etc/resolv.conf; cat /conf; until [ "$(cat /conf)" = next ]; do sleep 0.1; done';
     const group = { Networks: [{ DNS: { Searches: ['${NOMAD_TASK_NAME}.${node.datacenter}'] } }] };
-    const config = { command: 'sh', args: ['-c', script], volumes: ['local/conf:/conf:ro'], network_mode: network };
+    const config = { command: 'sh', args: ['-c', script], volumes: ['local/conf:/conf:ro'] };
     const { ID } = await run('mounted', config, { group, task: { Templates } });
     await eventually(30_000, async () => expect(await logs(ID)).toBe('search main.dc1\nthe first\n'));
     await set('next');
@@ -276,7 +288,7 @@ function suite(engine: ContainerEngine): void {
   async function interrupted(job: string, lines: number, interrupt: () => Promise<void>): Promise<void> {
     const script = `i=0; while [ $i -lt ${lines} ]; do i=$((i+1)); echo line $i; sleep 0.02; done; exit 7`;
     const { ID } = await run(job, { command: 'sh', args: ['-c', script] });
-    await eventually(10_000, async () => expect(await logs(ID)).toContain('line 20\n'));
+    await eventually(30_000, async () => expect(await logs(ID)).toContain('line 20\n'));
     await interrupt();
     const alloc = await allocOf(job, 'failed');
     expect(events(alloc).filter((text) => text === 'Task started by client')).toHaveLength(1);
@@ -287,7 +299,7 @@ function suite(engine: ContainerEngine): void {
   test('a container outlives its agent, and no line of its output is lost or repeated', () =>
     interrupted('agent-killed', 200, async () => {
       await agents.end(agent, 'SIGKILL');
-      agent = await agents.server(settings);
+      agent = await startAgent();
     }));
 
   test('a container outlives its engine, and no line of its output is lost or repeated', () =>
@@ -316,19 +328,16 @@ function conformance({ endpoint, folder, image }: ContainerEngine): void {
   );
 }
 
-if (typeof found === 'string') {
-  describe.skip(`containers (skipped: no container engine: ${found})`, () => test('run', () => undefined));
-} else {
-  describe('containers', () => {
-    describe('in jobs', () => suite(found));
-    describe('of the docker driver', () => conformance(found));
+await describeEngines('containers', [{ kind: 'podman' }, { kind: 'docker' }], (engine) => {
+  const agents = new ClusterAgents();
+  describe('in jobs', () => suite(engine, agents));
+  describe('of the docker driver', () => conformance(engine));
 
-    afterAll(async () => {
-      await agents.killAll();
-      const left = await found.run('ps', '-a', '--format', '{{.Names}}: {{.Status}}');
-      await found.stop();
-      agents.removeFiles();
-      expect(left).toBe('');
-    });
+  afterAll(async () => {
+    await agents.killAll();
+    const left = await engine.run('ps', '-a', '--format', '{{.Names}}: {{.Status}}');
+    await engine.stop();
+    agents.removeFiles();
+    expect(left).toBe('');
   });
-}
+});
