@@ -46,7 +46,7 @@ export const DRIVER_SECTIONS: readonly Section[] = [
     ...DENIED_IDS,
   }),
   driver('docker', 'See [Containers](../jobs/containers.md).', {
-    endpoint: ['URL of the container engine.', '`DOCKER_HOST`, or `"unix:///var/run/docker.sock"`'],
+    endpoint: ['URL of the container engine.', '`DOCKER_HOST`, `"unix:///var/run/docker.sock"`, or a rootless socket'],
     'tls.ca': 'PEM file of the CA of `endpoint`.',
     'tls.cert': 'PEM file of the client certificate for `endpoint`.',
     'tls.key': "PEM file of that certificate's private key.",

@@ -1,4 +1,4 @@
-import { closeSync, writeSync } from 'node:fs';
+import { closeSync, fstatSync, writeSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { Directory, using } from '../../alloc-fs/directory.js';
 import { listNamesSync } from '../../alloc-fs/listing.js';
@@ -67,6 +67,9 @@ export class RotatingFile {
 
   /** End of the output. */
   get position(): FilePosition {
+    const file = this.#file;
+    // Asked for after every write of a container's output, so it must not list the directory.
+    if (file !== undefined) return { number: file.number, size: fstatSync(file.descriptor).size };
     return this.#files().at(-1) ?? { number: 0, size: 0 };
   }
 
