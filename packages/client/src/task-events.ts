@@ -90,6 +90,7 @@ export const TASK_EVENTS = {
 /** Events that only the runners record. */
 export const RUNNER_EVENTS = {
   rebooted: () => restartSignaled('The node has rebooted'),
+  shuttingDown: () => restartSignaled('The node is shutting down'),
   networkReplaced: () => restartSignaled('The network of the group has been replaced'),
   poststopLimit: (limitMs: number) =>
     event('Killing', `The allocation has been deleted, and its poststop tasks have exceeded ${goDuration(limitMs)}`),

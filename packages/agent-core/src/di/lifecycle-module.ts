@@ -1,5 +1,6 @@
 import { Clock, many, Metrics, namedLogger, optional, provide, Random, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
+import { ClientRuntime } from '@steppe/client/di';
 import { AgentConfig } from '@steppe/config/di';
 import { LogHub } from '@steppe/log-stream/di';
 import { Lifecycle } from '@steppe/runtime';
@@ -57,6 +58,7 @@ export const lifecycleModule = new ContainerModule(({ bind }) => {
       uncaught: UncaughtFailures,
       membership: optional(LocalMember),
       shutdownDrain: optional(ShutdownDrain),
+      client: optional(ClientRuntime),
       added: optional(AddedServices),
       clock: Clock,
       logger: namedLogger('agent'),

@@ -1,3 +1,4 @@
+import type { ClientRuntime } from '@steppe/client';
 import { errorMessage } from '@steppe/domain';
 import type { RequestHandler, UpgradeHandler } from '@steppe/http';
 import type { RouteTable } from '@steppe/http/internal';
@@ -27,6 +28,8 @@ export interface AgentDeps {
   readonly membership: LocalMember | undefined;
   /** `undefined` without the client role or without `drain_on_shutdown`. */
   readonly shutdownDrain?: Pick<ShutdownDrain, 'run' | 'timeoutMs'> | undefined;
+  /** `undefined` without the client role. */
+  readonly client?: Pick<ClientRuntime, 'stopTasks'> | undefined;
   /** Runs `@preDestroy` and `onDeactivation`. Never rejects, and may be repeated. */
   readonly deactivate?: () => Promise<void>;
   readonly logger: Logger;
@@ -128,6 +131,20 @@ export class Agent {
    */
   drain(): Promise<boolean> {
     return (this.#drained ??= this.#deps.shutdownDrain?.run(this.#stopping) ?? Promise.resolve(true));
+  }
+
+  /**
+   * Stops all tasks for a shutdown of the machine; the next agent starts them again. Call {@link stop} or {@link leave}
+   * afterwards. On an agent that has not been started, this stops the tasks of an earlier one. Never rejects.
+   * @returns whether all of them stopped in time
+   */
+  async stopTasks(): Promise<boolean> {
+    try {
+      return (await this.#deps.client?.stopTasks?.()) ?? true;
+    } catch (error) {
+      this.#deps.logger.error('failed to stop the tasks', { error: errorMessage(error) });
+      return false;
+    }
   }
 
   /**

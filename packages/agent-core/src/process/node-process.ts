@@ -4,7 +4,7 @@ import { availableParallelism, hostname } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import type { AgentHost } from '../lifecycle/agent-host.js';
 import type { AgentProcess } from './run-agent.js';
-import { ServiceManager } from './service-manager.js';
+import { isSystemStopping, ServiceManager } from './service-manager.js';
 
 /** Four directories up, both from the built package and from a bundled app. */
 const INSTALL_DIR = fileURLToPath(new URL('../../../../', import.meta.url));
@@ -31,6 +31,8 @@ export function nodeProcess(process: NodeJS.Process): AgentProcess {
   // The process continues if the reader of its output disconnects.
   process.on('SIGPIPE', () => undefined);
   const serviceManager = process.env['NOTIFY_SOCKET'] === undefined ? undefined : new ServiceManager();
+  // systemd sets this for every unit, whatever its type.
+  const isUnit = serviceManager !== undefined || process.env['INVOCATION_ID'] !== undefined;
   let isHungUp = false;
   const noteHangup = (): void => void (isHungUp = true);
   process.on('SIGHUP', noteHangup);
@@ -46,5 +48,7 @@ export function nodeProcess(process: NodeJS.Process): AgentProcess {
     onUncaught: (callback) => void process.on('uncaughtException', callback),
     notify: (state) => serviceManager?.notify(state),
     extendStopTimeout: (ms) => serviceManager?.extendTimeout(ms),
+    isShuttingDown: async () => isUnit && isSystemStopping(),
+    failureCode: process.env['STEPPE_DETAILED_EXIT_CODES'] === '1' ? 2 : 1,
   };
 }

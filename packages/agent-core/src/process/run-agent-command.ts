@@ -9,7 +9,7 @@ import type { AgentHost } from '../lifecycle/agent-host.js';
 import { claimDirs } from './directory-claims.js';
 import { loadInProcess } from './load-in-process.js';
 import { nodeHost, nodeProcess } from './node-process.js';
-import { runAgent } from './run-agent.js';
+import { runAgent, runStopTasks } from './run-agent.js';
 
 /** Creates the agent of an app. */
 export type AgentFactory = (config: AgentConfig, host: AgentHost) => Agent;
@@ -25,6 +25,7 @@ export async function runAgentCommand(
   create: AgentFactory,
 ): Promise<number> {
   const agentProcess = nodeProcess(process);
+  const { failureCode = 1 } = agentProcess;
   const load = (): LoadedConfig =>
     loadAgentConfig(
       { flags: parseAgentFlags(args), environment: process.env },
@@ -35,7 +36,7 @@ export async function runAgentCommand(
     loaded = load();
   } catch (error) {
     agentProcess.writeError(`==> ${errorMessage(error)}\n`);
-    return 1;
+    return failureCode;
   }
   let shown: readonly string[] = [];
   const warnAbout = ({ config, warnings }: LoadedConfig): AgentConfig => {
@@ -51,11 +52,12 @@ export async function runAgentCommand(
     release = claimDirs(stateDirs(loaded.config));
   } catch (error) {
     agentProcess.writeError(`==> ${errorMessage(error)}\n`);
-    return 1;
+    return failureCode;
   }
   const host = { ...nodeHost(process, async () => warnAbout(load())), extensions };
+  const run = parseAgentFlags(args)['stop-tasks'] === true ? runStopTasks : runAgent;
   try {
-    return await runAgent(() => create(loaded.config, host), loaded.config, agentProcess);
+    return await run(() => create(loaded.config, host), loaded.config, agentProcess);
   } finally {
     release();
   }

@@ -15,6 +15,10 @@ export interface AgentProcess {
   readonly notify: (state: 'READY=1' | 'RELOADING=1' | 'STOPPING=1') => void;
   /** Asks a service manager, if there is one, to wait this many milliseconds for the end of the process. */
   readonly extendStopTimeout?: (ms: number) => void;
+  /** Whether the machine is shutting down or rebooting; default: never. Must not reject. */
+  readonly isShuttingDown?: () => Promise<boolean>;
+  /** The exit code after a failed start or a fatal error; default 1, as after a stop without leaving. */
+  readonly failureCode?: number;
 }
 
 export type AgentSignal = 'SIGINT' | 'SIGTERM' | 'SIGHUP';
@@ -23,22 +27,20 @@ export type AgentSignal = 'SIGINT' | 'SIGTERM' | 'SIGHUP';
 const LEAVE_TIMEOUT_MS = 5_000;
 /** Time for leaving and stopping after a drain, as in `TimeoutStopSec` of the systemd units. */
 const STOP_TIMEOUT_MS = 30_000;
+/** The tasks of a group stop in up to three waves. */
+const STOP_WAVES = 3;
 
 /**
  * Runs an agent until a signal ends it. SIGHUP reloads the configuration; settings that cannot be applied keep their
  * values. SIGINT and SIGTERM stop the agent: gracefully with `leave_on_interrupt` and `leave_on_terminate`, otherwise
- * immediately, and always immediately during startup.
- * @returns the exit code: 0 after leaving gracefully; 1 after a stop without leaving, a failed drain, a failed start, a
- *   fatal error or a second signal
+ * immediately, and always immediately during startup. If the machine is shutting down, the tasks are stopped too.
+ * @returns the exit code: 0 after leaving gracefully; 1 after a stop without leaving, a failed drain or a second signal;
+ *   `failureCode` after a failed start or a fatal error
  */
 export async function runAgent(create: () => Agent, config: AgentConfig, process: AgentProcess): Promise<number> {
-  let agent: Agent;
-  try {
-    agent = create();
-  } catch (error) {
-    process.writeError(`==> ${errorMessage(error)}\n`);
-    return 1;
-  }
+  const { failureCode = 1 } = process;
+  const agent = tryCreate(create, process);
+  if (agent === undefined) return failureCode;
   return new Promise((resolve) => {
     let up = false;
     let signals = 0;
@@ -51,11 +53,11 @@ export async function runAgent(create: () => Agent, config: AgentConfig, process
       }
       process.notify('STOPPING=1');
       if (graceful && up) process.writeOut('==> Gracefully shutting down agent...\n');
-      void (graceful && up ? leave(agent, process) : agent.stop().then(() => 1)).then(resolve);
+      void (up ? stop(agent, { config, graceful }, process) : agent.stop().then(() => 1)).then(resolve);
     };
     const fail = (problem: string): void => {
       process.writeError(`==> ${problem}\n`);
-      void agent.stop().then(() => resolve(1));
+      void agent.stop().then(() => resolve(failureCode));
     };
     // Must run before the first `await`, because a signal without a listener ends the process.
     process.onSignal('SIGINT', () => end('SIGINT', config.leaveOnInterrupt));
@@ -68,7 +70,7 @@ export async function runAgent(create: () => Agent, config: AgentConfig, process
       } catch (error) {
         if (signals > 0) return;
         process.writeError(`==> ${errorMessage(error)}\n`);
-        resolve(1);
+        resolve(failureCode);
         return;
       }
       if (signals > 0) return;
@@ -89,10 +91,48 @@ export async function runAgent(create: () => Agent, config: AgentConfig, process
   });
 }
 
-async function leave(agent: Agent, process: AgentProcess): Promise<number> {
-  if (agent.drainTimeoutMs > 0) process.extendStopTimeout?.(agent.drainTimeoutMs + STOP_TIMEOUT_MS);
-  // The drain has a time limit of its own.
-  await agent.drain();
+/**
+ * Implements `-stop-tasks`: stops the tasks that an earlier agent has left running, without starting this one.
+ * @returns the exit code: 0 if all have stopped
+ */
+export async function runStopTasks(create: () => Agent, config: AgentConfig, process: AgentProcess): Promise<number> {
+  const { failureCode = 1 } = process;
+  const agent = tryCreate(create, process);
+  if (agent === undefined) return failureCode;
+  process.onUncaught?.((error, kind) => agent.reportUncaught(error, kind));
+  const haveStopped = await stopTasks(agent, config, process);
+  await agent.stop();
+  return haveStopped ? 0 : failureCode;
+}
+
+function tryCreate(create: () => Agent, process: AgentProcess): Agent | undefined {
+  try {
+    return create();
+  } catch (error) {
+    process.writeError(`==> ${errorMessage(error)}\n`);
+    return undefined;
+  }
+}
+
+async function stop(
+  agent: Agent,
+  { config, graceful }: { readonly config: AgentConfig; readonly graceful: boolean },
+  process: AgentProcess,
+): Promise<number> {
+  if (graceful) {
+    if (agent.drainTimeoutMs > 0) process.extendStopTimeout?.(agent.drainTimeoutMs + STOP_TIMEOUT_MS);
+    // The drain has a time limit of its own.
+    await agent.drain();
+  }
+  // After the drain, which may leave tasks behind, and during which the shutdown may have begun.
+  if (config.client.enabled && (await process.isShuttingDown?.()) === true) await stopTasks(agent, config, process);
+  if (!graceful) return agent.stop().then(() => 1);
   const isOnTime = await agent.leave({ signal: AbortSignal.timeout(LEAVE_TIMEOUT_MS) });
   return isOnTime ? 0 : 1;
+}
+
+function stopTasks(agent: Agent, config: AgentConfig, process: AgentProcess): Promise<boolean> {
+  // An upper bound: the client has a time limit of its own.
+  process.extendStopTimeout?.(STOP_WAVES * config.client.maxKillTimeoutMs + 2 * STOP_TIMEOUT_MS);
+  return agent.stopTasks();
 }

@@ -1,6 +1,8 @@
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 
 export type ServiceState = 'READY=1' | 'RELOADING=1' | 'STOPPING=1';
+
+const QUERY_TIMEOUT_MS = 10_000;
 
 /**
  * Reports the agent's state to systemd. systemd listens on a datagram socket, which Node.js cannot open, so this uses
@@ -21,6 +23,16 @@ export class ServiceManager {
   extendTimeout(ms: number): void {
     this.#last = this.#last.then(() => send([`EXTEND_TIMEOUT_USEC=${Math.ceil(ms) * 1_000}`]));
   }
+}
+
+/** Whether systemd is shutting the machine down or rebooting it; false if it does not answer. */
+export function isSystemStopping(): Promise<boolean> {
+  return new Promise((resolve) => {
+    // The exit code is 1 in every state but `running`.
+    execFile('systemctl', ['is-system-running'], { timeout: QUERY_TIMEOUT_MS }, (_error, state) =>
+      resolve(state.trim() === 'stopping'),
+    );
+  });
 }
 
 function send(message: readonly string[]): Promise<void> {

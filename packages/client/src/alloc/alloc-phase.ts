@@ -46,6 +46,9 @@ export type AllocPhase =
   /** The hooks remove what they have created. */
   | { readonly kind: 'releasing' }
   | { readonly kind: 'ended' }
+  /** The machine shuts down. Tasks stop in the same order as for `killing`, and are left pending for the next agent. */
+  | { readonly kind: 'halting' }
+  | { readonly kind: 'halted' }
   /** The agent has stopped, and left the tasks as they were. */
   | { readonly kind: 'detached' };
 
@@ -63,7 +66,7 @@ export interface AllocMachine {
 
 export type AllocInput =
   // Requests.
-  | { readonly kind: 'start' | 'confirm' | 'detach' }
+  | { readonly kind: 'start' | 'confirm' | 'halt' | 'detach' }
   | { readonly kind: 'stop'; readonly stop: AllocStop }
   | { readonly kind: 'restart'; readonly restart: AllocRestart }
   | { readonly kind: 'restartTask'; readonly name: string; readonly cause: UntimedEvent; readonly isFailure: boolean }
@@ -138,3 +141,5 @@ export const restartOf = (phase: AllocPhase): AllocRestart | undefined =>
 /** Whether the tasks may be restarted together. A new restart is merged into one in progress. */
 export const canRestart = ({ phase, stop }: AllocMachine): boolean =>
   stop === undefined && (phase.kind === 'running' || restartOf(phase) !== undefined);
+
+export const isHalting = ({ kind }: AllocPhase): boolean => kind === 'halting' || kind === 'halted';

@@ -74,6 +74,7 @@ const WEIGHTS = {
   crash: 5,
   restartAgent: 3,
   reboot: 3,
+  shutDown: 3,
   powerLoss: 3,
   failTask: 1,
   stop: 1,
@@ -144,8 +145,10 @@ class World {
       reboot: () => this.#crash(() => host.reboot(true)),
       powerLoss: () => this.#crash(() => host.reboot(false)),
       restartAgent: () => undefined,
+      shutDown: () => undefined,
     };
     if (action === 'restartAgent') await this.#restartAgent();
+    if (action === 'shutDown') await this.#shutDown();
     Promise.resolve(actions[action]()).catch((error: Error & { code?: string }) => {
       if (!/^CLIENT_(TASK|ALLOC)_NOT_RUNNING$/.test(error.code ?? '')) this.violations.push(error.message);
     });
@@ -177,11 +180,20 @@ class World {
     this.#startAgent();
   }
 
-  async #restartAgent(): Promise<void> {
+  async #shutDown(): Promise<void> {
+    const { host, invariants, runner } = this;
+    invariants.isHalting = true;
+    await this.settle(runner.halt(), 'the halt');
+    if ([...host.processes.keys()].some((name) => host.isRunning(name)))
+      this.violations.push('a task delays the shutdown');
+    await this.#restartAgent(() => host.reboot(true));
+  }
+
+  async #restartAgent(meanwhile?: () => void): Promise<void> {
     const saved = this.runner.detach().then(() => this.#writer.save());
     await this.settle(saved, 'the stop of the agent');
     if (this.agent.timers.size > 0 || this.invariants.open.size > 0) this.violations.push('the agent stays busy');
-    this.#crash();
+    this.#crash(meanwhile);
   }
 
   #startAgent(): void {

@@ -39,6 +39,8 @@ export interface AllocRunnerDeps extends NodeDeps {
   readonly boot?: Boot | undefined;
   /** Called on every change; resolves when the change is stored. */
   readonly onChange: (runner: AllocRunner) => Promise<void>;
+  /** Whether the machine is shutting down, so that `start` must only halt what runs already; default: never. */
+  readonly isShuttingDown?: () => boolean;
   /** Resolves once the servers know the services of the allocation, or after a timeout; default: at once. */
   readonly reported?: (runner: AllocRunner, timeoutMs: number) => Promise<void>;
 }
@@ -187,6 +189,7 @@ export class AllocRunner {
     // Without tasks, nothing else would report the end.
     if (this.#tasks.length === 0) void this.#deps.onChange(this);
     if (this.#tasks.every(({ state }) => state.events.length === 0)) this.#note(TASK_EVENTS.received());
+    if (this.#deps.isShuttingDown?.() === true) return void this.halt();
     this.#parts.identity.start();
     this.#followDesiredStatus();
     this.#machine.dispatch({ kind: 'start' });
@@ -221,6 +224,12 @@ export class AllocRunner {
     this.#parts.identity.release();
     // Nobody can see or stop its poststop tasks any more.
     return this.#stop({ noShutdownDelay: false, poststop: 'limit' });
+  }
+
+  /** Stops the processes of its tasks for a shutdown of the machine. The next agent starts them again. */
+  halt(): Promise<void> {
+    this.#machine.dispatch({ kind: 'halt' });
+    return this.#machine.until(({ phase }) => phase.kind !== 'halting');
   }
 
   /** Detaches from the tasks, which keep running when the agent stops. */

@@ -11,7 +11,7 @@ import type {
   AllocStop,
   TaskView,
 } from './alloc-phase.js';
-import { canRestart, pendingRestart, restartOf } from './alloc-phase.js';
+import { canRestart, isHalting, pendingRestart, restartOf } from './alloc-phase.js';
 import { beforePoststop, isDead, nextToStop, ofKind, reasonToEnd, startable } from './lifecycle-order.js';
 import type { UntimedEvent } from '../task-events.js';
 import { RUNNER_EVENTS } from '../task-events.js';
@@ -108,6 +108,9 @@ function handle(step: Step, input: AllocInput): void {
     case 'restartTask':
       restartTask(step, input);
       break;
+    case 'halt':
+      if (phase.kind !== 'releasing' && !isHalting(phase)) halt(step);
+      break;
     case 'detach':
       step.set({ unfinishedRestart: pendingRestart(step.machine) });
       step.enter({ kind: 'detached' }, { kind: 'abort' }, { kind: 'cancelTimer' });
@@ -140,7 +143,8 @@ function completed(step: Step, result: AllocInput['kind']): void {
 /** Takes the next step that needs no input. */
 function advance(step: Step): void {
   const { phase, stop, unfinishedRestart } = step.machine;
-  if (phase.kind === 'recovering' && step.isRecovered) recovered(step, phase.isPrepared);
+  if (phase.kind === 'halting') advanceHalt(step);
+  else if (phase.kind === 'recovering' && step.isRecovered) recovered(step, phase.isPrepared);
   else if (phase.kind === 'delaying' && (stop?.noShutdownDelay === true || !step.hasProcesses)) stopTasks(step);
   else if (stop !== undefined) advanceStop(step, stop);
   else if (phase.kind === 'running' && unfinishedRestart !== undefined) {
@@ -205,6 +209,7 @@ function startTasks(step: Step, tasks: readonly TaskView[]): void {
 }
 
 function restartTask(step: Step, { name, cause, isFailure }: Extract<AllocInput, { kind: 'restartTask' }>): void {
+  if (isHalting(step.phase)) return;
   // The task is about to be stopped anyway, and must not cut the group's shutdown delay short.
   if (step.phase.kind === 'withdrawing' || step.phase.kind === 'delaying' || step.phase.kind === 'killing') return;
   const tasks = step.tasks.filter((task) => task.name === name && task.phase.kind === 'running');
@@ -342,4 +347,24 @@ function killTasks(step: Step, tasks: readonly TaskView[], { cause, isFailure, n
     if (earlier?.goal !== 'kill') step.request([task], { kind: 'stop', stop, cause });
     else if (noShutdownDelay && !earlier.noShutdownDelay) step.request([task], { kind: 'stop', stop });
   }
+}
+
+/** Waits for nothing but the tasks: the servers may be gone, and jobs must not hold up the machine with their delays. */
+function halt(step: Step): void {
+  step.enter({ kind: 'halting' }, { kind: 'abort' }, { kind: 'cancelTimer' }, { kind: 'withdraw' });
+  const recovering = step.tasks.filter(({ phase }) => isRecovering(phase));
+  step.request(recovering, { kind: 'recover', afterReboot: step.machine.isRebooted });
+  step.request(recovering, { kind: 'abortRecovery' });
+}
+
+function advanceHalt(step: Step): void {
+  const active = step.tasks.filter(({ phase }) => hasProcess(phase) || isLaunching(phase));
+  // All at once, because a task may exit as soon as one that it depends on has.
+  const unaware = active.filter(({ phase }) => (stopOf(phase)?.goal ?? 'restart') === 'restart');
+  step.request(unaware, { kind: 'halt' });
+  if (unaware.length > 0 || !step.isRecovered) return;
+  if (active.length === 0) step.enter({ kind: 'halted' });
+  const next = beforePoststop(active).length > 0 ? nextToStop(active) : active;
+  const unsignaled = next.filter(({ phase }) => phase.kind === 'withdrawing' || phase.kind === 'delaying');
+  step.request(unsignaled, { kind: 'killNow' });
 }

@@ -46,6 +46,10 @@ export interface AllocationState extends AllocReport {
 
 /** How long a stop waits for hooks that ignore their signal. */
 const RELEASE_TIMEOUT_MS = 2_000;
+/** The leader, the other tasks, and sidecars stop one after the other. */
+const STOP_WAVES = 3;
+/** How long a shutdown waits for drivers, in addition to the kill timeouts. */
+const HALT_GRACE_MS = 20_000;
 
 /** The allocations of this node: connects their runners to reconciliation, status reports and garbage collection. */
 export class Allocations implements WatchedAllocations {
@@ -66,6 +70,7 @@ export class Allocations implements WatchedAllocations {
   /** Whether nothing is reported or removed until the next list of allocations. */
   #isSuspended = false;
   #isStopping = false;
+  #isShuttingDown = false;
 
   constructor(options: AllocationsOptions, deps: AllocationsDeps) {
     this.#options = options;
@@ -207,6 +212,31 @@ export class Allocations implements WatchedAllocations {
     return Math.max(0, ...this.#table.runners().map((runner) => runner.killTimeoutMs));
   }
 
+  /** From now on no task starts, and allocations that are restored or received are halted. */
+  beginShutdown(): void {
+    this.#isShuttingDown = true;
+    this.#disconnect.stop();
+    this.#waits.stop();
+  }
+
+  /** Stops all tasks for a shutdown of the machine, without ending their allocations. @returns whether all stopped in time */
+  async halt(): Promise<boolean> {
+    const { clock, logger } = this.#deps;
+    this.beginShutdown();
+    const left = new Set([...this.#table.runners(), ...this.#reconciler.superseded]);
+    const limitMs = Math.min(this.killTimeoutMs, STOP_WAVES * this.#options.maxKillTimeoutMs) + HALT_GRACE_MS;
+    logger.info('stopping all tasks until the next start of the agent');
+    await new Promise<void>((resolve) => {
+      const timer = clock.setTimer(limitMs, resolve);
+      void Promise.all([...left].map((runner) => runner.halt().then(() => left.delete(runner)))).finally(() => {
+        timer.cancel();
+        resolve();
+      });
+    });
+    for (const { id } of left) logger.error('tasks did not stop in time', { alloc_id: id, timeout_ms: limitMs });
+    return left.size === 0;
+  }
+
   /** @param options - `killTasks`: kills the tasks; otherwise they keep running without the agent */
   async stop({ killTasks }: { readonly killTasks: boolean }): Promise<void> {
     const [runners, writers] = [this.#table.runners(), this.#table.writers()];
@@ -248,6 +278,7 @@ export class Allocations implements WatchedAllocations {
         ...this.#deps,
         handovers: this.handovers,
         onChange: (runner) => this.#changed(runner),
+        isShuttingDown: () => this.#isShuttingDown,
         reported: (runner, timeoutMs) =>
           this.#waits.until(() => this.#reporter.areServicesKnown(runner.report), timeoutMs),
       },

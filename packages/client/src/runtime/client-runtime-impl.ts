@@ -27,6 +27,7 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
   readonly phase: Phase = 'work';
   readonly #parts: RuntimeParts;
   #running: Promise<unknown> = Promise.resolve();
+  #starting: Promise<void> | undefined;
 
   /** @internal For `clientModule`, which resolves the parts from its container. */
   constructor(parts: RuntimeParts);
@@ -54,7 +55,12 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     return this.#parts.region;
   }
 
-  async start({ signal }: { readonly signal: AbortSignal }): Promise<void> {
+  start(options: { readonly signal: AbortSignal }): Promise<void> {
+    this.#starting = this.#start(options);
+    return this.#starting;
+  }
+
+  async #start({ signal }: { readonly signal: AbortSignal }): Promise<void> {
     const { allocations, collector, localNode, region, session, shutdown } = this.#parts;
     const registration = await localNode.start({ signal });
     await allocations.restore();
@@ -72,6 +78,24 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     await this.#running;
     await allocations.stop({ killTasks: storage.isTransient });
     await Promise.all([storage.close(), region.flush()]);
+  }
+
+  async stopTasks(): Promise<boolean> {
+    const { allocations, localNode, shutdown, storage } = this.#parts;
+    // No later agent could start them again, so `stop` ends their allocations.
+    if (storage.isTransient && this.#starting !== undefined) return true;
+    allocations.beginShutdown();
+    if (this.#starting !== undefined) return this.#starting.then(() => allocations.halt());
+    try {
+      // Drivers are given the settings of a task, which may refer to attributes of the node.
+      await localNode.start({ signal: shutdown.signal });
+      await allocations.restore();
+      return await allocations.halt();
+    } finally {
+      shutdown.abort(new Error('the client is stopping'));
+      await allocations.stop({ killTasks: false });
+      await storage.close();
+    }
   }
 
   allocations(): readonly AllocationState[] {

@@ -66,6 +66,12 @@ export interface ClientRuntime {
   exportDisk?(order: DiskExport): AsyncIterable<Uint8Array>;
   /** Resolves when other nodes have fetched the disks that they wait for, make no attempt, or the signal aborts. */
   deliverDisks?(options: { readonly signal: AbortSignal }): Promise<void>;
+  /**
+   * Stops all tasks for a shutdown of the machine, and starts none from then on. They run again under the next agent.
+   * On a client that has not been started, this stops the tasks that an earlier agent has left running.
+   * @returns whether all of them stopped in time
+   */
+  stopTasks?(): Promise<boolean>;
   /** The `client` section of the agent's statistics. */
   stats(): Readonly<Record<string, string>>;
 }

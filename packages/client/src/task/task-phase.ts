@@ -7,8 +7,8 @@ import type { RestartCount } from './restart-policy.js';
 
 /** Why a task is stopped. Whatever the cause, it passes through `withdrawing`, `delaying` and `killing`. */
 export interface TaskStop {
-  /** `kill` overrides `restart`. */
-  readonly goal: 'restart' | 'kill';
+  /** `kill` overrides `restart`. After `halt`, for the shutdown of the machine, the task waits for the next agent. */
+  readonly goal: 'restart' | 'kill' | 'halt';
   /** A restart then counts towards the restart policy, and a kill fails the task. */
   readonly isFailure: boolean;
   readonly noShutdownDelay: boolean;
@@ -34,7 +34,7 @@ export type TaskPhase =
   /** The driver starts it. */
   | ({ readonly kind: 'starting' } & Undecided)
   | { readonly kind: 'running' }
-  /** The hooks deregister its services. */
+  /** The hooks deregister its services. A task that is halted stays here until `killNow`. */
   | { readonly kind: 'withdrawing'; readonly stop: TaskStop }
   /** Its `shutdown_delay` passes. */
   | { readonly kind: 'delaying'; readonly stop: TaskStop }
@@ -65,6 +65,10 @@ export type TaskInput =
   | { readonly kind: 'abortRecovery' }
   | { readonly kind: 'start' }
   | { readonly kind: 'stop'; readonly stop: TaskStop; readonly cause?: UntimedEvent | undefined }
+  /** The machine shuts down: however the run ends from now on, it counts as interrupted. */
+  | { readonly kind: 'halt' }
+  /** Sends the kill signal to a task that is being stopped, without waiting for its hooks or its delay. */
+  | { readonly kind: 'killNow' }
   /** Resets a task that is not running, even a dead one, so that it waits for its turn in the lifecycle order again. */
   | { readonly kind: 'rewind'; readonly cause: UntimedEvent; readonly isUnconfirmed: boolean }
   | { readonly kind: 'detach' }

@@ -1,6 +1,6 @@
 import type { TaskState } from '@steppe/domain';
 import type { UntimedEvent } from '../task-events.js';
-import { TASK_EVENTS } from '../task-events.js';
+import { RUNNER_EVENTS, TASK_EVENTS } from '../task-events.js';
 import type { TaskExit } from '../drivers/task-driver.js';
 import { decideRestart } from './restart-policy.js';
 import type { Transition } from '../concurrency/state-machine.js';
@@ -19,6 +19,7 @@ import { hasProcess, isIdle, stopOf } from './task-phase.js';
 const MAX_EVENTS = 10;
 /** Exit codes that engines report for a container that was killed by a host shutdown: unknown, SIGKILL, SIGTERM. */
 const SHUTDOWN_CODES = new Set([-1, 255, 137, 143]);
+const HALT: TaskStop = { goal: 'halt', isFailure: false, noShutdownDelay: false };
 
 /** The lifecycle of a task, as a pure function. An input that does not apply in the current phase is ignored. */
 export function taskTransition(
@@ -83,6 +84,7 @@ function recordStop(step: Step): void {
 function handle(step: Step, input: TaskInput): void {
   if (input.kind === 'note') step.note(input.event);
   else if (input.kind === 'stop') requestStop(step, input.stop, input.cause);
+  else if (input.kind === 'halt') requestStop(step, HALT, RUNNER_EVENTS.shuttingDown());
   else if (input.kind === 'detach') detach(step);
   else if (input.kind === 'rewind') rewind(step, input.cause, input.isUnconfirmed);
   else if (input.kind === 'exited') exited(step, input.exit);
@@ -130,7 +132,8 @@ function whileStopping(step: Step, input: TaskInput): void {
   const { phase } = step;
   const { shutdownDelayMs } = step.context;
   if (phase.kind === 'delaying' && input.kind === 'timeout') kill(step, phase.stop);
-  if (phase.kind !== 'withdrawing' || input.kind !== 'withdrawn') return;
+  if ((phase.kind === 'withdrawing' || phase.kind === 'delaying') && input.kind === 'killNow') kill(step, phase.stop);
+  if (phase.kind !== 'withdrawing' || input.kind !== 'withdrawn' || phase.stop.goal === 'halt') return;
   if (shutdownDelayMs > 0 && !phase.stop.noShutdownDelay) {
     step.note(TASK_EVENTS.waitingForDelay(shutdownDelayMs));
     step.enter({ kind: 'delaying', stop: phase.stop }, { kind: 'setTimer', ms: shutdownDelayMs });
@@ -164,7 +167,9 @@ function requestStop(step: Step, request: TaskStop, cause?: UntimedEvent): void 
   const { phase } = step;
   if (phase.kind === 'dead' || phase.kind === 'detached') return;
   const earlier = stopOf(phase);
-  if (request.goal === 'restart' && (phase.kind === 'waiting' || earlier?.goal === 'kill')) return;
+  // Hooks may fail because of the shutdown, which must not fail the task.
+  if (earlier?.goal === 'halt') return;
+  if (request.goal !== 'kill' && (phase.kind === 'waiting' || earlier?.goal === 'kill')) return;
   const stop = merge(earlier, request);
   if (cause !== undefined) step.note(cause);
   const isNewKill = stop.goal === 'kill' && earlier?.goal !== 'kill' && hasProcess(phase);
@@ -260,6 +265,7 @@ function followRequest(step: Step): boolean {
 
 function stopped(step: Step, { goal, isFailure }: TaskStop): void {
   if (goal === 'kill') die(step, { failed: isFailure });
+  else if (goal === 'halt') awaitConfirmation(step);
   else if (isFailure) applyPolicy(step, { isRecoverable: true });
   else {
     countRestart(step, TASK_EVENTS.restarting(0, ''));

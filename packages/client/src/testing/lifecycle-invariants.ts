@@ -35,6 +35,8 @@ export class LifecycleInvariants implements AllocationHook, HostObserver {
   allocation: AllocHookContext | undefined;
   isConfirmed = false;
   skipsDelays = false;
+  /** A shutdown of the machine waits neither for delays nor for hooks. */
+  isHalting = false;
 
   constructor(deps: InvariantsDeps) {
     this.#deps = deps;
@@ -71,6 +73,7 @@ export class LifecycleInvariants implements AllocationHook, HostObserver {
   }
 
   signalled(process: SimulatedProcess): void {
+    if (this.isHalting) return;
     const { agent, group } = this.#deps;
     const delayMs = group.tasks.find(({ name }) => name === process.task)?.shutdownDelayMs ?? 0;
     const dueMs = (this.#withdrawnMs.get(process) ?? 0) + (this.skipsDelays ? 0 : delayMs);
@@ -99,7 +102,8 @@ export class LifecycleInvariants implements AllocationHook, HostObserver {
       },
       stopping: async () => {
         const process = host.processes.get(name);
-        if (host.isRunning(name) && !this.stoppedAlone.has(process)) this.#checkGroupDelay(task, process);
+        const isWithGroup = !this.isHalting && !this.stoppedAlone.has(process);
+        if (host.isRunning(name) && isWithGroup) this.#checkGroupDelay(task, process);
         await agent.latency();
         this.#withdrawnMs.set(process, agent.clock.now());
       },

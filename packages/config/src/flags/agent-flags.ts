@@ -60,6 +60,10 @@ export const AGENT_FLAGS = {
     value: 'key',
     usage: 'key with which a client agent authenticates itself without TLS',
   },
+  'stop-tasks': {
+    kind: 'bool',
+    usage: 'stop the tasks that a stopped agent has left running, and exit; the next agent starts them again',
+  },
   'client-intro-token': { kind: 'string', usage: 'no effect' },
   'acl-enabled': { kind: 'bool', usage: 'enable ACLs' },
   'acl-replication-token': { kind: 'string', usage: 'token to replicate ACLs with' },

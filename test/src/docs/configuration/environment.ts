@@ -19,6 +19,14 @@ export const ENVIRONMENT: readonly (readonly [names: string, effect: string])[] 
     'Set by [systemd](../operating/systemd.md); the agent then reports when it is ready, reloading or stopping.',
   ],
   [
+    'INVOCATION_ID',
+    'Set by systemd. With this or `NOTIFY_SOCKET`, a client agent that stops asks whether the machine is shutting down.',
+  ],
+  [
+    'STEPPE_DETAILED_EXIT_CODES',
+    'With `1`, an agent that fails [exits with 2](../operating/agents.md#signals) instead of 1.',
+  ],
+  [
     'NOMAD_LICENSE NOMAD_LICENSE_PATH NOMAD_CLIENT_INTRO_TOKEN VAULT_NAMESPACE',
     'Set keys that have no effect. `STEPPE_` may replace `NOMAD_`.',
   ],
