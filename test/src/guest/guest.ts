@@ -107,7 +107,8 @@ export class Guest {
     return [
       // Emulated, because nested virtualization can be offered and yet hang.
       '-accel tcg -cpu max -m 2048 -nodefaults -display none -no-reboot'.split(' '),
-      ['-kernel', kernel, '-initrd', initrd, '-append', 'root=/dev/vda rw console=ttyS0 mitigations=off'],
+      // Docker starts no container if the kernel has AppArmor and the system lacks its tools.
+      ['-kernel', kernel, '-initrd', initrd, '-append', 'root=/dev/vda rw console=ttyS0 mitigations=off apparmor=0'],
       ['-drive', disk('root.img'), '-drive', disk('local.img')],
       ['-nic', 'user,model=virtio-net-pci,restrict=on', '-serial', `file:${this.#file('console')}`],
       ['-device', 'virtio-serial', '-chardev', `socket,id=shell,path=${this.#file('shell')}`],
