@@ -1,4 +1,5 @@
 import type { Clock, Timer } from '@steppe/runtime';
+import { withoutOomProtection } from '@steppe/runtime/internal';
 import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';
 
@@ -31,7 +32,9 @@ export async function runProcess(
 ): Promise<ProcessResult> {
   signal?.throwIfAborted();
   // In its own process group, so that its children can be killed with it.
-  const child = spawn(program, args, { env: environment, detached: true, stdio: ['pipe', 'pipe', 'pipe'] });
+  const child = withoutOomProtection(() =>
+    spawn(program, args, { env: environment, detached: true, stdio: ['pipe', 'pipe', 'pipe'] }),
+  );
   const timers: Timer[] = [];
   const end = (): void => {
     signalGroup(child.pid, 'SIGTERM');

@@ -15,3 +15,4 @@ export { eachInSteps, filterInSteps, runSync, SharedSteps } from '../clock/steps
 export type { Steps } from '../clock/steps.js';
 export { ListeningTime } from '../clock/listening-time.js';
 export { ListeningTimers } from '../clock/listening-timers.js';
+export { withoutOomProtection } from '../program/oom-protection.js';

@@ -1,4 +1,5 @@
 import { errorMessage } from '@steppe/domain';
+import { withoutOomProtection } from '@steppe/runtime/internal';
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -31,16 +32,14 @@ export async function execInTask(
     { ...place, command: [...(place.prefix ?? []), ...command], env: { PATH: TOOL_PATH, ...place.env } },
     tools,
   );
-  const child = spawn(
-    '/bin/sh',
-    ['-c', joining(place), 'steppe-command', ...(hasTerminal ? inTerminal(words) : words)],
-    {
+  const child = withoutOomProtection(() =>
+    spawn('/bin/sh', ['-c', joining(place), 'steppe-command', ...(hasTerminal ? inTerminal(words) : words)], {
       cwd,
       env,
       stdio: 'pipe',
       // Signals then reach everything that the command starts.
       detached: true,
-    },
+    }),
   );
   // The command may end before it has read everything.
   child.stdin.on('error', () => undefined);

@@ -1,5 +1,6 @@
 import type { Clock } from '@steppe/runtime';
 import { isSameProcess, processId, sleep } from '@steppe/runtime';
+import { withoutOomProtection } from '@steppe/runtime/internal';
 import { closeSync, existsSync } from 'node:fs';
 import { constants } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
@@ -102,7 +103,7 @@ export class NodeSupervisor {
       open.push(exit);
       if (cgroup !== undefined) limit(cgroup);
       const files = { stdout: stdout.write, stderr: stderr.write, heartbeat: heartbeat?.write, exit };
-      const shim = startShim(command, files, tools);
+      const shim = withoutOomProtection(() => startShim(command, files, tools));
       shim.once('error', () => undefined);
       if (shim.pid === undefined) throw new Error('the system cannot start another process');
       const record = { run, ...processId(shim.pid), supervisor: this.#self, logs, user, cgroup, heartbeatMs };

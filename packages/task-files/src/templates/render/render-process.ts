@@ -1,5 +1,6 @@
 import type { Clock } from '@steppe/runtime';
 import { Deferred } from '@steppe/runtime';
+import { withoutOomProtection } from '@steppe/runtime/internal';
 import type { ChildProcess } from 'node:child_process';
 import { spawn } from 'node:child_process';
 import type { RenderReply, RenderRequest } from './render-messages.js';
@@ -23,13 +24,15 @@ export class RenderProcess {
 
   constructor(program: string, clock: Clock) {
     this.#clock = clock;
-    this.#child = spawn(process.execPath, [`--max-old-space-size=${MAX_HEAP_MB}`, program], {
-      // Electron's executable runs scripts only with this variable.
-      env: { ELECTRON_RUN_AS_NODE: '1' },
-      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
-      serialization: 'advanced',
-      windowsHide: true,
-    });
+    this.#child = withoutOomProtection(() =>
+      spawn(process.execPath, [`--max-old-space-size=${MAX_HEAP_MB}`, program], {
+        // Electron's executable runs scripts only with this variable.
+        env: { ELECTRON_RUN_AS_NODE: '1' },
+        stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+        serialization: 'advanced',
+        windowsHide: true,
+      }),
+    );
     this.ready = this.#nextMessage();
     this.#child.stderr?.on('data', (chunk: Buffer) => {
       if (this.#stderr.length < MAX_STDERR) this.#stderr += chunk.toString();
