@@ -18,3 +18,4 @@ export { ListeningTimers } from '../clock/listening-timers.js';
 export { taskProcessTitle } from '../program/process-title.js';
 export { withoutServiceVariables } from '../program/service-variables.js';
 export { titledShell, titledShellPrefix } from '../program/titled-shell.js';
+export { withoutOomProtection } from '../program/oom-protection.js';

@@ -1,5 +1,5 @@
 import { errorMessage } from '@steppe/domain';
-import { taskProcessTitle, titledShell } from '@steppe/runtime/internal';
+import { taskProcessTitle, titledShell, withoutOomProtection } from '@steppe/runtime/internal';
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -35,13 +35,15 @@ export async function execInTask(
   );
   const title = taskProcessTitle('command', { taskName: task, allocId });
   const line = hasTerminal ? inTerminal(words, title) : { words, env: {} };
-  const child = spawn('/bin/sh', ['-c', joining(place), title, ...line.words], {
-    cwd,
-    env: { ...env, ...line.env },
-    stdio: 'pipe',
-    // Signals then reach everything that the command starts.
-    detached: true,
-  });
+  const child = withoutOomProtection(() =>
+    spawn('/bin/sh', ['-c', joining(place), title, ...line.words], {
+      cwd,
+      env: { ...env, ...line.env },
+      stdio: 'pipe',
+      // Signals then reach everything that the command starts.
+      detached: true,
+    }),
+  );
   // The command may end before it has read everything.
   child.stdin.on('error', () => undefined);
   try {
