@@ -34,7 +34,10 @@ export async function downloadFile(
   try {
     const answer = await httpGet({ ...request, signal });
     refuseLarge(Number(answer.headers['content-length'] ?? 0), request.maxBytes);
-    return { ...(await saveFile(path, bodyOf(answer), request)), encoding: answer.headers['content-encoding'] };
+    const saved = await saveFile(path, bodyOf(answer), request);
+    // An abort ends a body of unknown length as if it were complete.
+    signal.throwIfAborted();
+    return { ...saved, encoding: answer.headers['content-encoding'] };
   } catch (error) {
     throw signal.aborted ? new Error('the download took longer than this node allows') : error;
   }
@@ -63,7 +66,9 @@ export async function saveFile(
 export async function downloadText(request: HttpRequest, maxBytes: number): Promise<string> {
   const answer = await httpGet(request);
   const codings = codingsOf(answer.headers['content-encoding']);
-  return text(limited(decompress(limited(bodyOf(answer), maxBytes), codings), maxBytes));
+  const content = await text(limited(decompress(limited(bodyOf(answer), maxBytes), codings), maxBytes));
+  request.signal?.throwIfAborted();
+  return content;
 }
 
 async function* bodyOf(answer: IncomingMessage): AsyncGenerator<Buffer> {
