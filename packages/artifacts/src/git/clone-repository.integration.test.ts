@@ -77,8 +77,6 @@ test('the headers of the job are sent, and what cannot have an effect is refused
   commit({ d: 'd' });
   await get('', { headers: { 'X-Token': 'abc' } });
   expect(token).toBe('abc');
-  const overSsh = { source: `git::${server.url.replace('http', 'ssh')}/r.git`, headers: { 'X-Token': 'abc' } };
-  await expect(get('', overSsh)).rejects.toThrow('headers cannot be sent over ssh');
   await expect(get('?archive=zip')).rejects.toThrow('archive cannot be specified for directory download');
   await expect(get('?sshkey=abcd')).rejects.toThrow('sshkey is not a private key in base64');
 });

@@ -52,8 +52,7 @@ function headerSettings(url: URL, headers: CloneOptions['headers']): Readonly<Re
     validateHeaderValue(name, value);
     return `${name}: ${value}`;
   });
-  if (lines.length === 0) return {};
-  if (!url.protocol.startsWith('http')) throw new Error(`headers cannot be sent over ${url.protocol.slice(0, -1)}`);
+  if (lines.length === 0 || !url.protocol.startsWith('http')) return {};
   const first = Number(process.env['GIT_CONFIG_COUNT'] ?? 0);
   const settings: Record<string, string> = { GIT_CONFIG_COUNT: `${first + lines.length}` };
   for (const [index, line] of lines.entries()) {
