@@ -27,7 +27,7 @@ const task = (driver: string): string => `
       driver = "${driver}"
       config {
         command = "/bin/sh"
-        args    = ["-c", "while sleep 0.2; do echo $(cat $NOMAD_ALLOC_DIR/data/round /etc/resolv.conf); done"]
+        args    = ["-c", "while sleep 0.2; do echo $(cat $NOMAD_ALLOC_DIR/data/round /etc/resolv.conf /run/systemd/resolve/resolv.conf); done"]
       }
       resources {
         cpu    = 10
@@ -71,7 +71,7 @@ skipUnless(
         await eventually(60_000, async () => sh(`${shared}; echo ${round} >data/round`));
         await eventually(60_000, async () => {
           const lines = sh(`${shared}; tail -q -n 1 logs/exec.stdout.0 logs/raw_exec.stdout.0`);
-          expect(lines).toBe(`${round} nameserver 192.0.2.53\n`.repeat(2));
+          expect(lines).toBe(`${round} nameserver 192.0.2.53 nameserver 192.0.2.53\n`.repeat(2));
         });
         sh(`cp ${STUB} ${STUB}.new; mv ${STUB}.new ${STUB}`);
       }

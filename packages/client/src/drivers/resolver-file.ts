@@ -44,10 +44,30 @@ export function networkLauncher({ namespace, resolverFile }: ProcessNetwork): re
   return [...enter, ...mounts, '/bin/sh', '-c', MOUNT_RESOLVER, 'steppe-dns', ...tools, resolverFile];
 }
 
+/**
+ * Commands that cover one of {@link RESOLVER_DIRS} with a tmpfs. Its `resolv.conf` is copied, because jobs read the
+ * upstream servers of systemd-resolved there. They use only built-ins, since `PATH` may be the task's.
+ * @param words - shell words: the program `mount`, the directory on the node, and where the task sees it
+ */
+export const coverResolverDir = ({
+  mount,
+  source,
+  target,
+}: Readonly<Record<'mount' | 'source' | 'target', string>>): string => `(
+  umask 022
+  if [ -f ${source}/resolv.conf ]; then exec <${source}/resolv.conf; else exec </dev/null; fi
+  ${mount} -n -t tmpfs -o mode=0755,nodev,size=64k tmpfs ${target} || exit
+  while IFS= read -r line; do printf '%s\\n' "$line"; done >${target}/resolv.conf
+)`;
+
+const LINKED_DIR = '"${steppe_file%/*}"';
+
 /** A task runs without the file if the node has none to mount it on. */
 const MOUNT_RESOLVER = `
-file=$("$2" -f /etc/resolv.conf)
-case \${file%/*} in ${RESOLVER_DIRS.join('|')}) "$1" -n -t tmpfs -o mode=0755,size=4k tmpfs "\${file%/*}" && : >"$file" ;; esac
-"$1" -n --bind -o ro "$3" "$file"
+steppe_file=$("$2" -f /etc/resolv.conf)
+case ${LINKED_DIR} in ${RESOLVER_DIRS.join('|')})
+  ${coverResolverDir({ mount: '"$1"', source: LINKED_DIR, target: LINKED_DIR })} && : >>"$steppe_file" ;;
+esac
+"$1" -n --bind -o ro "$3" "$steppe_file"
 shift 3
 exec "$@"`;

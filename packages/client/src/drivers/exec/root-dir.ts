@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { RESOLVER_DIRS } from '../resolver-file.js';
+import { coverResolverDir, RESOLVER_DIRS } from '../resolver-file.js';
 import { shellWord } from '../supervisor/shell-word.js';
 import type { TaskMount, AllocContext } from '../alloc-context.js';
 import type { Bind } from './system-view.js';
@@ -161,17 +161,18 @@ function hide({ source, target }: Bind): string {
 function nameFile(path: string, system: SystemView, source: string): string {
   const target = system.resolve(path);
   // Without the group's name servers, the task must not run.
-  if (source !== '') return `${coverResolverDir(posix.dirname(target))}${bind({ source, target, readOnly: true })}`;
+  if (source !== '') return `${coverIfReplaced(posix.dirname(target))}${bind({ source, target, readOnly: true })}`;
   if (system.onNode(path) !== path || !isLeaf(path)) return '';
   const mount = bind({ source: path, target, readOnly: true });
   // The file may be a symlink into a directory that the task does not see, such as `/run/NetworkManager`.
   return system.onNode(target) === undefined ? mount : `if [ -f ${inRoot(target)} ]; then\n${mount}\nfi`;
 }
 
-const coverResolverDir = (directory: string): string =>
-  RESOLVER_DIRS.includes(directory)
-    ? `if [ -d ${inRoot(directory)} ]; then mount -t tmpfs -o mode=0755,nodev,size=4k tmpfs ${inRoot(directory)}; fi\n`
-    : '';
+function coverIfReplaced(directory: string): string {
+  if (!RESOLVER_DIRS.includes(directory)) return '';
+  const cover = coverResolverDir({ mount: 'mount', source: shellWord(directory), target: inRoot(directory) });
+  return `if [ -d ${inRoot(directory)} ]; then ${cover}; fi\n`;
+}
 
 const inRoot = (path: string): string => shellWord(`.${path}`);
 
