@@ -39,6 +39,7 @@ export function enableInRoot(root: string, controllers: string): string | undefi
   const pids = existsSync(join(root, 'cgroup.type')) ? pidsInRoot() : [];
   if (pids.length === 0) {
     writeFileSync(control, controllers);
+    copyLimit(root);
     return undefined;
   }
   const reason = reasonToStay({ pids, ...ownerFacts(root) });
@@ -57,9 +58,14 @@ export function enableInRoot(root: string, controllers: string): string | undefi
     if (round === MAX_ROUNDS)
       throw new Error(`${root} cannot have limits below it, because processes keep entering it`);
   }
-  // Programs such as Node.js size their heap by the limit of their own cgroup.
-  isWritten(join(leaf, 'memory.max'), textOf(join(root, 'memory.max')));
+  copyLimit(root);
   return leaf;
+}
+
+/** Programs such as Node.js size their heap by the limit of their own cgroup. The machine's root has none. */
+function copyLimit(root: string): void {
+  const limit = textOf(join(root, 'memory.max'));
+  if (limit !== '') isWritten(join(root, LEAF, 'memory.max'), limit);
 }
 
 function ownerFacts(root: string): Omit<RootFacts, 'pids'> {
