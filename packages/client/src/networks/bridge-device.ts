@@ -3,6 +3,8 @@ import type { RunProgram } from '../host/run-program.js';
 import { macOf } from './ipv4.js';
 import type { Link } from './links.js';
 
+type Veth = Readonly<Record<'namespace' | 'device' | 'alias' | 'address', string>>;
+
 /** The address of a bridge that has lost its last port. */
 const NO_MAC = '00:00:00:00:00:00';
 
@@ -38,17 +40,19 @@ export class BridgeDevice {
   }
 
   /** Connects a namespace with a new veth pair. */
-  async connect(
-    bridge: BridgeSettings,
-    { namespace, device, alias, address }: Readonly<Record<'namespace' | 'device' | 'alias' | 'address', string>>,
-  ): Promise<void> {
-    const peer = ['name', 'eth0', 'address', macOf(address), 'netns', namespace];
-    await this.#ip('link', 'add', 'name', device, 'type', 'veth', 'peer', ...peer);
-    await this.#ip('link', 'set', 'dev', device, 'alias', alias);
-    await this.attach(bridge.name, device);
-    await this.#ip('-n', namespace, 'address', 'add', `${address}/${bitsOf(bridge.subnet)}`, 'dev', 'eth0');
+  async connect(bridge: BridgeSettings, veth: Veth): Promise<void> {
+    const peer = ['name', 'eth0', 'address', macOf(veth.address), 'netns', veth.namespace];
+    await this.#ip('link', 'add', 'name', veth.device, 'type', 'veth', 'peer', ...peer);
+    await this.configure(bridge, veth);
+  }
+
+  /** Can be repeated. The pair joins the bridge last, so that one without a bridge stands for any interrupted attempt. */
+  async configure(bridge: BridgeSettings, { namespace, device, alias, address }: Veth): Promise<void> {
+    await this.#ip('link', 'set', 'dev', device, 'alias', alias, 'up');
+    await this.#ip('-n', namespace, 'address', 'replace', `${address}/${bitsOf(bridge.subnet)}`, 'dev', 'eth0');
     await this.#ip('-n', namespace, 'link', 'set', 'dev', 'eth0', 'up');
-    await this.#ip('-n', namespace, 'route', 'add', 'default', 'via', bridge.gateway);
+    await this.#ip('-n', namespace, 'route', 'replace', 'default', 'via', bridge.gateway);
+    await this.attach(bridge.name, device);
   }
 
   async attach(bridge: string, device: string): Promise<void> {

@@ -38,7 +38,7 @@ export class DriftCheck {
       this.#settled = undefined;
       const { changes } = this.#log;
       await repair();
-      if (changes === this.#log.changes) this.#settled = checksum;
+      if (changes === this.#log.changes && !this.#log.hasFailed('firewall', 'groups')) this.#settled = checksum;
       this.#log.problems('repair', []);
     } catch (error) {
       const fields = { error: errorMessage(error) };

@@ -193,13 +193,12 @@ export class NamespaceNetworks implements GroupNetworks {
   async #connect({ allocId, bridge, address }: ConnectedGroup, links: readonly Link[]): Promise<boolean> {
     const device = deviceOf(allocId);
     const link = links.find(({ name }) => name === device);
-    if (link === undefined) {
-      await this.#device.connect(bridge, { namespace: allocId, device, alias: `${OWNER}:${address}`, address });
-      return true;
-    }
+    const veth = { namespace: allocId, device, alias: `${OWNER}:${address}`, address };
+    if (link === undefined) await this.#device.connect(bridge, veth);
+    else if (link.master === '') await this.#device.configure(bridge, veth);
+    else if (link.isUp && link.isHairpin) return false;
     // A group stays on its bridge if the configured name has changed since its start.
-    if (link.master !== '' && link.isUp && link.isHairpin) return false;
-    await this.#device.attach(link.master || bridge.name, device);
+    else await this.#device.attach(link.master, device);
     return true;
   }
 

@@ -10,6 +10,7 @@ export interface Problem {
 export class RepairLog {
   readonly #logger: Logger;
   readonly #lasting = new Map<string, ReadonlySet<string>>();
+  readonly #failing = new Set<string>();
   #changes = 0;
 
   constructor(logger: Logger) {
@@ -19,6 +20,11 @@ export class RepairLog {
   /** How many changes have been logged. */
   get changes(): number {
     return this.#changes;
+  }
+
+  /** Whether an attempt has failed in one of these topics, so that another may succeed. */
+  hasFailed(...topics: readonly string[]): boolean {
+    return topics.some((topic) => this.#failing.has(topic));
   }
 
   /** @param parts - what was restored; nothing is logged if there is none */
@@ -38,5 +44,7 @@ export class RepairLog {
       if (this.#lasting.get(topic)?.has(key) !== true) this.#logger.warn(message, fields);
     }
     this.#lasting.set(topic, new Set(current.keys()));
+    if (problems.some(({ fields }) => 'error' in fields)) this.#failing.add(topic);
+    else this.#failing.delete(topic);
   }
 }
