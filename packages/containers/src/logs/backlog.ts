@@ -5,7 +5,7 @@ import type { LogEntry } from './log-decoder.js';
 /** What Docker's `json-file` driver adds to each entry. */
 const ENTRY_OVERHEAD_BYTES = 70;
 /** Files below this size can fill up before any delay shows. */
-const MIN_FOLLOWED_BYTES = 256 * 1_024;
+export const MIN_FOLLOWED_BYTES = 256 * 1_024;
 const SAMPLES_PER_FILE = 16;
 /** The backlog at which following becomes unsafe, as a part of a file. */
 const SAFE_PART = 1 / 4;

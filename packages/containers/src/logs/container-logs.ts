@@ -4,7 +4,7 @@ import { errorMessage, nanosecondsToMs, parseRfc3339 } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
 import { Backoff, sleep } from '@steppe/runtime';
 import type { Engine } from '../engine/engine.js';
-import { Backlog } from './backlog.js';
+import { Backlog, MIN_FOLLOWED_BYTES } from './backlog.js';
 import type { LogEntry } from './log-decoder.js';
 import { readLog } from './log-reader.js';
 import { stampedOutput } from './stamped-output.js';
@@ -41,6 +41,8 @@ type Outcome = 'ended' | 'behind' | 'failed' | 'unreadable';
 const MIB = 1_048_576;
 /** How long the last output may take to arrive after the container has exited. */
 const LAST_OUTPUT_MS = 1_000;
+/** A pause after catching up. Logs with very small files are never followed, and would be read without a break. */
+const CAUGHT_UP_MS = 100;
 /** A container that keeps outrunning its log is reported at this interval. */
 const GAP_WARNING_MS = 60_000;
 /** Errors of engines whose log driver does not support reading. */
@@ -141,6 +143,7 @@ export class ContainerLogs {
       if (isLast || outcome === 'unreadable') return;
       // Also after the end of the container: engines may end the stream before its last lines.
       if (outcome === 'failed' || (follow && outcome === 'ended')) await this.#pause(delays.next());
+      else if (outcome === 'ended' && this.#options.fileBytes < MIN_FOLLOWED_BYTES) await this.#pause(CAUGHT_UP_MS);
       for (const log of [this.#stdout, this.#stderr]) log.rewind();
     }
   }

@@ -30,6 +30,8 @@ export class EngineGroupNetworks implements GroupNetworks {
   readonly #deps: EngineGroupNetworksDeps;
   /** Image ids by container name. */
   readonly #imagesInUse = new Map<string, string>();
+  /** Names of the containers that could not be started again. They are retried periodically, but logged once. */
+  readonly #failing = new Set<string>();
 
   constructor(plugin: PluginSettings, deps: EngineGroupNetworksDeps) {
     this.#plugin = plugin;
@@ -40,8 +42,9 @@ export class EngineGroupNetworks implements GroupNetworks {
     const { engine, known, starter } = this.#deps;
     const name = nameOf(request.allocId);
     this.#deps.leftovers.delete(name);
-    const existing = await this.#revive(await engine.inspect(before?.containerId ?? name));
+    const existing = await this.#revive(name, await engine.inspect(before?.containerId ?? name));
     if (existing?.isRunning === true) {
+      this.#failing.delete(name);
       known.add(existing.id);
       return networkOf(existing, request);
     }
@@ -52,11 +55,19 @@ export class EngineGroupNetworks implements GroupNetworks {
     const attempts = this.#plugin.containerExistsAttempts;
     const containerId = await starter.create({ name, body: bodyOf(request, this.#plugin.infraImage), attempts });
     known.add(containerId);
-    return networkOf(await starter.start(containerId, name), request);
+    try {
+      const started = await starter.start(containerId, name);
+      this.#failing.delete(name);
+      return networkOf(started, request);
+    } catch (error) {
+      known.delete(containerId);
+      throw error;
+    }
   }
 
   async remove(allocId: string): Promise<void> {
     const name = nameOf(allocId);
+    this.#failing.delete(name);
     try {
       await this.#remove(name);
     } catch (error) {
@@ -79,14 +90,16 @@ export class EngineGroupNetworks implements GroupNetworks {
   }
 
   /** Starts a container that died with the machine or the engine. Podman cannot replace it while tasks' containers exist. */
-  async #revive(container: Container | undefined): Promise<Container | undefined> {
+  async #revive(name: string, container: Container | undefined): Promise<Container | undefined> {
     const { engine, logger } = this.#deps;
     if (container === undefined || container.isRunning) return container;
     try {
       await engine.start(container.id);
     } catch (error) {
       const fields = { container_id: container.id, error: errorMessage(error) };
-      logger.warn('failed to restart the network container of a group; replacing it', fields);
+      if (!this.#failing.has(name))
+        logger.warn('failed to restart the network container of a group; replacing it', fields);
+      this.#failing.add(name);
     }
     return engine.inspect(container.id);
   }
