@@ -153,8 +153,7 @@ export class ContainerLogs {
       return await this.#read({ follow });
     } catch (error) {
       if (UNREADABLE.test(errorMessage(error))) return 'unreadable';
-      const isExpected = this.#stopped.signal.aborted || this.#hasEnded;
-      if (isLast || (!isExpected && !this.#isInterrupted)) {
+      if (!this.#stopped.signal.aborted && (isLast || (!this.#hasEnded && !this.#isInterrupted))) {
         this.#deps.logger.warn('failed to read container logs', { error: errorMessage(error) });
       }
       this.#isInterrupted = true;

@@ -140,6 +140,8 @@ export class ContainerTask implements RunningTask {
     const exit = container === undefined ? REMOVED : exitOf(container);
     try {
       await this.#options.logs?.finish();
+      // The next agent needs the container to copy the rest of its output.
+      if (this.#detached.signal.aborted) return;
       await onEnd(exit);
     } catch (error) {
       logger.warn('failed to clean up container', { error: errorMessage(error) });
