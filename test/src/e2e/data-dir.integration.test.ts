@@ -31,7 +31,7 @@ test('only one agent at a time uses a data directory, and the next one may start
   await first.program.waitFor(STARTED);
   const { code, text } = await finished(startServer().program);
   expect(code).toBe(1);
-  expect(text).toContain(`uses ${join(directory, 'data', 'server')}: give each agent its own data_dir`);
+  expect(text).toContain(`uses ${join(directory, 'data', 'server')}: stop it, or give each agent its own data_dir`);
   first.program.kill('SIGKILL');
   await first.program.exit;
   const next = startServer();

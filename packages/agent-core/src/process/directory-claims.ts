@@ -41,7 +41,7 @@ function claim(directory: string, self: string): boolean {
     const owner = ownerOf(link);
     const [pid = ''] = owner.split('-');
     if (owner !== '' && owner !== self && runningProcess(pid) === owner) {
-      throw new Error(`another agent, process ${pid}, uses ${directory}: give each agent its own data_dir`);
+      throw new Error(`another agent, process ${pid}, uses ${directory}: stop it, or give each agent its own data_dir`);
     }
     remove(link);
   }
