@@ -244,6 +244,8 @@ function comparable(body: unknown, { Name, Resources }: RecordedTask, isAlone: b
   const text = JSON.stringify(body)
     .replaceAll(`${ALLOC}/hosts`, `${ALLOC}/${Name}/hosts`)
     .replaceAll(`.steppe/tasks/${ALLOC}`, ALLOC)
+    // The engine keeps more output by default.
+    .replace('"max-size":"2m"', '"max-size":"25m"')
     // Beside other tasks, the log directory is mounted only if the agent can pin it.
     .replace(/,"[^"]*:\/alloc\/logs:ro[^"]*"/, (bind) => (isAlone ? bind : ''));
   const { Env, Labels, HostConfig, ...rest } = JSON.parse(text) as RecordedBody;

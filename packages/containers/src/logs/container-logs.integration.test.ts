@@ -84,7 +84,7 @@ test('lines that Docker sends again after a rotation are written once', async ()
 
 test('a follower that falls behind is replaced by a read of all files', async () => {
   await subject.clock.advance(Math.max(0, Date.UTC(2_027, 0) - subject.clock.now()));
-  await subject.start();
+  await subject.start({ logging: [{ type: 'json-file', config: [{ 'max-size': '2m' }] }] });
   await eventually(30_000, () => expect(subject.engine.containers.get('container1')?.following).toHaveLength(1));
   const burst = Array.from({ length: 30 }, (_, i) => `${i}`.padEnd(10_000, '.') + '\n');
   for (const [i, line] of burst.entries()) subject.engine.print('container1', 'stdout', line, timeOf(i));
@@ -92,6 +92,11 @@ test('a follower that falls behind is replaced by a read of all files', async ()
     subject.requests('GET /containers/container1/logs').map(({ call }) => call.includes('follow=1'));
   await eventually(30_000, () => expect(follows()).toEqual([true, false, true]));
   expect(output()).toBe(burst.join(''));
+});
+
+test('the engine keeps two files of 25 MB by default', async () => {
+  await subject.start();
+  expect(JSON.stringify(subject.engine.calls)).toContain('"Config":{"max-file":"2","max-size":"25m"}');
 });
 
 test('the rest of a long line is asked for by the time of its beginning', async () => {

@@ -8,9 +8,10 @@ import { durationMs } from './task-settings.js';
 /** The `config` block of `plugin "docker"`. Durations are in milliseconds. */
 export type PluginSettings = ReturnType<typeof settingsFrom>;
 
+/** Differs from Nomad, whose files of 2 MB a burst overwrites before they are read. */
 export const DEFAULT_LOGGING: { type: string; config: Readonly<Record<string, string>> } = {
   type: 'json-file',
-  config: { 'max-file': '2', 'max-size': '2m' },
+  config: { 'max-file': '2', 'max-size': '25m' },
 };
 
 const MINUTE_MS = 60_000;
