@@ -144,10 +144,11 @@ interface Health {
 function pidsOf(dataDir: string, part: Part): readonly number[] {
   const inside = dataDir + sep;
   return processes()
-    .filter(({ args, folder }) =>
-      part === 'etcd'
-        ? basename(args[0] ?? '') === 'etcd' && folder.startsWith(inside)
-        : args[0]?.startsWith(`steppe-etcd-keeper ${inside}`) === true,
+    .filter(({ args: [program = ''], folder }) =>
+      // The title of a keeper also ends in `/etcd`.
+      program.startsWith(`steppe-etcd-keeper ${inside}`)
+        ? part === 'keeper'
+        : part === 'etcd' && basename(program) === 'etcd' && folder.startsWith(inside),
     )
     .map(({ pid }) => pid);
 }
