@@ -68,7 +68,7 @@ describe('steppe operator debug', () => {
   });
 
   test('creates a tar archive of logs, profiles and state, without the token', async () => {
-    const flags = [`-address=${agent.url}`, `-token=${SECRET}`, '-duration=1s', '-interval=600ms'];
+    const flags = [`-address=${agent.url}`, `-token=${SECRET}`, '-duration=5s', '-interval=3s'];
     const { code, text } = await finished(new Program(steppePath, ['operator', 'debug', ...flags], { cwd: directory }));
     const archive = /Created debug archive: (steppe-debug-\d{4}-\d\d-\d\d-\d{6}Z\.tar\.gz)\n$/.exec(text)?.[1] ?? '';
     expect([code, archive]).toEqual([0, expect.stringMatching(/^steppe-debug/)]);
