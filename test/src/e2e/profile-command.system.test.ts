@@ -28,7 +28,10 @@ const LOOKUPS = ['heap', 'allocs', 'goroutine', 'threadcreate', 'block', 'mutex'
 describe('steppe profile', () => {
   test('cpu: saves a profile that only the owner can read, and shows its functions in the TypeScript sources', async () => {
     const { code, text } = await whileAsked(agent, () => profile('cpu', 'cpu.pb.gz', '-seconds=1', '-top=3'));
-    expect([code, text]).toEqual([0, expect.stringMatching(/^Profile written to \S+cpu\.pb\.gz\n\ncpu: \S+ over [1-9]/)]);
+    expect([code, text]).toEqual([
+      0,
+      expect.stringMatching(/^Profile written to \S+cpu\.pb\.gz\n\ncpu: \S+ over [1-9]/),
+    ]);
     expect(text).toMatch(/, \d of \d+ functions\nFlat +Flat% +Cum +Cum% +Function\n(.+%.+\n){1,3}$/);
     expect(statSync(file('cpu.pb.gz')).mode & 0o777).toBe(0o600);
     const { samples, durationMs } = decodePprof(readFileSync(file('cpu.pb.gz')));
