@@ -28,7 +28,7 @@ interface DownloadContext {
   readonly folder: string;
   /** The directory that contains all allocations, whose secrets the program does not need to see. */
   readonly allocations?: string;
-  /** What process lists show for the program. */
+  /** The title of the program in process lists. */
   readonly title?: string;
   readonly signal: AbortSignal;
 }

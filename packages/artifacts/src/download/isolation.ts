@@ -47,7 +47,7 @@ done
 exec setpriv --bounding-set=-all,+chown,+dac_override,+fowner --inh-caps=-all --no-new-privs -- "$@"`;
 
 export interface Isolation {
-  /** What process lists show until the command starts. */
+  /** The title in process lists until the command starts. */
   readonly title: string;
   /** Any directory. It is used for a moment, and the command sees it unchanged. */
   readonly mountPoint: string;

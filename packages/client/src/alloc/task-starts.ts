@@ -43,7 +43,7 @@ const DEFAULT_LOGS = { maxFiles: 10, maxFileSizeMb: 10, disabled: false } as con
 export class TaskStarts {
   readonly #deps: TaskStartsDeps;
   readonly #environments = new Map<string, Variables>();
-  /** What the hooks have contributed to the environments that lack tokens. */
+  /** The variables from hooks, for each environment that lacks tokens. */
   readonly #withoutTokens = new Map<string, HookVariables>();
 
   constructor(deps: TaskStartsDeps) {

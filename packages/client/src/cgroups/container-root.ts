@@ -10,7 +10,7 @@ const LEAF = 'init';
 /** Processes may fork while others are being moved. */
 const MAX_ROUNDS = 100;
 
-/** What decides whether the processes in the mounted root are the agent's to move. */
+/** The facts that decide whether the agent may move the processes in the mounted root. */
 export interface RootFacts {
   /** As listed in the root; 0 for a process of another PID namespace. */
   readonly pids: readonly number[];

@@ -7,7 +7,7 @@ import { hasCapability } from './capabilities.js';
 import type { NamespaceMode } from './exec-options.js';
 
 export interface Isolation {
-  /** What process lists show for the waiting shell. */
+  /** The title of the waiting shell in process lists. */
   readonly title: string;
   /** Builds the root directory of the task, see {@link rootDirScript}. */
   readonly rootScript: string;

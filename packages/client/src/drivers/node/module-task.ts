@@ -9,7 +9,7 @@ export interface ModuleTask {
   /** Base directory for relative modules and packages. */
   readonly from: string;
   readonly heartbeatMs: number;
-  /** What process lists show for its process. */
+  /** The title of its process in process lists. */
   readonly title?: string;
 }
 

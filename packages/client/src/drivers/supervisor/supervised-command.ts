@@ -35,7 +35,7 @@ export interface SupervisedCommand {
    * it instead of starting another. Default: always starts.
    */
   readonly after?: string | undefined;
-  /** What process lists show for the shim. */
+  /** The title of the shim in process lists. */
   readonly title?: string;
   readonly command: string;
   readonly args: readonly string[];
