@@ -23,3 +23,14 @@ export { ACL_ROLE_WIRE } from '../acl/acl-role.js';
 export { ACL_TOKEN_WIRE, ONE_TIME_TOKEN_WIRE } from '../acl/acl-token.js';
 export { decodeStored } from '../wire/stored-value.js';
 export type { StoredOptions } from '../wire/stored-value.js';
+export { allocationCause, RECOVERY_MS } from '../allocation/allocation-cause.js';
+export type { AllocationCause, CauseKind, CauseSource } from '../allocation/allocation-cause.js';
+export {
+  CHECK_FAILING,
+  CHECK_PASSING,
+  checkDetails,
+  checkOf,
+  failingCheckText,
+  openCheckEvents,
+} from '../allocation/check-events.js';
+export type { FailingCheck } from '../allocation/check-events.js';

@@ -1,0 +1,187 @@
+import type { Allocation } from './allocation.js';
+import type { FailingCheck } from './check-events.js';
+import { checkOf, failingCheckText, openCheckEvents } from './check-events.js';
+import type { TaskEvent, TaskState } from './task-state.js';
+
+export type CauseKind =
+  | 'exit'
+  | 'oom'
+  | 'check'
+  | 'missing'
+  | 'template'
+  | 'artifact'
+  | 'driver'
+  | 'config'
+  | 'setup'
+  | 'timeout'
+  | 'lost'
+  | 'unhealthy';
+
+/** Why an allocation does not run as it should. */
+export interface AllocationCause {
+  readonly kind: CauseKind;
+  /** Empty if the cause concerns the whole allocation. */
+  readonly task: string;
+  /** One line of bounded length. Jobs and nodes choose parts of it, so escape it for display. */
+  readonly reason: string;
+  /** Whether the task has run, so that its output may say more. */
+  readonly logsHelp: boolean;
+  readonly check?: FailingCheck;
+}
+
+/** The fields of an allocation from which its cause follows. */
+export type CauseSource = Pick<
+  Allocation,
+  'clientStatus' | 'clientDescription' | 'desiredStatus' | 'jobVersion' | 'taskStates'
+> & {
+  readonly deploymentStatus?: { readonly healthy?: boolean | undefined; readonly timestampMs: number } | undefined;
+  /** For the memory limit. */
+  readonly allocatedResources?: Allocation['allocatedResources'];
+};
+
+/** A restarted task has recovered once it has run for this long, or has become healthy. */
+export const RECOVERY_MS = 60_000;
+const MAX_REASON_LENGTH = 500;
+
+type Finding = Pick<AllocationCause, 'kind' | 'reason' | 'check'>;
+
+/**
+ * The cause of an allocation's failure, restarts or wait; `undefined` if nothing is wrong. A stopped allocation keeps the cause
+ * that it had at its end.
+ */
+export function allocationCause(allocation: CauseSource, nowMs: number): AllocationCause | undefined {
+  const { clientStatus, clientDescription, desiredStatus, deploymentStatus, taskStates } = allocation;
+  if (clientStatus === 'lost') return ofAllocation('lost', 'The node is down');
+  if (clientStatus === 'unknown') return ofAllocation('lost', 'The node is disconnected');
+  // A failed task takes its siblings down, so it comes first.
+  const tasks = Object.entries(taskStates).toSorted(([, a], [, b]) => Number(b.failed) - Number(a.failed));
+  const isUnhealthy = deploymentStatus?.healthy === false;
+  const searches: readonly ((state: TaskState) => Finding | undefined)[] = [
+    (state) => runFinding(state, allocation, nowMs),
+    ({ events }) => checkFinding(openCheckEvents(events, allocation.jobVersion).at(-1)),
+    ({ events }) => (isUnhealthy ? healthFinding(events) : undefined),
+  ];
+  for (const search of searches) {
+    for (const [task, state] of tasks) {
+      const found = search(state);
+      if (found === undefined) continue;
+      const reason = bounded(found.kind === 'oom' ? oomText(allocation, task) : found.reason);
+      return { ...found, task, reason, logsHelp: state.startedAtMs > 0 && AFTER_START.has(found.kind) };
+    }
+  }
+  if (clientStatus === 'failed') return ofAllocation('setup', clientDescription || 'The allocation has failed');
+  // Allocations that are stopped before their health is decided are unhealthy too.
+  return isUnhealthy && desiredStatus === 'run' ? ofAllocation('unhealthy', 'Marked as unhealthy') : undefined;
+}
+
+const ofAllocation = (kind: CauseKind, reason: string): AllocationCause => ({
+  kind,
+  task: '',
+  reason: bounded(reason),
+  logsHelp: false,
+});
+
+function bounded(text: string): string {
+  const line = text.slice(0, 2 * MAX_REASON_LENGTH).replaceAll(/\s+/g, ' ');
+  return (line.length > MAX_REASON_LENGTH ? `${line.slice(0, MAX_REASON_LENGTH)}...` : line).trim();
+}
+
+function oomText({ allocatedResources }: CauseSource, task: string): string {
+  const { memoryMb = 0, memoryMaxMb = 0 } = allocatedResources?.tasks[task]?.memory ?? {};
+  const limitMb = memoryMaxMb < 0 ? 0 : Math.max(memoryMb, memoryMaxMb);
+  return limitMb === 0 ? 'OOM Killed' : `OOM Killed at the memory limit of ${limitMb} MiB`;
+}
+
+/** Causes that arise while a task runs. A start resolves all others. */
+const AFTER_START: ReadonlySet<CauseKind> = new Set(['exit', 'oom', 'check', 'timeout', 'unhealthy']);
+/** Events after which an exit is expected. */
+const STOP_REQUESTS = new Set([
+  'Killing',
+  'Restart Signaled',
+  'Sibling Task Failed',
+  'Leader Task Dead',
+  'Main Tasks Dead',
+]);
+const START_FAILURES: ReadonlyMap<string, CauseKind> = new Map([
+  ['Driver Failure', 'driver'],
+  ['Failed Validation', 'config'],
+  ['Setup Failure', 'setup'],
+  ['Failed Artifact Download', 'artifact'],
+]);
+
+/** The latest reason why a task has ended or cannot start, unless it has recovered. */
+function runFinding(state: TaskState, allocation: CauseSource, nowMs: number): Finding | undefined {
+  const { events } = state;
+  let hasStartedSince = false;
+  for (const [at, event] of [...events.entries()].toReversed()) {
+    if (event.type === 'Started') {
+      if (hasStartedSince || hasRecovered(state, allocation, nowMs)) return undefined;
+      hasStartedSince = true;
+    } else if (event.type === 'Terminated') {
+      if (!wasRequested(events.slice(0, at))) return exitFinding(event, events[at + 1]);
+    } else {
+      const found = eventFinding(event, events[at + 1]);
+      if (found !== undefined) return hasStartedSince && !AFTER_START.has(found.kind) ? undefined : found;
+    }
+  }
+  return undefined;
+}
+
+function hasRecovered(state: TaskState, { deploymentStatus }: CauseSource, nowMs: number): boolean {
+  if (deploymentStatus?.healthy === true && deploymentStatus.timestampMs >= state.startedAtMs) return true;
+  if (deploymentStatus?.healthy === false && deploymentStatus.timestampMs >= state.startedAtMs) {
+    // Its restarts are why the allocation missed its deadline, unless a check has failed since.
+    return state.events.some((event) => event.timeMs >= state.startedAtMs && checkOf(event) !== undefined);
+  }
+  return (state.state === 'dead' ? state.finishedAtMs : nowMs) - state.startedAtMs >= RECOVERY_MS;
+}
+
+const wasRequested = (before: readonly TaskEvent[]): boolean =>
+  STOP_REQUESTS.has(before.findLast(({ type }) => type === 'Started' || STOP_REQUESTS.has(type))?.type ?? '');
+
+/** Whether the event before this one has ended an attempt to run the task. */
+const appliesPolicy = (next: TaskEvent | undefined): boolean =>
+  next?.type === 'Restarting' || next?.type === 'Not Restarting';
+
+function exitFinding({ details, displayMessage }: TaskEvent, next: TaskEvent | undefined): Finding | undefined {
+  const { exit_code: code = '0', signal = '0', exit_message: message = '', oom_killed: oom } = details;
+  if (code !== '0' || signal !== '0' || message !== '') {
+    return { kind: oom === 'true' ? 'oom' : 'exit', reason: displayMessage };
+  }
+  return appliesPolicy(next)
+    ? { kind: 'exit', reason: `${displayMessage}, but the task must keep running` }
+    : undefined;
+}
+
+function eventFinding(event: TaskEvent, next: TaskEvent | undefined): Finding | undefined {
+  const { type, displayMessage: reason } = event;
+  const kind = START_FAILURES.get(type) ?? kindByText(event);
+  if (kind === 'check') return checkFinding(event) ?? { kind, reason };
+  if (kind !== undefined) return { kind, reason };
+  // Hooks also report failures that do not keep the task from running.
+  if (type !== 'Task hook failed' || !appliesPolicy(next)) return undefined;
+  return { kind: reason.startsWith('template:') ? 'template' : 'setup', reason };
+}
+
+/** For events whose type has several meanings. */
+function kindByText({ type, displayMessage: text }: TaskEvent): CauseKind | undefined {
+  if (type === 'Secret' || (type === 'Template' && text.startsWith('Missing: '))) return 'missing';
+  if (type === 'Restart Signaled') return text.startsWith('healthcheck: ') ? 'check' : undefined;
+  if (type !== 'Killing') return undefined;
+  if (text.startsWith('Template ')) return 'template';
+  return text.includes('max_run_duration') ? 'timeout' : undefined;
+}
+
+function checkFinding(event: TaskEvent | undefined): Finding | undefined {
+  const check = event && checkOf(event);
+  return check && { kind: 'check', reason: failingCheckText(check), check };
+}
+
+function healthFinding(events: readonly TaskEvent[]): Finding | undefined {
+  const at = events.findLastIndex(({ type }) => type === 'Alloc Unhealthy');
+  const [before, event] = [events[at - 1], events[at]];
+  if (event === undefined) return undefined;
+  const isBusy = before?.type === 'Driver' || before?.type === 'Downloading Artifacts';
+  const reason = `${event.displayMessage}${isBusy ? ` (last event: ${before.displayMessage})` : ''}`;
+  return checkFinding(event) ?? { kind: 'unhealthy', reason };
+}
