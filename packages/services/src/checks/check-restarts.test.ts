@@ -16,6 +16,7 @@ function create({ task, startedAtMs = 1 }: { readonly task?: string; readonly st
   const sidecar = { state: 'running', startedAtMs: 1 };
   const allocation = {
     ...restart('all'),
+    current: () => ({ allocation: { jobVersion: 0 } }),
     tasks: () => [
       { name: 'web', ...restart('web'), state: () => state, task: () => ({}) },
       { name: 'proxy', state: () => sidecar, task: () => ({ lifecycle: { hook: 'prestart', sidecar: true } }) },
@@ -27,7 +28,12 @@ function create({ task, startedAtMs = 1 }: { readonly task?: string; readonly st
     ],
   } as unknown as AllocHookContext;
   const checkRestart = { limit: 3, graceMs: 5_000, ignoreWarnings: false };
-  const check = { state: 'critical', task, check: { name: 'bad', intervalMs: 2_000, checkRestart } };
+  const check = {
+    state: 'critical',
+    task,
+    check: { name: 'bad', intervalMs: 2_000, checkRestart },
+    result: { service: 'web' },
+  };
   const watch = new CheckRestarts(allocation, { clock });
   watch.watch([check as unknown as ScheduledCheck]);
   return { check, clock, restarts, sidecar, state, watch };

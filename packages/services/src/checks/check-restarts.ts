@@ -2,6 +2,7 @@ import type { AllocHookContext } from '@steppe/client';
 import { TASK_EVENTS } from '@steppe/client';
 import type { Clock, Timer } from '@steppe/runtime';
 import { runsOf } from './check-runs.js';
+import { withCheck } from './failing-check.js';
 import type { WatchedCheck } from './watched-check.js';
 
 /** How often the checks are evaluated, milliseconds. */
@@ -78,8 +79,10 @@ export class CheckRestarts {
   }
 
   /** Restarts the task of a check, or all tasks for a service of the group. */
-  #restart({ check, task }: WatchedCheck): void {
-    const cause = TASK_EVENTS.restartSignaled(`healthcheck: check "${check.name}" unhealthy`);
+  #restart(watched: WatchedCheck): void {
+    const { check, task } = watched;
+    const event = TASK_EVENTS.restartSignaled(`healthcheck: check "${check.name}" unhealthy`);
+    const cause = withCheck(event, watched, this.#allocation.current().allocation.jobVersion);
     if (task === undefined) this.#allocation.restartUnhealthy(cause);
     else
       this.#allocation

@@ -4,6 +4,7 @@ import type { Clock } from '@steppe/runtime';
 import type { OfferedService } from '../registration/offered-service.js';
 import type { FollowedServices, ServiceFollower } from '../registration/service-follower.js';
 import { CheckLimiter } from './check-limiter.js';
+import { CheckNotices } from './check-notices.js';
 import { checksOf } from './check-target.js';
 import { CheckRestarts } from './check-restarts.js';
 import type { CheckState } from './check-state.js';
@@ -14,6 +15,9 @@ export interface ServiceChecksDeps {
   /** Whether this node runs the checks of a service itself. */
   readonly holds: (service: OfferedService) => boolean;
 }
+
+/** Bounds the results that are kept of checks which in-place updates have removed. */
+const MAX_KEPT_FAILURES = 32;
 
 type SharedDeps = ServiceChecksDeps & { readonly limiter: CheckLimiter };
 
@@ -43,14 +47,20 @@ class AllocationChecks implements FollowedServices {
   readonly #deps: SharedDeps;
   readonly #forget: () => void;
   readonly #restarts: CheckRestarts;
+  readonly #notices: CheckNotices;
   readonly #checks = new Map<string, ScheduledCheck>();
   readonly #states = new Map<string, CheckState>();
+  /** The latest results of failing checks by ID, which explain the allocation's end afterwards. */
+  readonly #failures = new Map<string, CheckResult>();
+  #isStopping = false;
+  #isKilled = false;
 
   constructor(allocation: AllocHookContext, deps: SharedDeps, forget: () => void) {
     this.#allocation = allocation;
     this.#deps = deps;
     this.#forget = forget;
     this.#restarts = new CheckRestarts(allocation, deps);
+    this.#notices = new CheckNotices(allocation, deps);
   }
 
   get running(): readonly ScheduledCheck[] {
@@ -58,16 +68,18 @@ class AllocationChecks implements FollowedServices {
   }
 
   async offer(services: readonly OfferedService[], { isStopping }: { readonly isStopping: boolean }): Promise<void> {
+    this.#isStopping = isStopping;
     if (isStopping) {
-      // The checks keep running during the shutdown delay, but no longer cause restarts.
+      // The checks keep running during the shutdown delay, but no longer cause restarts or events.
       this.#restarts.watch([]);
+      for (const check of this.#checks.values()) this.#notices.forget(check);
       return;
     }
     const own = services.filter((offered) => this.#deps.holds(offered));
     const wanted = new Map(own.flatMap(checksOf).map((placed) => [placed.key, placed]));
     for (const [key, check] of this.#checks) {
       if (wanted.has(key)) continue;
-      check.stop();
+      this.#stop(check);
       this.#checks.delete(key);
       this.#states.delete(key);
     }
@@ -85,25 +97,43 @@ class AllocationChecks implements FollowedServices {
   }
 
   killing(): void {
+    this.#isKilled = true;
     this.release();
     this.#checks.clear();
     this.#forget();
   }
 
   release(): void {
-    for (const check of this.#checks.values()) check.stop();
+    for (const check of this.#checks.values()) this.#stop(check);
     this.#restarts.watch([]);
   }
 
   checks(): readonly CheckResult[] {
+    if (this.#isKilled && this.#checks.size === 0) return [...this.#failures.values()];
     return this.running.map(({ result }) => result);
+  }
+
+  #stop(check: ScheduledCheck): void {
+    check.stop();
+    this.#notices.forget(check);
+  }
+
+  #keepFailure({ result }: ScheduledCheck): void {
+    this.#failures.delete(result.id);
+    if (result.status === 'failure') this.#failures.set(result.id, result);
+    for (const id of [...this.#failures.keys()].slice(0, -MAX_KEPT_FAILURES)) this.#failures.delete(id);
   }
 
   /** Reports to the servers when the state of a check changes. */
   #recordResult(key: string): void {
-    const state = this.#checks.get(key)?.state;
-    if (state === undefined || this.#states.get(key) === state) return;
-    this.#states.set(key, state);
+    const check = this.#checks.get(key);
+    if (check === undefined) return;
+    if (!this.#isStopping && !this.#isKilled) {
+      this.#keepFailure(check);
+      this.#notices.observe(check);
+    }
+    if (this.#states.get(key) === check.state) return;
+    this.#states.set(key, check.state);
     this.#allocation.changed();
   }
 }

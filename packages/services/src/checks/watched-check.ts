@@ -9,5 +9,5 @@ export interface WatchedCheck {
   /** The task that the check or its service names; default: none. */
   readonly servedBy?: string | undefined;
   readonly state: CheckState;
-  readonly result: Pick<CheckResult, 'service'>;
+  readonly result: Pick<CheckResult, 'service'> & Partial<Pick<CheckResult, 'statusCode' | 'output'>>;
 }

@@ -3,6 +3,7 @@ import { HOOK_ORDER, TASK_EVENTS } from '@steppe/client';
 import type { AllocReport, TaskState } from '@steppe/domain';
 import { formatGoDuration, msToNanoseconds } from '@steppe/domain';
 import type { Clock, Timer } from '@steppe/runtime';
+import { isAcceptable, withCheck } from '../checks/failing-check.js';
 import type { WatchedCheck } from '../checks/watched-check.js';
 
 export interface AllocHealthDeps {
@@ -139,23 +140,36 @@ class WatchedHealth implements AttachedHook {
     if (isGood) this.#healthySinceMs ??= nowMs;
     if (this.#healthySinceMs !== undefined && nowMs >= this.#healthySinceMs + rules.minHealthyTimeMs)
       return this.#decide(true);
-    if (nowMs >= this.#deadlineMs) return this.#decide(false, lateTasks(tasks, bad, rules));
+    if (nowMs >= this.#deadlineMs) {
+      const check = isRunning && rules.withChecks ? this.#failingChecks()[0] : undefined;
+      return this.#decide(false, lateTasks(tasks, bad, rules), check);
+    }
     this.#arm();
     return undefined;
   }
 
+  #failingChecks(): readonly WatchedCheck[] {
+    return this.#checks.of(this.#allocation.id).filter((check) => !isAcceptable(check));
+  }
+
   #unhealthyServices(): readonly string[] {
     const { id } = this.#allocation;
-    const failing = this.#checks.of(id).filter((check) => !isAcceptable(check));
+    const failing = this.#failingChecks();
     return [...new Set([...failing.map(({ result }) => result.service), ...(this.#unregistered?.(id) ?? [])])];
   }
 
-  /** @param faults - tasks that get an event with the reason */
-  async #decide(isHealthy: boolean, faults: readonly Fault[] = []): Promise<void> {
+  /**
+   * @param faults - tasks that get an event with the reason
+   * @param check - the check that these events name
+   */
+  async #decide(isHealthy: boolean, faults: readonly Fault[] = [], check?: WatchedCheck): Promise<void> {
     this.#timer?.cancel();
     const { allocation } = this.#allocation.current();
     if (allocation.deploymentId !== '' && allocation.desiredStatus === 'run') {
-      for (const { task, fault } of faults) task.note(TASK_EVENTS.unhealthy(fault));
+      for (const { task, fault } of faults) {
+        const event = TASK_EVENTS.unhealthy(fault);
+        task.note(check === undefined ? event : withCheck(event, check, allocation.jobVersion));
+      }
     }
     this.#verdict = { isHealthy, atMs: this.#clock.now(), deploymentId: this.#deploymentId };
     await this.#allocation.remember(this.#verdict);
@@ -184,12 +198,6 @@ function faultOf(task: TaskHookContext): string | undefined {
   const { lifecycle } = task.task();
   const mayEnd = lifecycle?.hook === 'prestart' && !lifecycle.sidecar;
   return mayEnd ? undefined : 'Unhealthy because of dead task';
-}
-
-/** Whether a check allows its allocation to be healthy. */
-function isAcceptable({ check, state }: WatchedCheck): boolean {
-  if (check.onUpdate === 'ignore') return state !== 'pending';
-  return state === 'passing' || (state === 'warning' && check.onUpdate === 'ignore_warnings');
 }
 
 /** The reasons why an allocation was not healthy in time. @param bad - names of unhealthy services */
