@@ -68,7 +68,11 @@ const ENTRIES = UNSUPPORTED_SETTINGS.flatMap(({ keys, outcome }) =>
 );
 
 test('a job without unsupported keys gets no warning', async () => {
-  expect(await validate(await api.parse(sampleJobFile('plain', 'job.group.count')))).toMatchObject({
+  const file = sampleJobFile('plain', 'job.group.count').replace(
+    'driver = "raw_exec"',
+    '$&\nconfig { command = "true" }',
+  );
+  expect(await validate(await api.parse(file))).toMatchObject({
     Error: '',
     Warnings: '',
   });

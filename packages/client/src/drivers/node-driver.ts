@@ -1,5 +1,6 @@
 import type { DriverInfo } from '@steppe/domain';
 import { isSteppeError, nanosecondsToMs, parseGoDuration } from '@steppe/domain';
+import { DRIVER_SETTINGS } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
 import { taskProcessTitle } from '@steppe/runtime/internal';
 import { isAbsolute, join } from 'node:path';
@@ -34,7 +35,7 @@ export interface NodeDriverDeps {
   readonly cgroups?: TaskCgroups | undefined;
 }
 
-const SETTINGS = ['module', 'args', 'isolation', 'heartbeat'];
+const SETTINGS = DRIVER_SETTINGS.node;
 const SHORTEST_HEARTBEAT_MS = 100;
 
 /**

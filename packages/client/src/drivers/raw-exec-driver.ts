@@ -1,4 +1,5 @@
 import type { DriverInfo } from '@steppe/domain';
+import { DRIVER_SETTINGS } from '@steppe/domain/internal';
 import { isAbsolute } from 'node:path';
 import { makeExecutable } from '../alloc-fs/make-executable.js';
 import type { TaskCgroups } from '../cgroups/task-cgroups.js';
@@ -54,7 +55,7 @@ export const processAbilities = (): DriverAbilities => ({ ...PLAIN_DRIVER, group
 
 /** Accepted without effect, because most tasks need these only on shared machines. */
 const CGROUP_SETTINGS = ['cgroup_v2_override', 'cgroup_v1_override'];
-const SETTINGS = ['command', 'args', 'work_dir', 'denied_envvars', 'oom_score_adj', ...CGROUP_SETTINGS];
+const SETTINGS = DRIVER_SETTINGS.raw_exec;
 const MAX_OOM_SCORE = 1_000;
 
 /** Runs a command as a process without isolation, as the agent's user unless the task sets another. */

@@ -23,6 +23,7 @@ export { ACL_ROLE_WIRE } from '../acl/acl-role.js';
 export { ACL_TOKEN_WIRE, ONE_TIME_TOKEN_WIRE } from '../acl/acl-token.js';
 export { decodeStored } from '../wire/stored-value.js';
 export type { StoredOptions } from '../wire/stored-value.js';
+export { DRIVER_SETTINGS } from '../job/driver-settings.js';
 export { allocationCause, RECOVERY_MS } from '../allocation/allocation-cause.js';
 export type { AllocationCause, CauseKind, CauseSource } from '../allocation/allocation-cause.js';
 export {

@@ -1,3 +1,4 @@
+import { driverSettingWarnings } from './driver-settings.js';
 import { failingUses } from './failing-uses.js';
 import { ignoredKeys } from './ignored-keys.js';
 import { ignoredServiceKeys } from './ignored-service-keys.js';
@@ -15,6 +16,7 @@ export function supportWarnings(given: Job, canonical: Job): readonly string[] {
     ...ignoredKeys(given),
     ...ignoredServiceKeys(given),
     ...failingUses(canonical),
+    ...driverSettingWarnings(canonical),
     ...csiWarnings(canonical),
     ...(unsupported === '' ? [] : [unsupported]),
   ];

@@ -1,5 +1,6 @@
 import type { DriverInfo } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
+import { DRIVER_SETTINGS } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
 import { taskProcessTitle } from '@steppe/runtime/internal';
 import { execFile } from 'node:child_process';
@@ -46,7 +47,7 @@ export interface ExecDriverDeps {
   readonly cgroups: TaskCgroups;
 }
 
-const SETTINGS = ['command', 'args', 'work_dir', 'pid_mode', 'ipc_mode', 'cap_add', 'cap_drop'];
+const SETTINGS = DRIVER_SETTINGS.exec;
 const MAX_MOUNTS = 128;
 const DEFAULT_USER = 'nobody';
 const SETPRIV_PATHS = ['/usr/bin/setpriv', '/bin/setpriv'];

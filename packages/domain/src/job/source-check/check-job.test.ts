@@ -7,17 +7,17 @@ const HCL = `job "web" {
   group "app" {
     count = 2
     task "server" {
-      driver = "exec"
+      driver = "lxc"
     }
     task "proxy" {
-      driver = "raw_exec"
+      driver = "qemu"
     }
   }
 }
 `;
-const JOB = { ID: 'web', TaskGroups: [{ Name: 'app', Count: 2, Tasks: [{ Name: 'server', Driver: 'exec' }] }] };
+const JOB = { ID: 'web', TaskGroups: [{ Name: 'app', Count: 2, Tasks: [{ Name: 'server', Driver: 'lxc' }] }] };
 const JSON_TEXT = JSON.stringify({ Job: JOB }, undefined, 2);
-const HCL_JSON = { job: { web: { group: { app: { count: 2, task: { server: { driver: 'exec' } } } } } } };
+const HCL_JSON = { job: { web: { group: { app: { count: 2, task: { server: { driver: 'lxc' } } } } } } };
 
 test.each<[string, string | object]>([
   ['HCL', HCL],
@@ -38,7 +38,7 @@ test.each<[string, string | object]>([
 });
 
 test('each broken rule has the position of its task, group or job', () => {
-  const source = HCL.replace('driver = "raw_exec"', '').replace('count = 2', 'count = -1');
+  const source = HCL.replace('driver = "qemu"', '').replace('count = 2', 'count = -1');
   expect(checkJob(source, { name: 'web.hcl', maxPriority: 10 }).errors).toEqual([
     { file: 'web.hcl', line: 2, column: 3, message: expect.stringMatching(/count can't be negative$/) },
     {
@@ -55,9 +55,9 @@ test.each<[string, string | Uint8Array, number, string]>([
   ['an unknown argument', HCL.replace('count', 'cuont'), 3, 'Did you mean "count"?'],
   ['a legacy code page', Buffer.from(HCL.replace('app', 'caf\u00e9'), 'latin1'), 2, 'save it as UTF-8'],
   ['a wrong type in JSON', JSON_TEXT.replace('2', '"2"'), 7, 'Job.TaskGroups[0].Count must be an integer, got "2"'],
-  ['a trailing comma', JSON_TEXT.replace('"exec"', '"exec",'), 12, 'invalid JSON: JSON allows no comma'],
+  ['a trailing comma', JSON_TEXT.replace('"lxc"', '"lxc",'), 12, 'invalid JSON: JSON allows no comma'],
   ['a comment before JSON', `// web\r\n${JSON_TEXT}`, 1, 'JSON allows no comments'],
-  ['a broken rule in JSON', JSON_TEXT.replace('exec', ''), 9, 'Missing task driver'],
+  ['a broken rule in JSON', JSON_TEXT.replace('lxc', ''), 9, 'Missing task driver'],
 ])('%s is reported with its line', (_, source, line, message) => {
   expect(checkJob(source).errors).toMatchObject([{ line, message: expect.stringContaining(message) }]);
 });

@@ -1,0 +1,102 @@
+import { expect, test } from '@jest/globals';
+import type { CauseSource } from './allocation-cause.js';
+import { allocationCause, RECOVERY_MS } from './allocation-cause.js';
+import { checkDetails } from './check-events.js';
+import type { TaskEvent, TaskState } from './task-state.js';
+import { TASK_STATE_WIRE } from './task-state.js';
+
+const NOW_MS = 1_000_000;
+
+const event = (type: string, displayMessage = '', details: TaskEvent['details'] = {}): TaskEvent => ({
+  type,
+  timeMs: NOW_MS,
+  message: '',
+  displayMessage,
+  details,
+});
+const exit = (code: number, more = {}): TaskEvent =>
+  event('Terminated', `Exit Code: ${code}`, { exit_code: `${code}`, ...more });
+const STARTED = event('Started');
+const RESTARTING = event('Restarting');
+const CHECK = checkDetails({ name: 'up', service: 'web', result: 'HTTP 503' }, 1);
+const CHECK_TEXT = 'Check "up" of service "web" is not passing: HTTP 503';
+const UNHEALTHY = { deploymentStatus: { healthy: false, timestampMs: NOW_MS } };
+
+const stateOf = (events: readonly TaskEvent[], more: Partial<TaskState> = {}): TaskState => ({
+  ...TASK_STATE_WIRE.empty,
+  startedAtMs: events.includes(STARTED) ? NOW_MS : 0,
+  events,
+  ...more,
+});
+
+const causeOf = (events: readonly TaskEvent[], more: Partial<CauseSource> = {}, nowMs = NOW_MS) =>
+  allocationCause(
+    {
+      clientStatus: 'running',
+      clientDescription: '',
+      desiredStatus: 'run',
+      jobVersion: 1,
+      taskStates: { main: stateOf(events) },
+      ...more,
+    },
+    nowMs,
+  );
+
+test.each<[string, string, boolean, readonly TaskEvent[]]>([
+  ['exit', 'Exit Code: 3', true, [STARTED, exit(3), event('Not Restarting')]],
+  ['exit', 'Exit Code: 3', true, [STARTED, exit(3), RESTARTING, STARTED]],
+  ['exit', 'Exit Code: 0, but the task must keep running', true, [STARTED, exit(0), RESTARTING]],
+  ['oom', 'OOM Killed', true, [STARTED, exit(137, { oom_killed: 'true' })]],
+  ['missing', 'Missing: kv.block(a)', false, [event('Template', 'Missing: kv.block(a)')]],
+  ['missing', 'Waiting for secret', false, [event('Secret', 'Waiting for secret')]],
+  ['template', 'Template failed: x', false, [event('Killing', 'Template failed: x')]],
+  ['artifact', '404', false, [event('Failed Artifact Download', '404'), RESTARTING]],
+  ['driver', 'no image', false, [event('Driver Failure', 'no image'), RESTARTING, event('Driver', 'Downloading')]],
+  ['config', 'a: * b', false, [event('Failed Validation', 'a:\n\t* b\n')]],
+  ['setup', 'volumes: no', false, [event('Task hook failed', 'volumes: no'), event('Not Restarting')]],
+  ['timeout', 'max_run_duration', true, [STARTED, event('Killing', 'max_run_duration'), exit(143)]],
+  ['check', CHECK_TEXT, true, [STARTED, event('Check Failing', '', CHECK), event('Killing'), exit(143)]],
+  ['check', CHECK_TEXT, true, [STARTED, event('Restart Signaled', 'healthcheck: x', CHECK), exit(143), RESTARTING]],
+])('finds the cause %s: %s', (kind, reason, logsHelp, events) => {
+  expect(causeOf(events)).toMatchObject({ kind, task: 'main', reason, logsHelp });
+});
+
+test.each<[string, readonly TaskEvent[]]>([
+  ['runs', [STARTED]],
+  ['succeeds at the second attempt', [STARTED, exit(1), RESTARTING, STARTED, exit(0)]],
+  ['is stopped', [STARTED, event('Killing', 'Sent interrupt'), exit(143), event('Killed')]],
+  ['is restarted by a user', [STARTED, event('Restart Signaled', 'User'), exit(143), RESTARTING, STARTED]],
+  ['has got its data', [event('Template', 'Missing: kv.block(a)'), STARTED]],
+  ['survives the failure of a hook', [STARTED, event('Task hook failed', 'api: no')]],
+  ['passes its check again', [STARTED, event('Check Failing', '', CHECK), event('Check Passing', '', CHECK)]],
+  ['had a failing check in another version', [STARTED, event('Check Failing', '', { ...CHECK, job_version: '0' })]],
+])('a task that %s has no cause', (_, events) => {
+  expect(causeOf(events)).toBeUndefined();
+});
+
+test('a crash no longer counts once the task has run for a while, or is healthy', () => {
+  const events = [STARTED, exit(1), RESTARTING, STARTED];
+  expect(causeOf(events, {}, NOW_MS + RECOVERY_MS)).toBeUndefined();
+  expect(causeOf(events, { deploymentStatus: { healthy: true, timestampMs: NOW_MS } })).toBeUndefined();
+});
+
+test('names the task that failed, not its siblings', () => {
+  const taskStates = {
+    main: stateOf([event('Template', 'Missing: kv.block(a)'), event('Sibling Task Failed')]),
+    init: stateOf([STARTED, exit(2)], { failed: true }),
+  };
+  expect(causeOf([], { taskStates })).toMatchObject({ task: 'init', kind: 'exit' });
+});
+
+test('explains allocations that are lost or unhealthy, but not those that were only stopped early', () => {
+  expect(causeOf([STARTED], { clientStatus: 'lost' })).toMatchObject({ kind: 'lost', task: '' });
+  expect(causeOf([STARTED, event('Alloc Unhealthy', 'Services', CHECK)], UNHEALTHY)?.reason).toBe(CHECK_TEXT);
+  expect(causeOf([event('Driver', 'Pulling'), event('Alloc Unhealthy', 'Late')], UNHEALTHY)?.reason).toBe(
+    'Late (last event: Pulling)',
+  );
+  expect(causeOf([STARTED], { ...UNHEALTHY, desiredStatus: 'stop' })).toBeUndefined();
+});
+
+test('bounds the reason', () => {
+  expect(causeOf([event('Driver Failure', 'x'.repeat(100_000))])?.reason).toHaveLength(503);
+});
