@@ -15,6 +15,8 @@ interface DisplayOptions {
   readonly usage: AllocResourceUsage | undefined;
   /** The section about health checks; empty if there are none. */
   readonly checks: string;
+  /** The section about the cause of its failure; empty if there is none. */
+  readonly failure: string;
   /** When the scheduler will replace the failed allocation, if that is planned. */
   readonly rescheduleAt: string | undefined;
 }
@@ -57,6 +59,7 @@ export function allocDetails(alloc: Allocation, shown: DisplayOptions): string {
   const scores = isVerbose ? scoreTable(alloc.Metrics) : '';
   return [
     summary,
+    ...(shown.failure === '' ? [] : [shown.failure]),
     ...addresses(alloc),
     ...(shown.checks === '' ? [] : [shown.checks]),
     ...taskSections(alloc, shown),

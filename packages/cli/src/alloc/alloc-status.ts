@@ -6,6 +6,8 @@ import { inNamespace } from '../shared/in-namespace.js';
 import { checkSection } from './alloc-checks.js';
 import { allocDetails } from './alloc-details.js';
 import { findAlloc } from './alloc-lookup.js';
+import { failuresOf } from './causes/failure.js';
+import { failureSection } from './causes/failure-text.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { retrieveStats } from '../shared/retrieve-stats.js';
 import { openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
@@ -38,13 +40,15 @@ export const allocStatus = defineCommand({
     const isShort = flags.short === true;
     const isRunning = alloc.ClientStatus === 'running';
     const usage = isRunning && !isShort ? await retrieveStats(allocUsage(client, alloc), io) : undefined;
+    const isVerbose = flags.verbose === true;
     const shown = {
-      isVerbose: flags.verbose === true,
+      isVerbose,
       isShort,
       withStats: flags.stats === true,
       nowMs: Date.now(),
       usage,
       checks: isRunning && !isShort ? await checkSection(client, alloc) : '',
+      failure: isShort ? '' : await failureSection(client, failuresOf([alloc], Date.now()), { isVerbose }),
       rescheduleAt: isShort ? undefined : await rescheduleTime(client, alloc),
     };
     io.writeOut(`${allocDetails(alloc, shown)}\n`);

@@ -8,6 +8,7 @@ import { formatTime } from '../format/time.js';
 import { allocTable } from '../alloc/alloc-table.js';
 import { inNamespace } from '../shared/in-namespace.js';
 import { deploymentDetails } from './deployment-table.js';
+import { FailureWatch } from './failure-watch.js';
 import { LiveText } from './live-text.js';
 
 /** Statuses that do not change without an operator. */
@@ -26,7 +27,7 @@ interface MonitorOptions {
   readonly indent?: string;
 }
 
-/** Shows the state of a deployment after each change until it has ended. */
+/** Shows the state of a deployment after each change until it has ended, and why its allocations fail. */
 export class DeploymentMonitor {
   readonly #client: ApiClient;
   readonly #io: CliIo;
@@ -61,17 +62,26 @@ export class DeploymentMonitor {
       signal,
       retryPausesMs: live === undefined ? [] : BACKOFF_MS,
     };
+    const print = (text: string): void => {
+      const write = (): void => this.#io.writeError(text);
+      if (live === undefined) write();
+      else live.above(write);
+    };
+    const failures = new FailureWatch(this.#client, { isVerbose, print, signal });
     try {
       const states = this.#client.watch('/v1/deployment/{id}', { id, ...this.#query }, watched);
       for await (const now of states) {
         const text = `${formatTime(Date.now() * 1e6)}\n${await this.#stateOf(now)}`;
         const isFinal = FINAL.has(now.Status);
+        if (isFinal) await failures.finish(now);
+        else failures.start(now);
         if (live === undefined) this.#io.writeOut(`${indent}\n${text}\n`);
         else if (isFinal) live.end(now.Status === 'successful' ? '✓' : '!', `${name} ${now.Status}`, `\n${text}`);
         else live.show(`${name} in progress...`, `\n${text}`);
         if (isFinal) return now;
       }
     } finally {
+      failures.stop();
       live?.stop();
     }
     throw signal.reason;

@@ -3,6 +3,7 @@ import type { FlagTable } from '@steppe/config';
 import { displayId } from '../format/cells.js';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { formatTime } from '../format/time.js';
+import { printDeploymentFailures } from './deployment-failures.js';
 import { deploymentList } from './deployment-list.js';
 import { findDeployment } from './deployment-lookup.js';
 import { DeploymentMonitor } from './deployment-monitor.js';
@@ -39,7 +40,9 @@ export const deploymentStatus = defineCommand({
     const { ID, Namespace, JobID } = deployment;
     await openUiIfRequested({ flags, io }, 'jobs', jobPage({ id: JobID, namespace: Namespace }));
     if (!isMonitoring) {
-      io.writeOut(formatted(flags, deployment) ?? `${deploymentDetails(deployment, { isVerbose })}\n`);
+      const other = formatted(flags, deployment);
+      io.writeOut(other ?? `${deploymentDetails(deployment, { isVerbose })}\n`);
+      if (other === undefined) await printDeploymentFailures(client, deployment, { io, isVerbose });
       return 0;
     }
     io.writeOut(`${formatTime(Date.now() * 1e6)}: Monitoring deployment ${goQuote(displayId(ID, isVerbose))}\n`);

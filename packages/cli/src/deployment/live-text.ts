@@ -16,8 +16,8 @@ const down = (rows: number): string => `\u001b[${rows}B\r`;
 /** A block at the end of a terminal's output that is redrawn in place, with a spinner in its first line. */
 export class LiveText {
   readonly #io: CliIo;
-  /** Rows that the text takes now. */
-  #rows = 0;
+  /** The text that is drawn now, a line for each row. */
+  #lines: readonly string[] = [];
   #frame = 0;
   #timer: NodeJS.Timeout | undefined;
 
@@ -36,7 +36,16 @@ export class LiveText {
   end(mark: string, title: string, text: string): void {
     this.stop();
     this.#replace(linesOf(mark, title, text));
-    this.#rows = 0;
+    this.#lines = [];
+  }
+
+  /** Lets `write` add output that stays, and draws the block again below it. */
+  above(write: () => void): void {
+    const lines = this.#lines;
+    if (lines.length > 0) this.#draw(`${up(lines.length)}${CLEAR_BELOW}`);
+    this.#lines = [];
+    write();
+    if (lines.length > 0) this.#replace(lines);
   }
 
   /** Leaves the text as it is. */
@@ -46,10 +55,10 @@ export class LiveText {
   }
 
   #replace(lines: readonly string[]): void {
-    const start = this.#rows === 0 ? '' : up(this.#rows);
+    const start = this.#lines.length === 0 ? '' : up(this.#lines.length);
     // Each line takes one row, so that the next text starts at the same place.
     this.#draw(`${start}${CLEAR_BELOW}${CUT_LINES}${printable(lines.join('\n'))}\n${WRAP_LINES}`);
-    this.#rows = lines.length;
+    this.#lines = lines;
   }
 
   /** Writes bytes, because escape sequences in a string would be escaped. */
@@ -59,7 +68,7 @@ export class LiveText {
 
   #spin(): void {
     this.#frame = (this.#frame + 1) % FRAMES.length;
-    this.#draw(`${up(this.#rows)}  ${FRAMES[this.#frame]}${down(this.#rows)}`);
+    this.#draw(`${up(this.#lines.length)}  ${FRAMES[this.#frame]}${down(this.#lines.length)}`);
   }
 }
 

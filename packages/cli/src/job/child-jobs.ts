@@ -45,12 +45,19 @@ export async function childJobs(client: ApiClient, job: Job): Promise<readonly J
   return jobs.filter(({ ParentID }) => ParentID === job.ID);
 }
 
-/** Sections about a periodic or parameterized job. */
-export function parentJobDetails(job: Job, summary: JobSummary, launched: readonly JobListStub[]): string {
+/** Sections about a periodic or parameterized job. @param failures - the section about its children's failures, or empty */
+export function parentJobDetails(
+  job: Job,
+  summary: JobSummary,
+  launched: readonly JobListStub[],
+  failures: string,
+): string {
   const counts = childrenTable(summary);
+  const causes = failures === '' ? [] : [failures];
   if (!isParameterized(job)) {
     return [
       section('Children Job Summary', counts),
+      ...causes,
       launched.length === 0
         ? 'No instances of periodic job found'
         : section('Previously Launched Jobs', launchedTable(launched)),
@@ -65,6 +72,7 @@ export function parentJobDetails(job: Job, summary: JobSummary, launched: readon
   return [
     section('Parameterized Job', parameters),
     section('Parameterized Job Summary', counts),
+    ...causes,
     launched.length === 0
       ? 'No dispatched instances of parameterized job found'
       : section('Dispatched Jobs', launchedTable(launched)),

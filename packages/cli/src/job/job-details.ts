@@ -18,6 +18,8 @@ interface JobParts {
   readonly evals: readonly Evaluation[];
   /** The latest one. */
   readonly deployment: Deployment | null;
+  /** Sections about the causes of failures. */
+  readonly failures: readonly string[];
 }
 
 interface DisplayOptions {
@@ -49,7 +51,7 @@ export function jobBasics(job: Job, nowMs: number): string {
 
 /** Sections about the state of a job. */
 export function jobDetails(
-  { job, summary, allocs, evals, deployment }: JobParts,
+  { job, summary, allocs, evals, deployment, failures }: JobParts,
   { isVerbose, withEvals, nowMs }: DisplayOptions,
 ): string {
   const newestFirst = evals.toSorted((a, b) => (b.CreateIndex ?? 0) - (a.CreateIndex ?? 0));
@@ -61,6 +63,7 @@ export function jobDetails(
     ...(deployment === null
       ? []
       : [section('Latest Deployment', deploymentDetails(deployment, { isVerbose, isOfJob: true }))]),
+    ...failures,
     ...actionsOf(job),
     section('Allocations', allocTable(allocs, { isVerbose, nowMs })),
   ].join('\n\n');

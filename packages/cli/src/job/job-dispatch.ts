@@ -6,6 +6,7 @@ import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/com
 import { formatKeyValues } from '../format/columns.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { readBytes } from '../shared/read-input.js';
+import { endedJobFailureSection } from './job-failures.js';
 import type { JobKey } from './job-lookup.js';
 import { findJob } from './job-lookup.js';
 import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
@@ -71,6 +72,10 @@ export const jobDispatch = defineCommand({
     }
     if (flags.wait !== true) return code;
     const hasSucceeded = await untilInterrupted(io, (signal) => endOfJob(client, dispatched, signal));
+    if (hasSucceeded === false) {
+      const failures = await endedJobFailureSection(client, dispatched, { isVerbose: flags.verbose === true });
+      if (failures !== '') io.writeError(`\n${failures}\n`);
+    }
     return hasSucceeded === undefined ? 1 : hasSucceeded ? 0 : FAILED;
   },
 });

@@ -5,6 +5,7 @@ import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { jobBasics, jobDetails } from './job-details.js';
 import { isParent, parentJobDetails, childJobs } from './child-jobs.js';
+import { childFailureSection, jobFailureSections } from './job-failures.js';
 import { findJob } from './job-lookup.js';
 import { jobTable } from './job-table.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
@@ -59,17 +60,21 @@ async function show(client: ApiClient, id: string, flags: Flags, io: CliIo): Pro
     read(client.get('/v1/job/{id}/deployment', found)),
     isParent(job) ? withErrorPrefix('Error querying jobs: ', () => childJobs(client, job)) : [],
   ]);
+  const other = formatted(flags, {
+    ...job,
+    Summary: summary.Summary,
+    Allocations: allocs,
+    Evaluations: evals,
+    LatestDeployment: deployment,
+  });
+  if (other !== undefined) {
+    io.writeOut(other);
+    return;
+  }
   const shown = { isVerbose: flags.verbose === true, withEvals: flags.evals === true, nowMs };
+  const state = { job, summary, allocs, evals, deployment };
   const details = isParent(job)
-    ? parentJobDetails(job, summary, launched)
-    : jobDetails({ job, summary, allocs, evals, deployment }, shown);
-  io.writeOut(
-    formatted(flags, {
-      ...job,
-      Summary: summary.Summary,
-      Allocations: allocs,
-      Evaluations: evals,
-      LatestDeployment: deployment,
-    }) ?? `${jobBasics(job, nowMs)}\n\n${details}\n`,
-  );
+    ? parentJobDetails(job, summary, launched, await childFailureSection(client, job, launched, shown))
+    : jobDetails({ ...state, failures: await jobFailureSections(client, state, shown) }, shown);
+  io.writeOut(`${jobBasics(job, nowMs)}\n\n${details}\n`);
 }

@@ -1,0 +1,123 @@
+import type { ApiClient, Task } from '@steppe/api';
+import { goQuote } from '@steppe/domain';
+import type { AllocationCause } from '@steppe/domain/internal';
+import { constants } from 'node:os';
+import { displayId } from '../../format/cells.js';
+import { oneLine } from '../../format/control-characters.js';
+import { section } from '../../format/section.js';
+import { inNamespace } from '../../shared/in-namespace.js';
+import type { Inquiry } from './evidence.js';
+import { checkLines, logLines } from './evidence.js';
+import type { Failure } from './failure.js';
+import { remedies, variableRemedy } from './remedies.js';
+
+/** How long the details of a failure may delay a command, milliseconds. */
+const DETAILS_MS = 3_000;
+/** Each cause costs up to four requests. */
+const MAX_FAILURES = 5;
+
+interface DisplayOptions {
+  readonly isVerbose: boolean;
+  readonly signal?: AbortSignal;
+}
+
+/** The section about failures; empty if there are none. Never rejects. */
+export async function failureSection(
+  client: ApiClient,
+  failures: readonly Failure[],
+  options: DisplayOptions,
+): Promise<string> {
+  return failures.length === 0 ? '' : section('Failures', await failureTexts(client, failures, options));
+}
+
+/** Describes the first failures, with what their nodes know about one allocation of each. Never rejects. */
+export async function failureTexts(
+  client: ApiClient,
+  failures: readonly Failure[],
+  { isVerbose, signal: interrupt }: DisplayOptions,
+): Promise<string> {
+  const late = new AbortController();
+  const timer = setTimeout(() => late.abort(), DETAILS_MS);
+  const signal = interrupt === undefined ? late.signal : AbortSignal.any([late.signal, interrupt]);
+  const texts = await Promise.all(
+    failures
+      .slice(0, MAX_FAILURES)
+      .map((failure) => failureText(failure, { client, alloc: failure.example, signal }, isVerbose)),
+  ).finally(() => clearTimeout(timer));
+  const more = failures.length - MAX_FAILURES;
+  return [...texts, ...(more > 0 ? [`Other causes, not shown: ${more}`] : [])].join('\n');
+}
+
+async function failureText(failure: Failure, inquiry: Inquiry, isVerbose: boolean): Promise<string> {
+  const { cause, example, count } = failure;
+  const [task, output, logs] = await Promise.all([
+    needsTask(failure) ? taskOf(inquiry, cause.task) : undefined,
+    cause.check === undefined ? [] : checkLines(inquiry, cause.check),
+    cause.logsHelp ? logLines(inquiry, cause.task) : [],
+  ]);
+  const group = goQuote(example.TaskGroup);
+  const noun = task?.Lifecycle?.Hook === 'prestart' ? 'Prestart task' : 'Task';
+  const subject = cause.task === '' ? `Group ${group}` : `${noun} ${goQuote(cause.task)} of group ${group}`;
+  const which = `${count === 1 ? 'Allocation' : `${count} allocations, such as`} ${displayId(example.ID, isVerbose)}`;
+  const details = [
+    `${which} on node ${goQuote(example.NodeName ?? '')}, version ${example.JobVersion ?? 0} of job ${goQuote(example.JobID)}`,
+    ...output,
+    ...logs,
+    ...remedies(cause, example.Namespace),
+    ...secretRemedy(cause, task, example.Namespace),
+  ];
+  return [`${subject}: ${reasonOf(cause, task)}`, ...details.map((line) => `  ${line}`)].map(oneLine).join('\n');
+}
+
+const SECRET = /^Waiting for secret "([^"]*)": .*not found$/;
+
+/** Whether the specification of the task says more. A task that keeps others from starting may be a prestart task. */
+function needsTask({ cause, example }: Failure): boolean {
+  const isWaitedFor = Object.entries(example.TaskStates ?? {}).some(
+    ([name, { Events }]) => name !== cause.task && !(Events ?? []).some(({ Type }) => Type === 'Started'),
+  );
+  return cause.task !== '' && (cause.kind === 'oom' || SECRET.test(cause.reason) || isWaitedFor);
+}
+
+/** The task in the job version of the allocation; `undefined` if that cannot be read. */
+async function taskOf({ client, alloc, signal }: Inquiry, name: string): Promise<Task | undefined> {
+  const whole = await client
+    .get('/v1/allocation/{id}', { id: alloc.ID, ...inNamespace(alloc.Namespace) }, { signal })
+    .catch(() => undefined);
+  return whole?.Job?.TaskGroups?.find(({ Name }) => Name === alloc.TaskGroup)?.Tasks?.find(({ Name }) => Name === name);
+}
+
+function reasonOf({ kind, reason }: AllocationCause, task: Task | undefined): string {
+  if (kind === 'exit') return reason.replace(/(?<=, Signal: )\d+/, withSignalName);
+  if (kind !== 'oom') return reason;
+  const { MemoryMB = 0, MemoryMaxMB = 0 } = task?.Resources ?? {};
+  if (MemoryMB === 0) return reason;
+  // Whether memory_max applies depends on the configuration of the scheduler.
+  return `${reason} with memory = ${MemoryMB} MiB${MemoryMaxMB > 0 ? ` and memory_max = ${MemoryMaxMB} MiB` : ''}`;
+}
+
+/** The numbers of other signals differ between systems, and the node may run another one. */
+const PORTABLE_SIGNALS = [
+  'SIGHUP',
+  'SIGINT',
+  'SIGQUIT',
+  'SIGILL',
+  'SIGFPE',
+  'SIGKILL',
+  'SIGSEGV',
+  'SIGTERM',
+  'SIGABRT',
+] as const;
+
+function withSignalName(number: string): string {
+  const name = PORTABLE_SIGNALS.find((each) => constants.signals[each] === Number(number));
+  return name === undefined ? number : `${number} (${name})`;
+}
+
+function secretRemedy({ reason }: AllocationCause, task: Task | undefined, namespace: string): readonly string[] {
+  const name = SECRET.exec(reason)?.[1];
+  const secret = task?.Secrets?.find(({ Name }) => Name === name);
+  if (secret?.Provider !== 'nomad') return [];
+  const own = secret.Config?.['namespace'];
+  return variableRemedy(secret.Path, typeof own === 'string' ? own : namespace);
+}

@@ -1,0 +1,53 @@
+import type { AllocationCause } from '@steppe/domain/internal';
+
+/** Jobs choose the names, and users paste the commands into a shell. */
+const shellWord = (word: string): string => (/^[\w./@:-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`);
+
+/** The requests in an event such as `Missing: kv.block(a), nomad.var.block(b@default.global)`. */
+const REQUEST = /(?:^Missing:|,) ([a-z.]+)\(([^()]*)\)/g;
+const DENIED = /permission denied|\b403\b/i;
+/** The reason that follows the requests if they have failed. */
+const READ_FAILURE = /(?:\)|more) \(.*$/;
+
+/** What would resolve a cause, a line for each step. @param namespace - of the job */
+export function remedies({ kind, reason }: AllocationCause, namespace: string): readonly string[] {
+  if (kind === 'oom') return ['Raise memory or memory_max in the resources of the task.'];
+  if (kind === 'template') {
+    const key = /no entry for key "([\w.-]+)"/.exec(reason)?.[1];
+    return key === undefined
+      ? []
+      : [
+          `If a variable lacks this key, add it with: steppe var get -out=json PATH | steppe var put -in=json - ${key}=VALUE`,
+        ];
+  }
+  if (kind !== 'missing') return [];
+  const failure = READ_FAILURE.exec(reason)?.[0];
+  if (failure === undefined)
+    return [...reason.matchAll(REQUEST)].flatMap(([, name = '', what = '']) => creation(name, what, namespace));
+  return DENIED.test(failure) && reason.includes('nomad.var.')
+    ? [
+        'A task reads only the variables of its job, under nomad/jobs. Grant others with: steppe acl policy apply -namespace=NAMESPACE -job=JOB NAME FILE',
+      ]
+    : [];
+}
+
+function creation(request: string, argument: string, home: string): readonly string[] {
+  const [subject = '', place = ''] = argument.split('@');
+  if (request.startsWith('nomad.var.')) {
+    const [namespace = ''] = place.split('.');
+    const path = request === 'nomad.var.list' ? `${subject.replace(/\/$/, '')}/NAME` : subject;
+    const flag = `-namespace=${shellWord(namespace || home)} `;
+    return [
+      `Create it with: steppe var put ${home === 'default' && namespace === home ? '' : flag}${shellWord(path)} KEY=VALUE`,
+    ];
+  }
+  if (request === 'kv.block') return [`Create it with: consul kv put ${shellWord(subject)} VALUE`];
+  if (request === 'vault.read') return [`Create it with: vault write ${shellWord(subject)} KEY=VALUE`];
+  if (request !== 'nomad.service' && request !== 'health.service') return [];
+  const [service = ''] = subject.split(/[:|~]/);
+  return [`Start the job that registers the service ${JSON.stringify(service)} with: steppe job run FILE`];
+}
+
+/** The command that creates the variable of a `secret` block. */
+export const variableRemedy = (path: string, namespace: string): readonly string[] =>
+  creation('nomad.var.block', `${path}@${namespace}`, namespace);

@@ -1,0 +1,79 @@
+import type { ApiClient, Deployment } from '@steppe/api';
+import { setTimeout as wait } from 'node:timers/promises';
+import type { Failure } from '../alloc/causes/failure.js';
+import { failuresOf } from '../alloc/causes/failure.js';
+import { failureTexts } from '../alloc/causes/failure-text.js';
+import { deploymentFailures, unreadableAllocs } from './deployment-failures.js';
+
+/** Shortest time before each read of the allocations, milliseconds. */
+const PAUSE_MS = 1_000;
+/** Long lists are read less often, so that a monitor costs the servers the same for any job. */
+const PAUSE_PER_ALLOC_MS = 10;
+/** A job can make each failure look different. */
+const MAX_REPORTED = 20;
+
+interface FailureWatchOptions {
+  readonly isVerbose: boolean;
+  readonly print: (text: string) => void;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Prints each cause of a deployment's failing allocations once. It watches the allocations, because the deployment does not change
+ * while their tasks restart or wait.
+ */
+export class FailureWatch {
+  readonly #client: ApiClient;
+  readonly #options: FailureWatchOptions;
+  readonly #reported = new Set<string>();
+  readonly #stop = new AbortController();
+  #watching: Promise<void> | undefined;
+
+  constructor(client: ApiClient, options: FailureWatchOptions) {
+    this.#client = client;
+    this.#options = options;
+  }
+
+  /** Starts to watch, unless it has. */
+  start(deployment: Deployment): void {
+    // The monitor reports an agent that fails, and `finish` reads the allocations again.
+    this.#watching ??= this.#watch(deployment).catch(() => undefined);
+  }
+
+  stop(): void {
+    this.#stop.abort();
+  }
+
+  /** Stops, and prints the remaining causes if the deployment has failed. */
+  async finish(deployment: Deployment): Promise<void> {
+    const { print, signal } = this.#options;
+    this.stop();
+    await this.#watching;
+    if (deployment.Status !== 'failed') return;
+    try {
+      await this.#report(await deploymentFailures(this.#client, deployment, signal));
+    } catch (error) {
+      if (!signal.aborted) print(`${unreadableAllocs(error)}\n`);
+    }
+  }
+
+  async #watch({ ID, Namespace }: Deployment): Promise<void> {
+    const signal = AbortSignal.any([this.#stop.signal, this.#options.signal]);
+    await wait(PAUSE_MS, undefined, { signal });
+    const parameters = { id: ID, namespace: Namespace };
+    const options = { signal, whileWaiting: { stale: 'true' } };
+    for await (const allocs of this.#client.watch('/v1/deployment/allocations/{id}', parameters, options)) {
+      await this.#report(failuresOf(allocs ?? [], Date.now()));
+      await wait(Math.max(PAUSE_MS, (allocs ?? []).length * PAUSE_PER_ALLOC_MS), undefined, { signal });
+    }
+  }
+
+  async #report(failures: readonly Failure[]): Promise<void> {
+    const { isVerbose, print, signal } = this.#options;
+    const fresh = failures.filter(({ key }) => !this.#reported.has(key));
+    if (fresh.length === 0 || this.#reported.size >= MAX_REPORTED) return;
+    for (const { key } of fresh) this.#reported.add(key);
+    const text = await failureTexts(this.#client, fresh, { isVerbose, signal });
+    if (!signal.aborted) print(`\n${text}\n\n`);
+  }
+}
