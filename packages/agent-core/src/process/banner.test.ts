@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { defaultAgentConfig, withSettings } from '@steppe/config';
 import type { Agent } from '../lifecycle/agent.js';
 import { startBanner } from './banner.js';
+import { firstSteps } from './first-steps.js';
 
 const agent = {
   identity: { nodeName: 'a', region: 'north', datacenter: 'dc1', roles: { server: false, client: true } },
@@ -12,13 +13,30 @@ test('suggests requests to an address that can be reached', () => {
   expect(startBanner(agent, defaultAgentConfig())).toContain('curl http://127.0.0.1:4646/v1/agent/health');
 });
 
-test('with TLS and ACLs, names what the command line needs instead of requests that would fail', () => {
-  const settings = { tls: { http: true, rpc: true, caFile: '/etc/steppe/ca.pem' }, acl: { enabled: true } };
-  const banner = startBanner(agent, withSettings(defaultAgentConfig(), settings));
-  expect(banner.match(/NOMAD_\S+|curl/g)).toEqual([
-    'NOMAD_ADDR=https://127.0.0.1:4646',
-    'NOMAD_CACERT=/etc/steppe/ca.pem',
-    'NOMAD_TLS_SERVER_NAME=client.north.nomad',
-    'NOMAD_TOKEN=<token>',
-  ]);
+/** The steps for a certificate with these alternative names. */
+function stepsFor(...names: readonly string[]): string {
+  const settings = { tls: { http: true, caFile: '/etc/my steppe/ca.pem' }, acl: { enabled: true } };
+  return firstSteps(agent, withSettings(defaultAgentConfig(), settings), {
+    subjectAltName: names.join(', '),
+    checkHost: (name) => (names.includes(`DNS:${name}`) ? name : undefined),
+    checkIP: (ip) => (names.includes(`IP Address:${ip}`) ? ip : undefined),
+  });
+}
+
+test.each([
+  [['DNS:client.north.nomad', 'IP Address:127.0.0.1'], ['ADDR=https://127.0.0.1:4646']],
+  [
+    ['DNS:a.example', 'DNS:client.north.nomad'],
+    ['ADDR=https://127.0.0.1:4646', 'TLS_SERVER_NAME=client.north.nomad'],
+  ],
+  [['DNS:a.example'], ['ADDR=https://127.0.0.1:4646', 'TLS_SERVER_NAME=a.example']],
+  [['IP Address:10.0.0.5'], ['ADDR=https://10.0.0.5:4646']],
+])('suggests an address or a server name of a certificate for %j', (names, variables) => {
+  expect(stepsFor(...names).match(/(?<=export NOMAD_)(?:ADDR|TLS).*/g)).toEqual(variables);
+});
+
+test('quotes paths, and leaves the first token to servers', () => {
+  const steps = stepsFor('DNS:a.example');
+  expect(steps).toContain("export NOMAD_CACERT='/etc/my steppe/ca.pem'");
+  expect(steps).toContain('# NOMAD_TOKEN: your ACL token\n');
 });
