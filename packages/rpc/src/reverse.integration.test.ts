@@ -50,6 +50,16 @@ describe('reverse calls to a client agent', () => {
     expect(agents.count(RPC_METRICS.accepted)).toBe(1);
   });
 
+  test('a link that is woken does not wait for its next round', async () => {
+    const server = await agents.server([]);
+    let rounds = 0;
+    const servers = (): readonly string[] => ((rounds += 1) === 1 ? [] : [addressOf(server)]);
+    const link = await agents.link(servers, endpointsOf('a'), { retry: { baseMs: 3_600_000, maxMs: 3_600_000 } });
+    await until(() => rounds === 1);
+    link.wake();
+    await until(() => link.server === addressOf(server));
+  });
+
   test('the server can only call methods that allow servers', async () => {
     const server = await agents.server([]);
     await agents.link(() => [addressOf(server)], endpointsOf('a'));

@@ -48,3 +48,23 @@ export class FingerprintCheck implements HealthCheck {
     return problem === undefined ? HEALTHY : { ok: !problem.blocksPlacements, message: problem.message };
   }
 }
+
+/** A client is healthy once it has registered. It stays so if it loses its servers, because its tasks keep running. */
+export class RegistrationCheck implements HealthCheck {
+  readonly name = 'registration';
+  readonly role = 'client';
+  readonly #devMode: boolean;
+  readonly #client: Pick<ClientRuntime, 'pendingRegistration'>;
+
+  constructor({ devMode }: { readonly devMode: boolean }, client: Pick<ClientRuntime, 'pendingRegistration'>) {
+    this.#devMode = devMode;
+    this.#client = client;
+  }
+
+  check(): HealthResult {
+    const pending = this.#client.pendingRegistration?.();
+    // A development agent registers with itself, within moments of its start.
+    if (pending === undefined || (this.#devMode && pending.failure === undefined)) return HEALTHY;
+    return { ok: false, message: `the node is not registered: ${pending.failure ?? 'no server has answered yet'}` };
+  }
+}

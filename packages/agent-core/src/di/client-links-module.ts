@@ -2,7 +2,14 @@ import { namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { AllocLink, ClientRuntime, ServerLink, VolumeLink } from '@steppe/client/di';
 import { AgentConfig } from '@steppe/config/di';
-import { ReverseLinkOptions, ReverseRpcContribution, ReverseSelf, ReverseServers, RpcClient } from '@steppe/rpc/di';
+import {
+  ReverseLink,
+  ReverseLinkOptions,
+  ReverseRpcContribution,
+  ReverseSelf,
+  ReverseServers,
+  RpcClient,
+} from '@steppe/rpc/di';
 import { RpcAllocLink } from '../client/rpc-alloc-link.js';
 import { RpcVolumeLink } from '../client/rpc-volume-link.js';
 import { RpcServerLink } from '../client/rpc-server-link.js';
@@ -14,7 +21,7 @@ import { AgentIdentity } from './tokens.js';
 const REVERSE_PING_MS = 5_000;
 
 /** The RPC between a client node and its servers, in both directions. */
-export const clientLinksModule = new ContainerModule(({ bind }) => {
+export const clientLinksModule = new ContainerModule(({ bind, onActivation }) => {
   provide(bind(VolumeLink), { rpc: RpcClient }, ({ rpc }) => new RpcVolumeLink(rpc));
   provide(
     bind(AllocLink),
@@ -26,8 +33,18 @@ export const clientLinksModule = new ContainerModule(({ bind }) => {
     bind(ReverseSelf),
     { identity: AgentIdentity, client: ClientRuntime },
     ({ identity: { region }, client }) =>
-      () => ({ identity: { role: 'client' as const, region, id: client.nodeId }, secret: client.nodeSecret }),
+      () => {
+        // Servers refuse a node that they do not know. One that has had a region can be called even without a leader.
+        const isNew = client.pendingRegistration?.() !== undefined && (client.region?.epoch ?? '') === '';
+        if (isNew) return undefined;
+        return { identity: { role: 'client' as const, region, id: client.nodeId }, secret: client.nodeSecret };
+      },
   );
+  onActivation(ReverseLink, (context, link) => {
+    // Servers list the node from now on, so it must not stay unreachable until the link's next attempt.
+    context.get(ClientRuntime).onDidContact?.(() => link.wake());
+    return link;
+  });
   provide(
     bind(ReverseServers),
     { client: ClientRuntime },

@@ -8,7 +8,7 @@ import { MountedRoutes } from '@steppe/http/internal';
 import { RpcClient } from '@steppe/rpc/di';
 import { Clock, MetricSource, namedLogger, provide, Random } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
-import { FingerprintCheck, KnownServersCheck, RegionCheck } from '../client/client-checks.js';
+import { FingerprintCheck, KnownServersCheck, RegionCheck, RegistrationCheck } from '../client/client-checks.js';
 import { ClientStats } from '../client/client-stats.js';
 import { ShutdownDrain } from '../client/shutdown-drain.js';
 import { TaskApiCalls } from '../client/task-api-calls.js';
@@ -56,6 +56,11 @@ export const clientServicesModule = new ContainerModule(({ bind }) => {
   bind(HealthCheck).toService(KnownServersCheck);
   provide(bind(HealthCheck), { client: ClientRuntime }, ({ client }) => new RegionCheck(client));
   provide(bind(HealthCheck), { client: ClientRuntime }, ({ client }) => new FingerprintCheck(client));
+  provide(
+    bind(HealthCheck),
+    { config: AgentConfig, client: ClientRuntime },
+    ({ config, client }) => new RegistrationCheck({ devMode: config.devMode && config.server.enabled }, client),
+  );
   provide(
     bind(ClientMetrics),
     { config: AgentConfig, client: ClientRuntime },

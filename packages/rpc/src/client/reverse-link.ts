@@ -70,6 +70,9 @@ export class ReverseLink implements Startable {
   #following: Timer | undefined;
   #round: Promise<void> | undefined;
   #isRunning = false;
+  #isDialling = false;
+  /** Whether `wake` was called during the current round, which may have begun too early to succeed. */
+  #isWoken = false;
 
   constructor(options: ReverseLinkOptions, deps: ReverseLinkDeps) {
     const { dialTimeoutMs = DEFAULT_DIAL_TIMEOUT_MS, retry = DEFAULT_RETRY, ...session } = options;
@@ -113,9 +116,19 @@ export class ReverseLink implements Startable {
     if (this.#current !== undefined && this.#current.address !== best) this.#current.session.close();
   }
 
+  /** Dials at once if there is no session, because a server is known to accept this node now. */
+  wake(): void {
+    if (!this.#isRunning || this.#current !== undefined) return;
+    if (this.#isDialling) this.#isWoken = true;
+    else this.#dialSoon(0);
+  }
+
   #dialSoon(ms: number): void {
+    this.#retry?.cancel();
     this.#retry = this.#deps.clock.setTimer(ms, () => {
-      this.#round = this.#dialRound();
+      this.#isDialling = true;
+      this.#isWoken = false;
+      this.#round = this.#dialRound().finally(() => (this.#isDialling = false));
     });
   }
 
@@ -133,7 +146,7 @@ export class ReverseLink implements Startable {
         }
       }
     }
-    if (this.#isRunning) this.#dialSoon(this.#backoff.next());
+    if (this.#isRunning) this.#dialSoon(this.#isWoken ? 0 : this.#backoff.next());
   }
 
   /** Moves to the preferred server. Never rejects. */
