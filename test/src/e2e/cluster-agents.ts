@@ -65,6 +65,11 @@ export class ClusterAgents {
     return this.#launched(name, host, steppeWorker(`-config=${this.workerFile(name, host, servers, rest)}`));
   }
 
+  /** Starts a client agent without a region or a client key. */
+  async plainWorker(name: string, host: string, settings: string): Promise<RunningAgent> {
+    return this.#launched(name, host, steppeWorker(`-config=${this.#file(name, host, settings)}`));
+  }
+
   /** Writes the configuration of a client agent. @returns its path */
   workerFile(name: string, host: string, servers: readonly string[], rest = ''): string {
     return this.#file(

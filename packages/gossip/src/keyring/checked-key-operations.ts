@@ -42,7 +42,7 @@ export class CheckedKeyOperations implements KeyOperations {
     const { failure, keys, primaryKeys, messages, numNodes } = reply;
     if (failure === undefined) return { keys, primaryKeys, messages, numNodes };
     for (const [member, message] of messages) {
-      this.#deps.logger.error('key operation failed on a member', { operation, member, message });
+      this.#deps.logger.warn('key operation failed on a member', { operation, member, message });
     }
     throw failure;
   }

@@ -17,7 +17,9 @@ function setUp(options: Partial<RetryJoinerOptions>, answers: (attempt: number) 
   const membership = {
     join: async (addresses: readonly string[]) => {
       attempts.push({ at: clock.monotonic(), addresses });
-      return answers(attempts.length);
+      const answer = answers(attempts.length);
+      if (answer === JOINED) alive = 2;
+      return answer;
     },
     members: () => Array.from({ length: alive }, () => ({ status: 'alive' }) as Member),
   };
@@ -67,6 +69,19 @@ describe('joining in the background', () => {
     expect(exhausted.map(({ message }) => message)).toEqual([
       'no server could be joined in 3 attempts: failed to join a: nobody',
     ]);
+  });
+
+  test('keeps trying, without claiming to have joined, while it reaches only itself', async () => {
+    const itself: JoinResult = { joined: 1, errors: FAILED.errors };
+    const options = { retryJoin: ['self', 'a'], retryMax: 2 };
+    const { joiner, clock, logger, exhausted, leaveAlone } = setUp(options, (n) => (n < 8 ? itself : JOINED));
+    leaveAlone();
+    await joiner.start();
+    await clock.advance(600_000);
+    const waiting = 'no other server answers yet, retrying';
+    expect(logger.messages('info')).toEqual([...Array.from({ length: 6 }, () => waiting), 'joined the pool']);
+    expect([logger.messages('warn'), exhausted]).toEqual([[waiting], []]);
+    await joiner.stop();
   });
 
   test('stops retrying when the agent stops', async () => {

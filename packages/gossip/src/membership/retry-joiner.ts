@@ -26,6 +26,8 @@ export interface RetryJoinerDeps {
 
 /** The initial backoff. It doubles after every attempt, up to `retryIntervalMs`. */
 const INITIAL_BACKOFF_MS = 1_000;
+/** Attempts during which it is normal that the other servers have not started. */
+const QUIET_ATTEMPTS = 6;
 /** Interval of the check whether this agent is the only live member, if there are addresses to try. */
 const ISOLATION_CHECK_MS = 60_000;
 
@@ -55,7 +57,7 @@ export class RetryJoiner implements Startable {
     if (startJoin.length > 0) {
       const { joined, errors } = await this.#join(startJoin);
       if (joined === 0) throw gossipError({ code: 'GOSSIP_JOIN_FAILED' }, errors.join('\n'));
-      this.#deps.logger.info('joined the pool', { contacts: joined });
+      if (this.#hasMetOthers(joined)) this.#deps.logger.info('joined the pool', { contacts: joined });
     }
     if (retryJoin.length > 0) void this.#attempt(1);
     else if (startJoin.length > 0) this.#watchForIsolation();
@@ -79,8 +81,10 @@ export class RetryJoiner implements Startable {
     }));
     if (this.#stopped.signal.aborted) return;
     if (outcome.joined > 0) {
-      logger.info('joined the pool', { contacts: outcome.joined, attempts: attempt });
-      this.#watchForIsolation();
+      const hasMetOthers = this.#hasMetOthers(outcome.joined);
+      if (hasMetOthers) logger.info('joined the pool', { contacts: outcome.joined, attempts: attempt });
+      if (hasMetOthers || outcome.errors.length === 0) this.#watchForIsolation();
+      else this.#awaitOthers(attempt, outcome.errors);
       return;
     }
     if (retryMax > 0 && attempt >= retryMax) {
@@ -97,16 +101,34 @@ export class RetryJoiner implements Startable {
     this.#after(waitMs, () => void this.#attempt(attempt + 1));
   }
 
+  /** Keeps trying after reaching only this agent, which may be the first of its pool. That is no reason to give up. */
+  #awaitOthers(attempt: number, errors: readonly string[]): void {
+    const waitMs = this.#backoff.next();
+    this.#deps.logger[attempt <= QUIET_ATTEMPTS ? 'info' : 'warn']('no other server answers yet, retrying', {
+      errors: errors.join('; '),
+      retry_ms: Math.round(waitMs),
+    });
+    this.#after(waitMs, () => void this.#attempt(attempt + 1));
+  }
+
+  /** Whether a join has reached more than this agent itself, whose own address is usually in the list. */
+  #hasMetOthers(joined: number): boolean {
+    return joined > 0 && !this.#isAlone();
+  }
+
+  #isAlone(): boolean {
+    return this.#deps.membership.members().filter(({ status }) => status === 'alive').length <= 1;
+  }
+
   /** From now on, retries all addresses without a limit whenever this agent is alone. */
   #watchForIsolation(): void {
     this.#after(ISOLATION_CHECK_MS, () => void this.#rejoinIfIsolated());
   }
 
   async #rejoinIfIsolated(): Promise<void> {
-    const alive = this.#deps.membership.members().filter(({ status }) => status === 'alive');
-    if (alive.length <= 1) {
+    if (this.#isAlone()) {
       const { joined } = await this.#join([...this.#options.startJoin, ...this.#options.retryJoin]);
-      if (joined > 0) this.#deps.logger.info('rejoined the pool', { contacts: joined });
+      if (this.#hasMetOthers(joined)) this.#deps.logger.info('rejoined the pool', { contacts: joined });
     }
     if (!this.#stopped.signal.aborted) this.#watchForIsolation();
   }

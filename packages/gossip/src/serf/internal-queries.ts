@@ -98,7 +98,7 @@ export class InternalQueries {
     else if (key === undefined) message = 'Failed to decode key request';
     else message = applyChange(() => change(keyring, key));
     const result = message === 'done';
-    logger[result ? 'info' : 'error']('key operation', { operation: query.name, from: query.from, outcome: message });
+    logger[result ? 'info' : 'warn']('key operation', { operation: query.name, from: query.from, outcome: message });
     this.#respond(query, encodeKeyResponse({ ...NO_KEYS, result, message: result ? '' : message }));
   }
 

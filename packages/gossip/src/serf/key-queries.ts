@@ -177,7 +177,7 @@ export class KeyQueries {
     const numNodes = this.#deps.members().filter(({ status }) => status === 'alive' || status === 'leaving').length;
     const none = new Map<string, never>();
     const counts = { numNodes, numResponses: numNodes, numErrors: numNodes };
-    this.#deps.logger.error('refusing the key operation: encryption is not enabled');
+    this.#deps.logger.warn('refusing the key operation: encryption is not enabled');
     return {
       byMember: none,
       reply: { keys: none, primaryKeys: none, messages: none, ...counts, ...failureOf(counts) },

@@ -1,0 +1,132 @@
+import { afterAll, afterEach, expect, jest, test } from '@jest/globals';
+import { HAS_ETCD } from '@steppe/state/testing';
+import type { Program } from '@steppe/testing';
+import { eventually, ownLoopbackHost, skipUnless } from '@steppe/testing';
+import { execFile, spawnSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { finished, startBuiltAgent, steppe, steppePath } from './built-agent.js';
+import type { RunningAgent } from './cluster-agents.js';
+import { ClusterAgents } from './cluster-agents.js';
+
+jest.setTimeout(300_000);
+
+const WAIT_MS = 90_000;
+const HAS_CURL = spawnSync('curl', ['--version']).status === 0;
+const MISLEADING = /\[ERROR\]|failed to dequeue|is not registered/;
+
+const agents = new ClusterAgents();
+afterEach(() => agents.killAll());
+afterAll(() => agents.removeFiles());
+
+const fixture = (name: string): string =>
+  fileURLToPath(new URL(`../../../packages/agent/test-fixtures/tls/${name}.pem`, import.meta.url));
+
+const secured = (certificate: string): string =>
+  `acl { enabled = true }
+   tls {
+     http = true
+     rpc = true
+     verify_server_hostname = true
+     ca_file = "${fixture('ca')}"
+     cert_file = "${fixture(certificate)}"
+     key_file = "${fixture(`${certificate}-key`)}"
+   }`;
+
+const misleadingLines = ({ output }: Program): readonly string[] =>
+  output.split('\n').filter((line) => MISLEADING.test(line));
+
+const suggested = ({ stdout }: Program, command: string): readonly string[] =>
+  stdout.split('\n').filter((line) => line.startsWith(`    ${command} `));
+
+/** Runs a script in a shell in which the user has pasted the variables of the banner. */
+async function shell(program: Program, script: string, token = ''): Promise<string> {
+  const env = { PATH: process.env['PATH'], HOME: agents.folder, NOMAD_TOKEN: token };
+  const lines = [
+    `steppe() { "${process.execPath}" "${steppePath}" "$@"; }`,
+    ...suggested(program, 'export'),
+    script,
+  ].join('\n');
+  return (await promisify(execFile)('sh', ['-ec', lines], { env })).stdout;
+}
+
+async function expectBannerToWork(program: Program, token = ''): Promise<void> {
+  const [health, status, monitor] = suggested(program, 'curl');
+  await eventually(WAIT_MS, () => shell(program, `${health} --fail`, token));
+  await eventually(WAIT_MS, () => shell(program, `${status} --fail`, token));
+  // The log has no end, so only the head of the response is requested.
+  await eventually(WAIT_MS, () => shell(program, `${monitor} --fail --head`, token));
+}
+
+skipUnless(
+  test,
+  HAS_CURL,
+  'curl is not installed',
+)('a development agent starts and stops without an error', async () => {
+  const { program, url } = await startBuiltAgent('-node=laptop');
+  try {
+    await expectBannerToWork(program);
+    await eventually(WAIT_MS, async () => {
+      expect((await finished(steppe('status', `-address=${url}`, 'laptop'))).text).toMatch(/^Status += ready$/m);
+    });
+  } finally {
+    program.kill('SIGINT');
+    await program.exit;
+  }
+  expect(misleadingLines(program)).toEqual([]);
+});
+
+skipUnless(
+  test,
+  HAS_CURL && HAS_ETCD,
+  'curl or etcd is not installed',
+)('a secure region starts one agent after another, changes its leader and stops without an error', async () => {
+  const hosts = [ownLoopbackHost(), ownLoopbackHost(), ownLoopbackHost()];
+  const all: RunningAgent[] = [];
+  const started = async (starting: Promise<RunningAgent>): Promise<RunningAgent> => {
+    const agent = await starting;
+    all.push(agent);
+    return agent;
+  };
+  const server = (index: number): Promise<RunningAgent> =>
+    started(
+      agents.server({
+        name: `server-${index}`,
+        host: hosts[index] ?? '',
+        seeds: hosts,
+        region: 'global',
+        server: 'bootstrap_expect = 3 raft_multiplier = 2',
+        rest: secured('server-global'),
+      }),
+    );
+  const worker = (name: string): Promise<RunningAgent> =>
+    started(
+      agents.plainWorker(
+        name,
+        ownLoopbackHost(),
+        `client { servers = ${JSON.stringify(hosts)} }\n${secured('client')}`,
+      ),
+    );
+
+  const early = await worker('early');
+  const first = await server(0);
+  await first.program.waitFor('no other server answers yet');
+  expect(first.program.output).not.toContain('joined the pool');
+  const servers = [first, await server(1), await server(2)];
+  const token = randomUUID();
+  const bootstrap = 'steppe acl token self || echo "$NOMAD_TOKEN" | steppe acl bootstrap -';
+  await eventually(WAIT_MS, () => shell(first.program, `${suggested(first.program, 'curl')[0]} --fail`));
+  await eventually(WAIT_MS, () => shell(first.program, bootstrap, token));
+  const late = await worker('late');
+  for (const { program } of [first, early]) await expectBannerToWork(program, token);
+  await eventually(WAIT_MS, () => shell(early.program, 'steppe node meta read -node-id=late', token));
+
+  const leader = servers.findLast(({ program }) => program.output.includes('leadership acquired')) ?? first;
+  await agents.end(leader, 'SIGINT');
+  const restarted = await server(servers.indexOf(leader));
+  await expectBannerToWork(restarted.program, token);
+  await agents.end(late, 'SIGINT');
+  for (const agent of agents.running) await agents.end(agent, 'SIGINT');
+  expect(all.flatMap(({ program }) => misleadingLines(program))).toEqual([]);
+});
