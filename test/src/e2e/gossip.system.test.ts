@@ -69,7 +69,7 @@ describe('built servers of several regions', () => {
     expect(await cli(one, 'operator', 'gossip', 'keyring', 'list')).toBe(
       `Gathering installed encryption keys...\nKey\n${key}\n`,
     );
-    const rotated = /^All 2 members use the new key:\n(\S+)\n$/m.exec(
+    const rotated = /^All 2 members use the new key:\n(\S+)$/m.exec(
       await cli(two, 'operator', 'gossip', 'keyring', 'rotate'),
     )?.[1];
     for (const name of ['one', 'two']) {

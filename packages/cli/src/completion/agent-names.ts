@@ -14,15 +14,20 @@ export const agentNames =
   (connect: () => ApiClient): NameSource =>
   async (placeholder, start) => {
     const signal = AbortSignal.timeout(TIMEOUT_MS);
-    const lists = kindsFor(placeholder).map(async (kind) => {
-      try {
-        const { names, hasMore } = await listNames(connect(), kind, start, { pageSize: MAX_CANDIDATES, signal });
-        // The shell inserts what all candidates have in common, which may not be true of the names on other pages.
-        return hasMore && commonLength(names) > start.length ? [] : names;
-      } catch {
-        return [];
-      }
-    });
+    // Without a first character, every object would be offered twice.
+    const withNames = (kind: ObjectKind): readonly ObjectKind[] =>
+      kind.byName === undefined || start === '' ? [kind] : [kind, { ...kind, isUuid: false, list: kind.byName.list }];
+    const lists = kindsFor(placeholder)
+      .flatMap(withNames)
+      .map(async (kind) => {
+        try {
+          const { names, hasMore } = await listNames(connect(), kind, start, { pageSize: MAX_CANDIDATES, signal });
+          // The shell inserts what all candidates have in common, which may not be true of the names on other pages.
+          return hasMore && commonLength(names) > start.length ? [] : names;
+        } catch {
+          return [];
+        }
+      });
     return (await Promise.all(lists)).flat();
   };
 

@@ -62,7 +62,7 @@ describe('names', () => {
 
   test.each([
     ['node status ', ['aa11', 'ab22']],
-    ['node drain -enable a', ['aa11', 'ab22']],
+    ['node drain -enable a', ['aa11', 'ab22', 'alder']],
     ['node status AB', ['ab22']],
     ['namespace delete ', ['default']],
     ['server force-leave a', ['alder.global']],

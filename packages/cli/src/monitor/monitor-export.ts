@@ -12,7 +12,7 @@ export const monitorExport = defineCommand({
     'logs-since': { kind: 'string', usage: 'age of the oldest journal entries; default 72h' },
     follow: { kind: 'bool', usage: 'continue with new journal entries' },
     'log-follow': { kind: 'bool', usage: 'the same as -follow' },
-    'node-id': { kind: 'string', value: 'node id or prefix', usage: 'the client node with this ID or prefix' },
+    'node-id': { kind: 'string', value: 'node id or prefix', usage: 'the client node with this ID, prefix or name' },
     'server-id': { kind: 'string', value: 'member name', usage: 'the server with this name or ID, or leader' },
   },
   takes: '',

@@ -29,7 +29,7 @@ export const monitor = defineCommand({
     'node-id': {
       kind: 'string',
       value: 'node id or prefix',
-      usage: 'the client node with this ID or prefix; with -all several, separated by commas',
+      usage: 'the client node with this ID, prefix or name; with -all several, separated by commas',
     },
     'server-id': { kind: 'string', value: 'member name', usage: 'the server with this name or ID, or leader' },
     all: {

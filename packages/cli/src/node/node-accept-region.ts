@@ -1,7 +1,12 @@
 import type { ApiClient } from '@steppe/api';
 import { errorMessage, goQuote } from '@steppe/domain';
+import { setTimeout as delay } from 'node:timers/promises';
 import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { chosenNode, NODE_SWITCH_FLAGS } from './node-choice.js';
+
+/** A node is listed as soon as it has registered, and opens the connection for its server's requests after that. */
+const CONNECT_WITHIN_MS = 10_000;
+const RETRY_MS = 250;
 
 export const nodeAcceptRegion = defineCommand({
   flags: {
@@ -20,10 +25,11 @@ export const nodeAcceptRegion = defineCommand({
     const ids = flags.all === true ? await unreadyNodes(client) : [await chosenNode(client, flags, args)];
     if (ids.length === 0) io.writeOut('No node is waiting for a restore\n');
     let exitCode = 0;
+    const deadline = performance.now() + CONNECT_WITHIN_MS;
     for (const id of ids) {
       try {
-        const { Changed } = await client.put('/v1/client/accept-region', { node_id: id });
-        io.writeOut(`Node ${goQuote(id)} ${Changed ? 'now follows' : 'already follows'} these servers\n`);
+        const isChanged = await accept(client, id, deadline);
+        io.writeOut(`Node ${goQuote(id)} ${isChanged ? 'now follows' : 'already follows'} these servers\n`);
       } catch (error) {
         io.writeError(`Error updating node ${goQuote(id)}: ${errorMessage(error)}\n`);
         exitCode = 1;
@@ -32,6 +38,17 @@ export const nodeAcceptRegion = defineCommand({
     return exitCode;
   },
 });
+
+async function accept(client: ApiClient, id: string, deadline: number): Promise<boolean> {
+  for (;;) {
+    try {
+      return (await client.put('/v1/client/accept-region', { node_id: id })).Changed;
+    } catch (error) {
+      if (!errorMessage(error).includes('No path to node') || performance.now() >= deadline) throw error;
+      await delay(RETRY_MS);
+    }
+  }
+}
 
 async function unreadyNodes(client: ApiClient): Promise<readonly string[]> {
   const nodes = await client.get('/v1/nodes');

@@ -1,6 +1,6 @@
-import type { AgentSelf, ApiClient, NodeListStub } from '@steppe/api';
-import { errorMessage } from '@steppe/domain';
-import { requireTwoCharacters, findById } from '../shared/id-lookup.js';
+import type { AgentSelf, ApiClient, NodeListStub, Page, RequestOptions, RequestParameters } from '@steppe/api';
+import { errorMessage, goQuote } from '@steppe/domain';
+import { evenPrefix, requireTwoCharacters } from '../shared/id-lookup.js';
 import { nodeTable } from './node-table.js';
 
 /** Id of the node of the agent that receives the request. */
@@ -18,21 +18,54 @@ export async function ownNodeId(client: ApiClient): Promise<string> {
   return id;
 }
 
-/** Finds the only node with an ID or prefix. @returns the node, or a message for the user */
+/**
+ * Nodes whose ID starts with a text or, if there are none, that have it as their name. IDs win, because nodes choose
+ * their own names. A node that is down yields its name to one that is not, such as the same machine after a reinstallation.
+ */
+export async function matchingNodes(
+  client: ApiClient,
+  text: string,
+  query: RequestParameters = {},
+): Promise<readonly NodeListStub[]> {
+  if (/^[0-9a-f]{2,32}$/i.test(text.replaceAll('-', ''))) {
+    const found = await client.get('/v1/nodes', { ...query, prefix: evenPrefix(text) });
+    // Servers do not accept prefixes of odd length, so the last digit is compared here.
+    const byId = found.filter(({ ID }) => ID.startsWith(text.toLowerCase()));
+    if (byId.length > 0) return byId;
+  }
+  const found = await client.get('/v1/nodes', { ...query, filter: `Name == ${goQuote(text)}` });
+  const named = found.filter(({ Name }) => Name === text);
+  const live = named.filter(({ Status }) => Status !== 'down');
+  return live.length > 0 ? live : named;
+}
+
+/** Names of nodes that start with a prefix. Names with characters that mean something to a shell are left out. */
+export async function nodeNames(
+  client: ApiClient,
+  { prefix, ...query }: { readonly prefix: string; readonly per_page?: number },
+  options: RequestOptions,
+): Promise<Page<readonly string[]>> {
+  const filter = `Name matches ${goQuote(`^${prefix.replaceAll(/[^\w-]/g, '.')}`)}`;
+  const page = await client.page('/v1/nodes', { ...query, filter }, options);
+  const names = page.value.map(({ Name }) => Name).filter((name) => /^\w[\w.-]*$/.test(name));
+  return { ...page, value: [...new Set(names)] };
+}
+
+/** Finds the only node with an ID, prefix or name. @returns the node, or a message for the user */
 export async function findNode(
   client: ApiClient,
   id: string,
   { isVerbose }: { readonly isVerbose: boolean },
 ): Promise<NodeListStub | string> {
-  return findById(id, {
-    list: (start) => client.get('/v1/nodes', { prefix: start }),
-    one: 'node',
-    many: 'nodes',
-    table: (stubs) => nodeTable(stubs, { isVerbose, withOs: false }),
-  });
+  const nodes = await matchingNodes(client, id);
+  const [node] = nodes;
+  if (node === undefined) return `No node(s) with prefix or id ${goQuote(id)} found\n`;
+  if (nodes.length === 1) return node;
+  const what = node.ID.startsWith(id.toLowerCase()) ? 'Prefix' : 'Name';
+  return `${what} matched multiple nodes\n\n${nodeTable(nodes, { isVerbose, withOs: false })}\n`;
 }
 
-/** Full ID of a node given by ID or prefix; empty if `id` is empty. @throws an `Error` if there is no single match */
+/** Full ID of a node given by ID, prefix or name; empty if `id` is empty. @throws an `Error` if there is no single match */
 export async function nodeIdOf(client: ApiClient, id: string): Promise<string> {
   if (id === '') return '';
   requireTwoCharacters(id);

@@ -38,7 +38,7 @@ type Flags = FlagValues<typeof FLAGS>;
 export const nodeStatus = defineCommand({
   flags: FLAGS,
   takes: '[<node id or prefix>]',
-  help: 'Lists the client nodes of the region, or shows one of them in detail.',
+  help: 'Lists the client nodes of the region, or shows the one with an ID, prefix or name in detail.',
   run: async ({ flags, args, io }) => {
     if (flags.quiet === true && (flags.verbose === true || flags.json === true)) {
       throw new UsageError('-quiet cannot be used with -verbose or -json');

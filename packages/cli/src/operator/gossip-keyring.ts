@@ -68,6 +68,9 @@ export const keyringRotate = defineCommand({
     io.writeOut('Rotating the gossip encryption key...\n');
     const { NumNodes } = await withError(() => clientOf({ flags, io }).put(KEYRING, { rest: 'rotate' }, { Key: key }));
     io.writeOut(`All ${NumNodes} members use the new key:\n${key}\n`);
+    io.writeError(
+      'Set server.encrypt to this key in the configuration of every server: a new server cannot join with the old one.\n',
+    );
     return 0;
   },
 });

@@ -11,7 +11,7 @@ import { FILE_EXTENSIONS, MAX_PROFILE_BYTES, saveProfile, TOP_FLAG, topOf } from
 
 const TARGET_FLAGS = {
   ...CLIENT_FLAGS,
-  'node-id': { kind: 'string', value: 'node id or prefix', usage: 'the client node with this ID or prefix' },
+  'node-id': { kind: 'string', value: 'node id or prefix', usage: 'the client node with this ID, prefix or name' },
   'server-id': { kind: 'string', value: 'member name', usage: 'the server with this name or ID, or leader' },
   o: {
     kind: 'string',

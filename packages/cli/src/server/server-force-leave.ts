@@ -29,7 +29,7 @@ export const serverForceLeave = defineCommand({
 async function isMember(client: ApiClient, node: string): Promise<boolean> {
   try {
     const reply = await client.get('/v1/agent/members');
-    return reply.Members?.some(({ Name }) => Name === node) ?? true;
+    return reply.Members?.some(({ Name }) => Name === node || Name === `${node}.${reply.ServerRegion}`) ?? true;
   } catch {
     return true;
   }

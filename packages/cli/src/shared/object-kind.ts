@@ -16,6 +16,13 @@ export interface ObjectKind {
   readonly isUuid: boolean;
   /** Lists IDs or names. May ignore the prefix. */
   readonly list: List<readonly string[]>;
+  /** For a kind with UUIDs whose objects can also be given by name. */
+  readonly byName?: {
+    /** Lists the names that start with the prefix. */
+    readonly list: List<readonly string[]>;
+    /** IDs of the objects that a name stands for. */
+    readonly ids: (client: ApiClient, name: string) => Promise<readonly string[]>;
+  };
   /** Loads the command that shows one object, if `steppe status` supports the kind. */
   readonly loadStatus?: () => Promise<Command>;
 }

@@ -1,10 +1,11 @@
 import type { ApiClient } from '@steppe/api';
+import { UnexpectedResponse } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
 import { oneLine } from '../format/control-characters.js';
 import { listNames } from '../shared/list-names.js';
 import type { ObjectKind } from '../shared/object-kind.js';
 
-/** Finds the only object with an ID or prefix. An exact match takes precedence over prefix matches. */
+/** Finds the only object with an ID, prefix or name, in this order of precedence. */
 export async function resolveByPrefix<Kind extends ObjectKind>(
   client: ApiClient,
   id: string,
@@ -15,10 +16,27 @@ export async function resolveByPrefix<Kind extends ObjectKind>(
   const found = await Promise.all(kinds.map(async (kind) => ({ kind, ...(await listNames(client, kind, id)) })));
   const exact = found.find(({ names }) => names.includes(id));
   if (exact !== undefined) return { kind: exact.kind, name: id };
-  const matches = found.flatMap(({ kind, names }) => names.map((name) => ({ kind, name })));
+  const byPrefix = found.flatMap(({ kind, names }) => names.map((name) => ({ kind, name })));
+  const matches = byPrefix.length > 0 ? byPrefix : await findByName(client, id, among);
   const [match] = matches;
   if (match === undefined) throw new Error(`nothing has the id or prefix ${goQuote(id)}`);
   if (matches.length === 1) return match;
   const list = matches.map(({ kind, name }) => `${kind.name} ${oneLine(name)}`).join(', ');
   throw new Error(`prefix ${goQuote(id)} matched ${list}`);
+}
+
+async function findByName<Kind extends ObjectKind>(
+  client: ApiClient,
+  given: string,
+  kinds: readonly Kind[],
+): Promise<readonly { readonly kind: Kind; readonly name: string }[]> {
+  const found = kinds.map(async (kind) => {
+    const ids = await kind.byName?.ids(client, given).catch((error: unknown) => {
+      // A token for jobs alone should learn that there is no such job.
+      if (error instanceof UnexpectedResponse && error.status === 403) return [];
+      throw error;
+    });
+    return (ids ?? []).map((name) => ({ kind, name }));
+  });
+  return (await Promise.all(found)).flat();
 }

@@ -1,6 +1,7 @@
 import type { AgentMember, ApiClient, NodeListStub, RequestParameters, ServerMembers } from '@steppe/api';
 import { errorMessage } from '@steppe/domain';
 import { createHash } from 'node:crypto';
+import { matchingNodes } from '../../node/node-lookup.js';
 
 /** An agent whose log and profiles are captured. */
 export interface DebugTarget {
@@ -30,7 +31,7 @@ export interface TargetChoice {
   readonly region: string;
   /** Server names or IDs, `leader`, or `all`. */
   readonly serverIds: readonly string[];
-  /** Node IDs or prefixes, or `all`. */
+  /** Node IDs, prefixes or names, or `all`. */
   readonly nodeIds: readonly string[];
   readonly nodeClass: string;
   /** 0 means no limit. */
@@ -87,10 +88,9 @@ async function chosenNodes(
   { nodeIds, nodeClass, query }: TargetChoice,
   warnings: string[],
 ): Promise<{ readonly nodes: readonly NodeListStub[]; readonly nodeCount: number }> {
-  const list = async (prefix: string): Promise<readonly NodeListStub[]> => {
+  const list = async (text: string): Promise<readonly NodeListStub[]> => {
     try {
-      const found = await client.get('/v1/nodes', { ...query, ...(prefix === '' ? {} : { prefix }) });
-      return found ?? [];
+      return text === '' ? ((await client.get('/v1/nodes', query)) ?? []) : await matchingNodes(client, text, query);
     } catch (error) {
       throw new Error(`Error querying node info: ${errorMessage(error)}`, { cause: error });
     }
@@ -112,7 +112,7 @@ async function chosenNodes(
 
 function isServer({ Name, Addr, Tags }: AgentMember, id: string, leader: string): boolean {
   if (id === 'leader') return leader !== '' && leader === `${Tags?.['rpc_addr'] ?? Addr}:${Tags?.['port']}`;
-  return id === 'all' || id === Name || id === Tags?.['id'];
+  return id === 'all' || id === Name || `${id}.${Tags?.['region']}` === Name || id === Tags?.['id'];
 }
 
 const targetOf = (kind: 'client' | 'server', id: string, version: string) => ({

@@ -31,7 +31,7 @@ export const operatorDebug = defineCommand({
     'node-id': {
       kind: 'string',
       value: 'node id or prefix',
-      usage: 'IDs or prefixes of nodes, separated by commas, or all; default all',
+      usage: 'IDs, prefixes or names of nodes, separated by commas, or all; default all',
     },
     'node-class': { kind: 'string', usage: 'capture only nodes of this class' },
     'max-nodes': { kind: 'int', usage: 'maximum number of nodes, 0 for all; default 10' },
