@@ -178,12 +178,15 @@ describe('health', () => {
     ['?type=client', '{"client":{"message":"ok","ok":true}}'],
     ['?type=server', '{"server":{"message":"ok","ok":true}}'],
     ['?type=client&type=server', '{"client":{"message":"ok","ok":true},"server":{"message":"ok","ok":true}}'],
-    ['?type=foo', '{}'],
-    ['?type=', '{}'],
   ])('health%s', async (search, text) => {
     const reply = await agent.request(`/v1/agent/health${search}`);
     expect(reply).toMatchObject({ status: 200, text });
     expect(reply.headers.get('content-type')).toBe('application/json');
+  });
+
+  test('refuses an unknown role, which would always seem healthy', async () => {
+    const reply = await agent.request('/v1/agent/health?type=foo');
+    expect(reply).toMatchObject({ status: 400, text: 'type must be "client" or "server", got "foo"' });
   });
 
   test('reports that there is no server in another region', async () => {
@@ -246,7 +249,7 @@ describe('host', () => {
   test.each([
     [`server_id=${stranger}`, 500, `unknown Nomad server ${stranger}`],
     [`node_id=${stranger}`, 404, `Unknown node "${stranger}"`],
-    ['node_id=short', 500, 'node lookup failed: UUID must be 36 characters'],
+    ['node_id=short', 404, 'Unknown node "short"'],
     [`node_id=${stranger}&server_id=leader`, 400, 'Can only forward to either client node or server'],
     ['region=bar&server_id=x', 500, 'No path to region'],
     ['stale=random', 400, 'Expect `true` or `false` for `stale` query string parameter'],
@@ -295,14 +298,30 @@ describe('schedulers', () => {
   });
 
   test.each([
-    ['negative number', '{"num_schedulers":-1,"enabled_schedulers":["_core"]}', 'Invalid request'],
-    ['number too large', '{"num_schedulers":9223372036854775807,"enabled_schedulers":["_core"]}', 'Invalid request'],
-    ['no _core', '{"num_schedulers":1,"enabled_schedulers":["batch"]}', 'Invalid request'],
-    ['unknown', '{"num_schedulers":1,"enabled_schedulers":["_core","cron"]}', 'Invalid request'],
-    ['no schedulers', '{"num_schedulers":1}', 'Invalid request'],
-    ['empty', '', 'Invalid request: Request body is empty'],
+    [
+      'negative number',
+      '{"num_schedulers":-1,"enabled_schedulers":["_core"]}',
+      /^Invalid request: num_schedulers: .* got -1/,
+    ],
+    [
+      'number too large',
+      '{"num_schedulers":9223372036854775807,"enabled_schedulers":["_core"]}',
+      /^Invalid request: num_schedulers: /,
+    ],
+    [
+      'no _core',
+      '{"num_schedulers":1,"enabled_schedulers":["batch"]}',
+      /^Invalid request: enabled_schedulers: .*_core/,
+    ],
+    [
+      'unknown',
+      '{"num_schedulers":1,"enabled_schedulers":["_core","cron"]}',
+      /^Invalid request: enabled_schedulers: .*cron/,
+    ],
+    ['no schedulers', '{"num_schedulers":1}', /^Invalid request: enabled_schedulers: .*_core/],
+    ['empty', '', /^Invalid request: Request body is empty$/],
   ])('%s: %s gives 400', async (_, body, text) => {
-    expect(await put(body)).toMatchObject({ status: 400, text });
+    expect(await put(body)).toMatchObject({ status: 400, text: expect.stringMatching(text) });
   });
 
   test('reports invalid JSON', async () => {
@@ -664,8 +683,7 @@ describe('everything else', () => {
   test('ignores parameters of other routes', async () => {
     for (const path of ['self', 'servers', 'schedulers', 'members']) {
       expect(
-        (await agent.request(`/v1/agent/${path}?namespace=x&region=${path === 'members' ? '' : 'x'}&unheard=of`))
-          .status,
+        (await agent.request(`/v1/agent/${path}?namespace=x&region=${path === 'self' ? 'x' : ''}&unheard=of`)).status,
       ).toBe(200);
     }
   });

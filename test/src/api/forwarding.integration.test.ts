@@ -250,7 +250,7 @@ describe.each(['none', 'certificates'] as const)('requests that name another age
   test.each([
     ['unknown server', 'host?server_id=nope', 500, 'unknown Nomad server nope'],
     ['unknown node', `host?node_id=${stranger}`, 404, `Unknown node "${stranger}"`],
-    ['short node id', 'host?node_id=short', 500, 'node lookup failed: UUID must be 36 characters'],
+    ['unknown node name', 'host?node_id=short', 404, 'Unknown node "short"'],
     [
       'unknown server in another region',
       'pprof/cmdline?region=elsewhere&server_id=alder.global',
@@ -261,8 +261,6 @@ describe.each(['none', 'certificates'] as const)('requests that name another age
     ['monitor', 'monitor?server_id=nope', 400, 'unknown Nomad server nope'],
     ['monitor', `monitor?node_id=${stranger}`, 404, `Unknown node "${stranger}"`],
     ['region', 'pprof/heap?region=bar', 500, 'No path to region'],
-    ['server names must be complete', 'host?server_id=alder', 500, 'unknown Nomad server alder'],
-    ['node names are not accepted', 'host?node_id=w1', 500, 'node lookup failed: UUID must be 36 characters'],
     ['two targets', 'host?server_id=x&node_id=y', 400, 'Can only forward to either client node or server'],
     ['two targets', 'monitor?server_id=x&node_id=y', 400, 'Cannot target node and server simultaneously'],
   ])('%s: %s is %i', async (_, path, status, text) => {

@@ -145,7 +145,9 @@ describe.each(KINDS)('requests to a %s', (kind, search) => {
       for (const [token, isAllowed] of isFirst ? all : some) {
         // Only its own region knows this token. If the request is forwarded there, the first check still rejects it.
         const staysHere =
-          route.commonParameters !== true || ['this-agent', 'server'].includes(route.answeredBy?.kind ?? 'this-agent');
+          route.commonParameters !== true ||
+          route.ignoresRegion === true ||
+          ['this-agent', 'server'].includes(route.answeredBy?.kind ?? 'this-agent');
         if (token === 'of-south' && kind === 'another region’s server' && staysHere) continue;
         const status = await statusOf(agent, route, token, search);
         if ((status !== 403) !== isAllowed) wrong.push(`${route.path} as "${token}": ${status}`);

@@ -64,9 +64,12 @@ describe('PUT /v1/agent/reload', () => {
     expect(started.log.join('')).toMatch(/configuration reloaded: changed=\["log_level"\] needs_restart=/);
   });
 
-  test('an invalid configuration is logged and changes nothing', async () => {
+  test('an invalid configuration is an error that names the file, and changes nothing', async () => {
     agent = await startDevAgent({ readConfig: () => Promise.reject(new Error('Error loading x.hcl: At 1:1: bad')) });
-    expect((await agent.request('/v1/agent/reload', { method: 'PUT' })).status).toBe(200);
+    expect(await agent.request('/v1/agent/reload', { method: 'PUT' })).toMatchObject({
+      status: 500,
+      text: 'reloading config failed: Error loading x.hcl: At 1:1: bad',
+    });
     expect(agent.log.join('')).toContain(
       'failed to read configuration, keeping the current one: error="Error loading x.hcl: At 1:1: bad"',
     );

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { closedPort } from '@steppe/testing';
+import { closedPort, eventually } from '@steppe/testing';
 import type { Layer } from '@steppe/config';
 import type { TestAgent } from './test-agent.js';
 import { startDevAgent, startServerAgent, startWorkerAgent } from './test-agent.js';
@@ -113,6 +113,15 @@ describe('an agent without the server role', () => {
     });
   });
 
+  test('is not healthy until it has registered, and says why', async () => {
+    const address = await closedPort();
+    const worker = await started(startWorkerAgent({ settings: { client: { servers: [address] } } }));
+    await eventually(20_000, async () => {
+      const { status, text } = await worker.request('/v1/agent/health');
+      expect([status, text]).toEqual([500, expect.stringMatching(/the node is not registered: .*connection refused/)]);
+    });
+  });
+
   test('rejects requests that need a server, whatever the method', async () => {
     const worker = await started(startWorkerAgent());
     const rows: readonly (readonly [string, string, number, string])[] = [
@@ -173,11 +182,14 @@ describe('an agent without the server role', () => {
 
   test('the server lists a stopped worker as known but unreachable', async () => {
     const server = await started(startServerAgent({ settings: { enableDebug: true } }));
-    await started(startWorkerAgent({ settings: { client: { servers: [await rpcAddress(server)] } } }));
+    const worker = await started(startWorkerAgent({ settings: { client: { servers: [await rpcAddress(server)] } } }));
     const node = await nodeOf(server);
-    expect(await server.request(`/v1/agent/host?node_id=${node}`)).toMatchObject({
-      status: 404,
-      text: 'No path to node',
+    await worker.stop();
+    await eventually(20_000, async () => {
+      expect(await server.request(`/v1/agent/host?node_id=${node}`)).toMatchObject({
+        status: 404,
+        text: 'No path to node',
+      });
     });
   });
 });

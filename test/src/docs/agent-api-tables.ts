@@ -35,7 +35,7 @@ function answererOf(route: AnyHttpRoute): string {
   const { answeredBy: rule } = route;
   if (rule?.kind !== 'agent') return answeredBy(route);
   const fallback = rule.unnamed === 'server' ? 'a server' : 'the receiving agent';
-  const role = route.role === undefined ? '' : `; both must be ${route.role.needs}s`;
+  const role = route.role === undefined ? '' : `, which must be a ${route.role.needs}`;
   return `the [named agent](#reaching-another-agent), or else ${fallback}${role}`;
 }
 

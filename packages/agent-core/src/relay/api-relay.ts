@@ -108,7 +108,9 @@ export class ApiRelay {
     } finally {
       body?.release();
     }
-    throw unreachable === undefined ? apiError('NO_SERVERS') : new Error(`rpc error: ${errorMessage(unreachable)}`);
+    throw unreachable === undefined
+      ? apiError('NO_SERVERS')
+      : new Error(`rpc error: ${errorMessage(unreachable)}`, { cause: unreachable });
   }
 
   async #readReply(chunks: AsyncIterable<Uint8Array>, restrict = (head: RelayHead): RelayHead => head): Promise<Reply> {

@@ -3,7 +3,15 @@ import { Secret } from '@steppe/domain';
 import type { Reply } from '@steppe/http';
 import { apiError, Query } from '@steppe/http';
 import type { ApiCall, EncodedReply, RequestPipeline, RouteTable } from '@steppe/http/internal';
-import { CallBody, collectBody, encodeReply, limitBody, routeFor } from '@steppe/http/internal';
+import {
+  CallBody,
+  collectBody,
+  encodeReply,
+  limitBody,
+  namesAgent,
+  PASS_ON_PREFIX,
+  routeFor,
+} from '@steppe/http/internal';
 import type { RpcCallContext, RpcContribution } from '@steppe/rpc';
 import { rpcStreamEndpoint } from '@steppe/rpc';
 import type { RelayRequest } from './relay-method.js';
@@ -33,7 +41,9 @@ export class RelayedRequestHandler implements RpcContribution {
     this.#api = api;
   }
 
-  async *#handle(request: RelayRequest, context: RpcCallContext, readToken: TokenReader): AsyncGenerator<Uint8Array> {
+  async *#handle(sent: RelayRequest, context: RpcCallContext, readToken: TokenReader): AsyncGenerator<Uint8Array> {
+    const isPassedOn = sent.url.startsWith(`${PASS_ON_PREFIX}/`);
+    const request = isPassedOn ? { ...sent, url: sent.url.slice(PASS_ON_PREFIX.length) } : sent;
     if (context.peer.role === 'client') this.#requireForwardable(request);
     const controller = new AbortController();
     try {
@@ -46,15 +56,20 @@ export class RelayedRequestHandler implements RpcContribution {
   }
 
   /**
-   * Client agents only forward requests that another agent must handle. The others concern this server itself, such as
-   * its keyring, and are only served on its HTTP port.
+   * Client agents only forward requests that another agent must handle. The others are only served on the HTTP port of
+   * this server, and so is its keyring, with which a client agent could act as a server.
    * @throws PERMISSION_DENIED
    */
   #requireForwardable({ url, method }: RelayRequest): void {
-    const match = this.#api?.table.match(url.split('?', 1)[0] ?? '');
+    const { path, query } = splitUrl(url);
+    const match = this.#api?.table.match(path);
     const route = match && routeFor(match, method);
     if (route === undefined) return;
-    const isLocal = route.role?.needs === 'server' || (route.answeredBy?.kind ?? 'this-agent') === 'this-agent';
+    const { answeredBy: rule, role, acl } = route;
+    const isLocal =
+      rule?.kind === 'agent'
+        ? rule.serversOnly === true || (!namesAgent(query) && (role !== undefined || acl === undefined))
+        : role?.needs === 'server' || (rule?.kind ?? 'this-agent') === 'this-agent';
     if (isLocal) throw apiError('PERMISSION_DENIED');
   }
 
@@ -75,9 +90,7 @@ export class RelayedRequestHandler implements RpcContribution {
     { url }: RelayRequest,
     call: ApiCall,
   ): Promise<{ readonly encoded: EncodedReply; readonly isEmpty: boolean }> {
-    const mark = url.indexOf('?');
-    const query = mark === -1 ? Query.EMPTY : new Query(url.slice(mark + 1));
-    const path = mark === -1 ? url : url.slice(0, mark);
+    const { path, query } = splitUrl(url);
     const reply = await this.#reply(call, path, query);
     const encoded = encodeReply(reply, { pretty: query.pretty, signal: call.signal });
     return { encoded, isEmpty: reply.kind === 'empty' };
@@ -89,6 +102,12 @@ export class RelayedRequestHandler implements RpcContribution {
     if (this.#api === undefined || match === undefined) throw apiError('ROUTE_UNKNOWN', path);
     return this.#api.pipeline.handle(call, match, query);
   }
+}
+
+function splitUrl(url: string): { readonly path: string; readonly query: Query } {
+  const mark = url.indexOf('?');
+  if (mark === -1) return { path: url, query: Query.EMPTY };
+  return { path: url.slice(0, mark), query: new Query(url.slice(mark + 1)) };
 }
 
 async function* noBody(): AsyncGenerator<Uint8Array> {

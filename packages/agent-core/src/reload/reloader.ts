@@ -56,22 +56,23 @@ export class Reloader {
 
   /**
    * Resolves when every service has been reloaded. If the configuration is unreadable or invalid, this is logged and
-   * the current one stays; the call does not fail.
+   * the current one stays; the call fails only with `rejectsInvalid`.
    * @throws the problem with a file that the configuration names; nothing has changed then
    * @throws the first error of a service
    */
-  reload(): Promise<void> {
-    const next = this.#running.then(() => this.#reload());
+  reload({ rejectsInvalid = false }: { readonly rejectsInvalid?: boolean } = {}): Promise<void> {
+    const next = this.#running.then(() => this.#reload(rejectsInvalid));
     this.#running = next.catch(() => undefined);
     return next;
   }
 
-  async #reload(): Promise<void> {
+  async #reload(rejectsInvalid: boolean): Promise<void> {
     let config: AgentConfig;
     try {
       config = await this.#read();
     } catch (error) {
       this.#logger.error('failed to read configuration, keeping the current one', { error: errorMessage(error) });
+      if (rejectsInvalid) throw error;
       return;
     }
     const { reloadable, restart } = diffConfig(this.#current, config);

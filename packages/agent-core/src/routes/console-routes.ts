@@ -36,6 +36,8 @@ export class ConsoleRoutes implements HttpRouteContribution {
       methods: ['GET'],
       summary: 'List the links and pages that were added to the web console.',
       describes: { reply: listOf(ENTRY) },
+      // The entries belong to the agent that serves the console, whichever region it shows.
+      ignoresRegion: true,
       acl: { requires: [], later: 'the permission of each entry', tokenErrors: 'plain' },
       handle: async (request) => {
         const isSignedIn = (await request.caller()).accessorId !== ANONYMOUS_TOKEN.accessorId;

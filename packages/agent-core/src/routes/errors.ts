@@ -30,6 +30,11 @@ export const AGENT_ERRORS = {
   REMOTE_EXEC_DISABLED: { status: 403, text: 'Permission denied: this node has disable_remote_exec' },
   COMMAND_INVALID: { status: 400, text: (reason: string) => reason },
   SERVER_ADDRESS_MISSING: { status: 400, text: 'missing server address' },
+  HEALTH_TYPE_UNKNOWN: {
+    status: 400,
+    text: (type: string) => `type must be "client" or "server", got ${JSON.stringify(type)}`,
+  },
+  RELOAD_FAILED: { status: 500, text: (reason: string) => `reloading config failed: ${reason}` },
   PPROF_ROOT: { status: 404, text: 'Invalid method' },
   PROMETHEUS_DISABLED: { status: 415, text: 'Prometheus is not enabled' },
   LOG_LEVEL_UNKNOWN: { status: 400, text: (level: string) => `Unknown log level: ${level}` },

@@ -1,15 +1,21 @@
 import { JsonSnapshot } from '@steppe/domain';
 import type { HttpRouteContribution, Reply } from '@steppe/http';
-import { defineRoute, json, plainText } from '@steppe/http';
+import { apiError, defineRoute, json, plainText } from '@steppe/http';
 import { listOf, oneOf } from '@steppe/http/schema';
 import { HEALTHY } from '../health/health-check.js';
 import type { HealthMonitor, HealthReport } from '../health/health-monitor.js';
+import { agentError } from './errors.js';
+import { NAMED_AGENT, NAMED_AGENT_QUERY } from './named-agent.js';
 import { AGENT_HEALTH } from './schemas/agent.js';
 
 type Role = 'client' | 'server';
-const isRole = (text: string): text is Role => text === 'client' || text === 'server';
 
-/** `GET /v1/agent/health`: for probes and load balancers, without a token. */
+function roleOf(text: string): Role {
+  if (text !== 'client' && text !== 'server') throw agentError('HEALTH_TYPE_UNKNOWN', text);
+  return text;
+}
+
+/** `GET /v1/agent/health`: for probes and load balancers. Only a request that names an agent needs a token. */
 export class HealthRoutes implements HttpRouteContribution {
   readonly routes;
 
@@ -23,20 +29,29 @@ export class HealthRoutes implements HttpRouteContribution {
         describes: {
           query: {
             type: { ...listOf(oneOf('client', 'server')), description: 'Role to check. Default: the enabled roles.' },
+            ...NAMED_AGENT_QUERY,
           },
           reply: AGENT_HEALTH,
         },
         commonParameters: true,
         acl: undefined,
+        answeredBy: NAMED_AGENT.answeredBy,
+        // The handler reports it.
+        ignoresRegion: true,
         parameters: (query) => ({
-          roles: query.has('type') ? [...new Set(query.all('type').filter(isRole))] : undefined,
+          ...NAMED_AGENT.parameters(query),
+          roles: query.has('type') ? [...new Set(query.all('type').map(roleOf))] : undefined,
         }),
         handle: ({ parameters, common }) => {
           // Nomad: the leader check runs in the requested region, so the server role is unhealthy if the region is
           // unknown.
           const elsewhere = common.region !== '' && common.region !== options.region;
-          const respond = (report: HealthReport): Reply =>
-            replies.of(elsewhere && report.server?.ok ? withoutRegion(report) : report);
+          const respond = (report: HealthReport): Reply => {
+            if (elsewhere && report.server === undefined) {
+              throw apiError('TARGET_REFUSED', '/v1/agent/health needs node_id or server_id to reach another region');
+            }
+            return replies.of(elsewhere && report.server?.ok ? withoutRegion(report) : report);
+          };
           const report = monitor.report({ roles: parameters.roles, stale: common.stale });
           return report instanceof Promise ? report.then(respond) : respond(report);
         },

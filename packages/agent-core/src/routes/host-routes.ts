@@ -24,7 +24,13 @@ export class HostRoutes implements HttpRouteContribution {
           if (target.nodeId !== '' && target.serverId !== '') throw agentError('HOST_TARGETS_CONFLICT');
           return target;
         },
-        answeredBy: { kind: 'agent', name: (name) => name, unnamed: 'this-agent' },
+        answeredBy: {
+          kind: 'agent',
+          name: (name) => name,
+          unnamed: 'this-agent',
+          acceptsEmptyName: true,
+          olderServersForward: true,
+        },
         handle: async ({ parameters, agentId }) => {
           const data = await read();
           // Nomad: without a target, the reply consists of the host data only, which scripts rely on.

@@ -31,7 +31,7 @@ export class LogLevelRoutes implements HttpRouteContribution {
       commonParameters: true,
       validateFirst: true,
       parameters: (query: Parameters<typeof parseTarget>[0]) => ({ target: parseTarget(query) }),
-      answeredBy: LOGGING_AGENT,
+      answeredBy: { ...LOGGING_AGENT, acceptsEmptyName: false },
     } as const;
     this.routes = [
       defineRoute({

@@ -4,13 +4,13 @@ import { parseTarget } from './monitor/log-options.js';
 import { hasTarget } from './target-query.js';
 
 /**
- * For routes that Nomad handles on the receiving agent, regardless of `region`. A request is forwarded only if it names
- * another agent.
+ * For routes that the receiving agent handles, unless the request names another. Parameters of the route's own are
+ * added to the result of `parameters`.
  */
 export const NAMED_AGENT = {
   parameters: (query: Query): AgentName => {
     const target = parseTarget(query);
-    return hasTarget(target) ? { ...target, region: query.get('region') } : target;
+    return { ...target, region: hasTarget(target) ? query.get('region') : '' };
   },
   answeredBy: { kind: 'agent', name: (name) => name, unnamed: 'this-agent' } satisfies AnsweredBy<AgentName>,
 } as const;

@@ -58,7 +58,13 @@ export class PprofRoutes implements HttpRouteContribution {
           };
         },
         // Nomad: without a target, a client agent forwards the request to a server.
-        answeredBy: { kind: 'agent', name: ({ target }) => target, unnamed: 'server' },
+        answeredBy: {
+          kind: 'agent',
+          name: ({ target }) => target,
+          unnamed: 'server',
+          acceptsEmptyName: true,
+          olderServersForward: true,
+        },
         handle: async ({ parameters: { name, seconds, debug, gc, format, sinceMs }, signal }) => {
           switch (name) {
             case 'cmdline':

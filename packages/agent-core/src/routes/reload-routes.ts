@@ -2,6 +2,8 @@ import { errorMessage } from '@steppe/domain';
 import type { HttpRouteContribution } from '@steppe/http';
 import { defineRoute, empty } from '@steppe/http';
 import type { Reloader } from '../reload/reloader.js';
+import { agentError } from './errors.js';
+import { NAMED_AGENT, NAMED_AGENT_QUERY } from './named-agent.js';
 
 /** `PUT /v1/agent/reload`: does the same as SIGHUP. */
 export class ReloadRoutes implements HttpRouteContribution {
@@ -13,13 +15,14 @@ export class ReloadRoutes implements HttpRouteContribution {
         path: '/v1/agent/reload',
         methods: ['PUT', 'POST'],
         summary: 'Reload the configuration and apply the settings that can change at run time.',
-        describes: {},
+        describes: { query: NAMED_AGENT_QUERY },
+        ...NAMED_AGENT,
         acl: { requires: ['AgentWrite'], tokenErrors: 'explained' },
         handle: async () => {
           try {
-            await reloader.reload();
+            await reloader.reload({ rejectsInvalid: true });
           } catch (error) {
-            throw new Error(`reloading config failed: ${errorMessage(error)}`, { cause: error });
+            throw agentError('RELOAD_FAILED', errorMessage(error));
           }
           return empty();
         },

@@ -2,6 +2,7 @@ import type { HttpRouteContribution, RoleRule } from '@steppe/http';
 import { AGENT_READ, AGENT_WRITE, defineRoute, empty, json } from '@steppe/http';
 import { listOf, TEXT } from '@steppe/http/schema';
 import { agentError } from './errors.js';
+import { NAMED_AGENT, NAMED_AGENT_QUERY } from './named-agent.js';
 
 /** The list of servers that a client uses. */
 export interface KnownServers {
@@ -23,7 +24,8 @@ export class ServersRoutes implements HttpRouteContribution {
         path: '/v1/agent/servers',
         methods: ['GET'],
         summary: 'List the RPC addresses of the servers that this client uses.',
-        describes: { reply: listOf(TEXT) },
+        describes: { query: NAMED_AGENT_QUERY, reply: listOf(TEXT) },
+        ...NAMED_AGENT,
         role: CLIENT_ROLE,
         acl: AGENT_READ,
         handle: () => json(client().servers().toSorted()),
@@ -33,8 +35,12 @@ export class ServersRoutes implements HttpRouteContribution {
         methods: ['PUT', 'POST'],
         summary: 'Replace the servers that this client uses with the given ones that answer.',
         describes: {
-          query: { address: { ...listOf(TEXT), isRequired: true, description: 'RPC address of a server.' } },
+          query: {
+            address: { ...listOf(TEXT), isRequired: true, description: 'RPC address of a server.' },
+            ...NAMED_AGENT_QUERY,
+          },
         },
+        answeredBy: NAMED_AGENT.answeredBy,
         role: CLIENT_ROLE,
         acl: AGENT_WRITE,
         // Nomad: a missing address is reported before the token is checked.
@@ -42,7 +48,7 @@ export class ServersRoutes implements HttpRouteContribution {
         parameters: (query) => {
           const addresses = query.all('address');
           if (addresses.length === 0) throw agentError('SERVER_ADDRESS_MISSING');
-          return { addresses };
+          return { ...NAMED_AGENT.parameters(query), addresses };
         },
         handle: async ({ parameters }) => {
           await client().setServers(parameters.addresses);

@@ -27,8 +27,8 @@ export const PREFIX: Parameters = {
 
 /** Selects the target agent, to which the request is forwarded. */
 export const AGENT: Parameters = {
-  node_id: described(TEXT, 'Node that answers.'),
-  server_id: described(TEXT, 'Server that answers: its name, or `leader`.'),
+  node_id: described(TEXT, 'Node that answers: its ID, a prefix of it, or its name.'),
+  server_id: described(TEXT, 'Server that answers: its name, its ID, or `leader`.'),
   client_id: described(TEXT, 'Another name for `node_id`.'),
 };
 

@@ -3,13 +3,23 @@ import { errorMessage, isSteppeError } from '@steppe/domain';
 import type { Logger } from '@steppe/runtime';
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import type { Destination } from '../routing/destination.js';
-import type { TargetResolver } from '../routing/target-resolver.js';
+import type { TargetQuery, TargetResolver } from '../routing/target-resolver.js';
 import type { AclGate } from '../access/acl-gate.js';
 import type { AclRule, RequestTarget } from '../access/acl-rule.js';
-import type { AnsweredBy, AnsweredByRole } from '../routing/answered-by.js';
+import type { AgentName, AnsweredBy, AnsweredByRole } from '../routing/answered-by.js';
 import { THIS_AGENT } from '../routing/answered-by.js';
 import type { StatusError } from '../errors/error-table.js';
 import { apiError } from '../errors/api-error.js';
+import { failureLevel } from '../errors/failure-level.js';
+import {
+  callTo,
+  checkName,
+  guardedRoute,
+  namesAgent,
+  PASS_ON_PREFIX,
+  refuseTargets,
+  renamedCall,
+} from '../routing/named-target.js';
 import { isBlockingQuery } from './blocking-query.js';
 import type { HttpErrorMapper } from '../errors/error-mapper.js';
 import type { Reply } from '../reply/reply.js';
@@ -29,6 +39,8 @@ import type { AuditedRequest, RequestAdmission, RequestAuditor, RequestForwarder
 
 export interface RequestPipelineOptions {
   readonly roles: { readonly server: boolean; readonly client: boolean };
+  /** The region of this agent. Without it, every region that a request names is another one. */
+  readonly region?: string;
   /** The region that owns the data shared by all regions; empty for this agent's region. */
   readonly authoritativeRegion: string;
 }
@@ -50,7 +62,11 @@ interface Exchange {
   readonly request: ApiRequest<never>;
   readonly call: ApiCall;
   readonly access: RouteAccess;
+  /** Whether the next server is not the named agent, and must know that the route can be forwarded. */
+  readonly needsPassOn?: boolean;
 }
+
+type AgentRule = Extract<AnsweredBy, { readonly kind: 'agent' }>;
 
 /** Carries the machine-readable error code, such as `JOB_NOT_FOUND`. */
 const ERROR_HEADER = 'X-Steppe-Error';
@@ -106,7 +122,8 @@ export class RequestPipeline {
     const error = (call && this.#deps.admission?.explain(cause)) ?? cause;
     const { status, text } = this.#deps.errors.map(error);
     if (status >= 500) {
-      this.#deps.logger[call?.signal.aborted === true ? 'debug' : 'error']('request failed', { error, code: status });
+      const level = call?.signal.aborted === true ? 'debug' : failureLevel(error, status);
+      this.#deps.logger[level]('request failed', { error, code: status });
     }
     const reply = plainText(status, text);
     return isSteppeError(error) ? { ...reply, headers: { ...reply.headers, [ERROR_HEADER]: error.code } } : reply;
@@ -114,10 +131,10 @@ export class RequestPipeline {
 
   /** Finds the route, authorizes the caller, chooses the target agent, and dispatches the request. */
   #process(call: ApiCall, match: PathMatch, query: Query, audited: AuditedRequest | undefined): Reply | Promise<Reply> {
-    const route = this.#supportedRoute(match, call);
+    const route = this.#supportedRoute(match, call, query);
     const proceed = (): Reply | Promise<Reply> =>
       whenReady(this.#admit(route, call, { path: match.parameters, query }, audited), (exchange) =>
-        whenReady(this.#destination(route, exchange.request, call), (to) => this.#dispatch(exchange, to)),
+        this.#route(exchange),
       );
     return this.#deps.admission?.admit(route)?.then(proceed) ?? proceed();
   }
@@ -143,12 +160,69 @@ export class RequestPipeline {
   }
 
   /** @throws INVALID_METHOD, or the error of a route whose role this agent lacks */
-  #supportedRoute(match: PathMatch, call: ApiCall): AnyHttpRoute {
+  #supportedRoute(match: PathMatch, call: ApiCall, query: Query): AnyHttpRoute {
     const route = routeFor(match, call.method);
     if (route === undefined) throw this.#methodError(match);
-    const { role } = route;
-    if (role !== undefined && !this.#options.roles[role.needs]) throw apiError(role.otherwise);
+    if (route.answeredBy?.kind === 'agent' && namesAgent(query)) return guardedRoute(route);
+    this.#requireRole(route);
     return route;
+  }
+
+  #requireRole({ role }: AnyHttpRoute): void {
+    if (role !== undefined && !this.#options.roles[role.needs]) throw apiError(role.otherwise);
+  }
+
+  /** Chooses the target agent, and dispatches the request. No parameter that selects an agent goes unheeded. */
+  #route(exchange: Exchange): Reply | Promise<Reply> {
+    const { route, request, call } = exchange;
+    const rule: AnsweredBy = route.answeredBy ?? THIS_AGENT;
+    if (rule.kind === 'agent') return this.#routeToNamed(exchange, rule);
+    if (request.query !== Query.EMPTY) refuseTargets(route, request.query, this.#otherRegion(request.query));
+    return whenReady(this.#destination(rule, request, call), (to) => this.#dispatch(exchange, to));
+  }
+
+  #routeToNamed(exchange: Exchange, rule: AgentRule): Reply | Promise<Reply> {
+    const { route, call, request } = exchange;
+    const { roles } = this.#options;
+    const given = { region: request.common.region, ...rule.name(request.parameters) };
+    const otherRegion = this.#otherRegion(request.query);
+    if (request.query !== Query.EMPTY) checkName(route, request.query, given, otherRegion);
+    if (rule.serversOnly === true && !roles.server) {
+      throw apiError('TARGET_REFUSED', `client agents do not forward ${route.path}: send the request to a server`);
+    }
+    const isElsewhere = given.region !== '' && given.region !== this.#options.region;
+    const isNamed = given.nodeId !== '' || given.serverId !== '';
+    const needsPassOn =
+      rule.olderServersForward !== true && (isElsewhere || given.nodeId !== '' || (isNamed && !roles.server));
+    return whenReady(isNamed && !isElsewhere ? this.#fullName(given, request) : given, (name) => {
+      const isSame = name.nodeId === given.nodeId && name.serverId === given.serverId;
+      const next = { ...exchange, call: isSame ? call : renamedCall(call, name), needsPassOn };
+      const query = { ...name, region: given.region, unnamed: isElsewhere ? 'server' : rule.unnamed } as const;
+      return whenReady(this.#resolveNamed(query, rule), (to) => this.#dispatch(next, to));
+    });
+  }
+
+  /** Looking up nodes by prefix or name would reveal them to callers that may not list them. */
+  #fullName(name: AgentName, request: ApiRequest<never>): AgentName | Promise<AgentName> {
+    const { targets } = this.#deps;
+    if (targets.fullName === undefined || !namesAgent(request.query) || UUID.test(name.nodeId)) return name;
+    const expand = (): AgentName => targets.fullName?.(name) ?? name;
+    return name.nodeId === '' ? expand() : request.authorize('NodeRead').then(expand);
+  }
+
+  #resolveNamed(query: TargetQuery, { unknownServer }: AgentRule): Destination | Promise<Destination> {
+    try {
+      return this.#deps.targets.resolve(query);
+    } catch (error) {
+      if (unknownServer === undefined || !SERVER_ERRORS.some((code) => isSteppeError(error, code))) throw error;
+      throw apiError(unknownServer, errorMessage(error));
+    }
+  }
+
+  /** The requested region, unless it is that of this agent. */
+  #otherRegion(query: Query): string {
+    const region = query.get('region');
+    return region === this.#options.region ? '' : region;
   }
 
   /** Runs the checks that every agent runs, including those that forward the request. */
@@ -167,7 +241,8 @@ export class RequestPipeline {
     const blocks = isBlockingQuery(route, call, request.query);
     if (to.kind === 'here')
       return blocks ? this.#runBlocking(exchange, to.agentId) : this.#runHandler(exchange, to.agentId);
-    const forwarded = this.#deps.relay.forward(call, to);
+    const passesOn = exchange.needsPassOn === true && to.kind !== 'node';
+    const forwarded = this.#deps.relay.forward(passesOn ? callTo(call, PASS_ON_PREFIX + call.url) : call, to);
     // A server may know of a revoked token before the target region does. Client agents only have caches.
     const reply = blocks && this.#options.roles.server ? this.#reauthorize(exchange, forwarded) : forwarded;
     if (to.kind !== 'server' || to.instead === undefined) return reply;
@@ -201,6 +276,7 @@ export class RequestPipeline {
   /** Runs the checks that only the target agent can run, then the handler. */
   #runHandler(exchange: Exchange, agentId: string): Reply | Promise<Reply> {
     const { route, request, call } = exchange;
+    this.#requireRole(route);
     const named = agentId === '' ? request : request.as(agentId);
     const { acl } = route;
     const respond = (): Reply | Promise<Reply> =>
@@ -214,8 +290,11 @@ export class RequestPipeline {
       : whenReady(this.#deps.gate.check({ ...acl, requires }, call, named), handle);
   }
 
-  #destination(route: AnyHttpRoute, request: ApiRequest<never>, call: ApiCall): Destination | Promise<Destination> {
-    const rule: AnsweredBy = route.answeredBy ?? THIS_AGENT;
+  #destination(
+    rule: Exclude<AnsweredBy, AgentRule>,
+    request: ApiRequest<never>,
+    call: ApiCall,
+  ): Destination | Promise<Destination> {
     if (rule.kind === 'this-agent') return HERE;
     const { common, parameters } = request;
     if (rule.kind === 'chosen') {
@@ -228,16 +307,7 @@ export class RequestPipeline {
       const { region } = common;
       return this.#deps.targets.resolveAllocation({ allocationId, region, isPassedOn: call.hops > 0 });
     }
-    if (rule.kind !== 'agent') return this.#resolveByRole(rule.kind, common);
-    const { unnamed, unknownServer } = rule;
-    const query = { region: common.region, ...rule.name(parameters), unnamed };
-    if (unknownServer === undefined) return this.#deps.targets.resolve(query);
-    try {
-      return this.#deps.targets.resolve(query);
-    } catch (error) {
-      if (!SERVER_ERRORS.some((code) => isSteppeError(error, code))) throw error;
-      throw apiError(unknownServer, errorMessage(error));
-    }
+    return this.#resolveByRole(rule.kind, common);
   }
 
   /** Nomad: `region` is ignored for members of the gossip pool, and for data that all regions share. */
@@ -271,6 +341,7 @@ function withoutTargetChecks(rule: AclRule): AclRule {
 }
 
 const HERE: Destination = Object.freeze({ kind: 'here', agentId: '' });
+const UUID = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 const SERVER_ERRORS = ['SERVER_UNKNOWN', 'NO_LEADER', 'REGION_UNKNOWN'];
 
 function endAudit(audited: AuditedRequest, reply: Reply): Reply {

@@ -2,9 +2,9 @@ import type { ApiRequest } from '../request/api-request.js';
 
 /** Identifies an agent, without its region. Empty strings count as absent. */
 export interface AgentName {
-  /** `leader`, a member name, or a server UUID. */
+  /** `leader`, a member name with or without its region, or a server UUID. */
   readonly serverId: string;
-  /** A full node UUID. */
+  /** A node UUID, a prefix of one, or a node name. */
   readonly nodeId: string;
   /** Its region, on routes that do not parse the common parameters. */
   readonly region?: string;
@@ -43,6 +43,12 @@ export type AnsweredBy<Parameters = never> =
       readonly unnamed: 'this-agent' | 'server';
       /** Nomad: on some routes an unknown server is a bad request. */
       readonly unknownServer?: 'TARGET_REFUSED';
+      /** Whether an empty `node_id` or `server_id` counts as absent, as Nomad's clients need. By default it is refused. */
+      readonly acceptsEmptyName?: boolean;
+      /** Whether servers of every release forward the route. Otherwise, older servers on the way refuse the request. */
+      readonly olderServersForward?: boolean;
+      /** Whether client agents must not forward the route, because request or reply contain secrets of servers. */
+      readonly serversOnly?: boolean;
     };
 
 export const THIS_AGENT: AnsweredByRole = { kind: 'this-agent' };

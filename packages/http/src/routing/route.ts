@@ -51,7 +51,13 @@ export interface RouteContract<Parameters = unknown> {
   readonly describes?: RouteDescription;
   /** Whether the handler validates the body itself, for example to match keys in any case as Nomad does. Default false. */
   readonly validatesOwnBody?: boolean;
+  /** The role of the agent that handles the request; for a request that names an agent, only that one needs it. */
   readonly role?: RoleRule;
+  /**
+   * Whether the receiving agent answers although `region` names another one, because clients add their region to every
+   * request. By default, such a request is refused unless it is forwarded.
+   */
+  readonly ignoresRegion?: boolean;
   /** Whether to parse the common query parameters. They are ignored by default. */
   readonly commonParameters?: boolean;
   /** The agent that handles the request. Default: the one that receives the request. */

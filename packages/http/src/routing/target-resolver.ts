@@ -25,6 +25,12 @@ export interface TargetResolver {
    */
   resolve(query: TargetQuery): Destination | Promise<Destination>;
   /**
+   * Expands the prefix or name of a node, or the short name of a server, of this agent's region. Without this method,
+   * names are passed on as they are.
+   * @throws NODE_UNKNOWN, TARGET_REFUSED if several nodes match
+   */
+  fullName?(name: AgentName): AgentName;
+  /**
    * Finds the node of an allocation.
    * @throws ALLOC_UNKNOWN, and as {@link resolve}
    */

@@ -1,6 +1,7 @@
+import { NAMED_AGENT, NAMED_AGENT_QUERY } from '@steppe/agent-core/internal';
 import { parseGoBool } from '@steppe/domain';
-import type { RoleRule } from '@steppe/http';
-import { AGENT_WRITE, ANY_SERVER, defineContract } from '@steppe/http';
+import type { AgentName, Query, RoleRule } from '@steppe/http';
+import { AGENT_WRITE, defineContract } from '@steppe/http';
 import { FLAG, listOf, oneOf, TEXT } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { MEMBER_ERRORS, memberError } from './errors.js';
@@ -8,6 +9,18 @@ import { GOSSIP, JOINED, KEYRING, KEYRING_REQUEST, MEMBERS } from './schemas.js'
 
 export const KEY_CHANGES = ['install', 'use', 'remove', 'rotate'] as const;
 const SERVER_ROLE: RoleRule = { needs: 'server', otherwise: 'ROLE_MISSING' };
+const SERVER_QUERY = {
+  server_id: { ...TEXT, description: 'Server that answers: its name, its ID, or `leader`.' },
+  region: NAMED_AGENT_QUERY.region,
+};
+const { answeredBy } = NAMED_AGENT;
+
+/** The server that a request names. With only a region, any of its servers answers, because all share the pool. */
+const serverOf = (query: Query): AgentName => ({
+  nodeId: '',
+  serverId: query.get('server_id'),
+  region: query.get('region'),
+});
 
 /** The gossip pool: its members, joins and keyring. `/v1/agent/gossip` and the key operation `rotate` are specific to Steppe. */
 export const MEMBERS_API = defineResource({
@@ -18,9 +31,12 @@ export const MEMBERS_API = defineResource({
       path: '/v1/agent/members',
       methods: ['GET'],
       summary: 'List the members of the gossip pool, as seen by the answering server.',
-      describes: { reply: MEMBERS },
+      describes: { query: SERVER_QUERY, reply: MEMBERS },
       commonParameters: true,
-      answeredBy: ANY_SERVER,
+      parameters: (query): AgentName => ({ ...NAMED_AGENT.parameters(query), nodeId: '' }),
+      answeredBy: { ...answeredBy, unnamed: 'server' },
+      // Nomad: the list has the servers of all regions, also of those that cannot be reached.
+      ignoresRegion: true,
       acl: { requires: ['NodeRead'], tokenErrors: 'denied' },
     }),
     join: defineContract({
@@ -28,16 +44,22 @@ export const MEMBERS_API = defineResource({
       methods: ['PUT', 'POST'],
       summary: 'Join the gossip pools at the given addresses.',
       describes: {
-        query: { address: { ...listOf(TEXT), isRequired: true, description: 'Gossip address of a server.' } },
+        query: {
+          address: { ...listOf(TEXT), isRequired: true, description: 'Gossip address of a server.' },
+          ...SERVER_QUERY,
+        },
         reply: JOINED,
       },
       role: SERVER_ROLE,
+      answeredBy,
       // Differs from Nomad: joining requires write permission, because a new server can control the whole cluster.
       acl: server.allowAnonymousJoin ? undefined : AGENT_WRITE,
       parameters: (query) => {
         const addresses = query.all('address');
         if (addresses.length === 0) throw memberError('JOIN_ADDRESS_MISSING');
-        return { addresses };
+        // Without a permission, a request must not travel to another region.
+        const target = server.allowAnonymousJoin ? { ...NAMED_AGENT.parameters(query), nodeId: '' } : serverOf(query);
+        return { ...target, addresses };
       },
     }),
     forceLeave: defineContract({
@@ -46,11 +68,17 @@ export const MEMBERS_API = defineResource({
       summary: 'Mark a failed member as left, or remove it from the pool.',
       describes: {
         query: {
-          node: { ...TEXT, isRequired: true, description: 'Name of the member, such as `server-2.global`.' },
+          node: {
+            ...TEXT,
+            isRequired: true,
+            description: 'Name of the member, such as `server-2.global`, or `server-2` in this region.',
+          },
           prune: { ...FLAG, description: 'Whether to remove the member.' },
+          ...SERVER_QUERY,
         },
       },
       role: SERVER_ROLE,
+      answeredBy,
       acl: AGENT_WRITE,
       parameters: (query) => {
         const node = query.get('node');
@@ -58,7 +86,7 @@ export const MEMBERS_API = defineResource({
         const text = query.get('prune');
         const prune = text === '' ? false : parseGoBool(text);
         if (prune === undefined) throw memberError('PRUNE_INVALID');
-        return { node, prune };
+        return { ...serverOf(query), node, prune };
       },
     }),
     gossip: defineContract({
@@ -66,12 +94,13 @@ export const MEMBERS_API = defineResource({
       methods: ['GET'],
       summary: 'List the round-trip time and suspicions of each member, as seen by this server.',
       describes: {
-        query: { node: { ...TEXT, description: 'Returns only the member with this name.' } },
+        query: { node: { ...TEXT, description: 'Returns only the member with this name.' }, ...SERVER_QUERY },
         reply: GOSSIP,
       },
       role: SERVER_ROLE,
+      answeredBy,
       acl: { requires: ['NodeRead'], tokenErrors: 'denied' },
-      parameters: (query) => query.get('node'),
+      parameters: (query) => ({ ...serverOf(query), node: query.get('node') }),
     }),
     keyring: defineContract({
       path: '/v1/agent/keyring/*',
@@ -81,14 +110,16 @@ export const MEMBERS_API = defineResource({
       describes: {
         methods: ['GET', 'PUT'],
         path: { '*': oneOf('list', ...KEY_CHANGES) },
+        query: SERVER_QUERY,
         body: KEYRING_REQUEST,
         bodyIsOptional: true,
         reply: KEYRING,
       },
       role: SERVER_ROLE,
+      answeredBy: { ...answeredBy, serversOnly: true },
       // Also required for the list, because it contains the keys.
       acl: AGENT_WRITE,
-      parameters: (_query, path) => path['*'] ?? '',
+      parameters: (query, path) => ({ ...serverOf(query), operation: path['*'] ?? '' }),
     }),
   }),
 });

@@ -11,6 +11,8 @@ import type { MEMBERS_API } from './contract.js';
 import { KEY_CHANGES } from './contract.js';
 import { memberError } from './errors.js';
 
+const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/;
+const KEY_BYTES = new Set([16, 24, 32]);
 const ANONYMOUS_JOIN = 'anonymous server join is deprecated and will be removed in a future version of Nomad';
 
 interface MemberHandlersDeps {
@@ -48,11 +50,12 @@ export class MemberHandlers implements HandlersOf<typeof MEMBERS_API> {
   async forceLeave({
     parameters: { node, prune },
   }: ApiRequest<{ readonly node: string; readonly prune: boolean }>): Promise<Reply> {
-    await this.#deps.membership.forceLeave(node, { prune });
+    await this.#deps.membership.forceLeave(this.#memberName(node), { prune });
     return empty();
   }
 
-  gossip({ parameters: node }: ApiRequest<string>): Reply {
+  gossip({ parameters }: ApiRequest<{ readonly node: string }>): Reply {
+    const node = this.#memberName(parameters.node);
     const pool = this.#deps.membership;
     const members = pool.members().filter(({ name }) => node === '' || name === node);
     return json({
@@ -66,12 +69,20 @@ export class MemberHandlers implements HandlersOf<typeof MEMBERS_API> {
     });
   }
 
-  async keyring(request: ApiRequest<string>): Promise<Reply> {
+  async keyring(request: ApiRequest<{ readonly operation: string }>): Promise<Reply> {
     const keyring = this.#deps.membership.keyring();
-    const operation = request.parameters;
+    const { operation } = request.parameters;
     if (operation === 'list') return keyringReply(await keyring.list());
     if (!isChange(operation)) throw memberError('KEYRING_OPERATION_UNKNOWN');
     return keyringReply(await keyring[operation](decodeKey(await request.body())));
+  }
+
+  /** Adds the region of this server to a name that lacks it. */
+  #memberName(given: string): string {
+    const { membership } = this.#deps;
+    const names = new Set(membership.members().map(({ name }) => name));
+    const full = `${given}.${membership.local().tags['region']}`;
+    return !names.has(given) && names.has(full) ? full : given;
   }
 
   #encode(view: MembersView): JsonSnapshot {
@@ -105,6 +116,10 @@ const isChange = (operation: string): operation is (typeof KEY_CHANGES)[number] 
 function decodeKey(body: Buffer): Secret {
   const key = decodeJsonObject(body).get('key') ?? '';
   if (typeof key !== 'string') throw apiError('BODY_INVALID', 'Key must be a string');
+  // The keyring rejects invalid base64 itself, but would send a key of any length to all members.
+  if (BASE64.test(key) && !KEY_BYTES.has(Buffer.from(key, 'base64').length)) {
+    throw apiError('BODY_INVALID', 'Key must be 16, 24 or 32 bytes in base64');
+  }
   return new Secret(key);
 }
 

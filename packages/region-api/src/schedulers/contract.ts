@@ -17,6 +17,7 @@ import { SCHEDULER_ERRORS } from './errors.js';
 import { CHANGED, CONFIGURATION, WORKER_CONFIGURATION, WORKER_CONFIGURATION_REQUEST, WORKERS } from './schemas.js';
 
 const SERVER_ROLE: RoleRule = { needs: 'server', otherwise: 'SERVER_ONLY', beforeMethod: true };
+const NAMED_SERVER = { ...NAMED_AGENT, answeredBy: { ...NAMED_AGENT.answeredBy, olderServersForward: true } };
 
 /** The scheduler workers of a server, the region's scheduler configuration, and `/v1/system`. */
 export const SCHEDULERS_API = defineResource({
@@ -28,7 +29,7 @@ export const SCHEDULERS_API = defineResource({
       methods: ['GET'],
       summary: 'List the scheduler workers of a server.',
       describes: { query: NAMED_AGENT_QUERY, reply: WORKERS },
-      ...NAMED_AGENT,
+      ...NAMED_SERVER,
       role: SERVER_ROLE,
       acl: AGENT_READ,
     }),
@@ -37,7 +38,7 @@ export const SCHEDULERS_API = defineResource({
       methods: ['GET'],
       summary: 'Read the number of scheduler workers of a server, and their job types.',
       describes: { query: NAMED_AGENT_QUERY, reply: WORKER_CONFIGURATION },
-      ...NAMED_AGENT,
+      ...NAMED_SERVER,
       role: SERVER_ROLE,
       acl: AGENT_READ,
     }),
@@ -46,7 +47,7 @@ export const SCHEDULERS_API = defineResource({
       methods: ['PUT', 'POST'],
       summary: 'Change the scheduler workers of a server until it restarts.',
       describes: { query: NAMED_AGENT_QUERY, body: WORKER_CONFIGURATION_REQUEST, reply: WORKER_CONFIGURATION },
-      ...NAMED_AGENT,
+      ...NAMED_SERVER,
       role: SERVER_ROLE,
       acl: AGENT_WRITE,
     }),

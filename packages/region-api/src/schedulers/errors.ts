@@ -4,6 +4,7 @@ import { errorFactory } from '@steppe/http';
 export const SCHEDULER_ERRORS = {
   SCHEDULER_ALGORITHM_INVALID: { status: 400 },
   SCHEDULERS_BODY_INVALID: { status: 400, text: (reason: string) => `Invalid request: ${reason}` },
+  /** The handler appends what is wrong. */
   SCHEDULERS_VALUES_INVALID: { status: 400, text: 'Invalid request' },
 } as const satisfies ErrorTable;
 

@@ -1,4 +1,4 @@
-import { encodeTimestamp, isSteppeError, SCHEDULER_CONFIGURATION_WIRE } from '@steppe/domain';
+import { encodeTimestamp, isSteppeError, SCHEDULER_CONFIGURATION_WIRE, SteppeError } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
 import { empty, json, jsonBody } from '@steppe/http';
 import { decodeJsonObject } from '@steppe/http/internal';
@@ -48,8 +48,10 @@ export class SchedulerHandlers implements HandlersOf<typeof SCHEDULERS_API> {
     try {
       this.#deps.pool.reconfigure({ numSchedulers, enabledSchedulers });
     } catch (error) {
-      if (isSteppeError(error, 'SCHEDULER_CONFIG_INVALID')) throw schedulerError('SCHEDULERS_VALUES_INVALID');
-      throw error;
+      if (!isSteppeError(error, 'SCHEDULER_CONFIG_INVALID')) throw error;
+      const key = 'key' in error.detail ? `${String(error.detail.key)}: ` : '';
+      const { detail, message } = schedulerError('SCHEDULERS_VALUES_INVALID');
+      throw new SteppeError(detail, `${message}: ${key}${error.message}`);
     }
     return this.readWorkerConfig();
   }

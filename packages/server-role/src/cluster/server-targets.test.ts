@@ -85,6 +85,7 @@ function region(connected: Partial<Record<Name, number>>, down: readonly Name[] 
       leaderId: () => undefined,
       leaderRetry: () => ({ next: () => Promise.reject(new Error('not of this test')) }),
       node: (id) => (id === NODE ? ({ attributes: { 'nomad.version': '2.0.6' } } as unknown as Node) : undefined),
+      nodes: () => [],
       nodeOfAllocation: () => undefined,
       connections,
       random: new SeededRandom(1),

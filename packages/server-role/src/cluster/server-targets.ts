@@ -1,7 +1,7 @@
 import type { AgentIdentity } from '@steppe/agent-core';
 import { memberName } from '@steppe/agent-core';
 import type { Node } from '@steppe/domain';
-import type { Destination, TargetQuery, TargetResolver } from '@steppe/http';
+import type { AgentName, Destination, TargetQuery, TargetResolver } from '@steppe/http';
 import { apiError } from '@steppe/http';
 import type { AllocationQuery } from '@steppe/http/internal';
 import type { Random } from '@steppe/runtime';
@@ -9,6 +9,7 @@ import type { Leader } from '@steppe/state';
 import type { NodeConnections } from '../rpc/node-connections.js';
 import type { LeaderRetry } from './leader-retry.js';
 import { isUnsent } from './leader-retry.js';
+import { namedNodeId } from './named-node.js';
 import type { ServerPeers } from './server-peers.js';
 
 export interface ServerTargetsDeps {
@@ -23,6 +24,7 @@ export interface ServerTargetsDeps {
   /** Server UUID of the current leader; `undefined` if none is known. */
   readonly leaderId: () => string | undefined;
   readonly node: (id: string) => Node | undefined;
+  readonly nodes: () => readonly Node[];
   /** Id of an allocation's node. */
   readonly nodeOfAllocation: (id: string) => string | undefined;
   readonly connections: NodeConnections;
@@ -50,6 +52,15 @@ export class ServerTargets implements TargetResolver {
     if (nodeId !== '') return this.#node(nodeId);
     if (serverId !== '') return this.#server(serverId);
     return unnamed === 'leader' ? this.#leader() : this.#here;
+  }
+
+  fullName({ nodeId, serverId }: AgentName): AgentName {
+    const { identity, nodes, peers } = this.#deps;
+    if (nodeId !== '') return { nodeId: namedNodeId(nodes(), nodeId), serverId };
+    const isKnown = (name: string): boolean =>
+      name === memberName(identity) || peers.find(identity.region, name) !== undefined;
+    const full = `${serverId}.${identity.region}`;
+    return { nodeId, serverId: serverId !== 'leader' && !isKnown(serverId) && isKnown(full) ? full : serverId };
   }
 
   resolveAllocation({ allocationId, region }: AllocationQuery): Destination | Promise<Destination> {

@@ -63,6 +63,7 @@ export const forwardingModule = new ContainerModule(({ bind }) => {
         leader: () => awaitLeader(leadership, { clock, timeoutMs: RPC_HOLD_MS }),
         leaderRetry: () => new LeaderRetry(leadership, clock),
         node: (id) => state.snapshot().get(NODES, id),
+        nodes: () => state.snapshot().rows(NODES),
         nodeOfAllocation: (id) => state.snapshot().get(ALLOCATIONS, id)?.nodeId,
         random,
       }),

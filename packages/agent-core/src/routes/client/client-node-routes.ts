@@ -15,6 +15,8 @@ const TARGET_NODE = {
   kind: 'agent',
   name: ({ nodeId }: NodeTarget) => ({ nodeId, serverId: '' }),
   unnamed: 'this-agent',
+  acceptsEmptyName: true,
+  olderServersForward: true,
 } as const;
 
 /** Routes below `/v1/client` about a whole node: its resource usage, metadata, garbage collection and region. */
