@@ -132,6 +132,14 @@ test.each([true, false])('ui { enabled = %s } decides whether the console is ser
   expect((await ask('/ui/')).text.includes('the console')).toBe(isOn);
 });
 
+test.each([
+  ['', true],
+  ['ui { enabled = true show_cli_hints = false }', false],
+])('the nomad CLI learns from "%s" whether to print links to the console', async (text, isOn) => {
+  const { ask } = await agents.server(text);
+  expect(JSON.parse((await ask('/v1/agent/self')).text)).toMatchObject({ config: { UI: { ShowCLIHints: isOn } } });
+});
+
 test('the console links to the ui_url of Consul and Vault', async () => {
   const links = 'consul { ui_url = "https://consul.example/ui" } vault { ui_url = "https://vault.example/ui" }';
   const { ask } = await agents.server(`ui { enabled = true ${links} }`, {

@@ -3554,9 +3554,13 @@ export interface Paths {
     /** Mark a failed member as left, or remove it from the pool. */
     put: {
       parameters: {
-        /** Name of the member, such as `server-2.global`. */ node: string;
+        /** Name of the member, such as `server-2.global`, or `server-2` in this region. */ node: string;
         /** Whether to remove the member. */
         prune?: boolean;
+        /** Server that answers: its name, its ID, or `leader`. */
+        server_id?: string;
+        /** Region of the named agent. Default: that of this agent. */
+        region?: string;
       };
     };
   };
@@ -3565,6 +3569,10 @@ export interface Paths {
     get: {
       parameters: {
         /** Returns only the member with this name. */ node?: string;
+        /** Server that answers: its name, its ID, or `leader`. */
+        server_id?: string;
+        /** Region of the named agent. Default: that of this agent. */
+        region?: string;
       };
       reply: GossipState;
     };
@@ -3574,6 +3582,12 @@ export interface Paths {
     get: {
       parameters: {
         /** Role to check. Default: the enabled roles. */ type?: readonly ('client' | 'server')[];
+        /** Node that answers: its ID, a prefix of it, or its name. */
+        node_id?: string;
+        /** Server that answers: its name, its ID, or `leader`. */
+        server_id?: string;
+        /** Another name for `node_id`. */
+        client_id?: string;
         /** Region that answers. Default: that of the agent. */
         region?: string;
         /** Whether any server may answer, not only the leader. */
@@ -3586,8 +3600,8 @@ export interface Paths {
     /** Read the operating system, network, disks and redacted environment of a machine. */
     get: {
       parameters: {
-        /** Node that answers. */ node_id?: string;
-        /** Server that answers: its name, or `leader`. */
+        /** Node that answers: its ID, a prefix of it, or its name. */ node_id?: string;
+        /** Server that answers: its name, its ID, or `leader`. */
         server_id?: string;
         /** Another name for `node_id`. */
         client_id?: string;
@@ -3604,16 +3618,35 @@ export interface Paths {
     put: {
       parameters: {
         /** Gossip address of a server. */ address: readonly string[];
+        /** Server that answers: its name, its ID, or `leader`. */
+        server_id?: string;
+        /** Region of the named agent. Default: that of this agent. */
+        region?: string;
       };
       reply: JoinResponse;
     };
   };
   '/v1/agent/keyring/{rest}': {
     /** List, install, use or remove a gossip encryption key, or rotate to a new one. */
-    get: { parameters: { rest: 'list' | 'install' | 'use' | 'remove' | 'rotate' }; reply: KeyringResponse };
+    get: {
+      parameters: {
+        rest: 'list' | 'install' | 'use' | 'remove' | 'rotate';
+        /** Server that answers: its name, its ID, or `leader`. */
+        server_id?: string;
+        /** Region of the named agent. Default: that of this agent. */
+        region?: string;
+      };
+      reply: KeyringResponse;
+    };
     /** List, install, use or remove a gossip encryption key, or rotate to a new one. */
     put: {
-      parameters: { rest: 'list' | 'install' | 'use' | 'remove' | 'rotate' };
+      parameters: {
+        rest: 'list' | 'install' | 'use' | 'remove' | 'rotate';
+        /** Server that answers: its name, its ID, or `leader`. */
+        server_id?: string;
+        /** Region of the named agent. Default: that of this agent. */
+        region?: string;
+      };
       body?: KeyringRequest;
       reply: KeyringResponse;
     };
@@ -3622,8 +3655,8 @@ export interface Paths {
     /** Read the log level of an agent, and the temporary levels of single loggers. */
     get: {
       parameters: {
-        /** Node that answers. */ node_id?: string;
-        /** Server that answers: its name, or `leader`. */
+        /** Node that answers: its ID, a prefix of it, or its name. */ node_id?: string;
+        /** Server that answers: its name, its ID, or `leader`. */
         server_id?: string;
         /** Another name for `node_id`. */
         client_id?: string;
@@ -3637,8 +3670,8 @@ export interface Paths {
     /** Set a temporary log level for a logger and those below it. */
     put: {
       parameters: {
-        /** Node that answers. */ node_id?: string;
-        /** Server that answers: its name, or `leader`. */
+        /** Node that answers: its ID, a prefix of it, or its name. */ node_id?: string;
+        /** Server that answers: its name, its ID, or `leader`. */
         server_id?: string;
         /** Another name for `node_id`. */
         client_id?: string;
@@ -3653,7 +3686,9 @@ export interface Paths {
     /** List the members of the gossip pool, as seen by the answering server. */
     get: {
       parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
+        /** Server that answers: its name, its ID, or `leader`. */ server_id?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
         /** Whether any server may answer, not only the leader. */
         stale?: boolean;
       };
@@ -3683,9 +3718,9 @@ export interface Paths {
         grep?: string;
         /** Returns only records with these values, each given as `field.<key>`. */
         fields?: Readonly<Record<string, string>>;
-        /** Node that answers. */
+        /** Node that answers: its ID, a prefix of it, or its name. */
         node_id?: string;
-        /** Server that answers: its name, or `leader`. */
+        /** Server that answers: its name, its ID, or `leader`. */
         server_id?: string;
         /** Another name for `node_id`. */
         client_id?: string;
@@ -3710,9 +3745,9 @@ export interface Paths {
         follow?: boolean;
         /** Whether to send the log as text, without frames. */
         plain?: boolean;
-        /** Node that answers. */
+        /** Node that answers: its ID, a prefix of it, or its name. */
         node_id?: string;
-        /** Server that answers: its name, or `leader`. */
+        /** Server that answers: its name, its ID, or `leader`. */
         server_id?: string;
         /** Another name for `node_id`. */
         client_id?: string;
@@ -3739,9 +3774,9 @@ export interface Paths {
         format?: 'pprof' | 'collapsed' | 'cpuprofile' | 'html' | 'speedscope';
         /** Returns the recorded CPU profile of this period, such as `5m`, instead of a new one. */
         since?: string;
-        /** Node that answers. */
+        /** Node that answers: its ID, a prefix of it, or its name. */
         node_id?: string;
-        /** Server that answers: its name, or `leader`. */
+        /** Server that answers: its name, its ID, or `leader`. */
         server_id?: string;
         /** Another name for `node_id`. */
         client_id?: string;
@@ -3753,14 +3788,25 @@ export interface Paths {
     };
   };
   '/v1/agent/reload': {
-    /** Reload the configuration and apply the settings that can change at run time. */ put: { parameters: {} };
+    /** Reload the configuration and apply the settings that can change at run time. */
+    put: {
+      parameters: {
+        /** Node that answers: its ID, a prefix of it, or its name. */ node_id?: string;
+        /** Server that answers: its name, its ID, or `leader`. */
+        server_id?: string;
+        /** Another name for `node_id`. */
+        client_id?: string;
+        /** Region of the named agent. Default: that of this agent. */
+        region?: string;
+      };
+    };
   };
   '/v1/agent/schedulers': {
     /** List the scheduler workers of a server. */
     get: {
       parameters: {
-        /** Node that answers. */ node_id?: string;
-        /** Server that answers: its name, or `leader`. */
+        /** Node that answers: its ID, a prefix of it, or its name. */ node_id?: string;
+        /** Server that answers: its name, its ID, or `leader`. */
         server_id?: string;
         /** Another name for `node_id`. */
         client_id?: string;
@@ -3774,8 +3820,8 @@ export interface Paths {
     /** Read the number of scheduler workers of a server, and their job types. */
     get: {
       parameters: {
-        /** Node that answers. */ node_id?: string;
-        /** Server that answers: its name, or `leader`. */
+        /** Node that answers: its ID, a prefix of it, or its name. */ node_id?: string;
+        /** Server that answers: its name, its ID, or `leader`. */
         server_id?: string;
         /** Another name for `node_id`. */
         client_id?: string;
@@ -3787,8 +3833,8 @@ export interface Paths {
     /** Change the scheduler workers of a server until it restarts. */
     put: {
       parameters: {
-        /** Node that answers. */ node_id?: string;
-        /** Server that answers: its name, or `leader`. */
+        /** Node that answers: its ID, a prefix of it, or its name. */ node_id?: string;
+        /** Server that answers: its name, its ID, or `leader`. */
         server_id?: string;
         /** Another name for `node_id`. */
         client_id?: string;
@@ -3803,8 +3849,8 @@ export interface Paths {
     /** Read the configuration, member and statistics of an agent. */
     get: {
       parameters: {
-        /** Node that answers. */ node_id?: string;
-        /** Server that answers: its name, or `leader`. */
+        /** Node that answers: its ID, a prefix of it, or its name. */ node_id?: string;
+        /** Server that answers: its name, its ID, or `leader`. */
         server_id?: string;
         /** Another name for `node_id`. */
         client_id?: string;
@@ -3816,11 +3862,30 @@ export interface Paths {
   };
   '/v1/agent/servers': {
     /** List the RPC addresses of the servers that this client uses. */
-    get: { parameters: {}; reply: readonly string[] };
+    get: {
+      parameters: {
+        /** Node that answers: its ID, a prefix of it, or its name. */ node_id?: string;
+        /** Server that answers: its name, its ID, or `leader`. */
+        server_id?: string;
+        /** Another name for `node_id`. */
+        client_id?: string;
+        /** Region of the named agent. Default: that of this agent. */
+        region?: string;
+      };
+      reply: readonly string[];
+    };
     /** Replace the servers that this client uses with the given ones that answer. */
     put: {
       parameters: {
         /** RPC address of a server. */ address: readonly string[];
+        /** Node that answers: its ID, a prefix of it, or its name. */
+        node_id?: string;
+        /** Server that answers: its name, its ID, or `leader`. */
+        server_id?: string;
+        /** Another name for `node_id`. */
+        client_id?: string;
+        /** Region of the named agent. Default: that of this agent. */
+        region?: string;
       };
     };
   };

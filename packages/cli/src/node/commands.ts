@@ -44,6 +44,10 @@ export const NODE_GROUP: CommandGroup = {
       isUuid: true,
       list: (client, query, options) => client.page('/v1/nodes', query, options),
       names: (nodes) => nodes.map(({ ID }) => ID),
+      byName: {
+        list: async (...args) => (await import('./node-lookup.js')).nodeNames(...args),
+        ids: async (...args) => (await (await import('./node-lookup.js')).matchingNodes(...args)).map(({ ID }) => ID),
+      },
       loadStatus: async () => (await import('./node-status.js')).nodeStatus,
     }),
   ],

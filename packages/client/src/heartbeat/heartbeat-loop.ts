@@ -73,6 +73,7 @@ export class HeartbeatLoop {
   #description: string | undefined;
   /** Failed calls in a row. */
   #failures = 0;
+  #lastFailure: string | undefined;
 
   constructor(deps: HeartbeatLoopDeps) {
     this.#deps = deps;
@@ -81,6 +82,11 @@ export class HeartbeatLoop {
 
   get contact(): Contact | undefined {
     return this.#contact;
+  }
+
+  /** Why the most recent failed call failed. */
+  get lastFailure(): string | undefined {
+    return this.#lastFailure;
   }
 
   /** Ends the current wait, so that the next attempt follows at once. */
@@ -186,6 +192,7 @@ export class HeartbeatLoop {
   #failed(error: unknown): number {
     const { delays, logger, metrics } = this.#deps;
     this.#failures += 1;
+    this.#lastFailure = errorMessage(error);
     const wasRegistered = this.#registrationState === 'registered';
     metrics.incrCounter(wasRegistered ? CLIENT_METRICS.heartbeatFailed : CLIENT_METRICS.registrationFailed);
     if (wasRegistered && isNodeNotFound(error)) {

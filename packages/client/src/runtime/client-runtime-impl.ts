@@ -166,6 +166,15 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     return this.#parts.localNode.problem;
   }
 
+  pendingRegistration(): { readonly failure: string | undefined } | undefined {
+    const { lastContact, lastFailure } = this.#parts.session;
+    return lastContact === undefined ? { failure: lastFailure } : undefined;
+  }
+
+  onDidContact(listener: () => void): () => void {
+    return this.#parts.session.onDidContact(listener);
+  }
+
   servers(): readonly string[] {
     return this.#parts.servers.all();
   }

@@ -26,6 +26,10 @@ export interface ClientRuntime {
   node(): OwnNode | undefined;
   /** Fingerprints that still fail, or resources of which nothing is left; `undefined` if there are none. */
   fingerprintProblem?(): FingerprintProblem | undefined;
+  /** `undefined` once the node has registered since its start. Until then, why the last attempt failed, if one has. */
+  pendingRegistration?(): { readonly failure: string | undefined } | undefined;
+  /** Calls `listener` whenever a server has accepted a registration or heartbeat. Returns a function that removes it. */
+  onDidContact?(listener: () => void): () => void;
   /** The servers that this client knows, as `ip:port` in calling order, the current one first. */
   servers(): readonly string[];
   /**

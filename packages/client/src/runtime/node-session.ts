@@ -48,6 +48,7 @@ export class NodeSession {
   readonly #heartbeats: HeartbeatLoop;
   readonly #allocWatch: AllocWatch | undefined;
   readonly #registered = new Deferred<void>();
+  readonly #contactListeners = new Set<() => void>();
   #state: NodeState = { status: 'initializing', schedulingEligibility: 'eligible' };
 
   constructor({ devMode = false }: { readonly devMode?: boolean }, deps: NodeSessionDeps) {
@@ -89,6 +90,15 @@ export class NodeSession {
 
   get lastContact(): Contact | undefined {
     return this.#heartbeats.contact;
+  }
+
+  get lastFailure(): string | undefined {
+    return this.#heartbeats.lastFailure;
+  }
+
+  onDidContact(listener: () => void): () => void {
+    this.#contactListeners.add(listener);
+    return () => this.#contactListeners.delete(listener);
   }
 
   /** Resolves after the first registration, or on `stop`. */
@@ -149,5 +159,6 @@ export class NodeSession {
     if (contact.isReconnect) this.#allocWatch?.reset();
     rebalancer.observe({ nodeCount });
     if (servers.length > 0) discovery.replace(servers);
+    for (const listener of this.#contactListeners) listener();
   }
 }

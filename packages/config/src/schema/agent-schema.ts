@@ -340,8 +340,7 @@ const vault = {
 
 const UI = {
   enabled: nullableBool(true),
-  // The CLI prints no links to the console.
-  show_cli_hints: noEffect(nullableBool(false, { wire: 'ShowCLIHints' })),
+  show_cli_hints: nullableBool(true, { wire: 'ShowCLIHints' }),
   content_security_policy: noEffect(free({ shown: CONTENT_SECURITY_POLICY })),
   consul: block({ ui_url: string('', { wire: 'BaseUIURL' }) }),
   vault: block({ ui_url: string('', { wire: 'BaseUIURL' }) }),

@@ -23,6 +23,7 @@ export { carriedHeaders } from '../request/api-call.js';
 export { collectBody, limitBody } from '../request/body.js';
 export { CallBody } from '../request/call-body.js';
 export { presentedToken } from '../request/presented-token.js';
+export { namesAgent, PASS_ON_PREFIX } from '../routing/named-target.js';
 export { RouteTable, routeFor } from '../routing/route-table.js';
 export type { AllocationQuery } from '../routing/target-resolver.js';
 export { WebSocketCalls } from '../socket/web-socket-calls.js';

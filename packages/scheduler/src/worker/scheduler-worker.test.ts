@@ -316,6 +316,20 @@ describe('dequeuing', () => {
     await running;
   });
 
+  test('warns once, after a minute, that the region has no leader', async () => {
+    const { worker, clock, logger } = setUp({
+      source: { dequeue: () => Promise.reject(new Error('No cluster leader')) },
+    });
+    const running = worker.run();
+    await clock.advance(59_000);
+    expect(logger.lines).toEqual([]);
+    await clock.advance(600_000);
+    expect(logger.lines).toHaveLength(1);
+    expect(logger.messages('warn')).toEqual(['scheduling is paused until the region has a leader']);
+    worker.stop();
+    await running;
+  });
+
   test('does not log a disabled broker while stopping', async () => {
     let refuse: (error: Error) => void = () => undefined;
     const { worker, clock, logger } = setUp({

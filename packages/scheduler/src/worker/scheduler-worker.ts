@@ -47,6 +47,9 @@ const VERSION_BACKOFF_MS = 30_000;
 const VERSION_MISMATCH = 'calling scheduler version';
 /** Dequeue errors are logged only after this long, because the region may just be electing a leader. */
 const SILENCE_MS = 10_000;
+const NO_LEADER = 'No cluster leader';
+/** Longer than an election, and than the usual start of a region's servers. */
+const LEADERLESS_SILENCE_MS = 60_000;
 /** How long the local state may take to reach the index that an evaluation needs. */
 const STATE_TIMEOUT_MS = 5_000;
 /** How long the worker waits for its server to catch up, after nacking the evaluation. */
@@ -67,6 +70,8 @@ export class SchedulerWorker {
   #workload: WorkloadStatus = 'UnknownStatus';
   /** When the current series of dequeue errors began; `undefined` after a success. */
   #failingSince: number | undefined;
+  /** When to warn that the region has no leader; `undefined` while it has one. */
+  #leaderlessWarningAt: number | undefined;
   /** Index that the state did not reach in time; 0 if it did. */
   #behind = 0;
 
@@ -122,6 +127,7 @@ export class SchedulerWorker {
     }
     this.#dequeueRetries.reset();
     this.#failingSince = undefined;
+    this.#leaderlessWarningAt = undefined;
     if (delivery !== undefined) await this.#process(delivery);
     if (this.#behind > 0) await this.#catchUp();
   }
@@ -202,13 +208,25 @@ export class SchedulerWorker {
     if (this.#loop.status === 'Stopping') return;
     this.#workload = 'Backoff';
     const text = errorMessage(error);
-    const now = this.#deps.clock.monotonic();
-    this.#failingSince ??= now;
-    if (now - this.#failingSince >= SILENCE_MS) {
-      this.#deps.logger.error('failed to dequeue evaluation', { error: text });
-    }
+    this.#report(text);
     const retryMs = this.#dequeueRetries.next();
     const delayMs = text.includes(VERSION_MISMATCH) ? VERSION_BACKOFF_MS : retryMs;
     await this.#loop.backOff(this.#deps.clock, delayMs);
+  }
+
+  /** A missing leader is no fault of the worker, and is reported once. */
+  #report(error: string): void {
+    const { clock, logger } = this.#deps;
+    const now = clock.monotonic();
+    if (!error.includes(NO_LEADER)) {
+      this.#failingSince ??= now;
+      if (now - this.#failingSince >= SILENCE_MS) logger.error('failed to dequeue evaluation', { error });
+      return;
+    }
+    this.#failingSince = undefined;
+    this.#leaderlessWarningAt ??= now + LEADERLESS_SILENCE_MS;
+    if (now < this.#leaderlessWarningAt) return;
+    this.#leaderlessWarningAt = Infinity;
+    logger.warn('scheduling is paused until the region has a leader', { error });
   }
 }

@@ -17,6 +17,7 @@ export const AGENT_SECTIONS: readonly Section[] = [
       insecure: 'Accepts agents on other machines that have neither a certificate nor a key.',
       http_api_response_headers: 'Headers to add to every response of the API.',
       'ui.enabled': 'Serves the [console](../operating/console.md); a `ui` block without this key turns it off.',
+      'ui.show_cli_hints': 'Whether the `nomad` CLI prints links to the console.',
       'ui.consul.ui_url': 'A link to Consul in the console, for users who may read agents.',
       'ui.vault.ui_url': 'A link to Vault in the console, for users who may read agents.',
     },
