@@ -1,5 +1,6 @@
-import type { AllocationMetric, Evaluation } from '@steppe/api';
+import type { Evaluation, FailedPlacement } from '@steppe/api';
 import { goQuote } from '@steppe/domain';
+import { oneLine } from '../format/control-characters.js';
 
 /** Placement metrics by the name of the task group that could not be placed. */
 export type PlacementFailures = NonNullable<Evaluation['FailedTGAllocs']>;
@@ -17,7 +18,7 @@ export const placementFailures = (failed: PlacementFailures, { withCounts = true
     .join('\n\n');
 
 /** Reasons why nodes were filtered or exhausted, one per line. */
-export function placementReasons(metric: AllocationMetric): string {
+export function placementReasons(metric: FailedPlacement): string {
   const { NodesEvaluated, NodesExhausted, NodePool } = metric;
   const lines: string[] = [];
   if (!NodesEvaluated) lines.push('No nodes were eligible for evaluation');
@@ -33,7 +34,11 @@ export function placementReasons(metric: AllocationMetric): string {
   // Only Nomad Enterprise has quotas, so the field has no type.
   const quotas = Array.isArray(metric.QuotaExhausted) ? metric.QuotaExhausted.map(String) : [];
   lines.push(...quotas.map((dimension) => `Quota limit hit ${goQuote(dimension)}`));
-  return lines.map((line) => `  * ${line}`).join('\n');
+  // Causes of the kind `other` only repeat one of the lines above.
+  const causes = (metric.Causes ?? []).filter(({ Kind }) => Kind !== 'other');
+  return [...lines.map((line) => `  * ${line}`), ...causes.map(({ Message }) => `  Cause: ${oneLine(Message)}`)].join(
+    '\n',
+  );
 }
 
 /** Nomad always uses the plural. */

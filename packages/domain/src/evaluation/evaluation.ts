@@ -15,7 +15,7 @@ import {
   unixTime,
   wireSchema,
 } from '../wire/wire-schema.js';
-import { ALLOC_METRIC_WIRE } from '../allocation/alloc-metric.js';
+import { FAILED_METRIC_WIRE, STORED_FAILED_METRIC_WIRE } from '../allocation/alloc-metric.js';
 import { DESIRED_UPDATES_WIRE } from './desired-updates.js';
 
 export type EvaluationStatus = 'pending' | 'blocked' | 'complete' | 'failed' | 'canceled';
@@ -71,8 +71,7 @@ const PLAN_ANNOTATIONS_WIRE = wireSchema('PlanAnnotations', {
   preemptedAllocs: optional(list('PreemptedAllocs', PREEMPTED_ALLOC_WIRE)),
 });
 
-/** An evaluation: a request to reconcile the allocations of one job. The JSON omits zero values. */
-export const EVALUATION_WIRE = wireSchema('Evaluation', {
+const FIELDS = {
   id: text('ID'),
   namespace: text('Namespace'),
   priority: integer('Priority'),
@@ -97,7 +96,7 @@ export const EVALUATION_WIRE = wireSchema('Evaluation', {
   /** The blocked evaluation for allocations that could not be placed. */
   blockedEval: text('BlockedEval'),
   /** Why placement failed, by group. */
-  failedTgAllocs: map('FailedTGAllocs', ALLOC_METRIC_WIRE),
+  failedTgAllocs: map('FailedTGAllocs', FAILED_METRIC_WIRE),
   /** Computed node classes that were checked, and whether they are eligible. */
   classEligibility: flagMap('ClassEligibility'),
   /** Whether a constraint escapes the computed node class, so that class eligibility does not apply. */
@@ -115,8 +114,17 @@ export const EVALUATION_WIRE = wireSchema('Evaluation', {
   modifyTimeMs: unixTime('ModifyTime'),
   createIndex: integer('CreateIndex'),
   modifyIndex: integer('ModifyIndex'),
+};
+
+/** An evaluation: a request to reconcile the allocations of one job. The JSON omits zero values. */
+export const EVALUATION_WIRE = wireSchema('Evaluation', FIELDS);
+
+/** An evaluation as it is stored, with the details of its placement failures. */
+export const STORED_EVALUATION_WIRE = wireSchema({
+  ...FIELDS,
+  failedTgAllocs: map('FailedTGAllocs', STORED_FAILED_METRIC_WIRE),
 });
-export type Evaluation = WireOf<typeof EVALUATION_WIRE>;
+export type Evaluation = WireOf<typeof STORED_EVALUATION_WIRE>;
 
 /** Whether the evaluation is in a terminal status. */
 export function isTerminalEvaluation({ status }: Pick<Evaluation, 'status'>): boolean {

@@ -21,6 +21,7 @@ import { listed, ofJob } from '../shared/watch-targets.js';
 import type { EVALUATIONS_API } from './contract.js';
 import { evaluationError } from './errors.js';
 import { DELETE_WIRE } from './schemas.js';
+import { encodeEvaluationFor } from './shown-causes.js';
 
 const ORDER = creationOrder<Evaluation>('created');
 
@@ -91,7 +92,7 @@ export class EvaluationHandlers implements HandlersOf<typeof EVALUATIONS_API> {
     const related = withRelated ? relatedTo(read.value, evaluation) : [];
     return json(
       {
-        ...EVALUATION_WIRE.encodeSparse(evaluation),
+        ...encodeEvaluationFor(await request.permissions(), evaluation),
         ...(related.length === 0 ? {} : { RelatedEvals: related.map(encodeEvaluationStub) }),
       },
       readHeaders(read),

@@ -1,16 +1,20 @@
 import { EVALUATION_WIRE, text, textList, wireSchema } from '@steppe/domain';
+import { FAILED_METRIC_WIRE, PLACEMENT_CAUSE_WIRE } from '@steppe/domain/internal';
 import {
   accepted,
   called,
   INTEGER,
   listOf,
+  mapOf,
   named,
   objectOf,
   oneOf,
+  orNull,
   TEXT,
   TIME,
   UNIX_TIME,
   withFields,
+  written,
   writtenSparsely,
 } from '@steppe/http/schema';
 import { READ_META } from '../shared/read-meta.js';
@@ -42,8 +46,16 @@ const EVALUATION_STUB = named(
   }),
 );
 
+/** By group. Nomad and earlier releases send no causes. */
+export const FAILED_PLACEMENTS = mapOf(
+  written(
+    FAILED_METRIC_WIRE,
+    withFields('FailedPlacement', {}, { Causes: orNull(listOf(written(PLACEMENT_CAUSE_WIRE))) }),
+  ),
+);
+
 export const EVALUATION = writtenSparsely(EVALUATION_WIRE, (schema) =>
-  withFields('Evaluation', STATUS, { RelatedEvals: listOf(EVALUATION_STUB) })(
+  withFields('Evaluation', STATUS, { FailedTGAllocs: FAILED_PLACEMENTS, RelatedEvals: listOf(EVALUATION_STUB) })(
     called('', 'ID', 'JobID', 'Namespace', 'Priority', 'TriggeredBy', 'Type')(schema),
   ),
 );

@@ -1,12 +1,6 @@
 import type { Allocation, Evaluation, Job, JobDiff } from '@steppe/domain';
-import {
-  ALLOC_METRIC_WIRE,
-  EVALUATION_WIRE,
-  isSteppeError,
-  JsonSnapshot,
-  problemText,
-  warningText,
-} from '@steppe/domain';
+import { EVALUATION_WIRE, isSteppeError, JsonSnapshot, problemText, warningText } from '@steppe/domain';
+import { FAILED_METRIC_WIRE } from '@steppe/domain/internal';
 import type { ApiRequest, Reply, RouteHandlers } from '@steppe/http';
 import { anyOf, bytes, json, namespaceOf } from '@steppe/http';
 import { JSON_HEADERS } from '@steppe/http/internal';
@@ -18,6 +12,7 @@ import type { Clock } from '@steppe/runtime';
 import { TimeSlicer } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
+import { withCausesFor } from '../evaluations/shown-causes.js';
 import { authorizedJob, largeBody } from './authorized-job.js';
 import type { CHECK_ROUTES } from './check-contract.js';
 import { admissionCaller } from './job-author.js';
@@ -73,7 +68,8 @@ export const checkHandlers = ({
       callerSignal: () => request.signal,
     });
     const encoded = plan.diff && (await encodeDiff(plan.diff, new TimeSlicer(clock)));
-    return planReply({ ...plan, warnings: [...plan.warnings, ...warnings] }, encoded);
+    const evaluation = withCausesFor(await request.permissions(), plan.evaluation);
+    return planReply({ ...plan, evaluation, warnings: [...plan.warnings, ...warnings] }, encoded);
   },
 });
 
@@ -132,7 +128,7 @@ function planReply(
       FailedTGAllocs:
         failed.length === 0
           ? null
-          : Object.fromEntries(failed.map(([group, metric]) => [group, ALLOC_METRIC_WIRE.encode(metric)])),
+          : Object.fromEntries(failed.map(([group, metric]) => [group, FAILED_METRIC_WIRE.encode(metric)])),
       JobModifyIndex: jobModifyIndex,
       CreatedEvals: created.length === 0 ? null : created.map(encodeCreated),
       Diff: diff ?? null,

@@ -1,5 +1,5 @@
 import type { Allocation, Job } from '@steppe/domain';
-import { EVALUATION_WIRE, JOB_SUBMISSION_WIRE, JOB_WIRE } from '@steppe/domain';
+import { JOB_SUBMISSION_WIRE, JOB_WIRE } from '@steppe/domain';
 import type { RouteHandlers } from '@steppe/http';
 import { json } from '@steppe/http';
 import { flagParameter } from '@steppe/http/internal';
@@ -8,6 +8,7 @@ import { allocationsOfJob, evaluationsOfJob, jobSummary, readJob } from '@steppe
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import { ALLOCATIONS, EVALUATIONS, JOB_SUBMISSIONS, jobVersionKey, SERVICE_INSTANCES } from '@steppe/state';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
+import { encodeEvaluationFor } from '../evaluations/shown-causes.js';
 import { servicesOfJob } from '../services/instances.js';
 import { jsonList } from '../shared/list-reply.js';
 import { oldestFirst, shownAs } from '../shared/listing.js';
@@ -66,8 +67,9 @@ export const jobHandlers = (
   evaluations: async (request) => {
     const key = keyOf(request);
     const read = await readRows(reads, request, [ofJob({ table: EVALUATIONS }, key)]);
-    return lists.reply(request, { read, parameters: ['evaluations', key.namespace, key.id] }, () =>
-      shownAs(oldestFirst(evaluationsOfJob(read.value, key)), (each) => EVALUATION_WIRE.encodeSparse(each)),
+    const acl = await request.permissions();
+    return lists.reply(request, { read, parameters: ['evaluations', key.namespace, key.id, acl] }, () =>
+      shownAs(oldestFirst(evaluationsOfJob(read.value, key)), (each) => encodeEvaluationFor(acl, each)),
     );
   },
 

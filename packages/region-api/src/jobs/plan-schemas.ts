@@ -1,8 +1,8 @@
-import { ALLOC_METRIC_WIRE, DESIRED_UPDATES_WIRE } from '@steppe/domain';
+import { DESIRED_UPDATES_WIRE } from '@steppe/domain';
 import type { JsonSchema, Shape } from '@steppe/http/schema';
 import { FLAG, INTEGER, listOf, mapOf, named, objectOf, oneOf, orNull, TEXT, TIME, written } from '@steppe/http/schema';
 import { ALLOCATION_STUB } from '../allocations/schemas.js';
-import { EVALUATION } from '../evaluations/schemas.js';
+import { EVALUATION, FAILED_PLACEMENTS } from '../evaluations/schemas.js';
 
 const TEXTS = orNull(listOf(TEXT));
 const TYPE = oneOf('None', 'Added', 'Deleted', 'Edited');
@@ -45,7 +45,7 @@ export const JOB_PLAN = named(
     }),
     CreatedEvals: orNull(listOf(EVALUATION)),
     Diff: orNull(JOB_DIFF),
-    FailedTGAllocs: orNull(mapOf(written(ALLOC_METRIC_WIRE))),
+    FailedTGAllocs: orNull(FAILED_PLACEMENTS),
     Index: INTEGER,
     JobModifyIndex: INTEGER,
     NextPeriodicLaunch: orNull(TIME),

@@ -29,6 +29,11 @@ interface GroupScope extends Scope {
   readonly unsupported: string | undefined;
 }
 
+const CLASS_INELIGIBLE = 'computed class ineligible';
+
+/** A constraint as the metrics name it. */
+export const constraintText = ({ left, operand, right }: Constraint): string => `${left} ${operand} ${right}`;
+
 /**
  * Determines which nodes could run a job's groups, regardless of free capacity. Checks with the same result for a whole
  * computed class run once per class.
@@ -78,6 +83,13 @@ export class Feasibility {
     );
   }
 
+  /** Like {@link problem}, with the full reason for every node of a class. */
+  fullProblem(node: Node, group: TaskGroup, allocation: Placed): string | undefined {
+    const problem = this.problem(node, group, allocation);
+    if (problem !== CLASS_INELIGIBLE) return problem;
+    return this.#jobClasses.get(node.computedClass) ?? this.#classesOf(group).get(node.computedClass);
+  }
+
   /** Whether the plan can change what a node may run without changing the node itself. */
   isVolatile(group: TaskGroup): boolean {
     const distinct = [...this.#jobScope.distinct, ...this.#scopeOf(group).distinct];
@@ -104,8 +116,7 @@ export class Feasibility {
     check: () => string | undefined,
   ): string | undefined {
     if (computedClass === '') return check();
-    if (known.has(computedClass))
-      return known.get(computedClass) === undefined ? undefined : 'computed class ineligible';
+    if (known.has(computedClass)) return known.get(computedClass) === undefined ? undefined : CLASS_INELIGIBLE;
     const problem = check();
     known.set(computedClass, problem);
     return problem;
@@ -113,7 +124,7 @@ export class Feasibility {
 
   #conditionProblem(node: Node, constraints: readonly Constraint[]): string | undefined {
     const failed = constraints.find((constraint) => !meets(constraint, node, this.#context.conditions));
-    return failed === undefined ? undefined : `${failed.left} ${failed.operand} ${failed.right}`;
+    return failed === undefined ? undefined : constraintText(failed);
   }
 
   #scopeOf(group: TaskGroup): GroupScope {

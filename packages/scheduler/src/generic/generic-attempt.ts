@@ -1,7 +1,9 @@
-import type { AllocMetric, Allocation, Job, Node } from '@steppe/domain';
+import type { Allocation, Job, Node } from '@steppe/domain';
 import { isServerTerminal } from '@steppe/domain';
+import type { FailedMetric } from '@steppe/domain/internal';
 import { hasStickyDisk } from '@steppe/domain/internal';
 import type { Random } from '@steppe/runtime';
+import { MAX_EXPLAINED_GROUPS } from '../causes/placement-causes.js';
 import type { AttemptOptions } from '../evaluation/attempt.js';
 import { Attempt } from '../evaluation/attempt.js';
 import { isNodeOf, isReady } from '../placement/candidate-nodes.js';
@@ -14,7 +16,7 @@ import { trackerOfReplacement } from '../reconcile/reschedule.js';
 export class GenericAttempt {
   readonly books: Attempt;
   readonly #random: Random;
-  readonly #failures = new Map<string, AllocMetric>();
+  readonly #failures = new Map<string, FailedMetric>();
 
   /** Reconciles the job's allocations and finds nodes for the missing ones. */
   constructor(options: AttemptOptions, { random }: { readonly random: Random }) {
@@ -27,7 +29,7 @@ export class GenericAttempt {
   }
 
   /** Why allocations could not be placed, by group. */
-  get failures(): Readonly<Record<string, AllocMetric>> {
+  get failures(): Readonly<Record<string, FailedMetric>> {
     return Object.fromEntries(this.#failures);
   }
 
@@ -70,13 +72,19 @@ export class GenericAttempt {
     }
     const ending = previous === undefined || isServerTerminal(previous) ? undefined : previousStop;
     if (previous !== undefined && ending !== undefined) context.stop(previous, ending);
-    const found = this.books.stack(job).select(group, {
+    const stack = this.books.stack(job);
+    const selection = {
       penaltyNodes: penaltyNodes(wanted),
       preferredNode: this.#preferredNode(wanted, job),
       name: wanted.name,
-    });
+    };
+    const found = stack.select(group, selection);
     if (found.node === undefined) {
-      this.#failures.set(group.name, found.metric);
+      const isExplained = this.#failures.size < MAX_EXPLAINED_GROUPS;
+      this.#failures.set(group.name, {
+        ...found.metric,
+        ...(isExplained && { causes: stack.explain(group, selection) }),
+      });
       if (previous !== undefined && ending !== undefined) context.unstop(previous);
       if (previous?.clientStatus === 'failed' && wanted.isReschedule) this.#noteNoPlacement(previous);
       return;

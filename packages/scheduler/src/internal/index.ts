@@ -4,5 +4,6 @@
  */
 export { preemptionWrites } from '../plan/preemption-writes.js';
 export type { CoreLookup } from '../core/core-state.js';
+export { missingNodes } from '../causes/missing-nodes.js';
 export { diskDemand } from '../core/disk-demand.js';
 export { obsoletedBy } from '../leader/eval-feed.js';

@@ -31,14 +31,14 @@ export function candidateNodes(state: SchedulingState, job: Job): CandidateNodes
 }
 
 function findCandidates(all: Iterable<Node>, job: Job): CandidateNodes {
-  const datacenters = job.datacenters.map(wildcard);
+  const isInDatacenter = datacenterMatcher(job);
   const nodes: Node[] = [];
   const nodesAvailable: Record<string, number> = {};
   let nodesInPool = 0;
   for (const node of all) {
     if (!isReady(node) || !isInPool(node, job)) continue;
     nodesInPool += 1;
-    if (!datacenters.some((matches) => matches(node.datacenter))) continue;
+    if (!isInDatacenter(node)) continue;
     nodesAvailable[node.datacenter] = (nodesAvailable[node.datacenter] ?? 0) + 1;
     nodes.push(node);
   }
@@ -47,10 +47,16 @@ function findCandidates(all: Iterable<Node>, job: Job): CandidateNodes {
 
 /** Whether a node is in the job's pool and datacenters, ready or not. */
 export function isNodeOf(node: Node, job: Job): boolean {
-  return isInPool(node, job) && job.datacenters.some((pattern) => wildcard(pattern)(node.datacenter));
+  return isInPool(node, job) && datacenterMatcher(job)(node);
 }
 
-const isInPool = (node: Node, { nodePool }: Job): boolean =>
+/** Returns a test of whether a node is in one of the job's datacenters. */
+export function datacenterMatcher({ datacenters }: Job): (node: Node) => boolean {
+  const patterns = datacenters.map(wildcard);
+  return ({ datacenter }) => patterns.some((matches) => matches(datacenter));
+}
+
+export const isInPool = (node: Node, { nodePool }: Job): boolean =>
   nodePool === 'all' || nodePool === '' || node.nodePool === nodePool;
 
 /** Returns a matcher for a pattern in which `*` matches any string. */

@@ -1,4 +1,9 @@
 import type { AllocatedResources, Allocation, AllocMetric, Job, Node, TaskGroup } from '@steppe/domain';
+import type { PlacementCause } from '@steppe/domain/internal';
+import type { Unplaced } from '../causes/filter-causes.js';
+import type { FilteredNode } from '../causes/placement-causes.js';
+import { placementCauses } from '../causes/placement-causes.js';
+import type { FullNode } from '../causes/shortages.js';
 import type { ClassFindings } from '../feasibility/feasibility.js';
 import { Feasibility } from '../feasibility/feasibility.js';
 import type { FreeClaims } from '../feasibility/volumes.js';
@@ -66,6 +71,7 @@ interface NodeStackDeps {
 }
 
 const NO_NODES: ReadonlySet<string> = new Set();
+const UNSCORED = { isPenalized: false, antiAffinity: false };
 const MAX_SKIPPED = 3;
 const DEFAULT_FEASIBILITY_LIMIT = 100;
 
@@ -128,6 +134,47 @@ export class NodeStack {
   /** Checks a single node, with preemption. */
   selectOrPreemptOn(node: Node, group: TaskGroup): SelectionOnNode {
     return this.#selectOn(node, group, { mayPreempt: this.#preemptor.isAllowed });
+  }
+
+  /** Explains why {@link select} has just found no node. */
+  explain(group: TaskGroup, { name = '', penaltyNodes = NO_NODES }: SelectOptions = {}): readonly PlacementCause[] {
+    const unplaced = { job: this.#job, group, name, claims: freeClaims(this.#job, group, this.#context) };
+    const full: FullNode[] = [];
+    const filtered: FilteredNode[] = [];
+    for (let at = 0; at < this.#nodes.length; at += 1) {
+      const node = this.#nodes.at(at);
+      const reason = this.#fullProblem(node, unplaced);
+      if (reason !== undefined) {
+        filtered.push({ node, reason });
+        continue;
+      }
+      // The search has cached all nodes but the penalized ones.
+      const found = penaltyNodes.has(node.id)
+        ? this.#scorer.rate(node, group, UNSCORED)
+        : this.#known.problemAt(at)?.reason;
+      if (typeof found === 'string') full.push(this.fullNode(node, group, found));
+    }
+    return placementCauses(unplaced, { full, filtered }, this.#context);
+  }
+
+  /** Explains the failures of {@link selectOrPreemptOn}, given the nodes that were exhausted and infeasible. */
+  explainOn(group: TaskGroup, full: readonly FullNode[], infeasible: readonly Node[]): readonly PlacementCause[] {
+    const unplaced = { job: this.#job, group, name: '' };
+    const filtered = infeasible.flatMap((node) => {
+      const reason = this.#fullProblem(node, unplaced);
+      return reason === undefined ? [] : [{ node, reason }];
+    });
+    return placementCauses(unplaced, { full, filtered }, this.#context);
+  }
+
+  /** Records the load of an exhausted node, which later steps of the plan may change. */
+  fullNode(node: Node, group: TaskGroup, dimension: string): FullNode {
+    return { node, dimension, asked: this.#scorer.askedOn(node, group), proposed: this.#context.proposedOn(node.id) };
+  }
+
+  #fullProblem(node: Node, unplaced: Unplaced): string | undefined {
+    const { group } = unplaced;
+    return this.#feasibility.fullProblem(node, group, unplaced) ?? this.#verdicts?.problem(node, group);
   }
 
   #selectOn(

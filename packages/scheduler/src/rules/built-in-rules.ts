@@ -49,7 +49,7 @@ export const HOST_NETWORKS: BuiltInRule = {
   },
 };
 
-function hasDriver({ drivers, attributes }: Node, name: string): boolean {
+export function hasDriver({ drivers, attributes }: Node, name: string): boolean {
   const driver = Object.hasOwn(drivers, name) ? drivers[name] : undefined;
   if (driver !== undefined) return driver.detected && driver.healthy;
   return parseGoBool(attributes[`driver.${name}`] ?? '') === true;

@@ -1,13 +1,18 @@
-import type { AllocMetric, GroupDeployment, Job, TaskGroup } from '@steppe/domain';
+import type { AllocMetric, GroupDeployment, Job, Node, TaskGroup } from '@steppe/domain';
 import { isActiveDeployment } from '@steppe/domain';
+import type { FailedMetric } from '@steppe/domain/internal';
 import { unplaceableReason } from '@steppe/domain/internal';
 import type { Random } from '@steppe/runtime';
+import { MAX_EXPLAINED_GROUPS } from '../causes/placement-causes.js';
+import type { FullNode } from '../causes/shortages.js';
+import { shortageCauses } from '../causes/shortages.js';
 import { cancellations, success } from '../deployments/ended-deployments.js';
 import type { GroupDeployments } from '../deployments/group-progress.js';
 import type { AttemptOptions } from '../evaluation/attempt.js';
 import { Attempt } from '../evaluation/attempt.js';
 import { candidateNodes } from '../placement/candidate-nodes.js';
 import { newAllocation } from '../placement/new-allocation.js';
+import { append } from '../placement/placement-context.js';
 import { mergedMetric } from '../placement/placement-metric.js';
 import type { SystemGroupChanges, WantedOnNode } from '../reconcile/system-reconcile.js';
 import { reconcileSystem } from '../reconcile/system-reconcile.js';
@@ -16,10 +21,13 @@ import { reconcileSystem } from '../reconcile/system-reconcile.js';
 export class SystemAttempt {
   readonly books: Attempt;
   /** Why feasible nodes lack capacity, by node id and group. */
-  readonly full = new Map<string, Map<string, AllocMetric>>();
+  readonly full = new Map<string, Map<string, FailedMetric>>();
   readonly #random: Random;
   /** Why nodes are infeasible, by group. */
   readonly #filtered = new Map<string, AllocMetric>();
+  /** The exhausted and the infeasible nodes, by group. */
+  readonly #fullNodes = new Map<string, FullNode[]>();
+  readonly #filteredNodes = new Map<string, Node[]>();
   /** Groups with an allocation on at least one node. */
   readonly #present = new Set<string>();
   /** Groups that no node can run, although their old allocations stay. */
@@ -45,8 +53,8 @@ export class SystemAttempt {
    * Why allocations could not be placed, by group. Infeasible nodes do not count as failures as long as another node is
    * feasible.
    */
-  get failures(): Readonly<Record<string, AllocMetric>> {
-    const failures = new Map<string, AllocMetric>();
+  get failures(): Readonly<Record<string, FailedMetric>> {
+    const failures = new Map<string, FailedMetric>();
     for (const groups of this.full.values()) {
       for (const [group, metric] of groups) {
         const known = failures.get(group);
@@ -60,7 +68,22 @@ export class SystemAttempt {
       const isFailure = !this.#present.has(group) || this.#unsupported.has(group);
       if (isFailure && !failures.has(group)) failures.set(group, metric);
     }
-    return Object.fromEntries(failures);
+    return Object.fromEntries(
+      [...failures].map(([group, metric], at) => [
+        group,
+        at < MAX_EXPLAINED_GROUPS ? this.#explained(group, metric) : metric,
+      ]),
+    );
+  }
+
+  #explained(name: string, metric: FailedMetric): FailedMetric {
+    const { job } = this.books;
+    const group = job?.taskGroups.find((each) => each.name === name);
+    if (job === undefined || group === undefined) return metric;
+    const full = this.#fullNodes.get(name) ?? [];
+    // Infeasible nodes are a cause only if there are no others.
+    const infeasible = full.length > 0 ? [] : (this.#filteredNodes.get(name) ?? []);
+    return { ...metric, causes: this.books.stack(job).explainOn(group, full, infeasible) };
   }
 
   #make(): void {
@@ -163,16 +186,20 @@ export class SystemAttempt {
     const { books } = this;
     const { context, options } = books;
     if (previous !== undefined && previousStop !== undefined) context.stop(previous, previousStop);
-    const found = books.stack(job).selectOrPreemptOn(node, group);
+    const stack = books.stack(job);
+    const found = stack.selectOrPreemptOn(node, group);
     if (found.node === undefined) {
+      const [dimension = ''] = Object.keys(found.metric.dimensionExhausted);
+      // Before the previous allocation gets its resources back.
+      const full = found.isFiltered ? undefined : stack.fullNode(node, group, dimension);
       if (previous !== undefined && previousStop !== undefined) {
         context.unstop(previous);
         this.#present.add(group.name);
       }
-      if (found.isFiltered) this.#filter(group.name, found.metric);
+      if (full === undefined) this.#filter(node, group.name, found.metric);
       else {
         books.want(group);
-        this.#fill(node.id, group.name, found.metric);
+        this.#fill(full, group.name, found.metric);
       }
       return false;
     }
@@ -188,13 +215,17 @@ export class SystemAttempt {
     return true;
   }
 
-  #filter(group: string, metric: AllocMetric): void {
+  #filter(node: Node, group: string, metric: AllocMetric): void {
+    append(this.#filteredNodes, group, node);
     const known = this.#filtered.get(group);
     this.#filtered.set(group, known === undefined ? metric : mergedMetric(known, metric));
   }
 
-  #fill(nodeId: string, group: string, metric: AllocMetric): void {
-    const groups = this.full.get(nodeId) ?? new Map<string, AllocMetric>();
-    this.full.set(nodeId, groups.set(group, metric));
+  #fill(full: FullNode, group: string, metric: AllocMetric): void {
+    append(this.#fullNodes, group, full);
+    const groups = this.full.get(full.node.id) ?? new Map<string, FailedMetric>();
+    const { namespace } = this.books.options.evaluation;
+    const causes = groups.size < MAX_EXPLAINED_GROUPS ? shortageCauses([full], namespace) : undefined;
+    this.full.set(full.node.id, groups.set(group, { ...metric, causes }));
   }
 }

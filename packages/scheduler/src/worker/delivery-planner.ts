@@ -1,4 +1,5 @@
 import type { Evaluation, Plan, PlanResult } from '@steppe/domain';
+import type { PlacementCause } from '@steppe/domain/internal';
 import { errorMessage } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { sleep } from '@steppe/runtime';
@@ -63,8 +64,9 @@ export class DeliveryPlanner implements Planner {
   }
 
   async reblockEval(evaluation: Evaluation): Promise<void> {
-    // The job's status shows the queued allocations, which blocking alone would not update.
-    if (!isSameQueued(evaluation, this.#evaluation)) await this.updateEval(evaluation);
+    // The job's status shows the queued allocations and their causes, which blocking alone would not update.
+    if (!isSameQueued(evaluation, this.#evaluation) || hasOtherCauses(evaluation, this.#evaluation))
+      await this.updateEval(evaluation);
     return this.#retry(() => this.#deps.link.reblockEval(this.#stamped(evaluation), this.#token));
   }
 
@@ -90,4 +92,16 @@ export class DeliveryPlanner implements Planner {
 function isSameQueued({ queuedAllocations: a }: Evaluation, { queuedAllocations: b }: Evaluation): boolean {
   const groups = new Set([...Object.keys(a), ...Object.keys(b)]);
   return [...groups].every((group) => (a[group] ?? 0) === (b[group] ?? 0));
+}
+
+/**
+ * Compares only the kinds, because amounts change with every allocation that ends. A leader of an earlier release
+ * stores no causes, which must not lead to a write for each attempt.
+ */
+function hasOtherCauses({ failedTgAllocs }: Evaluation, stored: Evaluation): boolean {
+  const kinds = (causes: readonly PlacementCause[] = []): string =>
+    [...new Set(causes.map(({ kind }) => kind))].toSorted().join();
+  return Object.entries(stored.failedTgAllocs).some(
+    ([group, { causes }]) => causes !== undefined && kinds(causes) !== kinds(failedTgAllocs[group]?.causes),
+  );
 }

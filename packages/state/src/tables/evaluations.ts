@@ -1,5 +1,6 @@
 import type { Evaluation } from '@steppe/domain';
-import { EVALUATION_WIRE, isTerminalEvaluation } from '@steppe/domain';
+import { isTerminalEvaluation } from '@steppe/domain';
+import { STORED_EVALUATION_WIRE } from '@steppe/domain/internal';
 import { defineTable, orderedNumber } from '../table/table.js';
 import { schemaCodec } from '../table/wire-codec.js';
 import { jobKey } from './jobs.js';
@@ -9,7 +10,7 @@ export const EVALUATIONS = defineTable<Evaluation>({
   name: 'evaluations',
   isBuiltIn: true,
   key: ({ id }) => id,
-  codec: schemaCodec(EVALUATION_WIRE, 'Evaluation', { sparse: true }),
+  codec: schemaCodec(STORED_EVALUATION_WIRE, 'Evaluation', { sparse: true }),
   isComplete: ({ status }) => status !== '',
   indexes: {
     job: { values: ({ namespace, jobId }) => jobKey({ namespace, id: jobId }) },

@@ -1,0 +1,149 @@
+import type { Constraint, HostVolume, Job, Node, TaskGroup } from '@steppe/domain';
+import { volumeName } from '@steppe/domain';
+import type { PlacementCause } from '@steppe/domain/internal';
+import { constraintText } from '../feasibility/feasibility.js';
+import { resolveTarget } from '../feasibility/target.js';
+import { volumeProblem } from '../feasibility/volumes.js';
+import type { VolumeUser } from '../feasibility/volumes.js';
+import type { PlacementContext } from '../placement/placement-context.js';
+import { grouped } from '../reconcile/grouped.js';
+import { hasDriver } from '../rules/built-in-rules.js';
+import { causeOf, counted, lackOf, listed, quoted, suggestion } from './wording.js';
+
+/** The allocation that could not be placed. */
+export interface Unplaced extends VolumeUser {
+  readonly job: Job;
+}
+
+/** Suggesting one of these reveals nothing about nodes. */
+const BUILT_IN_DRIVERS = ['docker', 'exec', 'node', 'podman', 'raw_exec'];
+const MAX_DESCRIPTION = 200;
+
+/** Joins reasons that differ only by the value of a node. */
+export const filterKey = (reason: string): string => /^distinct_property: [^=]*/.exec(reason)?.[0] ?? reason;
+
+/** Explains why nodes are infeasible. @param reason - a {@link filterKey} that all of them share */
+export function filterCauses(
+  reason: string,
+  nodes: readonly Node[],
+  unplaced: Unplaced,
+  context: PlacementContext,
+): readonly PlacementCause[] {
+  const { job, group } = unplaced;
+  const constraints = [job, group, ...group.tasks].flatMap((owner) => owner.constraints);
+  const failed = constraints.find((constraint) => constraintText(constraint) === reason);
+  if (failed !== undefined) return [constraintCause(failed, nodes)];
+  if (reason === 'missing drivers') return driverCauses(group, nodes);
+  if (reason === 'missing compatible host volumes') return volumeCauses(unplaced, nodes, context);
+  return [networkCause(reason, group, nodes) ?? distinctCause(reason, nodes) ?? otherCause(reason, group, nodes)];
+}
+
+function constraintCause(constraint: Constraint, nodes: readonly Node[]): PlacementCause {
+  const { left, operand, right } = constraint;
+  const message = `Constraint ${quoted(constraintText(constraint).trim(), MAX_DESCRIPTION)} excludes ${counted(nodes.length, 'node')}`;
+  const [target, wanted] = left.startsWith('${') ? [left, right] : [right, left];
+  if (!target.startsWith('${')) return causeOf('constraint', nodes.length, message);
+  const values = nodes.flatMap((node) => resolveTarget(target, node) ?? []);
+  const unset = nodes.length - values.length;
+  const found = [
+    ...(values.length > 0 ? [listed(values)] : []),
+    ...(unset > 0 ? [`not set on ${counted(unset, 'node')}`] : []),
+  ];
+  const hint = ['=', '==', 'is'].includes(operand) ? suggestion(wanted, values) : '';
+  return causeOf('constraint', nodes.length, message, `${message}; the value is ${found.join(', and ')}${hint}`);
+}
+
+function driverCauses({ tasks }: TaskGroup, nodes: readonly Node[]): readonly PlacementCause[] {
+  return [...new Set(tasks.map(({ driver }) => driver))].flatMap((name) => {
+    const infoOf = ({ drivers }: Node) => (Object.hasOwn(drivers, name) ? drivers[name] : undefined);
+    const without = nodes.filter((node) => !hasDriver(node, name));
+    if (without.length === 0) return [];
+    const driver = `Driver ${quoted(name)}`;
+    const where = counted(without.length, 'node');
+    const message = `${driver} is not available on ${where}`;
+    const offered = without.flatMap((node) => Object.keys(node.drivers).filter((each) => hasDriver(node, each)));
+    const instead = offered.length === 0 ? '' : `; available there: ${listed(offered)}`;
+    const reporter =
+      without.find((node) => infoOf(node)?.detected) ?? without.find((node) => infoOf(node) !== undefined);
+    const info = reporter && infoOf(reporter);
+    if (reporter === undefined || info === undefined) {
+      const hint = suggestion(name, [...BUILT_IN_DRIVERS, ...offered]);
+      return causeOf('driver', without.length, message + suggestion(name, BUILT_IN_DRIVERS), message + instead + hint);
+    }
+    const why = info.healthDescription === '' ? '' : ` (${quoted(info.healthDescription, MAX_DESCRIPTION)})`;
+    const state = `it is ${info.detected ? 'unhealthy' : 'not detected'} on ${quoted(reporter.name)}${why}`;
+    return causeOf('driver', without.length, message, `${message}: ${state}${instead}`);
+  });
+}
+
+function volumeCauses(
+  unplaced: Unplaced,
+  nodes: readonly Node[],
+  context: PlacementContext,
+): readonly PlacementCause[] {
+  const { job, group } = unplaced;
+  // The volumes of other namespaces are as good as absent.
+  const isVisible = ({ created }: HostVolume): boolean => created === undefined || created.namespace === job.namespace;
+  const namesOn = ({ hostVolumes = {} }: Node): readonly string[] =>
+    Object.entries(hostVolumes).flatMap(([name, volume]) => (isVisible(volume) ? [name] : []));
+  return Object.entries(group.volumes).flatMap(([label, request]) => {
+    const name = volumeName(request, unplaced);
+    const alone = { ...unplaced, group: { ...group, volumes: { [label]: request } } };
+    const refusing = nodes.filter((node) => volumeProblem(node, alone, context) !== undefined);
+    const byState = grouped(refusing, (node) => {
+      const volume = namesOn(node).includes(name) ? node.hostVolumes?.[name] : undefined;
+      if (volume === undefined) return MISSING;
+      if (volume.readOnly && !request.readOnly) return 'is read-only, but requested for writing,';
+      if (request.sticky && volume.created === undefined) return 'is not dynamic, which sticky needs,';
+      return 'is in use, is not ready, or lacks the requested access mode';
+    });
+    return [...byState].map(([state, some]) => {
+      const message = `Host volume ${quoted(name)} ${state} on ${counted(some.length, 'node')}`;
+      return lackOf('volume', some.length, message, name, state === MISSING ? some.flatMap(namesOn) : []);
+    });
+  });
+}
+
+const MISSING = 'does not exist';
+
+function networkCause(reason: string, { networks }: TaskGroup, nodes: readonly Node[]): PlacementCause | undefined {
+  const where = counted(nodes.length, 'node');
+  const interfaces = (): NonNullable<Node['resources']['interfaces']> =>
+    nodes.flatMap(({ resources }) => resources.interfaces ?? []);
+  if (reason === 'missing network') {
+    const mode = networks[0]?.mode || 'host';
+    const modes = interfaces().map((each) => each.mode);
+    return lackOf('network', nodes.length, `Network mode ${quoted(mode)} is not available on ${where}`, mode, modes);
+  }
+  const [, name, port] = /^missing host network "(.*)" for port "(.*)"$/.exec(reason) ?? [];
+  if (name === undefined || port === undefined) return undefined;
+  const names = interfaces().flatMap(({ addresses }) => addresses.map(({ alias }) => alias));
+  const message = `Host network ${quoted(name)} of port ${quoted(port)} does not exist on ${where}`;
+  return lackOf('network', nodes.length, message, name, names);
+}
+
+function distinctCause(reason: string, { length }: readonly Node[]): PlacementCause | undefined {
+  const where = counted(length, 'node');
+  if (reason === 'distinct_hosts') {
+    return causeOf(
+      'distinct',
+      length,
+      `distinct_hosts allows one allocation per node, which excludes ${where} with one`,
+    );
+  }
+  const [, problem, target = ''] = /^(distinct_property:|missing property) (.*)$/s.exec(reason) ?? [];
+  if (problem === undefined) return undefined;
+  const message =
+    problem === 'missing property'
+      ? `distinct_property needs ${quoted(target)}, which is not set on ${where}`
+      : `distinct_property allows no more allocations for the values of ${quoted(target)} on ${where}`;
+  return causeOf('distinct', length, message);
+}
+
+function otherCause(reason: string, { tasks }: TaskGroup, { length }: readonly Node[]): PlacementCause {
+  if (reason !== 'missing devices') {
+    return causeOf('other', length, `${quoted(reason, MAX_DESCRIPTION)} excludes ${counted(length, 'node')}`);
+  }
+  const devices = tasks.flatMap(({ resources }) => resources?.devices ?? []).map(({ name }) => name);
+  return causeOf('device', length, `No node has device ${listed(devices)}: Steppe does not support devices`);
+}

@@ -1,0 +1,41 @@
+import type { Job, Node } from '@steppe/domain';
+import type { PlacementCause } from '@steppe/domain/internal';
+import { datacenterMatcher, isInPool, isReady } from '../placement/candidate-nodes.js';
+import { causeOf, counted, listed, quoted, suggestion } from './wording.js';
+
+/** Why no node is a candidate for a job; `undefined` if one is. */
+export function missingNodes(nodes: Iterable<Node>, job: Job): PlacementCause | undefined {
+  const all = [...nodes];
+  if (all.length === 0) return causeOf('nodes', 0, 'No client node has joined the region');
+  const inPool = all.filter((node) => isInPool(node, job));
+  if (inPool.length === 0) {
+    const message = `Node pool ${quoted(job.nodePool)} has no nodes`;
+    const pools = listed(all.map(({ nodePool }) => nodePool));
+    return causeOf('pool', all.length, message, `${message}; pools with nodes: ${pools}`);
+  }
+  const own = inPool.filter(datacenterMatcher(job));
+  if (own.length > 0) return own.some(isReady) ? undefined : unavailable(own, 'No node is available');
+  const datacenters = inPool.map(({ datacenter }) => datacenter);
+  const message = `No node of pool ${quoted(job.nodePool)} is in datacenter ${listed(job.datacenters)}`;
+  const hint = suggestion(job.datacenters[0] ?? '', datacenters);
+  return causeOf('datacenter', inPool.length, message, `${message}; its nodes are in ${listed(datacenters)}${hint}`);
+}
+
+/** The nodes in a job's pool and datacenters that take no allocations; `undefined` if there are none. */
+export function unavailableNodes(nodes: Iterable<Node>, job: Job): PlacementCause | undefined {
+  const isInDatacenter = datacenterMatcher(job);
+  const unready = [...nodes].filter((node) => !isReady(node) && isInPool(node, job) && isInDatacenter(node));
+  return unready.length === 0 ? undefined : unavailable(unready, 'Not considered');
+}
+
+function unavailable(nodes: readonly Node[], lead: string): PlacementCause {
+  const counts = new Map<string, number>();
+  for (const { status, drain } of nodes) {
+    const state = status === 'ready' ? (drain === undefined ? 'ineligible' : 'draining') : status;
+    counts.set(state, (counts.get(state) ?? 0) + 1);
+  }
+  const states = [...counts].map(
+    ([state, count]) => `${counted(count, 'node')} ${count === 1 ? 'is' : 'are'} ${state}`,
+  );
+  return causeOf('nodes', nodes.length, `${lead}: ${states.join(', ')}`);
+}
