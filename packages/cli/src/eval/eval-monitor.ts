@@ -7,6 +7,7 @@ import { oneLine } from '../format/control-characters.js';
 import { formatTime, formatSpan, timeMs } from '../format/time.js';
 import { DeploymentMonitor } from '../deployment/deployment-monitor.js';
 import { inNamespace } from '../shared/in-namespace.js';
+import { unplacedSection } from './current-failures.js';
 import { placementFailures } from './placement-failure.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';
 
@@ -54,6 +55,7 @@ export class EvalMonitor {
     for (let id: string | undefined = evalId; id !== undefined; ) {
       const evaluation: Evaluation = await this.#end(id, signal);
       code = await this.#reportResult(evaluation);
+      if (code === 0) await this.#warnWithoutNodes(evaluation);
       // A follow-up evaluation may start a new deployment.
       deploymentId = evaluation.DeploymentID ?? deploymentId;
       id = await this.#waitForNext(evaluation, signal);
@@ -62,7 +64,22 @@ export class EvalMonitor {
     this.#headline(`Monitoring deployment ${this.#quotedId(deploymentId)}`);
     const options = { isVerbose: this.#isVerbose, namespace: this.#namespace, indent: '    ' };
     const isSuccessful = await new DeploymentMonitor(this.#client, this.#io, options).follow(deploymentId, signal);
+    if (!isSuccessful && code === 0) await this.#reportUnplaced(deploymentId);
     return isSuccessful ? 0 : 1;
+  }
+
+  /** A system job without nodes has nothing to place, so its evaluation succeeds. */
+  async #warnWithoutNodes({ Type, TriggeredBy, JobID: id, Namespace: namespace }: Evaluation): Promise<void> {
+    if ((Type !== 'system' && Type !== 'sysbatch') || TriggeredBy !== 'job-register') return;
+    const health = await this.#client.get('/v1/job/{id}/health', { id, namespace }).catch(() => undefined);
+    if (health?.Status === 'blocked') this.#io.writeError(`Warning: the job runs nowhere. ${oneLine(health.Reason)}\n`);
+  }
+
+  /** Reports placements that have failed in later steps of a deployment. */
+  async #reportUnplaced(id: string): Promise<void> {
+    const deployment = await this.#client.get('/v1/deployment/{id}', { id, ...this.#query }).catch(() => undefined);
+    const text = deployment === undefined ? '' : await unplacedSection(this.#client, deployment);
+    if (text !== '') this.#io.writeError(`${text}\n`);
   }
 
   /** Reports each change of an evaluation. @returns its final state */

@@ -3,6 +3,7 @@ import { CHECK_ROUTES } from './check-contract.js';
 import { COLLECTION_ROUTES } from './collection-contract.js';
 import { DEPLOYMENT_ROUTES } from './deployment-contract.js';
 import { JOB_ERRORS } from './errors.js';
+import { HEALTH_ROUTES } from './health-contract.js';
 import { JOB_ROUTES } from './job-contract.js';
 import { LAUNCH_ROUTES } from './launch-contract.js';
 import { STATUS_ROUTES } from './status-contract.js';
@@ -19,6 +20,7 @@ export const JOBS_API = defineResource({
     ...DEPLOYMENT_ROUTES,
     ...LAUNCH_ROUTES,
     ...STATUS_ROUTES,
+    ...HEALTH_ROUTES,
     ...CHECK_ROUTES,
   }),
 });

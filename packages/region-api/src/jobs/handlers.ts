@@ -7,7 +7,7 @@ import type {
   PeriodicJobs,
   StateReads,
 } from '@steppe/region';
-import type { JobAdmissions } from '@steppe/region/internal';
+import type { JobAdmissions, JobHealthCache } from '@steppe/region/internal';
 import type { Clock } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';
@@ -15,6 +15,7 @@ import { checkHandlers } from './check-handlers.js';
 import { collectionHandlers } from './collection-handlers.js';
 import type { JOBS_API } from './contract.js';
 import { deploymentHandlers } from './deployment-handlers.js';
+import { healthHandlers } from './health-handlers.js';
 import { jobHandlers } from './job-handlers.js';
 import { launchHandlers } from './launch-handlers.js';
 import { statusHandlers } from './status-handlers.js';
@@ -30,6 +31,7 @@ interface JobsHandlersDeps {
   readonly parser: JobParser;
   readonly periodic: PeriodicJobs;
   readonly dispatches: JobDispatches;
+  readonly health: JobHealthCache;
   readonly clock: Clock;
 }
 
@@ -40,5 +42,6 @@ export const jobsHandlers = (deps: JobsHandlersDeps): HandlersOf<typeof JOBS_API
   ...deploymentHandlers(deps),
   ...launchHandlers(deps),
   ...statusHandlers(deps),
+  ...healthHandlers(deps),
   ...checkHandlers(deps),
 });

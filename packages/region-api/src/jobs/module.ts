@@ -10,7 +10,7 @@ import {
   PeriodicLauncher,
   StateReads,
 } from '@steppe/region';
-import { JobAdmissions, SEARCH_CONTEXTS } from '@steppe/region/internal';
+import { JobAdmissions, JobHealthCache, SEARCH_CONTEXTS } from '@steppe/region/internal';
 import { Clock, many, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { SchedulerContribution } from '@steppe/scheduler/di';
 import { Leadership, StateStore } from '@steppe/state/di';
@@ -83,6 +83,8 @@ export const jobsModule = new ContainerModule(({ bind }) => {
     (deps) => new PeriodicLauncher(deps),
   );
   bind(Startable).toService(PeriodicLauncher);
+  provide(bind(JobHealthCache), { state: StateStore, clock: Clock }, (deps) => new JobHealthCache(deps));
+  bind(Startable).toService(JobHealthCache);
   provide(
     bind(JOBS_API.handlers),
     {
@@ -95,6 +97,7 @@ export const jobsModule = new ContainerModule(({ bind }) => {
       parser: JobParser,
       periodic: PeriodicJobs,
       dispatches: JobDispatches,
+      health: JobHealthCache,
       clock: Clock,
     },
     jobsHandlers,

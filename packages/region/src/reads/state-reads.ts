@@ -18,7 +18,7 @@ export interface StateReadsDeps {
 type TargetsIn = (snapshot: StateSnapshot) => readonly WatchTarget[];
 
 /** Longest and default wait of a blocking query, milliseconds. */
-const MAX_WAIT_MS = 300_000;
+export const MAX_WAIT_MS = 300_000;
 
 /** Nomad: these have the index 0 until their first write, and the tests of its Go client check that. */
 const ZERO_AT_FIRST: ReadonlySet<Table> = new Set<Table>([

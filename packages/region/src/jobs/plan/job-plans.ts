@@ -4,6 +4,7 @@ import type { Clock, Random } from '@steppe/runtime';
 import { TimeSlicer } from '@steppe/runtime';
 import type { SchedulerContribution } from '@steppe/scheduler';
 import { desiredUpdates } from '@steppe/scheduler';
+import { missingNodes } from '@steppe/scheduler/internal';
 import type { StateStore } from '@steppe/state';
 import { ALLOCATIONS } from '@steppe/state';
 import { encodeNextLaunch } from '../../launches/launch-times.js';
@@ -15,6 +16,7 @@ import { requireAdmitted } from '../admission/verdict.js';
 import { admitSubmittedJob, isUnchanged, normalizeStoredJob } from '../admit-job.js';
 import type { JobSettings } from '../job-settings.js';
 import type { JobAuthor } from '../store-job.js';
+import { isOnEveryNode } from '../health/group-tally.js';
 import { annotatedDiff } from './annotated-diff.js';
 import { PlannedView } from './planned-view.js';
 import { RecordingPlanner } from './recording-planner.js';
@@ -96,7 +98,7 @@ export class JobPlans {
       diff: diff ? annotatedDiff(await diffInTurns(before, after, { turns, signal }), updates) : undefined,
       jobModifyIndex: existing?.jobModifyIndex ?? 0,
       index: snapshot.index,
-      warnings: [...warnings, ...ofRules],
+      warnings: [...warnings, ...ofRules, ...nodeWarnings(view, planned)],
       nextLaunch: encodeNextLaunch(planned, clock.now()),
     };
   }
@@ -106,6 +108,12 @@ export class JobPlans {
     if (scheduler === undefined) throw new Error(`no scheduler for jobs of type ${type}`);
     return scheduler;
   }
+}
+
+/** A system job without nodes has nothing to place, so its plan has no failures. */
+function nodeWarnings(view: PlannedView, job: Job): readonly string[] {
+  const cause = isOnEveryNode(job) && !job.stop ? missingNodes(view.nodes(), job) : undefined;
+  return cause === undefined ? [] : [`The job would run nowhere. ${cause.message}`];
 }
 
 async function diffInTurns(

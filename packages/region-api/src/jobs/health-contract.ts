@@ -1,0 +1,68 @@
+import { goQuote } from '@steppe/domain';
+import { apiError, defineContract, inNamespace } from '@steppe/http';
+import { INTEGER, listOf, named, NAMESPACE, objectOf, oneOf, TEXT, TIME } from '@steppe/http/schema';
+import { COMMON } from './common-contract.js';
+
+const STATUSES: readonly string[] = ['healthy', 'deploying', 'degraded', 'failing', 'blocked', 'complete', 'stopped'];
+
+const JOB_HEALTH = named(
+  'JobHealth',
+  objectOf(
+    {
+      ID: TEXT,
+      Namespace: TEXT,
+      ParentID: TEXT,
+      Reason: { ...TEXT, description: 'One line; empty without read-job, which the optional fields need too.' },
+      Status: oneOf(...STATUSES),
+      Type: TEXT,
+    },
+    {
+      AllocID: TEXT,
+      ChildID: TEXT,
+      DeploymentID: TEXT,
+      Desired: INTEGER,
+      EvalID: TEXT,
+      Group: TEXT,
+      Running: INTEGER,
+      Since: TIME,
+      Task: TEXT,
+    },
+  ),
+);
+
+/** `/v1/jobs/health` and `/v1/job/:id/health`. */
+export const HEALTH_ROUTES = {
+  listHealth: defineContract({
+    ...COMMON,
+    path: '/v1/jobs/health',
+    methods: ['GET'],
+    summary: 'List jobs with their health.',
+    describes: {
+      query: {
+        ...NAMESPACE,
+        status: { ...TEXT, description: 'Only jobs with one of these statuses, separated by commas.' },
+      },
+      blocks: true,
+      isPaged: true,
+      reply: listOf(JOB_HEALTH),
+    },
+    acl: inNamespace('list-jobs'),
+    parameters: (query) => ({ statuses: statusesIn(query.get('status')) }),
+  }),
+  health: defineContract({
+    ...COMMON,
+    path: '/v1/job/:id+/health',
+    methods: ['GET'],
+    summary: 'Read whether a job needs attention, and why.',
+    describes: { query: NAMESPACE, blocks: true, reply: JOB_HEALTH },
+    acl: inNamespace('read-job'),
+  }),
+};
+
+/** @throws JOB_REQUEST_INVALID */
+function statusesIn(text: string): readonly string[] {
+  const statuses = text === '' ? [] : text.split(',').map((status) => status.trim());
+  const unknown = statuses.find((status) => !STATUSES.includes(status));
+  if (unknown === undefined) return statuses;
+  throw apiError('JOB_REQUEST_INVALID', `unknown status ${goQuote(unknown.slice(0, 64))}: use ${STATUSES.join(', ')}`);
+}

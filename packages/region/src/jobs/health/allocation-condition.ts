@@ -1,0 +1,107 @@
+import type { Allocation, TaskState } from '@steppe/domain';
+import { allocationCause, RECOVERY_MS } from '@steppe/domain/internal';
+
+/** How an allocation that should run is doing. */
+export interface Condition {
+  /** `shaky`: it runs, but has just restarted. `waiting`: for something that only a user can supply. */
+  readonly state: 'up' | 'shaky' | 'starting' | 'waiting' | 'down';
+  /** Empty if nothing is wrong. */
+  readonly reason: string;
+  readonly task?: string;
+  readonly sinceMs?: number;
+  /** When time alone changes the condition. */
+  readonly untilMs?: number;
+}
+
+/** Two failures within this time are a loop. */
+const LOOP_GAP_MS = 15 * 60_000;
+/** A loop has ended after twice the time between its last failures, but no sooner than this. */
+const SETTLE_MS = 5 * 60_000;
+/** An allocation that is pending for longer is stuck. */
+const START_MS = 15 * 60_000;
+
+const UP: Condition = { state: 'up', reason: '' };
+
+/** @param isJudged - whether a deployment has yet to decide on its health, so that its checks may still fail */
+export function conditionOf(allocation: Allocation, nowMs: number, isJudged: boolean): Condition {
+  const loop = restartLoop(allocation, nowMs);
+  if (loop !== undefined) return loop;
+  const cause = allocationCause(allocation, nowMs);
+  if (cause === undefined) return quietCondition(allocation, nowMs);
+  const { kind, task, reason } = cause;
+  const state = allocation.taskStates[task];
+  const isRunning = state?.state === 'running';
+  if (kind === 'missing') {
+    // A running task keeps its files, and no event says that the value is back.
+    return isRunning
+      ? quietCondition(allocation, nowMs)
+      : { state: 'waiting', reason, task, sinceMs: allocation.createTimeMs };
+  }
+  const recoveredMs = isRunning ? state.startedAtMs + RECOVERY_MS : 0;
+  const found = {
+    reason,
+    task,
+    sinceMs: state?.events.at(-1)?.timeMs ?? 0,
+    ...(recoveredMs > nowMs && { untilMs: recoveredMs }),
+  };
+  if (kind === 'check' && isJudged) return { ...found, state: 'starting' };
+  return { ...found, state: isRunning && (kind === 'exit' || kind === 'oom') ? 'shaky' : 'down' };
+}
+
+/** The condition of an allocation whose own tasks show no problem. */
+function quietCondition(
+  { clientStatus, createTimeMs, modifyTimeMs, rescheduleTracker }: Allocation,
+  nowMs: number,
+): Condition {
+  const loop =
+    rescheduleTracker &&
+    loopOf(
+      rescheduleTracker.events.map(({ rescheduleTimeMs }) => rescheduleTimeMs),
+      nowMs,
+    );
+  if (loop !== undefined) return { ...loop, state: 'down', reason: 'Its allocations keep failing and being replaced' };
+  if (clientStatus !== 'pending') return UP;
+  // A restart makes an old allocation pending again.
+  const sinceMs = Math.max(createTimeMs, modifyTimeMs);
+  return nowMs < sinceMs + START_MS
+    ? { state: 'starting', reason: '', untilMs: sinceMs + START_MS }
+    : { state: 'down', reason: `An allocation has been pending for over ${START_MS / 60_000} minutes`, sinceMs };
+}
+
+/** Finds a task that keeps crashing, even if it runs at this moment. */
+function restartLoop(allocation: Allocation, nowMs: number): Condition | undefined {
+  for (const [task, state] of Object.entries(allocation.taskStates)) {
+    if (state.restarts < 2 || state.state === 'dead') continue;
+    const times = crashTimes(state);
+    // The node's clock may be ahead, but no crash is later than its report.
+    const aheadMs = Math.max(0, (times.at(-1) ?? 0) - allocation.modifyTimeMs);
+    const loop = loopOf(
+      times.map((timeMs) => timeMs - aheadMs),
+      nowMs,
+    );
+    if (loop === undefined) continue;
+    const alone = { ...allocation, taskStates: { [task]: state }, deploymentStatus: undefined };
+    const why = allocationCause(alone, state.startedAtMs)?.reason;
+    return { ...loop, state: 'down', task, reason: `Keeps restarting${why === undefined ? '' : `: ${why}`}` };
+  }
+  return undefined;
+}
+
+/** Times of the restarts that no user, template or reboot has asked for. */
+function crashTimes({ events }: TaskState): readonly number[] {
+  const times: number[] = [];
+  let isRequested = false;
+  for (const { type, timeMs, displayMessage } of events) {
+    if (type === 'Restart Signaled') isRequested = !displayMessage.startsWith('healthcheck: ');
+    else if (type === 'Restarting' && !isRequested) times.push(timeMs);
+    else if (type === 'Restarting' || type === 'Started') isRequested = false;
+  }
+  return times;
+}
+
+function loopOf(failureTimes: readonly number[], nowMs: number): Pick<Condition, 'sinceMs' | 'untilMs'> | undefined {
+  const [last, before] = [failureTimes.at(-1), failureTimes.at(-2)];
+  if (last === undefined || before === undefined || last - before > LOOP_GAP_MS) return undefined;
+  const untilMs = last + Math.max(SETTLE_MS, 2 * (last - before));
+  return nowMs < untilMs ? { sinceMs: before, untilMs } : undefined;
+}

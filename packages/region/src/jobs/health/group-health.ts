@@ -1,0 +1,83 @@
+import type { Allocation, Evaluation, Job, TaskGroup } from '@steppe/domain';
+import type { PlacementCause } from '@steppe/domain/internal';
+import { allocationCause, causeMessage } from '@steppe/domain/internal';
+import type { Example, GroupTally } from './group-tally.js';
+import { isOnEveryNode, newer } from './group-tally.js';
+import type { JobHealth } from './health.js';
+import { quoted } from './health.js';
+
+export interface GroupFacts {
+  readonly job: Job;
+  readonly group: TaskGroup;
+  readonly tally: GroupTally;
+  /** The evaluation that could not place the group, if that still holds. */
+  readonly unplaced: Evaluation | undefined;
+}
+
+/** Number of allocations that a group should have. A system job wants one wherever the scheduler has found a place. */
+export function desiredOf({ job, group, tally, unplaced }: GroupFacts): number {
+  if (!isOnEveryNode(job)) return group.count ?? 1;
+  return tally.live + tally.complete + tally.openFailures.length + (unplaced?.queuedAllocations[group.name] ?? 0);
+}
+
+/** What needs attention in a group; `undefined` if nothing does. */
+export function groupProblem(facts: GroupFacts): JobHealth | undefined {
+  const { group, tally, unplaced } = facts;
+  const { counts, examples, complete, unknown } = tally;
+  const isServing = counts.up + counts.shaky + complete > 0;
+  const failing = isServing ? 'degraded' : 'failing';
+  const blocked = isServing ? 'degraded' : 'blocked';
+  const isShort = tally.live + complete < desiredOf(facts);
+  const failed = tally.openFailures.reduce<Allocation | undefined>((a, b) => newer(b, a), undefined);
+  if (examples.down !== undefined) return { status: failing, ...described(examples.down, tally.lastFailed) };
+  if (unplaced !== undefined) return { status: blocked, ...placementFailure(group.name, unplaced, facts.job) };
+  // Allocations of the previous version keep up the count while a canary fails.
+  if ((isShort || tally.outdated > 0) && failed !== undefined) return { status: failing, ...described(endOf(failed)) };
+  if (examples.waiting !== undefined) return { status: blocked, ...described(examples.waiting) };
+  if (unknown !== undefined) return { status: failing, ...described(endOf(unknown)) };
+  return examples.shaky && { status: 'degraded', ...described(examples.shaky) };
+}
+
+/** @param predecessor - tells why allocations are replaced, which their replacements do not know */
+export function described({ allocation, condition }: Example, predecessor?: Allocation): Omit<JobHealth, 'status'> {
+  if (predecessor?.id === allocation.previousAllocation && condition.task === undefined) {
+    const ended = endOf(predecessor).condition;
+    const reason = `${condition.reason}: ${ended.reason}`;
+    return described({ allocation: predecessor, condition: { ...ended, ...condition, reason } });
+  }
+  const { reason, task = '', sinceMs } = condition;
+  return {
+    reason: `${task === '' ? 'Group' : `Task ${quoted(task)} of group`} ${quoted(allocation.taskGroup)}: ${reason}`,
+    group: allocation.taskGroup,
+    allocationId: allocation.id,
+    task: task || undefined,
+    sinceMs,
+  };
+}
+
+function endOf(allocation: Allocation): Example {
+  const { task = '', reason = 'The allocation has failed' } =
+    allocationCause(allocation, allocation.modifyTimeMs) ?? {};
+  const sinceMs = allocation.taskStates[task]?.finishedAtMs || allocation.modifyTimeMs;
+  return { allocation, condition: { state: 'down', reason, task, sinceMs } };
+}
+
+function placementFailure(group: string, evaluation: Evaluation, job: Job): Omit<JobHealth, 'status'> {
+  const { causes = [], dimensionExhausted = {}, constraintFiltered = {} } = evaluation.failedTgAllocs[group] ?? {};
+  // Evaluations of earlier releases have no causes.
+  const [plain = 'No node is available'] = [
+    ...Object.keys(dimensionExhausted).map((dimension) => `${dimension} exhausted`),
+    ...Object.keys(constraintFiltered),
+  ];
+  const why = causes[0] === undefined ? plain : messageForReaders(causes[0], job);
+  return {
+    reason: `Group ${quoted(group)} cannot be placed: ${why}`,
+    group,
+    evaluationId: evaluation.id,
+    sinceMs: evaluation.createTimeMs,
+  };
+}
+
+/** All readers of a job get the same reason, so it has only what each of them may see. */
+const messageForReaders = (cause: PlacementCause, job: Job): string =>
+  causeMessage(cause, { mayReadNodes: false, mayReadJobs: (namespace) => namespace === job.namespace });

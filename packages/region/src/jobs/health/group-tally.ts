@@ -1,0 +1,91 @@
+import type { Allocation, Deployment, Job } from '@steppe/domain';
+import { isActiveDeployment, isServerTerminal } from '@steppe/domain';
+import type { Condition } from './allocation-condition.js';
+import { conditionOf } from './allocation-condition.js';
+
+/** An allocation that shows what is wrong with its group. */
+export interface Example {
+  readonly allocation: Allocation;
+  readonly condition: Condition;
+}
+
+/** The allocations of a group, reduced to what its health depends on. The order in which they are added does not matter. */
+export class GroupTally {
+  /** Allocations that should run, by their condition. */
+  readonly counts: Record<Condition['state'], number> = { up: 0, shaky: 0, starting: 0, waiting: 0, down: 0 };
+  readonly examples: Partial<Record<Condition['state'], Example>> = {};
+  /** Of those, the ones whose client status is `running`, and the ones of an earlier version. */
+  running = 0;
+  outdated = 0;
+  /** Batch allocations that have succeeded. */
+  complete = 0;
+  /** The newest allocation that has failed or was lost, also if it has been replaced. */
+  lastFailed: Allocation | undefined;
+  /** An allocation on a disconnected node. */
+  unknown: Allocation | undefined;
+  /** When time alone changes a condition. */
+  untilMs = Infinity;
+  readonly #job: Job;
+  readonly #nowMs: number;
+  readonly #activeDeploymentId: string | undefined;
+  /** The newest allocation of the current version in each slot of a system job: a node and a name. */
+  readonly #slots = new Map<string, Allocation>();
+  readonly #failed: Allocation[] = [];
+
+  /** @param deployment - the newest one */
+  constructor(job: Job, deployment: Deployment | undefined, nowMs: number) {
+    this.#job = job;
+    this.#nowMs = nowMs;
+    this.#activeDeploymentId = deployment && isActiveDeployment(deployment) ? deployment.id : undefined;
+  }
+
+  get live(): number {
+    return Object.values(this.counts).reduce((sum, count) => sum + count);
+  }
+
+  /** Failed allocations of the current version that nothing has replaced. */
+  get openFailures(): readonly Allocation[] {
+    return this.#failed.filter((each) => (this.#slots.get(slotOf(each)) ?? each) === each);
+  }
+
+  add(allocation: Allocation): void {
+    const { clientStatus, nextAllocation, jobModifyIndex } = allocation;
+    const { type } = this.#job;
+    const isCurrent = jobModifyIndex === this.#job.jobModifyIndex;
+    if (isCurrent && isOnEveryNode(this.#job)) {
+      this.#slots.set(slotOf(allocation), newer(allocation, this.#slots.get(slotOf(allocation))));
+    }
+    if (clientStatus === 'failed' || clientStatus === 'lost') {
+      this.lastFailed = newer(allocation, this.lastFailed);
+      // A system job has no slot on a node that is down or drained.
+      const isWanted = !isOnEveryNode(this.#job) || (clientStatus === 'failed' && !isServerTerminal(allocation));
+      if (isCurrent && isWanted && nextAllocation === '') this.#failed.push(allocation);
+    } else if (clientStatus === 'complete') {
+      if ((type === 'batch' || type === 'sysbatch') && isCurrent && !isServerTerminal(allocation)) this.complete += 1;
+    } else if (!isServerTerminal(allocation)) {
+      if (clientStatus === 'unknown') this.unknown = newer(allocation, this.unknown);
+      else this.#addLive(allocation, isCurrent);
+    }
+  }
+
+  #addLive(allocation: Allocation, isCurrent: boolean): void {
+    const isJudged =
+      allocation.deploymentId === this.#activeDeploymentId && allocation.deploymentStatus?.healthy === undefined;
+    const condition = conditionOf(allocation, this.#nowMs, isJudged);
+    this.counts[condition.state] += 1;
+    if (allocation.clientStatus === 'running') this.running += 1;
+    if (!isCurrent) this.outdated += 1;
+    this.untilMs = Math.min(this.untilMs, condition.untilMs ?? Infinity);
+    if (condition.reason !== '' && newer(allocation, this.examples[condition.state]?.allocation) === allocation) {
+      this.examples[condition.state] = { allocation, condition };
+    }
+  }
+}
+
+export const isOnEveryNode = ({ type }: Job): boolean => type === 'system' || type === 'sysbatch';
+
+const slotOf = ({ nodeId, name }: Allocation): string => `${nodeId} ${name}`;
+
+/** The row that was created later. The ID breaks ties. */
+export const newer = <Row extends Pick<Allocation, 'id' | 'createIndex'>>(a: Row, b: Row | undefined): Row =>
+  b === undefined || a.createIndex > b.createIndex || (a.createIndex === b.createIndex && a.id < b.id) ? a : b;

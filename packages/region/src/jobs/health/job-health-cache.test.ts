@@ -1,0 +1,116 @@
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import type { Steps } from '@steppe/runtime/internal';
+import { runSync } from '@steppe/runtime/internal';
+import { ALLOCATIONS, imageOf, imagePieces } from '@steppe/state';
+import { deleteJob } from '../../scheduling/job-rows.js';
+import { RegionFixture } from '../../testing/region-fixture.js';
+import { awaitHealth } from './await-health.js';
+import { JobHealthCache } from './job-health-cache.js';
+
+const WEB = { namespace: 'default', id: 'web' };
+const slicer = { run: <T>(steps: Steps<T>): T => runSync(steps) };
+
+let region: RegionFixture;
+let cache: JobHealthCache;
+beforeEach(async () => {
+  region = new RegionFixture();
+  await region.start();
+  cache = new JobHealthCache(region);
+});
+afterEach(async () => {
+  await cache.stop();
+  await region.stop();
+});
+
+function health(job = WEB) {
+  runSync(cache.refresh());
+  return cache.healthOf(job);
+}
+
+/** Starts a blocking query for the jobs with some statuses. */
+function waitFor(...statuses: readonly string[]): { isAnswered: boolean } {
+  runSync(cache.refresh());
+  const indexNow = (): number => cache.listIndex(() => true, statuses);
+  const options = { index: indexNow(), waitMs: 0, signal: new AbortController().signal };
+  const query = { isAnswered: false };
+  void awaitHealth({ indexNow }, options, { cache, clock: region.clock, slicer }).then(() => (query.isAnswered = true));
+  return query;
+}
+
+async function runHealthy(): Promise<void> {
+  await region.addNode('n1');
+  await region.run();
+  await region.settle();
+  await region.passAll();
+  await region.settle(5_000);
+}
+
+test('follows a job, and the changing cause of its blocked evaluation', async () => {
+  await region.run();
+  await region.settle();
+  expect(health()).toMatchObject({ status: 'blocked', reason: expect.stringContaining('No client node has joined') });
+  await region.addNode('n0', { drivers: {}, attributes: { 'kernel.name': 'linux' } });
+  await region.settle();
+  expect(health()?.reason).toContain('Driver "raw_exec" is not available');
+  await region.addNode('n1');
+  await region.settle();
+  expect(health()?.status).toBe('deploying');
+  await region.passAll();
+  await region.settle(5_000);
+  expect(health()).toMatchObject({ status: 'healthy', running: 1, desired: 1 });
+});
+
+test('a system job without nodes follows the nodes', async () => {
+  await region.run({ Type: 'system', Datacenters: ['far'] });
+  await region.settle();
+  expect(health()?.reason).toBe('No client node has joined the region');
+  await region.addNode('n1');
+  expect(health()?.reason).toContain('datacenter "far"');
+});
+
+test('a parent follows its last child', async () => {
+  await region.run({ Type: 'batch', ParameterizedJob: {} });
+  expect(health()?.status).toBe('healthy');
+  await region.run({ ID: 'web/dispatch-1-a', ParentID: 'web', Type: 'batch' });
+  await region.settle();
+  expect(health()).toMatchObject({ status: 'blocked', childId: 'web/dispatch-1-a' });
+});
+
+test('a blocking list wakes only when its answer changes', async () => {
+  await runHealthy();
+  const [all, healthy, failing] = [waitFor(), waitFor('healthy'), waitFor('failing')];
+  await region.state.transact((tx) => {
+    for (const each of region.live()) tx.put(ALLOCATIONS, { ...each, clientDescription: 'other' });
+  });
+  await region.settle();
+  expect(all.isAnswered).toBe(false);
+  await region.state.transact((tx) => deleteJob(tx, WEB));
+  await region.settle();
+  expect([all, healthy, failing].map(({ isAnswered }) => isAnswered)).toEqual([true, true, false]);
+});
+
+test('a blocking list wakes when a crash loop wears off', async () => {
+  await runHealthy();
+  const events = [290_000, 280_000].map((agoMs) => ({
+    rescheduleTimeMs: region.clock.now() - agoMs - 15_000,
+    previousAllocId: '',
+    previousNodeId: '',
+    delayMs: 0,
+  }));
+  await region.state.transact((tx) => {
+    for (const each of region.live())
+      tx.put(ALLOCATIONS, { ...each, rescheduleTracker: { events, lastReschedule: 'ok' } });
+  });
+  expect(health()?.status).toBe('failing');
+  const query = waitFor('failing');
+  await region.settle(6_000);
+  expect([query.isAnswered, cache.healthOf(WEB)?.status]).toEqual([true, 'healthy']);
+});
+
+test('starts again when the state is replaced', async () => {
+  const empty = region.state.snapshot();
+  await runHealthy();
+  expect(health()).toMatchObject({ status: 'healthy' });
+  await region.state.replace(imageOf(empty.index, imagePieces(empty)));
+  expect(health()).toBeUndefined();
+});

@@ -1,0 +1,211 @@
+import type { Allocation, Deployment, Evaluation, Job } from '@steppe/domain';
+import { isActiveDeployment, isCanarying } from '@steppe/domain';
+import type { Steps } from '@steppe/runtime/internal';
+import { eachInSteps } from '@steppe/runtime/internal';
+import type { GroupFacts } from './group-health.js';
+import { described, desiredOf, groupProblem } from './group-health.js';
+import { GroupTally, isOnEveryNode, newer } from './group-tally.js';
+import type { HealthStatus, JobHealth } from './health.js';
+import { oneLine, quoted } from './health.js';
+
+/** Everything that the health of a job follows from. Rows may be in any order. */
+export interface JobFacts {
+  readonly job: Job;
+  readonly allocations: Iterable<Allocation>;
+  readonly evaluations: Iterable<Evaluation>;
+  readonly deployments: Iterable<Deployment>;
+  /** Why the job's pool and datacenters have no node for it; asked only for system jobs without allocations. */
+  readonly missingNodes: () => string | undefined;
+  readonly nowMs: number;
+}
+
+export interface Assessment {
+  readonly health: JobHealth;
+  /** When time alone may change it; `Infinity` for never. */
+  readonly untilMs: number;
+}
+
+/** The evaluations that say what the scheduler has yet to do. */
+interface Scheduling {
+  /** The newest of each kind. A `pending` one is due, not delayed. */
+  pending?: Evaluation;
+  blocked?: Evaluation;
+  complete?: Evaluation;
+}
+
+/** An evaluation that waits for longer is stuck. */
+const SCHEDULING_MS = 5 * 60_000;
+const WORST_FIRST: readonly HealthStatus[] = ['failing', 'blocked', 'degraded'];
+const ROLLING_BACK = / - rolling back to job version \d+$/;
+
+/** The health of a job that runs allocations itself. */
+export function* jobHealth(facts: JobFacts): Steps<Assessment> {
+  const { job, nowMs } = facts;
+  if (job.stop) return { health: STOPPED, untilMs: Infinity };
+  const deployments = [...facts.deployments]
+    .filter(({ jobCreateIndex }) => jobCreateIndex === job.createIndex)
+    .toSorted((a, b) => (newer(a, b) === a ? -1 : 1));
+  const tallies = new Map(job.taskGroups.map(({ name }) => [name, new GroupTally(job, deployments[0], nowMs)]));
+  yield* eachInSteps(facts.allocations, (allocation) => {
+    if (allocation.createIndex >= job.createIndex) tallies.get(allocation.taskGroup)?.add(allocation);
+  });
+  const scheduling = yield* schedulingOf(facts);
+  const groups = job.taskGroups.map((group) => {
+    const tally = tallies.get(group.name) as GroupTally;
+    const { blocked, complete } = scheduling;
+    // A system job has a blocked evaluation for each full node, and none if no node is feasible.
+    const unplaced = (isOnEveryNode(job) ? [complete, blocked] : [blocked]).find(
+      (each) => each !== undefined && group.count !== 0 && Object.hasOwn(each.failedTgAllocs, group.name),
+    );
+    return { job, group, tally, unplaced };
+  });
+  const counts = { running: sum(groups, ({ tally }) => tally.running), desired: sum(groups, desiredOf) };
+  const found = verdict(facts, groups, { deployments, pending: scheduling.pending });
+  const stuckMs = (scheduling.pending?.createTimeMs ?? -Infinity) + SCHEDULING_MS;
+  return {
+    health: { ...found, ...counts, reason: oneLine(found.reason) },
+    untilMs: groups.reduce((min, { tally }) => Math.min(min, tally.untilMs), stuckMs > nowMs ? stuckMs : Infinity),
+  };
+}
+
+/** The health of a periodic or parameterized job. @param last - its newest child, unless that has been collected */
+export function parentHealth(
+  job: Job,
+  last: { readonly id: string; readonly health: JobHealth } | undefined,
+): JobHealth {
+  if (job.stop) return STOPPED;
+  if (job.periodic?.enabled === false) return { status: 'stopped', reason: 'Periodic launches are disabled' };
+  if (last === undefined) {
+    return {
+      status: 'healthy',
+      reason: job.parameterized === undefined ? 'Waits for its next launch' : 'Waits to be dispatched',
+    };
+  }
+  const { status, reason } = last.health;
+  return {
+    ...last.health,
+    status: WORST_FIRST.includes(status) ? status : 'healthy',
+    reason: oneLine(`Last run: ${reason}`),
+    childId: last.id,
+  };
+}
+
+const STOPPED: JobHealth = { status: 'stopped', reason: 'The job is stopped' };
+
+function* schedulingOf({ job, evaluations }: JobFacts): Steps<Scheduling> {
+  const found: Scheduling = {};
+  yield* eachInSteps(evaluations, (evaluation) => {
+    const { status, createIndex, waitUntilMs, modifyIndex } = evaluation;
+    if (createIndex < job.createIndex) return;
+    if (status === 'blocked') found.blocked = newer(evaluation, found.blocked);
+    else if (status === 'pending' && waitUntilMs === 0) found.pending = newer(evaluation, found.pending);
+    else if (status === 'complete') {
+      // A blocked evaluation completes long after it was created.
+      const lead = modifyIndex - (found.complete?.modifyIndex ?? -1);
+      if (lead >= 0) found.complete = lead > 0 ? evaluation : newer(evaluation, found.complete);
+    }
+  });
+  return found;
+}
+
+function verdict(
+  facts: JobFacts,
+  groups: readonly GroupFacts[],
+  { deployments, pending }: { readonly deployments: readonly Deployment[]; readonly pending: Evaluation | undefined },
+): JobHealth {
+  const { job, nowMs } = facts;
+  if (groups.length === 0) return { status: 'failing', reason: job.statusDescription || 'The job has no groups' };
+  if (groups.every(({ group, tally }) => group.count === 0 && tally.live === 0)) {
+    return { status: 'stopped', reason: 'All groups have a count of 0' };
+  }
+  const deployment = deployments.find(({ jobVersion }) => jobVersion === job.version);
+  const problems = groups.flatMap((group) => groupProblem(group) ?? []);
+  const [problem] = WORST_FIRST.flatMap((status) => problems.filter((each) => each.status === status));
+  if (problem !== undefined) {
+    const hasEnded = isBatch(job) && job.status === 'dead' && problem.status === 'degraded';
+    const deploymentId = deployment?.status === 'successful' ? undefined : deployment?.id;
+    const lead = deployment?.status === 'failed' ? `Version ${job.version} failed to deploy. ` : '';
+    return { ...problem, reason: lead + problem.reason, deploymentId, ...(hasEnded && { status: 'failing' }) };
+  }
+  if (deployment !== undefined && isActiveDeployment(deployment)) return rollout(deployment, groups);
+  const isSettled = groups.every((each) => each.tally.outdated === 0 && !isShort(each));
+  if (pending !== undefined && (!isSettled || groups.every(isEmpty))) return waitingFor(pending, nowMs);
+  return failedRelease(job, deployments, groups, isSettled) ?? steadyState(facts, groups);
+}
+
+function rollout(deployment: Deployment, groups: readonly GroupFacts[]): JobHealth {
+  const { id: deploymentId, jobVersion, status, createTimeMs: sinceMs } = deployment;
+  const states = Object.values(deployment.taskGroups);
+  const canarying = states.filter(isCanarying);
+  const base = { status: 'deploying', deploymentId, sinceMs } as const;
+  if (status === 'paused') return { ...base, reason: `The deployment of version ${jobVersion} is paused` };
+  const isReady = canarying.every(({ healthyAllocs, desiredCanaries }) => healthyAllocs >= desiredCanaries);
+  if (isReady && canarying.some(({ autoPromote }) => !autoPromote)) {
+    return { ...base, reason: `The canaries of version ${jobVersion} are healthy and wait for promotion` };
+  }
+  const healthy = sum(states, ({ healthyAllocs }) => healthyAllocs);
+  const wanted = sum(states, (state) => (isCanarying(state) ? state.desiredCanaries : state.desiredTotal));
+  const progress = `Deploying version ${jobVersion}: ${Math.min(healthy, wanted)} of ${wanted} healthy`;
+  const [late] = groups.flatMap(({ tally }) => tally.examples.starting ?? []);
+  const hint = late && described(late);
+  return { ...hint, ...base, reason: hint === undefined ? progress : `${progress}. ${hint.reason}` };
+}
+
+function waitingFor({ id: evaluationId, createTimeMs: sinceMs }: Evaluation, nowMs: number): JobHealth {
+  return nowMs < sinceMs + SCHEDULING_MS
+    ? { status: 'deploying', reason: 'Waits for the scheduler', evaluationId, sinceMs }
+    : {
+        status: 'blocked',
+        reason: `No scheduler has taken its evaluation for ${SCHEDULING_MS / 60_000} minutes`,
+        evaluationId,
+        sinceMs,
+      };
+}
+
+/** A failed deployment needs attention until its version runs after all, or the user submits another. */
+function failedRelease(
+  job: Job,
+  deployments: readonly Deployment[],
+  groups: readonly GroupFacts[],
+  isSettled: boolean,
+): JobHealth | undefined {
+  const failed = deployments.find(
+    ({ status, jobVersion, statusDescription }) =>
+      status === 'failed' &&
+      (jobVersion === job.version
+        ? !isSettled
+        : jobVersion === job.version - 1 && ROLLING_BACK.test(statusDescription)),
+  );
+  if (failed === undefined) return undefined;
+  const { id: deploymentId, jobVersion, statusDescription, modifyTimeMs: sinceMs } = failed;
+  const outcome = jobVersion === job.version ? 'failed to deploy' : 'was reverted';
+  const status = groups.every(isEmpty) ? 'failing' : 'degraded';
+  return { status, reason: `Version ${jobVersion} ${outcome}: ${statusDescription}`, deploymentId, sinceMs };
+}
+
+/** The health of a job without a known problem, a deployment or a due evaluation. */
+function steadyState({ job, missingNodes }: JobFacts, groups: readonly GroupFacts[]): JobHealth {
+  if (isOnEveryNode(job) && groups.every(isEmpty)) {
+    const reason = missingNodes();
+    if (reason !== undefined) return { status: 'blocked', reason };
+    if (job.type === 'system') return { status: 'blocked', reason: 'No node runs it; "job plan" shows why' };
+  }
+  if (isBatch(job) && job.status === 'dead') return { status: 'complete', reason: 'All work has finished' };
+  // Finished work of an earlier version is not always repeated, so batch jobs may have fewer allocations.
+  const short = isBatch(job) ? undefined : groups.find(isShort);
+  if (short !== undefined) {
+    const { group, tally } = short;
+    const reason = `Group ${quoted(group.name)} has ${tally.live} of ${desiredOf(short)} allocations`;
+    return { status: tally.live === 0 ? 'failing' : 'degraded', reason, group: group.name };
+  }
+  const starting = sum(groups, ({ tally }) => tally.counts.starting);
+  if (starting > 0) return { status: 'deploying', reason: `${allocations(starting)} starting` };
+  return { status: 'healthy', reason: `${allocations(sum(groups, ({ tally }) => tally.running))} running` };
+}
+
+const allocations = (count: number): string => (count === 1 ? '1 allocation is' : `${count} allocations are`);
+const isBatch = ({ type }: Job): boolean => type === 'batch' || type === 'sysbatch';
+const isEmpty = ({ tally }: GroupFacts): boolean => tally.live + tally.complete === 0;
+const isShort = (facts: GroupFacts): boolean => facts.tally.live + facts.tally.complete < desiredOf(facts);
+const sum = <T>(items: readonly T[], count: (item: T) => number): number =>
+  items.reduce((total, item) => total + count(item), 0);

@@ -1,0 +1,89 @@
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { NODES } from '@steppe/state';
+import { eventually } from '@steppe/testing';
+import type { SchedulingAgent } from './scheduling-agent.js';
+import { jobOf, nodeOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
+
+interface Row {
+  readonly ID: string;
+  readonly Status: string;
+}
+
+const tokens = {
+  lister: 'namespace "default" { capabilities = ["list-jobs"] }',
+  author: 'namespace "default" { policy = "write" }',
+};
+const group = (changes: object) => ({ TaskGroups: [{ ...jobOf('').TaskGroups[0], Count: 1, ...changes }] });
+const PORT = group({ Networks: [{ ReservedPorts: [{ Label: 'db', Value: 5432 }] }] });
+const PICKY = jobOf('picky', { Constraints: [{ LTarget: '${meta.rack}', Operand: '=', RTarget: 'none' }] });
+
+let agent: SchedulingAgent;
+const list = (query = '', token = 'root') => agent.get<readonly Row[]>(`/v1/jobs/health?${query}`, token);
+const ids = async (query: string, token?: string) => (await list(query, token)).map(({ ID }) => ID);
+
+beforeAll(async () => {
+  agent = await startSchedulingAgent({
+    tokens,
+    settings: { server: { enabled: true, bootstrapExpect: 1, numSchedulers: 1 } },
+  });
+  await agent.state.transact((tx) => tx.put(NODES, nodeOf(uuidOf(1), { meta: { rack: 'hidden-rack' } })));
+  await agent.put('/v1/namespace/other', { Name: 'other' }, 'root');
+  await agent.put('/v1/jobs', { Job: jobOf('hidden-job', { Namespace: 'other', ...PORT }) }, 'root');
+  await eventually(30_000, async () =>
+    expect(await agent.get('/v1/allocations?namespace=other', 'root')).toHaveLength(1),
+  );
+  for (const Job of [jobOf('clash', PORT), PICKY]) await agent.put('/v1/jobs', { Job }, 'root');
+  await eventually(30_000, async () => expect(await ids('status=blocked')).toEqual(['clash', 'picky']));
+}, 90_000);
+afterAll(() => agent.stop());
+
+test('lists health by namespace, status, prefix and page', async () => {
+  expect(await ids('namespace=*')).toEqual(['clash', 'picky', 'hidden-job']);
+  expect(await ids('namespace=*', 'author')).toEqual(['clash', 'picky']);
+  expect(await ids('namespace=*&status=healthy,deploying')).toEqual(['hidden-job']);
+  expect(await ids('prefix=p')).toEqual(['picky']);
+  const first = await agent.request('/v1/jobs/health?per_page=1', { token: 'root' });
+  expect(await ids(`per_page=1&next_token=${first.headers.get('x-nomad-nexttoken')}`)).toEqual(['picky']);
+  expect(await agent.request('/v1/jobs/health?status=sick', { token: 'root' })).toMatchObject({ status: 400 });
+  expect(await agent.request('/v1/job/none/health', { token: 'root' })).toMatchObject({ status: 404 });
+});
+
+test('gives reasons only to readers of the job', async () => {
+  expect(await agent.get('/v1/job/clash/health', 'author')).toMatchObject({
+    Reason: expect.stringContaining('a job of another namespace holds it'),
+    Group: 'front',
+    Running: 0,
+    Desired: 1,
+  });
+  expect(await list('prefix=clash', 'lister')).toEqual([
+    { ID: 'clash', Namespace: 'default', ParentID: '', Reason: '', Status: 'blocked', Type: 'service' },
+  ]);
+  expect(await ids(`filter=${encodeURIComponent('Reason contains "Port"')}`, 'lister')).toEqual([]);
+});
+
+test('causes name other jobs and the values of nodes only to their readers', async () => {
+  for (const job of ['clash', 'picky']) {
+    const path = `/v1/job/${job}/evaluations`;
+    const evaluation = (await agent.get<readonly Row[]>(path, 'root')).find(({ Status }) => Status === 'blocked');
+    for (const each of [path, `/v1/evaluation/${evaluation?.ID}`]) {
+      expect((await agent.request(each, { token: 'root' })).text).toContain('hidden-');
+      expect((await agent.request(each, { token: 'author' })).text).not.toContain('hidden-');
+    }
+  }
+  expect((await agent.request('/v1/evaluations', { token: 'author' })).text).not.toContain('hidden-');
+  expect((await agent.put('/v1/job/picky/plan', { Job: PICKY }, 'root')).text).toContain('hidden-rack');
+  expect((await agent.put('/v1/job/picky/plan', { Job: PICKY }, 'author')).text).not.toContain('hidden-');
+});
+
+test('the plan of a system job without nodes has a warning', async () => {
+  const Job = jobOf('far', { Type: 'system', Datacenters: ['far'], ...group({}) });
+  const plan: { readonly Warnings: string } = (await agent.put('/v1/job/far/plan', { Job }, 'root')).json();
+  expect(plan.Warnings).toContain('datacenter "far"');
+});
+
+test('a blocking query returns when the health changes', async () => {
+  const { headers } = await agent.request('/v1/job/picky/health', { token: 'root' });
+  const changed = agent.get(`/v1/job/picky/health?index=${headers.get('x-nomad-index')}`, 'root');
+  await agent.request('/v1/job/picky', { method: 'DELETE', token: 'root' });
+  expect(await changed).toMatchObject({ Status: 'stopped' });
+});
