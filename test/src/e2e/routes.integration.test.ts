@@ -168,6 +168,7 @@ const rows: readonly Row[] = [
   { path: '/v1/job/noop', type: JSON_TYPE, shows: { ID: 'noop', Version: 0, TaskGroups: [{ Name: 'all' }] } },
   { path: '/v1/job/noop/allocations', type: JSON_TYPE, shows: /^\[/ },
   { path: '/v1/job/noop/evaluations', type: JSON_TYPE, shows: /"TriggeredBy":"job-register"/ },
+  { path: '/v1/job/noop/health', type: JSON_TYPE, shows: { ID: 'noop', Reason: expect.any(String) } },
   { path: '/v1/job/noop/summary', type: JSON_TYPE, shows: { JobID: 'noop', Summary: { all: expect.any(Object) } } },
   { path: '/v1/job/noop/versions', type: JSON_TYPE, shows: { Versions: [{ Version: 0 }] } },
   { path: '/v1/job/noop/submission?version=0', status: 404, type: TEXT, shows: /./ },
@@ -348,6 +349,7 @@ const rows: readonly Row[] = [
   { path: '/v1/volumes/claims', type: JSON_TYPE, shows: [] },
   { method: 'DELETE', path: '/v1/volumes/claim/none', status: 500, type: TEXT, shows: /./ },
   { path: '/v1/jobs/counts', type: JSON_TYPE, shows: /^\[/ },
+  { path: '/v1/jobs/health', type: JSON_TYPE, shows: /^\[/ },
   { path: '/v1/jobs/statuses', type: JSON_TYPE, shows: /^\[/ },
   { path: '/v1/client/metadata', type: JSON_TYPE, shows: /"Dynamic":\{\}/ },
   {

@@ -852,7 +852,7 @@ export interface Evaluation {
   CreateTime?: number;
   DeploymentID?: string;
   EscapedComputedClass?: boolean;
-  FailedTGAllocs?: Readonly<Record<string, AllocationMetric>>;
+  FailedTGAllocs?: Readonly<Record<string, FailedPlacement>>;
   ID: string;
   JobID: string;
   JobModifyIndex?: number;
@@ -957,6 +957,29 @@ export interface ExecStreamingOutput {
   result?: { exit_code?: number };
   stderr?: { close?: boolean; data?: string };
   stdout?: { close?: boolean; data?: string };
+}
+
+export interface FailedPlacement {
+  /** Nanoseconds. */ AllocationTime: number;
+  Causes?: readonly PlacementCause[] | null;
+  ClassExhausted: Readonly<Record<string, number>> | null;
+  ClassFiltered: Readonly<Record<string, number>> | null;
+  CoalescedFailures: number;
+  ConstraintFiltered: Readonly<Record<string, number>> | null;
+  DimensionExhausted: Readonly<Record<string, number>> | null;
+  NodePool: string;
+  NodesAvailable: Readonly<Record<string, number>> | null;
+  NodesEvaluated: number;
+  NodesExhausted: number;
+  NodesFiltered: number;
+  NodesInPool: number;
+  /** `null` in Steppe. */
+  QuotaExhausted: unknown;
+  /** `null` in Steppe. */
+  ResourcesExhausted: unknown;
+  ScoreMetaData: readonly NodeScoreMeta[] | null;
+  /** `null` in Steppe. */
+  Scores: unknown;
 }
 
 export interface FieldDiff {
@@ -1375,6 +1398,25 @@ export interface JobEvaluateRequest {
   JobID?: string | null;
 }
 
+export interface JobHealth {
+  AllocID?: string;
+  ChildID?: string;
+  DeploymentID?: string;
+  Desired?: number;
+  EvalID?: string;
+  Group?: string;
+  ID: string;
+  Namespace: string;
+  ParentID: string;
+  /** One line; empty without read-job, which the optional fields need too. */
+  Reason: string;
+  Running?: number;
+  Since?: string;
+  Status: 'healthy' | 'deploying' | 'degraded' | 'failing' | 'blocked' | 'complete' | 'stopped';
+  Task?: string;
+  Type: string;
+}
+
 export interface JobInput {
   Affinities?: readonly AffinityInput[] | null;
   AllAtOnce?: boolean | null;
@@ -1461,7 +1503,7 @@ export interface JobPlanResponse {
   };
   CreatedEvals: readonly Evaluation[] | null;
   Diff: JobDiff | null;
-  FailedTGAllocs: Readonly<Record<string, AllocationMetric>> | null;
+  FailedTGAllocs: Readonly<Record<string, FailedPlacement>> | null;
   Index: number;
   JobModifyIndex: number;
   NextPeriodicLaunch: string | null;
@@ -2095,6 +2137,12 @@ export interface PeriodicForceResponse {
   EvalCreateIndex: number;
   EvalID: string;
   Index: number;
+}
+
+export interface PlacementCause {
+  Kind: string;
+  Message: string;
+  Nodes: number;
 }
 
 export interface PlanAnnotations {
@@ -4595,6 +4643,25 @@ export interface Paths {
       reply: readonly Evaluation[];
     };
   };
+  '/v1/job/{id}/health': {
+    /** Read whether a job needs attention, and why. */
+    get: {
+      parameters: {
+        id: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+        /** Waits until the data is newer than this index. */
+        index?: number;
+        /** Longest time to wait, such as `60s`. Default: 5 minutes. */
+        wait?: string;
+      };
+      reply: JobHealth;
+    };
+  };
   '/v1/job/{id}/periodic/force': {
     /** Launch a periodic job now. */
     put: {
@@ -4844,6 +4911,35 @@ export interface Paths {
         wait?: string;
       };
       reply: readonly JobCount[];
+    };
+  };
+  '/v1/jobs/health': {
+    /** List jobs with their health. */
+    get: {
+      parameters: {
+        /** Namespace; `*` for all in lists. Default: `default`. */ namespace?: string;
+        /** Only jobs with one of these statuses, separated by commas. */
+        status?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+        /** Waits until the data is newer than this index. */
+        index?: number;
+        /** Longest time to wait, such as `60s`. Default: 5 minutes. */
+        wait?: string;
+        /** Returns only objects whose id starts with this text. */
+        prefix?: string;
+        /** Returns only objects that match this expression. */
+        filter?: string;
+        /** Number of objects on a page; 0 for all. */
+        per_page?: number;
+        /** Starts at this object, which `X-Nomad-NextToken` of the previous page names. */
+        next_token?: string;
+        /** Whether to return the newest objects first. */
+        reverse?: boolean;
+      };
+      reply: readonly JobHealth[];
     };
   };
   '/v1/jobs/parse': {

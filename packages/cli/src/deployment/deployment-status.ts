@@ -1,5 +1,6 @@
 import { goQuote } from '@steppe/domain';
 import type { FlagTable } from '@steppe/config';
+import { unplacedSection } from '../eval/current-failures.js';
 import { displayId } from '../format/cells.js';
 import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
 import { formatTime } from '../format/time.js';
@@ -38,10 +39,13 @@ export const deploymentStatus = defineCommand({
     const deployment = await findDeployment(client, args);
     const { ID, Namespace, JobID } = deployment;
     await openUiIfRequested({ flags, io }, 'jobs', jobPage({ id: JobID, namespace: Namespace }));
+    const unplaced = flags.json === true || flags.t !== undefined ? '' : await unplacedSection(client, deployment);
     if (!isMonitoring) {
       io.writeOut(formatted(flags, deployment) ?? `${deploymentDetails(deployment, { isVerbose })}\n`);
+      if (unplaced !== '') io.writeOut(`\n${unplaced}\n`);
       return 0;
     }
+    if (unplaced !== '') io.writeError(`${unplaced}\n\n`);
     io.writeOut(`${formatTime(Date.now() * 1e6)}: Monitoring deployment ${goQuote(displayId(ID, isVerbose))}\n`);
     const monitor = new DeploymentMonitor(client, io, { isVerbose, namespace: Namespace, every });
     await untilInterrupted(io, (signal) => monitor.follow(ID, signal));

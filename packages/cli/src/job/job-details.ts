@@ -5,6 +5,7 @@ import { section } from '../format/section.js';
 import { formatTime } from '../format/time.js';
 import { allocTable } from '../alloc/alloc-table.js';
 import { deploymentDetails } from '../deployment/deployment-table.js';
+import { systemFailures } from '../eval/current-failures.js';
 import { jobEvalTable } from '../eval/eval-table.js';
 import { isParameterized, nextLaunchText } from './child-jobs.js';
 import { jobStatusText } from './job-table.js';
@@ -27,7 +28,7 @@ interface DisplayOptions {
 }
 
 /** The fields of a job. */
-export function jobBasics(job: Job, nowMs: number): string {
+export function jobBasics(job: Job, nowMs: number, health?: string): string {
   const launch = nextLaunchText(job, nowMs);
   const token = job.DispatchIdempotencyToken ?? '';
   return formatKeyValues([
@@ -44,6 +45,7 @@ export function jobBasics(job: Job, nowMs: number): string {
     ['Parameterized', `${isParameterized(job)}`],
     ...(launch === undefined ? [] : ([['Next Periodic Launch', launch]] as const)),
     ...(token === '' ? [] : ([['Idempotency Token', token]] as const)),
+    ...(health === undefined ? [] : ([['Health', health]] as const)),
   ]);
 }
 
@@ -53,7 +55,7 @@ export function jobDetails(
   { isVerbose, withEvals, nowMs }: DisplayOptions,
 ): string {
   const newestFirst = evals.toSorted((a, b) => (b.CreateIndex ?? 0) - (a.CreateIndex ?? 0));
-  const failed = stillFailing(newestFirst) ?? unsupportedGroups(job, newestFirst);
+  const failed = systemFailures(job, evals) ?? stillFailing(newestFirst);
   return [
     section('Summary', summaryTable(summary)),
     ...(withEvals || isVerbose ? [section('Evaluations', jobEvalTable(newestFirst, { isVerbose }))] : []),
@@ -81,19 +83,6 @@ function stillFailing(newestFirst: readonly Evaluation[]): PlacementFailures | u
   return (
     newestFirst.find(({ FailedTGAllocs }) => Object.keys(FailedTGAllocs ?? {}).length > 0)?.FailedTGAllocs ?? undefined
   );
-}
-
-/** Placement failures of groups that need a missing feature. */
-const UNSUPPORTED = / is not supported$|^missing (?:devices|CSI)/;
-
-/** Failures of system and sysbatch jobs that no capacity would resolve, so they have no blocked evaluation. */
-function unsupportedGroups({ Type, Stop }: Job, newestFirst: readonly Evaluation[]): PlacementFailures | undefined {
-  if (Stop || (Type !== 'system' && Type !== 'sysbatch')) return undefined;
-  const latest = newestFirst.find(({ Status }) => Status === 'complete');
-  const groups = Object.entries(latest?.FailedTGAllocs ?? {}).filter(([, { ConstraintFiltered }]) =>
-    Object.keys(ConstraintFiltered ?? {}).some((reason) => UNSUPPORTED.test(reason)),
-  );
-  return groups.length === 0 ? undefined : Object.fromEntries(groups);
 }
 
 const summaryTable = ({ Summary }: JobSummary): string =>

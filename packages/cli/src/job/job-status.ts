@@ -6,6 +6,7 @@ import { withErrorPrefix } from '../shared/error-prefix.js';
 import { jobBasics, jobDetails } from './job-details.js';
 import { isParent, parentJobDetails, childJobs } from './child-jobs.js';
 import { findJob } from './job-lookup.js';
+import { attentionSection, healthText } from './job-health.js';
 import { jobTable } from './job-table.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { jobPage, openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
@@ -38,6 +39,10 @@ async function list(client: ApiClient, flags: Flags, io: CliIo): Promise<void> {
   const table =
     jobs.length === 0 ? 'No running jobs\n' : `${jobTable(jobs, { withNamespace: flags.namespace === '*' })}\n`;
   io.writeOut(formatted(flags, jobs) ?? table);
+  // Scripts parse the columns of the list, so only people get more.
+  if (io.isTerminal && flags.json !== true && flags.t === undefined) {
+    io.writeOut(await attentionSection(client, { withNamespace: flags.namespace === '*' }));
+  }
   await openUiIfRequested({ flags, io }, 'jobs');
 }
 
@@ -70,6 +75,6 @@ async function show(client: ApiClient, id: string, flags: Flags, io: CliIo): Pro
       Allocations: allocs,
       Evaluations: evals,
       LatestDeployment: deployment,
-    }) ?? `${jobBasics(job, nowMs)}\n\n${details}\n`,
+    }) ?? `${jobBasics(job, nowMs, await healthText(client, found))}\n\n${details}\n`,
   );
 }

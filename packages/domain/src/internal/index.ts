@@ -3,6 +3,11 @@
  * @packageDocumentation
  */
 export { deliveryProblems, MAX_MESSAGE_BYTES, scalingProblem, sentSize } from '../job/checks/registration.js';
+export { FAILED_METRIC_WIRE } from '../allocation/alloc-metric.js';
+export type { FailedMetric } from '../allocation/alloc-metric.js';
+export { causeMessage, PLACEMENT_CAUSE_WIRE } from '../allocation/placement-cause.js';
+export type { CauseReader, PlacementCause } from '../allocation/placement-cause.js';
+export { STORED_EVALUATION_WIRE } from '../evaluation/evaluation.js';
 export { drainDeadlineMs } from '../node/node.js';
 export type { RegionStamp } from '../node/node-messages.js';
 export { unplaceableReason } from '../job/unsupported-parts.js';
