@@ -7,6 +7,7 @@ import { jobBasics, jobDetails } from './job-details.js';
 import { isParent, parentJobDetails, childJobs } from './child-jobs.js';
 import { childFailureSection, jobFailureSections } from './job-failures.js';
 import { findJob } from './job-lookup.js';
+import { attentionSection, healthText } from './job-health.js';
 import { jobTable } from './job-table.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { jobPage, openUiIfRequested, UI_FLAG } from '../shared/web-ui.js';
@@ -39,6 +40,10 @@ async function list(client: ApiClient, flags: Flags, io: CliIo): Promise<void> {
   const table =
     jobs.length === 0 ? 'No running jobs\n' : `${jobTable(jobs, { withNamespace: flags.namespace === '*' })}\n`;
   io.writeOut(formatted(flags, jobs) ?? table);
+  // Scripts parse the columns of the list, so only people get more.
+  if (io.isTerminal && flags.json !== true && flags.t === undefined) {
+    io.writeOut(await attentionSection(client, { withNamespace: flags.namespace === '*' }));
+  }
   await openUiIfRequested({ flags, io }, 'jobs');
 }
 
@@ -76,5 +81,5 @@ async function show(client: ApiClient, id: string, flags: Flags, io: CliIo): Pro
   const details = isParent(job)
     ? parentJobDetails(job, summary, launched, await childFailureSection(client, job, launched, shown))
     : jobDetails({ ...state, failures: await jobFailureSections(client, state, shown) }, shown);
-  io.writeOut(`${jobBasics(job, nowMs)}\n\n${details}\n`);
+  io.writeOut(`${jobBasics(job, nowMs, await healthText(client, found))}\n\n${details}\n`);
 }
