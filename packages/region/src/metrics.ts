@@ -25,3 +25,9 @@ export const REGION_METRICS = {
   blockedCpu: 'nomad.blocked_evals.cpu',
   blockedMemory: 'nomad.blocked_evals.memory',
 } as const;
+
+/** Counters of `NodeAdmission`. */
+export const ADMISSION_METRICS = {
+  /** Registrations that lack a valid introduction, whether they were refused or not. */
+  violations: 'nomad.client.introduction_violation_num',
+} as const;

@@ -1,5 +1,6 @@
 import type { ServerLink } from '@steppe/client';
 import type { HeartbeatReply, NodeRegistration, NodeStatus, Secret } from '@steppe/domain';
+import type { HeldIdentity, NodeIntroduction } from '@steppe/domain/internal';
 import type { RpcClient } from '@steppe/rpc';
 import { NodeRegister, NodeUpdateStatus, StatusPing } from '../rpc/cluster-methods.js';
 
@@ -8,28 +9,41 @@ interface CallOptions {
   readonly timeoutMs?: number;
 }
 
+interface ContactOptions extends CallOptions {
+  readonly heldIdentity?: HeldIdentity;
+}
+
 /** Sends a client node's registration and heartbeats to servers by RPC, even if the server runs in the same process. */
 export class RpcServerLink implements ServerLink {
   readonly #rpc: RpcClient;
+  readonly #isOfServer: boolean;
 
-  constructor(rpc: RpcClient) {
+  /** @param options - `isOfServer`: whether this agent is also a server, whose node needs no introduction */
+  constructor(rpc: RpcClient, { isOfServer = false }: { readonly isOfServer?: boolean } = {}) {
     this.#rpc = rpc;
+    this.#isOfServer = isOfServer;
   }
 
-  register(server: string, node: NodeRegistration, secret: Secret, options: CallOptions): Promise<HeartbeatReply> {
-    return this.#rpc.call(server, NodeRegister, { node, secretId: secret.reveal() }, options);
+  register(
+    server: string,
+    node: NodeRegistration,
+    secret: Secret,
+    { introduction = {}, heldIdentity, ...options }: ContactOptions & { readonly introduction?: NodeIntroduction },
+  ): Promise<HeartbeatReply> {
+    const request = { node, secretId: secret.reveal(), introduction, isOfServer: this.#isOfServer };
+    return this.#rpc.call(server, NodeRegister, { ...request, ...(heldIdentity && { heldIdentity }) }, options);
   }
 
   updateStatus(
     server: string,
     { id, secret }: { readonly id: string; readonly secret: Secret },
     status: NodeStatus,
-    { description = '', ...options }: CallOptions & { readonly description?: string },
+    { description = '', heldIdentity, ...options }: ContactOptions & { readonly description?: string },
   ): Promise<HeartbeatReply> {
     return this.#rpc.call(
       server,
       NodeUpdateStatus,
-      { nodeId: id, secretId: secret.reveal(), status, description },
+      { nodeId: id, secretId: secret.reveal(), status, description, ...(heldIdentity && { heldIdentity }) },
       options,
     );
   }

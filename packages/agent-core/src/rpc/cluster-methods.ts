@@ -11,6 +11,7 @@ import type {
   VolumeReport,
   VolumesQuery,
 } from '@steppe/domain';
+import type { HeldIdentity, NodeIntroduction } from '@steppe/domain/internal';
 import { defineRpcMethod, defineRpcStream } from '@steppe/rpc';
 import * as v from 'valibot';
 import { nodeId, nodeRegistration } from './node-schema.js';
@@ -23,6 +24,7 @@ const callers = ['server', 'client'] as const;
 /** Far above the number of allocations or volumes of a node. */
 const MAX_ITEMS = 65_536;
 const MAX_DESCRIPTION_LENGTH = 512;
+const MAX_JWT_LENGTH = 16_384;
 
 /** Earlier releases do not send `resolvesTokenReferences`. */
 export const StatusPing = defineRpcMethod<null, { readonly pong: true; readonly resolvesTokenReferences?: boolean }>(
@@ -46,9 +48,21 @@ const proof = { nodeId, secretId: name };
 const epoch = v.exactOptional(name);
 const option = v.exactOptional(v.boolean());
 const waitMs = v.pipe(v.number(), v.minValue(0));
+/** Truncated, so that a node that needs no token is not refused for having a wrong one. */
+const jwt = v.exactOptional(truncatedText(MAX_JWT_LENGTH));
+const introduction = v.exactOptional(fields<NodeIntroduction>({ token: jwt, identity: jwt }));
+const heldIdentity = v.exactOptional(fields<HeldIdentity>({ keyId: name, issuedAtMs: count, expiresAtMs: count }));
 
-type RegisterRequest = { readonly node: NodeRegistration; readonly secretId: string };
-type StatusRequest = NodeProof & { readonly status: string; readonly description?: string };
+/** Only nodes that describe their identity get one. */
+type IdentityRequest = { readonly heldIdentity?: HeldIdentity };
+type RegisterRequest = IdentityRequest & {
+  readonly node: NodeRegistration;
+  readonly secretId: string;
+  readonly introduction?: NodeIntroduction;
+  /** Whether the node's agent is also a server. Ignored unless the caller is one. */
+  readonly isOfServer?: boolean;
+};
+type StatusRequest = NodeProof & IdentityRequest & { readonly status: string; readonly description?: string };
 type AllocationsRequest = NodeProof &
   Pick<AllocationsQuery, 'minIndex' | 'onlyDeclaredTokens'> & { readonly ids: readonly string[] };
 type ReportsRequest<Report> = NodeProof & { readonly reports: readonly Report[] };
@@ -57,7 +71,9 @@ type AllocReportsRequest = ReportsRequest<AllocReport> & { readonly epoch?: stri
 /** Calls from client nodes. Servers that are not the leader forward them to the leader. */
 export const NodeRegister = defineRpcMethod<RegisterRequest, HeartbeatReply>('Node.Register', {
   callers,
-  schema: request(fields<RegisterRequest>({ node: nodeRegistration, secretId: name })),
+  schema: request(
+    fields<RegisterRequest>({ node: nodeRegistration, secretId: name, introduction, heldIdentity, isOfServer: option }),
+  ),
 });
 export const NodeUpdateStatus = defineRpcMethod<StatusRequest, HeartbeatReply>('Node.UpdateStatus', {
   callers,
@@ -66,6 +82,7 @@ export const NodeUpdateStatus = defineRpcMethod<StatusRequest, HeartbeatReply>('
       ...proof,
       status: name,
       description: v.exactOptional(truncatedText(MAX_DESCRIPTION_LENGTH)),
+      heldIdentity,
     }),
   ),
 });

@@ -41,6 +41,24 @@ export interface HeartbeatReply {
   readonly schedulingEligibility?: SchedulingEligibility;
   /** Missing in replies of earlier versions. */
   readonly region?: RegionStamp;
+  /** A new identity for the node, a JWT; only if the node has described its own, and that is due for renewal. */
+  readonly identity?: string;
+}
+
+/** Describes the identity that a node has, so that the servers can renew it in time. It proves nothing. */
+export interface HeldIdentity {
+  /** The root key that signed it; empty if the node has none, or asks for a new one. */
+  readonly keyId: string;
+  /** Unix milliseconds. */
+  readonly issuedAtMs: number;
+  readonly expiresAtMs: number;
+}
+
+/** What a node shows to servers that may not know it. Both are JWTs. */
+export interface NodeIntroduction {
+  readonly token?: string;
+  /** The last identity that the node got. */
+  readonly identity?: string;
 }
 
 /** A node's request for {@link AllocationIndexes}, which waits for a change. */

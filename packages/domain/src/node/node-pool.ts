@@ -20,7 +20,7 @@ export const NODE_POOL_WIRE = wireSchema('NodePool', {
   name: text('Name'),
   description: text('Description'),
   meta: textMap('Meta'),
-  /** Lifetime of the identities of its nodes. Steppe's nodes have none, so it is only kept. */
+  /** Lifetime of the identities of its nodes; 0 for the default. */
   nodeIdentityTtlMs: IDENTITY_TTL,
   /** Scheduler settings that differ on these nodes. */
   schedulerConfiguration: object('SchedulerConfiguration', SCHEDULER_WIRE),

@@ -186,6 +186,10 @@ export interface Node extends NodeRegistration {
   /** Index of the last time its heartbeats stopped, and of its last allocation update; absent if there was none. */
   readonly lastMissedHeartbeatIndex?: number;
   readonly lastAllocUpdateIndex?: number;
+  /** The root key that signed identities when the node last registered; absent if it asked for none. */
+  readonly identitySigningKeyId?: string;
+  /** The name in the introduction token that admitted the node, which may have been renamed since. */
+  readonly introducedAs?: string;
   readonly events: readonly NodeEvent[];
   readonly createIndex: number;
   readonly modifyIndex: number;

@@ -40,6 +40,5 @@ export function unsupportedContracts(config: AgentConfig) {
     namedBindingRule: unsupported('/v1/acl/binding-rule/*', 'binding rules'),
     oidc: unsupported('/v1/acl/oidc/*', 'OIDC logins'),
     login: unsupported('/v1/acl/login', 'JWT logins'),
-    clientIntroductionToken: unsupported('/v1/acl/identity/client-introduction-token', 'client introduction tokens'),
   };
 }

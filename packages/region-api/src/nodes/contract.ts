@@ -1,14 +1,23 @@
-import { defineContract, LEADER_OF_REGION, NODE_READ, NODE_WRITE } from '@steppe/http';
+import { apiError, defineContract, defineRoute, LEADER_OF_REGION, NODE_READ, NODE_WRITE } from '@steppe/http';
 import { FLAG, listOf } from '@steppe/http/schema';
 import { ALLOCATION } from '../allocations/schemas.js';
 import { defineResource } from '../resource.js';
 import { NODE_ERRORS } from './errors.js';
 import { nodeStubOptions } from './node-stub.js';
-import { DRAIN_REQUEST, ELIGIBILITY_REQUEST, NODE, NODE_CHANGED, NODE_STUB } from './schemas.js';
+import {
+  DRAIN_REQUEST,
+  ELIGIBILITY_REQUEST,
+  INTRODUCTION_REQUEST,
+  INTRODUCTION_TOKEN,
+  NODE,
+  NODE_CHANGED,
+  NODE_STUB,
+} from './schemas.js';
 
 const COMMON = { commonParameters: true, answeredBy: LEADER_OF_REGION } as const;
+const INTRODUCTION_PATH = '/v1/acl/identity/client-introduction-token';
 
-/** `/v1/nodes` and `/v1/node/…`: client nodes, their eligibility, drains and allocations. */
+/** `/v1/nodes` and `/v1/node/…`: client nodes, their introduction, eligibility, drains and allocations. */
 export const NODES_API = defineResource({
   name: 'nodes',
   errors: NODE_ERRORS,
@@ -69,6 +78,24 @@ export const NODES_API = defineResource({
       summary: 'Purge a node.',
       describes: { reply: NODE_CHANGED },
       acl: NODE_WRITE,
+    }),
+    createIntroductionToken: defineContract({
+      ...COMMON,
+      path: INTRODUCTION_PATH,
+      methods: ['PUT', 'POST'],
+      summary: 'Create a token with which new client nodes can register.',
+      describes: { body: INTRODUCTION_REQUEST, reply: INTRODUCTION_TOKEN },
+      acl: NODE_WRITE,
+    }),
+    refuseIntroductionMethod: defineRoute({
+      path: INTRODUCTION_PATH,
+      methods: ['GET', 'DELETE'],
+      summary: 'Refuse the method: introduction tokens are not stored.',
+      describes: { isRefused: true },
+      acl: undefined,
+      handle: () => {
+        throw apiError('INVALID_METHOD');
+      },
     }),
   }),
 });

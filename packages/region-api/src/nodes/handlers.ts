@@ -2,7 +2,7 @@ import { encodeNode } from '@steppe/domain';
 import type { ApiRequest, Reply } from '@steppe/http';
 import { json } from '@steppe/http';
 import type { NodeAvailability, NodeChange, StateReads } from '@steppe/region';
-import type { NodeOperations } from '@steppe/region/internal';
+import type { IntroductionTokens, NodeIdentities, NodeOperations } from '@steppe/region/internal';
 import { regionError } from '@steppe/region';
 import { ALLOCATIONS } from '@steppe/state';
 import { fullAllocation } from '../allocations/allocation-shapes.js';
@@ -19,13 +19,15 @@ import { readRows } from '../shared/scheduling-reads.js';
 import type { NODES_API } from './contract.js';
 import type { NodeStubOptions } from './node-stub.js';
 import { nodeStub } from './node-stub.js';
-import { decodeDrain, decodeEligibility } from './requests.js';
+import { decodeDrain, decodeEligibility, decodeIntroduction } from './requests.js';
 
 interface NodeHandlersDeps {
   readonly view: ClusterView;
   readonly reads: StateReads;
   readonly availability: NodeAvailability;
   readonly operations: NodeOperations;
+  readonly introductions: IntroductionTokens;
+  readonly identities: NodeIdentities;
 }
 
 export class NodeHandlers implements HandlersOf<typeof NODES_API> {
@@ -49,7 +51,7 @@ export class NodeHandlers implements HandlersOf<typeof NODES_API> {
   async read(request: ApiRequest): Promise<Reply> {
     const read = await this.#deps.view.node(idOf(request), blockingReadOptions(request));
     if (read.value === undefined) throw regionError('NODE_NOT_FOUND');
-    return json(encodeNode(read.value), readHeaders(read));
+    return json(encodeNode(this.#deps.identities.withCurrentKey(read.value)), readHeaders(read));
   }
 
   async setEligibility(request: ApiRequest): Promise<Reply> {
@@ -84,6 +86,11 @@ export class NodeHandlers implements HandlersOf<typeof NODES_API> {
 
   async purge(request: ApiRequest): Promise<Reply> {
     return nodeChanged(await this.#deps.operations.purge(idOf(request).toLowerCase()));
+  }
+
+  async createIntroductionToken(request: ApiRequest): Promise<Reply> {
+    const token = await this.#deps.introductions.create(decodeIntroduction(await request.body()));
+    return json({ JWT: token.reveal() });
   }
 }
 

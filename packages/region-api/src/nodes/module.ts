@@ -1,5 +1,6 @@
+import { AgentConfig } from '@steppe/config/di';
 import { NodeAvailability, NodeDrainer, StateReads } from '@steppe/region';
-import { NodeOperations, SEARCH_CONTEXTS } from '@steppe/region/internal';
+import { IntroductionTokens, NodeIdentities, NodeJwts, NodeOperations, SEARCH_CONTEXTS } from '@steppe/region/internal';
 import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
@@ -32,8 +33,29 @@ export const nodesModule = new ContainerModule(({ bind }) => {
   );
   bind(Startable).toService(NodeDrainer);
   provide(
+    bind(NodeJwts),
+    { config: AgentConfig, state: StateStore, clock: Clock, random: Random },
+    ({ config: { region }, ...deps }) => new NodeJwts({ region }, deps),
+  );
+  provide(bind(IntroductionTokens), { config: AgentConfig, jwts: NodeJwts }, ({ config, jwts }) => {
+    const { defaultIdentityTtlMs, maxIdentityTtlMs } = config.server.clientIntroduction;
+    return new IntroductionTokens({ defaultTtlMs: defaultIdentityTtlMs, maxTtlMs: maxIdentityTtlMs }, { jwts });
+  });
+  provide(
+    bind(NodeIdentities),
+    { state: StateStore, jwts: NodeJwts, clock: Clock, logger: namedLogger('nomad') },
+    (deps) => new NodeIdentities(deps),
+  );
+  provide(
     bind(NODES_API.handlers),
-    { view: ClusterView, reads: StateReads, availability: NodeAvailability, operations: NodeOperations },
+    {
+      view: ClusterView,
+      reads: StateReads,
+      availability: NodeAvailability,
+      operations: NodeOperations,
+      introductions: IntroductionTokens,
+      identities: NodeIdentities,
+    },
     (deps) => new NodeHandlers(deps),
   );
   bind(SearchContext).toConstantValue(SEARCH_CONTEXTS.nodes);

@@ -2,9 +2,13 @@ import type { SchedulingEligibility } from '@steppe/domain';
 import { goQuote, isSteppeError, nanosecondsToMs, parseGoDuration } from '@steppe/domain';
 import { decodeJsonObject, fieldsOf } from '@steppe/http/internal';
 import type { DrainRequest } from '@steppe/region';
+import type { IntroductionRequest } from '@steppe/region/internal';
 import { nodeError } from './errors.js';
 
 type Fields = ReadonlyMap<string, unknown>;
+
+/** Keeps a token within the size that a registration may carry. */
+const MAX_NAME_LENGTH = 512;
 
 /** Decodes the body of an eligibility request. @throws BODY_EMPTY, BODY_INVALID, NODE_CHANGE_INVALID */
 export function decodeEligibility(body: Buffer): SchedulingEligibility {
@@ -37,18 +41,37 @@ function decodeSpec(value: unknown): DrainRequest['spec'] {
   };
 }
 
-/** Decodes nanoseconds, or a duration in Go's format. */
 function decodeDeadline(value: unknown): number {
-  if (typeof value === 'number' && Number.isSafeInteger(value)) return value < 0 ? -1 : value / 1_000_000;
+  const ms = decodeDuration(value, 'DrainSpec.Deadline');
+  return ms < 0 ? -1 : ms;
+}
+
+/** Decodes nanoseconds, or a duration in Go's format, to milliseconds. */
+function decodeDuration(value: unknown, name: string): number {
+  if (typeof value === 'number' && Number.isSafeInteger(value)) return value / 1_000_000;
   if (typeof value === 'string') {
     try {
-      const ms = nanosecondsToMs(parseGoDuration(value));
-      return ms < 0 ? -1 : ms;
+      return nanosecondsToMs(parseGoDuration(value));
     } catch (error) {
       if (!isSteppeError(error, 'DURATION_INVALID')) throw error;
     }
   }
-  throw invalid(`DrainSpec.Deadline must be a duration in nanoseconds, got ${JSON.stringify(value)}`);
+  throw invalid(`${name} must be a duration in nanoseconds, got ${JSON.stringify(value)}`);
+}
+
+/** Decodes the body of a request for an introduction token. @throws BODY_EMPTY, BODY_INVALID, NODE_CHANGE_INVALID */
+export function decodeIntroduction(body: Buffer): IntroductionRequest {
+  const fields = decodeJsonObject(body);
+  const ttlMs = decodeDuration(fields.get('ttl') || 0, 'TTL');
+  // Differs from Nomad, where such a token never expires.
+  if (ttlMs < 0) throw invalid('TTL must not be negative');
+  return { nodeName: shortText(fields, 'NodeName'), nodePool: shortText(fields, 'NodePool'), ttlMs };
+}
+
+function shortText(fields: Fields, name: string): string {
+  const value = fields.get(name.toLowerCase()) ?? '';
+  if (typeof value === 'string' && JSON.stringify(value).length <= MAX_NAME_LENGTH) return value;
+  throw invalid(`${name} must be a string of less than ${MAX_NAME_LENGTH} characters`);
 }
 
 function decodeMeta(value: unknown): Readonly<Record<string, string>> {

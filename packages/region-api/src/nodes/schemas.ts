@@ -44,3 +44,20 @@ export const DRAIN_REQUEST = named(
     },
   ),
 );
+
+export const INTRODUCTION_REQUEST = named(
+  'ClientIntroductionTokenRequest',
+  objectOf(
+    {},
+    {
+      NodeName: { ...TEXT, description: 'Default: any name.' },
+      NodePool: { ...TEXT, description: 'Default: `default`.' },
+      TTL: {
+        type: ['integer', 'string'],
+        description: 'Nanoseconds, or a text such as `10m`. The servers have a default and a maximum.',
+      },
+    },
+  ),
+);
+
+export const INTRODUCTION_TOKEN = named('ClientIntroductionTokenResponse', objectOf({ JWT: TEXT }));

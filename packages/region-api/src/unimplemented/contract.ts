@@ -1,5 +1,5 @@
 import type { AnyHttpRoute } from '@steppe/http';
-import { defineContract, defineRoute, empty, LEADER_OF_REGION, NODE_WRITE } from '@steppe/http';
+import { defineContract, defineRoute, empty, LEADER_OF_REGION } from '@steppe/http';
 import { ANYTHING, listOf, oneOf } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { UNIMPLEMENTED_ERRORS, unimplementedError } from './errors.js';
@@ -21,7 +21,6 @@ const ENTERPRISE = [
   '/v1/sentinel/policy/*',
 ];
 
-const DYNAMIC_METADATA = 'changes of the metadata of running nodes';
 const READ = { methods: ['GET'], commonParameters: true, answeredBy: LEADER_OF_REGION } as const;
 
 const refuse = (code: MissingError) => (): never => {
@@ -78,17 +77,6 @@ export const UNIMPLEMENTED_API = defineResource({
       cors: true,
       acl: undefined,
       handle: refuse('PAUSE_ENTERPRISE_ONLY'),
-    }),
-    writeNodeMetadata: defineRoute({
-      path: '/v1/client/metadata',
-      methods: ['PUT', 'POST'],
-      cors: true,
-      acl: NODE_WRITE,
-      summary: `Not supported: ${DYNAMIC_METADATA}.`,
-      describes: { isRefused: true },
-      handle: () => {
-        throw unimplementedError('FEATURE_LATER', DYNAMIC_METADATA);
-      },
     }),
     ...ENTERPRISE_ROUTES,
   }),

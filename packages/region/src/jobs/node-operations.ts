@@ -1,7 +1,8 @@
 import type { Clock, Random } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
-import { NODE_SECRETS, NODES } from '@steppe/state';
+import { NODES } from '@steppe/state';
 import { regionError } from '../errors.js';
+import { purgeCollectedNode, removeNode } from '../nodes/admission/former-nodes.js';
 import type { NodeChange } from '../nodes/node-availability.js';
 import { evaluationsOfNode } from '../nodes/node-evaluations.js';
 import { transactWithEvaluations } from '../scheduling/region-writes.js';
@@ -26,7 +27,7 @@ export class NodeOperations {
   }
 
   /**
-   * Deletes a node. If it still runs, it registers as a new node.
+   * Deletes a node, even one that has been collected. If it still runs, it is a new node that needs a new introduction.
    * @throws NODE_NOT_FOUND, and what a transaction throws
    */
   purge(nodeId: string): Promise<NodeChange> {
@@ -37,12 +38,10 @@ export class NodeOperations {
     const { state, clock, random } = this.#deps;
     return transactWithEvaluations(state, (tx) => {
       const node = tx.get(NODES, nodeId);
+      if (node === undefined && purge && purgeCollectedNode(tx, nodeId, clock.now())) return [];
       if (node === undefined) throw regionError('NODE_NOT_FOUND');
       const evaluations = evaluationsOfNode(tx, node, { trigger: 'node-update', nowMs: clock.now(), random });
-      if (purge) {
-        tx.delete(NODES, nodeId);
-        tx.delete(NODE_SECRETS, nodeId);
-      }
+      if (purge) removeNode(tx, node, { isPurge: true, nowMs: clock.now() });
       return evaluations;
     });
   }

@@ -55,6 +55,7 @@ export class NodePools {
     }
     if (description.length > MAX_DESCRIPTION) throw poolRefused(`description longer than ${MAX_DESCRIPTION}`);
     if (BUILT_IN_NODE_POOLS.includes(name)) throw poolRefused(`modifying node pool ${goQuote(name)} is not allowed`);
+    if (pool.nodeIdentityTtlMs < 0) throw poolRefused('node identity TTL must not be negative');
     const algorithm = schedulerConfiguration?.algorithm ?? '';
     if (algorithm !== '' && !SCHEDULER_ALGORITHMS.includes(algorithm)) {
       throw poolRefused(`invalid scheduler algorithm: ${algorithm}`);

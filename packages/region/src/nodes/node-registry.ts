@@ -49,6 +49,11 @@ export interface NodeRegistryDeps {
   readonly logger: Logger;
 }
 
+interface RegisterOptions {
+  /** Runs in the transaction, before it writes. Throws to refuse the node; returns what is stored about its admission. */
+  readonly admit?: (reader: StateReader) => Pick<Node, 'identitySigningKeyId' | 'introducedAs'>;
+}
+
 const STATUSES: readonly NodeStatus[] = ['initializing', 'ready', 'down', 'disconnected'];
 /** The pool that contains all nodes, which nodes cannot register in. */
 const ALL_POOLS = 'all';
@@ -93,13 +98,18 @@ export class NodeRegistry implements Startable {
   }
 
   /** @throws NODE_REGISTRATION_INVALID, NODE_SECRET_MISMATCH, NO_LEADER, HEARTBEAT_NOT_RESET, and what a transaction throws */
-  async register(registration: NodeRegistration, secret: Secret): Promise<HeartbeatReply> {
+  async register(
+    registration: NodeRegistration,
+    secret: Secret,
+    { admit }: RegisterOptions = {},
+  ): Promise<HeartbeatReply> {
     this.#requireLeader();
     validate(registration, secret);
     const { state, clock } = this.#deps;
     if (hasNodeSecret(state.snapshot(), registration.id, secret)) this.#keepAliveDuringWrite(registration.id);
     let isNew = false;
     const { index } = await transactWithEvaluations(state, (tx) => {
+      const admitted = admit?.(tx);
       bindSecret(tx, registration.id, secret);
       ensureRegionIdentity(tx, this.#deps.random);
       const known = tx.get(NODES, registration.id);
@@ -107,6 +117,7 @@ export class NodeRegistry implements Startable {
       const nowMs = clock.now();
       const node = {
         ...registeredNode(tx, registration, known),
+        ...admitted,
         statusUpdatedAt: Math.floor(nowMs / 1_000),
         computedClass: computedClass(registration),
       };

@@ -13,17 +13,9 @@ import {
 } from '@steppe/scheduler';
 import { preemptionWrites } from '@steppe/scheduler/internal';
 import type { PreparedRow, StateReader, StateStore } from '@steppe/state';
-import {
-  ALLOCATIONS,
-  DEPLOYMENTS,
-  EVALUATIONS,
-  HOST_VOLUMES,
-  jobKey,
-  NODE_SECRETS,
-  NODES,
-  prepareRow,
-} from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, HOST_VOLUMES, jobKey, NODES, prepareRow } from '@steppe/state';
 import { putDeployments } from '../deployments/deployment-rows.js';
+import { removeNode } from '../nodes/admission/former-nodes.js';
 import { requireReadableInputs } from '../unreadable/readable-job.js';
 import { claimVolumes, deleteVolume } from '../volumes/volume-claims.js';
 import { batchSizeOf, inBatches } from './in-batches.js';
@@ -198,8 +190,7 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
             if (node?.status !== 'down') continue;
             const volumes = node.gcVolumesOnNodeGc === true ? [...tx.find(HOST_VOLUMES, 'node', id)] : [];
             for (const volume of volumes) deleteVolume(tx, volume.id);
-            tx.delete(NODES, id);
-            tx.delete(NODE_SECRETS, id);
+            removeNode(tx, node, { isPurge: false, nowMs: this.#clock.now() });
           }
         });
         return index;

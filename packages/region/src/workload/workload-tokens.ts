@@ -4,11 +4,12 @@ import type { Allocation, Job, Secret, SignedIdentity, TaskIdentity } from '@ste
 import { API_AUDIENCE, errorMessage, identitiesOf, isClientTerminal } from '@steppe/domain';
 import { CLOCK_LEEWAY_MS } from '@steppe/region-client/internal';
 import type { Clock, Random } from '@steppe/runtime';
-import type { SigningKey, StateStore } from '@steppe/state';
+import type { StateStore } from '@steppe/state';
 import { ALLOCATIONS, SIGNING_KEYS } from '@steppe/state';
 import type { JWTPayload } from 'jose';
-import { decodeProtectedHeader, errors, importJWK, importPKCS8, jwtVerify, SignJWT } from 'jose';
+import { decodeProtectedHeader, errors, jwtVerify, SignJWT } from 'jose';
 import { requireKey } from './active-key.js';
+import { privateKeyOf, publicKeyOf } from './imported-keys.js';
 
 export interface WorkloadTokensOptions {
   readonly region: string;
@@ -21,8 +22,6 @@ export interface WorkloadTokensDeps {
   readonly clock: Clock;
   readonly random: Random;
 }
-
-type CryptoKey = Awaited<ReturnType<typeof importPKCS8>>;
 
 const seconds = (ms: number): number => Math.floor(ms / 1_000);
 
@@ -41,9 +40,6 @@ interface Claims extends JWTPayload {
 export class WorkloadTokens implements WorkloadVerifier {
   readonly #options: WorkloadTokensOptions;
   readonly #deps: WorkloadTokensDeps;
-  /** Imported keys are cached, because the keys of a row never change. */
-  readonly #private = new WeakMap<Secret, Promise<CryptoKey>>();
-  readonly #public = new WeakMap<object, ReturnType<typeof importJWK>>();
 
   constructor(options: WorkloadTokensOptions, deps: WorkloadTokensDeps) {
     this.#options = options;
@@ -117,7 +113,7 @@ export class WorkloadTokens implements WorkloadVerifier {
     if (first !== undefined) token.setAudience(audience.length === 1 ? first : [...audience]);
     if (ttlMs > 0) token.setExpirationTime(seconds(nowMs + ttlMs));
     if (issuer !== '') token.setIssuer(issuer);
-    return token.sign(await this.#privateOf(key));
+    return token.sign(await privateKeyOf(key));
   }
 
   async #checked(token: string): Promise<{ readonly payload: Claims }> {
@@ -134,22 +130,10 @@ export class WorkloadTokens implements WorkloadVerifier {
       // Differs from Nomad: a token with another audience is not accepted.
       const expected = { algorithms: [key.algorithm], audience: API_AUDIENCE };
       const times = { currentDate, clockTolerance: seconds(CLOCK_LEEWAY_MS) };
-      return await jwtVerify(token, await this.#publicOf(key), { ...expected, ...times });
+      return await jwtVerify(token, await publicKeyOf(key), { ...expected, ...times });
     } catch (error) {
       const isClaim = error instanceof errors.JWTClaimValidationFailed || error instanceof errors.JWTExpired;
       throw signedTokenInvalid(`invalid ${isClaim ? 'claims' : 'signature'}: ${errorMessage(error)}`);
     }
-  }
-
-  #privateOf({ privateKey, algorithm }: SigningKey): Promise<CryptoKey> {
-    const known = this.#private.get(privateKey) ?? importPKCS8(privateKey.reveal(), algorithm);
-    this.#private.set(privateKey, known);
-    return known;
-  }
-
-  #publicOf({ publicKey, algorithm }: SigningKey): ReturnType<typeof importJWK> {
-    const known = this.#public.get(publicKey) ?? importJWK(publicKey, algorithm);
-    this.#public.set(publicKey, known);
-    return known;
   }
 }

@@ -9,8 +9,8 @@ import {
   RegionMetrics,
   WorkloadTokens,
 } from '@steppe/region';
-import { JobTallyCache } from '@steppe/region/internal';
-import { Clock, MetricSource, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
+import { JobTallyCache, NodeAdmission, NodeIdentities, NodeJwts } from '@steppe/region/internal';
+import { Clock, Metrics, MetricSource, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { ServerPeers } from '../cluster/server-peers.js';
@@ -52,6 +52,24 @@ export const nodesModule = new ContainerModule(({ bind }) => {
     },
   );
   bind(Startable).toService(NodeRegistry);
+  provide(
+    bind(NodeAdmission),
+    {
+      config: AgentConfig,
+      nodes: NodeRegistry,
+      jwts: NodeJwts,
+      identities: NodeIdentities,
+      state: StateStore,
+      leadership: Leadership,
+      clock: Clock,
+      logger: namedLogger('nomad'),
+      metrics: Metrics,
+    },
+    ({ config, ...deps }) => {
+      const level = config.server.clientIntroduction.enforcement.toLowerCase();
+      return new NodeAdmission({ enforcement: level === 'none' || level === 'strict' ? level : 'warn' }, deps);
+    },
+  );
   provide(
     bind(RegionMetrics),
     { config: AgentConfig, state: StateStore, leadership: Leadership, nodes: NodeRegistry, clock: Clock },

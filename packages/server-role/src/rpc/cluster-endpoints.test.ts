@@ -65,6 +65,7 @@ beforeEach(() => {
     leadership,
     clock,
     nodes: { updateStatus: beat } as unknown as NodeRegistry,
+    admission: {} as never,
     allocations: {} as NodeAllocations,
     reports: {} as AllocReports,
     volumes: { list: () => Promise.resolve({ index: 7, volumes: [] }) } as unknown as NodeVolumes,

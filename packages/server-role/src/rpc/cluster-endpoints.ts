@@ -14,7 +14,7 @@ import {
 import type { NodeCredentials } from '@steppe/domain';
 import { Secret } from '@steppe/domain';
 import type { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes } from '@steppe/region';
-import type { SelfDrains } from '@steppe/region/internal';
+import type { NodeAdmission, SelfDrains } from '@steppe/region/internal';
 import { awaitLeader, RPC_HOLD_MS } from '@steppe/region';
 import type { RpcCallContext, RpcClient, RpcContribution, RpcEndpoint, RpcMethod } from '@steppe/rpc';
 import { rpcEndpoint, rpcStreamEndpoint } from '@steppe/rpc';
@@ -28,6 +28,7 @@ import { watchAllocations } from './watch-allocations.js';
 export interface ClusterEndpointsDeps {
   readonly serverId: string;
   readonly nodes: NodeRegistry;
+  readonly admission: NodeAdmission;
   readonly allocations: NodeAllocations;
   readonly reports: AllocReports;
   readonly volumes: NodeVolumes;
@@ -46,7 +47,7 @@ export class ClusterEndpoints implements RpcContribution {
   readonly endpoints: readonly RpcEndpoint[];
 
   constructor(deps: ClusterEndpointsDeps) {
-    const { serverId, nodes, allocations, reports, volumes, connections, leadership, rpc, clock } = deps;
+    const { serverId, nodes, admission, allocations, reports, volumes, connections, leadership, rpc, clock } = deps;
     const onLeader =
       <Request, Reply>(
         method: RpcMethod<Request, Reply>,
@@ -83,20 +84,24 @@ export class ClusterEndpoints implements RpcContribution {
       (request, { signal }) => volumes.list(credentials(request), { signal, ...request }),
       FORWARD_TIMEOUT_MS,
     );
+    const register = onLeader(NodeRegister, ({ node, secretId, ...request }) =>
+      admission.register(node, new Secret(secretId), request),
+    );
     this.endpoints = [
       rpcEndpoint(StatusPing, async () => ({ pong: true, resolvesTokenReferences: true }) as const),
       rpcEndpoint(StatusHasNodeConnection, async ({ nodeId }) => ({
         establishedMs: connections.establishedMs(nodeId) ?? null,
       })),
-      rpcEndpoint(
-        NodeRegister,
-        onLeader(NodeRegister, ({ node, secretId }) => nodes.register(node, new Secret(secretId))),
+      // Checked before the call is forwarded, because the leader then sees only a server.
+      rpcEndpoint(NodeRegister, (request, context) =>
+        register({ ...request, isOfServer: request.isOfServer === true && context.peer.role === 'server' }, context),
       ),
       rpcEndpoint(
         NodeUpdateStatus,
-        onLeader(NodeUpdateStatus, ({ nodeId, secretId, status, description }) =>
-          nodes.updateStatus(nodeId, new Secret(secretId), status, description),
-        ),
+        onLeader(NodeUpdateStatus, async ({ nodeId, secretId, status, description, heldIdentity }) => {
+          const reply = await nodes.updateStatus(nodeId, new Secret(secretId), status, description);
+          return heldIdentity === undefined ? reply : admission.withIdentity(reply, nodeId, heldIdentity);
+        }),
       ),
       rpcEndpoint(NodeGetClientAllocs, (request, context) => {
         // The first list determines which allocations a node keeps, so it must come from the leader and not from a

@@ -88,5 +88,7 @@ export const STORED_NODE: AnyWireSchema = wireSchema({
   lastDrain: object('', LAST_DRAIN),
   lastMissedHeartbeatIndex: optional(decimal('')),
   lastAllocUpdateIndex: optional(decimal('')),
+  identitySigningKeyId: optional(text('')),
+  introducedAs: optional(text('')),
   events: list('', EVENT),
 });

@@ -1,0 +1,80 @@
+import type { NodeRegistration } from '@steppe/domain';
+import { goQuote, isSameDigest } from '@steppe/domain';
+import { CLOCK_LEEWAY_MS } from '@steppe/region-client/internal';
+import type { StateReader } from '@steppe/state';
+import { NODE_SECRETS, NODES } from '@steppe/state';
+import { FORMER_NODES } from '@steppe/state/internal';
+import { FORMER_NODE_RETENTION_MS, lastPurgeMs } from './former-nodes.js';
+import type { JwtFault, NodeClaims } from './node-jwts.js';
+
+/** A node that registers, and what its JWTs have proved. */
+export interface Applicant {
+  readonly node: Pick<NodeRegistration, 'id' | 'name' | 'nodePool'>;
+  /** Of its secret. */
+  readonly digest: string;
+  readonly token?: NodeClaims | JwtFault | undefined;
+  readonly identity?: NodeClaims | JwtFault | undefined;
+}
+
+/** Why a node has not been introduced. */
+export interface Violation {
+  /** `missing` and `outdated` tokens are tolerated under `warn`. The others are mistakes in the node's set-up. */
+  readonly kind: 'missing' | 'outdated' | 'invalid' | 'mismatch';
+  readonly cause: string;
+}
+
+const FAULTS: Readonly<Record<JwtFault, Violation>> = {
+  malformed: { kind: 'invalid', cause: 'its introduction token is not a JWT' },
+  invalid: { kind: 'invalid', cause: 'its token is not a valid introduction token of this region' },
+  expired: { kind: 'outdated', cause: 'its introduction token has expired' },
+  foreign: { kind: 'outdated', cause: 'its introduction token was signed with a key that this region does not have' },
+};
+
+/** The pool in which the node is registered, or was until it was garbage-collected; `undefined` if it is a stranger. */
+export function admittedPool(reader: StateReader, { node, digest }: Applicant, nowMs: number): string | undefined {
+  const current = reader.get(NODE_SECRETS, node.id);
+  if (current !== undefined) {
+    // A node replaces its own row if that is unreadable.
+    return isSameDigest(current.digest, digest) ? (reader.get(NODES, node.id)?.nodePool ?? node.nodePool) : undefined;
+  }
+  const former = reader.get(FORMER_NODES, node.id);
+  if (former === undefined || former.digest === '' || nowMs - former.leftAtMs > FORMER_NODE_RETENTION_MS)
+    return undefined;
+  return isSameDigest(former.digest, digest) ? former.nodePool : undefined;
+}
+
+/** @returns `undefined` if the node may register in the pool that it names */
+export function violationOf(reader: StateReader, applicant: Applicant, nowMs: number): Violation | undefined {
+  const { node } = applicant;
+  const pool = admittedPool(reader, applicant, nowMs);
+  if (pool === node.nodePool || hasNewerIdentity(reader, applicant)) return undefined;
+  const violation = tokenViolation(reader, applicant);
+  if (violation === undefined) return undefined;
+  const isPurged = reader.get(FORMER_NODES, node.id)?.digest === '';
+  const stranger = isPurged ? 'the node was purged' : 'the node is new to the region';
+  const situation = pool === undefined ? stranger : `the node was admitted to the pool ${goQuote(pool)}`;
+  return { ...violation, cause: `${situation}, and ${violation.cause}` };
+}
+
+/** An identity counts only if the state is older than it, as after a restore. It never overrules a purge or a move. */
+function hasNewerIdentity(reader: StateReader, { node, identity }: Applicant): boolean {
+  if (typeof identity !== 'object' || identity.node !== node.id || identity.nodePool !== node.nodePool) return false;
+  const registeredAtMs = (reader.get(NODES, node.id)?.statusUpdatedAt ?? 0) * 1_000;
+  const leftAtMs = reader.get(FORMER_NODES, node.id)?.leftAtMs ?? 0;
+  // The leeway also covers an identity that was signed while the purge was being written.
+  return identity.issuedAtMs > Math.max(registeredAtMs, leftAtMs) + CLOCK_LEEWAY_MS;
+}
+
+function tokenViolation(reader: StateReader, { node, token }: Applicant): Violation | undefined {
+  if (token === undefined) return { kind: 'missing', cause: 'it has no introduction token' };
+  if (typeof token === 'string') return FAULTS[token];
+  if (token.node !== '' && token.node !== node.name) return mismatch('name', token.node, node.name);
+  if (token.nodePool !== node.nodePool) return mismatch('pool', token.nodePool, node.nodePool);
+  if (token.issuedAtMs > lastPurgeMs(reader, node)) return undefined;
+  return { kind: 'outdated', cause: 'its introduction token is older than the purge of a node with its ID or name' };
+}
+
+const mismatch = (what: string, claimed: string, actual: string): Violation => ({
+  kind: 'mismatch',
+  cause: `its introduction token is for the ${what} ${goQuote(claimed)}, not ${goQuote(actual)}`,
+});

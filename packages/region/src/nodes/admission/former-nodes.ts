@@ -1,0 +1,52 @@
+import type { Node } from '@steppe/domain';
+import type { StateReader, StateTransaction } from '@steppe/state';
+import { NODE_SECRETS, NODES } from '@steppe/state';
+import { FORMER_NODES } from '@steppe/state/internal';
+
+/** How long a collected node may return. No token or identity counts for longer, so purges can then be forgotten too. */
+export const FORMER_NODE_RETENTION_MS = 90 * 86_400_000;
+
+interface Removal {
+  readonly isPurge: boolean;
+  readonly nowMs: number;
+}
+
+/** Deletes a node, and records whether it may return. */
+export function removeNode(tx: StateTransaction, node: Node, { isPurge, nowMs }: Removal): void {
+  const { id: nodeId, name, nodePool } = node;
+  const earlier = tx.get(FORMER_NODES, nodeId);
+  tx.put(FORMER_NODES, {
+    nodeId,
+    name,
+    nodePool,
+    introducedAs: node.introducedAs ?? earlier?.introducedAs ?? '',
+    digest: isPurge ? '' : (tx.get(NODE_SECRETS, nodeId)?.digest ?? ''),
+    leftAtMs: nowMs,
+    purgedAtMs: isPurge ? nowMs : (earlier?.purgedAtMs ?? 0),
+  });
+  tx.delete(NODES, nodeId);
+  tx.delete(NODE_SECRETS, nodeId);
+  forgetOldest(tx, nowMs);
+}
+
+/** Withdraws the right of a collected node to return. @returns whether there was such a node */
+export function purgeCollectedNode(tx: StateTransaction, nodeId: string, nowMs: number): boolean {
+  const former = tx.get(FORMER_NODES, nodeId);
+  if (former === undefined || former.digest === '') return false;
+  tx.put(FORMER_NODES, { ...former, digest: '', leftAtMs: nowMs, purgedAtMs: nowMs });
+  return true;
+}
+
+/** When a node with this ID or name was last purged, Unix milliseconds; 0 if none was. */
+export function lastPurgeMs(reader: StateReader, { id, name }: Pick<Node, 'id' | 'name'>): number {
+  let latest = reader.get(FORMER_NODES, id)?.purgedAtMs ?? 0;
+  for (const { purgedAtMs } of reader.find(FORMER_NODES, 'purgedName', name)) latest = Math.max(latest, purgedAtMs);
+  return latest;
+}
+
+/** Each new record displaces an expired one, which bounds the table without a sweep. */
+function forgetOldest(tx: StateTransaction, nowMs: number): void {
+  const [oldest] = tx.ordered(FORMER_NODES, 'left');
+  if (oldest !== undefined && nowMs - oldest.leftAtMs > FORMER_NODE_RETENTION_MS)
+    tx.delete(FORMER_NODES, oldest.nodeId);
+}
