@@ -16,6 +16,8 @@ export type ClientErrorDetail =
   | { readonly code: 'CLIENT_REPLY_INVALID'; readonly server: string; readonly field: string }
   /** A file in the state directory does not contain a UUID. The message names the file. */
   | { readonly code: 'CLIENT_IDENTITY_INVALID'; readonly file: string }
+  /** A change of the node's metadata is empty or too large, or has an invalid key. The message says which. */
+  | { readonly code: 'CLIENT_METADATA_INVALID' }
   /** Invalid driver settings in a task. The message names the driver, setting and value. */
   | { readonly code: 'DRIVER_CONFIG_INVALID'; readonly driver: string; readonly setting: string }
   /** The driver is disabled on this node. */

@@ -1,4 +1,4 @@
-import type { HostNetwork, HostVolume, ReservedResources } from '@steppe/domain';
+import type { HostNetwork, HostVolume, ReservedResources, Secret } from '@steppe/domain';
 import type { GarbageCollectorOptions } from './gc/garbage-collector.js';
 import type { TaskCgroups } from './cgroups/task-cgroups.js';
 import type { BridgeOptions } from './networks/bridge-options.js';
@@ -121,6 +121,8 @@ export interface ClientRuntimeOptions {
   readonly garbage?: Partial<GarbageCollectorOptions>;
   /** Settings of bridge networking. */
   readonly bridge?: BridgeOptions;
+  /** Introduces a new node to the servers; default, also if empty: the file `intro_token.jwt` in the state directory. */
+  readonly introToken?: Secret;
   /** The agent's environment. Tasks see it without secrets and agent settings; default: empty. */
   readonly environment?: Readonly<Record<string, string | undefined>>;
 }

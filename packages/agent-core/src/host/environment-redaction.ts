@@ -26,11 +26,11 @@ const NAMED = new Set([
  * contain password, key or credential are redacted too, and so are credentials in URLs.
  */
 export function redactEnvironment(environment: Readonly<Record<string, string | undefined>>): Record<string, string> {
-  const shown: Record<string, string> = {};
-  for (const [name, value] of Object.entries(environment)) {
-    if (value !== undefined) shown[name] = isHidden(name) ? REDACTED : redactUrlCredentials(value);
-  }
-  return shown;
+  return Object.fromEntries(
+    Object.entries(environment).flatMap(([name, value]) =>
+      value === undefined ? [] : [[name, isHidden(name) ? REDACTED : redactUrlCredentials(value)]],
+    ),
+  );
 }
 
 const isHidden = (name: string): boolean =>

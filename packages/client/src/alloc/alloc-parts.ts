@@ -68,7 +68,8 @@ export class AllocParts {
   readonly #definitions = new Map<string, TaskDefinition>();
   readonly #deps: AllocPartsDeps;
 
-  constructor(options: AllocPartsOptions, deps: AllocPartsDeps) {
+  constructor(options: AllocPartsOptions, shared: AllocPartsDeps) {
+    const deps = { ...shared, node: withFirstMetadata(shared.node) };
     const { record, isRebooted } = options;
     const allocId = deps.assigned().allocation.id;
     const group = groupOf(deps.assigned());
@@ -139,6 +140,16 @@ export class AllocParts {
       { name: 'network', attach: (allocation) => new NetworkHook(allocation, deps) },
     ];
   }
+}
+
+/** An allocation keeps the metadata that it started with, so that a change neither restarts nor splits its tasks. */
+function withFirstMetadata(node: () => NodeRegistration): () => NodeRegistration {
+  let meta: NodeRegistration['meta'] | undefined;
+  return () => {
+    const current = node();
+    meta ??= current.meta;
+    return current.meta === meta ? current : { ...current, meta };
+  };
 }
 
 const REFUSED = 'Unable to add allocation due to error';

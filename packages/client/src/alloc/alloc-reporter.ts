@@ -2,6 +2,7 @@ import type { AllocReport } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Random, Timer } from '@steppe/runtime';
 import { createHash } from 'node:crypto';
+import { levelOfFailure } from '../servers/server-failure.js';
 
 export interface AllocReporterDeps {
   /** Rejects when the servers did not accept the reports. */
@@ -167,7 +168,7 @@ export class AllocReporter {
       const retryMs = RETRY_MS + random.next() * RETRY_MS;
       this.#notBeforeMs = clock.monotonic() + retryMs;
       if (!this.#isStopped) {
-        logger.warn('failed to report allocation status to servers', {
+        logger[levelOfFailure(error)]('failed to report allocation status to servers', {
           error: errorMessage(error),
           retry_ms: Math.round(retryMs),
         });

@@ -7,6 +7,7 @@ import type { NodeIdentity } from '../identity/node-identity.js';
 import type { RegionGuard } from '../region/region-guard.js';
 import type { AllocLink } from '../servers/alloc-link.js';
 import type { ServerCaller } from '../servers/server-caller.js';
+import { levelOfFailure } from '../servers/server-failure.js';
 
 /** The node's allocations, kept up to date by {@link AllocWatch}. */
 export interface WatchedAllocations {
@@ -78,7 +79,10 @@ export class AllocWatch {
         if (signal.aborted) return;
         if (isSteppeError(error, 'NODE_SECRET_MISMATCH')) this.#deps.onUnknownNode?.();
         pauseMs = this.#backoff.next();
-        logger.warn('failed to fetch allocations', { error: errorMessage(error), retry_ms: Math.round(pauseMs) });
+        logger[levelOfFailure(error)]('failed to fetch allocations', {
+          error: errorMessage(error),
+          retry_ms: Math.round(pauseMs),
+        });
       }
       if (pauseMs > 0) await this.#pause.wait(pauseMs);
     }

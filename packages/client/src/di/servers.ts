@@ -4,6 +4,7 @@ import { Allocations } from '../alloc/allocations.js';
 import { RegionGuard } from '../region/region-guard.js';
 import { LocalNode } from '../runtime/local-node.js';
 import { NodeSession } from '../runtime/node-session.js';
+import { NodeStorage } from '../runtime/node-storage.js';
 import {
   createCaller,
   createDiscovery,
@@ -35,6 +36,7 @@ export function bindServers(bind: Bind): void {
     {
       ...COMMON,
       identity: NodeIdentity,
+      storage: NodeStorage,
       link: ServerLink,
       allocLink: optional(AllocLink),
       caller: ServerCaller,

@@ -2,17 +2,21 @@ import { expect, test } from '@jest/globals';
 import { Secret, SteppeError } from '@steppe/domain';
 import { noMetrics } from '@steppe/runtime';
 import { RecordingLogger, SeededRandom, SimClock } from '@steppe/testing';
+import { IntroductionToken } from '../identity/introduction-token.js';
+import { SignedIdentity } from '../identity/signed-identity.js';
 import type { ServerCaller } from '../servers/server-caller.js';
 import { EXAMPLE_NODE } from '../testing/example-node.js';
 import { FakeServerLink } from '../testing/fake-server-link.js';
 import { HeartbeatDelays } from './heartbeat-delays.js';
 import { HeartbeatLoop } from './heartbeat-loop.js';
 
-test('heartbeats continue when the servers refuse a changed registration', async () => {
+function startLoop() {
   const [clock, logger, stop] = [new SimClock(), new RecordingLogger(), new AbortController()];
   const link = new FakeServerLink({ clock });
   const loop = new HeartbeatLoop({
     identity: { id: EXAMPLE_NODE.id, secret: new Secret('s') },
+    signedIdentity: new SignedIdentity({ nodeId: EXAMPLE_NODE.id, file: undefined }, { logger }),
+    introToken: new IntroductionToken({}, { clock, logger }),
     link,
     caller: { call: (perform: (server: string) => unknown) => perform('10.0.0.1:4647') } as unknown as ServerCaller,
     delays: new HeartbeatDelays({ devMode: true }, { random: new SeededRandom(1) }),
@@ -22,7 +26,11 @@ test('heartbeats continue when the servers refuse a changed registration', async
     logger,
     metrics: noMetrics,
   });
-  const running = loop.run(EXAMPLE_NODE, { signal: stop.signal });
+  return { clock, link, logger, loop, stop, running: loop.run(EXAMPLE_NODE, { signal: stop.signal }) };
+}
+
+test('heartbeats continue when the servers refuse a changed registration', async () => {
+  const { clock, link, logger, loop, stop, running } = startLoop();
   await clock.advance(1_000);
   link.onCall = ({ method }) => {
     if (method === 'register') throw new SteppeError({ code: 'RPC_MESSAGE_INVALID' }, 'too large');
@@ -31,6 +39,20 @@ test('heartbeats continue when the servers refuse a changed registration', async
   await clock.advance(12_000);
   expect(link.timeline().slice(2)).toEqual(['register@1000', 'updateStatus@1000', 'updateStatus@13000']);
   expect(logger.messages('error')).toHaveLength(1);
+  stop.abort();
+  await running;
+});
+
+test('a node that is not admitted keeps trying, and logs each cause once', async () => {
+  const { clock, link, logger, stop, running } = startLoop();
+  for (const cause of ['no token', 'expired']) {
+    link.onCall = () => {
+      throw new SteppeError({ code: 'NODE_INTRODUCTION_REFUSED' }, `Permission denied: ${cause}`);
+    };
+    await clock.advance(5_000);
+  }
+  expect(link.calls.length).toBeGreaterThan(9);
+  expect([logger.messages('error').length, logger.messages('warn')]).toEqual([2, []]);
   stop.abort();
   await running;
 });

@@ -2,16 +2,20 @@ import type { HeartbeatReply, NodeRegistration } from '@steppe/domain';
 import { errorMessage } from '@steppe/domain';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
 import { WakeableSleep } from '@steppe/runtime/internal';
+import type { IntroductionToken } from '../identity/introduction-token.js';
 import type { NodeIdentity } from '../identity/node-identity.js';
+import type { SignedIdentity } from '../identity/signed-identity.js';
 import { CLIENT_METRICS } from '../metrics.js';
 import { checkHeartbeatReply } from '../servers/heartbeat-reply.js';
 import type { ServerCaller } from '../servers/server-caller.js';
-import { isNodeNotFound, isNoLeader, isPermanentlyRejected } from '../servers/server-failure.js';
+import { isNodeNotFound, isNoLeader, isNotAdmitted, isPermanentlyRejected } from '../servers/server-failure.js';
 import type { ServerLink } from '../servers/server-link.js';
 import type { HeartbeatDelays } from './heartbeat-delays.js';
 
 export interface HeartbeatLoopDeps {
   readonly identity: NodeIdentity;
+  readonly signedIdentity: Pick<SignedIdentity, 'held' | 'jwt'>;
+  readonly introToken: Pick<IntroductionToken, 'read' | 'remedy' | 'watch'>;
   readonly link: Pick<ServerLink, 'register' | 'updateStatus'>;
   readonly caller: ServerCaller;
   readonly delays: HeartbeatDelays;
@@ -73,6 +77,8 @@ export class HeartbeatLoop {
   #description: string | undefined;
   /** Failed calls in a row. */
   #failures = 0;
+  /** Why the servers do not admit the node, as last logged. */
+  #denial: string | undefined;
 
   constructor(deps: HeartbeatLoopDeps) {
     this.#deps = deps;
@@ -86,6 +92,11 @@ export class HeartbeatLoop {
   /** Ends the current wait, so that the next attempt follows at once. */
   wake(): void {
     this.#pause.wake();
+  }
+
+  /** Whether the servers have not admitted the node since they last demanded an introduction token. */
+  get isRefused(): boolean {
+    return this.#denial !== undefined;
   }
 
   /** Registers the node again, because its description has changed. */
@@ -107,7 +118,9 @@ export class HeartbeatLoop {
     signal.addEventListener('abort', end, { once: true });
     while (!signal.aborted) {
       const delayMs = await this.#attempt(signal);
+      const watch = this.isRefused ? this.#deps.introToken.watch(() => this.wake()) : undefined;
       if (!signal.aborted) await this.#pause.wait(delayMs);
+      watch?.cancel();
     }
     signal.removeEventListener('abort', end);
   }
@@ -129,10 +142,15 @@ export class HeartbeatLoop {
   }
 
   async #register(registration: NodeRegistration, signal: AbortSignal): Promise<number> {
-    const { delays, identity, link, logger, metrics } = this.#deps;
-    const register = (server: string) => link.register(server, registration, identity.secret, { signal });
+    const { delays, identity, introToken, link, logger, metrics, signedIdentity } = this.#deps;
+    const token = introToken.read();
+    const { held: heldIdentity, jwt } = signedIdentity;
+    const introduction = { ...(token !== undefined && { token }), ...(jwt !== undefined && { identity: jwt }) };
+    const register = (server: string) =>
+      link.register(server, registration, identity.secret, { signal, introduction, heldIdentity });
     const { firstHeartbeatWithinMs: withinMs } = await this.#call(register, { isHeartbeat: false, signal });
     this.#accepted = registration;
+    this.#denial = undefined;
     metrics.incrCounter(CLIENT_METRICS.registered);
     logger.info('node registration complete', { node_id: identity.id });
     const again = this.#registrationState === 'forgotten';
@@ -151,8 +169,12 @@ export class HeartbeatLoop {
   }
 
   async #beat(signal: AbortSignal): Promise<number> {
-    const { identity, link, logger, metrics } = this.#deps;
-    const options = this.#failures === 0 ? { signal, timeoutMs: FIRST_TRY_MS } : { signal };
+    const { identity, link, logger, metrics, signedIdentity } = this.#deps;
+    const options = {
+      signal,
+      heldIdentity: signedIdentity.held,
+      ...(this.#failures === 0 && { timeoutMs: FIRST_TRY_MS }),
+    };
     const description = this.#deps.whyNotReady?.();
     const beat = (server: string) =>
       description === undefined
@@ -202,11 +224,27 @@ export class HeartbeatLoop {
       failures: this.#failures,
       leftMs: this.#leftMs(),
     });
+    if (isNotAdmitted(error)) {
+      this.#reportDenial(errorMessage(error));
+      return delayMs;
+    }
     logger.warn(wasRegistered ? 'heartbeat failed' : 'node registration failed', {
       error: errorMessage(error),
       retry_ms: Math.round(delayMs),
     });
     return delayMs;
+  }
+
+  /** Logs each cause once, because it lasts until an operator acts. */
+  #reportDenial(error: string): void {
+    if (error === this.#denial) return;
+    this.#denial = error;
+    const { logger, introToken } = this.#deps;
+    const { name = '', nodePool = '' } = this.#registration ?? {};
+    logger.error('error registering: the servers do not admit this node', {
+      error,
+      fix: `create a token with 'steppe node intro create -node-name ${name} -node-pool ${nodePool}', and ${introToken.remedy}`,
+    });
   }
 
   /** Milliseconds until the servers expect a heartbeat; negative if it is late, 0 before the first contact. */

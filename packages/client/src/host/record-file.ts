@@ -1,4 +1,4 @@
-import { link, mkdir, readFile, rename, stat } from 'node:fs/promises';
+import { link, mkdir, readFile, rename, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 
 /** Reads one of the agent's own JSON files. @throws file system errors, or an `Error` that does not quote the file */
@@ -9,6 +9,13 @@ export async function readRecordFile(file: string): Promise<unknown> {
   } catch {
     throw new Error(text === '' ? 'it is empty' : 'it is not JSON');
   }
+}
+
+/** Replaces one of the agent's own files. A crash leaves the old or the new content. One call per file at a time. */
+export async function writeRecordFile(file: string, content: string): Promise<void> {
+  const draft = `${file}.new`;
+  await writeFile(draft, content, { mode: 0o600, flush: true });
+  await rename(draft, file);
 }
 
 /**

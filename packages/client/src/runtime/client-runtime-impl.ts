@@ -8,10 +8,12 @@ import type { AllocationState } from '../alloc/allocations.js';
 import { AllocFiles } from '../files/alloc-files.js';
 import type { FingerprintProblem } from '../fingerprint/readiness.js';
 import type { HostUsage } from '../host/host-meter.js';
+import type { IdentityClaims } from '../identity/signed-identity.js';
 import type { ClientRuntimeOptions } from '../options.js';
 import type { NodeRegion } from '../region/node-region.js';
 import type { HostedTask } from '../task/hosted-task.js';
 import type { ClientRuntime, OwnNode } from './client-runtime.js';
+import type { MetadataChanges } from './dynamic-metadata.js';
 import type { RuntimeParts } from './parts/client-parts.js';
 import type { ClientRuntimeDeps } from './parts/create-parts.js';
 import { createParts } from './parts/create-parts.js';
@@ -66,7 +68,7 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     const registration = await localNode.start({ signal });
     await allocations.restore();
     const restored = allocations.list().map(({ allocation }) => allocation);
-    await region.load(this.nodeId, restored);
+    await Promise.all([region.load(this.nodeId, restored), session.load()]);
     const lifetime = { signal: shutdown.signal };
     this.#running = Promise.all([session.run(registration, lifetime), collector.run(lifetime)]);
   }
@@ -124,6 +126,29 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
 
   metadata(): Readonly<Record<string, string>> {
     return this.#parts.options.node.meta;
+  }
+
+  dynamicMetadata(): MetadataChanges {
+    return this.#parts.localNode.metadata.overrides;
+  }
+
+  async applyMetadata(changes: MetadataChanges): Promise<void> {
+    const { localNode, session } = this.#parts;
+    await this.#starting;
+    await localNode.metadata.apply(changes);
+    session.refresh();
+  }
+
+  identityClaims(): Promise<IdentityClaims | undefined> {
+    return this.#parts.session.identityClaims();
+  }
+
+  renewIdentity(): void {
+    this.#parts.session.renewIdentity();
+  }
+
+  isRefused(): boolean {
+    return this.#parts.session.isRefused;
   }
 
   hostUsage(): Promise<HostUsage> {

@@ -56,6 +56,19 @@ export interface ClientRuntime {
   signal(allocId: string, signal: TaskSignal): Promise<void>;
   /** The configured metadata of the node. */
   metadata(): Readonly<Record<string, string>>;
+  /** What `applyMetadata` has set on top of it; `null` hides a configured key. */
+  dynamicMetadata?(): Readonly<Record<string, string | null>>;
+  /**
+   * Sets keys of the metadata, or unsets them with `null`. Resolves when the node has stored them; the servers learn of
+   * them afterwards. Rejects with CLIENT_METADATA_INVALID.
+   */
+  applyMetadata?(changes: Readonly<Record<string, string | null>>): Promise<void>;
+  /** The claims of the node's signed identity. If it has none, asks the servers, and waits a few seconds at most. */
+  identityClaims?(): Promise<Readonly<Record<string, unknown>> | undefined>;
+  /** Asks the servers for a new identity, without waiting for it. */
+  renewIdentity?(): void;
+  /** Whether the servers demand a valid introduction token, which the node lacks. */
+  isRefused?(): boolean;
   /** Resource usage of the machine. Rejects with system errors. */
   hostUsage(): Promise<HostUsage>;
   /** Removes an allocation that has ended. Rejects with CLIENT_ALLOC_UNKNOWN, CLIENT_ALLOC_NOT_ENDED. */

@@ -16,6 +16,7 @@ import type { NodeIdentity } from '../identity/node-identity.js';
 import type { ClientRuntimeOptions } from '../options.js';
 import { DEFAULT_FINGERPRINT_TIMEOUT_MS } from '../options.js';
 import type { HostVolumeManager } from '../volumes/host-volume-manager.js';
+import { DynamicMetadata } from './dynamic-metadata.js';
 import { FingerprintLists } from './fingerprint-lists.js';
 import type { NodeStorage } from './node-storage.js';
 import { allowlist, warnAboutUnknownNames } from './permitted-names.js';
@@ -36,6 +37,7 @@ export interface LocalNodeDeps {
 
 /** Builds the node's registration from its configuration, fingerprints, drivers and volumes. */
 export class LocalNode {
+  readonly metadata: DynamicMetadata;
   readonly #options: ClientRuntimeOptions;
   readonly #deps: LocalNodeDeps;
   readonly #lists: FingerprintLists;
@@ -50,6 +52,7 @@ export class LocalNode {
     this.#lists = new FingerprintLists(options.lists ?? {});
     const fingerprinters = collectByKey('Fingerprinter', deps.fingerprinters, ({ name }) => name);
     const { fingerprintTimeoutMs: timeoutMs = DEFAULT_FINGERPRINT_TIMEOUT_MS, node } = options;
+    this.metadata = new DynamicMetadata({ configured: node.meta, file: deps.storage.statePath('metadata.json') }, deps);
     const file = deps.storage.statePath('fingerprints.json');
     this.#fingerprints = new FingerprintWatch(
       this.#lists.select([...fingerprinters.values()]),
@@ -75,7 +78,7 @@ export class LocalNode {
 
   /** Fingerprints the host and the drivers, and restores the volumes. */
   async start({ signal }: { readonly signal: AbortSignal }): Promise<NodeRegistration> {
-    await Promise.all([this.#fingerprints.start(), this.#deps.driverWatch.start()]);
+    await Promise.all([this.#fingerprints.start(), this.#deps.driverWatch.start(), this.metadata.load()]);
     signal.throwIfAborted();
     this.#warnAboutUnknownNames();
     this.#warnAboutDisabledResources();
@@ -97,7 +100,7 @@ export class LocalNode {
     return this.#deps.driverWatch.run(onChange, options);
   }
 
-  /** Rebuilds the registration from the latest fingerprints, drivers and volumes. */
+  /** Rebuilds the registration from the latest fingerprints, drivers, volumes and metadata. */
   refresh(): NodeRegistration {
     const { driverWatch, identity, volumes } = this.#deps;
     const { drivers, attributes } = driverWatch.found;
@@ -106,7 +109,7 @@ export class LocalNode {
     const all = { ...found, drivers, attributes: permitted };
     const { node } = this.#options;
     const hostVolumes = { ...volumes?.volumes, ...node.hostVolumes };
-    this.#registration = nodeRegistration(identity.id, { ...node, hostVolumes }, all);
+    this.#registration = nodeRegistration(identity.id, { ...node, hostVolumes, meta: this.metadata.effective }, all);
     this.#updateProblem(found);
     return this.#registration;
   }

@@ -7,7 +7,11 @@ import { HeartbeatDelays } from '../heartbeat/heartbeat-delays.js';
 import type { Contact, ContactKind } from '../heartbeat/heartbeat-loop.js';
 import { HeartbeatLoop } from '../heartbeat/heartbeat-loop.js';
 import type { AllocationHook } from '../hooks/allocation-hook.js';
+import type { IntroductionTokenOptions } from '../identity/introduction-token.js';
+import { IntroductionToken } from '../identity/introduction-token.js';
 import type { NodeIdentity } from '../identity/node-identity.js';
+import type { IdentityClaims } from '../identity/signed-identity.js';
+import { SignedIdentity } from '../identity/signed-identity.js';
 import type { RegionGuard } from '../region/region-guard.js';
 import type { AllocLink } from '../servers/alloc-link.js';
 import type { ServerCaller } from '../servers/server-caller.js';
@@ -17,9 +21,12 @@ import type { ServerRebalancer } from '../servers/server-rebalancer.js';
 import type { HostVolumeManager } from '../volumes/host-volume-manager.js';
 import type { OwnNode } from './client-runtime.js';
 import type { LocalNode } from './local-node.js';
+import type { NodeStorage } from './node-storage.js';
 
 export interface NodeSessionDeps {
   readonly identity: NodeIdentity;
+  /** Without it, the node's signed identity is kept in memory. */
+  readonly storage?: Pick<NodeStorage, 'statePath'>;
   readonly link: ServerLink;
   readonly allocLink: AllocLink | undefined;
   readonly caller: ServerCaller;
@@ -42,19 +49,28 @@ interface Lifetime {
   readonly signal: AbortSignal;
 }
 
+const IDENTITY_WAIT_MS = 3_000;
+
 /** A node's session with the servers: it registers, sends heartbeats, and then watches its allocations and volumes. */
 export class NodeSession {
   readonly #deps: NodeSessionDeps;
   readonly #heartbeats: HeartbeatLoop;
   readonly #allocWatch: AllocWatch | undefined;
+  readonly #signedIdentity: SignedIdentity;
   readonly #registered = new Deferred<void>();
+  readonly #identified = new Deferred<void>();
   #state: NodeState = { status: 'initializing', schedulingEligibility: 'eligible' };
 
-  constructor({ devMode = false }: { readonly devMode?: boolean }, deps: NodeSessionDeps) {
+  constructor(options: IntroductionTokenOptions & { readonly devMode?: boolean }, deps: NodeSessionDeps) {
+    const { devMode = false } = options;
     const { allocations, allocLink, discovery, localNode, region } = deps;
     this.#deps = deps;
+    const file = deps.storage?.statePath('identity.jwt');
+    this.#signedIdentity = new SignedIdentity({ nodeId: deps.identity.id, file }, deps);
     this.#heartbeats = new HeartbeatLoop({
       ...deps,
+      signedIdentity: this.#signedIdentity,
+      introToken: new IntroductionToken(options, deps),
       delays: new HeartbeatDelays({ devMode }, deps),
       prepare: () => discovery.seed(),
       whyNotReady: () => region.mismatch ?? localNode.whyNotReady,
@@ -96,12 +112,22 @@ export class NodeSession {
     return this.#registered.promise;
   }
 
+  /** See {@link ClientRuntime.isRefused}. */
+  get isRefused(): boolean {
+    return this.#heartbeats.isRefused;
+  }
+
+  /** Reads what an earlier agent has stored. Call it before `run`. */
+  load(): Promise<void> {
+    return this.#signedIdentity.load();
+  }
+
   /** Runs until the signal aborts and `stop` is called. */
   run(registration: NodeRegistration, lifetime: Lifetime): Promise<unknown> {
     const { localNode, rebalancer } = this.#deps;
-    const onChange = (): void => this.#heartbeats.update(localNode.refresh());
+    const onChange = (): void => this.refresh();
     return Promise.all([
-      this.#heartbeats.run(registration, lifetime),
+      this.#heartbeats.run(registration, lifetime).then(() => this.#signedIdentity.flush()),
       // After the heartbeat loop, which would otherwise overwrite an immediate update with `registration`.
       localNode.watchFingerprints(onChange, lifetime),
       localNode.watchDrivers(onChange, lifetime),
@@ -111,9 +137,33 @@ export class NodeSession {
     ]);
   }
 
+  /** Registers the node again, because its description has changed. */
+  refresh(): void {
+    this.#heartbeats.update(this.#deps.localNode.refresh());
+  }
+
+  /** See {@link ClientRuntime.identityClaims}. */
+  async identityClaims(): Promise<IdentityClaims | undefined> {
+    if (this.#signedIdentity.claims === undefined) {
+      // The first nodes of a region register before it has a root key.
+      this.renewIdentity();
+      const timeout = new Deferred<void>();
+      const timer = this.#deps.clock.setTimer(IDENTITY_WAIT_MS, () => timeout.resolve());
+      await Promise.race([this.#identified.promise, timeout.promise]);
+      timer.cancel();
+    }
+    return this.#signedIdentity.claims;
+  }
+
+  renewIdentity(): void {
+    this.#signedIdentity.requestRenewal();
+    this.#heartbeats.wake();
+  }
+
   /** Releases everything that still waits for the first registration. */
   stop(): void {
     this.#registered.resolve();
+    this.#identified.resolve();
   }
 
   /** See {@link ClientRuntime.setServers}. */
@@ -141,6 +191,10 @@ export class NodeSession {
     const { allocations, discovery, rebalancer, region } = this.#deps;
     const { servers, nodeCount, status = 'ready', schedulingEligibility = 'eligible' } = reply;
     this.#state = { status, schedulingEligibility };
+    if (reply.identity !== undefined) {
+      this.#signedIdentity.replace(reply.identity);
+      this.#identified.resolve();
+    }
     if (contact.isHeartbeat) region.heard(reply);
     else region.registered(reply);
     this.#registered.resolve();

@@ -3,6 +3,9 @@ import { errorMessage, isSteppeError } from '@steppe/domain';
 /** Whether the server replied that it does not know this node. */
 export const isNodeNotFound = (error: unknown): boolean => errorMessage(error).includes('node not found');
 
+/** Whether the servers demand a valid introduction token from this node. */
+export const isNotAdmitted = (error: unknown): boolean => isSteppeError(error, 'NODE_INTRODUCTION_REFUSED');
+
 /** Whether the region has no leader at the moment. */
 export const isNoLeader = (error: unknown): boolean => errorMessage(error).includes('No cluster leader');
 
@@ -14,3 +17,7 @@ export const isUnsent = (error: unknown): boolean =>
 /** Whether every server will refuse the same request, however often it is sent. */
 export const isPermanentlyRejected = (error: unknown): boolean =>
   ['RPC_MESSAGE_INVALID', 'RPC_MESSAGE_TOO_LARGE'].some((code) => isSteppeError(error, code));
+
+/** The log level of a failed call. A node that the servers do not know is reported once, by its heartbeat loop. */
+export const levelOfFailure = (error: unknown): 'debug' | 'warn' =>
+  isSteppeError(error, 'NODE_SECRET_MISMATCH') ? 'debug' : 'warn';

@@ -1,4 +1,5 @@
 import type { HeartbeatReply, NodeCredentials, NodeRegistration, NodeStatus, Secret } from '@steppe/domain';
+import type { HeldIdentity, NodeIntroduction } from '@steppe/domain/internal';
 
 export interface ServerCallOptions {
   /** Aborts when the runtime stops. */
@@ -18,7 +19,7 @@ export interface ServerLink {
     server: string,
     registration: NodeRegistration,
     secret: Secret,
-    options: ServerCallOptions,
+    options: ServerCallOptions & { readonly introduction?: NodeIntroduction; readonly heldIdentity?: HeldIdentity },
   ): Promise<HeartbeatReply>;
   /**
    * Sends a heartbeat.
@@ -29,7 +30,7 @@ export interface ServerLink {
     server: string,
     node: NodeCredentials,
     status: NodeStatus,
-    options: ServerCallOptions & { readonly description?: string },
+    options: ServerCallOptions & { readonly description?: string; readonly heldIdentity?: HeldIdentity },
   ): Promise<HeartbeatReply>;
   /** Resolves if a server answers at the address. @param address - `ip:port`, IPv6 in brackets */
   ping(address: string, options: ServerCallOptions): Promise<void>;

@@ -8,6 +8,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { keepUnreadable, readRecordFile } from '../host/record-file.js';
 import type { NodeIdentity } from '../identity/node-identity.js';
 import type { ServerCaller } from '../servers/server-caller.js';
+import { levelOfFailure } from '../servers/server-failure.js';
 import type { VolumeLink } from '../servers/volume-link.js';
 import { decodeStoredVolumes } from './stored-volumes.js';
 import type { VolumePlugin } from './volume-plugin.js';
@@ -87,7 +88,10 @@ export class HostVolumeManager {
         pauseMs = this.#backoff.next();
         // Servers of earlier versions have no volumes.
         if (!isSteppeError(error, 'RPC_METHOD_UNKNOWN')) {
-          logger.warn('failed to update volumes', { error: errorMessage(error), retry_ms: Math.round(pauseMs) });
+          logger[levelOfFailure(error)]('failed to update volumes', {
+            error: errorMessage(error),
+            retry_ms: Math.round(pauseMs),
+          });
         }
       }
       await sleep(clock, pauseMs, { signal }).catch(() => undefined);

@@ -1,4 +1,4 @@
-import { DECIMAL, FLAG, INTEGER, listOf, mapOf, named, objectOf, TEXT } from '@steppe/http/schema';
+import { DECIMAL, FLAG, INTEGER, listOf, mapOf, named, objectOf, orNull, TEXT } from '@steppe/http/schema';
 
 const DISK = named(
   'HostDiskStats',
@@ -31,8 +31,37 @@ export const NODE_USAGE = named(
 
 export const NODE_METADATA = named(
   'NodeMetaResponse',
-  objectOf({ Dynamic: mapOf(TEXT), Meta: mapOf(TEXT), Static: mapOf(TEXT) }),
+  objectOf({ Dynamic: mapOf(orNull(TEXT)), Meta: mapOf(TEXT), Static: mapOf(TEXT) }),
 );
+
+const NODE_IN_BODY = { NodeID: { ...TEXT, description: 'Used without `node_id`.' } };
+
+export const NODE_METADATA_REQUEST = named(
+  'NodeMetaApplyRequest',
+  objectOf({}, { Meta: orNull(mapOf(orNull(TEXT))), ...NODE_IN_BODY }),
+);
+
+const SECONDS = { ...DECIMAL, description: 'Unix time in seconds.' };
+
+export const NODE_IDENTITY = named(
+  'NodeIdentityResponse',
+  objectOf({
+    Claims: objectOf({
+      aud: TEXT,
+      exp: SECONDS,
+      iat: SECONDS,
+      jti: TEXT,
+      nbf: SECONDS,
+      nomad_node_class: TEXT,
+      nomad_node_datacenter: TEXT,
+      nomad_node_id: TEXT,
+      nomad_node_pool: TEXT,
+      sub: TEXT,
+    }),
+  }),
+);
+
+export const NODE_IDENTITY_RENEWAL = named('NodeIdentityRenewRequest', objectOf({}, NODE_IN_BODY));
 
 export const REGION_ACCEPTED = named(
   'AcceptRegionResponse',

@@ -13,7 +13,7 @@ const DEFAULT_RPC_HOLD_TIMEOUT_MS = 5_000;
 
 /** The options that these parts read. */
 interface Configured {
-  readonly options: Pick<ClientRuntimeOptions, 'seeds' | 'rpcHoldTimeoutMs' | 'devMode'>;
+  readonly options: Pick<ClientRuntimeOptions, 'seeds' | 'rpcHoldTimeoutMs' | 'devMode' | 'introToken' | 'stateFolder'>;
 }
 
 export const createServerList = (parts: Parts<'random'>): ServerList => new ServerList(parts);

@@ -1,0 +1,43 @@
+import type { ClientRuntime } from '@steppe/client';
+import type { AnyHttpRoute } from '@steppe/http';
+import { defineRoute, json, NODE_READ, NODE_WRITE } from '@steppe/http';
+import { objectOf } from '@steppe/http/schema';
+import { agentError } from '../errors.js';
+import { NODE_IDENTITY, NODE_IDENTITY_RENEWAL } from '../schemas/node-usage.js';
+import { NODE_ID, parameters, TARGET_NODE, TARGET_NODE_IN_BODY } from './node-target.js';
+
+/** `/v1/client/identity`. @param client - `undefined` without the client role */
+export const nodeIdentityRoutes = (client: ClientRuntime | undefined): readonly AnyHttpRoute[] => [
+  defineRoute({
+    path: '/v1/client/identity',
+    methods: ['GET'],
+    summary: 'Read the claims of the identity of a node.',
+    describes: { query: NODE_ID, reply: NODE_IDENTITY },
+    commonParameters: true,
+    acl: NODE_READ,
+    parameters,
+    answeredBy: TARGET_NODE,
+    handle: async () => {
+      if (client === undefined) throw agentError('IDENTITY_NODE_MISSING');
+      const claims = await client.identityClaims?.();
+      if (claims === undefined) throw agentError('IDENTITY_MISSING');
+      return json({ Claims: claims });
+    },
+  }),
+  defineRoute({
+    path: '/v1/client/identity/renew',
+    methods: ['PUT', 'POST'],
+    summary: 'Make a node renew its identity.',
+    describes: { query: NODE_ID, body: NODE_IDENTITY_RENEWAL, bodyIsOptional: true, reply: objectOf({}) },
+    commonParameters: true,
+    acl: NODE_WRITE,
+    parameters,
+    validatesOwnBody: true,
+    answeredBy: TARGET_NODE_IN_BODY,
+    handle: async () => {
+      if (client?.renewIdentity === undefined) throw agentError('IDENTITY_NODE_MISSING');
+      client.renewIdentity();
+      return json({});
+    },
+  }),
+];
