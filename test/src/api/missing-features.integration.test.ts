@@ -50,17 +50,6 @@ test.each([
   ['/v1/volumes?type=x', 'resource not found'],
 ])('%s is 404: %s', async (path, text) => expect(await read(path, 'root')).toEqual([404, null, text]));
 
-describe('requests for missing features', () => {
-  test.each([['POST', '/v1/client/metadata', 'changes of the metadata of running nodes']])(
-    '%s %s is 501: %s are not supported',
-    async (method, path, what) => {
-      const { status, text } = await agent.request(path, { method, token: 'root' });
-      expect([status, text]).toEqual([501, `${what} are not supported`]);
-      expect((await agent.request(path, { method, token: 'nothing' })).status).toBe(403);
-    },
-  );
-});
-
 test('pausing tasks is only in Nomad Enterprise', async () => {
   expect(await read('/v1/client/allocation/x/pause', 'nothing')).toEqual([500, null, 'Enterprise only']);
 });

@@ -2,7 +2,12 @@ import type { CommandGroup } from '../shared/command-group.js';
 import { objectKind } from '../shared/object-kind.js';
 
 export const NODE_GROUP: CommandGroup = {
-  synopses: { node: 'work with client nodes', 'node meta': 'show the metadata of nodes' },
+  synopses: {
+    node: 'work with client nodes',
+    'node identity': 'show and renew the identities of nodes',
+    'node intro': 'admit new nodes',
+    'node meta': 'show and change the metadata of nodes',
+  },
   commands: [
     {
       name: 'node accept-region',
@@ -25,6 +30,26 @@ export const NODE_GROUP: CommandGroup = {
       name: 'node eligibility',
       synopsis: 'mark a node eligible or ineligible for scheduling',
       load: async () => (await import('./node-eligibility.js')).nodeEligibility,
+    },
+    {
+      name: 'node identity get',
+      synopsis: 'show the claims of the identity of a node',
+      load: async () => (await import('./node-identity.js')).nodeIdentityGet,
+    },
+    {
+      name: 'node identity renew',
+      synopsis: 'make a node renew its identity',
+      load: async () => (await import('./node-identity.js')).nodeIdentityRenew,
+    },
+    {
+      name: 'node intro create',
+      synopsis: 'create an introduction token for new nodes',
+      load: async () => (await import('./node-intro.js')).nodeIntroCreate,
+    },
+    {
+      name: 'node meta apply',
+      synopsis: 'change the metadata of a running node',
+      load: async () => (await import('./node-meta.js')).nodeMetaApply,
     },
     {
       name: 'node meta read',

@@ -1,5 +1,5 @@
 import type { FlagTable } from '@steppe/config';
-import { CLIENT_FLAGS, clientOf, defineCommand } from '../shared/command.js';
+import { CLIENT_FLAGS, clientOf, defineCommand, UsageError } from '../shared/command.js';
 import { formatKeyValues } from '../format/columns.js';
 import { withErrorPrefix } from '../shared/error-prefix.js';
 import { nodeIdOf } from './node-lookup.js';
@@ -27,7 +27,7 @@ export const nodeMetaRead = defineCommand({
     );
     const part = (title: string, values: Readonly<Record<string, string | null>> | null): string => {
       const rows = Object.entries(values ?? {}).toSorted(([a], [b]) => (a < b ? -1 : 1));
-      return `${title}\n${formatKeyValues(rows.map(([key, value]) => [key, value ?? '<unset>']))}\n`;
+      return `${title}\n${formatKeyValues(rows.map(([key, value]) => [key, value === '' ? '<none>' : (value ?? '<unset>')]))}\n`;
     };
     const { Meta, Dynamic, Static } = answer;
     io.writeOut(
@@ -37,3 +37,31 @@ export const nodeMetaRead = defineCommand({
     return 0;
   },
 });
+
+export const nodeMetaApply = defineCommand({
+  flags: {
+    ...CLIENT_FLAGS,
+    'node-id': { ...FLAGS['node-id'], usage: 'node to change; default the local node of the agent' },
+    unset: { kind: 'string', usage: 'keys to unset, separated by commas' },
+  },
+  takes: '[<key>=<value>...]',
+  help: 'Sets or unsets metadata of a running node. The changes override its configuration, and survive restarts.',
+  run: async ({ flags, args, io }) => {
+    const unset = (flags.unset ?? '').split(',').filter((key) => key !== '');
+    if (unset.length + args.length === 0) throw new UsageError('Must specify -unset or at least 1 key=value pair');
+    const changes = [...args.map(splitPair), ...unset.map((key) => [key, null] as const)];
+    const client = clientOf({ flags, io });
+    const id = await nodeIdOf(client, flags['node-id'] ?? '');
+    await withErrorPrefix('Error applying dynamic node metadata: ', () =>
+      client.post('/v1/client/metadata', id === '' ? {} : { node_id: id }, {
+        Meta: Object.fromEntries<string | null>(changes),
+      }),
+    );
+    return 0;
+  },
+});
+
+function splitPair(word: string): readonly [key: string, value: string] {
+  const [key = '', ...value] = word.split('=');
+  return [key, value.join('=')];
+}
