@@ -30,6 +30,7 @@ export const REGION_ERRORS = {
   NAMESPACE_NOT_FOUND: 'Namespace not found',
   NAMESPACE_REFUSED: (reason: string) => reason,
   NODE_DRAINING: "can not set node's scheduling eligibility to eligible while it is draining",
+  NODE_INTRODUCTION_REFUSED: (cause: string) => `Permission denied: ${cause}`,
   NODE_NOT_FOUND: 'node not found',
   NODE_POOL_NOT_FOUND: 'node pool not found',
   NODE_POOL_REFUSED: (reason: string) => reason,

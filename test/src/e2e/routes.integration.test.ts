@@ -249,7 +249,24 @@ const rows: readonly Row[] = [
   },
   { method: 'PUT', path: '/v1/job/noop/dispatch/payload', status: 400, type: TEXT, shows: 'not a parameterized job' },
   { method: 'PUT', path: '/v1/job/noop/periodic/force', status: 400, type: TEXT, shows: 'non-periodic job' },
-  { method: 'POST', path: '/v1/client/metadata', status: 501, type: TEXT, shows: 'are not supported' },
+  {
+    method: 'POST',
+    path: '/v1/client/metadata',
+    body: '{"Meta":{"none":null}}',
+    type: JSON_TYPE,
+    shows: { Dynamic: {} },
+  },
+  { method: 'PUT', path: '/v1/client/metadata', status: 405, type: TEXT, shows: 'Invalid method' },
+  { path: '/v1/client/identity', type: JSON_TYPE, shows: { Claims: { nomad_node_pool: 'default' } } },
+  { method: 'PUT', path: '/v1/client/identity/renew', type: JSON_TYPE, shows: {} },
+  {
+    method: 'PUT',
+    path: '/v1/acl/identity/client-introduction-token',
+    body: '{}',
+    type: JSON_TYPE,
+    shows: /"JWT":"ey/,
+  },
+  { path: '/v1/acl/identity/client-introduction-token', status: 405, type: TEXT, shows: 'Invalid method' },
   { path: '/v1/client/allocation/none/pause', status: 500, type: TEXT, shows: 'Enterprise only' },
   { path: '/v1/evaluations', type: JSON_TYPE, shows: /"JobID":"noop"/ },
   { path: '/v1/evaluations/count', type: JSON_TYPE, shows: { Count: expect.any(Number) } },
@@ -414,7 +431,6 @@ const rows: readonly Row[] = [
       ['GET', 'binding-rule/none'],
       ['PUT', 'oidc/auth-url'],
       ['PUT', 'login'],
-      ['PUT', 'identity/client-introduction-token'],
     ] as const
   ).map(([method, path]) => ({
     method,

@@ -20,6 +20,7 @@ const ignored = (prefix: string, names: string, note: string): SettingRow => ({
 const own = (part: string) => testedIn(`test/src/settings/agent-keys-${part}.test.ts`);
 const api = (suite: string) => testedIn(`test/src/api/${suite}.test.ts`);
 const e2e = (suite: string) => testedIn(`test/src/e2e/${suite}.test.ts`);
+const introduction = api('node-introduction.integration');
 const output = own('output.system');
 const network = own('network.integration');
 const server = own('server.integration');
@@ -211,6 +212,17 @@ const OF_SERVERS: readonly SettingRow[] = [
     'root_key_gc_interval root_key_gc_threshold root_key_rotation_threshold',
     'root keys are rotated and deleted at their thresholds, every root_key_gc_interval',
   ),
+  introduction(
+    'server.client_introduction',
+    'enforcement',
+    'under strict, a refused agent says why, and registers once its file has a token',
+  ),
+  introduction(
+    'server.client_introduction',
+    'default_identity_ttl max_identity_ttl',
+    'introduction tokens have a default and a maximum lifetime, and never a negative one',
+  ),
+  introduction('client', 'intro_token', 'a configured token admits a node, is not shown, and is no ACL token'),
   api('plan-rejections.integration')(
     'server.plan_rejection_tracker',
     'enabled node_threshold',
@@ -469,7 +481,6 @@ const UNSUPPORTED: readonly SettingRow[] = [
     'There is no CSI.',
   ),
   ignored('server', 'plan_apply_pipeline start_timeout', 'These limits cannot be tuned.'),
-  ignored('', 'server.client_introduction.* client.intro_token', 'Clients join with a certificate or the client key.'),
   ignored(
     'client.server_join',
     'start_join retry_max retry_interval',

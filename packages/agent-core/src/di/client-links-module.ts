@@ -21,7 +21,11 @@ export const clientLinksModule = new ContainerModule(({ bind }) => {
     { rpc: RpcClient, logger: namedLogger('client') },
     ({ rpc, logger }) => new RpcAllocLink(rpc, logger),
   );
-  provide(bind(ServerLink), { rpc: RpcClient }, ({ rpc }) => new RpcServerLink(rpc));
+  provide(
+    bind(ServerLink),
+    { rpc: RpcClient, identity: AgentIdentity },
+    ({ rpc, identity }) => new RpcServerLink(rpc, { isOfServer: identity.roles.server }),
+  );
   provide(
     bind(ReverseSelf),
     { identity: AgentIdentity, client: ClientRuntime },
@@ -33,7 +37,8 @@ export const clientLinksModule = new ContainerModule(({ bind }) => {
     { client: ClientRuntime },
     ({ client }) =>
       () =>
-        client.servers(),
+        // Each server would refuse the session, and both sides would log it.
+        client.isRefused?.() === true ? [] : client.servers(),
   );
   provide(bind(ReverseLinkOptions), { config: AgentConfig }, ({ config: { rpc } }) => ({
     dialTimeoutMs: rpc.dialTimeoutMs,

@@ -69,6 +69,7 @@ export const clientOptionsModule = new ContainerModule(({ bind }) => {
           ...client.serverJoin.retryJoin,
         ],
         devMode,
+        introToken: client.introToken,
         ...(client.allocDir === '' ? {} : { allocFolder: client.allocDir }),
         ...volumesDirOf(config),
         ...(client.cgroupParent === '' ? {} : { cgroupParent: client.cgroupParent }),

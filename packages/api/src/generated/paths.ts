@@ -545,6 +545,18 @@ export interface ClientHostVolume {
   ReadOnly: boolean;
 }
 
+export interface ClientIntroductionTokenRequest {
+  /** Default: any name. */ NodeName?: string;
+  /** Default: `default`. */
+  NodePool?: string;
+  /** Nanoseconds, or a text such as `10m`. The servers have a default and a maximum. */
+  TTL?: number | string;
+}
+
+export interface ClientIntroductionTokenResponse {
+  JWT: string;
+}
+
 export interface Connect {
   Gateway: Gateway | null;
   Native: boolean;
@@ -1921,6 +1933,28 @@ export interface NodeEvent {
   Timestamp: string;
 }
 
+export interface NodeIdentityRenewRequest {
+  /** Used without `node_id`. */ NodeID?: string;
+}
+
+export interface NodeIdentityResponse {
+  Claims: {
+    aud: string;
+    /** Unix time in seconds. */
+    exp: number;
+    /** Unix time in seconds. */
+    iat: number;
+    jti: string;
+    /** Unix time in seconds. */
+    nbf: number;
+    nomad_node_class: string;
+    nomad_node_datacenter: string;
+    nomad_node_id: string;
+    nomad_node_pool: string;
+    sub: string;
+  };
+}
+
 export interface NodeListStub {
   Address: string;
   Attributes: Readonly<Record<string, string>> | null;
@@ -1943,8 +1977,14 @@ export interface NodeListStub {
   Version: string;
 }
 
+export interface NodeMetaApplyRequest {
+  Meta?: Readonly<Record<string, string | null>> | null;
+  /** Used without `node_id`. */
+  NodeID?: string;
+}
+
 export interface NodeMetaResponse {
-  Dynamic: Readonly<Record<string, string>>;
+  Dynamic: Readonly<Record<string, string | null>>;
   Meta: Readonly<Record<string, string>>;
   Static: Readonly<Record<string, string>>;
 }
@@ -3295,6 +3335,16 @@ export interface Paths {
       reply: ACLExplanation;
     };
   };
+  '/v1/acl/identity/client-introduction-token': {
+    /** Create a token with which new client nodes can register. */
+    put: {
+      parameters: {
+        /** Region that answers. Default: that of the agent. */ region?: string;
+      };
+      body: ClientIntroductionTokenRequest;
+      reply: ClientIntroductionTokenResponse;
+    };
+  };
   '/v1/acl/policies': {
     /** List policies without rules: all for management tokens, otherwise those of the caller. */
     get: {
@@ -4129,6 +4179,31 @@ export interface Paths {
       };
     };
   };
+  '/v1/client/identity': {
+    /** Read the claims of the identity of a node. */
+    get: {
+      parameters: {
+        /** Default: the node that receives the request. */ node_id?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+      };
+      reply: NodeIdentityResponse;
+    };
+  };
+  '/v1/client/identity/renew': {
+    /** Make a node renew its identity. */
+    put: {
+      parameters: {
+        /** Default: the node that receives the request. */ node_id?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+      body?: NodeIdentityRenewRequest;
+      reply: {};
+    };
+  };
   '/v1/client/metadata': {
     /** Read the metadata of a node. */
     get: {
@@ -4139,6 +4214,16 @@ export interface Paths {
         /** Whether any server may answer, not only the leader. */
         stale?: boolean;
       };
+      reply: NodeMetaResponse;
+    };
+    /** Set or unset keys in the metadata of a running node. */
+    post: {
+      parameters: {
+        /** Default: the node that receives the request. */ node_id?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+      body: NodeMetaApplyRequest;
       reply: NodeMetaResponse;
     };
   };

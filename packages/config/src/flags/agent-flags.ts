@@ -64,7 +64,7 @@ export const AGENT_FLAGS = {
     kind: 'bool',
     usage: 'stop the tasks that a stopped agent has left running, and exit; the next agent starts them again',
   },
-  'client-intro-token': { kind: 'string', usage: 'no effect' },
+  'client-intro-token': { kind: 'string', usage: 'introduction token with which a new node registers' },
   'acl-enabled': { kind: 'bool', usage: 'enable ACLs' },
   'acl-replication-token': { kind: 'string', usage: 'token to replicate ACLs with' },
   eventlog: { kind: 'bool', usage: 'no effect' },

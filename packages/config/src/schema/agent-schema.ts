@@ -137,13 +137,11 @@ const server = {
   raft_snapshot_threshold: noEffect(int(0, { reload: true, nullByDefault: true })),
   raft_snapshot_interval: noEffect(duration('0s', { reload: true, wireText: true, nullByDefault: true })),
   raft_trailing_logs: noEffect(int(0, { reload: true, nullByDefault: true })),
-  client_introduction: noEffect(
-    block({
-      enforcement: string('warn', { oneOf: ['none', 'warn', 'strict'] }),
-      default_identity_ttl: duration('5m'),
-      max_identity_ttl: duration('30m'),
-    }),
-  ),
+  client_introduction: block({
+    enforcement: string('warn', { oneOf: ['none', 'warn', 'strict'] }),
+    default_identity_ttl: duration('5m'),
+    max_identity_ttl: duration('30m'),
+  }),
   /** Initial settings of a new region; afterwards they are part of its state. */
   default_scheduler_config: block(
     {
@@ -250,7 +248,7 @@ const client = {
   fingerprint: noEffect(free({ wire: 'Fingerprinters', reload: true })),
   node_max_allocs: int(),
   common_plugin_dir: noEffect(string()),
-  intro_token: noEffect(secret()),
+  intro_token: secret(),
   /** Steppe only: authenticates a client agent without TLS. Several keys are separated by commas. */
   key: secret({ wire: false, reload: true }),
   /** Legacy setting. */

@@ -6,6 +6,7 @@ import type { AgentConfig } from '../schema/agent-schema.js';
 import { artifactSettings } from '../schema/artifact-settings.js';
 import { consulSettings, consulUrl } from '../schema/consul-settings.js';
 import { unknownCipher } from './cipher-suites.js';
+import { clientIntroductionProblem } from './client-introduction.js';
 import { clientKeyProblem, clientKeyWarning } from './client-key.js';
 import { extensionProblem, pluginWarnings } from './extension-blocks.js';
 import { taskOptionWarnings } from './task-option-warnings.js';
@@ -53,6 +54,7 @@ const RULES: readonly Rule[] = [
   extensionProblem,
   ({ server }) => encryptKey(server.encrypt.reveal()),
   ({ server }) => joinedTwice(server),
+  clientIntroductionProblem,
   ({ client }) => {
     const key = Object.keys(client.meta).find((name) => name === '' || /[\s\0]|^\.|\.$|\.\./.test(name));
     return key === undefined ? undefined : ['client.meta', `Invalid Client.Meta key: ${key}`];

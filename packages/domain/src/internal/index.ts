@@ -4,7 +4,7 @@
  */
 export { deliveryProblems, MAX_MESSAGE_BYTES, scalingProblem, sentSize } from '../job/checks/registration.js';
 export { drainDeadlineMs } from '../node/node.js';
-export type { RegionStamp } from '../node/node-messages.js';
+export type { HeldIdentity, NodeIntroduction, RegionStamp } from '../node/node-messages.js';
 export { unplaceableReason } from '../job/unsupported-parts.js';
 export { supportWarnings } from '../job/support-warnings.js';
 export { unknownFieldWarnings } from '../job/document/unknown-fields.js';

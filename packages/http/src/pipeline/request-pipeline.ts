@@ -231,6 +231,9 @@ export class RequestPipeline {
     if (rule.kind !== 'agent') return this.#resolveByRole(rule.kind, common);
     const { unnamed, unknownServer } = rule;
     const query = { region: common.region, ...rule.name(parameters), unnamed };
+    if (rule.nodeInBody !== undefined && query.nodeId === '' && query.serverId === '') {
+      return rule.nodeInBody(request).then((nodeId) => this.#deps.targets.resolve({ ...query, nodeId }));
+    }
     if (unknownServer === undefined) return this.#deps.targets.resolve(query);
     try {
       return this.#deps.targets.resolve(query);

@@ -40,6 +40,8 @@ export type AnsweredBy<Parameters = never> =
   | {
       readonly kind: 'agent';
       readonly name: (parameters: Parameters) => AgentName;
+      /** Reads the ID of a node from the body, if the parameters name no agent; empty if there is none. */
+      readonly nodeInBody?: ((request: ApiRequest) => Promise<string>) | undefined;
       readonly unnamed: 'this-agent' | 'server';
       /** Nomad: on some routes an unknown server is a bad request. */
       readonly unknownServer?: 'TARGET_REFUSED';

@@ -83,6 +83,8 @@ function newApi(): ApiDispatcher {
     reads,
     availability: unused as never,
     operations: unused as never,
+    introductions: unused as never,
+    identities: unused as never,
   };
   const config = defaultAgentConfig();
   const table = new RouteTable([

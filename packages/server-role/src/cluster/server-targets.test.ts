@@ -65,6 +65,7 @@ function region(connected: Partial<Record<Name, number>>, down: readonly Name[] 
       leadership: {} as Leadership,
       clock: new SimClock(),
       nodes: {} as NodeRegistry,
+      admission: {} as never,
       allocations: {} as NodeAllocations,
       reports: {} as AllocReports,
       volumes: {} as NodeVolumes,

@@ -2,7 +2,7 @@ import { AgentAddresses, AgentIdentity } from '@steppe/agent-core/di';
 import { OperationMeter } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes } from '@steppe/region';
-import { DiskHandovers, SelfDrains } from '@steppe/region/internal';
+import { DiskHandovers, NodeAdmission, SelfDrains } from '@steppe/region/internal';
 import { NodeKeys, ReverseSessions, RpcClient, RpcContribution, RpcServerOptions } from '@steppe/rpc/di';
 import { Clock, Metrics, provide } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
@@ -41,6 +41,7 @@ export const rpcEndpointsModule = new ContainerModule(({ bind }) => {
     {
       identity: AgentIdentity,
       nodes: NodeRegistry,
+      admission: NodeAdmission,
       allocations: NodeAllocations,
       reports: AllocReports,
       volumes: NodeVolumes,
@@ -50,10 +51,11 @@ export const rpcEndpointsModule = new ContainerModule(({ bind }) => {
       connections: NodeConnections,
       clock: Clock,
     },
-    ({ identity, nodes, allocations, reports, volumes, state, leadership, rpc, connections, clock }) =>
+    ({ identity, nodes, admission, allocations, reports, volumes, state, leadership, rpc, connections, clock }) =>
       new ClusterEndpoints({
         serverId: identity.serverId ?? '',
         nodes,
+        admission,
         allocations,
         reports,
         volumes,

@@ -3,6 +3,7 @@
  * @packageDocumentation
  */
 export { UNREADABLE_POLICY } from '../tables/acl.js';
+export { FORMER_NODES } from '../tables/former-nodes.js';
 export type { RegionIdentity } from '../tables/region-identity.js';
 export { REGION_IDENTITY, REGION_IDENTITY_KEY } from '../tables/region-identity.js';
 export { mutationBytes } from '../change/commit.js';

@@ -4,6 +4,7 @@ import { ALLOCATIONS } from './allocations.js';
 import { AUTOPILOT_CONFIGURATION } from './autopilot.js';
 import { DEPLOYMENTS } from './deployments.js';
 import { EVALUATIONS } from './evaluations.js';
+import { FORMER_NODES } from './former-nodes.js';
 import { JOB_CHILDREN, PERIODIC_LAUNCHES } from './launches.js';
 import { JOB_SUBMISSIONS, JOB_VERSIONS, JOBS, SCALING_EVENTS } from './jobs.js';
 import { NODE_SECRETS, NODES } from './nodes.js';
@@ -19,6 +20,7 @@ import { NAMESPACES, NODE_POOLS, SCHEDULER_CONFIGURATION } from './scheduling.js
 export const BUILT_IN_TABLES: readonly Table[] = [
   NODES,
   NODE_SECRETS,
+  FORMER_NODES,
   NODE_POOLS,
   NAMESPACES,
   JOBS,

@@ -12,6 +12,10 @@ export const CLIENT_SECTIONS: readonly Section[] = [
       servers: 'RPC addresses of servers, which are tried until one answers.',
       'server_join.retry_join': 'Further addresses, used like `servers`.',
       key: '[Client key](../operating/certificates.md) that authenticates the agent without TLS; separate several with commas.',
+      intro_token: [
+        '[Introduction token](../operating/node-admission.md) with which a new node registers.',
+        '`intro_token.jwt` in `state_dir`',
+      ],
       state_dir: ["Absolute path of the directory for the client's state.", '`client` in `data_dir`'],
       alloc_dir: [
         "Absolute path of the directory for allocations. Other users can traverse it but not list it, so a log shipper that reads `*/alloc/logs/*` needs the agent's user.",

@@ -31,7 +31,8 @@ export const ENVIRONMENT: readonly (readonly [names: string, effect: string])[] 
     'With `1`, an agent that fails [exits with 2](../operating/agents.md#signals) instead of 1.',
   ],
   [
-    'NOMAD_LICENSE NOMAD_LICENSE_PATH NOMAD_CLIENT_INTRO_TOKEN VAULT_NAMESPACE',
-    'Set keys that have no effect. `STEPPE_` may replace `NOMAD_`.',
+    'NOMAD_CLIENT_INTRO_TOKEN',
+    '`client.intro_token`, even if a file or a flag sets it. `STEPPE_` may replace `NOMAD_`.',
   ],
+  ['NOMAD_LICENSE NOMAD_LICENSE_PATH VAULT_NAMESPACE', 'Set keys that have no effect. `STEPPE_` may replace `NOMAD_`.'],
 ];

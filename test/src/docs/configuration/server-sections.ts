@@ -147,6 +147,15 @@ export const SERVER_SECTIONS: readonly Section[] = [
     },
   },
   {
+    block: 'server.client_introduction',
+    opening: 'Which new nodes may register. See [Admitting nodes](../operating/node-admission.md).',
+    keys: {
+      enforcement: 'Whether a new node without an introduction token is accepted, accepted with a warning, or refused.',
+      default_identity_ttl: 'Lifetime of an introduction token whose request names none.',
+      max_identity_ttl: 'Longest lifetime that a request can get.',
+    },
+  },
+  {
     block: 'server.search',
     opening:
       'Limits of fuzzy search. This block replaces the defaults as a whole, so set all four keys: an omitted one is `false` or `0`.',

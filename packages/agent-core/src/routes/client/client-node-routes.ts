@@ -1,23 +1,12 @@
 import type { ClientRuntime, CpuLoad, FileSystemUsage, HostUsage } from '@steppe/client';
-import type { HttpRouteContribution, Query } from '@steppe/http';
+import type { HttpRouteContribution } from '@steppe/http';
 import { apiError, defineRoute, empty, json, NODE_READ, NODE_WRITE } from '@steppe/http';
-import { TEXT } from '@steppe/http/schema';
-import { redactEnvironment } from '../../host/environment-redaction.js';
-import { NODE_METADATA, NODE_USAGE, REGION_ACCEPTED } from '../schemas/node-usage.js';
+import { NODE_USAGE, REGION_ACCEPTED } from '../schemas/node-usage.js';
+import { nodeIdentityRoutes } from './node-identity-routes.js';
+import { nodeMetadataRoutes } from './node-metadata-routes.js';
+import { NODE_ID, parameters, TARGET_NODE } from './node-target.js';
 
-interface NodeTarget {
-  readonly nodeId: string;
-}
-
-const parameters = (query: Query): NodeTarget => ({ nodeId: query.get('node_id') });
-const NODE_ID = { node_id: { ...TEXT, description: 'Default: the node that receives the request.' } };
-const TARGET_NODE = {
-  kind: 'agent',
-  name: ({ nodeId }: NodeTarget) => ({ nodeId, serverId: '' }),
-  unnamed: 'this-agent',
-} as const;
-
-/** Routes below `/v1/client` about a whole node: its resource usage, metadata, garbage collection and region. */
+/** Routes below `/v1/client` about a whole node: its resource usage, metadata, identity, garbage collection and region. */
 export class ClientNodeRoutes implements HttpRouteContribution {
   readonly routes;
 
@@ -40,23 +29,8 @@ export class ClientNodeRoutes implements HttpRouteContribution {
         answeredBy: TARGET_NODE,
         handle: async () => json(encodeHost(await requireClient().hostUsage())),
       }),
-      defineRoute({
-        path: '/v1/client/metadata',
-        methods: ['GET'],
-        cors: true,
-        confidential: true,
-        summary: 'Read the metadata of a node.',
-        describes: { query: NODE_ID, reply: NODE_METADATA },
-        commonParameters: true,
-        acl: NODE_READ,
-        parameters,
-        answeredBy: TARGET_NODE,
-        handle: async () => {
-          const configured = redactEnvironment(requireClient().metadata());
-          // Steppe cannot change the metadata of a running node.
-          return json({ Dynamic: {}, Meta: configured, Static: configured });
-        },
-      }),
+      ...nodeMetadataRoutes(requireClient),
+      ...nodeIdentityRoutes(client),
       defineRoute({
         path: '/v1/client/gc',
         // Nomad's clients use GET.
