@@ -28,7 +28,11 @@ export const clientLinksModule = new ContainerModule(({ bind, onActivation }) =>
     { rpc: RpcClient, logger: namedLogger('client') },
     ({ rpc, logger }) => new RpcAllocLink(rpc, logger),
   );
-  provide(bind(ServerLink), { rpc: RpcClient }, ({ rpc }) => new RpcServerLink(rpc));
+  provide(
+    bind(ServerLink),
+    { rpc: RpcClient, identity: AgentIdentity },
+    ({ rpc, identity }) => new RpcServerLink(rpc, { isOfServer: identity.roles.server }),
+  );
   provide(
     bind(ReverseSelf),
     { identity: AgentIdentity, client: ClientRuntime },
@@ -50,7 +54,8 @@ export const clientLinksModule = new ContainerModule(({ bind, onActivation }) =>
     { client: ClientRuntime },
     ({ client }) =>
       () =>
-        client.servers(),
+        // Each server would refuse the session, and both sides would log it.
+        client.isRefused?.() === true ? [] : client.servers(),
   );
   provide(bind(ReverseLinkOptions), { config: AgentConfig }, ({ config: { rpc } }) => ({
     dialTimeoutMs: rpc.dialTimeoutMs,

@@ -9,7 +9,7 @@ export { causeMessage, PLACEMENT_CAUSE_WIRE } from '../allocation/placement-caus
 export type { CauseReader, PlacementCause } from '../allocation/placement-cause.js';
 export { STORED_EVALUATION_WIRE } from '../evaluation/evaluation.js';
 export { drainDeadlineMs } from '../node/node.js';
-export type { RegionStamp } from '../node/node-messages.js';
+export type { HeldIdentity, NodeIntroduction, RegionStamp } from '../node/node-messages.js';
 export { unplaceableReason } from '../job/unsupported-parts.js';
 export { supportWarnings } from '../job/support-warnings.js';
 export { unknownFieldWarnings } from '../job/document/unknown-fields.js';

@@ -176,15 +176,20 @@ export class RequestPipeline {
   #route(exchange: Exchange): Reply | Promise<Reply> {
     const { route, request, call } = exchange;
     const rule: AnsweredBy = route.answeredBy ?? THIS_AGENT;
-    if (rule.kind === 'agent') return this.#routeToNamed(exchange, rule);
+    if (rule.kind === 'agent') {
+      const inBody = namesAgent(request.query) ? undefined : rule.nodeInBody?.(request);
+      return inBody === undefined
+        ? this.#routeToNamed(exchange, rule, rule.name(request.parameters))
+        : inBody.then((nodeId) => this.#routeToNamed(exchange, rule, { nodeId, serverId: '' }));
+    }
     if (request.query !== Query.EMPTY) refuseTargets(route, request.query, this.#otherRegion(request.query));
     return whenReady(this.#destination(rule, request, call), (to) => this.#dispatch(exchange, to));
   }
 
-  #routeToNamed(exchange: Exchange, rule: AgentRule): Reply | Promise<Reply> {
+  #routeToNamed(exchange: Exchange, rule: AgentRule, named: AgentName): Reply | Promise<Reply> {
     const { route, call, request } = exchange;
     const { roles } = this.#options;
-    const given = { region: request.common.region, ...rule.name(request.parameters) };
+    const given = { region: request.common.region, ...named };
     const otherRegion = this.#otherRegion(request.query);
     if (request.query !== Query.EMPTY) checkName(route, request.query, given, otherRegion);
     if (rule.serversOnly === true && !roles.server) {
