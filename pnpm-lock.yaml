@@ -419,6 +419,9 @@ importers:
       '@steppe/acl':
         specifier: workspace:*
         version: link:../acl
+      '@steppe/certificates':
+        specifier: workspace:*
+        version: link:../certificates
       '@steppe/client':
         specifier: workspace:*
         version: link:../client
@@ -545,11 +548,23 @@ importers:
         specifier: 0.2.2
         version: 0.2.2
 
-  packages/cli:
+  packages/certificates:
     dependencies:
       '@peculiar/x509':
         specifier: 3.1.0
         version: 3.1.0(@peculiar/asn1-schema@3.1.1(asn1js@4.1.0))(asn1js@4.1.0)
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
+      ipaddr.js:
+        specifier: 2.5.0
+        version: 2.5.0
+      reflect-metadata:
+        specifier: 0.2.2
+        version: 0.2.2
+
+  packages/cli:
+    dependencies:
       '@steppe/acl':
         specifier: workspace:*
         version: link:../acl
@@ -559,6 +574,9 @@ importers:
       '@steppe/api':
         specifier: workspace:*
         version: link:../api
+      '@steppe/certificates':
+        specifier: workspace:*
+        version: link:../certificates
       '@steppe/command-line':
         specifier: workspace:*
         version: link:../command-line
@@ -601,15 +619,9 @@ importers:
       '@steppe/values':
         specifier: workspace:*
         version: link:../values
-      ipaddr.js:
-        specifier: 2.5.0
-        version: 2.5.0
       modern-tar:
         specifier: 0.8.7
         version: 0.8.7
-      reflect-metadata:
-        specifier: 0.2.2
-        version: 0.2.2
     devDependencies:
       inversify:
         specifier: 8.2.3
@@ -930,6 +942,9 @@ importers:
       '@steppe/agent-core':
         specifier: workspace:*
         version: link:../agent-core
+      '@steppe/certificates':
+        specifier: workspace:*
+        version: link:../certificates
       '@steppe/config':
         specifier: workspace:*
         version: link:../config

@@ -1,13 +1,14 @@
+import { createKey } from '@steppe/certificates';
 import { errorMessage } from '@steppe/values';
 import type { KeyObject } from 'node:crypto';
-import { generateKeyPairSync } from 'node:crypto';
+import { createPrivateKey } from 'node:crypto';
 import { existsSync, writeFileSync } from 'node:fs';
 import { UsageError } from '../shared/command.js';
 
 const DAY_MS = 86_400_000;
 
 /** A new key for a certificate. */
-export const newKey = (): KeyObject => generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey;
+export const newKey = (): KeyObject => createPrivateKey(createKey());
 
 /** The validity period of a certificate. @throws UsageError for less than a day */
 export function daysFrom(

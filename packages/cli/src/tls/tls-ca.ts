@@ -1,14 +1,13 @@
+import type { DistinguishedName } from '@steppe/certificates/internal';
+import { loadX509, newSerialNumber } from '@steppe/certificates/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
-import { randomBytes } from 'node:crypto';
 import { defineCommand, UsageError } from '../shared/command.js';
 import { formatColumns } from '../format/columns.js';
 import { daysFrom, newKey, rejectExisting, writeKey, writeCertificate } from './certificate-files.js';
 import { certificateRows, readCertificate } from './tls-info.js';
-import type { DistinguishedName } from './x509.js';
 
 const DEFAULT_DOMAIN = 'nomad';
 const DEFAULT_DAYS = 1_825;
-const SERIAL_BYTES = 16;
 
 const DEFAULT_NAME = {
   country: 'US',
@@ -66,10 +65,10 @@ export const tlsCaCreate = defineCommand({
     rejectExisting('CA certificate', file);
     rejectExisting('CA key', keyFile);
     const key = newKey();
-    const serialNumber = randomBytes(SERIAL_BYTES);
+    const serialNumber = newSerialNumber();
     // Distinguishes CAs with the same name.
     const commonName = `${name.commonName} ${BigInt(`0x${serialNumber.toString('hex')}`)}`;
-    const { signCa } = await import('./x509.js');
+    const { signCa } = await loadX509();
     const certificate = await signCa({
       serialNumber,
       subject: { ...name, commonName },
@@ -108,7 +107,7 @@ export const tlsCaInfo = defineCommand({
   help: 'Shows a CA certificate.',
   run: async ({ args, io }) => {
     const certificate = await readCertificate('CA', args, io);
-    const { permittedDomainsOf } = await import('./x509.js');
+    const { permittedDomainsOf } = await loadX509();
     const domains = `[${permittedDomainsOf(certificate.raw).join(' ')}]`;
     io.writeOut(`${formatColumns([...certificateRows(certificate), ['Permitted DNS Domains', domains]])}\n`);
     return 0;

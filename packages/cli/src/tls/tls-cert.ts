@@ -1,15 +1,14 @@
+import { loadX509, newSerialNumber } from '@steppe/certificates/internal';
 import type { FlagTable } from '@steppe/values';
 import type { KeyObject, X509Certificate } from 'node:crypto';
-import { createPrivateKey, randomBytes } from 'node:crypto';
+import { createPrivateKey } from 'node:crypto';
 import type { CliIo } from '../shared/cli-io.js';
 import { defineCommand } from '../shared/command.js';
 import { readText } from '../shared/read-input.js';
 import { daysFrom, newKey, rejectExisting, writeCertificate, writeKey } from './certificate-files.js';
-import { normalizeIp } from './ip-address.js';
 import { parseFile } from './tls-info.js';
 
 const DEFAULT_DAYS = 365;
-const SERIAL_BYTES = 16;
 
 const FLAGS = {
   server: { kind: 'bool', usage: 'create a certificate for a server' },
@@ -45,6 +44,7 @@ export const tlsCertCreate = defineCommand({
     const [role, ...others] = (['server', 'client', 'cli'] as const).filter((each) => flags[each] === true);
     if (role === undefined || others.length > 0) throw new Error('Please provide either -server, -client, or -cli');
     const { region = 'global', domain = 'nomad', days } = flags;
+    const { signLeaf, normalizeIp } = await loadX509();
     const addresses = [...(flags['additional-ipaddress'] ?? []), ...(role === 'cli' ? [] : ['127.0.0.1'])].map(
       normalizeIp,
     );
@@ -64,9 +64,8 @@ export const tlsCertCreate = defineCommand({
     if (role === 'server' && !dnsNames.includes(needed)) {
       io.writeError(`==> WARNING: agents will reject this certificate. Add -additional-dnsname=${needed}\n`);
     }
-    const { signLeaf } = await import('./x509.js');
     const certificate = await signLeaf(
-      { serialNumber: randomBytes(SERIAL_BYTES), subject: { commonName: name }, ...validity, key, dnsNames, addresses },
+      { serialNumber: newSerialNumber(), subject: { commonName: name }, ...validity, key, dnsNames, addresses },
       { certificate: authority.raw, key: authorityKey },
     );
     const [what, whatKey] = ROLES[role];

@@ -1,3 +1,4 @@
+import { loadX509 } from '@steppe/certificates/internal';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { createPrivateKey, generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -6,7 +7,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect, createServer } from 'node:tls';
 import { runInMemory } from '../testing/scripted-agent.js';
-import { signCa } from './x509.js';
 
 const before = process.cwd();
 let directory: string;
@@ -112,7 +112,7 @@ test('an authority may have an RSA key', async () => {
   const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2_048 });
   const content = { serialNumber: Buffer.from([200]), subject: { commonName: 'own' }, permittedDomains: [] };
   const times = { validFrom: new Date(0), validTo: new Date('2090-01-01T00:00:00.123Z') };
-  writeFileSync('own.pem', await signCa({ ...content, ...times, key: privateKey }));
+  writeFileSync('own.pem', await (await loadX509()).signCa({ ...content, ...times, key: privateKey }));
   writeFileSync('own-key.pem', privateKey.export({ format: 'pem', type: 'pkcs8' }));
   const created = await run('tls cert create -cli -ca=own.pem -key=own-key.pem');
   expect(created).toMatchObject({ code: 0, error: '' });

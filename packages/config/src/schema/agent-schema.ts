@@ -274,6 +274,12 @@ const tls = {
   ca_file: string('', { wire: 'CAFile', reload: true }),
   cert_file: string('', { reload: true }),
   key_file: string('', { reload: true }),
+  /** Steppe only: the agent replaces `cert_file` when half of its lifetime has passed. */
+  auto_renew: bool({ wire: false, reload: true }),
+  /** Steppe only: with the key of a CA in `ca_file`, a server issues certificates. */
+  ca_key_file: string('', { wire: false, reload: true }),
+  /** Certificates count in whole seconds, so a shorter one could have expired when it is issued. */
+  certificate_ttl: duration('2160h', { wire: false, reload: true, min: 2_000 }),
   rpc_upgrade_mode: noEffect(bool({ reload: true })),
   tls_min_version: string('tls12', { oneOf: TLS_VERSIONS, wire: 'TLSMinVersion', reload: true }),
   tls_cipher_suites: string('', { wire: 'TLSCipherSuites', reload: true }),

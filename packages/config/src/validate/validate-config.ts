@@ -8,6 +8,7 @@ import { consulSettings, consulUrl } from '../schema/consul-settings.js';
 import { unknownCipher } from './cipher-suites.js';
 import { clientKeyProblem, clientKeyWarning } from './client-key.js';
 import { extensionProblem, pluginWarnings } from './extension-blocks.js';
+import { issuingProblem, issuingWarnings } from './issuing-settings.js';
 import { taskOptionWarnings } from './task-option-warnings.js';
 import { unreadSettingWarnings } from './unread-settings.js';
 
@@ -51,6 +52,7 @@ const RULES: readonly Rule[] = [
       : undefined,
   clientKeyProblem,
   extensionProblem,
+  issuingProblem,
   ({ server }) => encryptKey(server.encrypt.reveal()),
   ({ server }) => joinedTwice(server),
   ({ client }) => {
@@ -147,6 +149,7 @@ export function configWarnings(config: AgentConfig): readonly string[] {
     warnings.push('WARNING: client.drain_on_shutdown needs leave_on_interrupt or leave_on_terminate to take effect.');
   }
   warnings.push(...taskOptionWarnings(config), ...unreadSettingWarnings(config), ...pluginWarnings(config));
+  warnings.push(...issuingWarnings(config));
   const ofKeys = clientKeyWarning(config);
   return ofKeys === undefined ? warnings : [...warnings, ofKeys];
 }

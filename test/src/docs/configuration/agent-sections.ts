@@ -79,6 +79,10 @@ export const AGENT_SECTIONS: readonly Section[] = [
       ca_file: 'PEM file of the certificate authorities to trust.',
       cert_file: "PEM file of the agent's certificate.",
       key_file: "PEM file of that certificate's private key.",
+      auto_renew:
+        'Replaces `cert_file` when half of its lifetime has passed, and on clients also `ca_file`; requires `rpc`, and on servers `ca_key_file`.',
+      ca_key_file: 'PEM file of the key of a CA in `ca_file`, with which a server issues certificates.',
+      certificate_ttl: 'Lifetime of the certificates that this server issues.',
       verify_server_hostname:
         'Requires `client.<region>.nomad` in the certificates of clients; servers always need `server.<region>.nomad`.',
       verify_https_client: 'Requires API clients to present a certificate signed by a CA in `ca_file`.',

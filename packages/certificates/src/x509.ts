@@ -10,6 +10,8 @@ import {
   KeyUsageFlags,
   KeyUsagesExtension,
   Name,
+  Pkcs10CertificateRequest,
+  Pkcs10CertificateRequestGenerator,
   SubjectAlternativeNameExtension,
   SubjectKeyIdentifierExtension,
   X509Certificate,
@@ -20,6 +22,8 @@ import { der, readDer } from '@steppe/values';
 import type { DerValue } from '@steppe/values';
 import type { KeyObject, webcrypto } from 'node:crypto';
 import { createHash, createPublicKey } from 'node:crypto';
+
+export { normalizeIp } from './ip-address.js';
 
 /** Attributes of a distinguished name with their OIDs, in certificate order. */
 const ATTRIBUTES = [
@@ -40,7 +44,7 @@ interface Template {
   readonly subject: DistinguishedName;
   readonly validFrom: Date;
   readonly validTo: Date;
-  /** Private key of the subject. */
+  /** Key of the subject; for a CA, its private key. */
   readonly key: KeyObject;
 }
 
@@ -60,7 +64,7 @@ export function signCa(template: CaTemplate): Promise<string> {
   return sign(template, { name: encodeName(subject), key }, [
     new KeyUsagesExtension(KeyUsageFlags.digitalSignature | KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign, true),
     new BasicConstraintsExtension(true, undefined, true),
-    ...keyIdentifiers(key, key),
+    ...keyIdentifiers(key, keyId(key)),
     ...(permittedDomains.length === 0 ? [] : [nameConstraints(permittedDomains)]),
   ]);
 }
@@ -70,16 +74,41 @@ export function signLeaf(
   template: LeafTemplate,
   ca: { readonly certificate: Uint8Array; readonly key: KeyObject },
 ): Promise<string> {
-  return sign(template, { name: new X509Certificate(ca.certificate).subjectName, key: ca.key }, [
+  const issuer = new X509Certificate(ca.certificate);
+  // Other programs derive the identifier of a key in other ways, and verifiers compare it.
+  const issuerId = issuer.getExtension(SubjectKeyIdentifierExtension)?.keyId ?? keyId(ca.key);
+  return sign(template, { name: issuer.subjectName, key: ca.key }, [
     new KeyUsagesExtension(KeyUsageFlags.digitalSignature | KeyUsageFlags.keyEncipherment, true),
     new ExtendedKeyUsageExtension([ExtendedKeyUsage.serverAuth, ExtendedKeyUsage.clientAuth]),
     new BasicConstraintsExtension(false, undefined, true),
-    ...keyIdentifiers(template.key, ca.key),
+    ...keyIdentifiers(template.key, issuerId),
     new SubjectAlternativeNameExtension([
       ...template.dnsNames.map((value) => ({ type: 'dns', value }) as const),
       ...template.addresses.map((value) => ({ type: 'ip', value }) as const),
     ]),
   ]);
+}
+
+/** A certificate request without names, in PEM. */
+export async function signRequest(key: KeyObject): Promise<string> {
+  const algorithm = algorithmOf(key);
+  const request = await Pkcs10CertificateRequestGenerator.create({
+    keys: {
+      privateKey: await signingKey(key),
+      publicKey: await crypto.subtle.importKey('spki', spki(key), algorithm, true, ['verify']),
+    },
+    signingAlgorithm: algorithm,
+  });
+  return `${request.toString('pem')}\n`;
+}
+
+/** @throws an `Error` if the text is not a certificate request */
+export function parseRequest(pem: string): { readonly key: KeyObject; readonly isSigned: () => Promise<boolean> } {
+  const request = new Pkcs10CertificateRequest(pem);
+  return {
+    key: createPublicKey({ key: Buffer.from(request.publicKey.rawData), format: 'der', type: 'spki' }),
+    isSigned: () => request.verify().catch(() => false),
+  };
 }
 
 async function sign(
@@ -103,15 +132,16 @@ async function sign(
 /** RFC 5280 forbids fractional seconds. */
 const wholeSeconds = (time: Date): Date => new Date(time.getTime() - time.getUTCMilliseconds());
 
-function signingKey(key: KeyObject): Promise<webcrypto.CryptoKey> {
+function algorithmOf(key: KeyObject): { readonly name: string; readonly hash: string; readonly namedCurve?: string } {
   const type = key.asymmetricKeyType;
   if (type !== 'ec' && type !== 'rsa') throw new Error('the CA key must be an ECDSA or RSA key');
-  const algorithm =
-    type === 'rsa'
-      ? { name: 'RSASSA-PKCS1-v1_5', hash: 'SHA-256' }
-      : { name: 'ECDSA', namedCurve: key.export({ format: 'jwk' }).crv ?? '' };
-  return crypto.subtle.importKey('pkcs8', key.export({ format: 'der', type: 'pkcs8' }), algorithm, false, ['sign']);
+  return type === 'rsa'
+    ? { name: 'RSASSA-PKCS1-v1_5', hash: 'SHA-256' }
+    : { name: 'ECDSA', hash: 'SHA-256', namedCurve: key.export({ format: 'jwk' }).crv ?? '' };
 }
+
+const signingKey = (key: KeyObject): Promise<webcrypto.CryptoKey> =>
+  crypto.subtle.importKey('pkcs8', key.export({ format: 'der', type: 'pkcs8' }), algorithmOf(key), false, ['sign']);
 
 /** Names the string type of each value, because the library treats quotes, backslashes and `#` in plain strings as syntax. */
 const encodeName = (name: DistinguishedName): Name =>
@@ -123,12 +153,15 @@ const encodeName = (name: DistinguishedName): Name =>
     }),
   );
 
-const spki = (key: KeyObject): Buffer => createPublicKey(key).export({ format: 'der', type: 'spki' });
+const spki = (key: KeyObject): Buffer =>
+  (key.type === 'public' ? key : createPublicKey(key)).export({ format: 'der', type: 'spki' });
 
-function keyIdentifiers(subject: KeyObject, issuer: KeyObject): readonly Extension[] {
-  const idOf = (key: KeyObject): string => createHash('sha256').update(spki(key)).digest('hex');
-  return [new SubjectKeyIdentifierExtension(idOf(subject)), new AuthorityKeyIdentifierExtension(idOf(issuer))];
-}
+const keyId = (key: KeyObject): string => createHash('sha256').update(spki(key)).digest('hex');
+
+const keyIdentifiers = (subject: KeyObject, issuerId: string): readonly Extension[] => [
+  new SubjectKeyIdentifierExtension(keyId(subject)),
+  new AuthorityKeyIdentifierExtension(issuerId),
+];
 
 // The library has no class for name constraints (RFC 5280, section 4.2.1.10).
 const NAME_CONSTRAINTS = '2.5.29.30';

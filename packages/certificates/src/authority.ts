@@ -1,0 +1,50 @@
+import type { KeyObject, X509Certificate } from 'node:crypto';
+import { createPrivateKey, randomBytes } from 'node:crypto';
+import { certificatesIn } from './bundle.js';
+import { certificateError } from './errors.js';
+import { ACCEPTED_KEYS, createKey, isAcceptedKey } from './keys.js';
+import { loadX509 } from './load-x509.js';
+import type { Lifetime } from './validity.js';
+import { validityOf } from './validity.js';
+
+const SERIAL_BYTES = 16;
+
+/** A certificate authority, in PEM. */
+export interface CertificateAuthority {
+  /** May be a bundle: the CA is the one to which the key belongs. */
+  readonly certificate: string;
+  readonly key: string;
+}
+
+export const newSerialNumber = (): Buffer => randomBytes(SERIAL_BYTES);
+
+/** Creates a self-signed CA with a new key. A random suffix distinguishes it from others with the same name. */
+export async function createCa(options: Lifetime & { readonly name: string }): Promise<CertificateAuthority> {
+  const key = createKey();
+  const serialNumber = newSerialNumber();
+  const { signCa } = await loadX509();
+  const certificate = await signCa({
+    serialNumber,
+    subject: { commonName: `${options.name} ${serialNumber.toString('hex', 0, 8)}` },
+    ...validityOf(options),
+    key: createPrivateKey(key),
+    permittedDomains: [],
+  });
+  return { certificate, key };
+}
+
+/** Finds the certificate of a CA's key; of several, the one that expires last. @throws CA_UNUSABLE */
+export function openCa(ca: CertificateAuthority): { readonly certificate: X509Certificate; readonly key: KeyObject } {
+  let key: KeyObject;
+  try {
+    key = createPrivateKey(ca.key);
+  } catch (error) {
+    throw certificateError('CA_UNUSABLE', 'the key of the CA is not an unencrypted private key in PEM', error);
+  }
+  if (!isAcceptedKey(key)) throw certificateError('CA_UNUSABLE', `the key of the CA must be ${ACCEPTED_KEYS}`);
+  const [certificate] = certificatesIn(ca.certificate)
+    .filter((each) => each.ca && each.checkPrivateKey(key))
+    .toSorted((a, b) => Date.parse(b.validTo) - Date.parse(a.validTo));
+  if (certificate === undefined) throw certificateError('CA_UNUSABLE', 'the key belongs to none of the trusted CAs');
+  return { certificate, key };
+}
